@@ -9,15 +9,6 @@ import type { Address } from './resolver.ts'
 import type { ResponseCollector } from './response-collector.ts'
 import type { SerialConnection, SerialOwner } from './serial-lane.ts'
 
-/**
- * The system accepts smaller requests as a whole or not at all. The server may respond to larger ones before they are
- * sent.
- */
-export const LARGE_REQUEST_BYTES = 16_384
-
-/** What streams pass as the encoding of buffers; missing in @types/node. */
-const BUFFER = 'buffer' as BufferEncoding
-
 /** One socket with the exchange on it. Reused for every iteration: starting one sets a few numbers and writes. */
 export abstract class SerialSocket implements SerialConnection {
   phase: Phase = 'connecting'
@@ -46,7 +37,6 @@ export abstract class SerialSocket implements SerialConnection {
   /** When bytes were last read; this time holds for everything they complete. */
   protected readAt = 0
   private readonly startedAt: number
-  private readonly secure: boolean
   private tcpAt = NaN
   private secureAt = NaN
 
@@ -56,9 +46,9 @@ export abstract class SerialSocket implements SerialConnection {
     this.startedAt = now
     this.deadline = deadline
     this.socket = dial(address.address, (count, bytes) => this.read(count, bytes))
-    this.secure = isSecure(this.socket)
-    this.socket.once('connect', () => this.reached())
-    if (this.secure) this.socket.once('secureConnect', () => this.secured())
+    const secure = isSecure(this.socket)
+    this.socket.once('connect', () => this.reached(secure))
+    if (secure) this.socket.once('secureConnect', () => this.secured())
     this.socket.on('end', () => this.end())
     this.socket.on('close', () => this.end())
     this.socket.on('error', (error) => this.fail(error))
@@ -115,17 +105,6 @@ export abstract class SerialSocket implements SerialConnection {
     return false
   }
 
-  /**
-   * Writes a request. The previous one must have been written. Small requests are given to the socket directly, because
-   * the buffer of the stream would take 4 % of the CPU time of a request. A TLS socket needs that buffer: it accepts
-   * nothing while it encrypts.
-   * @param request a string is sent as Latin-1.
-   */
-  protected writeRequest(request: Buffer | string): void {
-    if (this.secure || request.length >= LARGE_REQUEST_BYTES) this.socket.write(request, 'latin1')
-    else this.socket._write(request, typeof request === 'string' ? 'latin1' : BUFFER, this.whenWritten)
-  }
-
   /** TCP (and TLS, if used) is established. */
   protected ready(): void {
     this.established()
@@ -169,9 +148,9 @@ export abstract class SerialSocket implements SerialConnection {
     else if (this.phase !== 'closed') this.owner.lost(this)
   }
 
-  private reached(): void {
+  private reached(secure: boolean): void {
     this.tcpAt = performance.now()
-    if (!this.secure && this.phase === 'connecting') this.ready()
+    if (!secure && this.phase === 'connecting') this.ready()
   }
 
   private secured(): void {
@@ -187,10 +166,6 @@ export abstract class SerialSocket implements SerialConnection {
     this.readAt = performance.now()
     const failure = this.ending()
     if (failure !== null) this.closedByServer(failure, false)
-  }
-
-  private readonly whenWritten = (error?: Error | null): void => {
-    if (error) this.socket.destroy(error)
   }
 
   private fail(error: NodeJS.ErrnoException): void {

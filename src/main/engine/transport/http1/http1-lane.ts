@@ -10,7 +10,7 @@ import { createStreamReader } from '../common/response-reader.ts'
 import type { ResponseReader } from '../common/response-reader.ts'
 import { SerialLane } from '../common/serial-lane.ts'
 import type { SerialOwner } from '../common/serial-lane.ts'
-import { LARGE_REQUEST_BYTES, SerialSocket } from '../common/serial-socket.ts'
+import { SerialSocket } from '../common/serial-socket.ts'
 import { HeadMemo } from './http1-head.ts'
 import { Http1Parser } from './http1-parser.ts'
 import type { ParserHandler } from './http1-parser.ts'
@@ -52,6 +52,9 @@ interface Http1Traits {
   /** Null when a response only has to be complete. */
   reader: (() => ResponseReader) | null
 }
+
+/** The server may respond to larger requests before they are sent; then the connection is not reused. */
+const LARGE_WIRE_BYTES = 16_384
 
 class Http1Connection extends SerialSocket implements ParserHandler {
   private readonly wire: Buffer
@@ -111,7 +114,7 @@ class Http1Connection extends SerialSocket implements ParserHandler {
     if (this.stopped) return this.completeEarly(status)
     const failure = this.reader?.end() ?? null
     if (failure !== null) return this.broken(failure)
-    this.completed(status, reusable && (this.length < LARGE_REQUEST_BYTES || this.socket.writableLength === 0))
+    this.completed(status, reusable && (this.length < LARGE_WIRE_BYTES || this.socket.writableLength === 0))
   }
 
   override resume(lost: this): number {
@@ -122,20 +125,21 @@ class Http1Connection extends SerialSocket implements ParserHandler {
   protected send(): number {
     this.reader?.start(this.dueAt, this.sentAt)
     if (this.source === null) {
-      this.writeRequest(this.wire)
+      this.socket.write(this.wire)
       return this.wire.length
     }
     // A resent request must be identical: an idempotency key in it must not change.
     const text = this.text === '' ? this.source.textFor(this.n) : this.text
     this.text = text
     this.parser.headOnly = this.source.isHead(this.n)
-    this.writeRequest(text)
+    this.socket.write(text, 'latin1')
     this.length = text.length
     return text.length
   }
 
+  /** The system accepts a small request as a whole or not at all. */
   protected override mayResend(refused: boolean): boolean {
-    if (refused && this.length < LARGE_REQUEST_BYTES) return true
+    if (refused && this.length < LARGE_WIRE_BYTES) return true
     return isRepeatableMessage(this.source === null ? this.wire.toString('latin1') : this.text)
   }
 
