@@ -1,8 +1,15 @@
-/** Converts bytes to base64 text for JSON, with functions that both browsers and Node.js have. */
+/** Converts bytes to base64 text for JSON, in browsers and in Node.js. */
 
 const CHUNK = 0x2000
 
+/** The Buffer of Node.js, which encodes many times as fast. Browsers have none. */
+interface WithBuffer {
+  Buffer?: { from(bytes: Uint8Array): { toString(encoding: 'base64'): string } }
+}
+
 export function toBase64(bytes: Uint8Array): string {
+  const { Buffer: native } = globalThis as WithBuffer
+  if (native !== undefined) return native.from(bytes).toString('base64')
   let text = ''
   // The number of arguments of a call is limited. `apply` is 8 times faster than spreading a typed array: 12 KB in 0.4
   // ms.

@@ -46,6 +46,12 @@ export class ByteReader {
    * necessary.
    */
   read(): number {
+    // Most numbers have one byte.
+    const first = this.#bytes[this.#at]
+    if (first !== undefined && first < 128) {
+      this.#at++
+      return first
+    }
     let value = 0
     for (let scale = 1; scale <= 2 ** 49; scale *= 128) {
       const byte = this.#bytes[this.#at++]

@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { bytesFromJson, bytesToJson, fromBase64, toBase64 } from '../../src/shared/base64.ts'
 
 describe('base64', () => {
@@ -12,6 +12,14 @@ describe('base64', () => {
     )
     const long = new Uint8Array(100_001).fill(200)
     expect(fromBase64(toBase64(long))).toEqual(long)
+  })
+
+  it('gives the same text in a browser, which has no Buffer', () => {
+    const bytes = Uint8Array.from({ length: 100_001 }, (_, i) => i * 7)
+    vi.stubGlobal('Buffer', undefined)
+    const text = toBase64(bytes)
+    vi.unstubAllGlobals()
+    expect(text).toBe(Buffer.from(bytes).toString('base64'))
   })
 
   it('keeps bytes in nested values through JSON', () => {

@@ -98,9 +98,10 @@ export class Histogram {
     if (rank <= 1) return this.#totals[MIN]!
     if (rank >= this.#totals[COUNT]!) return this.#totals[MAX]!
     let left = rank
+    const slots = this.#slots
     const last = slotOf(this.#totals[MAX]!)
     for (let slot = slotOf(this.#totals[MIN]!); slot < last; slot++) {
-      left -= this.#slots[slot]!
+      left -= slots[slot]!
       if (left <= 0) return Math.min(this.#totals[MAX]!, Math.max(this.#totals[MIN]!, middleOf(slot)))
     }
     return Math.min(this.#totals[MAX]!, Math.max(this.#totals[MIN]!, middleOf(last)))
@@ -183,12 +184,11 @@ export class Histogram {
   }
 
   #addTotals(count: number, sum: number, min: number, max: number): void {
-    this.#totals.set([
-      this.#totals[COUNT]! + count,
-      this.#totals[SUM]! + sum,
-      Math.min(this.#totals[MIN]!, min),
-      Math.max(this.#totals[MAX]!, max),
-    ])
+    const totals = this.#totals
+    totals[COUNT] = totals[COUNT]! + count
+    totals[SUM] = totals[SUM]! + sum
+    if (min < totals[MIN]!) totals[MIN] = min
+    if (max > totals[MAX]!) totals[MAX] = max
   }
 
   #widen(): void {
@@ -258,12 +258,14 @@ function verify({ count, sum, min, max, slots, counts }: Cells): void {
   let counted = 0
   let least = 0
   let previous = -1
-  slots.forEach((slot, i) => {
-    if (!(slot > previous && slot < SLOTS && (counts[i] ?? 0) > 0)) throw corrupt(msg('histogram.slotInvalid'))
+  for (let i = 0; i < slots.length; i++) {
+    const slot = slots[i]!
+    const inSlot = counts[i]!
+    if (!(slot > previous && slot < SLOTS && inSlot > 0)) throw corrupt(msg('histogram.slotInvalid'))
     previous = slot
-    counted += counts[i] ?? NaN
-    least += lowOf(slot) * (counts[i] ?? NaN)
-  })
+    counted += inSlot
+    least += lowOf(slot) * inSlot
+  }
   if (!(count > 0 && counted === count)) throw corrupt(msg('histogram.countsInvalid'))
   if (!(min <= max && slotOf(min) === slots[0] && slotOf(max) === slots.at(-1)))
     throw corrupt(msg('histogram.rangeInvalid'))

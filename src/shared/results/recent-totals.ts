@@ -1,6 +1,6 @@
 import type { RunTotals } from './run.ts'
 import { roundedRate } from '../format.ts'
-import { Histogram } from './histogram.ts'
+import { Histogram, readCells, type Cells } from './histogram.ts'
 import { timesOf, type MergedSecond } from './open-second.ts'
 import type { Point } from './summary.ts'
 
@@ -34,6 +34,15 @@ const recent = { response: new Histogram(), service: new Histogram(), lag: new H
 function merged(seconds: readonly MergedSecond[], name: keyof typeof recent): Histogram {
   const histogram = recent[name]
   histogram.clear()
-  for (const second of seconds) histogram.mergeEncoded(second[name])
+  for (const second of seconds) histogram.mergeCells(cellsOf(second[name]))
   return histogram
+}
+
+/** Each second is merged several times, and decoding it takes longer than merging. */
+const decoded = new WeakMap<Uint8Array, Cells>()
+
+function cellsOf(bytes: Uint8Array): Cells {
+  const cells = decoded.get(bytes) ?? readCells(bytes)
+  decoded.set(bytes, cells)
+  return cells
 }

@@ -142,12 +142,13 @@ function evidenceOf(
   { nodes, events, scenarioThresholds = [] }: LiveMeta,
   imbalance: Text | null,
 ): Evidence {
+  const [totals, errors] = [aggregate.totals(), aggregate.errors()]
   return {
-    totals: aggregate.totals(),
+    totals,
     queued: 0,
     thresholds: [...aggregate.thresholds(), ...scenarioThresholds],
-    errors: aggregate.errors(),
-    responses: answersOf(aggregate.totals(), aggregate.errors(), aggregate.statusCodes()),
+    errors,
+    responses: answersOf(totals, errors, aggregate.statusCodes()),
     health: aggregate.health().map((range) => ({ ...range, node: nameOf(nodes, range.node) })),
     fromMs: aggregate.load.warmupMs,
     toMs: aggregate.atMs,
