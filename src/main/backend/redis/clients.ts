@@ -75,7 +75,22 @@ export function clientFor(
   }
   if (given.name !== undefined) common.connectionName = given.name
   const client = clientOf(address, common, retry, tlsFor(address, given))
+  if (client instanceof Redis) surviveFailedSubscriptions(client)
   return client
+}
+
+/**
+ * After a reconnect, ioredis subscribes again and does not wait for the result. If that fails, because the client is
+ * closed or the channel is now forbidden, the unhandled rejection would end the process. Other callers still get the
+ * error.
+ */
+function surviveFailedSubscriptions(client: Redis): void {
+  const subscribe = client.subscribe.bind(client) as (...channels: unknown[]) => Promise<unknown>
+  client.subscribe = (...channels: unknown[]): Promise<unknown> => {
+    const subscribed = subscribe(...channels)
+    subscribed.catch(() => undefined)
+    return subscribed
+  }
 }
 
 function clientOf(

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setImmediate } from 'node:timers/promises'
 import { afterAll, describe, expect, test } from 'vitest'
 import { connectRedis, type ConnectOptions, type RedisLink } from '../../../../src/main/backend/redis/connection.ts'
 import { probeRedis } from '../../../../src/main/backend/redis/probe.ts'
@@ -171,4 +172,21 @@ test.concurrent('the password file is read again for each connection', async () 
     await until('the connection with the new password', async () => (await commands.ping()) === 'PONG')
   })
   await server.stop()
+})
+
+test('a subscription that cannot be restored after a reconnect does not end the process', async () => {
+  const server = await startRedis()
+  const unhandled: unknown[] = []
+  const note = (error: unknown) => unhandled.push(error)
+  process.on('unhandledRejection', note)
+  await useRedis({ address: server.url }, async ({ commands, subscriber }) => {
+    // Redis closes the connections that have subscribed to a channel which is now forbidden.
+    await commands.call('ACL', 'SETUSER', 'default', 'resetchannels')
+    await until('the refusal', async () => String(await commands.call('ACL', 'LOG')).includes('{x}:channel'))
+    expect(await subscriber.ping()).toBe('PONG')
+    await setImmediate()
+  })
+  process.off('unhandledRejection', note)
+  await server.stop()
+  expect(unhandled).toEqual([])
 })
