@@ -113,13 +113,13 @@ class OpenRun {
     this.#seconds += seconds
   }
 
-  tell(): Promise<void> {
+  sendSecond(): Promise<void> {
     return sendSecond(this.#gallery.page)
   }
 
   async hurry(seconds: number): Promise<void> {
     await this.write(seconds)
-    for (let second = 0; second < seconds; second++) await this.tell()
+    for (let second = 0; second < seconds; second++) await this.sendSecond()
     await wait(1000)
   }
 }
@@ -140,7 +140,7 @@ async function costOfSeconds(run: OpenRun, gallery: GalleryPage, rounds: number)
   }
   for (let round = 0; round < rounds; round++) {
     await run.write(SECONDS)
-    const withEvents = await busyWhile(() => run.tell())
+    const withEvents = await busyWhile(() => run.sendSecond())
     costs.push(withEvents - (await busyWhile(() => sendNothing(gallery.page))))
   }
   return costs

@@ -75,11 +75,11 @@ async function count(backend: Backend): Promise<void> {
 }
 
 async function resultOf(cluster: Backend['cluster'], id: string): Promise<Result> {
-  for (let told = -1; ;) {
+  for (let printed = -1; ;) {
     const found = await cluster.jobs.result(id)
     if (found !== null) return found.value as Result
     const { done = 0 } = (await cluster.jobs.all()).find((job) => job.id === id) ?? {}
-    if (done > told) console.error(`${(told = done)} of ${files.length} files`)
+    if (done > printed) console.error(`${(printed = done)} of ${files.length} files`)
     await new Promise((resolve) => setTimeout(resolve, 300))
   }
 }

@@ -164,7 +164,7 @@ test('thresholds in k6 syntax are accepted as a flag and in a task file', async 
 test('a proxy from the environment causes a warning, and is used only with --proxy env; NO_PROXY exempts hosts', async () => {
   const env = { HTTP_PROXY: server.url, http_proxy: undefined, NO_PROXY: 'inner.test', no_proxy: undefined }
   const here = ['--connect-to', `::127.0.0.1:${server.port}`]
-  const direct = await runCommand(['run', 'http://shop.test/told', ...ONCE, ...here], { dataDir: folder.path, env })
+  const direct = await runCommand(['run', 'http://shop.test/direct', ...ONCE, ...here], { dataDir: folder.path, env })
   const exempt = await runCommand(['run', 'http://a.inner.test/exempt', ...ONCE, ...here], {
     dataDir: folder.path,
     env,
@@ -176,7 +176,7 @@ test('a proxy from the environment causes a warning, and is used only with --pro
   const { summary } = await run(['http://shop.test/used', ...ONCE, '--proxy', 'env'], env)
   expect(summary.ledger).toMatchObject({ completed: 1, failed: 0 })
   expect(server.requests.map((request) => request.split('\r\n')[0])).toEqual([
-    'GET /told HTTP/1.1',
+    'GET /direct HTTP/1.1',
     'GET /exempt HTTP/1.1',
     'GET http://shop.test/used HTTP/1.1',
   ])

@@ -45,7 +45,7 @@ afterAll(async () => {
   await shop.stop()
   folder.remove()
 })
-beforeEach(() => Object.assign(shop.book, { requests: 0 }))
+beforeEach(() => Object.assign(shop.counts, { requests: 0 }))
 
 test('--explain shows the extractions and checks of each step without secrets, and sends nothing', async () => {
   const { code, stdout, stderr } = await runCommand(['run', task, '--explain', '-c', '2'], options)
@@ -64,7 +64,7 @@ test('--explain shows the extractions and checks of each step without secrets, a
   expect(stdout).toContain('KEY: •••')
   expect(stdout).not.toContain('never shown')
   expect(stdout).not.toMatch(/^request:/m)
-  expect(shop.book.requests).toBe(0)
+  expect(shop.counts.requests).toBe(0)
 })
 
 test('the summary lists the steps in a table and names the step of each error', async () => {
@@ -85,12 +85,12 @@ test('the summary lists the steps in a table and names the step of each error', 
   expect(stdout).toMatch(/gone: 404 Not Found +40 /)
   expect(stdout).toMatch(/✓ list: \$\.orders\[\*\]\.id exists +40$/m)
   expect(stdout).toMatch(/ requests +160 /)
-  expect(shop.book).toMatchObject({ requests: 160, mixed: [] })
+  expect(shop.counts).toMatchObject({ requests: 160, mixed: [] })
   expect(code).toBe(0)
 })
 
 test('--json contains the steps with the same counts as the server', async () => {
-  const before = shop.book.lists
+  const before = shop.counts.lists
   const { steps, ledger } = summaryOf(await runCommand(['run', task, '--json'], options))
   expect(steps.map(({ name, requests, failed }) => [name, requests, failed])).toEqual([
     ['login', 40, 0],
@@ -102,7 +102,7 @@ test('--json contains the steps with the same counts as the server', async () =>
     steps.every(({ responseTime, serviceTime }) => responseTime.p50! >= serviceTime.min! && serviceTime.min! > 0),
   ).toBe(true)
   expect(ledger).toMatchObject({ planned: 40, completed: 40 })
-  expect(shop.book.lists - before).toBe(40)
+  expect(shop.counts.lists - before).toBe(40)
 })
 
 test('a variable that no earlier step extracts is refused with the path of the step', async () => {
@@ -116,5 +116,5 @@ test('a variable that no earlier step extracts is refused with the path of the s
     expect(code).toBe(2)
     expect(stderr).toMatch(/steps\[1\].*tokn/s)
   }
-  expect(shop.book.requests).toBe(0)
+  expect(shop.counts.requests).toBe(0)
 })

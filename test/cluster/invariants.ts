@@ -112,7 +112,7 @@ export class Invariants {
       !hasJustWoken &&
       !this.#forgetful()
     )
-      this.breaks(`${node.boot} sent load of ${runId} after it had heard of its stop`)
+      this.breaks(`${node.boot} sent load of ${runId} after it had received its stop`)
     if (at - node.lastHeartbeatAt > RUN_LEASE_MS + TOLERANCE_MS && !hasJustWoken)
       this.breaks(`${node.boot} sent load ${Math.round(at - node.lastHeartbeatAt)} ms after its last contact`)
   }

@@ -31,7 +31,7 @@ export interface PlayOptions {
   /** Default: all faults. */
   faults?: readonly Fault[]
   /** Receives a log of the schedule, to examine a seed. */
-  tell?: (line: string) => void
+  log?: (line: string) => void
   /** Number of scenarios of the task; default 0: an ordinary task. */
   scenarios?: number
   /** Receives the cluster before the schedule starts. */
@@ -68,7 +68,7 @@ const PLAN_MS = 100_000
 
 export async function play(
   seed: number,
-  { defects, faults = FAULTS, scenarios = 0, tell = () => undefined, onFleet = () => undefined }: PlayOptions = {},
+  { defects, faults = FAULTS, scenarios = 0, log = () => undefined, onFleet = () => undefined }: PlayOptions = {},
 ): Promise<Outcome> {
   const time = new VirtualTime()
   const random = randomOf(seed)
@@ -102,7 +102,7 @@ export async function play(
         () => {
           injector.inject(fault)
           const { at, victim, lastsMs } = injector.injected.at(-1)!
-          tell(`${Math.round(at)} ms: ${fault} ${victim} for ${Math.round(lastsMs)} ms`)
+          log(`${Math.round(at)} ms: ${fault} ${victim} for ${Math.round(lastsMs)} ms`)
         },
         null,
       )
@@ -124,7 +124,7 @@ export async function play(
     await checkEnd(fleet, user)
     return outcomeOf(convergedInMs)
   } finally {
-    for (const notice of fleet.notices) tell(notice)
+    for (const notice of fleet.notices) log(notice)
     await fleet.end()
     time.uninstall()
   }

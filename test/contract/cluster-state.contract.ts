@@ -107,7 +107,7 @@ export function describeClusterState(name: string, open: () => Promise<ClusterUn
     })
 
     describe('time of the last heartbeat', () => {
-      const heardBy = async (nodeId: string) => {
+      const heartbeatsSeenBy = async (nodeId: string) => {
         const reply = await cluster.acquire(nodeId, 0, 't')
         return reply.acquired ? reply.snapshot.heard.map(({ nodeId: id, boot, beat }) => [id, boot, beat]).sort() : null
       }
@@ -127,13 +127,13 @@ export function describeClusterState(name: string, open: () => Promise<ClusterUn
         const first = await cluster.heartbeat(nodeOf('a', { beat: 7 }), NOTHING_APPLIED)
         const second = await cluster.heartbeat(nodeOf('b', { boot: 'second boot' }), NOTHING_APPLIED)
         const reply = await cluster.acquire('m', 0, 't')
-        const heard = reply.acquired
+        const heartbeats = reply.acquired
           ? new Map(reply.snapshot.heard.map((each) => [each.nodeId, each]))
           : new Map<string, never>()
-        expect(heard.get('a')).toMatchObject({ boot: 'a-boot', beat: 7 })
-        expect(heard.get('b')).toMatchObject({ boot: 'second boot', beat: 1 })
-        expect(Math.abs(heard.get('a')!.at - first.now)).toBeLessThanOrEqual(1)
-        expect(Math.abs(heard.get('b')!.at - second.now)).toBeLessThanOrEqual(1)
+        expect(heartbeats.get('a')).toMatchObject({ boot: 'a-boot', beat: 7 })
+        expect(heartbeats.get('b')).toMatchObject({ boot: 'second boot', beat: 1 })
+        expect(Math.abs(heartbeats.get('a')!.at - first.now)).toBeLessThanOrEqual(1)
+        expect(Math.abs(heartbeats.get('b')!.at - second.now)).toBeLessThanOrEqual(1)
       })
 
       test('is removed for nodes that have left or were removed', async () => {
@@ -142,7 +142,7 @@ export function describeClusterState(name: string, open: () => Promise<ClusterUn
         const lease = await becomeMaster('m')
         await cluster.commit(lease, { ...commitOf(lease, 0), removed: [{ nodeId: 'b', boot: 'b-boot', beat: 1 }] })
         await cluster.release(lease)
-        expect(await heardBy('n')).toEqual([['c', 'c-boot', 1]])
+        expect(await heartbeatsSeenBy('n')).toEqual([['c', 'c-boot', 1]])
       })
     })
 
@@ -475,11 +475,11 @@ export function describeClusterState(name: string, open: () => Promise<ClusterUn
       })
 
       test('end with the subscription', async () => {
-        let heard = 0
-        const unsubscribe = cluster.watch('intents', () => heard++)
+        let nudges = 0
+        const unsubscribe = cluster.watch('intents', () => nudges++)
         unsubscribe()
         await expectNotified('intents', () => cluster.request({ id: 'i', op: 'look' }))
-        expect(heard).toBe(0)
+        expect(nudges).toBe(0)
       })
     })
   })

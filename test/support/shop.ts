@@ -6,7 +6,7 @@ import type { AddressInfo, Server } from 'node:net'
 import { certificates } from './certificates.ts'
 
 /** Records how often each user logged in and ordered, and all requests with inconsistent data. */
-export interface ShopBook {
+export interface ShopCounts {
   logins: Map<string, number>
   lists: number
   orders: Map<string, number>
@@ -31,14 +31,14 @@ interface Session {
 export async function startShop(
   protocol: Protocol = 'http1',
   delayMs = 0,
-): Promise<{ url: string; book: ShopBook; stop: () => Promise<void> }> {
-  const book: ShopBook = { logins: new Map(), lists: 0, orders: new Map(), mixed: [], requests: 0 }
+): Promise<{ url: string; counts: ShopCounts; stop: () => Promise<void> }> {
+  const counts: ShopCounts = { logins: new Map(), lists: 0, orders: new Map(), mixed: [], requests: 0 }
   const sessions = new Map<string, Session>()
   const serve = (request: Request, response: Response): void => {
     const parts: Buffer[] = []
     request.on('data', (part: Buffer) => parts.push(part))
     request.on('end', () =>
-      setTimeout(() => answer(request, Buffer.concat(parts).toString(), response, book, sessions), delayMs),
+      setTimeout(() => answer(request, Buffer.concat(parts).toString(), response, counts, sessions), delayMs),
     )
   }
   const server = serverOf(protocol, serve)
@@ -50,7 +50,7 @@ export async function startShop(
       if ('closeAllConnections' in server)
         (server as unknown as { closeAllConnections: () => void }).closeAllConnections()
     })
-  return { url: `${protocol === 'h2' ? 'https' : 'http'}://127.0.0.1:${port}`, book, stop }
+  return { url: `${protocol === 'h2' ? 'https' : 'http'}://127.0.0.1:${port}`, counts, stop }
 }
 
 function serverOf(protocol: Protocol, serve: (request: Request, response: Response) => void): Server {
@@ -68,12 +68,12 @@ function answer(
   request: Request,
   body: string,
   response: Response,
-  book: ShopBook,
+  counts: ShopCounts,
   sessions: Map<string, Session>,
 ): void {
-  book.requests++
+  counts.requests++
   const { pathname, searchParams } = new URL(request.url ?? '/', 'http://shop')
-  if (pathname === '/login') return login(body, response, book, sessions)
+  if (pathname === '/login') return login(body, response, counts, sessions)
   if (pathname === '/form') return form(searchParams.get('user') ?? '', response, sessions)
   if (pathname === '/head')
     return send(response, request.method === 'HEAD' ? 200 : 405, '', { 'content-length': '500', 'x-number': '7' })
@@ -83,12 +83,12 @@ function answer(
     session === undefined ||
     (pathname === '/orders' && request.headers.authorization !== `Bearer ${session.token}`)
   ) {
-    book.mixed.push(`${request.method} ${request.url} ${request.headers.authorization} ${request.headers.cookie}`)
+    counts.mixed.push(`${request.method} ${request.url} ${request.headers.authorization} ${request.headers.cookie}`)
     return send(response, 403, '{"error":"not yours"}')
   }
   if (pathname === '/welcome') return send(response, 200, JSON.stringify({ user: session.user }))
   if (request.method === 'GET') {
-    book.lists++
+    counts.lists++
     return send(
       response,
       200,
@@ -97,15 +97,15 @@ function answer(
     )
   }
   const { user, order } = JSON.parse(body) as { user: string; order: string }
-  if (user !== session.user || order !== `${user}-1`) book.mixed.push(`order ${body} of ${session.user}`)
-  book.orders.set(session.user, (book.orders.get(session.user) ?? 0) + 1)
+  if (user !== session.user || order !== `${user}-1`) counts.mixed.push(`order ${body} of ${session.user}`)
+  counts.orders.set(session.user, (counts.orders.get(session.user) ?? 0) + 1)
   send(response, 201, '{"ok":true}')
 }
 
-function login(body: string, response: Response, book: ShopBook, sessions: Map<string, Session>): void {
+function login(body: string, response: Response, counts: ShopCounts, sessions: Map<string, Session>): void {
   const { user } = JSON.parse(body) as { user: string }
-  const count = (book.logins.get(user) ?? 0) + 1
-  book.logins.set(user, count)
+  const count = (counts.logins.get(user) ?? 0) + 1
+  counts.logins.set(user, count)
   const sid = open(user, sessions)
   send(response, 200, JSON.stringify({ token: sessions.get(sid)!.token, user }), {
     'set-cookie': [`sid=${sid}; Path=/; HttpOnly`, 'theme=dark; Path=/'],

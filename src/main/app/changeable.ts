@@ -53,14 +53,14 @@ export async function createChangeableApp(options: ChangeableOptions): Promise<A
 async function joinLater(
   product: ChangeableApp,
   configure: () => Promise<Configured>,
-  { until, tell }: Patience,
+  { until, notify }: Patience,
 ): Promise<void> {
   for (let attempt = 1; product.address === null; attempt++) {
     await setTimeout(delayBefore(attempt), undefined, { signal: until, ref: false }).catch(() => undefined)
     if (until.aborted || (await configure()).config.redis === null) return
     await product.changeOver().catch(() => undefined) // still not reachable, or a run is live
   }
-  tell(msg('cluster.joined', { label: product.address }), 'info')
+  notify(msg('cluster.joined', { label: product.address }), 'info')
 }
 
 interface Configured {

@@ -107,8 +107,8 @@ async function join(
   kind: 'node' | 'sentinel',
   start: (joined: Joined) => Pick<Member, 'info' | 'metrics' | 'close'>,
 ): Promise<Member> {
-  const tell: Notify = (text, level = 'warn') => onNotice({ level, text })
-  const parts = await awaitRedisBackend(redis, { onNotice: tell }, { until, tell })
+  const notify: Notify = (text, level = 'warn') => onNotice({ level, text })
+  const parts = await awaitRedisBackend(redis, { onNotice: notify }, { until, notify })
   const { cluster, tasks, link } = parts
   const [nodeId, boot, taken] = [claimNodeId(dataDir, kind), newBoot(), Promise.withResolvers<void>()]
   const id = await settledId({ cluster, nodeId, boot, onNotice })

@@ -7,8 +7,8 @@ import { NEXT_HEARTBEAT_MS, TIMINGS } from '../../shared/cluster/timings.ts'
 const LOOK_EVERY_MS = 250
 /** How long to keep trying while Redis does not respond, ms. */
 const PATIENCE_MS = 30_000
-/** After this wait the user is told the reason, ms. */
-const TELL_AFTER_MS = 2500
+/** After this wait the reason is shown to the user, ms. */
+const NOTIFY_AFTER_MS = 2500
 
 interface Settling {
   cluster: Pick<ClusterState, 'claim'>
@@ -54,14 +54,14 @@ async function isFree(
 ): Promise<boolean> {
   const since = performance.now()
   const first = await claimed(cluster, id, boot, null)
-  let told = false
+  let isNotified = false
   for (let last = first; last !== null;) {
     if (last.boot !== first?.boot || last.beat !== first.beat) return false
     const watchedMs = performance.now() - since
     const ended = hasEnded(last, watchedMs)
     if (!ended) await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS))
-    if (!ended && !told && watchedMs > TELL_AFTER_MS) {
-      told = true
+    if (!ended && !isNotified && watchedMs > NOTIFY_AFTER_MS) {
+      isNotified = true
       onNotice({ level: 'info', text: msg('node.waitForFormer') })
     }
     last = await claimed(cluster, id, boot, ended ? last : null)

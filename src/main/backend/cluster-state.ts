@@ -398,5 +398,5 @@ export type PieceOutcome = { ok: true; value: unknown } | ({ ok: false; why: str
 export interface Patience {
   until: AbortSignal
   /** Receives the reason for waiting, and a message when it is over. */
-  tell: Notify
+  notify: Notify
 }

@@ -68,7 +68,7 @@ export const ALONE: Readonly<Pick<Timings, 'leaseTtlMs' | 'runLeaseMs' | 'lostAf
 export const OWN_PAUSE_MS = 1500
 /** A living node sends its next heartbeat within this time, ms. */
 export const NEXT_HEARTBEAT_MS = 1500
-/** A node that was heard within this time is preferred as master, ms. */
+/** A node with a heartbeat within this time is preferred as master, ms. */
 export const RECENT_MS = 2000
 /** A node that has been silent for longer may have ended, ms. */
 export const QUIET_MS = 2500

@@ -74,6 +74,7 @@ interface Saved {
   nodes: [string, NodeTotal][]
   open: [number, SavedSecond][]
   shortfall: SavedShortfall
+  /** The stored name of the number of reported arrivals. */
   told: number
   overSince: { second: number; count: number } | null
   recent: MergedSecond[]

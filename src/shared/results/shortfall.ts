@@ -10,13 +10,14 @@ interface Second {
   missing: number
   /** Arrivals of this second that count in the result, i.e. those after the warm-up. */
   judged: number
-  told: number
+  reported: number
 }
 
 export interface SavedShortfall {
   lost: number
   over: number
-  seconds: Second[]
+  /** `told` is the stored name of `reported`. */
+  seconds: (Omit<Second, 'reported'> & { told: number })[]
 }
 
 /** Nodes do not keep unsent samples for longer, so older seconds cannot change any more. */
@@ -36,7 +37,7 @@ export class Shortfall {
   constructor({ lost, over, seconds }: SavedShortfall = { lost: 0, over: 0, seconds: [] }) {
     this.#lost = lost
     this.#over = over
-    this.#seconds = seconds
+    this.#seconds = seconds.map(({ told, ...second }) => ({ ...second, reported: told }))
   }
 
   /**
@@ -49,10 +50,10 @@ export class Shortfall {
 
   /**
    * Adds a second and returns the number of excess arrivals. `due` contains all arrivals of the second according to the
-   * profile (`all`) and those after the warm-up (`judged`); `told` is the number reported by the nodes.
+   * profile (`all`) and those after the warm-up (`judged`); `reported` is the number that the nodes counted.
    */
-  close(second: number, due: { all: number; judged: number }, told: number): number {
-    const closed = { second, missing: due.all - told, judged: due.judged, told }
+  close(second: number, due: { all: number; judged: number }, reported: number): number {
+    const closed = { second, missing: due.all - reported, judged: due.judged, reported }
     this.#offset(closed)
     if (closed.missing !== 0) this.#seconds.push(closed)
     this.#settle(second - KEPT_SECONDS)
@@ -60,11 +61,11 @@ export class Shortfall {
   }
 
   /** Adds a sample that arrived after its second was closed. */
-  addLate(second: number, told: number): void {
-    if (told === 0) return
+  addLate(second: number, reported: number): void {
+    if (reported === 0) return
     const known = this.#seconds.find((each) => each.second === second)
-    if (known === undefined) this.#seconds.push({ second, missing: -told, judged: 0, told })
-    else Object.assign(known, { missing: known.missing - told, told: known.told + told })
+    if (known === undefined) this.#seconds.push({ second, missing: -reported, judged: 0, reported })
+    else Object.assign(known, { missing: known.missing - reported, reported: known.reported + reported })
     this.#seconds = this.#seconds.filter(({ missing }) => missing !== 0).sort((a, b) => a.second - b.second)
   }
 
@@ -74,7 +75,7 @@ export class Shortfall {
    */
   stopIn(second: number): void {
     this.#seconds = this.#seconds.filter((each) => each.second < second - 1)
-    for (let last = second - 2; this.#seconds.at(-1)?.second === last && this.#seconds.at(-1)?.told === 0; last--)
+    for (let last = second - 2; this.#seconds.at(-1)?.second === last && this.#seconds.at(-1)?.reported === 0; last--)
       this.#seconds.pop()
   }
 
@@ -89,7 +90,8 @@ export class Shortfall {
   }
 
   save(): SavedShortfall {
-    return { lost: this.#lost, over: this.#over, seconds: this.#seconds }
+    const seconds = this.#seconds.map(({ reported, ...second }) => ({ ...second, told: reported }))
+    return { lost: this.#lost, over: this.#over, seconds }
   }
 
   /**

@@ -46,14 +46,14 @@ test.concurrent('steps on two workers use each data row once, never mix users, a
       const summary = await resultOf(serve, runId)
 
       expectBalanced(summary)
-      expect(shop.book.mixed).toEqual([])
+      expect(shop.counts.mixed).toEqual([])
       expect(summary.errors).toEqual([])
       expect(summary.ledger).toMatchObject({ planned: USERS, started: USERS, completed: USERS, failed: 0, lost: 0 })
-      expect([...shop.book.logins.keys()].sort()).toEqual([...names].sort())
-      expect([...shop.book.logins.values(), ...shop.book.orders.values()].every((count) => count === 1)).toBe(true)
-      expect(shop.book.orders.size).toBe(USERS)
+      expect([...shop.counts.logins.keys()].sort()).toEqual([...names].sort())
+      expect([...shop.counts.logins.values(), ...shop.counts.orders.values()].every((count) => count === 1)).toBe(true)
+      expect(shop.counts.orders.size).toBe(USERS)
       expect(summary.requests.sent).toBe(3 * USERS)
-      expect(shop.book.requests).toBe(3 * USERS)
+      expect(shop.counts.requests).toBe(3 * USERS)
       expect(summary.steps.map(({ name, requests, failed }) => [name, requests, failed])).toEqual([
         ['login', USERS, 0],
         ['list', USERS, 0],

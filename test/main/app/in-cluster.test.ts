@@ -298,7 +298,7 @@ describe.concurrent('cluster settings', () => {
     await place.leave(first)
     const [ending, messages] = [new AbortController(), [] as string[]]
     const second = await place.openChangeable(dataDir, {
-      patience: { until: ending.signal, tell: (text) => messages.push(english(text)) },
+      patience: { until: ending.signal, notify: (text) => messages.push(english(text)) },
     })
     expect(second.address).toBeNull()
     await place.silent.release()

@@ -65,9 +65,9 @@ const FOR_GOOD: ReadonlySet<RedisFailure | null> = new Set<RedisFailure>(['no-da
 export async function awaitRedisBackend(
   redis: RedisAccess,
   options: Parameters<typeof openRedisBackend>[1],
-  { until, tell }: Patience,
+  { until, notify }: Patience,
 ): Promise<RedisParts> {
-  const outage = new Outage(labelOf(parseRedisAddress(redis.address)), tell)
+  const outage = new Outage(labelOf(parseRedisAddress(redis.address)), notify)
   for (let attempt = 1; ; attempt++) {
     try {
       const parts = await openRedisBackend(redis, options)

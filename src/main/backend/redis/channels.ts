@@ -124,9 +124,9 @@ export class Presence {
    * To be called after a heartbeat, with whether it contained the note. If Redis has lost its data, the subscription
    * must be noted again.
    */
-  noted(node: Boot, wasTold: boolean, incarnation: string): void {
+  noted(node: Boot, wasSent: boolean, incarnation: string): void {
     const channel = this.#channelOf(node)
-    if (wasTold) this.#noted.set(channel, incarnation)
+    if (wasSent) this.#noted.set(channel, incarnation)
     else if (this.#noted.get(channel) !== incarnation) this.#noted.delete(channel)
   }
 

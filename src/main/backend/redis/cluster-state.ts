@@ -233,13 +233,13 @@ export class RedisClusterState implements ClusterState {
       if (rest.at(-1) === '-1') this.#warnOfEndlessLock(textOf(rest[0]))
       return { acquired: false, holder: leaseOf(rest) }
     }
-    const [epoch, revision, manifests, aggregates, former, heard] = rest
+    const [epoch, revision, manifests, aggregates, former, heartbeats] = rest
     const snapshot = {
       epoch: numberOf(former),
       revision: numberOf(revision),
       manifests: pairsOf(manifests).flatMap(([id, stamped]) => this.#manifest(id, afterLine(textOf(stamped))) ?? []),
       aggregates: this.#results.aggregates(aggregates),
-      heard: pairsOf(heard).flatMap(([id, last]) => lastHeartbeatOf(id, last) ?? []),
+      heard: pairsOf(heartbeats).flatMap(([id, last]) => lastHeartbeatOf(id, last) ?? []),
     }
     return { acquired: true, lease: { nodeId, epoch: numberOf(epoch), token, renews: 0 }, snapshot }
   }

@@ -52,7 +52,7 @@ export async function serve(flags: ServeFlags, entries: Entries): Promise<number
   const app = await unlessSignalled(signalled, (until) =>
     createChangeableApp({
       entries,
-      patience: { until, tell: (text, level = 'warn') => printNotice({ level, text }) },
+      patience: { until, notify: (text, level = 'warn') => printNotice({ level, text }) },
       stays: true,
       sources,
       mayStartAlone: false,

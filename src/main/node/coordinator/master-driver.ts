@@ -42,11 +42,11 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
     const { active, wholes, ended, lost } = inheritRuns(deps, onChange)
     this.#runs = active
     this.#wholes = wholes
-    this.#clock = new RunClock(deps.workDriver, this.book, deps.monotonic, deps.term.lease.epoch)
+    this.#clock = new RunClock(deps.workDriver, this.clusterNodes, deps.monotonic, deps.term.lease.epoch)
     const settings = new NodeSettings(deps.term.snapshot.manifests)
-    this.#nodeCommands = new NodeCommands(deps, this.book, settings)
+    this.#nodeCommands = new NodeCommands(deps, this.clusterNodes, settings)
     const endedRuns = new EndedRuns(deps, ended, lost)
-    this.#distributor = new Distributor(deps, this.book, settings, {
+    this.#distributor = new Distributor(deps, this.clusterNodes, settings, {
       active,
       wholes,
       ended: endedRuns,
@@ -122,7 +122,7 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
 
   async #distribute(signal: AbortSignal): Promise<void> {
     this.#followClock()
-    if (this.book.hasLooked) await this.#nodeCommands.carryOut()
+    if (this.clusterNodes.hasLooked) await this.#nodeCommands.carryOut()
     if (!signal.aborted && this.#pendingTasks !== null) await this.#distributor.distribute(this.#pendingTasks)
   }
 
@@ -141,7 +141,7 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
    * With many nodes there is always news. Without a pause, checking all nodes for each of them would take all the time.
    */
   protected get restMs(): number {
-    return Math.min(MOST_REST_MS, Math.floor(this.book.size * REST_MS_PER_NODE))
+    return Math.min(MOST_REST_MS, Math.floor(this.clusterNodes.size * REST_MS_PER_NODE))
   }
 
   #processResults(signal: AbortSignal): Promise<void> {

@@ -44,9 +44,9 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
     } = deps
     this.#plan = plan
     const settings = new NodeSettings(snapshot.manifests)
-    this.#nodeCommands = new NodeCommands(deps, this.book, settings)
+    this.#nodeCommands = new NodeCommands(deps, this.clusterNodes, settings)
     this.#shares = new JobShares(strategy, snapshot.manifests)
-    this.#manifests = new JobManifests(deps, this.book, settings)
+    this.#manifests = new JobManifests(deps, this.clusterNodes, settings)
   }
 
   /** Nothing to remember: jobs are only in the cluster state. */
@@ -90,14 +90,14 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
   distributeTask(signal: AbortSignal): Promise<void> {
     return rounds(
       async () => {
-        if (!this.book.hasLooked || this.#open === null) return
+        if (!this.clusterNodes.hasLooked || this.#open === null) return
         await this.#nodeCommands.carryOut()
         if (signal.aborted) return
         this.#shares.divide(
           this.#open.map(({ id }) => id),
-          this.book.usable(),
+          this.clusterNodes.usable(),
         )
-        await this.#manifests.write((nodeId) => this.#shares.partsOf(nodeId), this.book.lost())
+        await this.#manifests.write((nodeId) => this.#shares.partsOf(nodeId), this.clusterNodes.lost())
       },
       { ...this.every(signal), nudges: this.distributions },
     )

@@ -11,15 +11,19 @@ const LOOK_MS = 500
  */
 export abstract class BaseMasterDriver {
   protected readonly deps: MasterDeps
-  /** The nodes of the cluster. Drivers outside this repository that extend this class use it by this name. */
-  protected readonly book: ClusterNodes
+  protected readonly clusterNodes: ClusterNodes
   /** Starts a round of distribution at once. Set while that loop runs. */
   protected distributeNow: () => void = () => undefined
 
   constructor(deps: MasterDeps) {
     this.deps = deps
     const former = new FormerSilence(deps.term.snapshot.heard, deps.workDriver)
-    this.book = new ClusterNodes(deps.timings, (info) => former.of(info))
+    this.clusterNodes = new ClusterNodes(deps.timings, (info) => former.of(info))
+  }
+
+  /** @deprecated Use `clusterNodes`. */
+  protected get book(): ClusterNodes {
+    return this.clusterNodes
   }
 
   /** Minimum pause between two rounds, however many nudges arrive, ms. */
@@ -45,7 +49,7 @@ export abstract class BaseMasterDriver {
         const members = await cluster.members()
         // The cluster state has lost the term of a newer master. No node would follow this one.
         if (members.some(({ info }) => info.maxEpoch > term.lease.epoch)) return term.fenced()
-        this.book.update(members, monotonic())
+        this.clusterNodes.update(members, monotonic())
         this.distributeNow()
       },
       { ...this.every(signal), restMs: () => this.restMs, nudges: (nudge) => cluster.watch('nodes', nudge) },

@@ -212,17 +212,17 @@ function isWorker({ role, protocol }: NodeInfo): boolean {
  * cluster state, and count only as far back as this node has been in unbroken contact with it (`ContactStreak`).
  */
 export class FormerSilence {
-  readonly #lastHeard: ReadonlyMap<string, LastHeartbeat>
+  readonly #lastHeartbeats: ReadonlyMap<string, LastHeartbeat>
   readonly #worker: Pick<WorkNodeDriver, 'clusterNow' | 'watchedMs' | 'info'>
 
-  constructor(heard: readonly LastHeartbeat[], worker: Pick<WorkNodeDriver, 'clusterNow' | 'watchedMs' | 'info'>) {
-    this.#lastHeard = new Map(heard.map((each) => [bootKey(each), each]))
+  constructor(heartbeats: readonly LastHeartbeat[], worker: Pick<WorkNodeDriver, 'clusterNow' | 'watchedMs' | 'info'>) {
+    this.#lastHeartbeats = new Map(heartbeats.map((each) => [bootKey(each), each]))
     this.#worker = worker
   }
 
   /** Silence of a node before the term, ms; 0 if it has sent a heartbeat since the term began. */
   of({ id, boot, beat }: Pick<NodeInfo, 'id' | 'boot' | 'beat'>): number {
-    const last = this.#lastHeard.get(bootKey({ nodeId: id, boot }))
+    const last = this.#lastHeartbeats.get(bootKey({ nodeId: id, boot }))
     if (last?.beat !== beat) return 0
     const { watchedMs, info } = this.#worker
     return Math.max(0, Math.min(this.#worker.clusterNow() - last.at - info.clockErrorMs, watchedMs))

@@ -26,7 +26,7 @@ import {
 
 /**
  * Everything that a master knows about a run except the measurements. It is stored as plain JSON, so that the next
- * master can continue, also one of another release: fields keep their names. Only `ActiveRun` changes it.
+ * master can continue: to rename a field, map it in `stored-state.ts`. Only `ActiveRun` changes it.
  */
 export interface ActiveRunState {
   readonly run: Run
@@ -75,7 +75,7 @@ export interface Part extends ShareHolder {
    */
   readonly standing: 'in' | 'joining' | 'leaving' | 'out'
   /** The shares that were assigned to it. */
-  readonly tenures: ShareHolder['tenures']
+  readonly shareAssignments: ShareHolder['shareAssignments']
   /** The share for which it gets ready while joining. */
   readonly asked: Share
   /** When it was asked to get ready, cluster clock, ms. */
@@ -87,7 +87,7 @@ export interface Part extends ShareHolder {
   /** The node's last report on the run. */
   readonly report: WorkReport | null
   /** How far the run was in the node's last heartbeat, ms; null: unknown. States of older releases do not have it. */
-  readonly heardMs?: number | null
+  readonly lastHeartbeatMs?: number | null
   /** Arrivals of the whole run that it may have executed too early, because a lower rate reached it late. */
   readonly executed: number
   /** Number of its last sample that was counted; 0: none. */
@@ -113,7 +113,7 @@ export interface ProfileChange {
   readonly atMs: number
   readonly before: LoadProfile
   /** The first manifests that contained it; null: not written yet. */
-  readonly told: Stamp | null
+  readonly writtenIn: Stamp | null
 }
 
 export interface FreedShare {
@@ -170,13 +170,13 @@ export function partOf({ id, boot, name }: NewNode, share: Share, askedAt: numbe
     boot,
     name,
     standing: 'in',
-    tenures: firstAssignment(share),
+    shareAssignments: firstAssignment(share),
     asked: share,
     askedAt,
     goal: null,
     fromMs: 0,
     report: null,
-    heardMs: null,
+    lastHeartbeatMs: null,
     executed: 0,
     taken: 0,
     lastTaken: false,
@@ -195,7 +195,7 @@ export function joinerOf(
 ): Part {
   const former = parts.filter(({ nodeId }) => nodeId === node.id).length
   const [id, name] = former === 0 ? [node.id, node.name] : [`${node.id}.${former + 1}`, `${node.name} (${former + 1})`]
-  return { ...partOf(node, [], askedAt), id, name, standing: 'joining', tenures: [], asked, goal }
+  return { ...partOf(node, [], askedAt), id, name, standing: 'joining', shareAssignments: [], asked, goal }
 }
 
 /** Time since the start of the run, whole ms; 0 before the start. */
@@ -249,22 +249,22 @@ export function isNews({ report: known }: Part, { epoch, revision, phase, lane, 
 }
 
 /** Whether a node that was given up is alive and has acknowledged that it has no share. */
-export function isBack({ standing, lostAtMs, lastTaken, tenures }: Part, report: WorkReport): boolean {
-  const told = tenures.at(-1)?.told ?? null
+export function isBack({ standing, lostAtMs, lastTaken, shareAssignments }: Part, report: WorkReport): boolean {
+  const writtenIn = shareAssignments.at(-1)?.writtenIn ?? null
   return (
     standing === 'out' &&
     lostAtMs !== null &&
     !lastTaken &&
     !hasProblem(report) &&
     report.phase !== 'stop' &&
-    told !== null &&
-    !isBefore(report, told)
+    writtenIn !== null &&
+    !isBefore(report, writtenIn)
   )
 }
 
 /** Whether a node that executed load and was given up lately may still be alive. */
 export function mayReturn(
-  { standing, lastTaken, isGone, lostAtMs, report, tenures }: Part,
+  { standing, lastTaken, isGone, lostAtMs, report, shareAssignments }: Part,
   elapsedMs: number,
 ): boolean {
   return (
@@ -272,7 +272,7 @@ export function mayReturn(
     !lastTaken &&
     !isGone &&
     lostAtMs !== null &&
-    tenures.length > 0 &&
+    shareAssignments.length > 0 &&
     !hasProblem(report) &&
     elapsedMs - lostAtMs < WAITS_FOR_LOST_MS
   )
@@ -309,8 +309,8 @@ export function awaitsNodes(state: ActiveRunState): boolean {
  * Whether a node that was given up may still follow an older manifest, because the previous master could not write the
  * new one.
  */
-export function mayFollowOldManifest({ standing, lastTaken, tenures }: Part): boolean {
-  return standing === 'out' && !lastTaken && tenures.at(-1)?.sureMs === null
+export function mayFollowOldManifest({ standing, lastTaken, shareAssignments }: Part): boolean {
+  return standing === 'out' && !lastTaken && shareAssignments.at(-1)?.confirmedMs === null
 }
 
 /** Parts whose nodes may be executing load of this run. */
@@ -339,7 +339,7 @@ export function aheadUntil({ load, changes }: ActiveRunState, part: Part, nowMs:
  * load profile. `sentMs`: until this instant, it can have followed the previous one.
  */
 export function executedAhead({ load, changes }: ActiveRunState, part: Part, report: Stamp, sentMs: number): number {
-  if (load.model === 'closed' || part.tenures.length === 0) return part.executed
+  if (load.model === 'closed' || part.shareAssignments.length === 0) return part.executed
   const received = changes.filter((change) => !isReceived(change, part.report) && isReceived(change, report))
   return Math.max(part.executed, executedBy(received, sentMs))
 }
@@ -349,8 +349,8 @@ function executedBy(changes: readonly ProfileChange[], sentMs: number): number {
   return Math.max(0, ...changes.filter(({ atMs }) => sentMs > atMs).map(({ before }) => cumulative(before, sentMs)))
 }
 
-function isReceived({ told }: ProfileChange, report: Stamp | null): boolean {
-  return told !== null && report !== null && !isBefore(report, told)
+function isReceived({ writtenIn }: ProfileChange, report: Stamp | null): boolean {
+  return writtenIn !== null && report !== null && !isBefore(report, writtenIn)
 }
 
 /**

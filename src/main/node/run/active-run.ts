@@ -107,7 +107,7 @@ export class ActiveRun {
       this.#state.parts.push({
         ...joinerOf(this.#state, node, [], null, now),
         standing: 'in',
-        tenures: firstAssignment([]),
+        shareAssignments: firstAssignment([]),
       })
     this.#state.sharers = 0
     this.#changed()
@@ -119,14 +119,14 @@ export class ActiveRun {
     this.#state.sharers = parts.length
     parts.forEach((part, index) => {
       const share = shares[index] ?? []
-      if (!isSame(share, latestShare(part))) this.#set(part, { tenures: firstAssignment(share) })
+      if (!isSame(share, latestShare(part))) this.#set(part, { shareAssignments: firstAssignment(share) })
     })
   }
 
   /** Lets the run begin without a late node, which joins with its intended share when it is ready. */
   postpone(part: Part, now: number): void {
     const goal = fractionOf(part)
-    this.#set(part, { standing: 'joining', asked: latestShare(part), goal, tenures: [], askedAt: now })
+    this.#set(part, { standing: 'joining', asked: latestShare(part), goal, shareAssignments: [], askedAt: now })
     this.#report(0, 'node-lost', { node: part.name, share: goal }, msg('node.joinsLater'))
     this.#changed()
   }
@@ -151,8 +151,8 @@ export class ActiveRun {
     this.#startAt(startAt)
     const fromMs = elapsedOf(this.#state, now) + leadMs
     for (const part of this.#state.parts)
-      if (part.tenures.every(({ told }) => told === null))
-        this.#set(part, { tenures: part.tenures.map((each) => ({ ...each, fromMs })) })
+      if (part.shareAssignments.every(({ writtenIn }) => writtenIn === null))
+        this.#set(part, { shareAssignments: part.shareAssignments.map((each) => ({ ...each, fromMs })) })
     this.#changed()
     return true
   }
@@ -176,7 +176,7 @@ export class ActiveRun {
       const atMs = elapsedOf(state, now) + leadMs
       const before = withPastSummedUp(load.profile, load.warmupMs, settledMs)
       state.load = { ...load, profile: withRate(before, atMs, rate) }
-      state.changes = [...state.changes, { atMs, before, told: null }].slice(-KEPT_CHANGES)
+      state.changes = [...state.changes, { atMs, before, writtenIn: null }].slice(-KEPT_CHANGES)
       state.order = { kind: 'rate', toRate: rate, revision: null }
       this.#stage(atMs, 'rate-changed', { from: rateAt(before, atMs), to: rate })
     }
@@ -250,10 +250,10 @@ export class ActiveRun {
   /** To be called when the manifests of this stamp are in force: adds the events of their changes. */
   written(stamp: Stamp): void {
     const state = this.#state
-    for (const part of state.parts) this.#set(part, { tenures: asWritten(part, stamp) })
+    for (const part of state.parts) this.#set(part, { shareAssignments: asWritten(part, stamp) })
     if (state.order?.revision === null) state.order = { ...state.order, revision: stamp.revision }
-    if (state.changes.some(({ told }) => told === null))
-      state.changes = state.changes.map((change) => ({ ...change, told: change.told ?? stamp }))
+    if (state.changes.some(({ writtenIn }) => writtenIn === null))
+      state.changes = state.changes.map((change) => ({ ...change, writtenIn: change.writtenIn ?? stamp }))
     if (state.staged.length === 0) return
     state.events = [...state.events, ...state.staged]
     state.staged = []
@@ -270,14 +270,16 @@ export class ActiveRun {
     }
     // Right after a sleep, a node does not know how far the run is, but it may go on.
     const { elapsedMs } = report
-    this.#set(part, { heardMs: elapsedMs === undefined ? null : Math.max(part.heardMs ?? 0, elapsedMs) })
+    this.#set(part, {
+      lastHeartbeatMs: elapsedMs === undefined ? null : Math.max(part.lastHeartbeatMs ?? 0, elapsedMs),
+    })
     if (!hasBegun(this.#state) || this.#state.phase === 'prepare') return
     this.#acknowledge(part, report, nowMs)
     if (isBack(part, report) && !this.#isOverdue(now)) this.#regain(part, nowMs)
   }
 
   #acknowledge(part: Part, stamp: Stamp, nowMs: number): void {
-    this.#set(part, { tenures: asAcknowledged(part, stamp, this.#aheadUntil(part, nowMs), nowMs) })
+    this.#set(part, { shareAssignments: asAcknowledged(part, stamp, this.#aheadUntil(part, nowMs), nowMs) })
   }
 
   #aheadUntil(part: Part, nowMs: number): number {
@@ -285,8 +287,8 @@ export class ActiveRun {
   }
 
   /** Until when the node may have sent load since its last heartbeat, ms of the run. */
-  #sentUntil({ heardMs }: Part, nowMs: number): number {
-    return Math.min(nowMs, (heardMs ?? Infinity) + this.#runLeaseMs)
+  #sentUntil({ lastHeartbeatMs }: Part, nowMs: number): number {
+    return Math.min(nowMs, (lastHeartbeatMs ?? Infinity) + this.#runLeaseMs)
   }
 
   countSample(part: Part, seq: number): void {
@@ -344,7 +346,7 @@ export class ActiveRun {
   }
 
   #takeShare(part: Part, atMs: number): void {
-    this.#set(part, { tenures: asGivenUp(part, atMs, this.#aheadUntil(part, atMs)) })
+    this.#set(part, { shareAssignments: asGivenUp(part, atMs, this.#aheadUntil(part, atMs)) })
   }
 
   /** Takes back a node that was given up and is alive. It has no share at first. */
@@ -387,10 +389,10 @@ export class ActiveRun {
   forgetPastShares(now: number): void {
     const nowMs = elapsedOf(this.#state, now)
     for (const part of this.#state.parts) {
-      const told = part.tenures.at(-1)?.told ?? null
+      const writtenIn = part.shareAssignments.at(-1)?.writtenIn ?? null
       // A node that sent its final sample must have received its last manifest, even if no acknowledgement arrives.
-      if (part.lastTaken && part.standing !== 'in' && told !== null) this.#acknowledge(part, told, nowMs)
-      this.#set(part, { tenures: withoutPast(part, nowMs) })
+      if (part.lastTaken && part.standing !== 'in' && writtenIn !== null) this.#acknowledge(part, writtenIn, nowMs)
+      this.#set(part, { shareAssignments: withoutPast(part, nowMs) })
     }
   }
 
@@ -401,7 +403,7 @@ export class ActiveRun {
     for (const { index, share, fromMs } of changes) {
       const part = parts[index]!
       const before = latestShare(part)
-      this.#set(part, { tenures: withShare(part, share, fromMs) })
+      this.#set(part, { shareAssignments: withShare(part, share, fromMs) })
       if (part.standing === 'joining') {
         this.#set(part, { standing: 'in', fromMs })
         this.#stage(fromMs, 'node-joined', { node: part.name, share: fractionOf(part) })
@@ -538,7 +540,7 @@ function phaseOf({ phase, stopAtMs }: ActiveRunState, part: Part): Pick<Assignme
     case 'leaving':
       return { phase: 'stop', stopAtMs: latestFromMs(part) + AFTER_LAST_MS }
     case 'out':
-      return part.lostAtMs === null || part.tenures.length === 0 || phase === 'prepare'
+      return part.lostAtMs === null || part.shareAssignments.length === 0 || phase === 'prepare'
         ? { phase: 'stop', stopAtMs: 0 }
         : { phase, stopAtMs }
     default:
@@ -548,8 +550,8 @@ function phaseOf({ phase, stopAtMs }: ActiveRunState, part: Part): Pick<Assignme
 
 /** The part as it will be when its node has been removed from the cluster. */
 function withoutShare({ phase }: ActiveRunState, part: Part): Part {
-  const last = { share: [], fromMs: latestFromMs(part), sureMs: null, told: null }
-  return { ...part, standing: 'out', lostAtMs: 0, tenures: phase === 'prepare' ? [] : [last] }
+  const last = { share: [], fromMs: latestFromMs(part), confirmedMs: null, writtenIn: null }
+  return { ...part, standing: 'out', lostAtMs: 0, shareAssignments: phase === 'prepare' ? [] : [last] }
 }
 
 function failedBy({ report }: Part): Outcome {

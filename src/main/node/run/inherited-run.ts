@@ -47,10 +47,12 @@ function followManifests(active: Draft, manifests: readonly Manifest[]): void {
   if (active.order !== null) active.order = { ...active.order, revision: null }
   for (const part of active.parts) {
     if (joinsUnwritten(part)) part.standing = 'joining'
-    part.tenures = part.tenures.filter((tenure) => tenure.told !== null)
+    part.shareAssignments = part.shareAssignments.filter((assignment) => assignment.writtenIn !== null)
   }
   if (written.length === 0)
-    return active.parts.every(({ tenures }) => tenures.length === 0) ? backToPreparation(active) : undefined
+    return active.parts.every(({ shareAssignments }) => shareAssignments.length === 0)
+      ? backToPreparation(active)
+      : undefined
   const known = new Map(active.parts.map((part) => [bootKey(part), part]))
   inheritCommands(active, written, known)
   for (const each of written) inheritPart(active, each, known.get(bootKey(each)))
@@ -62,8 +64,12 @@ type Part = Draft['parts'][number]
 /**
  * Whether a joining node was given its first share in the saved state only. In the manifests it is still getting ready.
  */
-function joinsUnwritten({ standing, tenures }: Part): boolean {
-  return standing === 'in' && tenures.length > 0 && tenures.every(({ told, fromMs }) => told === null && fromMs > 0)
+function joinsUnwritten({ standing, shareAssignments }: Part): boolean {
+  return (
+    standing === 'in' &&
+    shareAssignments.length > 0 &&
+    shareAssignments.every(({ writtenIn, fromMs }) => writtenIn === null && fromMs > 0)
+  )
 }
 
 /**
@@ -77,18 +83,20 @@ function inheritLeavings(active: Draft, manifests: readonly Manifest[]): void {
       .map((manifest) => [bootKey(manifest), manifest]),
   )
   for (const part of active.parts) {
-    const [manifest, told] = [silent.get(bootKey(part)), part.tenures.at(-1)?.told ?? null]
+    const [manifest, writtenIn] = [silent.get(bootKey(part)), part.shareAssignments.at(-1)?.writtenIn ?? null]
     if (
       (part.standing !== 'in' && part.standing !== 'leaving') ||
       manifest === undefined ||
-      told === null ||
-      isBefore(manifest, told)
+      writtenIn === null ||
+      isBefore(manifest, writtenIn)
     )
       continue
     Object.assign(part, {
       standing: 'leaving',
       goal: null,
-      tenures: [{ share: [], fromMs: 0, sureMs: 0, told: { epoch: manifest.epoch, revision: manifest.revision } }],
+      shareAssignments: [
+        { share: [], fromMs: 0, confirmedMs: 0, writtenIn: { epoch: manifest.epoch, revision: manifest.revision } },
+      ],
     })
   }
 }
@@ -99,18 +107,18 @@ function inheritLeavings(active: Draft, manifests: readonly Manifest[]): void {
 function inheritChanges(active: Draft, newest: WrittenAssignment | undefined): void {
   const isWritten = newest !== undefined && JSON.stringify(newest.load) === JSON.stringify(active.load)
   if (isWritten) {
-    active.changes = active.changes.map((change) => ({ ...change, told: change.told ?? newest.stamp }))
+    active.changes = active.changes.map((change) => ({ ...change, writtenIn: change.writtenIn ?? newest.stamp }))
     active.events = [...active.events, ...active.staged.filter(({ kind }) => kind === 'rate-changed')]
   }
   active.staged = []
-  active.changes = active.changes.filter(({ told }) => told !== null)
+  active.changes = active.changes.filter(({ writtenIn }) => writtenIn !== null)
 }
 
 /** Goes back to before the start, because no manifest of this run was ever written. */
 function backToPreparation(active: Draft): void {
   for (const part of active.parts)
     if (part.standing === 'in' || part.standing === 'joining')
-      Object.assign(part, { standing: 'in', tenures: firstAssignment(part.asked) })
+      Object.assign(part, { standing: 'in', shareAssignments: firstAssignment(part.asked) })
   if (active.phase === 'run')
     Object.assign(active, { phase: 'prepare', startAt: 0, order: { kind: 'start', revision: null } })
 }
@@ -148,7 +156,7 @@ function isLeaving({ phase, share }: Assignment): boolean {
 }
 
 /** Adds commands that were written to the manifests, but not saved by the previous master. */
-function noteUnsaved(active: Draft, before: ActiveRunState, told: Stamp): void {
+function noteUnsaved(active: Draft, before: ActiveRunState, writtenIn: Stamp): void {
   if (active.phase === 'prepare') active.order = { kind: 'start', revision: null }
   else if (active.phase === 'stop') active.order = { kind: 'stop', revision: null }
   else if (active.order?.kind === 'stop') active.order = null
@@ -166,7 +174,7 @@ function noteUnsaved(active: Draft, before: ActiveRunState, told: Stamp): void {
   active.order ??= { kind: 'rate', toRate: to, revision: null }
   active.wantedRate = to
   const atMs = profileDuration(active.load.profile) - (active.load.profile.pieces.at(-1)?.durationMs ?? 0)
-  active.changes = [...active.changes, { atMs, before: before.load.profile, told }]
+  active.changes = [...active.changes, { atMs, before: before.load.profile, writtenIn }]
   addEvent(active, atMs, 'rate-changed', { from, to })
 }
 
@@ -186,26 +194,26 @@ function inheritPart(active: Draft, written: WrittenAssignment, known: Part | un
     )
   if (known === undefined) active.parts.push(part)
   if (!hasBegun(active)) {
-    if (part.standing === 'in') part.tenures = firstAssignment(written.share, written.stamp)
+    if (part.standing === 'in') part.shareAssignments = firstAssignment(written.share, written.stamp)
     return
   }
   if (written.phase === 'prepare') return
   if (part.standing === 'joining') Object.assign(part, { standing: 'in', fromMs: written.shareFromMs })
   if (part.standing === 'in' && written.phase === 'stop' && active.phase === 'run') part.standing = 'leaving'
   if (!isKnown(part, written))
-    part.tenures = fromManifest(written.share, written.former ?? [], written.shareFromMs, written.stamp)
+    part.shareAssignments = fromManifest(written.share, written.former ?? [], written.shareFromMs, written.stamp)
 }
 
 /**
  * Whether the saved state contains the share of this manifest. It is then kept, because it also says whether the node still
  * executes an older share.
  */
-function isKnown({ tenures }: Part, { share, shareFromMs, stamp }: WrittenAssignment): boolean {
-  const last = tenures.at(-1)
+function isKnown({ shareAssignments }: Part, { share, shareFromMs, stamp }: WrittenAssignment): boolean {
+  const last = shareAssignments.at(-1)
   return (
     last !== undefined &&
-    last.told !== null &&
-    !isBefore(stamp, last.told) &&
+    last.writtenIn !== null &&
+    !isBefore(stamp, last.writtenIn) &&
     last.fromMs === shareFromMs &&
     isSame(last.share, share)
   )

@@ -19,6 +19,7 @@ import { RunReports } from './run-reports.ts'
 import { RunResults, type Result, type SavedResults } from './run-results.ts'
 import { RunShares } from './run-shares.ts'
 import { prepareStart } from './run-start.ts'
+import { fromStored, toStored, type StoredState } from './stored-state.ts'
 import type { ScenarioRun } from './whole-run.ts'
 
 /**
@@ -29,7 +30,7 @@ const RECEIVED_WITHIN_MS = 30_000
 
 /** What the master saves of a run each second. Fields keep their names, also for masters of another release. */
 interface SavedRun extends RunState, SavedResults {
-  active: ActiveRunState
+  active: StoredState
   /** Cluster clock, ms. */
   savedAt: number
   /** Only of a scenario run that has ended, for the run of the whole. */
@@ -80,7 +81,7 @@ export class RunManager implements ScenarioRun {
     const saved = JSON.parse(state) as SavedRun
     if (saved.active.run.endedAt !== null) return null
     const { workDriver, term } = deps
-    const active = inheritRun(saved.active, saved.savedAt, term.snapshot.manifests, {
+    const active = inheritRun(fromStored(saved.active), saved.savedAt, term.snapshot.manifests, {
       now: workDriver.clusterNow(),
       node: workDriver.info.name,
       epoch: term.lease.epoch,
@@ -281,7 +282,7 @@ export class RunManager implements ScenarioRun {
       ...this.#stateWithoutResults(),
       ...latestEvents(this.#events),
       ...this.#results.save(),
-      active: this.run.state,
+      active: toStored(this.run.state),
       savedAt: this.#deps.workDriver.clusterNow(),
       ...(this.scenario === '' || this.#final === null ? {} : { summary: this.#final.summary }),
     }

@@ -161,8 +161,9 @@ function isQuiet({ freed, deficit, parts }: ActiveRunState): boolean {
     freed.length === 0 &&
     deficit === 0 &&
     parts.every(
-      ({ standing, tenures }) =>
-        standing === 'out' || (standing === 'in' && tenures.length === 1 && tenures[0]!.sureMs !== null),
+      ({ standing, shareAssignments }) =>
+        standing === 'out' ||
+        (standing === 'in' && shareAssignments.length === 1 && shareAssignments[0]!.confirmedMs !== null),
     )
   )
 }
@@ -170,7 +171,7 @@ function isQuiet({ freed, deficit, parts }: ActiveRunState): boolean {
 /** Whether a node has a share or could get one at once. */
 function canHaveShare(part: Part): boolean {
   // Arrivals that a lost node has executed too early must not be given to others.
-  if (part.standing === 'out') return part.tenures.length > 1
+  if (part.standing === 'out') return part.shareAssignments.length > 1
   return part.standing !== 'joining' || isReady(part)
 }
 
@@ -182,7 +183,7 @@ function sharersOf(parts: readonly Part[], state: ActiveRunState, round: Round):
   return parts.map((part, index) => {
     const node = nodes[index] ?? null
     return {
-      tenures: part.tenures,
+      shareAssignments: part.shareAssignments,
       goal: part.goal,
       ...limitsOf(part, node, usable.has(bootKey(part)), state, round),
       weight: node === null ? 0 : (weights.get(node) ?? 0),

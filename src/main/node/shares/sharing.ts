@@ -122,9 +122,15 @@ function grown(sharers: readonly Sharer[], meant: readonly Share[], moment: Mome
  * that each node gets one change for all pieces together.
  */
 function instantsOf(sharers: readonly Sharer[], { soonMs }: Moment): number[] {
-  if (sharers.some(({ tenures }) => tenures.some(({ sureMs, fromMs }) => sureMs === null && fromMs > soonMs)))
+  if (
+    sharers.some(({ shareAssignments }) =>
+      shareAssignments.some(({ confirmedMs, fromMs }) => confirmedMs === null && fromMs > soonMs),
+    )
+  )
     return [soonMs]
-  const last = Math.max(...sharers.flatMap(({ tenures }) => tenures.map(({ sureMs }) => sureMs ?? 0)))
+  const last = Math.max(
+    ...sharers.flatMap(({ shareAssignments }) => shareAssignments.map(({ confirmedMs }) => confirmedMs ?? 0)),
+  )
   return last > soonMs ? [soonMs, last] : [soonMs]
 }
 

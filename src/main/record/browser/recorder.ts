@@ -104,8 +104,8 @@ export class Recorder {
     on('Target.attachedToTarget', (event: { sessionId: string; targetInfo: { type: string } }) => this.#attach(event))
     on('Runtime.bindingCalled', ({ name, payload }: { name: string; payload: string }) => {
       if (name !== BINDING) return
-      const told = record(JSON.parse(payload))
-      if (!this.#forms.add(told)) this.#typed.push(told)
+      const message = record(JSON.parse(payload))
+      if (!this.#forms.add(message)) this.#typed.push(message)
     })
     // Older sites ask for names in such dialogs.
     on('Page.javascriptDialogClosed', ({ result, userInput }: { result: boolean; userInput: string }) => {

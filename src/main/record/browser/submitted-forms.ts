@@ -21,7 +21,7 @@ export class SubmittedForms {
   /** Content in Base64. */
   readonly #files = new Map<string, string>()
 
-  /** @param told by a page. Returns false if it is something else. */
+  /** Takes a message of a page. Returns false if it is about neither a form nor a file. */
   add({ at, file, data, fields }: Foreign): boolean {
     if (typeof file === 'string') this.#files.set(file, text(data) ?? '')
     else if (fields !== undefined) this.#forms.push({ at: number(at) ?? 0, fields: list(fields).map(record) })

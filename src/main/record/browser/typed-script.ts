@@ -13,7 +13,7 @@ export const TYPED_SCRIPT: string = `(() => {
     if (!fields.has(field)) fields.set(field, performance.timeOrigin + ' ' + Math.random())
     return fields.get(field)
   }
-  const tell = (event) => {
+  const report = (event) => {
     let field = event.composedPath()[0]
     if (field.nodeType !== 1) field = field.parentElement
     if (!event.isTrusted || /^(?:checkbox|radio|file|submit|button)$/.test(field.type ?? '') || field.tagName === 'SELECT') return
@@ -34,8 +34,8 @@ export const TYPED_SCRIPT: string = `(() => {
       typeof value === 'string' ? { name, value } : { name, file: nameOf(value), filename: value.name, type: value.type || 'application/octet-stream' })
     if (fields.some(({ file }) => file !== undefined)) globalThis.${BINDING}(JSON.stringify({ at: Date.now(), fields }))
   }
-  addEventListener('input', tell, true)
-  addEventListener('change', tell, true)
+  addEventListener('input', report, true)
+  addEventListener('change', report, true)
   addEventListener('change', readFiles, true)
   addEventListener('formdata', tellForm, true)
 })()`

@@ -26,7 +26,7 @@ export class EventConnection {
   readonly #stateListeners = new Set<(state: Connection) => void>()
   #stream: EventStream | undefined
   #state: Connection = 'open'
-  #heardAt = 0
+  #receivedAt = 0
 
   /** @param probe sends any command; resolves with the status of the response, rejects without a response. */
   constructor(open: () => EventStream, probe: () => Promise<number>) {
@@ -52,27 +52,27 @@ export class EventConnection {
   #start(): void {
     this.#connect()
     setInterval(() => {
-      if (this.#state === 'open' && Date.now() - this.#heardAt > SILENT_MS) this.#replace()
+      if (this.#state === 'open' && Date.now() - this.#receivedAt > SILENT_MS) this.#replace()
     }, CHECK_MS)
   }
 
   #connect(): void {
     const stream = this.#open()
     this.#stream = stream
-    this.#heardAt = Date.now()
+    this.#receivedAt = Date.now()
     stream.addEventListener('open', () => this.#setState('open'))
     stream.addEventListener('error', () => {
       if (stream !== this.#stream) return
       if (stream.readyState === CLOSED) this.#replace()
       else this.#setState('lost')
     })
-    stream.addEventListener('alive', () => (this.#heardAt = Date.now()))
+    stream.addEventListener('alive', () => (this.#receivedAt = Date.now()))
     for (const name of this.#listeners.keys()) this.#forward(stream, name)
   }
 
   #forward(stream: EventStream, name: string): void {
     stream.addEventListener(name, ({ data }) => {
-      this.#heardAt = Date.now()
+      this.#receivedAt = Date.now()
       this.#emit(name, data)
     })
   }
@@ -100,7 +100,7 @@ export class EventConnection {
   }
 
   #setState(state: Connection): void {
-    if (state === 'open') this.#heardAt = Date.now()
+    if (state === 'open') this.#receivedAt = Date.now()
     if (state === this.#state) return
     this.#state = state
     for (const listener of this.#stateListeners) listener(state)

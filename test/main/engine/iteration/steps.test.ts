@@ -58,7 +58,7 @@ function shopping(url: string): Record<string, unknown>[] {
 
 describe.concurrent('a task with the steps login, list and order', () => {
   it('authenticates with the token of the login from then on', async () => {
-    const { url, book } = await shop()
+    const { url, counts } = await shop()
     const steps = shopping(url).map((step) => {
       const { headers: { authorization: _, ...headers } = {}, ...request } = step['request'] as {
         headers?: Record<string, string>
@@ -71,7 +71,7 @@ describe.concurrent('a task with the steps login, list and order', () => {
       data: users(6),
       auth: { type: 'bearer', token: '{{step.token}}' },
     })
-    expect([run.aggregate.errors(), book.mixed]).toEqual([[], []])
+    expect([run.aggregate.errors(), counts.mixed]).toEqual([[], []])
     expect(run.aggregate.ledger()).toMatchObject({ completed: 6 })
   })
 
@@ -83,19 +83,19 @@ describe.concurrent('a task with the steps login, list and order', () => {
   ])(
     'uses each data row once, never mixes extracted values and counts every request, over %s',
     async (_, protocol, transport, lane) => {
-      const { url, book } = await shop(protocol)
+      const { url, counts } = await shop(protocol)
       const run = await runFlow(
         { load: { rate: 120, duration: '500ms', connections: 20 }, steps: shopping(url), data: users(60), transport },
         { threads: 2 },
       )
       expect(run.lane.lane).toBe(lane)
-      expect(book.mixed).toEqual([])
+      expect(counts.mixed).toEqual([])
       expect(run.aggregate.errors()).toEqual([])
       expect(run.aggregate.ledger()).toMatchObject({ planned: 60, started: 60, completed: 60, failed: 0 })
       expect(run.aggregate.sent().requests).toBe(180)
-      expect(book.requests).toBe(180)
-      expect([...book.logins.values()].every((count) => count === 1)).toBe(true)
-      expect([...book.orders.values()]).toEqual(Array.from({ length: 60 }, () => 1))
+      expect(counts.requests).toBe(180)
+      expect([...counts.logins.values()].every((count) => count === 1)).toBe(true)
+      expect([...counts.orders.values()]).toEqual(Array.from({ length: 60 }, () => 1))
       expect(run.aggregate.statusCodes()).toEqual({ 200: 120, 201: 60 })
       expect(run.aggregate.steps().map(({ name, requests, failed }) => [name, requests, failed])).toEqual([
         ['login', 60, 0],
@@ -107,14 +107,14 @@ describe.concurrent('a task with the steps login, list and order', () => {
   )
 
   it('uses at most one connection per virtual user', async () => {
-    const { url, book } = await shop()
+    const { url, counts } = await shop()
     const { aggregate, samples } = await runFlow({
       load: { connections: 5, requests: 60 },
       steps: shopping(url),
       data: users(60),
     })
     expect(aggregate.ledger()).toMatchObject({ completed: 60, failed: 0 })
-    expect(book.orders.size).toBe(60)
+    expect(counts.orders.size).toBe(60)
     expect(Math.max(...samples.map(({ connections }) => connections))).toBeLessThanOrEqual(5)
   })
 
@@ -149,13 +149,13 @@ describe.concurrent('step failures', () => {
   })
 
   it('an error status ends the iteration, and the error contains the name of the step', async () => {
-    const { url, book } = await shop()
+    const { url, counts } = await shop()
     const { aggregate } = await runFlow({
       load: { rate: 80, duration: '500ms' },
       steps: [at(url, 200), at(url, 503), at(url, 201)],
     })
     expect(aggregate.ledger()).toMatchObject({ planned: 40, completed: 40, failed: 40 })
-    expect(book.requests).toBe(80)
+    expect(counts.requests).toBe(80)
     expect(aggregate.errors()).toMatchObject([
       {
         kind: 'check',
@@ -173,7 +173,7 @@ describe.concurrent('step failures', () => {
   })
 
   it('a failed step does not fail the iteration with onFailure "continue"', async () => {
-    const { url, book } = await shop()
+    const { url, counts } = await shop()
     const { aggregate } = await runFlow({
       load: { rate: 80, duration: '500ms' },
       steps: [at(url, 500, { onFailure: 'continue' }), at(url, 200)],
@@ -183,11 +183,11 @@ describe.concurrent('step failures', () => {
       [40, 40],
       [40, 0],
     ])
-    expect(book.requests).toBe(80)
+    expect(counts.requests).toBe(80)
   })
 
   it('a step fails when it extracts nothing, and later steps that need the value are not sent', async () => {
-    const { url, book } = await shop()
+    const { url, counts } = await shop()
     const steps = [
       at(url, 200, { extract: { id: '$.id' }, onFailure: 'continue' }),
       { name: 'use', request: { url: `${url}/status?of=200&id={{step.id}}` } },
@@ -198,11 +198,11 @@ describe.concurrent('step failures', () => {
       ['check', 'use: not sent: step.id has no value', 20],
     ])
     expect(aggregate.ledger()).toMatchObject({ completed: 20, failed: 20 })
-    expect(book.requests).toBe(20)
+    expect(counts.requests).toBe(20)
   })
 
   it('a step can keep the value of an earlier one when it extracts nothing', async () => {
-    const { url, book } = await shop()
+    const { url, counts } = await shop()
     const steps = [
       at(url, 200, { extract: { number: 'status' } }),
       at(url, 201, { extract: { number: '$.id or keep', none: '$.id or keep' } }),
@@ -211,11 +211,11 @@ describe.concurrent('step failures', () => {
     ]
     const { aggregate } = await runFlow({ load: { rate: 40, duration: '500ms' }, steps })
     expect(aggregate.errors()).toMatchObject([{ message: 'miss: not sent: step.none has no value', count: 20 }])
-    expect(book.requests).toBe(60)
+    expect(counts.requests).toBe(60)
   })
 
   it('a step fails when its server cannot be reached', async () => {
-    const { url, book } = await shop()
+    const { url, counts } = await shop()
     const silent = await holdRefusingPort()
     stops.push(silent.release)
     const { aggregate } = await runFlow({
@@ -225,7 +225,7 @@ describe.concurrent('step failures', () => {
     expect(aggregate.errors()).toMatchObject([{ kind: 'refused', count: 20 }])
     expect(aggregate.errors()[0]!.message).toMatch(/^gone: /)
     expect(aggregate.ledger()).toMatchObject({ started: 20, completed: 20, failed: 20 })
-    expect(book.requests).toBe(20)
+    expect(counts.requests).toBe(20)
   })
 })
 
@@ -248,14 +248,14 @@ describe.concurrent('steps', () => {
   })
 
   it('send a cookie from a redirect to its target and with later steps', async () => {
-    const { url, book } = await shop()
+    const { url, counts } = await shop()
     const steps = [
       { name: 'form', request: { url: `${url}/form?user=ada` }, checks: ['$.user == "ada"'] },
       { name: 'again', request: { url: `${url}/welcome` } },
     ]
     const { aggregate } = await runFlow({ load: { rate: 40, duration: '500ms' }, steps, transport: { follow: true } })
     expect(aggregate.errors()).toEqual([])
-    expect(book.mixed).toEqual([])
+    expect(counts.mixed).toEqual([])
     expect(aggregate.sent().requests).toBe(60)
     expect(aggregate.steps().map(({ requests }) => requests)).toEqual([20, 20])
   })
@@ -272,7 +272,7 @@ describe.concurrent('steps', () => {
   })
 
   it('do not send cookies back when cookies are switched off', async () => {
-    const { url, book } = await shop()
+    const { url, counts } = await shop()
     const { aggregate } = await runFlow({
       load: { rate: 20, duration: '500ms' },
       cookies: false,
@@ -282,7 +282,7 @@ describe.concurrent('steps', () => {
       ],
     })
     expect(aggregate.ledger()).toMatchObject({ completed: 10, failed: 10 })
-    expect(book.mixed).toHaveLength(10)
+    expect(counts.mixed).toHaveLength(10)
   })
 
   it('use a separate lane for each target', async () => {
@@ -297,7 +297,7 @@ describe.concurrent('steps', () => {
       reason: 'plain HTTP/1.1 request; http2 for the other targets: the server supports HTTP/2',
     })
     expect(aggregate.ledger()).toMatchObject({ completed: 50, failed: 0 })
-    expect([plain.book.requests, secure.book.requests]).toEqual([50, 50])
+    expect([plain.counts.requests, secure.counts.requests]).toEqual([50, 50])
   })
 
   it('are chosen by weight, with the same choice on one and on two threads', async () => {

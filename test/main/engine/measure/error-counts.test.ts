@@ -3,20 +3,20 @@ import { ErrorCounts, SampleQuota } from '../../../../src/main/engine/measure/ta
 
 describe('ErrorCounts', () => {
   it('counts by kind, status and message, most frequent first', () => {
-    const book = new ErrorCounts()
-    book.count('timeout', 0, 'no response')
-    for (let i = 0; i < 3; i++) book.count('check', 503, '503 Service Unavailable')
-    expect(book.drain()).toEqual([
+    const counts = new ErrorCounts()
+    counts.count('timeout', 0, 'no response')
+    for (let i = 0; i < 3; i++) counts.count('check', 503, '503 Service Unavailable')
+    expect(counts.drain()).toEqual([
       { kind: 'check', status: 503, message: '503 Service Unavailable', count: 3 },
       { kind: 'timeout', status: 0, message: 'no response', count: 1 },
     ])
-    expect(book.drain()).toEqual([])
+    expect(counts.drain()).toEqual([])
   })
 
   it('limits the number of groups when every failure has a different message, without losing a count', () => {
-    const book = new ErrorCounts()
-    for (let i = 0; i < 10_000; i++) book.count('other', 0, `message ${i}`)
-    const groups = book.drain()
+    const counts = new ErrorCounts()
+    for (let i = 0; i < 10_000; i++) counts.count('other', 0, `message ${i}`)
+    const groups = counts.drain()
     expect(groups.length).toBeLessThan(60)
     expect(groups.reduce((sum, { count }) => sum + count, 0)).toBe(10_000)
   })

@@ -12,11 +12,11 @@ function keeperOf(lifetimeMs: number | null) {
     if (server.failure !== null) throw server.failure
     return { text: `token ${asked.length}`, lifetimeMs: server.lifetimeMs }
   }
-  const told: string[] = []
+  const reported: string[] = []
   const keeper = new TokenRenewer({ fetch, timers })
   keeper.watch(
-    (text) => told.push(text),
-    (error) => told.push(error.message),
+    (text) => reported.push(text),
+    (error) => reported.push(error.message),
   )
   const until = async (at: number): Promise<void> => {
     // Completes each request before the clock continues.
@@ -26,19 +26,19 @@ function keeperOf(lifetimeMs: number | null) {
     }
     timers.advanceTo(at)
   }
-  return { keeper, asked, told, server, until, timers }
+  return { keeper, asked, reported, server, until, timers }
 }
 
 describe('renewing an access token', () => {
   it('starts one minute before the token expires, each time', async () => {
-    const { keeper, asked, told, until } = keeperOf(3_600_000)
+    const { keeper, asked, reported, until } = keeperOf(3_600_000)
     await keeper.begin()
     expect(keeper.text).toBe('token 1')
     await until(3_539_999)
-    expect(told).toEqual([])
+    expect(reported).toEqual([])
     await until(8_000_000)
     expect(asked).toEqual([0, 3_540_000, 7_080_000])
-    expect(told).toEqual(['token 2', 'token 3'])
+    expect(reported).toEqual(['token 2', 'token 3'])
     expect(keeper.text).toBe('token 3')
   })
 
@@ -50,17 +50,17 @@ describe('renewing an access token', () => {
   })
 
   it('is repeated until the token expires, and only then reported as failed', async () => {
-    const { keeper, asked, told, server, until } = keeperOf(10_000)
+    const { keeper, asked, reported, server, until } = keeperOf(10_000)
     await keeper.begin()
     server.failure = new Error('no')
     await until(9_000)
-    expect([asked, told]).toEqual([[0, 7_500, 8_500], []])
+    expect([asked, reported]).toEqual([[0, 7_500, 8_500], []])
     server.failure = null
     await until(9_600)
-    expect(told).toEqual(['token 4'])
+    expect(reported).toEqual(['token 4'])
     server.failure = new Error('no')
     await until(60_000)
-    expect(told).toEqual(['token 4', 'no'])
+    expect(reported).toEqual(['token 4', 'no'])
     expect(asked.at(-1)).toBe(19_500)
   })
 

@@ -122,11 +122,11 @@ describe('a rate change', () => {
         fc.double({ min: 0, max: 1, noNaN: true }),
         rate(),
         fc.double({ min: 0, max: 1, noNaN: true }),
-        (profile, part, to, heard) => {
+        (profile, part, to, received) => {
           const at = part * profileDuration(profile)
           const changed = withRate(profile, at, to)
           const schedule = create(profile)
-          const taken = takeUntil(schedule, at * heard)
+          const taken = takeUntil(schedule, at * received)
           schedule.setProfile(changed)
           const all = [...taken, ...takeUntil(schedule, Infinity)]
           expect(all).toHaveLength(plannedTotal(changed))

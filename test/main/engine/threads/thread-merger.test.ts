@@ -9,13 +9,13 @@ const VITALS = { windowMs: 1000, cpuPercent: 10, busyPercent: 20, loopLagMs: 1, 
 function secondOf(
   second: number,
   change: Partial<ThreadSecond> = {},
-  fill: (book: LiveTally) => void = () => {},
+  fill: (tally: LiveTally) => void = () => {},
 ): ThreadSecond {
-  const book = new LiveTally(1)
-  fill(book)
+  const tally = new LiveTally(1)
+  fill(tally)
   return {
     second,
-    tally: book.drain(),
+    tally: tally.drain(),
     warmup: null,
     inFlight: 1,
     queued: 2,
@@ -70,12 +70,12 @@ describe('ThreadMerger', () => {
 
   it('adds counts and merges histograms', () => {
     const merger = new ThreadMerger('run', 2, () => 0)
-    const fill = (us: number) => (book: LiveTally) => {
-      book.planned = book.started = book.completed = 1
-      book.statuses[200] = 1
-      book.checksPassed[0] = 1
-      book.errors.count('timeout', 0, 'no response')
-      book.response.record(us)
+    const fill = (us: number) => (tally: LiveTally) => {
+      tally.planned = tally.started = tally.completed = 1
+      tally.statuses[200] = 1
+      tally.checksPassed[0] = 1
+      tally.errors.count('timeout', 0, 'no response')
+      tally.response.record(us)
     }
     merger.add(0, secondOf(0, {}, fill(1000)))
     const [{ tally }] = merger.add(1, secondOf(0, {}, fill(5000))) as [Awaited<ReturnType<typeof merger.add>>[number]]

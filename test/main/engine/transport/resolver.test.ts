@@ -10,8 +10,8 @@ type Answer = (error: NodeJS.ErrnoException | null, addresses: string[]) => void
 class Bench {
   now = 0
   readonly asked: Answer[] = []
-  readonly told: (string | undefined)[] = []
-  readonly resolver = new Resolver('shop.example', (error) => this.told.push(error?.code), {
+  readonly reported: (string | undefined)[] = []
+  readonly resolver = new Resolver('shop.example', (error) => this.reported.push(error?.code), {
     lookup: (_host, done) => this.asked.push(done),
     now: () => this.now,
   })
@@ -33,7 +33,7 @@ describe('Resolver', () => {
     expect(bench.asked).toHaveLength(1)
     bench.now = 12
     bench.answer('10.0.0.1')
-    expect(bench.told).toEqual([undefined])
+    expect(bench.reported).toEqual([undefined])
     expect(bench.take(2)).toEqual(['10.0.0.1', '10.0.0.1'])
     expect([bench.resolver.consumeLookupMs(), bench.resolver.consumeLookupMs()]).toEqual([12, NaN])
   })
@@ -97,7 +97,7 @@ describe('Resolver', () => {
     const bench = new Bench()
     bench.take(1)
     bench.asked.pop()!(Object.assign(new Error('no'), { code: 'ENOTFOUND' }), [])
-    expect(bench.told).toEqual(['ENOTFOUND'])
+    expect(bench.reported).toEqual(['ENOTFOUND'])
     bench.now = 999
     expect(bench.take(1)).toEqual([undefined])
     expect(bench.asked).toHaveLength(0)
@@ -110,7 +110,7 @@ describe('Resolver', () => {
     const bench = new Bench()
     bench.take(1)
     bench.answer()
-    expect(bench.told).toEqual(['ENODATA'])
+    expect(bench.reported).toEqual(['ENODATA'])
   })
 
   it.each(['127.0.0.1', '::1'])('does not look up the address %s', (address) => {

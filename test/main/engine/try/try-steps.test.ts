@@ -29,7 +29,7 @@ describe('tryOnce with several steps', () => {
         extract: { id: '$.orders[0].id' },
       },
     ])
-    expect(shop.book.mixed).toEqual([])
+    expect(shop.counts.mixed).toEqual([])
     expect(result).toMatchObject({
       ok: true,
       status: 200,

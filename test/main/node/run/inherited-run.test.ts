@@ -43,7 +43,7 @@ describe('after a change of master, a rate change', () => {
     const run = begun()
     run.changeRate(40, 4, 11_000, 300)
     expect(inherited(saved(run), [manifestOf(run, 3)])).toMatchObject({
-      changes: [{ atMs: 10_300, told: { epoch: 1, revision: 3 } }],
+      changes: [{ atMs: 10_300, writtenIn: { epoch: 1, revision: 3 } }],
       events: [{ kind: 'rate-changed', detail: { from: 100, to: 40 } }],
       orderNo: 4,
     })
@@ -65,7 +65,7 @@ describe('after a change of master, a rate change', () => {
     expect(inherited(state, [manifestOf(run, 3)])).toMatchObject({
       orderNo: 4,
       wantedRate: 40,
-      changes: [{ atMs: 10_300, told: { epoch: 1, revision: 3 } }],
+      changes: [{ atMs: 10_300, writtenIn: { epoch: 1, revision: 3 } }],
     })
   })
 })
@@ -90,7 +90,7 @@ test('after a change of master, a start that was saved but not written is decide
   expect(inherited(saved(run), [written])).toMatchObject({
     phase: 'prepare',
     startAt: 0,
-    parts: [{ standing: 'in', tenures: [{ share: WHOLE }] }],
+    parts: [{ standing: 'in', shareAssignments: [{ share: WHOLE }] }],
   })
 })
 
@@ -115,18 +115,21 @@ describe('after a change of master, a node', () => {
     const left: Manifest = { ...manifestOf(run, 3, run.state.parts[1]), assignments: [] }
     expect(inherited(state, [manifestOf(run, 3), left]).parts[1]).toMatchObject({
       standing: 'leaving',
-      tenures: [{ share: [], sureMs: 0, told: { epoch: 1, revision: 3 } }],
+      shareAssignments: [{ share: [], confirmedMs: 0, writtenIn: { epoch: 1, revision: 3 } }],
     })
 
     // An empty manifest has no meaning if it is older than the share of the node, or belongs to another process.
     const newer = { ...state, parts: state.parts.map((part) => ({ ...part })) }
-    const told = { epoch: 1, revision: 4 }
-    newer.parts[1] = { ...newer.parts[1]!, tenures: [{ share: SECOND_HALF, fromMs: 0, sureMs: null, told }] }
+    const writtenIn = { epoch: 1, revision: 4 }
+    newer.parts[1] = {
+      ...newer.parts[1]!,
+      shareAssignments: [{ share: SECOND_HALF, fromMs: 0, confirmedMs: null, writtenIn }],
+    }
     for (const next of [
       inherited(newer, [manifestOf(run, 3), left]),
       inherited(state, [manifestOf(run, 3), { ...left, boot: 'other' }]),
     ])
-      expect(next.parts[1]).toMatchObject({ standing: 'in', tenures: [{ share: SECOND_HALF }] })
+      expect(next.parts[1]).toMatchObject({ standing: 'in', shareAssignments: [{ share: SECOND_HALF }] })
   })
 
   test('joins again if its first share was saved but not written, and the run does not begin again', () => {
@@ -140,7 +143,7 @@ describe('after a change of master, a node', () => {
     expect(inherited(saved(run), [written])).toMatchObject({
       phase: 'run',
       startAt: 1000,
-      parts: [{ standing: 'out' }, { standing: 'joining', tenures: [], askedAt: 13_000 }],
+      parts: [{ standing: 'out' }, { standing: 'joining', shareAssignments: [], askedAt: 13_000 }],
     })
   })
 

@@ -39,9 +39,9 @@ test('a command is applied even if its number was used before, because the task 
 })
 
 test('a new rate takes effect after all planned changes of shares', () => {
-  const move = { share: [], fromMs: 12_500, sureMs: null, told: null }
+  const move = { share: [], fromMs: 12_500, confirmedMs: null, writtenIn: null }
   const { round, manager } = world(({ parts }) => ({
-    parts: parts.map((part) => ({ ...part, tenures: [...part.tenures, move] })),
+    parts: parts.map((part) => ({ ...part, shareAssignments: [...part.shareAssignments, move] })),
   }))
   manager.changeRate(runningTask({ revision: 4, wantedRate: 140 }), round)
   expect(manager.run.state.changes).toMatchObject([{ atMs: 12_500 }])

@@ -17,9 +17,9 @@ import {
 import { common, floorOnGrid, isSame, union, WHOLE, without } from '../../../../src/shared/cluster/share.ts'
 import { measure } from '../../../../src/shared/cluster/split.ts'
 
-const told: Stamp = { epoch: 1, revision: 1 }
+const writtenIn: Stamp = { epoch: 1, revision: 1 }
 const sharer = (share: Share, changes: Partial<Sharer> = {}): Sharer => ({
-  tenures: [{ share, fromMs: 0, sureMs: 0, told }],
+  shareAssignments: [{ share, fromMs: 0, confirmedMs: 0, writtenIn }],
   weight: 1,
   cap: 1,
   mode: 'takes',
@@ -60,10 +60,10 @@ describe('nextShares', () => {
     const staying = sharer(piece(0.5, 1))
     const first = nextShares([leaving, staying], at(1000))
     expect(first.changes).toEqual([{ index: 0, share: [], fromMs: 4000 }])
-    leaving.tenures = withShare(leaving, [], 4000)
-    leaving.tenures = asWritten(leaving, { epoch: 1, revision: 2 })
+    leaving.shareAssignments = withShare(leaving, [], 4000)
+    leaving.shareAssignments = asWritten(leaving, { epoch: 1, revision: 2 })
     expect(nextShares([leaving, staying], at(1500)).changes).toEqual([])
-    leaving.tenures = asAcknowledged(leaving, { epoch: 1, revision: 2 }, 1600)
+    leaving.shareAssignments = asAcknowledged(leaving, { epoch: 1, revision: 2 }, 1600)
     expect(nextShares([leaving, staying], at(1600)).changes).toEqual([{ index: 1, share: WHOLE, fromMs: 4000 }])
   })
 
@@ -81,8 +81,8 @@ describe('nextShares', () => {
       { index: 1, share: piece(0.75, 0.875), fromMs: 3000 },
     ])
     const moving = sharer(piece(0, 0.75))
-    moving.tenures = withShare(moving, piece(0, 0.5), 2000)
-    moving.tenures = asWritten(moving, told)
+    moving.shareAssignments = withShare(moving, piece(0, 0.5), 2000)
+    moving.shareAssignments = asWritten(moving, writtenIn)
     expect(nextShares([moving, sharer(piece(0.5, 1)), joiner], at(0)).changes).toEqual([])
   })
 
@@ -150,10 +150,10 @@ class Model {
   }
 
   #add(cap: number, share: Share, goal: number | null): void {
-    const tenures: readonly ShareAssignment[] = share.length === 0 ? [] : firstAssignment(share)
+    const shareAssignments: readonly ShareAssignment[] = share.length === 0 ? [] : firstAssignment(share)
     const stamp = { epoch: 0, revision: 0 }
     this.nodes.push({
-      sharer: { tenures, weight: 1 + this.nodes.length, cap, mode: 'takes', goal },
+      sharer: { shareAssignments, weight: 1 + this.nodes.length, cap, mode: 'takes', goal },
       manifest: { stamp, share: [], fromMs: 0, former: [] },
       applied: stamp,
       engine: [],
@@ -175,7 +175,8 @@ class Model {
     const { present } = this
     const sharers = present.map(({ sharer }) => sharer)
     const { changes } = nextShares(sharers, at(this.nowMs))
-    for (const { index, share, fromMs } of changes) sharers[index]!.tenures = withShare(sharers[index]!, share, fromMs)
+    for (const { index, share, fromMs } of changes)
+      sharers[index]!.shareAssignments = withShare(sharers[index]!, share, fromMs)
     if (changes.length > 0) this.commit()
     return changes.length
   }
@@ -183,11 +184,11 @@ class Model {
   commit(): void {
     const stamp = { epoch: this.epoch, revision: ++this.#revision }
     for (const node of this.present) {
-      node.sharer.tenures = asWritten(node.sharer, stamp)
+      node.sharer.shareAssignments = asWritten(node.sharer, stamp)
       node.manifest = {
         stamp,
         share: latestShare(node.sharer),
-        fromMs: node.sharer.tenures.at(-1)?.fromMs ?? 0,
+        fromMs: node.sharer.shareAssignments.at(-1)?.fromMs ?? 0,
         former: formerShare(node.sharer, this.nowMs),
       }
     }
@@ -201,7 +202,7 @@ class Model {
   }
 
   report(node: ModelNode): void {
-    if (node.alive && !node.lost) node.sharer.tenures = asAcknowledged(node.sharer, node.applied, this.nowMs)
+    if (node.alive && !node.lost) node.sharer.shareAssignments = asAcknowledged(node.sharer, node.applied, this.nowMs)
   }
 
   /** The master removes the node from its list. It does so only when the node certainly sends nothing more. */
@@ -213,7 +214,7 @@ class Model {
   succeed(): void {
     this.epoch++
     for (const { sharer, manifest } of this.present)
-      sharer.tenures =
+      sharer.shareAssignments =
         manifest.stamp.epoch === 0 ? [] : fromManifest(manifest.share, manifest.former, manifest.fromMs, manifest.stamp)
     this.commit()
   }
@@ -228,7 +229,7 @@ class Model {
     const instants = [
       this.nowMs,
       ...present
-        .flatMap(({ engine, sharer }) => [...engine, ...sharer.tenures].map(({ fromMs }) => fromMs))
+        .flatMap(({ engine, sharer }) => [...engine, ...sharer.shareAssignments].map(({ fromMs }) => fromMs))
         .filter((ms) => ms > this.nowMs),
     ]
     for (const ms of instants) {
@@ -254,19 +255,20 @@ class Model {
       for (const node of this.present) this.report(node)
       this.round()
       this.nowMs += 500
-      for (const { sharer } of this.present) sharer.tenures = withoutPast(sharer, this.nowMs)
+      for (const { sharer } of this.present) sharer.shareAssignments = withoutPast(sharer, this.nowMs)
       this.check()
     }
   }
 }
 
 /** The share that a node could execute of the arrivals due at `ms`, whichever manifests it has received. */
-function possibleAt({ tenures }: Sharer, ms: number): Share {
+function possibleAt({ shareAssignments }: Sharer, ms: number): Share {
   return union(
-    tenures
+    shareAssignments
       .filter(
         ({ fromMs }, index) =>
-          fromMs <= ms && !tenures.slice(index + 1).some(({ sureMs }) => sureMs !== null && sureMs <= ms),
+          fromMs <= ms &&
+          !shareAssignments.slice(index + 1).some(({ confirmedMs }) => confirmedMs !== null && confirmedMs <= ms),
       )
       .map(({ share }) => share),
   )
@@ -312,7 +314,7 @@ test('no two nodes ever execute the same arrivals, and all arrivals are shared i
           else node.sharer.cap = cap
           model.check()
           model.nowMs += passMs
-          for (const { sharer } of model.present) sharer.tenures = withoutPast(sharer, model.nowMs)
+          for (const { sharer } of model.present) sharer.shareAssignments = withoutPast(sharer, model.nowMs)
           model.check()
         }
         model.settle()
