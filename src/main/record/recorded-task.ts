@@ -28,7 +28,7 @@ import {
   type Step,
 } from './recorded-step.ts'
 import { acceptedChecks } from './refusals.ts'
-import { labelOf, OF_USERS, reviewOf, type Reviewed } from './review.ts'
+import { labelOf, OF_USERS, reviewOf, stepLabel, type Reviewed } from './review.ts'
 import { written } from './text.ts'
 import { socketMessages } from './socket-messages.ts'
 import { typedValues, type TypedValues } from './typed-values.ts'
@@ -190,9 +190,9 @@ export function taskOf(
       .filter((step, i) => !isAsRecorded(step) && !isOtherWay(steps, i))
       .map((step) => {
         const now = refusalOf(step) ?? step.live?.status ?? '–'
-        return `${labelOf(step.request)}: ${now} / ${step.request.response.status}`
+        return `${stepLabel(step)}: ${now} / ${step.request.response.status}`
       }),
-    replacing: [...new Set(steps.flatMap((step, i) => (sendsWholeDocument(steps, i) ? [labelOf(step.request)] : [])))],
+    replacing: [...new Set(steps.flatMap((step, i) => (sendsWholeDocument(steps, i) ? [stepLabel(step)] : [])))],
     leftOut: leftOut.length,
     leftOutRequests: leftOut,
     socketMessages: messages,
@@ -262,7 +262,7 @@ function stepsOf(
     const pause = thinkTime ? pauseOf(pauses[i]!) : null
     const status = live !== null && isAsRecorded(step) ? live.status : request.response.status
     return {
-      name: names.of(labelOf(request)),
+      name: names.of(stepLabel(step)),
       request: requestOf(step, reviewed.piecesOf),
       ...(extract.length === 0 ? {} : { extract: Object.fromEntries(extract) }),
       checks: [

@@ -40,7 +40,7 @@ export function reviewOf(
     users.length === 1 || (users.length > 1 && !showsSameThing(steps, step - 1, users[0]!.name))
   const groups = Map.groupBy(
     steps.flatMap((step, i) =>
-      step.values.filter(isReviewed).map((value) => ({ value, step: i + 1, label: labelOf(step.request) })),
+      step.values.filter(isReviewed).map((value) => ({ value, step: i + 1, label: stepLabel(step) })),
     ),
     ({ value: { place, origin, from } }) =>
       JSON.stringify([
@@ -119,6 +119,16 @@ function freeName(base: string, taken: readonly string[]): string {
 }
 
 /** The method and the path of a request, such as `GET /orders/*`. */
-export function labelOf({ method, url }: Pick<Step['request'], 'method' | 'url'>): string {
+export function labelOf({ method, url }: { method: string; url: Pick<URL, 'pathname' | 'search'> }): string {
   return literally(`${method} ${urlPattern(`${url.pathname}${url.search}`)}`)
+}
+
+/** The label of a step, with `{user}` and `{text}` for the parts of its path that were entered and differ each time. */
+export function stepLabel({ request: { method, url }, values }: Step): string {
+  const entered = values.filter(({ place, origin }) => place.where === 'path' && /^(?:user|typed)$/.test(origin))
+  const path = url.pathname.split('/').map((segment) => {
+    const origin = entered.find(({ place }) => place.within === undefined && place.raw === segment)?.origin
+    return origin === undefined ? segment : origin === 'user' ? '{user}' : '{text}'
+  })
+  return labelOf({ method, url: { pathname: path.join('/'), search: url.search } })
 }

@@ -9,6 +9,8 @@ const MOST_SHOWN = 100
 const LEAST_TEXT = 3
 /** Sent by libraries to open a connection and to keep it open. */
 const KEEP_ALIVE = /^\P{L}*(?:probe)?$|^.{0,80}\b(?:ping|pong|heartbeat|keep-?alive)\b.{0,40}$/iu
+/** Sent to get news, without saving anything. */
+const SUBSCRIPTION = /^\P{L}*(?:(?:un)?subscribe|auth)\b/iu
 /** Between the packets of Engine.IO, from version 4 on. */
 const PACKETS = '\x1e'
 
@@ -41,7 +43,7 @@ export function socketMessages(
     .flatMap(messagesOf)
     .filter(({ at }) => at >= since)
     .map((message) => ({ ...message, isEntered: entered.some((one) => message.text?.includes(one) === true) }))
-    .filter(({ text: sent, site, isEntered }) => isEntered || (sites.has(site) && !KEEP_ALIVE.test(sent ?? 'binary')))
+    .filter(({ text: sent, site, isEntered }) => isEntered || (sites.has(site) && maySave(sent)))
   const shown = [...messages.filter(({ isEntered }) => isEntered), ...messages.filter(({ isEntered }) => !isEntered)]
   const similar = new Map<string, string>()
   for (const message of shown) {
@@ -50,6 +52,10 @@ export function socketMessages(
     if (!similar.has(kind)) similar.set(kind, line)
   }
   return [...similar.values()]
+}
+
+function maySave(message: string | null): boolean {
+  return message === null || !(KEEP_ALIVE.test(message) || SUBSCRIPTION.test(message))
 }
 
 /** When the user first entered something. A recording of another program does not contain it: then the beginning. */

@@ -132,17 +132,29 @@ function namesOf(place: Place): (text: string) => string | undefined {
 }
 
 /**
- * The id in the only link of its kind on a page, such as `/accounts/12/payments`. Another user can have another one there.
+ * The only id of its kind on a page: in a link, such as `/accounts/12/payments`, or in the settings of a script, such as
+ * `"uid":12`. Another user can have another one there.
  * @param path of the request that sends the id.
  */
-export function onlySources({ where, before, value }: Place, path: string, body: string): Source[] {
-  const at = path.indexOf(`/${before}${value}`) + before.length + 1
-  if (where !== 'path' || !/^\d+$/.test(value) || at <= before.length) return []
-  const [start, end] = [path.slice(0, at), path.slice(at + value.length)].map(escaped)
-  const pattern = `["'=](?:https?://[^/"']+)?${start}(\\d+)${end}["'?#\\s>]`
+export function onlySources(place: Place, path: string, body: string): Source[] {
+  if (!/^\d+$/.test(place.value)) return []
+  const pattern = place.where === 'path' ? linkPattern(place, path) : settingPattern(place)
+  if (pattern === null) return []
   const isOnlyIn = (other: string): boolean =>
     new Set([...other.matchAll(new RegExp(pattern, 'g'))].map(([, id]) => id)).size === 1
   return isOnlyIn(body) ? [{ ...source(3.4, { source: 'body', pattern, which: 1 }), isOnlyIn }] : []
+}
+
+function linkPattern({ before, value }: Place, path: string): string | null {
+  const at = path.indexOf(`/${before}${value}`) + before.length + 1
+  if (at <= before.length) return null
+  const [start, end] = [path.slice(0, at), path.slice(at + value.length)].map(escaped)
+  return `["'=](?:https?://[^/"']+)?${start}(\\d+)${end}["'?#\\s>]`
+}
+
+/** A field that is only named `id` can belong to anything. */
+function settingPattern({ name, within }: Place): string | null {
+  return within === undefined && /^[a-z]\w*id$/i.test(name) ? `\\b${name}["']?:\\s*["']?(\\d+)\\b` : null
 }
 
 /** Whether a place names a thing by its id. */

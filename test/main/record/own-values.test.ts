@@ -24,6 +24,12 @@ test('uses the name and the ids of each user, new names and new random ids', asy
 
   const { spec, different } = taskOf(await correlateRecording(readRecording(visitor.har), { play: createPlayer() }))
   expect(different).toEqual([])
+  expect(spec.steps!.slice(2).map(({ name }) => name)).toEqual([
+    'GET /{user}',
+    'GET /boards/new',
+    'POST /boards',
+    'GET /{user}/{text}',
+  ])
   const rows = 'name,password\nbob,builder 42&x\n'
   const result = await executeOnce(withDataFiles(spec, [{ name: 'users.csv', text: rows }]), [])
   expect(result.steps!.filter(({ ok }) => !ok)).toEqual([])
@@ -254,4 +260,27 @@ test('warns of requests that replace what others have saved', async () => {
     await visitor.send('PUT', `${site}/${path}`, { json: { ...settings, folders: [{ id: 'new' }, { id: 'old' }] } })
   }
   expect((await playAsBob(visitor)).replacing).toEqual(['PUT /api/settings'])
+})
+
+test('takes an id from the settings of a script if the page has no other one of that name', async () => {
+  const ids: Record<string, number> = { ada: 2, bob: 3 }
+  const searched: unknown[] = []
+  const site = await startSite(({ asked, form, cookies }) => {
+    if (asked === 'GET /') return { html: '<form method="post">' }
+    if (asked === 'POST /') return { to: '/home', headers: { 'set-cookie': `user=${form.get('user')}; Path=/` } }
+    const id = ids[cookies['user']!]
+    if (asked === 'GET /home')
+      return { html: `<script>start({"uid":${id}, tags: [{tagid: ${id}}, {tagid: 9}]})</script>` }
+    searched.push([form.get('uid'), form.get('tagid')])
+    return { json: {} }
+  })
+  const visitor = new Visitor()
+  await visitor.send('GET', site)
+  const user = { user: visitor.type('user', 'ada'), pass: visitor.type('pass', 'ada-secret', 'password') }
+  await visitor.send('POST', site, { form: user })
+  await visitor.send('GET', `${site}/home`)
+  await visitor.send('POST', `${site}/api/search`, { form: { uid: '2', tagid: '2' } })
+
+  await playAsBob(visitor)
+  expect(searched.at(-1)).toEqual(['3', '2'])
 })

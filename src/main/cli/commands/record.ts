@@ -11,7 +11,7 @@ import { readTargetUrl } from '../../../shared/task/target-url.ts'
 import type { Credentials } from '../../record/credentials.ts'
 import type { RecordedTask } from '../../record/recorded-task.ts'
 import { reasonOf } from '../input/named-files.ts'
-import { pad } from '../output/terminal.ts'
+import { fit, pad } from '../output/terminal.ts'
 import { firstSignal } from './signals.ts'
 import { taskText, writeTaskFile } from './task-files.ts'
 
@@ -161,9 +161,10 @@ const ORIGINS: Record<ReviewItem['origin'], string> = {
 const MOST_LEFT_OUT = 50
 const MOST_UNSURE = 10
 const MOST_MESSAGES = 10
-/** Of the first column, and of the name of a field in it. */
-const WIDTH = 48
+/** Widths of the first column, of the name of a field in it, and of a value. */
+const WIDTH = 56
 const MOST_NAME = 20
+const MOST_VALUE = 24
 
 function printReview(
   { spec, review, different, replacing = [], leftOutRequests, socketMessages = [], users: [, other] }: RecordedTask,
@@ -183,7 +184,7 @@ function printReview(
   for (const item of items) {
     const { value, from, origin } = item
     const source = from === undefined ? ORIGINS[origin] : `${ORIGINS[origin]} ${from.step}: ${from.expression}`
-    print(`${pad(placesOf(item), WIDTH)}  ${pad(value.replace(/\s+/g, ' ').slice(0, 24), 24)}  ${source}`)
+    print(`${pad(placesOf(item), WIDTH)}  ${pad(fit(value.replace(/\s+/g, ' '), MOST_VALUE), MOST_VALUE)}  ${source}`)
   }
   if (items.length === 0) print('  none')
   const unsure = review.filter(({ canBelongToUser }) => canBelongToUser)
@@ -222,13 +223,13 @@ function printLeftOut(title: string, requests: readonly string[]): void {
   if (lines.size > MOST_LEFT_OUT) print(`  and ${lines.size - MOST_LEFT_OUT} more`)
 }
 
-/** The first place with its field, and how many others there are. The request is cut if it is too long. */
+/** The first place with its field, and how many others there are. The request is shown without its query. */
 function placesOf({ name, places }: ReviewItem): string {
   const { step, place } = places[0]!
-  const field = name !== '' && place.endsWith(`: ${name}`) ? `: ${name.slice(0, MOST_NAME)}` : ''
+  const field = name !== '' && place.endsWith(`: ${name}`) ? `: ${fit(name, MOST_NAME)}` : ''
   const request = field === '' ? place : place.slice(0, -name.length - 2)
   const rest = `${field}${places.length === 1 ? '' : ` and ${places.length - 1} more`}`
-  return `  ${step} ${request}`.slice(0, WIDTH - rest.length) + rest
+  return fit(`  ${step} ${request.replace(/\?.*/s, '')}`, WIDTH - rest.length) + rest
 }
 
 function reasonFor({ reason, value }: LeftOutRequest): string {
