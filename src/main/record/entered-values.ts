@@ -28,6 +28,8 @@ export class EnteredValues {
   /** Whether the password has been sent. */
   isLoggedIn = false
   readonly #typed: TypedValues
+  /** The typed texts, without carriage returns. */
+  readonly #typedTexts: ReadonlySet<string>
   readonly #isShown: (text: string, at: number) => boolean
   readonly #namesNewPage: (text: string, at: number) => boolean
   readonly credentials: Credentials
@@ -44,6 +46,7 @@ export class EnteredValues {
     namesNewPage: (text: string, at: number) => boolean,
   ) {
     this.#typed = typed
+    this.#typedTexts = new Set(typed.texts.map(({ value }) => withoutReturns(value)))
     this.#isShown = isShown
     this.#namesNewPage = namesNewPage
     this.credentials = credentials ?? { name: typed.user?.value ?? '', password: typed.password?.value ?? '' }
@@ -108,7 +111,7 @@ export class EnteredValues {
 
   /** Whether the user has entered exactly this text. */
   has(text: string): boolean {
-    return this.#typed.texts.some(({ value }) => isSameText(value, text)) || text === this.#typed.user?.value
+    return this.#typedTexts.has(withoutReturns(text)) || text === this.#typed.user?.value
   }
 
   /**

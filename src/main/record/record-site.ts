@@ -12,7 +12,7 @@ export interface RecordOptions<B extends RecordedBrowser> {
   url: string
   /** Opens a browser for this recording alone. */
   open: () => Promise<B>
-  /** Ends the recording; closing the browser does so as well. */
+  /** Ends the recording; so do closing the browser and too many requests. */
   until: Promise<unknown>
   /** Called when the browser is open. */
   opened: (browser: B, recorder: Recorder) => void
@@ -31,7 +31,7 @@ export async function recordSite<B extends RecordedBrowser>({
   const browser = await open()
   try {
     const recorder = new Recorder(browser)
-    const ended = Promise.race([until, browser.closed])
+    const ended = Promise.race([until, browser.closed, recorder.full])
     await Promise.race([ended, recorder.start()])
     opened(browser, recorder)
     await Promise.race([ended, recorder.open(url)])

@@ -15,7 +15,7 @@ import {
 } from '../imports/formats/har-entries.ts'
 import { basicHeader } from './credentials.ts'
 import { JsonValues } from './json-leaves.ts'
-import { Recent } from './recent.ts'
+import { Recent } from './response-cache.ts'
 
 /** A request of a recording, with the response that it got. */
 export interface RecordedRequest {

@@ -8,7 +8,7 @@ import { ownSources } from './own-objects.ts'
 import { partAt, type Place } from './request-places.ts'
 import { isOfUser } from './json-sources.ts'
 import { extracted, gives, isDistinct, isLong, sourcesOf } from './sources.ts'
-import { source, type Source } from './source.ts'
+import { source, type Searched, type Source } from './source.ts'
 import { isWord } from './text.ts'
 import { isIdPlace, occursIn, textAreaSources } from './text-sources.ts'
 
@@ -17,6 +17,15 @@ interface Found {
   step: Step
   expression: string
   live: string
+}
+
+/** A source in the response to an earlier step. */
+interface Candidate extends Source {
+  from: Step
+  /** Number of that step. */
+  at: number
+  /** Whether it gives the id of what that step has saved. */
+  isNew: boolean
 }
 
 /** Length of the responses that are searched for a short value. */
@@ -237,52 +246,56 @@ export class ResponseValues {
   }
 
   /** The sources of a value. Each is only checked when it is needed, because that reads the whole response. */
-  *#found(place: Place, step: Step, isToken = this.#isToken(place.value)): Generator<Source & { from: Step }> {
+  *#found(place: Place, step: Step, isToken = this.#isToken(place.value)): Generator<Candidate> {
     for (const source of this.#candidates(place, step, isToken))
       if (gives(source.from.request.response, source, place.value)) yield source
   }
 
   /** The most certain sources first; of equal ones the latest response. */
-  #candidates(place: Place, step: Step, isToken: boolean): (Source & { from: Step; at: number })[] {
-    const before = this.#steps.indexOf(step)
-    const text = place.value
+  *#candidates(place: Place, step: Step, isToken: boolean): Generator<Candidate> {
     const searched = {
-      text,
+      text: place.value,
       path: step.request.url.pathname,
       isToken,
       entered: this.#entered.drawn.texts,
       isEntered: (one: string) => this.#entered.has(one),
     }
-    const field = (place.where === 'form' || place.where === 'part') && place.within === undefined
-    const holders = [
-      ...new Set([...this.#holdersOf(text), ...this.#holdersOf(field ? `name="${place.name}"` : '')]),
-    ].filter((from) => this.#steps.indexOf(from) < before && !from.isLeftOut && !isLater(from, step))
-    return (isToken ? holders : latestOf(holders))
-      .flatMap((from) => {
-        const at = this.#steps.indexOf(from)
-        const { response, url } = from.request
-        const sources = [
-          ...sourcesOf(place, searched, response, url.pathname),
-          ...newIdSources(place, step, from),
-          ...ownSources(place, step, from),
-        ]
-        return sources.map((source) => {
-          const isNew = isNewId(place, source, from)
-          const expression = this.#forAnyUser(source, response, text)
-          return { ...source, expression, rank: isNew ? SAVED : source.rank, isNew, from, at }
-        })
-      })
-      .toSorted(
-        (one, other) =>
-          Math.floor(one.rank) - Math.floor(other.rank) ||
-          // The first element of a list can be another one each time.
-          Number(one.isByPlace === true) - Number(other.isByPlace === true) ||
-          Number(other.isNew) - Number(one.isNew) ||
-          Number(one.isInList === true) - Number(other.isInList === true) ||
-          Number(one.isOfOther === true) - Number(other.isOfOther === true) ||
-          other.at - one.at ||
-          one.rank - other.rank,
-      )
+    const others: Candidate[] = []
+    for (const from of this.#searchedFor(place, step, isToken).toReversed()) {
+      const candidates = this.#candidatesIn(from, place, step, searched).toSorted(byCertainty)
+      // No earlier response can have a better source, so most of them need not be searched.
+      yield* candidates.filter(({ rank }) => rank < SAVED)
+      others.push(...candidates.filter(({ rank }) => rank >= SAVED))
+    }
+    yield* others.toSorted(byCertainty)
+  }
+
+  /** The earlier steps whose response can give the value, in their order. */
+  #searchedFor(place: Place, step: Step, isToken: boolean): Step[] {
+    const isField = (place.where === 'form' || place.where === 'part') && place.within === undefined
+    const holding = new Set([
+      ...this.#holdersOf(place.value),
+      ...this.#holdersOf(isField ? `name="${place.name}"` : ''),
+    ])
+    const holders = this.#steps
+      .slice(0, this.#steps.indexOf(step))
+      .filter((from) => holding.has(from) && !from.isLeftOut && !isLater(from, step))
+    return isToken ? holders : latestOf(holders)
+  }
+
+  #candidatesIn(from: Step, place: Place, step: Step, searched: Searched): Candidate[] {
+    const at = this.#steps.indexOf(from)
+    const { response, url } = from.request
+    const sources = [
+      ...sourcesOf(place, searched, response, url.pathname),
+      ...newIdSources(place, step, from),
+      ...ownSources(place, step, from),
+    ]
+    return sources.map((source) => {
+      const isNew = isNewId(place, source, from)
+      const expression = this.#forAnyUser(source, response, place.value)
+      return { ...source, expression, rank: isNew ? SAVED : source.rank, isNew, from, at }
+    })
   }
 
   /** Matches any name where an expression contains that of the user, such as in `/ada/([\w-]+)`. */
@@ -334,6 +347,19 @@ export class ResponseValues {
     step.extract.set(free, expression)
     return free
   }
+}
+
+function byCertainty(one: Candidate, other: Candidate): number {
+  return (
+    Math.floor(one.rank) - Math.floor(other.rank) ||
+    // The first element of a list can be another one each time.
+    Number(one.isByPlace === true) - Number(other.isByPlace === true) ||
+    Number(other.isNew) - Number(one.isNew) ||
+    Number(one.isInList === true) - Number(other.isInList === true) ||
+    Number(one.isOfOther === true) - Number(other.isOfOther === true) ||
+    other.at - one.at ||
+    one.rank - other.rank
+  )
 }
 
 function lettersOf(text: string): string {

@@ -5,6 +5,7 @@ import { escaped } from '../imports/common/extractions.ts'
 import { jsonSources } from './json-sources.ts'
 import { headerOf, type Answer } from './recorded-request.ts'
 import type { Place } from './request-places.ts'
+import { ResponseCache } from './response-cache.ts'
 import { source, type Searched, type Source } from './source.ts'
 import {
   besideSources,
@@ -17,6 +18,9 @@ import {
 } from './text-sources.ts'
 
 /** Finds the sources of values. Each expression is evaluated by the code that later extracts the value in a load test. */
+
+/** Longest value whose sources are kept, in characters. */
+const MOST_CACHED = 100
 
 /** Whether a value is long enough for a token. */
 export function isLong(value: string): boolean {
@@ -36,8 +40,14 @@ export function isRandomText(value: string): boolean {
   return changes >= 3 && changes >= value.length * 0.18
 }
 
+const extractedValues = new ResponseCache<string | null>()
+
 /** Returns what an expression extracts; null: nothing, or the expression is not allowed. */
-export function extracted({ exchange }: Answer, expression: string): string | null {
+export function extracted(answer: Answer, expression: string): string | null {
+  return extractedValues.of(answer, expression, () => extract(answer, expression))
+}
+
+function extract({ exchange }: Answer, expression: string): string | null {
   const json = new JsonReader()
   try {
     const [extractor] = compileExtractors({ value: expression }, 'extract', json)
@@ -53,18 +63,29 @@ export function gives(answer: Answer, { expression }: Source, value: string): bo
   return extracted(answer, expression) === value
 }
 
+/** Pages send the same value in the same field again and again. */
+const foundSources = new ResponseCache<Source[]>()
+
 /**
  * The expressions that could give a text for a place. Not all do: see `gives`.
  * @param path of the request that the response belongs to.
  */
 export function sourcesOf(place: Place, searched: Searched, answer: Answer, path: string): Source[] {
+  const { where, name, before, value, within } = place
+  const ownPath = where === 'path' ? searched.path : ''
+  const key = JSON.stringify([where, name, before, value, within === undefined, searched.isToken, ownPath])
+  const search = (): Source[] => searchSources(place, searched, answer, path)
+  return value.length > MOST_CACHED ? search() : foundSources.of(answer, key, search)
+}
+
+function searchSources(place: Place, searched: Searched, answer: Answer, path: string): Source[] {
   const value = searched.text
   const named = [
     ...fieldSources(place, searched, answer),
     ...(value === '' ? [] : [...redirectSources(place, answer), ...jsonSources(place, searched, answer.json, path)]),
     ...(value === '' || !answer.hasPage
       ? []
-      : [...besideSources(place, searched, answer.body), ...onlySources(place, searched.path, answer.body)]),
+      : [...besideSources(place, searched, answer), ...onlySources(place, searched.path, answer.body)]),
     ...(searched.isToken || isVersion(place) ? headSources(place, value, answer) : []),
   ]
   const isInText = value !== '' && (!answer.json.isJson || named.length === 0)

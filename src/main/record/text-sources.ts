@@ -7,6 +7,7 @@ import { htmlValues } from '../engine/iteration/html-values.ts'
 import type { Answer } from './recorded-request.ts'
 import type { Place } from './request-places.ts'
 import { isOfUser, thingsIn } from './json-sources.ts'
+import { ResponseCache } from './response-cache.ts'
 import { source, type Searched, type Source } from './source.ts'
 
 /** Where a value stands in HTML, in a script or in other text. */
@@ -77,8 +78,12 @@ function namedSources({ name, within }: Place, value: string, body: string): Sou
   })
 }
 
+/** Where the entered texts stand. */
+const enteredPlaces = new ResponseCache<ReturnType<typeof placeOfText>>()
+
 /** A value beside a text that the user has entered, such as the id in the link to what was saved. */
-export function besideSources(place: Place, { text: value, isToken, entered }: Searched, body: string): Source[] {
+export function besideSources(place: Place, { text: value, isToken, entered }: Searched, answer: Answer): Source[] {
+  const { body } = answer
   if (!/\d/.test(value) || !/^[\w-]+$/.test(value)) return []
   const nameBefore = namesOf(place)
   const isAnyId =
@@ -86,7 +91,7 @@ export function besideSources(place: Place, { text: value, isToken, entered }: S
   // In front of the value can be an encoded sign, but not the start of one, such as `&#39;`.
   const values = new RegExp(`(?<=^|\\W|%[\\dA-F]{2}|\\\\u[\\da-f]{4}|\\\\x[\\da-f]{2})(?<!&#)${value}(?!\\w)`, 'gi')
   return entered.flatMap((text) => {
-    const at = placeOfText(body, text, true)
+    const at = enteredPlaces.of(answer, text, () => placeOfText(body, text, true))
     if (at === null) return []
     return (['before', 'after'] as const).flatMap((side): Source[] => {
       const [from, to] = side === 'before' ? [at.start - MOST_BESIDE, at.start] : [at.end, at.end + MOST_BESIDE]

@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest'
+import { MOST_REQUESTS } from '../../../src/main/record/browser/recorder.ts'
 import { recordSite } from '../../../src/main/record/record-site.ts'
 
 const SITE = 'http://127.0.0.1/'
@@ -119,4 +120,24 @@ test('records what the user enters in a dialog of the browser', async () => {
     browser.shut()
   })
   expect(document.log).toMatchObject({ _typed: [{ type: 'text', value: 'Weekend ideas' }] })
+})
+
+test('records each static file once, so that they do not use up the limit, and ends at that limit', async () => {
+  const browser = scriptedBrowser()
+  const send = (id: string, path: string, type: string) =>
+    browser.emit('Network.requestWillBeSent', {
+      requestId: id,
+      request: { url: `${SITE}${path}`, method: 'GET', headers: {} },
+      type,
+      wallTime: 1,
+    })
+  const { log } = await recorded(browser, () => {
+    for (let page = 0; page <= MOST_REQUESTS; page++) {
+      send(`page ${page}`, `pages/${page}`, 'Document')
+      send(`style ${page}`, 'site.css', 'Stylesheet')
+    }
+  })
+  const urls = log.entries.map(({ request }) => request.url.slice(SITE.length))
+  expect(urls.slice(0, 3)).toEqual(['pages/0', 'site.css', 'pages/1'])
+  expect([urls.length, urls.at(-1)]).toEqual([MOST_REQUESTS + 1, `pages/${MOST_REQUESTS - 1}`])
 })

@@ -47,9 +47,10 @@ export async function record(given: string, flags: RecordFlags): Promise<number>
   if (!target.ok) throw new AppError('bad-input', target.message, { hint: target.hint })
   for (const file of [flags.output, ...(flags.har === undefined ? [] : [flags.har])]) requireFree(file)
   const credentials = await otherUser(flags)
-  const [{ findBrowser }, { openBrowser }, { recordSite }] = await Promise.all([
+  const [{ findBrowser }, { openBrowser }, { MOST_REQUESTS }, { recordSite }] = await Promise.all([
     import('../../record/browser/find-browser.ts'),
     import('../../record/browser/open-browser.ts'),
+    import('../../record/browser/recorder.ts'),
     import('../../record/record-site.ts'),
   ])
   const path = flags.browser ?? findBrowser()
@@ -58,12 +59,14 @@ export async function record(given: string, flags: RecordFlags): Promise<number>
     url: target.url,
     open: () => openBrowser({ path, headless: flags.headless === true, insecure: flags.insecure === true }),
     until: firstSignal(),
-    opened: ({ address }) =>
+    opened: ({ address }, recorder) => {
+      void recorder.full.then(() => print(`The recording ends here, because it has ${MOST_REQUESTS} requests.`))
       print(
         flags.headless === true
           ? `Recording. Control the browser at ${address}, then press Ctrl-C here.`
           : 'Recording. Use the site as a visitor would, then close the browser or press Ctrl-C here.',
-      ),
+      )
+    },
   })
   if (flags.har !== undefined) await writeFile(flags.har, JSON.stringify(recording), { flag: 'wx', mode: 0o600 })
   return writeRecorded(recording, credentials, flags)

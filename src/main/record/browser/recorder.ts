@@ -9,7 +9,7 @@ import { WebSockets, type SentFrame } from './web-sockets.ts'
 
 /**
  * Records what the pages of a browser send and receive, as a HAR document. What the user types is in its field `_typed`.
- * Bodies of static files are left out.
+ * Each static file is recorded once, without its body.
  */
 
 type Headers = Record<string, string>
@@ -64,13 +64,15 @@ const NETWORK = {
   // Keeps bodies of pages that the user has left already.
   enableDurableMessages: true,
 }
-/** Limits of a recording. Longer bodies, and those of later requests, are left out. */
-const MOST_REQUESTS = 5000
+/** A recording ends after this number of requests. Static files are counted separately, and further ones left out. */
+export const MOST_REQUESTS = 5000
+/** Limits of one body and of all. Longer bodies, and those of later requests, are left out. */
 const MOST_CHARACTERS = 4 * 2 ** 20
 const MOST_OF_ALL = 128 * 2 ** 20
 const AUTO_ATTACH = { autoAttach: true, waitForDebuggerOnStart: true, flatten: true }
 /** Resources whose content can hold values for later requests. */
 const WITH_BODY = /^(?:document|xhr|fetch)$/
+const STATIC = /^(?:stylesheet|script|image|font|media|manifest)$/i
 
 export class Recorder {
   readonly #browser: DevTools
@@ -83,6 +85,9 @@ export class Recorder {
   /** Complete headers, by request and redirect. They can arrive before or after the other events. */
   readonly #sentHeaders = new Hops<Headers>()
   readonly #receivedHeaders = new Hops<{ headers: Headers; status: number }>()
+  /** URLs of static files. The cache of the browser is off, so each page loads them again. */
+  readonly #staticFiles = new Set<string>()
+  readonly #full = Promise.withResolvers<void>()
   /** Length of all bodies. */
   #characters = 0
   readonly #pending = new Set<Promise<void>>()
@@ -93,9 +98,9 @@ export class Recorder {
     this.#browser = browser
   }
 
-  /** Number of requests so far. */
-  get count(): number {
-    return this.#entries.length
+  /** Resolves when a request is no longer recorded, because there are too many. */
+  get full(): Promise<void> {
+    return this.#full.promise
   }
 
   /** Records all pages, frames and workers, also those that are opened later. */
@@ -203,7 +208,7 @@ export class Recorder {
     const before = this.#current.get(requestId)
     // Some frames are watched twice. Only a redirect has the same id again.
     if (before !== undefined && (redirectResponse === undefined || before.session !== session)) return
-    if (this.#entries.length >= MOST_REQUESTS) return
+    if (before === undefined && !this.#admits(request.url, type)) return
     const startedAt = wallTime * 1000
     if (before !== undefined && redirectResponse !== undefined) {
       before.response = redirectResponse
@@ -224,6 +229,18 @@ export class Recorder {
     const parts = request.postDataEntries ?? []
     if (parts.length > 0 && parts.every(({ bytes }) => bytes !== undefined))
       entry.post = textOf(Buffer.concat(parts.map(({ bytes = '' }) => Buffer.from(bytes, 'base64'))))
+  }
+
+  #admits(url: string, type: string): boolean {
+    const files = this.#staticFiles
+    if (STATIC.test(type)) {
+      const isNew = !files.has(url) && files.size < MOST_REQUESTS
+      if (isNew) files.add(url)
+      return isNew
+    }
+    if (this.#entries.length - files.size < MOST_REQUESTS) return true
+    this.#full.resolve()
+    return false
   }
 
   async #readPost(entry: Entry, requestId: string, session: string): Promise<void> {

@@ -1,3 +1,17 @@
+/** What has been computed from responses. It is kept, because the search for each value needs it again. */
+
+/** Results for each response, by a key. For small results only: they are kept as long as the response. */
+export class ResponseCache<T> {
+  readonly #results = new WeakMap<object, Map<string, T>>()
+
+  of(response: object, key: string, compute: () => T): T {
+    const results = this.#results.get(response) ?? new Map<string, T>()
+    this.#results.set(response, results)
+    if (!results.has(key)) results.set(key, compute())
+    return results.get(key) as T
+  }
+}
+
 /** Length of the bodies whose values are kept, in characters. */
 const MOST_KEPT = 3 * 2 ** 20
 
