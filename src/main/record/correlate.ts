@@ -220,8 +220,9 @@ class Playing {
 function isShown(requests: readonly RecordedRequest[], text: string, until: number): boolean {
   const written = escaped(text).replace(/&/g, '&(?:amp;)?')
   const whole = new RegExp(`[>"']\\s*${written}\\s*[<"']`, 'g')
+  const [start = ''] = text.split('&')
   return requests.some(({ at, url, response: { body } }) => {
-    if (at >= until || !body.includes(text.slice(0, 4))) return false
+    if (at >= until || !body.includes(start)) return false
     const isSearched = [...url.searchParams.values()].includes(text)
     return [...body.matchAll(whole)].length > Number(isSearched)
   })

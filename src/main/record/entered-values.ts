@@ -65,7 +65,10 @@ export class EnteredValues {
 
   /** Within a longer value: texts, such as a paragraph of a page, the name of the user, times and ids. */
   partsOf(place: Place, { request: { at } }: Step): Place[] {
-    const typed = this.#typed.texts.filter(({ at: typedAt }) => typedAt <= at + 50)
+    // Encoding a text only makes it longer.
+    const typed = this.#typed.texts.filter(
+      ({ at: typedAt, value }) => typedAt <= at + 50 && value.length <= place.value.length,
+    )
     const texts = typed.flatMap(({ value }) =>
       value.length >= LEAST_PART || typed.some((other) => areJoined(value, other.value, place.value))
         ? writingsOf(value)

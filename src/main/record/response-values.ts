@@ -42,11 +42,15 @@ const ANY_NAME = '[\\\\w.@%-]+'
 const MOST_WORDS = 100
 /** Shortest text of a text area that is found within a longer value. */
 const LEAST_KEPT = 4
+/** A text area that is sent belongs to one of this number of latest pages that have one. */
+const MOST_OPEN_FORMS = 10
 
 /** Finds the values of requests in the responses to earlier ones. */
 export class ResponseValues {
   readonly #steps: readonly Step[]
   readonly #entered: EnteredValues
+  /** Finds the name of the recorded user in an expression. */
+  readonly #ownName: RegExp | null
   /** Dynamic values by what was recorded: a value is always taken from the same place. */
   readonly #known = new Map<string, Found>()
   readonly #names = new Set<string>()
@@ -61,6 +65,8 @@ export class ResponseValues {
   constructor(steps: readonly Step[], entered: EnteredValues) {
     this.#steps = steps
     this.#entered = entered
+    const written = escaped(JSON.stringify(escaped(entered.ownName)).slice(1, -1))
+    this.#ownName = written === '' ? null : new RegExp(`(?<![a-z\\d])${written}(?![a-z\\d])`, 'gi')
   }
 
   /** Null if no earlier response contains the value, or if it is the same for everybody. */
@@ -122,7 +128,7 @@ export class ResponseValues {
     if (!/^(?:form|part)$/.test(place.where) || this.#entered.drawn.get(place.value) !== undefined) return null
     const before = this.#steps.indexOf(step)
     const pages = this.#holdersOf('</textarea').filter((from) => this.#steps.indexOf(from) < before)
-    for (const from of pages.toReversed()) {
+    for (const from of pages.slice(-MOST_OPEN_FORMS).toReversed()) {
       const { response } = from.request
       const [source] = from.live === null || from.isLeftOut ? [] : textAreaSources(place, response.body)
       const text = source === undefined ? null : extracted(response, source.expression)
@@ -300,10 +306,8 @@ export class ResponseValues {
 
   /** Matches any name where an expression contains that of the user, such as in `/ada/([\w-]+)`. */
   #forAnyUser({ expression, entered }: Source, answer: Answer, text: string): string {
-    const name = this.#entered.ownName
-    if (name === '' || entered !== undefined || !/^(?:body|header) /.test(expression)) return expression
-    const written = escaped(JSON.stringify(escaped(name)).slice(1, -1))
-    const general = expression.replace(new RegExp(`(?<![a-z\\d])${written}(?![a-z\\d])`, 'gi'), ANY_NAME)
+    if (this.#ownName === null || entered !== undefined || !/^(?:body|header) /.test(expression)) return expression
+    const general = expression.replace(this.#ownName, ANY_NAME)
     return general !== expression && extracted(answer, general) === text ? general : expression
   }
 

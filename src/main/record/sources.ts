@@ -1,4 +1,4 @@
-import { compileExtractors } from '../engine/iteration/extractor.ts'
+import { compileExtractors, type Extractor } from '../engine/iteration/extractor.ts'
 import { htmlValues } from '../engine/iteration/html-values.ts'
 import { JsonReader } from '../engine/json/json-reader.ts'
 import { escaped } from '../imports/common/extractions.ts'
@@ -47,12 +47,17 @@ export function extracted(answer: Answer, expression: string): string | null {
   return extractedValues.of(answer, expression, () => extract(answer, expression))
 }
 
+/** Extractors with a regular expression. Each is tried on many responses, and compiling it takes longer than that. */
+const patterns = new Map<string, Extractor>()
+const MOST_PATTERNS = 200
+
 function extract({ exchange }: Answer, expression: string): string | null {
-  const json = new JsonReader()
+  if (patterns.size >= MOST_PATTERNS) patterns.clear()
   try {
-    const [extractor] = compileExtractors({ value: expression }, 'extract', json)
-    json.turn()
-    return extractor?.find(exchange, null, 1) ?? null
+    const extractor =
+      patterns.get(expression) ?? compileExtractors({ value: expression }, 'extract', new JsonReader())[0]!
+    if (expression.startsWith('body ')) patterns.set(expression, extractor)
+    return extractor.find(exchange, null, 1)
   } catch {
     return null
   }

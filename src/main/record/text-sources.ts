@@ -175,7 +175,8 @@ export function optionSources(
 ): Source[] {
   if (!/^[\w.-]+$/.test(value) || !body.includes('<select')) return []
   const list = new RegExp(`<select[^>]*\\sname=(["'])${escaped(name)}\\1[^>]*>([^]*?)</select`, 'i').exec(body)
-  const [, quote = '"', inList = ''] = list ?? []
+  if (list === null) return []
+  const [, quote = '"', inList = ''] = list
   // Such as the addresses from which a user can send a mail.
   const isOwn =
     inList.split('<option').length === 2 ||
@@ -198,7 +199,10 @@ export function optionSources(
 /** The text in a text area of the page. */
 export function textAreaSources({ name }: Pick<Place, 'name'>, body: string): Source[] {
   if (!body.includes('</textarea')) return []
-  const pattern = `<textarea[^>]*\\sname=["']${escaped(name)}["'][^>]*>\\n?([^<]*)<`
+  const field = `<textarea[^>]*\\sname=["']${escaped(name)}["']`
+  // Most fields are not text areas, and this is many times as fast as extracting nothing.
+  if (!new RegExp(field).test(body)) return []
+  const pattern = `${field}[^>]*>\\n?([^<]*)<`
   return [source(1, { source: 'body', pattern, which: 1, isDecoded: true })]
 }
 
