@@ -59,7 +59,7 @@ export class ResponseValues {
   /** By text: whether it is a token. Cached, because the same values are looked up for many requests. */
   readonly #tokens = new Map<string, boolean>()
 
-  /** The words in paths that no response gives. */
+  /** The words in addresses that no response gives. */
   readonly #fixedWords = new Set<string>()
 
   constructor(steps: readonly Step[], entered: EnteredValues) {
@@ -74,8 +74,8 @@ export class ResponseValues {
     const text = place.value
     // Other places have such values as well.
     if (text === '0' || (place.where === 'json' && /^(?:null|true|false)$/.test(place.raw))) return null
-    // Most addresses begin with the same words.
-    const word = place.where === 'path' && /^\D+$/.test(text) ? place.before + text : ''
+    // Most addresses contain the same words, such as `/admin/` or `action=edit`.
+    const word = /^(?:path|query)$/.test(place.where) && /^\D+$/.test(text) ? place.before + text : ''
     if (this.#fixedWords.has(word)) return null
     const value = this.#valueIn(place, step)
     if (value === null && word !== '') this.#fixedWords.add(word)
