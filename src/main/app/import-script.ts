@@ -1,7 +1,6 @@
 import type { Imported } from '../../shared/contract/contract.ts'
 import { hasScenarios } from '../../shared/task/scenarios.ts'
 import { requireTaskSpec } from '../../shared/task/task-schema.ts'
-import { noteLoad } from '../imports/formats/k6-options.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import { inScriptProcess } from './script-process.ts'
 import { checkOptions, taskOfScript } from './script-task.ts'
@@ -28,6 +27,6 @@ export async function importScript(process: URL, given: ScriptSpec): Promise<Imp
   const spec = requireTaskSpec(task)
   notes.take('script', { name })
   if (hasScenarios(spec)) notes.take('scenarios', { n: scenarios.length })
-  else noteLoad(spec.load, notes)
+  else notes.takeLoad(spec.load)
   return { format: 'k6', whole: true, spec, taken: notes.taken, skipped: notes.skipped }
 }

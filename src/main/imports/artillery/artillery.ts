@@ -216,15 +216,8 @@ function authOf({ request }: Call, values: ScriptValues): AuthSpec | null {
   return { type: 'basic', username: template(user), password: template(pass) }
 }
 
-function noteParts(
-  { rate, stages, connections }: LoadSpec,
-  variables: number,
-  thresholds: number,
-  notes: ImportNotes,
-): void {
-  if (rate !== undefined) notes.take('load.rate', { n: rate })
-  else if (stages !== undefined) notes.take('load.stages', { n: stages.length })
-  else if (connections !== undefined) notes.take('load.connections', { n: connections })
+function noteParts(load: LoadSpec, variables: number, thresholds: number, notes: ImportNotes): void {
+  notes.takeLoad(load)
   if (variables > 0) notes.take(variables === 1 ? 'variable' : 'variables', { n: variables })
   if (thresholds > 0) notes.take(thresholds === 1 ? 'threshold' : 'thresholds', { n: thresholds })
 }

@@ -83,7 +83,7 @@ export function noteTaken(request: RequestSpec, count: number, notes: ImportNote
     if (request.body !== undefined) parts.take('body.text', { n: request.body.length })
     if (request.bodyBase64 !== undefined) parts.take('body.bytes')
     if (request.form !== undefined) parts.take('body.form')
-    if (request.multipart !== undefined) parts.take('body.multipart', { n: request.multipart.length })
+    if (request.multipart !== undefined) parts.takeMultipart(request.multipart.length)
   }
   notes.taken.unshift(...parts.taken)
 }

@@ -10,7 +10,7 @@ import {
 import type { Imported } from '../../../shared/contract/contract.ts'
 import { AppError, problem } from '../../../shared/errors.ts'
 import type { FileBeside } from '../../../shared/imports/data-files.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
+import type { LoadSpec, TaskSpec } from '../../../shared/task/task.ts'
 
 /** Options of the user for an import. */
 export interface ImportOptions {
@@ -73,6 +73,17 @@ export class ImportNotes {
   take<K extends TakenKey>(key: K, ...values: Values<(typeof imports)[`imports.taken.${K}`]>): void {
     const sentence = messageOf(`imports.taken.${key}`, values)
     if (!this.taken.some((one) => JSON.stringify(one) === JSON.stringify(sentence))) this.taken.push(sentence)
+  }
+
+  takeLoad({ rate, stages, connections }: LoadSpec): void {
+    if (rate !== undefined) this.take('load.rate', { n: rate })
+    else if (stages !== undefined) this.take(stages.length === 1 ? 'load.stage' : 'load.stages', { n: stages.length })
+    else if (connections !== undefined)
+      this.take(connections === 1 ? 'load.connection' : 'load.connections', { n: connections })
+  }
+
+  takeMultipart(parts: number): void {
+    this.take(parts === 1 ? 'body.one-part' : 'body.multipart', { n: parts })
   }
 
   /** @param what the item as the user wrote it, shortened for display; never a secret. */

@@ -251,7 +251,7 @@ function takenOf(
   const notes = new ImportNotes()
   notes.take('method', { method: method ?? '' })
   if (headers.count > 0) notes.take(headers.count === 1 ? 'header' : 'headers', { n: headers.count })
-  if (multipart !== undefined) notes.take('body.multipart', { n: multipart.length })
+  if (multipart !== undefined) notes.takeMultipart(multipart.length)
   else if (typeof content === 'object' && content !== null) notes.take('body.bytes')
   else if (content !== null)
     notes.take(/\bjson\b/i.test(type) ? 'body.json' : /x-www-form-urlencoded/i.test(type) ? 'body.form' : 'body.text', {

@@ -28,13 +28,6 @@ export function k6Load(options: Foreign, notes: ImportNotes): LoadSpec | null {
   return load === null || rps === undefined || rps <= 0 || !isClosed(load) ? load : withRateOf(rps, load, notes)
 }
 
-/** Reports the load that was read. */
-export function noteLoad(load: LoadSpec, notes: ImportNotes): void {
-  notes.take(load.rate !== undefined ? 'load.rate' : load.stages !== undefined ? 'load.stages' : 'load.connections', {
-    n: load.rate ?? load.stages?.length ?? load.connections ?? 0,
-  })
-}
-
 /**
  * A limit on the rate of virtual users becomes a rate, which they reach as long as they can. A load with a rate ends
  * after a duration or a number of requests, and its number of connections cannot change.

@@ -2,7 +2,7 @@ import { msg } from '../../../shared/messages/en/imports.ts'
 import { defaultTaskSpec, requireTaskSpec } from '../../../shared/task/task-schema.ts'
 import { list, number, record, text, type Foreign } from '../common/foreign.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
-import { isSet, k6Load, k6Tags, k6Thresholds, k6Transport, noteLoad, noteThresholds } from './k6-options.ts'
+import { isSet, k6Load, k6Tags, k6Thresholds, k6Transport, noteThresholds } from './k6-options.ts'
 
 /**
  * Converts the options of k6 as JSON (a file for `k6 run --config`, or the output of `k6 inspect script.js`) to load
@@ -78,7 +78,7 @@ export function parseK6(document: unknown, { server }: ImportOptions): Found {
   if (!isK6Options(options)) throw refusal(msg('k6.invalid'), msg('import.k6Options'))
   const notes = new ImportNotes()
   const load = k6Load(options, notes)
-  if (load !== null) noteLoad(load, notes)
+  if (load !== null) notes.takeLoad(load)
   const judged = k6Thresholds(options['thresholds'], notes)
   noteThresholds(judged.thresholds.length, notes)
   for (const [key, value] of Object.entries(options))

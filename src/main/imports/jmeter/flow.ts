@@ -43,6 +43,8 @@ const MOST_VALUES = 20
 const MOST_SHUFFLED = 10
 /** The most requests of a loop that waits for a value. */
 const MOST_WAITING = 200
+/** A condition on a counter, such as `${count} % 10 == 0`, also within a function that evaluates it. */
+const EVERY_NTH = /^(?:\$\{__\w+\()?\s*\$\{[^{}]+\}\s*%\s*(\d+)\s*===?\s*\d+\s*(?:,?\)\})?$/
 
 export class FlowReader {
   /** Some of them may not be in the flow, because they are never executed. */
@@ -240,7 +242,16 @@ export class FlowReader {
 
   #condition(element: PlanElement, parts: FlowPart[]): FlowPart[] {
     if (parts.length === 0) return []
-    const condition = this.#readCondition(element.properties.text('IfController.condition'))
+    const written = element.properties.text('IfController.condition')
+    const n = Number(EVERY_NTH.exec(written.trim())?.[1] ?? 0)
+    if (n > 1) {
+      this.#parts.notes.skip(element.place, 'every-nth', { n })
+      return chosen([
+        { weight: 1, do: parts },
+        { weight: n - 1, do: [] },
+      ])
+    }
+    const condition = this.#readCondition(written)
     if (condition === true) return parts
     if (condition === false) return []
     const check = condition === null ? null : this.#conditionText(condition)

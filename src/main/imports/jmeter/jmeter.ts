@@ -230,15 +230,9 @@ function scenariosOf(
 
 function noteParts(read: readonly ReadGroup[], { vars, env }: PlanValues, notes: ImportNotes): void {
   if (read.length > 1) notes.take('scenarios', { n: read.length })
-  else noteLoad(read[0]!.task.load!, notes)
+  else notes.takeLoad(read[0]!.task.load!)
   const n = Object.keys(vars).length + Object.keys(env).length
   if (n > 0) notes.take(n === 1 ? 'variable' : 'variables', { n })
   const steps = read.flatMap(({ task }) => task.steps)
   noteTaken(steps[0]!.request, steps.length, notes)
-}
-
-function noteLoad({ rate, stages, connections }: LoadSpec, notes: ImportNotes): void {
-  if (rate !== undefined) notes.take('load.rate', { n: rate })
-  else if (stages !== undefined) notes.take('load.stages', { n: stages.length })
-  else if (connections !== undefined) notes.take('load.connections', { n: connections })
 }

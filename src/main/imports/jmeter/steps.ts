@@ -16,7 +16,7 @@ import type { PlanElement } from './plan.ts'
 import type { RequestSource } from './request-source.ts'
 import { baseOf, methodOf, requestOf, settingsOf, urlOf } from './request.ts'
 import { scriptedName } from './scripted.ts'
-import { tcpRequestOf, tcpUrlOf } from './tcp.ts'
+import { tcpChecks, tcpRequestOf, tcpUrlOf } from './tcp.ts'
 import { pauseIn, thinkTimeOf, waitForAll, type Pause } from './timers.ts'
 import type { PlanValues, Place } from './values.ts'
 import { isSocketRequest } from './socket-elements.ts'
@@ -105,10 +105,8 @@ export class GroupSteps {
       // After the last one, the next iteration begins.
       const next = drafts[i + 1] ?? drafts.find(({ name }) => !once.has(name))!
       const extract = skeleton[i]!.extract!
-      // JMeter reports each response over TCP with status 200.
-      const checks = checksIn(draft.scope, values, notes).filter(
-        (check) => !isTcp(draft.element) || check !== 'status == 200',
-      )
+      const asserted = checksIn(draft.scope, values, notes)
+      const checks = isTcp(draft.element) ? tcpChecks(asserted, draft.element, notes) : asserted
       const thinkTime = thinkTimeOf(next.pause)
       return {
         name: draft.name,

@@ -1,4 +1,6 @@
 import type { RequestSpec } from '../../../shared/task/task.ts'
+import type { ImportNotes } from '../common/notes.ts'
+import type { PlanElement } from './plan.ts'
 import { noteNoHost, setting } from './request.ts'
 import type { RequestSource } from './request-source.ts'
 
@@ -32,6 +34,13 @@ export function tcpRequestOf(source: RequestSource): RequestSpec {
       : { send: values.template(text, place) }),
     ...(end === null ? {} : { expect: `until ${JSON.stringify(end)}` }),
   }
+}
+
+/** A TCP response has neither a status nor headers. JMeter gives each the status 200. */
+export function tcpChecks(checks: readonly string[], sampler: PlanElement, notes: ImportNotes): string[] {
+  const ofHead = checks.filter((check) => /^(?:status|header) /.test(check))
+  for (const check of ofHead) if (check !== 'status == 200') notes.skip(`${sampler.place}: ${check}`, 'check')
+  return checks.filter((check) => !ofHead.includes(check))
 }
 
 /** The sign at the end of a response, which the plan gives as a number; null if there is none. */

@@ -89,6 +89,15 @@ describe('controllers of a JMeter plan', () => {
     expect(skipped).toEqual([])
   })
 
+  it.each(['${count} % 100 === 0', '${__jexl3(${count} % 100 == 1,)}'])(
+    'the condition %s lets one of 100 iterations send its requests',
+    async (condition) => {
+      const result = await importGroup(a, element('IfController', 'If', { 'IfController.condition': condition }, b))
+      expect(result.spec.flow).toMatchObject(['a', { choose: [{ do: ['b'] }, { weight: 99, do: [] }] }])
+      expect(skippedOf(result)).toEqual({ 'Users / If': 'every-nth' })
+    },
+  )
+
   it('a condition that is known beforehand is decided, any other one is named', async () => {
     const when = (name: string, condition: string, ...inside: string[]): string =>
       element('IfController', name, { 'IfController.condition': condition }, ...inside)

@@ -165,6 +165,17 @@ describe('a TCP sampler of a JMeter plan', () => {
     expect(skipped).toEqual([])
   })
 
+  it('is imported without an assertion on its status, which is named', async () => {
+    const assertion = element('ResponseAssertion', 'Code', {
+      'Asserion.test_strings': ['500'],
+      'Assertion.test_field': 'Assertion.response_code',
+      'Assertion.test_type': '8',
+    })
+    const result = await importPlan(plan({}, group({}, tcp({ ...server, request: 'PING', EolByte: '10' }, assertion))))
+    expect(result.spec).toMatchObject({ request: { send: 'PING' }, checks: [] })
+    expect(skippedOf(result)).toEqual({ 'Users / Ping: status == 500': 'check' })
+  })
+
   it('sends bytes', async () => {
     const binary = { ...server, request: '0a 0b', EolByte: '121' }
     const request = async (classname: string) => (await importGroup(tcp({ ...binary, classname }))).spec.request.sendHex
