@@ -58,9 +58,8 @@ export class ResponseValues {
   readonly #holders = new Map<string, Step[]>()
   /** By text: whether it is a token. Cached, because the same values are looked up for many requests. */
   readonly #tokens = new Map<string, boolean>()
-
-  /** The words in addresses that no response gives. */
-  readonly #fixedWords = new Set<string>()
+  /** By field and value: how often in a row it has turned out to be always the same. */
+  readonly #timesFixed = new Map<string, number>()
 
   constructor(steps: readonly Step[], entered: EnteredValues) {
     this.#steps = steps
@@ -74,11 +73,11 @@ export class ResponseValues {
     const text = place.value
     // Other places have such values as well.
     if (text === '0' || (place.where === 'json' && /^(?:null|true|false)$/.test(place.raw))) return null
-    // Most addresses contain the same words, such as `/admin/` or `action=edit`.
-    const word = /^(?:path|query)$/.test(place.where) && /^\D+$/.test(text) ? place.before + text : ''
-    if (this.#fixedWords.has(word)) return null
+    const key = `${place.where} ${place.name} ${place.before} ${text}`
+    const times = this.#timesFixed.get(key) ?? 0
+    if (times >= mostSearches(place)) return null
     const value = this.#valueIn(place, step)
-    if (value === null && word !== '') this.#fixedWords.add(word)
+    this.#timesFixed.set(key, value === null ? times + 1 : 0)
     return value
   }
 
@@ -351,6 +350,15 @@ export class ResponseValues {
     step.extract.set(free, expression)
     return free
   }
+}
+
+/**
+ * How often a value is searched for in vain before it counts as fixed. Most addresses contain the same words, such as
+ * `/admin/` or `action=edit`, and forms the same settings. The same id can stand for another thing each time.
+ */
+function mostSearches(place: Place): number {
+  if (/^(?:path|query)$/.test(place.where) && /^\D+$/.test(place.value)) return 1
+  return isIdPlace(place) || place.within !== undefined || place.where === 'json' ? Infinity : 3
 }
 
 function byCertainty(one: Candidate, other: Candidate): number {

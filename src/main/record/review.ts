@@ -64,7 +64,7 @@ export function reviewOf(
     } else if (as === 'fixed') for (const one of places) pieces.set(one.value, undefined)
     return {
       id: String(i),
-      name: value.place.name,
+      name: value.place.where === 'path' && isId(value.place) ? placeName(value.place) : value.place.name,
       value: value.origin === 'password' ? MASK : shortened(value.place.value),
       origin: value.origin,
       ...(login >= 0 && places[0]!.step > login + 1 && isFixedId(value) && places.some(({ step }) => isUnsure(step))

@@ -74,7 +74,7 @@ export function canSave({ request }: Pick<LeftOutRequest, 'request'>): boolean {
 /** A value of the recorded requests, and where it comes from in the load test. */
 export interface ReviewItem {
   id: string
-  /** Name of the field; empty for a part of the path. */
+  /** Name of the field; `order_id` for the id in `/orders/5`, and empty for other parts of a path. */
   name: string
   /** As recorded; masked if it is a password. Long texts are cut. */
   value: string

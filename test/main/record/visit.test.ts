@@ -36,7 +36,7 @@ test('shows the recorded requests, and then their values', async () => {
     ['pass', 'password', 'found', 1],
     ['title', 'typed', 'found', 1],
     ['text', 'typed', 'found', 1],
-    ['', 'extracted', 'found', 3],
+    ['note_id', 'extracted', 'found', 3],
     ['x-csrf', 'extracted', 'found', 1],
     ['version', 'extracted', 'found', 1],
     ['text', 'typed', 'found', 1],
