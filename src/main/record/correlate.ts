@@ -7,7 +7,7 @@ import { canBeEncoded, encodedTextsIn } from './encoded-text.ts'
 import { EnteredValues, timeOf } from './entered-values.ts'
 import { namesNewPage } from './new-pages.ts'
 import type { Play } from './player.ts'
-import type { RecordedRequest } from './recorded-request.ts'
+import { answerOf, type Answer, type RecordedRequest } from './recorded-request.ts'
 import { isAsRecorded, refusalOf, requestOf, showsPageInstead, type PlaceValue, type Step } from './recorded-step.ts'
 import { partAt, RequestPlaces, type Place } from './request-places.ts'
 import { ResponseValues } from './response-values.ts'
@@ -175,7 +175,9 @@ class Playing {
   }
 
   async #send(step: Step): Promise<void> {
-    step.live = await this.#play(requestOf(step, ({ place, live }) => (live === place.value ? undefined : [live])))
+    const answer = await this.#play(requestOf(step, ({ place, live }) => (live === place.value ? undefined : [live])))
+    const { isShortened, response } = step.request
+    step.live = answer !== null && isShortened === true ? beginningOf(answer, response.body.length) : answer
   }
 
   /** Against forged requests, some sites refuse those that do not come from one of their pages. */
@@ -226,6 +228,11 @@ function isShown(requests: readonly RecordedRequest[], text: string, until: numb
     const isSearched = [...url.searchParams.values()].includes(text)
     return [...body.matchAll(whole)].length > Number(isSearched)
   })
+}
+
+function beginningOf({ status, headers, body }: Answer, length: number): Answer {
+  // A copy, because a part of a string keeps all of it in memory.
+  return answerOf(status, headers, Buffer.from(body.slice(0, length)).toString())
 }
 
 function nameAndValue({ where, name, value }: Place): string {

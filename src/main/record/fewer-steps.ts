@@ -1,4 +1,5 @@
 import { decoded } from '../imports/common/bodies.ts'
+import { escaped } from '../imports/common/extractions.ts'
 import { headerOf, type Answer, type RecordedRequest } from './recorded-request.ts'
 import type { Step } from './recorded-step.ts'
 
@@ -45,23 +46,28 @@ export function withoutRows(steps: readonly Step[]): Step[] {
   })
 }
 
-/** The lists in JSON responses. */
+/** Length of the responses in which lists are searched, in characters. Pages ask for the elements soon after the list. */
+const MOST_OF_LISTS = 2 * 2 ** 20
+
+/** The lists in the latest JSON responses. */
 class Lists {
   readonly #responses: Answer[] = []
-  /** By text: the number of responses in which it was searched for in vain. */
-  readonly #missing = new Map<string, number>()
+  #length = 0
 
   add(response: Answer): void {
+    if (!/^\s*[{[]/.test(response.body) || !response.body.includes('[')) return
     this.#responses.push(response)
+    this.#length += response.body.length
+    while (this.#length > MOST_OF_LISTS && this.#responses.length > 1)
+      this.#length -= this.#responses.shift()!.body.length
   }
 
   have(text: string): boolean {
-    const found = this.#responses.slice(this.#missing.get(text) ?? 0).findLast(
-      // Most bodies do not contain it, and need not be parsed.
-      (one) => one.body.includes(text) && one.json.with(text).some(({ path }) => path.some(Number.isInteger)),
+    // Most bodies do not contain it as a whole value, and need not be parsed.
+    const value = new RegExp(`[:[,]\\s*"?${escaped(text)}"?\\s*[,\\]}]`)
+    return this.#responses.some(
+      (one) => value.test(one.body) && one.json.with(text).some(({ path }) => path.some(Number.isInteger)),
     )
-    if (found === undefined) this.#missing.set(text, this.#responses.length)
-    return found !== undefined
   }
 }
 

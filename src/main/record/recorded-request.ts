@@ -29,6 +29,8 @@ export interface RecordedRequest {
   /** Whether it loaded a page. */
   isPage: boolean
   response: Answer
+  /** Whether only the beginning of the response was read, to save memory. */
+  isShortened?: boolean
 }
 
 export interface RecordedBody {
@@ -188,6 +190,7 @@ function requestOf({ entry, response }: RecordedEntry, set: ReadonlySet<string>)
       return kept === '' && value !== '' ? [] : [[name, kept]]
     }),
     body: bodyOf(entry),
+    isShortened: content['_isShortened'] === true,
     isPage: entry.resourceType === 'document' || (entry.resourceType === '' && entry.answerType === 'text/html'),
     response: answerOf(
       status,

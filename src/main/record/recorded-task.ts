@@ -134,7 +134,7 @@ export interface TaskOptions {
 
 export interface RecordedTask extends Pick<
   RecordingResult,
-  'review' | 'different' | 'replacing' | 'leftOut' | 'leftOutRequests' | 'socketMessages'
+  'review' | 'different' | 'replacing' | 'leftOut' | 'leftOutRequests' | 'socketMessages' | 'shortened'
 > {
   /** Refers to `users.csv` if there are values for each user. */
   spec: TaskSpec
@@ -196,6 +196,7 @@ export function taskOf(
     leftOut: leftOut.length,
     leftOutRequests: leftOut,
     socketMessages: messages,
+    shortened: [...new Set(steps.filter(({ request }) => request.isShortened).map(stepLabel))],
   }
 }
 

@@ -188,6 +188,7 @@ export class Visit {
       leftOut,
       leftOutRequests,
       socketMessages = [],
+      shortened = [],
       users,
     } = this.#task()
     this.#update({
@@ -201,6 +202,7 @@ export class Visit {
         different,
         replacing,
         socketMessages,
+        shortened,
         users: users.map(({ name }) => name),
       },
     })

@@ -41,6 +41,8 @@ export interface RecordingResult {
   different: string[]
   /** Requests that send a whole document as recorded, so that users undo the changes of others. */
   replacing?: string[]
+  /** Requests of a very large recording of whose responses only the beginning was searched for values. */
+  shortened?: string[]
   /**
    * What the page has sent over WebSockets after the user had entered something, each message cut and without
    * passwords. It is not part of the task.

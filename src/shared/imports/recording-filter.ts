@@ -49,6 +49,11 @@ export function hasResponses(text: string): boolean {
 const STATIC_TYPE = /^(?:image|font|audio|video)\/|css|javascript|ecmascript|wasm|octet-stream|font/i
 /** Of a response that is kept, in characters. Load tests search less than that for values. */
 const MOST_OF_BODY = 2 ** 21
+/**
+ * Of all responses together. Each can use a part of what is left, so that later ones keep at least their beginning. Those
+ * that are cut for this reason get the field `_isShortened`.
+ */
+const ALL_BODIES = { most: 24 * 2 ** 20, part: 1 / 8, leastOfEach: 2 ** 13 }
 /** A character that is no part of an escape sequence, so that a string can end before it. */
 const PLAIN = /[^"\\/bfnrtu\dA-Fa-f]/
 
@@ -69,6 +74,9 @@ export class RecordingFilter {
   #type = ''
   /** Length of the current response so far. */
   #length = 0
+  /** Limit of the current response, and what is left for all further ones. */
+  #limit = MOST_OF_BODY
+  #left = ALL_BODIES.most
   /** The previous chunk ended with a backslash that escapes the next character. */
   #escaped = false
   /** Nesting depth within the removed value; 0 outside. */
@@ -99,7 +107,7 @@ export class RecordingFilter {
         if (this.#string === 'type') this.#type += text.slice(at, end === -1 ? text.length : end - 1)
         const cut = this.#string === 'body' ? this.#endOfBody(text, at, end === -1 ? text.length : end - 1) : -1
         if (cut !== -1) {
-          kept.push(text.slice(from, cut), '"')
+          kept.push(text.slice(from, cut), this.#limit < MOST_OF_BODY ? '","_isShortened":true' : '"')
           from = -1
           this.#string = 'dropped'
         }
@@ -151,12 +159,15 @@ export class RecordingFilter {
   #startValue(): void {
     this.#string = this.#rule === 'type' || this.#rule === 'body' ? this.#rule : 'value'
     if (this.#string === 'type') this.#type = ''
+    if (this.#string !== 'body') return
+    this.#left -= Math.min(this.#length, this.#limit)
+    this.#limit = Math.min(MOST_OF_BODY, Math.max(ALL_BODIES.leastOfEach, Math.floor(this.#left * ALL_BODIES.part)))
     this.#length = 0
   }
 
   /** Where a response has reached its limit within the text from `start` to `end`; -1 if it has not. */
   #endOfBody(text: string, start: number, end: number): number {
-    const rest = MOST_OF_BODY - this.#length
+    const rest = this.#limit - this.#length
     this.#length += end - start
     return end - start > rest ? lastPlain(text, start, rest > 0 ? start + rest : end) : -1
   }

@@ -123,3 +123,15 @@ test('keeps the start of responses that can contain values, and no static files'
   expect(long!.length).toBeLessThan(2_200_000)
   expect([image, unknown]).toEqual([0, answer])
 })
+
+test('keeps less of each response when there are very many long ones, and marks those that it cuts', async () => {
+  const entryOf = (text: string) => ({ response: { status: 200, content: { mimeType: 'text/html', text } } })
+  const entries = [...Array.from({ length: 80 }, () => entryOf('x'.repeat(2 ** 20))), entryOf('{"token":"last"}')]
+  const file = new Blob([JSON.stringify({ log: { entries } })])
+  const text = await textOfFile(file, 'a.har', undefined, { responses: true })
+  const contents = JSON.parse(text).log.entries.map(({ response }: (typeof entries)[0]) => response.content)
+  expect(text.length).toBeLessThan(25 * 2 ** 20)
+  expect(contents[0]).toEqual(entries[0]!.response.content)
+  expect(contents.at(-2)).toMatchObject({ text: expect.stringMatching(/^x{8000,9000}$/), _isShortened: true })
+  expect(contents.at(-1)).toEqual(entries.at(-1)!.response.content)
+})

@@ -169,11 +169,9 @@ const WIDTH = 56
 const MOST_NAME = 20
 const MOST_VALUE = 24
 
-function printReview(
-  { spec, review, different, replacing = [], leftOutRequests, socketMessages = [], users: [, other] }: RecordedTask,
-  users: string | null,
-  output?: string,
-): void {
+function printReview(recorded: RecordedTask, users: string | null, output?: string): void {
+  const { spec, review, different, replacing = [], leftOutRequests, socketMessages = [], shortened = [] } = recorded
+  const [, other] = recorded.users
   if (socketMessages.length > 0)
     print(
       'WARNING: the page sent these messages over a WebSocket. They are not part of the task, so what they save will be missing:',
@@ -204,11 +202,12 @@ function printReview(
   if (replacing.length > 0)
     print('WARNING: these requests send a whole document as recorded. Users undo what others have saved:')
   for (const line of replacing) print(`  ${line}`)
-  printLeftOut(
+  printList('The recording is very large. Only the beginning of these responses was searched for values:', shortened)
+  printList(
     'Not in the task, though they can save something:',
     leftOutRequests.filter(canSave).map((one) => `${one.request}: ${reasonFor(one)}`),
   )
-  printLeftOut(
+  printList(
     'Left out:',
     leftOutRequests
       .filter((one) => !canSave(one))
@@ -218,7 +217,7 @@ function printReview(
   if (output !== undefined) print(`Wrote ${output}. Run it: stampede run ${output}`)
 }
 
-function printLeftOut(title: string, requests: readonly string[]): void {
+function printList(title: string, requests: readonly string[]): void {
   if (requests.length > 0) print(title)
   const lines = Map.groupBy(requests, (line) => line)
   for (const [line, { length }] of [...lines].slice(0, MOST_LEFT_OUT))

@@ -124,6 +124,10 @@ export const recordText = {
     en: 'These requests send a whole document as recorded, for example all settings. So users undo what others have saved.',
     'zh-CN': '这些请求会按录制时的内容发送整个文档（例如全部设置），因此用户会撤销其他人保存的更改。',
   },
+  'review.shortened': {
+    en: 'The recording is very large. Only the beginning of long responses was searched for values, for example of these.',
+    'zh-CN': '录制内容非常大。对于较长的响应，只在其开头部分查找了值，例如以下响应。',
+  },
   'review.different': {
     en: 'These responses differ from those of the recording (now / recorded). Check their steps in the editor.',
     'zh-CN': '这些响应与录制时不同（现在 / 录制时）。请在编辑器中检查对应的步骤。',

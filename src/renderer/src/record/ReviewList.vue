@@ -18,8 +18,8 @@ const recording = useRecording()
 const { attempt } = useRecordingCommands()
 const { t } = useText()
 const showsFixed = ref(false)
-/** Messages that are shown as examples. */
-const MOST_MESSAGES = 10
+/** Of long lists, this many lines are shown as examples. */
+const MOST_EXAMPLES = 10
 
 const isConstant = ({ origin, as, canBelongToUser }: ReviewItem): boolean =>
   origin === 'fixed' && as !== 'data' && canBelongToUser !== true
@@ -35,11 +35,12 @@ const leftOut = computed(() => {
   return Array.from(equal.values(), (group) => ({ ...group[0]!, times: group.length }))
 })
 const warnings = computed(() => {
-  const { socketMessages = [], replacing = [], different } = props.result
+  const { socketMessages = [], replacing = [], different, shortened = [] } = props.result
   return [
-    { id: 'socket-messages', text: t('review.socketMessages'), lines: socketMessages.slice(0, MOST_MESSAGES) },
+    { id: 'socket-messages', text: t('review.socketMessages'), lines: socketMessages.slice(0, MOST_EXAMPLES) },
     { id: 'replacing', text: t('review.replacing'), lines: replacing },
     { id: 'different', text: t('review.different'), lines: different },
+    { id: 'shortened', text: t('review.shortened'), lines: shortened.slice(0, MOST_EXAMPLES) },
   ].filter(({ lines }) => lines.length > 0)
 })
 const users = computed(() => props.result.users.join(t('review.and')))
