@@ -102,10 +102,14 @@ export function isOfUser(name: string): boolean {
   return thingsIn(name).includes('user')
 }
 
-/** The words of names, in the singular: `orders`, `OrderID` and `orderid` all speak of an `order`. */
+/**
+ * The words of names, in the singular: `orders`, `OrderID` and `orderid` all speak of an `order`, but `order[status_id]`
+ * only of a status.
+ */
 export function thingsIn(text: string): string[] {
   const words =
     text
+      .replace(/^.*\[(\w+_ids?)\](?:\[\d*\])?$/, '$1')
       .replace(/([a-z\d])([A-Z])/g, '$1 $2')
       .toLowerCase()
       .match(/[a-z]{2,}/g) ?? []

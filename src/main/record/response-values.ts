@@ -109,7 +109,7 @@ export class ResponseValues {
       const known = this.#isToken(text) ? this.#known.get(text) : undefined
       // Another user may have no such thing.
       const written =
-        live === text && (source.isOnlyIn !== undefined || /^\$.*\[/.test(expression))
+        live === text && (source.isOnlyIn !== undefined || source.mayBeMissing === true || /^\$.*\[/.test(expression))
           ? `${expression} or ${JSON.stringify(text)}`
           : expression
       const value = known?.live === live ? known : { step: from, expression: written, live }

@@ -10,6 +10,8 @@ export interface Source {
   isByPlace?: boolean
   /** For an id without another one of its kind in the response: whether this applies to another body, too. */
   isOnlyIn?: (body: string) => boolean
+  /** Other users may not be offered it. They then send the recorded value. */
+  mayBeMissing?: boolean
   /** A field of an object of the user, which the page sends back, or an option that only this user can have. */
   isOwn?: boolean
   /** Within an element of a list, which can be empty for other users. */

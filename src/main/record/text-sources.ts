@@ -164,13 +164,13 @@ function settingPattern({ name, within }: Place): string | null {
 
 /** Whether a place names a thing by its id. */
 export function isIdPlace({ where, name }: Place): boolean {
-  return where === 'path' || /id$/i.test(name)
+  return where === 'path' || /id\]?$/i.test(name)
 }
 
-/** The selected option of a list on the page. */
+/** An option of a list on the page: the selected one, the first one, or the one that the user has chosen by its text. */
 export function optionSources(
   { name }: Pick<Place, 'name'>,
-  { text: value, isEntered }: Searched,
+  { text: value, entered, isEntered }: Searched,
   body: string,
 ): Source[] {
   if (!/^[\w.-]+$/.test(value) || !body.includes('<select')) return []
@@ -190,10 +190,16 @@ export function optionSources(
     `(?:\\s*<option[^>]*>[^<]*(?:</option>)?)*?\\s*<option[^>]*${held}[^>]*selected`,
     `\\s*<option[^>]*${held}`,
   ]
-  return options.map((option, i) => ({
+  const byPlace = options.map((option, i) => ({
     ...source(1 + i / 10, { source: 'body', pattern: field + option, which: 1 }),
     isOwn,
   }))
+  const [, label = ''] =
+    new RegExp(`<option[^>]*value=${sign}${escaped(value)}${sign}[^>]*>([^<]*)<`).exec(inList) ?? []
+  // What the user has saved has another text each time.
+  if (label.trim() === '' || entered.some((text) => placeOfText(label, text) !== null)) return byPlace
+  const pattern = `${field}[\\s\\S]*?<option[^>]*${held}[^>]*>\\s*${escaped(label.trim())}\\s*<`
+  return [...byPlace, { ...source(1.2, { source: 'body', pattern, which: 1 }), mayBeMissing: true }]
 }
 
 /** The text in a text area of the page. */

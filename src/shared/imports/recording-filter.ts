@@ -5,20 +5,18 @@
 
 /**
  * Which members of an object are kept. The rule of a list applies to its elements. `cookies`: of a list of headers,
- * keep only Set-Cookie. `type`: a content type. `body`: the start of a response, unless that type is of a static file.
+ * keep only Set-Cookie. `method`, `type`: kept, and noted for `body`: the start of a response, unless it is a static file.
  */
 type Rule =
   | 'keep'
   | 'drop'
   | 'cookies'
+  | 'method'
   | 'type'
   | 'body'
   | { members: Readonly<Record<string, Rule>>; others: 'keep' | 'drop' }
 
-const only = (...names: string[]): Rule => ({
-  members: Object.fromEntries(names.map((name) => [name, 'keep'])),
-  others: 'drop',
-})
+const keeping = (...names: string[]): Record<string, Rule> => Object.fromEntries(names.map((name) => [name, 'keep']))
 const entryWith = (response: Readonly<Record<string, Rule>>, messages: Rule): Rule => ({
   members: {
     startedDateTime: 'keep',
@@ -26,12 +24,15 @@ const entryWith = (response: Readonly<Record<string, Rule>>, messages: Rule): Ru
     _resourceType: 'keep',
     _resource: 'keep',
     _webSocketMessages: messages,
-    request: only('method', 'url', 'headers', 'cookies', 'postData', 'bodySize'),
+    request: {
+      members: { method: 'method', ...keeping('url', 'headers', 'cookies', 'postData', 'bodySize') },
+      others: 'drop',
+    },
     response: { members: { status: 'keep', cookies: 'keep', ...response }, others: 'drop' },
   },
   others: 'drop',
 })
-const ENTRY = entryWith({ headers: 'cookies', content: only('mimeType') }, 'drop')
+const ENTRY = entryWith({ headers: 'cookies', content: { members: keeping('mimeType'), others: 'drop' } }, 'drop')
 const WHOLE_ENTRY = entryWith(
   { headers: 'keep', content: { members: { mimeType: 'type', text: 'body', encoding: 'keep' }, others: 'drop' } },
   'keep',
@@ -68,9 +69,10 @@ export class RecordingFilter {
   /** Rule for the next value. */
   #rule: Rule
   #isKeyNext = false
-  /** Kind of the string that is currently being read: a key, a value, a content type, a response, or a removed value. */
-  #string: 'none' | 'key' | 'value' | 'type' | 'body' | 'dropped' = 'none'
+  /** Kind of the string that is currently being read: a key, a value, one with a rule of its own, or a removed one. */
+  #string: 'none' | 'key' | 'value' | 'method' | 'type' | 'body' | 'dropped' = 'none'
   #key = ''
+  #method = ''
   #type = ''
   /** Length of the current response so far. */
   #length = 0
@@ -104,6 +106,7 @@ export class RecordingFilter {
       if (this.#string !== 'none') {
         const end = this.#stringEnd(text, at)
         if (this.#string === 'key') this.#key += text.slice(at, end === -1 ? text.length : end - 1)
+        if (this.#string === 'method') this.#method += text.slice(at, end === -1 ? text.length : end - 1)
         if (this.#string === 'type') this.#type += text.slice(at, end === -1 ? text.length : end - 1)
         const cut = this.#string === 'body' ? this.#endOfBody(text, at, end === -1 ? text.length : end - 1) : -1
         if (cut !== -1) {
@@ -153,11 +156,15 @@ export class RecordingFilter {
   }
 
   get #isDropped(): boolean {
-    return this.#rule === 'drop' || (this.#rule === 'body' && STATIC_TYPE.test(this.#type))
+    if (this.#rule !== 'body') return this.#rule === 'drop'
+    // Some sites answer a form with a script, which can contain values.
+    const answersForm = !/^(?:GET)?$/i.test(this.#method) && this.#type.includes('script')
+    return STATIC_TYPE.test(this.#type) && !answersForm
   }
 
   #startValue(): void {
-    this.#string = this.#rule === 'type' || this.#rule === 'body' ? this.#rule : 'value'
+    this.#string = this.#rule === 'method' || this.#rule === 'type' || this.#rule === 'body' ? this.#rule : 'value'
+    if (this.#string === 'method') this.#method = ''
     if (this.#string === 'type') this.#type = ''
     if (this.#string !== 'body') return
     this.#left -= Math.min(this.#length, this.#limit)

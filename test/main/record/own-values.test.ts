@@ -284,3 +284,38 @@ test('takes an id from the settings of a script if the page has no other one of 
   await playAsBob(visitor)
   expect(searched.at(-1)).toEqual(['3', '2'])
 })
+
+test('finds a chosen option by its text, also if a new thing has the same id by chance', async () => {
+  const ids: Record<string, number> = { ada: 5, bob: 6 }
+  const issues = ['Old']
+  const changes: unknown[] = []
+  const site = await startSite(({ asked, form, cookies }) => {
+    if (asked === 'GET /') return { html: '<form method="post">' }
+    if (asked === 'POST /') return { html: 'Hello', headers: { 'set-cookie': `user=${form.get('user')}; Path=/` } }
+    if (asked === 'POST /issues') return { to: `/issues/${issues.push(form.get('issue[subject]')!)}` }
+    const id = Number(asked.split('/').at(-1))
+    if (asked.startsWith('GET'))
+      return {
+        html: `<a href="/issues/${id}">${issues[id - 1]}</a>
+          <select name="issue[status_id]"><option value="1">New</option><option value="2">In progress</option></select>
+          <select name="issue[assigned_to_id]"><option value=""></option>
+            <option value="${ids[cookies['user']!]}">&lt;&lt; me &gt;&gt;</option><option value="7">Cy</option></select>`,
+      }
+    changes.push([id, form.get('issue[status_id]'), form.get('issue[assigned_to_id]')])
+    return { json: {} }
+  })
+  const visitor = new Visitor()
+  await visitor.send('GET', site)
+  const user = { user: visitor.type('user', 'ada'), pass: visitor.type('pass', 'ada-secret', 'password') }
+  await visitor.send('POST', site, { form: user })
+  await visitor.send('POST', `${site}/issues`, { form: { 'issue[subject]': visitor.type('subject', 'Dry roses') } })
+  await visitor.send('GET', `${site}/issues/2`)
+  await visitor.send('POST', `${site}/issues/2`, { form: { 'issue[status_id]': '2', 'issue[assigned_to_id]': '5' } })
+
+  await playAsBob(visitor)
+  expect(changes).toEqual([
+    [2, '2', '5'],
+    [3, '2', '5'],
+    [4, '2', '6'],
+  ])
+})

@@ -135,3 +135,13 @@ test('keeps less of each response when there are very many long ones, and marks 
   expect(contents.at(-2)).toMatchObject({ text: expect.stringMatching(/^x{8000,9000}$/), _isShortened: true })
   expect(contents.at(-1)).toEqual(entries.at(-1)!.response.content)
 })
+
+test('keeps a script that is the response to a form, but not one that is a file', async () => {
+  const entries = ['POST', 'GET'].map((method) => ({
+    request: { method },
+    response: { content: { mimeType: 'text/javascript', text: "token.val('a1')" } },
+  }))
+  const file = new Blob([JSON.stringify({ log: { entries } })])
+  const { log } = JSON.parse(await textOfFile(file, 'a.har', undefined, { responses: true }))
+  expect(log.entries.map(({ response }: (typeof entries)[0]) => response.content.text)).toEqual(["token.val('a1')", 0])
+})
