@@ -2,7 +2,7 @@ import { msg } from './messages/en/common.ts'
 import { english, textOf, texts, type Text, type Translatable } from './messages/message.ts'
 
 /**
- * There are two kinds of failure (see "Errors" in ARCHITECTURE.md).
+ * There are two kinds of failure (see "Errors" in CONTRIBUTING.md).
  *
  * A *failed request* is a result of the test: it has an {@link ErrorKind} and is counted. A *failed call* of the
  * program throws an {@link AppError} with a code, a message that says what is wrong and a hint how to correct it.
