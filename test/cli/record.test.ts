@@ -115,3 +115,26 @@ test('names the requests that are not part of the task, and ids that other users
     'Not in the task, though they can save something:\n  POST /api/orders: "coupon" was in no response this time (recorded: c0upon-8f21ad) (2 times)\n',
   )
 })
+
+test('a recording full of long responses needs less than 300 MB of memory', async () => {
+  const folder = temporaryFolder()
+  onTestFinished(folder.remove)
+  const site = await startSite(({ path }) => ({
+    json: Array.from({ length: 12_000 }, (_, id) => ({ id, name: `Thing ${id} of ${path}`, tags: ['red', 'big'] })),
+  }))
+  const visitor = new Visitor()
+  for (let list = 0; list < 80; list++) await visitor.send('GET', `${site}/api/list${list}`)
+  writeFileSync(join(folder.path, 'lists.har'), JSON.stringify(visitor.har))
+  writeFileSync(
+    join(folder.path, 'peak.cjs'),
+    "process.on('exit', () => console.log(process.resourceUsage().maxRSS / 1024))",
+  )
+
+  const imported = await runCli(['import', 'lists.har', '--correlate', '-o', 'lists.yaml'], {
+    dataDir: join(folder.path, 'data'),
+    cwd: folder.path,
+    env: { NODE_OPTIONS: '--require=./peak.cjs' },
+  })
+  expect(imported.stderr).toContain('80 requests.')
+  expect(parseFloat(imported.stdout)).toBeLessThan(300)
+})

@@ -2,6 +2,7 @@ import { existsSync, openAsBlob } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { setFlagsFromString } from 'node:v8'
 import { canSave, type LeftOutRequest, type ReviewItem } from '../../../shared/contract/recording.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
@@ -76,11 +77,21 @@ export async function record(given: string, flags: RecordFlags): Promise<number>
 export async function importRecording(source: string, flags: ReplayFlags): Promise<number> {
   if (flags.output !== undefined) requireFree(flags.output)
   const credentials = await otherUser(flags)
+  collectGarbageEarly()
   const file = await openAsBlob(source)
   const recording: unknown = JSON.parse(
     await textOfFile(file, basename(source), MOST_OF_RECORDING, { responses: true }),
   )
   return writeRecorded(recording, credentials, flags)
+}
+
+/**
+ * Searching long responses makes much garbage, and V8 would let its heap grow to several times what is in use. These
+ * settings halve the peak memory for 200 MB of JSON, and cost no noticeable time.
+ */
+function collectGarbageEarly(): void {
+  setFlagsFromString('--semi-space-growth-factor=1')
+  setFlagsFromString('--heap-growing-percent=30')
 }
 
 async function writeRecorded(recording: unknown, credentials: Credentials | null, flags: ReplayFlags): Promise<number> {
