@@ -6,10 +6,10 @@ import { serveDemoTarget, startDemoTarget } from '../../demo.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { readTask } from '../input/task.ts'
 import type { Entries } from './open-app.ts'
-import { execute } from './run.ts'
 
 /** `stampede demo`: a run against the built-in target. Flags override the demo task. */
 export async function demo(flags: RunFlags, entries: Entries): Promise<number> {
+  const { execute } = await import('./run.ts')
   const target = await startDemoTarget(entries.cli)
   try {
     return await execute(() => demoTask(target.url, flags, entries), flags, entries)
