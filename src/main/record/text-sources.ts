@@ -24,7 +24,7 @@ const MOST_LEAD = 200
 const WORD_BEFORE = /[\w-]*\W{1,4}$/
 /** Between an id and the first text of the same record, as in `addRow(8, {"subject": "A trip"`. */
 const IN_RECORD = /^["'\\]*,[^()<>}\]]{0,40}$/
-/** Such as `cid`, which does not say what the id is of. */
+/** A name such as `cid`, which is too short to say what it identifies. */
 const ONE_LETTER_ID = /^[a-z]id$/
 /** The engine searches only the first MiB of a body. */
 const SEARCHED = 2 ** 20
