@@ -193,7 +193,7 @@ export const task = {
   'variable.digitsExample': 'Write for example {{digits 6}} for 6 digits.',
   'date.quotesOpen': 'The date format {format} has a quote at character {position} that is not closed.',
   'date.fieldUnknown': 'The date format {format} has an unknown field {field} at character {position}.',
-  'date.distanceInvalid': '{value} is not a valid distance from now.',
+  'date.distanceInvalid': '{value} is not a valid offset from now.',
   'date.tooMany': 'The date format is followed by {value}.',
   'date.quoteExample': 'Put a format with spaces in quotes, for example {{date +1d "yyyy-MM-dd HH:mm"}}.',
   'date.example': 'Write for example {{date +1d yyyy-MM-dd}} or {{date -2h30m "d MMM yyyy, HH:mm"}}.',
