@@ -9,9 +9,11 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs'
+import { createServer } from 'node:net'
 import { join } from 'node:path'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { startCli, summaryOf, temporaryFolder } from '../support/cli.ts'
+import { closing, portOf } from '../support/closing.ts'
 import { runCommand } from '../support/command.ts'
 
 let folder: ReturnType<typeof temporaryFolder>
@@ -64,6 +66,32 @@ test('ndjson lines are written while the run continues, and a forced end leaves 
   await ended
   expect(readdirSync(folder.path).filter((name) => name.endsWith('.tmp'))).toEqual([])
 })
+
+test.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
+  '%s before the run has started leaves no temporary files',
+  async (signal) => {
+    const temporary = () => readdirSync(folder.path).filter((name) => name.includes(`${signal}.json`))
+    const server = createServer((socket) => socket.on('error', () => undefined))
+    closing({ close: () => server.close() })
+    const port = await portOf(server)
+    // Waits for a Redis that does not answer.
+    const { child, ended } = startCli(
+      [
+        'run',
+        `http://127.0.0.1:${port}/`,
+        '--redis',
+        `redis://127.0.0.1:${port}`,
+        '-o',
+        `json=${file(`${signal}.json`)}`,
+      ],
+      { dataDir },
+    )
+    await vi.waitUntil(() => temporary().length > 0, 60_000)
+    child.kill(signal)
+    expect((await ended).signal).toBe(signal)
+    expect(temporary()).toEqual([])
+  },
+)
 
 test('results can be written to standard output, devices and pipes', async () => {
   const printed = await runCommand(['demo', ...SHORT, '-o', 'json=-'], { dataDir })

@@ -18,9 +18,30 @@ import { AppError } from '../../../shared/errors.ts'
 
 /** Temporary files to remove if the process is ended by force. */
 const unfinished = new Set<string>()
-process.once('exit', () => {
-  for (const path of unfinished) rmSync(path, { force: true })
-})
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+process.once('exit', () => unfinished.forEach(removeUnfinished))
+
+function addUnfinished(path: string): void {
+  if (unfinished.size === 0) for (const signal of SIGNALS) process.on(signal, endUnlessHandled)
+  unfinished.add(path)
+}
+
+function forgetUnfinished(path: string): void {
+  unfinished.delete(path)
+  if (unfinished.size === 0) for (const signal of SIGNALS) process.off(signal, endUnlessHandled)
+}
+
+function removeUnfinished(path: string): void {
+  rmSync(path, { force: true })
+  forgetUnfinished(path)
+}
+
+/** A signal that nobody handles, such as Ctrl-C before or after a run, ends the process without the event `exit`. */
+function endUnlessHandled(signal: NodeJS.Signals): void {
+  if (process.listenerCount(signal) > 1) return
+  unfinished.forEach(removeUnfinished)
+  process.kill(process.pid, signal)
+}
 
 /**
  * Writes a temporary file in the same folder and renames it over the target, so that the old file stays as it was until
@@ -68,9 +89,7 @@ export class ResultFile {
   /** Removes the temporary file. Has no effect once the file is in place. */
   discard(): void {
     this.#opened?.destroy()
-    if (this.#isPlaced || this.#beside === null) return
-    rmSync(this.#beside.path, { force: true })
-    unfinished.delete(this.#beside.path)
+    if (!this.#isPlaced && this.#beside !== null) removeUnfinished(this.#beside.path)
   }
 
   #open(): WriteStream {
@@ -86,7 +105,7 @@ export class ResultFile {
     if (this.#isPlaced) return
     if (this.#beside !== null) {
       renameSync(this.#beside.path, this.#target)
-      unfinished.delete(this.#beside.path)
+      forgetUnfinished(this.#beside.path)
     }
     this.#isPlaced = true
   }
@@ -117,11 +136,12 @@ function openBeside(target: string, former: Stats | undefined): { fd: number; pa
   const path = join(dirname(target), `.${basename(target).slice(0, 200)}.${process.pid}.tmp`)
   try {
     if (former !== undefined) accessSync(target, constants.W_OK)
+    addUnfinished(path)
     const fd = openSync(path, 'w')
-    unfinished.add(path)
     if (former !== undefined) keepRights(path, former)
     return { fd, path }
   } catch (error) {
+    forgetUnfinished(path)
     if (former !== undefined && isWritable(target)) return null
     throw unwritable(target, error)
   }
