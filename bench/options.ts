@@ -31,7 +31,7 @@ export interface Options {
 }
 
 export const HELP = `npm run bench -- [groups] [flags]
-  groups    ${GROUPS.join(' ')}  (default: all, about 15 minutes)
+  groups    ${GROUPS.join(' ')}  (default: all, 15 to 40 minutes)
   --quick   short rounds, to see that everything works
   --long    memory over 10 minutes
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
