@@ -295,9 +295,11 @@ function sender(summary: Summary, word: (word: Word) => string, paint: Paint): s
   const cpu = Math.max(0, ...summary.points.map((point) => point.cpuPercent))
   const state = summary.health.ok ? paint('green', `✓ ${word('keptUp')}`) : paint('yellow', `▲ ${word('gaveWay')}`)
   const own = summary.generatorDelay?.p99 ?? 0
-  const problems = summary.health.problems
+  // A kind of problem can occur in many periods, each with another figure. The longest period stands for all of them.
+  const longestFirst = summary.health.problems.toSorted((a, b) => b.untilMs - b.atMs - (a.untilMs - a.atMs))
+  const problems = [...Map.groupBy(longestFirst, ({ kind }) => kind).values()]
     .slice(0, 3)
-    .map((problem) => `; ${problem.detail}`)
+    .map(([longest]) => `; ${longest!.detail}`)
     .join('')
   return `${state}: ${word('lag')} p99 ${latency(summary.scheduleLag.p99)}, ${word('cpuMax')} ${Math.round(cpu)}%${own > 0 ? `, ${word('ownDelay')} ${latency(own)}` : ''}${problems}`
 }

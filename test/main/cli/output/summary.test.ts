@@ -52,3 +52,13 @@ test('the summary of a long flow shows the 50 slowest steps, and checks that fai
   expect(text).toMatch(/checks +✓ step 0 ok +10\n +✓ step 1 ok +10\n +✕ step 2 ok +9 \/ ✕ 1\n/)
   expect(text.match(/^ +\+10$/gm)).toHaveLength(2)
 })
+
+test('the summary names each kind of problem of the generator once, with the figure of its longest period', () => {
+  const problems = [
+    { atMs: 0, untilMs: 1000, kind: 'schedule-lag', detail: 'sent late by 5.5 ms (p99)' },
+    { atMs: 2000, untilMs: 4000, kind: 'loop-lag', detail: 'event loop late by 23 ms (p99)' },
+    { atMs: 5000, untilMs: 9000, kind: 'schedule-lag', detail: 'sent late by 8.5 ms (p99)' },
+  ].map((problem) => ({ ...problem, node: 'vm' }))
+  const row = rowsOf({ health: { ok: false, problems } } as never).find((one) => one.includes('sender'))!
+  expect(row.split('; ').slice(1)).toEqual(['sent late by 8.5 ms (p99)', 'event loop late by 23 ms (p99)'])
+})
