@@ -10,7 +10,7 @@ export interface Source {
   isByPlace?: boolean
   /** For an id without another one of its kind in the response: whether this applies to another body, too. */
   isOnlyIn?: (body: string) => boolean
-  /** Other users may not be offered it. They then send the recorded value. */
+  /** The value can be missing in the responses to other users, who then send the recorded one. */
   mayBeMissing?: boolean
   /** A field of an object of the user, which the page sends back, or an option that only this user can have. */
   isOwn?: boolean

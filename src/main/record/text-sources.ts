@@ -196,7 +196,7 @@ export function optionSources(
   }))
   const [, label = ''] =
     new RegExp(`<option[^>]*value=${sign}${escaped(value)}${sign}[^>]*>([^<]*)<`).exec(inList) ?? []
-  // What the user has saved has another text each time.
+  // A label that contains typed text changes in each iteration, so it cannot identify the option.
   if (label.trim() === '' || entered.some((text) => placeOfText(label, text) !== null)) return byPlace
   const pattern = `${field}[\\s\\S]*?<option[^>]*${held}[^>]*>\\s*${escaped(label.trim())}\\s*<`
   return [...byPlace, { ...source(1.2, { source: 'body', pattern, which: 1 }), mayBeMissing: true }]

@@ -1,3 +1,5 @@
+import { STOP_SIGNALS } from './stop-signals.ts'
+
 /** The link of a restricted process (restricted-process.ts) to the process that started it. */
 export interface ParentLink<Sent, Received> {
   send(message: Sent): void
@@ -9,7 +11,7 @@ export function connectToParent<Sent, Received>(): ParentLink<Sent, Received> {
   // Unlike exit(), this also ends threads that are busy in native code.
   process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'))
   // A terminal or service manager sends these to all processes of a group; the parent decides what they mean.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined)
+  for (const signal of STOP_SIGNALS) process.on(signal, () => undefined)
   // Bound now, because foreign code could replace it.
   const send = process.send?.bind(process)
   return {

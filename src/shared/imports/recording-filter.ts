@@ -5,7 +5,8 @@
 
 /**
  * Which members of an object are kept. The rule of a list applies to its elements. `cookies`: of a list of headers,
- * keep only Set-Cookie. `method`, `type`: kept, and noted for `body`: the start of a response, unless it is a static file.
+ * keep only Set-Cookie. `body`: keep the start of a response, unless it is a static file. `method` and `type`: keep the
+ * value, and use it to recognize static files.
  */
 type Rule =
   | 'keep'

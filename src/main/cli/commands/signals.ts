@@ -1,3 +1,4 @@
+import { STOP_SIGNALS } from '../../system/stop-signals.ts'
 import { EXIT } from '../output/exit-codes.ts'
 
 /**
@@ -37,8 +38,6 @@ export function stopOnSignal(stop: () => Promise<unknown>): {
   }
 }
 
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
-
 /** Resolves with the first signal. A second one ends the process. */
 export function firstSignal(): Promise<NodeJS.Signals> {
   return new Promise((resolve) => {
@@ -48,7 +47,7 @@ export function firstSignal(): Promise<NodeJS.Signals> {
       firstAt ??= performance.now()
       resolve(signal)
     }
-    for (const signal of SIGNALS) process.on(signal, onSignal)
+    for (const signal of STOP_SIGNALS) process.on(signal, onSignal)
   })
 }
 

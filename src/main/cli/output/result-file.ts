@@ -15,20 +15,20 @@ import {
 } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { AppError } from '../../../shared/errors.ts'
+import { STOP_SIGNALS } from '../../system/stop-signals.ts'
 
 /** Temporary files to remove if the process is ended by force. */
 const unfinished = new Set<string>()
-const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 process.once('exit', () => unfinished.forEach(removeUnfinished))
 
 function addUnfinished(path: string): void {
-  if (unfinished.size === 0) for (const signal of SIGNALS) process.on(signal, endUnlessHandled)
+  if (unfinished.size === 0) for (const signal of STOP_SIGNALS) process.on(signal, endUnlessHandled)
   unfinished.add(path)
 }
 
 function forgetUnfinished(path: string): void {
   unfinished.delete(path)
-  if (unfinished.size === 0) for (const signal of SIGNALS) process.off(signal, endUnlessHandled)
+  if (unfinished.size === 0) for (const signal of STOP_SIGNALS) process.off(signal, endUnlessHandled)
 }
 
 function removeUnfinished(path: string): void {
@@ -36,7 +36,10 @@ function removeUnfinished(path: string): void {
   forgetUnfinished(path)
 }
 
-/** A signal that nobody handles, such as Ctrl-C before or after a run, ends the process without the event `exit`. */
+/**
+ * Removes the temporary files, then lets the signal end the process. Node does not emit `exit` in that case. Does
+ * nothing if another listener handles the signal, as during a run.
+ */
 function endUnlessHandled(signal: NodeJS.Signals): void {
   if (process.listenerCount(signal) > 1) return
   unfinished.forEach(removeUnfinished)
