@@ -75,6 +75,27 @@ test('a node that receives a lower rate late pauses until the others have caught
   })
 })
 
+test.each([
+  [RATE / 4, 1500, 'no-thresholds'],
+  [RATE / 4, 9000, 'not-trustworthy'],
+  [RATE * 2, 1500, 'no-thresholds'],
+  [RATE * 2, 7000, 'not-trustworthy'],
+])('no arrival is counted as lost if a node receives the rate %d only after %d ms', async (rate, lateMs, expected) => {
+  await during(async (fleet, user) => {
+    const b = fleet.nodes.get('b')!
+    b.link.worsen({ cut: true })
+    user.changeRate(rate)
+    await fleet.pass(lateMs)
+    b.link.heal()
+    await fleet.pass(60_000)
+    const { ledger, verdict } = (await fleet.redis.tasks.summary(user.runs[0]!))!
+    const sent = fleet.traffic.of(user.runs[0]!).size
+    expect(missingOf(fleet, user.runs[0]!)).toEqual([])
+    expect(ledger).toMatchObject({ planned: sent, started: sent, lost: 0 })
+    expect(verdict).toBe(expected)
+  })
+})
+
 describe('a run that Redis has lost, but not its task', () => {
   test('is continued by a new master with the results of all nodes', async () => {
     await during(async (fleet, user) => {

@@ -10,14 +10,14 @@ import { GeneratorDelay, type SavedDelay } from './generator-delay.ts'
 import { HealthRanges, type HealthRange } from './health-ranges.ts'
 import { readCells, type Histogram } from './histogram.ts'
 import { ITERATION_DURATION } from './iterations.ts'
-import { arrivalsBetween, plannedTotal, profileDuration, type LoadPlan } from '../task/load.ts'
+import { arrivalsBetween, jumpsBetween, plannedTotal, profileDuration, type LoadPlan } from '../task/load.ts'
 import type { MeasuredRun } from './measured-run.ts'
 import { addSample, ledgerOf, newNodeTotal, type NodeTotal } from './node-total.ts'
 import { timesOf, type MergedSecond, type SavedSecond, OpenSeconds } from './open-second.ts'
 import { recentTotals } from './recent-totals.ts'
 import { achievedRate, plannedRate, sendingEndMs, targetRate, type RateBasis } from '../task/run-rates.ts'
 import type { Sample, ScriptFailure } from './sample.ts'
-import { Shortfall, type SavedShortfall } from './shortfall.ts'
+import { LATE_RATE_SECONDS, Shortfall, type SavedShortfall } from './shortfall.ts'
 import { metricResult } from './metric-results.ts'
 import type {
   ErrorGroup,
@@ -171,7 +171,7 @@ export class RunAggregate implements MeasuredRun {
     }
     const planned = plannedOf(sample)
     this.#reported += planned
-    if (second < this.#next) this.#shortfall.addLate(second, planned)
+    if (second < this.#next) this.#shortfall.addLate(second, planned, this.#isAfterChange(second))
     else this.#open.of(second).add(nodeId, sample, cells, this.#total.names)
   }
 
@@ -549,9 +549,15 @@ export class RunAggregate implements MeasuredRun {
       second,
       random ? { ...due, all: reported + Math.round(due.all * (1 - reportedShare)) } : due,
       reported,
+      this.#isAfterChange(second),
     )
     if (over === 0) return this.#reportOverload()
     this.#overSince = { second: this.#overSince?.second ?? second, count: (this.#overSince?.count ?? 0) + over }
+  }
+
+  #isAfterChange(second: number): boolean {
+    const load = this.#load
+    return load.model === 'open' && jumpsBetween(load.profile, (second - LATE_RATE_SECONDS) * 1000, (second + 1) * 1000)
   }
 
   #dueIn(second: number): { all: number; judged: number } {

@@ -3,6 +3,9 @@
  * arrivals were not executed by any node and count as lost; excess arrivals were executed twice. This works without
  * knowledge of the shares, so it stays correct however they are reassigned. Samples that arrive late are added to their
  * second afterwards.
+ *
+ * A node that receives a new rate late sends the right arrivals in the wrong seconds: too early if the rate was lowered,
+ * too late if it was raised. They are never lost, and they are excess only if they are off by more than a few seconds.
  */
 interface Second {
   second: number
@@ -11,11 +14,27 @@ interface Second {
   /** Arrivals of this second that count in the result, i.e. those after the warm-up. */
   judged: number
   reported: number
+  /** Set if the rate was changed shortly before, see {@link LATE_RATE_SECONDS}. */
+  afterChange?: true
 }
 
-export interface SavedShortfall {
+/** Seconds that differ from the profile and follow a change of rate without a long pause. They offset each other. */
+interface Deviation {
+  lastSecond: number
+  /** Missing minus excess arrivals. */
+  missing: number
+  /** Missing arrivals after the warm-up. */
+  judged: number
+}
+
+/** Sums over seconds in their order. `lost` does not yet include the deviation that may still go on. */
+interface Sums {
   lost: number
   over: number
+  deviation?: Deviation
+}
+
+export interface SavedShortfall extends Sums {
   /** `told` is the stored name of `reported`. */
   seconds: (Omit<Second, 'reported'> & { told: number })[]
 }
@@ -27,16 +46,17 @@ const KEPT_SECONDS = 600
  * many seconds before.
  */
 const CAUGHT_UP_SECONDS = 3
+/** A node receives a new rate within this many seconds, or stops sending because its lease ends. */
+export const LATE_RATE_SECONDS = 12
 
 export class Shortfall {
-  #lost: number
-  #over: number
+  /** Of the seconds that cannot change any more. */
+  #settled: Sums
   /** Seconds with missing or excess arrivals, in order. */
   #seconds: Second[]
 
-  constructor({ lost, over, seconds }: SavedShortfall = { lost: 0, over: 0, seconds: [] }) {
-    this.#lost = lost
-    this.#over = over
+  constructor({ seconds, ...settled }: SavedShortfall = { lost: 0, over: 0, seconds: [] }) {
+    this.#settled = settled
     this.#seconds = seconds.map(({ told, ...second }) => ({ ...second, reported: told }))
   }
 
@@ -52,8 +72,8 @@ export class Shortfall {
    * Adds a second and returns the number of excess arrivals. `due` contains all arrivals of the second according to the
    * profile (`all`) and those after the warm-up (`judged`); `reported` is the number that the nodes counted.
    */
-  close(second: number, due: { all: number; judged: number }, reported: number): number {
-    const closed = { second, missing: due.all - reported, judged: due.judged, reported }
+  close(second: number, due: { all: number; judged: number }, reported: number, afterChange = false): number {
+    const closed = { second, missing: due.all - reported, judged: due.judged, reported, ...marked(afterChange) }
     this.#offset(closed)
     if (closed.missing !== 0) this.#seconds.push(closed)
     this.#settle(second - KEPT_SECONDS)
@@ -61,10 +81,11 @@ export class Shortfall {
   }
 
   /** Adds a sample that arrived after its second was closed. */
-  addLate(second: number, reported: number): void {
+  addLate(second: number, reported: number, afterChange = false): void {
     if (reported === 0) return
     const known = this.#seconds.find((each) => each.second === second)
-    if (known === undefined) this.#seconds.push({ second, missing: -reported, judged: 0, reported })
+    if (known === undefined)
+      this.#seconds.push({ second, missing: -reported, judged: 0, reported, ...marked(afterChange) })
     else Object.assign(known, { missing: known.missing - reported, reported: known.reported + reported })
     this.#seconds = this.#seconds.filter(({ missing }) => missing !== 0).sort((a, b) => a.second - b.second)
   }
@@ -81,32 +102,25 @@ export class Shortfall {
 
   /** Arrivals after the warm-up that no node executed. */
   get lost(): number {
-    return this.#seconds.reduce((sum, { missing, judged }) => sum + Math.max(0, Math.min(missing, judged)), this.#lost)
+    const { lost, deviation } = this.#seconds.reduce(withSecond, this.#settled)
+    return lost + lostIn(deviation)
   }
 
   /** Arrivals executed in excess of those due. */
   get over(): number {
-    return this.#seconds.reduce((sum, { missing }) => sum + Math.max(0, -missing), this.#over)
+    return this.#seconds.reduce((sum, { missing }) => sum + Math.max(0, -missing), this.#settled.over)
   }
 
   save(): SavedShortfall {
     const seconds = this.#seconds.map(({ reported, ...second }) => ({ ...second, told: reported }))
-    return { lost: this.#lost, over: this.#over, seconds }
+    return { ...this.#settled, seconds }
   }
 
-  /**
-   * Offsets excess arrivals against those missing shortly before. An arrival on the border of two seconds may be
-   * counted in either.
-   */
+  /** Offsets the arrivals that belong to one of the seconds shortly before. */
   #offset(closed: Second): void {
     for (const before of this.#seconds.toReversed()) {
       if (closed.second - before.second > CAUGHT_UP_SECONDS) break
-      const shift =
-        closed.missing < 0
-          ? Math.min(-closed.missing, Math.max(0, before.missing))
-          : before.missing === -1 && closed.second - before.second === 1 && closed.missing > 0
-            ? -1
-            : 0
+      const shift = shiftBetween(before, closed)
       before.missing -= shift
       closed.missing += shift
     }
@@ -114,10 +128,42 @@ export class Shortfall {
   }
 
   #settle(before: number): void {
-    while ((this.#seconds[0]?.second ?? Infinity) < before) {
-      const { missing, judged } = this.#seconds.shift()!
-      this.#lost += Math.max(0, Math.min(missing, judged))
-      this.#over += Math.max(0, -missing)
-    }
+    while ((this.#seconds[0]?.second ?? Infinity) < before)
+      this.#settled = withSecond(this.#settled, this.#seconds.shift()!)
   }
+}
+
+function marked(afterChange: boolean): Pick<Second, 'afterChange'> {
+  return afterChange ? { afterChange } : {}
+}
+
+/**
+ * How many arrivals of an earlier second were sent in a later one; negative for the other direction. An arrival on the
+ * border of two seconds may be counted in either.
+ */
+function shiftBetween(earlier: Second, later: Second): number {
+  if (earlier.missing > 0 && later.missing < 0) return Math.min(earlier.missing, -later.missing)
+  const isOnBorder = earlier.missing === -1 && later.second - earlier.second === 1
+  const wasEarly = earlier.missing < 0 && later.missing > 0 && (isOnBorder || earlier.afterChange === true)
+  return wasEarly ? -Math.min(-earlier.missing, later.missing) : 0
+}
+
+function withSecond({ lost, over: overBefore, deviation }: Sums, next: Second): Sums {
+  const { second, missing, afterChange = false } = next
+  const over = overBefore + Math.max(0, -missing)
+  const isContinued = deviation !== undefined && second - deviation.lastSecond <= LATE_RATE_SECONDS
+  if (!afterChange && !isContinued) return { lost: lost + lostIn(deviation) + lostIn(next), over }
+  return {
+    lost,
+    over,
+    deviation: {
+      lastSecond: second,
+      missing: (deviation?.missing ?? 0) + missing,
+      judged: (deviation?.judged ?? 0) + lostIn(next),
+    },
+  }
+}
+
+function lostIn({ missing, judged }: Pick<Second, 'missing' | 'judged'> = { missing: 0, judged: 0 }): number {
+  return Math.max(0, Math.min(missing, judged))
 }

@@ -180,6 +180,12 @@ export function withRate(profile: LoadProfile, atMs: number, rate: number): Load
   return { ...before, pieces: [...before.pieces, { durationMs: 0, target: rate }, { durationMs: rest, target: rate }] }
 }
 
+/** Whether the rate jumps at or after `fromMs` and before `toMs`, as it does at each {@link withRate}. */
+export function jumpsBetween({ pieces }: LoadProfile, fromMs: number, toMs: number): boolean {
+  let ms = 0
+  return pieces.some(({ durationMs }) => (ms += durationMs) >= fromMs && ms < toMs && durationMs === 0)
+}
+
 /** The profile up to the instant by which `n` iterations are due. */
 export function endAfter(profile: LoadProfile, n: number): LoadProfile {
   return until(profile, instantOf(profile, n))

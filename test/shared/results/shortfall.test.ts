@@ -47,6 +47,38 @@ describe('Shortfall', () => {
     expect([shortfall.lost, shortfall.over]).toEqual([0, 0])
   })
 
+  test('accepts that a node receives a lower rate a moment late', () => {
+    const shortfall = new Shortfall()
+    shortfall.close(0, due(100), 105, true)
+    shortfall.close(1, due(50), 45, true)
+    expect([shortfall.lost, shortfall.over]).toEqual([0, 0])
+  })
+
+  test('does not count arrivals as lost that were sent early after a lower rate, also when they are settled', () => {
+    let shortfall = new Shortfall()
+    const executed = [40, 40, ...Array.from({ length: 6 }, () => 0)]
+    for (let second = 0; second < 700; second++) {
+      shortfall.close(second, due(10), executed[second] ?? 10, second < 3)
+      shortfall = new Shortfall(structuredClone(shortfall.save()))
+      expect(shortfall.lost).toBe(0)
+    }
+    expect(shortfall.over).toBe(30)
+  })
+
+  test('does not count arrivals as lost that were sent late after a higher rate', () => {
+    const shortfall = new Shortfall()
+    const executed = [90, 90, 90, 90, 90, 90, 150]
+    executed.forEach((reported, second) => shortfall.close(second, due(100), reported, true))
+    expect(shortfall.lost).toBe(10)
+  })
+
+  test('does not offset a later loss against the excess after a change of rate', () => {
+    const shortfall = new Shortfall()
+    shortfall.close(0, due(100), 130, true)
+    shortfall.close(60, due(100), 80)
+    expect([shortfall.lost, shortfall.over]).toEqual([20, 30])
+  })
+
   test('ignores the warm-up', () => {
     const shortfall = new Shortfall()
     shortfall.close(0, { all: 100, judged: 0 }, 50)
