@@ -198,17 +198,19 @@ export class ThreadRun {
     if (this.#isStarting) return
     this.#isStarting = true
     const nowMs = now - this.#startedAt
-    if (nowMs >= (this.#pendingLimits[0]?.fromMs ?? Infinity)) this.#applyLimits(nowMs)
     const mayStart = this.#lease.holds(now)
     if (!mayStart || (now - this.#passAt > STOOD_STILL_MS && this.#lease.isLimited)) this.#feed.skip(nowMs)
     this.#passAt = now
+    if (nowMs >= (this.#pendingLimits[0]?.fromMs ?? Infinity)) this.#applyLimits(nowMs, mayStart)
     if (mayStart) this.#feed.startDue(nowMs, this.#secondEndMs())
     this.#isStarting = false
   }
 
-  #applyLimits(nowMs: number): void {
-    while (nowMs >= (this.#pendingLimits[0]?.fromMs ?? Infinity)) {
-      const { limits, share } = this.#pendingLimits.shift()!
+  /** The last arrivals of a share are started first, because the limits of a smaller one would drop them. */
+  #applyLimits(nowMs: number, mayStart: boolean): void {
+    while (Math.min(nowMs, this.#secondEndMs()) >= (this.#pendingLimits[0]?.fromMs ?? Infinity)) {
+      const { fromMs, limits, share } = this.#pendingLimits.shift()!
+      if (mayStart) this.#feed.startDue(nowMs, fromMs)
       const { maxConnections, maxInFlight } = limits
       this.#parts.limits.maxConnections = maxConnections
       this.#parts.limits.maxInFlight = maxInFlight

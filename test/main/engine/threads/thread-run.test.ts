@@ -48,7 +48,8 @@ class Rig {
       warmupMs: load.warmupMs,
     })
     this.lane = new ScriptedLane(
-      { serviceMs: 10, connections: 100, maxInFlight: 1000, ...script },
+      // The run changes its limits, and the lane must see that; hence the same object.
+      Object.assign(this.bounds, { serviceMs: 10, connections: 100, ...script }),
       recorder,
       this.timers,
     )
@@ -210,7 +211,16 @@ describe('a run with a target rate', () => {
     expect(rig.bounds.maxInFlight).toBe(1000)
     rig.to(5000)
     expect(rig.seconds.map(({ tally }) => tally.planned)).toEqual([1000, 0])
-    expect(rig.bounds).toEqual({ maxConnections: 1, maxInFlight: 2 })
+    expect(rig.bounds).toMatchObject({ maxConnections: 1, maxInFlight: 2 })
+    rig.expectBalance()
+  })
+
+  it.each([1184, 900])('sends the last arrivals of a share with its limits, after a stall at %d ms', (stallAtMs) => {
+    const rig = new Rig(open(100, 3000)).begin().to(890)
+    rig.run.setShare([], 1200, { maxConnections: 1, maxInFlight: 1 })
+    rig.to(stallAtMs).timers.stall(400)
+    rig.to(5000)
+    expect([rig.sum('started'), rig.sum('dropped')]).toEqual([120, 0])
     rig.expectBalance()
   })
 
