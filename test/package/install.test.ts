@@ -1,6 +1,16 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -11,9 +21,9 @@ import { startCountingTarget } from '../support/counting-target.ts'
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const work = temporaryFolder()
 
-/** The environment of a user's terminal: the same Node, without the variables that npm has set for this process. */
+/** The environment of a user's terminal: the same Node, without the variables that configure npm. */
 const env: NodeJS.ProcessEnv = {
-  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name))),
+  ...Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^(?:npm_|PREFIX$)/i.test(name))),
   STAMPEDE_DATA_DIR: join(work.path, 'data'),
 }
 
@@ -29,6 +39,7 @@ function inFolder(folder: string, command: string, ...args: string[]): string {
 
 /** Creates an empty project and installs the package in it. Returns the exit code and the output of npm. */
 async function installInto(project: string, what: string): Promise<{ code: number | null; output: string }> {
+  rmSync(project, { recursive: true, force: true })
   mkdirSync(project)
   writeFileSync(join(project, 'package.json'), '{ "name": "theirs", "private": true, "type": "module" }')
   const child = spawn('npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', what], {
