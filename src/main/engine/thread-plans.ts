@@ -4,6 +4,7 @@ import type { ClosedLoad, OpenLoad, LoadPlan } from '../../shared/task/load.ts'
 import { Container } from '../system/container.ts'
 import type { EnginePlan } from './plan.ts'
 import { ActiveUsers, closedPart } from './schedule/virtual-users.ts'
+import type { Limits } from './threads/share-limits.ts'
 import type { ThreadPlan } from './threads/thread-messages.ts'
 import type { LaneName } from './transport/common/lane-choice.ts'
 
@@ -69,8 +70,6 @@ export function warmConnections({
       : Math.max(1, Math.ceil(peakRate(load) * measure(share) * EXPECTED_SERVICE_SECONDS))
   return Math.min(wanted, maxConnections, MOST_WARM_CONNECTIONS)
 }
-
-type Limits = Pick<ThreadPlan, 'maxConnections' | 'maxInFlight'>
 
 /** Each virtual user has one connection and one iteration. */
 function userLimits(load: ClosedLoad, share: Share): Limits {

@@ -10,9 +10,10 @@ import type { Feed } from '../schedule/feed.ts'
 import { Pacer, SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { Ticker, Timers } from '../schedule/pacer.ts'
 import { Schedule } from '../schedule/schedule.ts'
-import type { LaneOptions, Lane } from '../transport/common/lane.ts'
+import type { Lane } from '../transport/common/lane.ts'
 import { ENDLESS } from './run-lease.ts'
 import type { Lease } from './run-lease.ts'
+import { ShareLimits, type Limits } from './share-limits.ts'
 import type { ThreadPlan, ThreadSecond } from './thread-messages.ts'
 
 /** Interval for checking timeouts, opening connections and serving virtual users without a connection. */
@@ -22,8 +23,6 @@ const SECOND_MS = 1000
 const TIMEOUT_MARGIN_MS = 1000
 /** The thread checks every 25 ms; after a longer pause than this it was suspended. */
 const STOOD_STILL_MS = 1500
-
-type Limits = Pick<LaneOptions, 'maxConnections' | 'maxInFlight'>
 
 export interface ThreadRunParts {
   plan: Pick<ThreadPlan, 'load' | 'share' | 'seed'>
@@ -56,6 +55,7 @@ export class ThreadRun {
   readonly #feed: Feed
   readonly #pacer: Pacer
   readonly #lease: Lease
+  readonly #limits: ShareLimits
   #share: Share
   /** Limits that will apply later, ordered by their instants. */
   #pendingLimits: { fromMs: number; limits: Limits; share: Share }[] = []
@@ -78,6 +78,7 @@ export class ThreadRun {
     this.#parts = parts
     this.#timers = parts.timers ?? SYSTEM_TIMERS
     this.#lease = parts.lease ?? ENDLESS
+    this.#limits = new ShareLimits(parts.limits, () => parts.recorder.outstanding)
     this.#share = parts.plan.share
     this.#feed = this.#feedOf(parts.plan)
     this.#pacer = new Pacer((now) => this.#work(now), parts.ticker, this.#timers)
@@ -136,7 +137,8 @@ export class ThreadRun {
     const dueAt = this.#startedAt + dueMs
     recorder.planned(dueAt, Math.max(this.#passAt, recorder.lastSentAt))
     if (n > lastRow) this.#exhausted(dueAt)
-    else if (!lane.send(dueAt, n)) recorder.dropped(dueAt)
+    else if (lane.send(dueAt, n)) this.#limits.countStarted()
+    else recorder.dropped(dueAt)
   }
 
   /** All unique rows are used, earlier than planned. Virtual users stop; arrivals that are still due are dropped. */
@@ -211,9 +213,7 @@ export class ThreadRun {
     while (Math.min(nowMs, this.#secondEndMs()) >= (this.#pendingLimits[0]?.fromMs ?? Infinity)) {
       const { fromMs, limits, share } = this.#pendingLimits.shift()!
       if (mayStart) this.#feed.startDue(nowMs, fromMs)
-      const { maxConnections, maxInFlight } = limits
-      this.#parts.limits.maxConnections = maxConnections
-      this.#parts.limits.maxInFlight = maxInFlight
+      this.#limits.change(limits)
       this.#parts.lane.setShare?.(share)
     }
   }
@@ -271,6 +271,7 @@ export class ThreadRun {
     const now = this.#timers.now()
     this.#parts.vitals.tick(now)
     this.#parts.lane.tick(now)
+    this.#limits.lowerIfDue()
     this.#timer = this.#ended ? undefined : this.#timers.set(this.#housekeep, HOUSEKEEPING_MS)
     this.#pacer.wake()
   }

@@ -224,6 +224,21 @@ describe('a run with a target rate', () => {
     rig.expectBalance()
   })
 
+  it('keeps the limits of a share until the iterations of that share have ended', () => {
+    const rig = new Rig(open(100, 5000), { serviceMs: 800 }).begin().to(500)
+    rig.run.setShare([], 1000, { maxConnections: 1, maxInFlight: 1 })
+    expect(rig.to(1700).bounds).toMatchObject({ maxConnections: 100, maxInFlight: 1000 })
+    expect(rig.to(1850).bounds).toMatchObject({ maxConnections: 1, maxInFlight: 1 })
+  })
+
+  it('drops no arrival of a smaller share while iterations of the larger one are in progress', () => {
+    const rig = new Rig(open(100, 5000), { serviceMs: 800 }).begin().to(500)
+    rig.run.setShare([{ from: 0, to: 0.25 }], 1000, { maxConnections: 25, maxInFlight: 25 })
+    rig.to(10_000)
+    expect([rig.sum('started'), rig.sum('dropped')]).toEqual([200, 0])
+    expect(rig.bounds).toMatchObject({ maxConnections: 25, maxInFlight: 25 })
+  })
+
   it('executes only the arrivals after its start when the thread joins later, and keeps the numbers of the seconds', () => {
     const rig = new Rig(open(100, 6000))
     rig.timers.advanceTo(START + 2400)
