@@ -189,6 +189,14 @@ describe.each(LANES)('%s lane', (name) => {
     },
   )
 
+  it('ends a request with a shortened timeout before an earlier one', async () => {
+    const driver = drive(name, { timeoutMs: 20_000 })
+    server.behave([])
+    void driver.send()
+    expect(await driver.send(19_900)).toMatchObject({ result: expect.stringContaining('timeout') })
+    expect(driver.ledger).toMatchObject({ accepted: 2, failed: 1 })
+  })
+
   it('fails all requests while the target refuses connections, and recovers when it listens again', async () => {
     const driver = drive(name)
     await server.close()

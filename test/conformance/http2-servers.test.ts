@@ -144,6 +144,14 @@ describe.each(HTTP2_LANES)('%s lane over HTTP/2', (name) => {
     expect(outcomes.map(({ result }) => result).sort()).toEqual([200, 200, 'timeout'])
   })
 
+  it('ends a stream with a shortened timeout before an earlier one', async () => {
+    const { port } = await http2Server(() => {})
+    const driver = drive(name, `https://127.0.0.1:${port}/`, { timeoutMs: 20_000 })
+    void driver.send()
+    expect(await driver.send(19_900)).toMatchObject({ result: expect.stringContaining('timeout') })
+    expect(driver.ledger).toMatchObject({ accepted: 2, failed: 1 })
+  })
+
   it('recovers after the server destroys the session', async () => {
     let bad = true
     const { port } = await http2Server((stream) => {

@@ -100,12 +100,12 @@ export class LaneDriver {
   }
 
   /** Resolves with the outcome of the iteration. Rejects if the lane refuses to send it. */
-  send(): Promise<Outcome> {
+  send(spentMs = 0): Promise<Outcome> {
     const dueAt = Math.max(performance.now(), this.#lastDue + 1e-3)
     this.#lastDue = dueAt
     return new Promise((resolve, reject) => {
       this.#pending.set(dueAt, resolve)
-      if (this.lane.send(dueAt)) this.ledger.accepted += 1
+      if (this.lane.send(dueAt, 0, spentMs)) this.ledger.accepted += 1
       else reject(new Error('refused: too many in flight'))
     })
   }

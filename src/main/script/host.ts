@@ -68,7 +68,10 @@ export interface ScriptRequest {
   /** Requests with the same name are counted together. Null: named by method and path. */
   name: string | null
   tags: ScriptTags | null
+  /** For the request and its redirects together. */
   timeoutMs: number
+  /** The part of the timeout that the requests before this redirect have used. */
+  spentMs?: number
   /** The body is only counted if the script does not need it. */
   needsBody: boolean
   /** Whether a status counts as a failed request. */

@@ -6,6 +6,7 @@ import type { Exchange as CollectedResponse } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import { micros } from '../measure/recorder.ts'
 import type { CompiledRequest, RequestSource } from '../transport/common/compiled-request.ts'
+import { withTimeout } from '../transport/common/failure.ts'
 import type { Failure } from '../transport/common/failure.ts'
 import type { Lane, LaneSink } from '../transport/common/lane.ts'
 import { nameOfRequest, shortName } from './request-name.ts'
@@ -154,7 +155,9 @@ export class ScriptRequests<User> implements RequestSource {
   }
 
   #sendOn(lane: Lane, exchange: ScriptExchange<User>): void {
-    if (!lane.send(exchange.askedAt, exchange.slot)) this.#cancel(exchange)
+    const { timeoutMs, spentMs = 0 } = exchange.request
+    const shorterBy = exchange.target!.timeoutMs - timeoutMs + spentMs
+    if (!lane.send(exchange.askedAt, exchange.slot, shorterBy)) this.#cancel(exchange)
   }
 
   #serveWaiting({ lane, failure, waiting }: ScriptTarget): void {
@@ -228,8 +231,10 @@ export class ScriptRequests<User> implements RequestSource {
   }
 
   #failed(exchange: ScriptExchange<User>, now: number, kind: ErrorKind, message: Text, bytes: number): void {
+    const { timeoutMs } = exchange.request
+    const failure = { kind, message }
     exchange.received = bytes
-    this.#fail(exchange, { kind, message }, now)
+    this.#fail(exchange, timeoutMs === exchange.target!.timeoutMs ? failure : withTimeout(failure, timeoutMs), now)
   }
 
   #fail(exchange: ScriptExchange<User>, failure: Failure, now: number): void {

@@ -13,8 +13,10 @@ import { loadLane } from '../transport/load-lane.ts'
 import type { RequestTarget } from './request-text.ts'
 import type { Origin, ResponseHead } from './script-reply.ts'
 
-/** A server to which the script sends requests with the same timeout. */
+/** A server to which the script sends requests with similar timeouts. */
 export interface ScriptTarget extends RequestTarget, Origin {
+  /** Of its lane; that of a request can be shorter. */
+  timeoutMs: number
   /** Describes the connections; null until they are allowed. */
   request: CompiledRequest | null
   /** Null until the lane is created, see `waiting`. */
@@ -52,6 +54,10 @@ export interface ScriptTargetsParts {
 }
 
 const MOST_URLS = 1000
+/** The default of k6. */
+const USUAL_TIMEOUT_MS = 60_000
+/** Of a lane, because timers cannot wait much longer. */
+const LONGEST_TIMEOUT_MS = 2 ** 30
 /** Larger responses are cut off. */
 export const MOST_BODY_BYTES = 64 * 1024 * 1024
 const MOST_HEAD_BYTES = 65_536
@@ -75,7 +81,8 @@ export class ScriptTargets {
 
   /** @param url from {@link read}. */
   target(url: KnownUrl, timeoutMs: number): ScriptTarget {
-    return url.targets.get(timeoutMs) ?? this.#add(url, timeoutMs)
+    const ofLane = laneTimeoutFor(timeoutMs)
+    return url.targets.get(ofLane) ?? this.#add(url, ofLane)
   }
 
   close(): void {
@@ -98,6 +105,7 @@ export class ScriptTargets {
     const { host, hostname, port, protocol } = new URL(origin)
     const address = hostname.replace(/^\[|\]$/g, '')
     const target: ScriptTarget = {
+      timeoutMs,
       authority: host,
       keepAlive: this.#parts.options.keepAlive,
       address: isIP(address) === 0 ? '' : address,
@@ -109,11 +117,11 @@ export class ScriptTargets {
       waiting: [],
     }
     targets.set(timeoutMs, target)
-    void this.#open(target, origin, timeoutMs)
+    void this.#open(target, origin)
     return target
   }
 
-  async #open(target: ScriptTarget, origin: string, timeoutMs: number): Promise<void> {
+  async #open(target: ScriptTarget, origin: string): Promise<void> {
     const { source, sinkFor, opened } = this.#parts
     try {
       const spec = specOfTarget(this.#parts.spec, origin)
@@ -121,7 +129,7 @@ export class ScriptTargets {
       await this.#permit(request)
       const createLane = await loadLane((await decideLane(spec, request)).lane)
       target.request = request
-      target.lane = createLane({ ...request, source }, this.#optionsFor(timeoutMs), sinkFor(target))
+      target.lane = createLane({ ...request, source }, this.#optionsFor(target.timeoutMs), sinkFor(target))
       this.lanes.push(target.lane)
       if (this.#isClosed) target.lane.close()
     } catch (error) {
@@ -156,6 +164,15 @@ export class ScriptTargets {
       ...(maySend === undefined ? {} : { maySend }),
     }
   }
+}
+
+/**
+ * Rounds a timeout up to 60 s times a power of two, so that a script which computes its timeouts needs only a few lanes.
+ * One lane for all would notice short timeouts too late (`timeout-wheel.ts`).
+ */
+function laneTimeoutFor(timeoutMs: number): number {
+  const ms = Math.min(Math.max(1, timeoutMs), LONGEST_TIMEOUT_MS)
+  return USUAL_TIMEOUT_MS * 2 ** Math.ceil(Math.log2(ms / USUAL_TIMEOUT_MS))
 }
 
 /** A task that sends to one target of a script, with its transport settings. Scripts follow redirects themselves. */

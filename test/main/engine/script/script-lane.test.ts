@@ -105,6 +105,27 @@ describe('a script', () => {
     expect([...new Set(users.slice(50))].sort()).toEqual([1, 2])
   })
 
+  it('keeps its connection for requests with different timeouts, and for redirects', async () => {
+    const { url, sockets } = await startServer()
+    await runScript(users(1, 20), async (host, { ofRun }) => {
+      await host.send(get(url, { timeoutMs: 40_000 + ofRun }))
+      await host.send(get(url, { spentMs: ofRun / 3 }))
+    })
+    expect(sockets.size).toBe(1)
+  })
+
+  it('ends a request after what is left of its own timeout, and names that timeout', async () => {
+    const { url } = await startServer((_, response) => setTimeout(() => response.end(), 20_000).unref())
+    const { aggregate } = await runScript(users(1, 1), async (host) => {
+      await host.send(get(url, { timeoutMs: 200 }))
+      await host.send(get(url, { timeoutMs: 50_000, spentMs: 49_900 }))
+    })
+    expect(aggregate.errors().map(({ message }) => message)).toEqual([
+      'GET /: no response within 200 ms',
+      'GET /: no response within 50 s',
+    ])
+  })
+
   it('can have several requests in flight at once', async () => {
     const waiting = []
     const { url } = await startServer((_, response) => {

@@ -23,6 +23,18 @@ const taskOf = (code, load, more = {}) => ({
 })
 
 describe('a k6 script', () => {
+  it('follows redirects on the connection that it has', async () => {
+    let connections = 0
+    const server = createServer((request, response) =>
+      (request.url === '/old' ? response.writeHead(302, { Location: '/new' }) : response).end(),
+    )
+    server.on('connection', () => connections++)
+    const code = `import http from 'k6/http'
+      export default () => http.get('http://127.0.0.1:${await portOf(closing(server))}/old')`
+    const { aggregate } = await runFlow(taskOf(code, { connections: 1, requests: 30 }))
+    expect([aggregate.sent().requests, connections]).toEqual([60, 1])
+  })
+
   it('sends requests, checks them and records metrics on all threads', async () => {
     const { url, requests } = await startServer()
     const code = `import http from 'k6/http'

@@ -117,6 +117,12 @@ export function timeoutsOf(timeoutMs: number): Timeouts {
   }
 }
 
+/** If a failure is one of {@link timeoutsOf}, returns the same for another timeout. */
+export function withTimeout(failure: Failure, timeoutMs: number): Failure {
+  const keyOf = ({ message }: Failure): string | null => (typeof message === 'string' ? null : message.key)
+  return Object.values(timeoutsOf(timeoutMs)).find((other) => keyOf(other) === keyOf(failure)) ?? failure
+}
+
 /** True when the server has closed the connection, cleanly or by a reset. */
 export function isClosing({ kind }: Failure): boolean {
   return kind === 'eof' || kind === 'reset'

@@ -17,9 +17,10 @@ export interface Lane {
    * Sends one iteration on an idle connection, or queues it until one is free (and opens connections within the
    * limits).
    * @param dueAt due time. @param n number of the iteration (1, 2, …), for requests that differ by it.
+   * @param spentMs shortens the timeout of this iteration.
    * Returns false when the limit of waiting and in-flight iterations is reached: the caller counts it as dropped.
    */
-  send(dueAt: number, n?: number): boolean
+  send(dueAt: number, n?: number, spentMs?: number): boolean
   /** Opens connections before the start, best effort; resolves when they are open or have failed. */
   warm(connections: number): Promise<void>
   /** Called every 20–50 ms with the current time: handles timeouts and opens further connections. */

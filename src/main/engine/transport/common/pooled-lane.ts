@@ -55,12 +55,12 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
 
   abstract get stranded(): number
 
-  send(dueAt: number, n = 0): boolean {
+  send(dueAt: number, n = 0, spentMs = 0): boolean {
     if (this.closed || this.inFlight + this.queue.size >= this.options.maxInFlight) return false
     const now = this.clock()
     const connection = this.nextConnection(now)
-    if (connection !== null) this.start(connection, dueAt, n, now, now)
-    else this.queue.add(dueAt, now, n)
+    if (connection !== null) this.start(connection, dueAt, n, now - spentMs, now)
+    else this.queue.add(dueAt, now - spentMs, n)
     return true
   }
 

@@ -29,7 +29,9 @@ class UndiciLane implements Lane, ExchangeHost {
   readonly pool: UndiciPool
   readonly timeouts: Timeouts
   readonly #request: CompiledRequest
-  /** In the order of their deadlines, because all have the same timeout. */
+  /** The most by which a timeout was shortened. */
+  #mostSpentMs = 0
+  /** In the order of their deadlines, apart from shortened timeouts. */
   readonly #exchanges = new Set<UndiciExchange>()
   #isClosed = false
 
@@ -61,15 +63,16 @@ class UndiciLane implements Lane, ExchangeHost {
     return this.pool.connections
   }
 
-  send(dueAt: number, n = 0): boolean {
+  send(dueAt: number, n = 0, spentMs = 0): boolean {
     if (this.#isClosed || this.#exchanges.size >= this.options.maxInFlight) return false
     const exchange = new UndiciExchange(
       this,
       this.#request.source?.requestFor(n) ?? this.#request,
       dueAt,
       n,
-      performance.now() + this.options.timeoutMs,
+      performance.now() + this.options.timeoutMs - spentMs,
     )
+    this.#mostSpentMs = Math.max(this.#mostSpentMs, spentMs)
     this.#exchanges.add(exchange)
     exchange.start()
     return true
@@ -101,8 +104,8 @@ class UndiciLane implements Lane, ExchangeHost {
 
   #expire(now: number): void {
     for (const exchange of this.#exchanges) {
-      if (exchange.deadline > now) return
-      exchange.expire(now)
+      if (exchange.deadline <= now) exchange.expire(now)
+      else if (exchange.deadline - this.#mostSpentMs > now) return
     }
   }
 }

@@ -40,6 +40,6 @@ export function redirectedRequest(from: ScriptRequest, reply: ScriptReply, first
     url: target.href,
     headers,
     body: keepsBody ? from.body : null,
-    timeoutMs: Math.max(1, from.timeoutMs - reply.timings.blocked - reply.timings.duration),
+    spentMs: (from.spentMs ?? 0) + reply.timings.blocked + reply.timings.duration,
   }
 }
