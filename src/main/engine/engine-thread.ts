@@ -149,7 +149,7 @@ function execute(run: ThreadRun, command: Exclude<ThreadCommand, { type: 'plan' 
     case 'begin':
       return run.begin(command.at - performance.timeOrigin, command.fromMs)
     case 'profile':
-      return run.setProfile(command.profile)
+      return run.setProfile(command.profile, command)
     case 'share':
       return run.setShare(command.share, command.fromMs, command)
     case 'stop':

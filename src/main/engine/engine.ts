@@ -9,6 +9,7 @@ import type { Sample } from '../../shared/results/sample.ts'
 import type { LoadProfile } from '../../shared/task/load.ts'
 import { protocolOf } from '../../shared/task/protocol.ts'
 import { hasScript, hasSteps, iterationSpec, loadsFiles } from '../../shared/task/steps.ts'
+import { withProfile } from '../../shared/task/task-load.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { SharedRows } from '../data/row-table.ts'
 import type { CompiledScript } from '../script/compile/compiled-script.ts'
@@ -18,6 +19,7 @@ import { compileRequest } from './request/compile-request.ts'
 import { threadsFor, threadPlans } from './thread-plans.ts'
 import type { ThreadPart } from './thread-plans.ts'
 import { leaseMemory, extendLease } from './threads/run-lease.ts'
+import type { Limits } from './threads/share-limits.ts'
 import { SilenceWatch } from './threads/silence-watch.ts'
 import { ThreadMerger, SampleStream } from './threads/thread-merger.ts'
 import type { ThreadPlan, ThreadCommand, ThreadReport } from './threads/thread-messages.ts'
@@ -131,7 +133,8 @@ const WATCH_MS = 1000
 class ThreadedRun implements EngineRun {
   readonly lane: LaneChoice
   readonly threads: number
-  readonly #plan: EnginePlan
+  /** With the latest profile and share. */
+  #plan: EnginePlan
   readonly #stepLanes: LaneName[] | undefined
   readonly #lease = leaseMemory()
   readonly #workers: Worker[]
@@ -187,15 +190,21 @@ class ThreadedRun implements EngineRun {
   }
 
   setProfile(profile: LoadProfile): void {
-    this.#send({ type: 'profile', profile })
+    const { spec, load } = this.#plan
+    if (load.model === 'closed') return
+    this.#change({ load: withProfile(spec, load, profile) }, (limits) => ({ type: 'profile', profile, ...limits }))
   }
 
   setShare(share: Share, fromMs: number): void {
-    const parts = threadPlans({ ...this.#plan, share }, this.threads, this.lane.lane)
-    this.#workers.forEach((worker, index) => {
-      const { share, maxConnections, maxInFlight } = parts[index]!
-      worker.postMessage({ type: 'share', share, fromMs, maxConnections, maxInFlight } satisfies ThreadCommand)
-    })
+    this.#change({ share }, (limits, part) => ({ type: 'share', share: part, fromMs, ...limits }))
+  }
+
+  /** Changes the plan, and sends each thread a command with its part of the limits and of the share. */
+  #change(change: Partial<EnginePlan>, commandOf: (limits: Limits, share: Share) => ThreadCommand): void {
+    this.#plan = { ...this.#plan, ...change }
+    threadPlans(this.#plan, this.threads, this.lane.lane).forEach(({ share, maxConnections, maxInFlight }, index) =>
+      this.#workers[index]!.postMessage(commandOf({ maxConnections, maxInFlight }, share)),
+    )
   }
 
   extendLease(untilMs: number): void {

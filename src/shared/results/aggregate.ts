@@ -44,7 +44,7 @@ import {
 } from './without-delay.ts'
 
 const RECENT_SECONDS = 5
-/** Waiting for connections is reported only if it took more than this share of the run. */
+/** A limit is reported only if it held iterations back for more than this share of the run. */
 const LEAST_WAITING_SHARE = 0.05
 /**
  * The connection limit counts as reached from this share on, because it is divided among nodes and threads, which do
@@ -86,6 +86,7 @@ interface Saved {
   /** Missing in a state saved by an older version. */
   delay?: SavedDelay
   crowdedSeconds?: number
+  droppingSeconds?: number
   scriptFailure?: ScriptFailure
 }
 
@@ -109,6 +110,8 @@ export class RunAggregate implements MeasuredRun {
   #delay: GeneratorDelay
   /** Seconds in which iterations waited because all allowed connections were in use. */
   #waitingSeconds = 0
+  /** Seconds in which arrivals were dropped because too many iterations were in progress. */
+  #droppingSeconds = 0
   #errors = new ErrorGroups()
   #health = new HealthRanges()
   #watch: ThresholdWatch
@@ -190,6 +193,7 @@ export class RunAggregate implements MeasuredRun {
     this.#dropClosed()
     if (!warmup) this.#events.push(...this.#watch.judge(this.#figures(), merged.point.atMs))
     if (!warmup && isShortOfConnections(merged.point, this.#load)) this.#waitingSeconds++
+    if (!warmup && isAtIterationLimit(merged.point, this.#load)) this.#droppingSeconds++
     return merged.point
   }
 
@@ -392,10 +396,16 @@ export class RunAggregate implements MeasuredRun {
 
   /** The connection limit, if iterations waited for it during more than 5 % of the run; otherwise null. */
   get scarceConnections(): number | null {
-    const judgedMs = this.atMs - this.#load.warmupMs
-    return this.#load.model === 'open' && this.#waitingSeconds * 1000 > LEAST_WAITING_SHARE * judgedMs
-      ? this.#load.maxConnections
-      : null
+    return this.#load.model === 'open' && this.#isLasting(this.#waitingSeconds) ? this.#load.maxConnections : null
+  }
+
+  /** The limit of iterations in progress, if it dropped arrivals during more than 5 % of the run; otherwise null. */
+  get scarceIterations(): number | null {
+    return this.#load.model === 'open' && this.#isLasting(this.#droppingSeconds) ? this.#load.maxInFlight : null
+  }
+
+  #isLasting(seconds: number): boolean {
+    return seconds * 1000 > LEAST_WAITING_SHARE * (this.atMs - this.#load.warmupMs)
   }
 
   /** Problems of the generators, ordered by their start. */
@@ -491,6 +501,7 @@ export class RunAggregate implements MeasuredRun {
       events: this.#events,
       delay: this.#delay.save(),
       crowdedSeconds: this.#waitingSeconds,
+      droppingSeconds: this.#droppingSeconds,
       ...(this.scriptFailure === null ? {} : { scriptFailure: this.scriptFailure }),
     } satisfies Saved)
   }
@@ -524,6 +535,7 @@ export class RunAggregate implements MeasuredRun {
     this.#events = saved.events
     if (saved.delay !== undefined) this.#delay.restore(saved.delay)
     this.#waitingSeconds = saved.crowdedSeconds ?? 0
+    this.#droppingSeconds = saved.droppingSeconds ?? 0
     this.scriptFailure = saved.scriptFailure ?? null
   }
 
@@ -635,4 +647,9 @@ function isShortOfConnections({ queued, inFlight, connections }: Point, load: Lo
   return (
     load.model === 'open' && queued > 0 && Math.max(inFlight, connections) >= CONNECTIONS_IN_USE * load.maxConnections
   )
+}
+
+/** Arrivals are also dropped when a data file has no row left; then few iterations are in progress. */
+function isAtIterationLimit({ dropped, queued, inFlight }: Point, load: LoadPlan): boolean {
+  return load.model === 'open' && dropped > 0 && inFlight + queued >= load.maxInFlight / 2
 }

@@ -41,6 +41,8 @@ export interface Evidence {
   ownDelay: PercentileDelays
   /** The connection limit, if iterations had to wait for it; otherwise null. */
   scarceConnections: number | null
+  /** The limit of iterations in progress, if arrivals were dropped because of it; otherwise null. */
+  scarceIterations: number | null
   /** Describes an inconsistency of the ledger; null if it balances or the run has not ended. */
   imbalance: Text | null
 }

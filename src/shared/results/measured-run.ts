@@ -46,6 +46,8 @@ export interface MeasuredRun {
   heldBack(): { unsent: number; saturated: number }
   /** The connection limit, if iterations waited for it during more than 5 % of the run; otherwise null. */
   readonly scarceConnections: number | null
+  /** The limit of iterations in progress, if it dropped arrivals during more than 5 % of the run; otherwise null. */
+  readonly scarceIterations: number | null
   /** Problems of the generators, ordered by their start. */
   health(): HealthRange[]
   nodes(): ReadonlyMap<string, Readonly<NodeTotal>>

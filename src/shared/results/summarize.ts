@@ -166,6 +166,7 @@ function evidenceOf(
     heldBack: aggregate.heldBack(),
     ownDelay: aggregate.ownDelay(),
     scarceConnections: aggregate.scarceConnections,
+    scarceIterations: aggregate.scarceIterations,
     imbalance,
   }
 }

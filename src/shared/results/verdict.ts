@@ -181,11 +181,13 @@ function isGeneratorFault({ errors, heldBack, totals }: Evidence): boolean {
   return OWN_FAULTS.has(kind) || (kind === 'timeout' && heldBack.saturated > SIGNIFICANT_SHARE * totals.planned)
 }
 
-/** Message for a run short of its target rate: the target was too slow, or the limit of connections was too low. */
+/** Message for a run short of its target rate: the target was too slow, or a limit of the task was too low. */
 function bound(key: 'verdict.passed' | 'verdict.done' | 'live', evidence: Evidence): Message {
   const figures = rates(evidence)
   if (evidence.scarceConnections !== null)
     return msg(`${key}.connections`, { ...figures, connections: count(evidence.scarceConnections) })
+  if (evidence.scarceIterations !== null)
+    return msg(`${key}.iterations`, { ...figures, iterations: count(evidence.scarceIterations) })
   return key === 'live'
     ? msg('live.bound', { ...figures, waiting: count(evidence.queued + evidence.totals.inFlight) })
     : msg(`${key}.bound`, figures)
@@ -206,8 +208,10 @@ function failedSentence(evidence: Evidence): Message {
   const figures = { ...shownThreshold(first), ...rates(evidence) }
   if (evidence.scarceConnections !== null)
     return msg('verdict.failed.connections', { ...figures, connections: count(evidence.scarceConnections) })
-  if (fallsShort(evidence)) return msg('verdict.failed.bound', figures)
-  return crossed(failed)
+  if (!fallsShort(evidence)) return crossed(failed)
+  return evidence.scarceIterations === null
+    ? msg('verdict.failed.bound', figures)
+    : msg('verdict.failed.iterations', { ...figures, iterations: count(evidence.scarceIterations) })
 }
 
 function crossed(failed: readonly JudgedThreshold[]): Message {

@@ -209,16 +209,24 @@ export function compileLoad(spec: LoadSpec, timeoutMs: number = DEFAULT_TIMEOUT_
   const warmupMs = lengthOf(spec.warmup)
   if (isClosed(spec)) return closedAfter(closed(spec, warmupMs), waitMs)
   const profile = after(warmedUp(spec.stages === undefined ? steady(spec) : staged(rateStages(spec)), warmupMs), waitMs)
-  const maxInFlight =
-    spec.maxInFlight ?? defaultMaxInFlight(peakRate(profile), Math.min(timeoutMs, DEFAULT_TIMEOUT_MS) + thinkMs)
   return {
     model: 'open',
     profile,
     warmupMs: waitMs + warmupMs,
     arrivals: spec.arrivals ?? 'uniform',
-    maxConnections: spec.connections ?? Math.min(maxInFlight, 4000),
-    maxInFlight,
+    ...limitsAt(peakRate(profile), spec, timeoutMs, thinkMs),
   }
+}
+
+/** The limits of an open load with this highest rate: those of the task, or defaults. See {@link compileLoad}. */
+export function limitsAt(
+  peak: number,
+  spec: LoadSpec,
+  timeoutMs: number = DEFAULT_TIMEOUT_MS,
+  thinkMs = 0,
+): Pick<OpenLoad, 'maxConnections' | 'maxInFlight'> {
+  const maxInFlight = spec.maxInFlight ?? defaultMaxInFlight(peak, Math.min(timeoutMs, DEFAULT_TIMEOUT_MS) + thinkMs)
+  return { maxConnections: spec.connections ?? Math.min(maxInFlight, 4000), maxInFlight }
 }
 
 function closed(spec: LoadSpec, warmupMs: number): ClosedLoad {

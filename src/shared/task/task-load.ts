@@ -1,8 +1,8 @@
-import { compileLoad, endAfter, plannedTotal } from './load.ts'
+import { compileLoad, endAfter, limitsAt, peakRate, plannedTotal } from './load.ts'
 import { parseDuration } from '../duration.ts'
 import { dataUsed } from './large-texts.ts'
 import { longestThinkMs } from './steps.ts'
-import type { LoadPlan } from './load.ts'
+import type { LoadPlan, LoadProfile, OpenLoad } from './load.ts'
 import type { TaskSpec } from './task.ts'
 
 /** The data in `unique` mode that runs out first. */
@@ -42,4 +42,16 @@ export function taskLoad(
   return plannedTotal(load.profile) <= scarce.rows
     ? { load, endsWith: null }
     : { load: { ...load, profile: endAfter(load.profile, scarce.rows) }, endsWith: scarce }
+}
+
+/** The load after a change of its rate. Limits that the task does not set grow with the rate, and never fall. */
+export function withProfile(spec: TaskSpec, load: OpenLoad, profile: LoadProfile): OpenLoad {
+  const timeoutMs = parseDuration(spec.transport.timeout) ?? undefined
+  const { maxConnections, maxInFlight } = limitsAt(peakRate(profile), spec.load, timeoutMs, longestThinkMs(spec))
+  return {
+    ...load,
+    profile,
+    maxConnections: Math.max(load.maxConnections, maxConnections),
+    maxInFlight: Math.max(load.maxInFlight, maxInFlight),
+  }
 }

@@ -171,6 +171,15 @@ describe.concurrent('a run', () => {
     expect(samples.slice(0, 2).map(({ tally }) => tally.planned)).toEqual([500, 500])
   })
 
+  it('allows more iterations in progress when its rate is raised', async () => {
+    const run = await prepare(planOf({ rate: 1, duration: '1s', connections: 4 }))
+    // More than the default limit of the first rate are due at once.
+    run.setProfile(constant(1500, 1000))
+    run.begin(steadyNow() - 990, 0)
+    const { sum } = await finish(run)
+    expect([sum('completed'), sum('dropped')]).toEqual([1500, 0])
+  })
+
   it('reports the warm-up separately', async () => {
     const { samples } = await finish(await start(planOf({ rate: 300, duration: '1s', warmup: '1s' })))
     expect(samples.reduce((sum, { tally }) => sum + tally.planned, 0)).toBe(300)

@@ -206,6 +206,19 @@ test('the reason names the connection limit if all connections were in use', () 
   )
 })
 
+test('the reason names the limit of iterations in progress if arrivals were dropped because of it', () => {
+  const load = { rate: 100, duration: '10s', maxInFlight: 50 }
+  let run = new RunAggregate(spec(load, []), compileLoad(load))
+  for (let s = 0; s < 10; s++) {
+    run.add('a', sample(s, { response: times(60, 2000), dropped: 40 }, { inFlight: 50, connections: 3 }))
+    run.closeSecond(s)
+  }
+  run = RunAggregate.restore(spec(load, []), compileLoad(load), run.serialize())
+  expect(summaryFor(run).reason).toBe(
+    'Only 60 req/s of 100 req/s were reached, because at most 50 iterations may be in progress. Allow more with --max-in-flight (load.maxInFlight; maxVUs in a script). No thresholds were set.',
+  )
+})
+
 test('a value without the generator delay is never higher than the real one', () => {
   const answers = fc.array(
     fc.record({

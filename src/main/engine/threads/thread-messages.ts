@@ -47,7 +47,7 @@ export type ThreadCommand =
    * performance.now()`.
    */
   | { type: 'begin'; at: number; fromMs: number }
-  | { type: 'profile'; profile: LoadProfile }
+  | { type: 'profile'; profile: LoadProfile; maxConnections: number; maxInFlight: number }
   /** The access token was renewed; later requests use it. */
   | { type: 'token'; token: string }
   /** The lease was extended; valid together with the commands before. */

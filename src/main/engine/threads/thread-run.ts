@@ -98,7 +98,9 @@ export class ThreadRun {
     this.#pacer.start()
   }
 
-  setProfile(profile: LoadProfile): void {
+  /** @param limits those of the latest share, if they change with the profile. */
+  setProfile(profile: LoadProfile, limits?: Limits): void {
+    if (limits !== undefined) this.#setLatestLimits(limits)
     if (this.#feed instanceof OpenFeed) this.#feed.schedule.setProfile(profile)
     this.#pacer.wake()
   }
@@ -216,6 +218,12 @@ export class ThreadRun {
       this.#limits.change(limits)
       this.#parts.lane.setShare?.(share)
     }
+  }
+
+  #setLatestLimits(limits: Limits): void {
+    const pending = this.#pendingLimits.at(-1)
+    if (pending === undefined) this.#limits.change(limits)
+    else pending.limits = limits
   }
 
   #secondEndMs(): number {

@@ -8,6 +8,7 @@ import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { TIMINGS } from '../../../shared/cluster/timings.ts'
 import { rateAt, withRate } from '../../../shared/task/load.ts'
 import { withPastSummedUp } from '../../../shared/task/past-course.ts'
+import { withProfile } from '../../../shared/task/task-load.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
 import { longestIterationMs } from '../../../shared/task/steps.ts'
 import type { TaskReport } from '../../../shared/task/task.ts'
@@ -175,7 +176,7 @@ export class ActiveRun {
     if (load.model === 'open') {
       const atMs = elapsedOf(state, now) + leadMs
       const before = withPastSummedUp(load.profile, load.warmupMs, settledMs)
-      state.load = { ...load, profile: withRate(before, atMs, rate) }
+      state.load = withProfile(state.run.spec, load, withRate(before, atMs, rate))
       state.changes = [...state.changes, { atMs, before, writtenIn: null }].slice(-KEPT_CHANGES)
       state.order = { kind: 'rate', toRate: rate, revision: null }
       this.#stage(atMs, 'rate-changed', { from: rateAt(before, atMs), to: rate })

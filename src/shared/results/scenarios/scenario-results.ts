@@ -298,10 +298,12 @@ export class ScenarioResults implements MeasuredRun {
     return { unsent, saturated }
   }
 
-  /** The sum of the limits that were reached. */
   get scarceConnections(): number | null {
-    const scarce = this.#all(({ scarceConnections }) => scarceConnections).filter((limit) => limit !== null)
-    return scarce.length === 0 ? null : scarce.reduce((all, limit) => all + limit, 0)
+    return sumOfReached(this.#all(({ scarceConnections }) => scarceConnections))
+  }
+
+  get scarceIterations(): number | null {
+    return sumOfReached(this.#all(({ scarceIterations }) => scarceIterations))
   }
 
   health(): HealthRange[] {
@@ -424,4 +426,10 @@ function parsed(saved: string): Saved {
 function namedIn(expression: string): string[] {
   const read = parseThreshold(expression)
   return read.ok && read.threshold.step !== undefined ? [read.threshold.step] : []
+}
+
+/** The sum of the limits that scenarios have reached; null if none has. */
+function sumOfReached(limits: readonly (number | null)[]): number | null {
+  const reached = limits.filter((limit) => limit !== null)
+  return reached.length === 0 ? null : reached.reduce((all, limit) => all + limit, 0)
 }

@@ -85,6 +85,17 @@ test('another master can continue a run from its state as plain JSON', () => {
   expect([copy.state.phase, run.state.phase]).toEqual(['stop', 'run'])
 })
 
+test.each([
+  [{}, { maxInFlight: 8000, maxConnections: 4000 }],
+  [{ connections: 20 }, { maxInFlight: 8000, maxConnections: 20 }],
+  [{ maxInFlight: 50 }, { maxInFlight: 50, maxConnections: 50 }],
+])('with the limits %o, a higher rate raises only the defaults, and a lower one keeps them', (limits, expected) => {
+  const run = begun(runningTask({ spec: specOf({ load: { rate: 10, duration: '60s', ...limits } }) }))
+  run.changeRate(800, 4, 2000, 300)
+  run.changeRate(5, 5, 4000, 300)
+  expect(run.state.load).toMatchObject(expected)
+})
+
 describe('a node that receives a lower rate late', () => {
   /** 30 arrivals per second, and 10 from 2 s on. The change is in revision 3; the node has confirmed revision 2. */
   function slowedDown(): { run: ActiveRun; part: Part } {
