@@ -47,7 +47,7 @@ export interface EngineRun {
    * while the whole process was suspended. Requests in flight continue.
    */
   extendLease(untilMs: number): void
-  /** Changes the profile; takes effect where it differs from the current one. Default limits grow with the rate. */
+  /** Changes the profile; takes effect where it differs from the current one. See also `withProfile`. */
   setProfile(profile: LoadProfile): void
   /**
    * Changes the share from `fromMs` of the run on: of the arrivals due then, or of the virtual users. The limits of

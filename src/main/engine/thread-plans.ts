@@ -26,7 +26,7 @@ export function threadsFor(
     1,
     load.model === 'closed'
       ? closedPart(load, share).connections
-      : Math.min(load.maxConnections, maxInFlight ?? Infinity),
+      : Math.min(load.maxConnections, load.maxInFlight, maxInFlight ?? Infinity),
   )
   if (threads > 0) return Math.min(threads, connections)
   const needed =
@@ -62,13 +62,14 @@ export function warmConnections({
   load,
   share,
   maxConnections,
-}: Pick<ThreadPlan, 'load' | 'share' | 'maxConnections'>): number {
+  maxInFlight,
+}: Pick<ThreadPlan, 'load' | 'share' | 'maxConnections' | 'maxInFlight'>): number {
   if (load.model === 'open' && load.profile.waitMs !== undefined) return 0
   const wanted =
     load.model === 'closed'
       ? new ActiveUsers(load, share).at(0)
       : Math.max(1, Math.ceil(peakRate(load) * measure(share) * EXPECTED_SERVICE_SECONDS))
-  return Math.min(wanted, maxConnections, MOST_WARM_CONNECTIONS)
+  return Math.min(wanted, maxConnections, maxInFlight, MOST_WARM_CONNECTIONS)
 }
 
 /** Each virtual user has one connection and one iteration. */

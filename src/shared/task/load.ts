@@ -200,6 +200,9 @@ export function planBorders(profile: LoadProfile): [ms: number, rate: number][] 
   ]
 }
 
+/** It does not depend on the limit of iterations, because one iteration can use several connections. */
+const DEFAULT_MAX_CONNECTIONS = 4000
+
 /**
  * Compiles a parsed load. `timeoutMs` is the limit for one request, `thinkMs` the most time that one iteration spends
  * in pauses. Throws AppError `bad-input` for a load that would never end.
@@ -214,19 +217,9 @@ export function compileLoad(spec: LoadSpec, timeoutMs: number = DEFAULT_TIMEOUT_
     profile,
     warmupMs: waitMs + warmupMs,
     arrivals: spec.arrivals ?? 'uniform',
-    ...limitsAt(peakRate(profile), spec, timeoutMs, thinkMs),
+    maxConnections: spec.connections ?? DEFAULT_MAX_CONNECTIONS,
+    maxInFlight: spec.maxInFlight ?? defaultMaxInFlight(profile, timeoutMs, thinkMs),
   }
-}
-
-/** The limits of an open load with this highest rate: those of the task, or defaults. See {@link compileLoad}. */
-export function limitsAt(
-  peak: number,
-  spec: LoadSpec,
-  timeoutMs: number = DEFAULT_TIMEOUT_MS,
-  thinkMs = 0,
-): Pick<OpenLoad, 'maxConnections' | 'maxInFlight'> {
-  const maxInFlight = spec.maxInFlight ?? defaultMaxInFlight(peak, Math.min(timeoutMs, DEFAULT_TIMEOUT_MS) + thinkMs)
-  return { maxConnections: spec.connections ?? Math.min(maxInFlight, 4000), maxInFlight }
 }
 
 function closed(spec: LoadSpec, warmupMs: number): ClosedLoad {
@@ -338,8 +331,9 @@ function dueBefore(profile: LoadProfile, ms: number): number {
 }
 
 /** Default limit of iterations in flight: enough for one full iteration at the peak rate, between 1,000 and 100,000. */
-function defaultMaxInFlight(peak: number, iterationMs: number): number {
-  const waiting = Math.ceil((peak * iterationMs) / 1000)
+export function defaultMaxInFlight(profile: LoadProfile, timeoutMs: number = DEFAULT_TIMEOUT_MS, thinkMs = 0): number {
+  const iterationMs = Math.min(timeoutMs, DEFAULT_TIMEOUT_MS) + thinkMs
+  const waiting = Math.ceil((peakRate(profile) * iterationMs) / 1000)
   return Math.min(100_000, Math.max(1000, waiting))
 }
 

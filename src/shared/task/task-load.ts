@@ -1,4 +1,4 @@
-import { compileLoad, endAfter, limitsAt, peakRate, plannedTotal } from './load.ts'
+import { compileLoad, defaultMaxInFlight, endAfter, plannedTotal } from './load.ts'
 import { parseDuration } from '../duration.ts'
 import { dataUsed } from './large-texts.ts'
 import { longestThinkMs } from './steps.ts'
@@ -44,14 +44,9 @@ export function taskLoad(
     : { load: { ...load, profile: endAfter(load.profile, scarce.rows) }, endsWith: scarce }
 }
 
-/** The load after a change of its rate. Limits that the task does not set grow with the rate, and never fall. */
+/** The load after a change of its rate. The default limit of iterations grows with the rate, and never falls. */
 export function withProfile(spec: TaskSpec, load: OpenLoad, profile: LoadProfile): OpenLoad {
   const timeoutMs = parseDuration(spec.transport.timeout) ?? undefined
-  const { maxConnections, maxInFlight } = limitsAt(peakRate(profile), spec.load, timeoutMs, longestThinkMs(spec))
-  return {
-    ...load,
-    profile,
-    maxConnections: Math.max(load.maxConnections, maxConnections),
-    maxInFlight: Math.max(load.maxInFlight, maxInFlight),
-  }
+  const maxInFlight = spec.load.maxInFlight ?? defaultMaxInFlight(profile, timeoutMs, longestThinkMs(spec))
+  return { ...load, profile, maxInFlight: Math.max(load.maxInFlight, maxInFlight) }
 }

@@ -269,8 +269,8 @@ describe('compileLoad', () => {
   })
 
   it('limits the requests in flight by peak rate and timeout', () => {
-    expect(open({ rate: 10, duration: '1s' })).toMatchObject({ maxInFlight: 1000, maxConnections: 1000 })
-    expect(compileLoad({ rate: 1000, duration: '1s' }, 2000)).toMatchObject({ maxInFlight: 2000, maxConnections: 2000 })
+    expect(open({ rate: 10, duration: '1s' })).toMatchObject({ maxInFlight: 1000, maxConnections: 4000 })
+    expect(compileLoad({ rate: 1000, duration: '1s' }, 2000)).toMatchObject({ maxInFlight: 2000, maxConnections: 4000 })
     expect(compileLoad({ rate: 50_000, duration: '1s' }, 60_000)).toMatchObject({
       maxInFlight: 100_000,
       maxConnections: 4000,

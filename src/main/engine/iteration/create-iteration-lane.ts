@@ -29,6 +29,8 @@ export interface IterationLaneSettings {
   /** Minimum for the limit of a collected body, bytes. */
   leastBodyBytes?: number
   pausesUsers: boolean
+  /** Open model: the targets divide the limit of connections. By default, each has all of it. */
+  dividesConnections?: boolean
   sink: IterationSink
 }
 
@@ -51,10 +53,10 @@ export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: St
  */
 export async function createIterationLane(
   { compiled: prepared, requests, iterations }: PreparedSteps,
-  { lanes, options, leastBodyBytes = 0, pausesUsers, sink }: IterationLaneSettings,
+  { lanes, options, leastBodyBytes = 0, pausesUsers, dividesConnections = false, sink }: IterationLaneSettings,
 ): Promise<IterationLane> {
   const compiled = { ...prepared, maxBodyBytes: Math.max(prepared.maxBodyBytes, leastBodyBytes) }
-  const targets = new Set(compiled.steps.map(({ request }) => keyOf(request))).size
+  const targets = dividesConnections ? new Set(compiled.steps.map(({ request }) => keyOf(request))).size : 1
   const mostAtOnce = (step: number): number => (lanes[step] === 'http2' ? Infinity : MOST_AT_ONCE)
   const files = filesAtOnce(compiled)
   const toSteps = laneOptions(
@@ -100,7 +102,7 @@ function mostParallel({ program }: CompiledSteps, mostAtOnce: (step: number) => 
 
 /**
  * Options for the lane of one target. A virtual user has one connection to each target, or one for each parallel request,
- * like a browser; in the open model the targets share the limit of connections. Iterations are limited by the
+ * like a browser; in the open model, `targets` divide the limit of connections. Iterations are limited by the
  * IterationLane.
  */
 function laneOptions(

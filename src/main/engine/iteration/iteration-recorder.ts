@@ -57,6 +57,7 @@ export async function createRecordedLane(
     lanes: stepLanes,
     options,
     pausesUsers: load.model === 'closed',
+    dividesConnections: spec.load.connections !== undefined,
     sink,
   })
   return { lane, recorder }

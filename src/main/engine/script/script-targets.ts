@@ -42,14 +42,14 @@ export interface KnownUrl {
 
 export interface ScriptTargetsParts {
   spec: TaskSpec
-  /** Limits for all targets together. */
+  /** The targets divide the limit of connections if the task sets it. The default applies to each of them. */
   options: Omit<LaneOptions, 'maxBodyBytes' | 'maxHeadBytes'>
   mayReach: MayReach
   source: RequestSource
   sinkFor: (target: ScriptTarget) => LaneSink
   /** Called when the lane of a target exists, or cannot be created. */
   opened: (target: ScriptTarget) => void
-  /** Connections that each virtual user may have to one target; null: all share `maxConnections`. */
+  /** Connections that each virtual user may have to one target; null: `maxConnections` applies. */
   perUser: number | null
 }
 
@@ -144,14 +144,14 @@ export class ScriptTargets {
   }
 
   #optionsFor(timeoutMs: number): LaneOptions {
-    const { options, mayReach, perUser } = this.#parts
+    const { spec, options, mayReach, perUser } = this.#parts
     const { lanes } = this
     const { keepAlive, connectionAgeMs, connectsPerTurn, maySend } = options
     return {
       get maxConnections() {
-        return perUser === null
-          ? Math.max(1, Math.floor(options.maxConnections / Math.max(1, lanes.length)))
-          : options.maxConnections * perUser
+        if (perUser !== null) return options.maxConnections * perUser
+        const targets = spec.load.connections === undefined ? 1 : Math.max(1, lanes.length)
+        return Math.max(1, Math.floor(options.maxConnections / targets))
       },
       maxInFlight: Infinity,
       timeoutMs,

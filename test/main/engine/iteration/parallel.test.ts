@@ -45,6 +45,17 @@ async function page({ http2 = false, delayMs = 40, batches = [] as number[] } = 
 const PARTS = Array.from({ length: 9 }, (_, i) => `part${i}`)
 
 describe('parallel steps', () => {
+  it('get a connection each, however few iterations may be in progress', async () => {
+    const { steps } = await page({ batches: [3] })
+    const { aggregate } = await runFlow({
+      load: { rate: 10, requests: 1, maxInFlight: 1 },
+      steps: steps('a', 'b', 'c'),
+      flow: [{ parallel: ['a', 'b', 'c'] }],
+      transport: { timeout: '20s' },
+    })
+    expect(aggregate.ledger()).toMatchObject({ completed: 1, failed: 0 })
+  })
+
   it.each([
     ['a target rate', { rate: 20, duration: '500ms' }],
     ['virtual users', { connections: 2, requests: 10 }],

@@ -23,6 +23,18 @@ const taskOf = (code, load, more = {}) => ({
 })
 
 describe('a k6 script', () => {
+  it('gets a connection for each request of a batch, however few iterations may be in progress', async () => {
+    const waiting = []
+    // The servers respond only when all four requests have arrived.
+    const together = (_, response) => waiting.push(response) === 4 && waiting.forEach((each) => each.end())
+    const ports = [await portOf(closing(createServer(together))), await portOf(closing(createServer(together)))]
+    const urls = [...ports, ...ports].map((port) => `http://127.0.0.1:${port}/`)
+    const code = `import http from 'k6/http'
+      export default () => http.batch(${JSON.stringify(urls)}.map((url) => ['GET', url, null, { timeout: '20s' }]))`
+    const { aggregate } = await runFlow(taskOf(code, { rate: 10, requests: 1, maxInFlight: 1 }))
+    expect(aggregate.ledger()).toMatchObject({ completed: 1, failed: 0 })
+  })
+
   it('follows redirects on the connection that it has', async () => {
     let connections = 0
     const server = createServer((request, response) =>

@@ -88,8 +88,8 @@ test('another master can continue a run from its state as plain JSON', () => {
 test.each([
   [{}, { maxInFlight: 8000, maxConnections: 4000 }],
   [{ connections: 20 }, { maxInFlight: 8000, maxConnections: 20 }],
-  [{ maxInFlight: 50 }, { maxInFlight: 50, maxConnections: 50 }],
-])('with the limits %o, a higher rate raises only the defaults, and a lower one keeps them', (limits, expected) => {
+  [{ maxInFlight: 50 }, { maxInFlight: 50, maxConnections: 4000 }],
+])('with the limits %o, a higher rate raises only the default, and a lower one keeps it', (limits, expected) => {
   const run = begun(runningTask({ spec: specOf({ load: { rate: 10, duration: '60s', ...limits } }) }))
   run.changeRate(800, 4, 2000, 300)
   run.changeRate(5, 5, 4000, 300)
