@@ -1,7 +1,7 @@
 import { roundedRate } from '../format.ts'
 import { msg } from '../messages/en/results.ts'
-import { planBorders, profileDuration, withRate, type LoadPlan, type LoadProfile } from '../task/load.ts'
-import { taskLoad } from '../task/task-load.ts'
+import { planBorders, profileDuration, type LoadPlan, type LoadProfile } from '../task/load.ts'
+import { changedProfile, taskLoad } from '../task/task-load.ts'
 import { hasScenarios, scenarioTasks } from '../task/scenarios.ts'
 import { isSingleRequest, rateUnit } from '../task/steps.ts'
 import type { Task, TaskSpec } from '../task/task.ts'
@@ -212,6 +212,8 @@ function loadOf(spec: TaskSpec, summary?: Pick<Summary, 'events' | 'scenarios'>)
       ),
     )
   const { load } = taskLoad(spec)
+  const withChange = (profile: LoadProfile, { kind, atMs, detail: { to } }: RunEvent): LoadProfile =>
+    kind === 'rate-changed' && typeof to === 'number' ? changedProfile(spec, profile, atMs, to) : profile
   return load.model === 'closed' ? load : { ...load, profile: (summary?.events ?? []).reduce(withChange, load.profile) }
 }
 
@@ -220,10 +222,6 @@ export function planOf(load: LoadPlan): Pick<RunView, 'plan' | 'plannedMs' | 'us
   if (load.model === 'open') return { plan: planBorders(load.profile), plannedMs: profileDuration(load.profile) }
   const users = load.users === undefined ? {} : { users: planBorders(load.users) }
   return { plan: [], plannedMs: load.durationMs, ...users }
-}
-
-function withChange(profile: LoadProfile, { kind, atMs, detail }: RunEvent): LoadProfile {
-  return kind === 'rate-changed' && typeof detail['to'] === 'number' ? withRate(profile, atMs, detail['to']) : profile
 }
 
 const TONES: Record<Verdict, RunView['tone']> = {

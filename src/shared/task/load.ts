@@ -168,13 +168,18 @@ export function arrivalsBetween(profile: LoadProfile, fromMs: number, toMs: numb
 }
 
 /**
- * Keeps the profile before `atMs`, then jumps to `rate` and holds it until the original end. N stays continuous. A load
+ * Keeps the profile before `atMs`, then jumps to `rate` and holds it until `endMs`. N stays continuous. A load
  * that has not begun begins with the new rate. After the end of the profile nothing changes.
  */
-export function withRate(profile: LoadProfile, atMs: number, rate: number): LoadProfile {
+export function withRate(
+  profile: LoadProfile,
+  atMs: number,
+  rate: number,
+  endMs: number = profileDuration(profile),
+): LoadProfile {
   const fromMs = Math.max(atMs, profile.waitMs ?? 0)
-  const rest = profileDuration(profile) - fromMs
-  if (rest <= 0) return profile
+  if (fromMs >= profileDuration(profile)) return profile
+  const rest = endMs - fromMs
   const before = until(profile, fromMs)
   if (before.pieces.length === 0) return { startRate: rate, pieces: [{ durationMs: rest, target: rate }] }
   return { ...before, pieces: [...before.pieces, { durationMs: 0, target: rate }, { durationMs: rest, target: rate }] }

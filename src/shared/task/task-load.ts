@@ -1,4 +1,12 @@
-import { compileLoad, defaultMaxInFlight, endAfter, plannedTotal } from './load.ts'
+import {
+  compileLoad,
+  cumulative,
+  defaultMaxInFlight,
+  endAfter,
+  plannedTotal,
+  profileDuration,
+  withRate,
+} from './load.ts'
 import { parseDuration } from '../duration.ts'
 import { dataUsed } from './large-texts.ts'
 import { longestThinkMs } from './steps.ts'
@@ -42,6 +50,20 @@ export function taskLoad(
   return plannedTotal(load.profile) <= scarce.rows
     ? { load, endsWith: null }
     : { load: { ...load, profile: endAfter(load.profile, scarce.rows) }, endsWith: scarce }
+}
+
+/**
+ * The profile of a task after a change of its rate. The run ends when planned, or earlier if it reaches its number of
+ * iterations or of unique rows before that.
+ */
+export function changedProfile(spec: TaskSpec, profile: LoadProfile, atMs: number, rate: number): LoadProfile {
+  const { requests = Infinity } = spec.load
+  const rows = scarceData(spec)?.rows ?? Infinity
+  const planned = Math.min(requests, rows) === Infinity ? null : taskLoad(spec).load
+  if (planned?.model !== 'open') return withRate(profile, atMs, rate)
+  const changed = withRate(profile, atMs, rate, profileDuration(planned.profile))
+  const most = Math.min(rows, Math.round(cumulative(changed, planned.warmupMs)) + requests)
+  return plannedTotal(changed) > most ? endAfter(changed, most) : changed
 }
 
 /** The load after a change of its rate. The default limit of iterations grows with the rate, and never falls. */

@@ -6,9 +6,9 @@ import { isSame, without } from '../../../shared/cluster/share.ts'
 import { endedRun } from '../../../shared/results/run-view.ts'
 import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { TIMINGS } from '../../../shared/cluster/timings.ts'
-import { rateAt, withRate } from '../../../shared/task/load.ts'
+import { rateAt } from '../../../shared/task/load.ts'
 import { withPastSummedUp } from '../../../shared/task/past-course.ts'
-import { withProfile } from '../../../shared/task/task-load.ts'
+import { changedProfile, withProfile } from '../../../shared/task/task-load.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
 import { longestIterationMs } from '../../../shared/task/steps.ts'
 import type { TaskReport } from '../../../shared/task/task.ts'
@@ -176,7 +176,8 @@ export class ActiveRun {
     if (load.model === 'open') {
       const atMs = elapsedOf(state, now) + leadMs
       const before = withPastSummedUp(load.profile, load.warmupMs, settledMs)
-      state.load = withProfile(state.run.spec, load, withRate(before, atMs, rate))
+      const { spec } = state.run
+      state.load = withProfile(spec, load, changedProfile(spec, before, atMs, rate))
       state.changes = [...state.changes, { atMs, before, writtenIn: null }].slice(-KEPT_CHANGES)
       state.order = { kind: 'rate', toRate: rate, revision: null }
       this.#stage(atMs, 'rate-changed', { from: rateAt(before, atMs), to: rate })

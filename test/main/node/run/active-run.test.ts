@@ -1,4 +1,5 @@
 import { texts } from '../../../../src/shared/messages/message.ts'
+import { plannedTotal, profileDuration } from '../../../../src/shared/task/load.ts'
 import { msg } from '../../../../src/shared/messages/en/cluster.ts'
 import { describe, expect, test, vi } from 'vitest'
 import { aheadUntil, type ActiveRunState, type Part } from '../../../../src/main/node/run/active-run-state.ts'
@@ -94,6 +95,28 @@ test.each([
   run.changeRate(800, 4, 2000, 300)
   run.changeRate(5, 5, 4000, 300)
   expect(run.state.load).toMatchObject(expected)
+})
+
+describe.each([
+  ['a number of iterations', { load: { rate: 100, requests: 1000 } }],
+  [
+    'unique rows',
+    {
+      load: { rate: 100, duration: '60s' },
+      data: { users: { csv: 'users.csv', mode: 'unique', rows: 1000 } },
+      request: { method: 'GET', url: 'http://a.test/{{users.name}}', headers: {} },
+    },
+  ],
+])('a run that ends with %s', (_, task) => {
+  const after = (...rates: number[]): number[] => {
+    const run = begun(runningTask({ spec: specOf(task) }))
+    rates.forEach((rate, k) => run.changeRate(rate, 4 + k, run.state.startAt + 2000 * (k + 1), 0))
+    return [plannedTotal(run.state.load.profile), profileDuration(run.state.load.profile)]
+  }
+
+  test('ends earlier after a higher rate', () => expect(after(200)).toEqual([1000, 6000]))
+  test('ends later again if the rate is lowered again', () => expect(after(200, 100)).toEqual([1000, 8000]))
+  test('never lasts longer than planned', () => expect(after(50)).toEqual([600, 10_000]))
 })
 
 describe('a node that receives a lower rate late', () => {
