@@ -21,8 +21,11 @@ export interface RecordedScriptParts extends Pick<
 
 type Fields = Record<string, unknown>
 
-/** As in browsers and k6: a virtual user sends at most this many requests to one host at the same time. */
-const CONNECTIONS_PER_USER = 6
+/**
+ * Only against mistakes in a script. As in k6, the options `batch` and `batchPerHost` limit `http.batch()`, and nothing
+ * limits `http.asyncRequest()`.
+ */
+const CONNECTIONS_PER_USER = 100
 
 /** Creates a thread's lane for a script, and its recorder. */
 export function createScriptLane(

@@ -126,13 +126,13 @@ describe('a script', () => {
     ])
   })
 
-  it('can have several requests in flight at once', async () => {
+  it('can have many requests to one server in flight at once', async () => {
     const waiting = []
     const { url } = await startServer((_, response) => {
-      if (waiting.push(response) === 3) for (const one of waiting.splice(0)) one.end()
+      if (waiting.push(response) === 20) for (const one of waiting.splice(0)) one.end()
     })
     const { aggregate } = await runScript(users(1, 2), async (host) => {
-      const replies = await Promise.all(['a', 'b', 'c'].map((path) => host.send(get(`${url}/${path}`))))
+      const replies = await Promise.all(Array.from({ length: 20 }, () => host.send(get(url, { timeoutMs: 20_000 }))))
       host.check(
         'all responded',
         replies.every(({ status }) => status === 200),
