@@ -10,6 +10,9 @@ const LIMITS = { testTimeout: 180_000, hookTimeout: 180_000 }
  */
 const SECOND_ATTEMPT = { retry: 1 }
 
+/** Fewer full garbage collections in processes that execute many test files. */
+const LARGE_HEAP = ['--no-memory-reducer', '--initial-old-space-size=512']
+
 /** Reports contain their styles. Vitest replaces all others by nothing. */
 const REPORT_STYLES = { include: [/(tokens|report)\.css/] }
 
@@ -37,7 +40,7 @@ export default defineConfig({
           environment: 'node',
           setupFiles: ['test/support/property-seed.ts'],
           // On a busy machine, this compiler of V8 sometimes crashes in the Node of conda-forge.
-          execArgv: ['--no-maglev'],
+          execArgv: ['--no-maglev', ...LARGE_HEAP],
           // Twice as many as cores, because a third of the time these tests wait.
           maxWorkers: 4,
           // One process for many files: starting one per file takes half a second.
@@ -58,6 +61,7 @@ export default defineConfig({
           maxWorkers: 4,
           // Most commands run in the process of their test, which loads the product once.
           isolate: false,
+          execArgv: LARGE_HEAP,
           ...LIMITS,
           ...SECOND_ATTEMPT,
           sequence: { groupOrder: 1 },

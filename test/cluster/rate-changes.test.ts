@@ -63,9 +63,8 @@ test('a long run with 320 changes of rate: writes do not grow, and every arrival
     const sent = fleet.traffic.of(user.runs[0]!)
     const last = Math.max(...sent.keys())
     const missing = Array.from({ length: last }, (_, n) => n + 1).filter((n) => !sent.has(n))
-    const lostAt = missing.map(
-      (n) => sent.get([...Array(2000).keys()].map((k) => n + k).find((k) => sent.has(k)) ?? last)!.at - from,
-    )
+    const nextSent = (n: number): number => (sent.has(n) ? n : nextSent(n + 1))
+    const lostAt = missing.map((n) => sent.get(nextSent(n))!.at - from)
     // In the last seconds, the nodes have not reached the same point.
     expect(
       lostAt.filter((at) => at < 315_000 && !(at >= 180_000 && at < 196_000) && !(at >= 250_000 && at < 266_000)),
