@@ -112,6 +112,8 @@ export class RunAggregate implements MeasuredRun {
   #waitingSeconds = 0
   /** Seconds in which arrivals were dropped because too many iterations were in progress. */
   #droppingSeconds = 0
+  /** The default limit of iterations allows for think times, so that without a script only a slow target reaches it. */
+  readonly #limitMayBeTooLow: boolean
   #errors = new ErrorGroups()
   #health = new HealthRanges()
   #watch: ThresholdWatch
@@ -145,6 +147,7 @@ export class RunAggregate implements MeasuredRun {
     this.#parts = isScript ? null : measuredParts(spec)
     this.#declaredRequests = isScript ? null : mostRequests(spec)
     this.#timedChecks = isScript ? [] : timedChecks(spec)
+    this.#limitMayBeTooLow = isScript || spec.load.maxInFlight !== undefined
     this.#watch = new ThresholdWatch(spec.thresholds, { isScript })
     this.#delay = newDelay(spec, load)
     this.#load = load
@@ -193,7 +196,7 @@ export class RunAggregate implements MeasuredRun {
     this.#dropClosed()
     if (!warmup) this.#events.push(...this.#watch.judge(this.#figures(), merged.point.atMs))
     if (!warmup && isShortOfConnections(merged.point, this.#load)) this.#waitingSeconds++
-    if (!warmup && isAtIterationLimit(merged.point, this.#load)) this.#droppingSeconds++
+    if (!warmup && this.#limitMayBeTooLow && isAtIterationLimit(merged.point, this.#load)) this.#droppingSeconds++
     return merged.point
   }
 

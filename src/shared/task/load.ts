@@ -168,8 +168,8 @@ export function arrivalsBetween(profile: LoadProfile, fromMs: number, toMs: numb
 }
 
 /**
- * Keeps the profile before `atMs`, then jumps to `rate` and holds it until `endMs`. N stays continuous. A load
- * that has not begun begins with the new rate. After the end of the profile nothing changes.
+ * Keeps the profile before `atMs`, then jumps to `rate` and holds it until `endMs`. N stays continuous. A load that
+ * has not begun begins with the new rate. After the end of the profile nothing changes.
  */
 export function withRate(
   profile: LoadProfile,

@@ -215,8 +215,18 @@ test('the reason names the limit of iterations in progress if arrivals were drop
   }
   run = RunAggregate.restore(spec(load, []), compileLoad(load), run.serialize())
   expect(summaryFor(run).reason).toBe(
-    'Only 60 req/s of 100 req/s were reached, because at most 50 iterations may be in progress. Allow more with --max-in-flight (load.maxInFlight; maxVUs in a script). No thresholds were set.',
+    'Only 60 req/s of 100 req/s were reached, with 50 iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script). No thresholds were set.',
   )
+})
+
+test('the reason names the target if it is so slow that the default limit of iterations is reached', () => {
+  const load = { rate: 100, duration: '10s' }
+  const run = new RunAggregate(spec(load, []), compileLoad(load))
+  for (let s = 0; s < 10; s++) {
+    run.add('a', sample(s, { response: times(60, 9_000_000), dropped: 40 }, { inFlight: 1000, connections: 1000 }))
+    run.closeSecond(s)
+  }
+  expect(summaryFor(run).reason).toMatch(/^The target handled only 60 req\/s of 100 req\/s; the generator was fast/)
 })
 
 test('a value without the generator delay is never higher than the real one', () => {

@@ -65,17 +65,17 @@ export const results = {
   'verdict.done.connections':
     'The target handled only {achieved} of {target}, because all {connections} connections were waiting for it. If it can handle more at once, allow more with --connections (load.connections). No thresholds were set.',
   'verdict.passed.iterations':
-    'The thresholds are met, but only {achieved} of {target} were reached, because at most {iterations} iterations may be in progress. Allow more with --max-in-flight (load.maxInFlight; maxVUs in a script).',
+    'The thresholds are met, but only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script).',
   'verdict.failed.iterations':
-    '{name} was {value}, the threshold is {expression}. Only {achieved} of {target} were reached, because at most {iterations} iterations may be in progress. Allow more with --max-in-flight (load.maxInFlight; maxVUs in a script).',
+    '{name} was {value}, the threshold is {expression}. Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script).',
   'verdict.done.iterations':
-    'Only {achieved} of {target} were reached, because at most {iterations} iterations may be in progress. Allow more with --max-in-flight (load.maxInFlight; maxVUs in a script). No thresholds were set.',
+    'Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script). No thresholds were set.',
   'verdict.scenario': '{name}: {sentence}',
   'verdict.scenario-stopped': '{name} was stopped at {at}. {sentence}',
   'live.connections':
     'The target handles only {achieved} of {target}, because all {connections} connections are waiting for it. If it can handle more at once, allow more with --connections (load.connections).',
   'live.iterations':
-    'Only {achieved} of {target} are reached, because at most {iterations} iterations may be in progress. Allow more with --max-in-flight (load.maxInFlight; maxVUs in a script).',
+    'Only {achieved} of {target} are reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script).',
   'live.passing': 'All {n} thresholds are met so far.',
   'live.passing.one': 'The threshold {expression} is met so far.',
   'live.failing': '{expression} has not been met since {since}; {name} is now {value}.',

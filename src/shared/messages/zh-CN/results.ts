@@ -52,17 +52,17 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.done.connections':
     '仅应答 {achieved}（目标 {target}），全部 {connections} 个连接都在等待被测服务。若被测服务能同时处理更多请求，可用 --connections（load.connections）增加连接数。未设置通过标准。',
   'verdict.passed.iterations':
-    '满足通过标准，但仅达到 {achieved}（目标 {target}），因为最多只允许 {iterations} 次迭代同时进行。可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs）提高上限。',
+    '满足通过标准，但仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs）提高上限。',
   'verdict.failed.iterations':
-    '{name} 为 {value}，未满足通过标准 {expression}；仅达到 {achieved}（目标 {target}），因为最多只允许 {iterations} 次迭代同时进行。可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs）提高上限。',
+    '{name} 为 {value}，未满足通过标准 {expression}；仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs）提高上限。',
   'verdict.done.iterations':
-    '仅达到 {achieved}（目标 {target}），因为最多只允许 {iterations} 次迭代同时进行。可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs）提高上限。未设置通过标准。',
+    '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs）提高上限。未设置通过标准。',
   'verdict.scenario': '{name}：{sentence}',
   'verdict.scenario-stopped': '场景 {name} 已在 {at} 停止。{sentence}',
   'live.connections':
     '仅应答 {achieved}（目标 {target}），全部 {connections} 个连接都在等待被测服务。若被测服务能同时处理更多请求，可用 --connections（load.connections）增加连接数。',
   'live.iterations':
-    '仅达到 {achieved}（目标 {target}），因为最多只允许 {iterations} 次迭代同时进行。可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs）提高上限。',
+    '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs）提高上限。',
   'live.passing': '目前全部 {n} 项通过标准均满足。',
   'live.passing.one': '目前满足通过标准 {expression}。',
   'live.failing': '{name} 自 {since} 起未满足 {expression}，当前为 {value}。',
