@@ -47,7 +47,7 @@ export interface EngineRun {
    * while the whole process was suspended. Requests in flight continue.
    */
   extendLease(untilMs: number): void
-  /** Changes the profile; takes effect where it differs from the current one. See also `withProfile`. */
+  /** Changes the profile; takes effect where it differs from the current one. A higher rate can raise the limits. */
   setProfile(profile: LoadProfile): void
   /**
    * Changes the share from `fromMs` of the run on: of the arrivals due then, or of the virtual users. The limits of

@@ -68,9 +68,9 @@ export interface ScriptRequest {
   /** Requests with the same name are counted together. Null: named by method and path. */
   name: string | null
   tags: ScriptTags | null
-  /** For the request and its redirects together. */
+  /** Time limit for the request, including all of its redirects. */
   timeoutMs: number
-  /** The part of the timeout that the requests before this redirect have used. */
+  /** Set when following a redirect: how much of `timeoutMs` the earlier requests have used. */
   spentMs?: number
   /** The body is only counted if the script does not need it. */
   needsBody: boolean

@@ -112,7 +112,10 @@ export class RunAggregate implements MeasuredRun {
   #waitingSeconds = 0
   /** Seconds in which arrivals were dropped because too many iterations were in progress. */
   #droppingSeconds = 0
-  /** The default limit of iterations allows for think times, so that without a script only a slow target reaches it. */
+  /**
+   * True if the user has set the limit of iterations, or if the task is a script, whose pauses are unknown. Otherwise the
+   * limit is high enough, and reaching it means that the target is slow.
+   */
   readonly #limitMayBeTooLow: boolean
   #errors = new ErrorGroups()
   #health = new HealthRanges()
@@ -652,7 +655,10 @@ function isShortOfConnections({ queued, inFlight, connections }: Point, load: Lo
   )
 }
 
-/** Arrivals are also dropped when a data file has no row left; then few iterations are in progress. */
+/**
+ * Whether arrivals were dropped because too many iterations were in progress. If less than half of the limit is in use,
+ * the drops have another cause, such as a data file with no rows left.
+ */
 function isAtIterationLimit({ dropped, queued, inFlight }: Point, load: LoadPlan): boolean {
   return load.model === 'open' && dropped > 0 && inFlight + queued >= load.maxInFlight / 2
 }

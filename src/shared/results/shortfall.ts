@@ -4,8 +4,8 @@
  * knowledge of the shares, so it stays correct however they are reassigned. Samples that arrive late are added to their
  * second afterwards.
  *
- * A node that receives a new rate late sends the right arrivals in the wrong seconds: too early if the rate was lowered,
- * too late if it was raised. They are never lost, and they are excess only if they are off by more than a few seconds.
+ * A node that receives a lower rate late sends some arrivals too early. With a higher rate, it sends some too late. These
+ * arrivals were sent, so they do not count as lost. They count as excess if they are off by more than a few seconds.
  */
 interface Second {
   second: number
@@ -14,23 +14,29 @@ interface Second {
   /** Arrivals of this second that count in the result, i.e. those after the warm-up. */
   judged: number
   reported: number
-  /** Set if the rate was changed shortly before, see {@link LATE_RATE_SECONDS}. */
+  /** Set if the rate was changed in this second, or up to {@link LATE_RATE_SECONDS} before it. */
   afterChange?: true
 }
 
-/** Seconds that differ from the profile and follow a change of rate without a long pause. They offset each other. */
+/**
+ * A period after a change of rate in which the nodes sent more or less than was due. Within it, excess arrivals make up
+ * for missing ones. It ends when the counts have been right for {@link LATE_RATE_SECONDS}.
+ */
 interface Deviation {
+  /** Its latest second with missing or excess arrivals. */
   lastSecond: number
-  /** Missing minus excess arrivals. */
+  /** Missing arrivals minus excess ones. */
   missing: number
-  /** Missing arrivals after the warm-up. */
+  /** Missing arrivals that were due after the warm-up. No more than these can count as lost. */
   judged: number
 }
 
-/** Sums over seconds in their order. `lost` does not yet include the deviation that may still go on. */
+/** Running totals of lost and excess arrivals. */
 interface Sums {
+  /** Without the arrivals missing in `deviation`, because they may still be sent. */
   lost: number
   over: number
+  /** The latest deviation, until it has ended. */
   deviation?: Deviation
 }
 
@@ -46,11 +52,11 @@ const KEPT_SECONDS = 600
  * many seconds before.
  */
 const CAUGHT_UP_SECONDS = 3
-/** A node receives a new rate within this many seconds, or stops sending because its lease ends. */
+/** The longest time for which a node can send at an outdated rate. After that, its lease has ended and it stops. */
 export const LATE_RATE_SECONDS = 12
 
 export class Shortfall {
-  /** Of the seconds that cannot change any more. */
+  /** Totals of the seconds that are too old to receive late samples. */
   #settled: Sums
   /** Seconds with missing or excess arrivals, in order. */
   #seconds: Second[]
@@ -116,7 +122,7 @@ export class Shortfall {
     return { ...this.#settled, seconds }
   }
 
-  /** Offsets the arrivals that belong to one of the seconds shortly before. */
+  /** Corrects this second and the few before it for arrivals that were due in one of them and sent in another. */
   #offset(closed: Second): void {
     for (const before of this.#seconds.toReversed()) {
       if (closed.second - before.second > CAUGHT_UP_SECONDS) break
@@ -138,8 +144,8 @@ function marked(afterChange: boolean): Pick<Second, 'afterChange'> {
 }
 
 /**
- * How many arrivals of an earlier second were sent in a later one; negative for the other direction. An arrival on the
- * border of two seconds may be counted in either.
+ * Returns how many arrivals were due in `earlier` but sent in `later`. The number is negative if they were due in `later`
+ * but sent in `earlier`. That happens after a lower rate, and with an arrival on the border between two seconds.
  */
 function shiftBetween(earlier: Second, later: Second): number {
   if (earlier.missing > 0 && later.missing < 0) return Math.min(earlier.missing, -later.missing)
@@ -148,6 +154,7 @@ function shiftBetween(earlier: Second, later: Second): number {
   return wasEarly ? -Math.min(-earlier.missing, later.missing) : 0
 }
 
+/** Adds the next second to the totals. */
 function withSecond({ lost, over: overBefore, deviation }: Sums, next: Second): Sums {
   const { second, missing, afterChange = false } = next
   const over = overBefore + Math.max(0, -missing)

@@ -205,7 +205,7 @@ export function planBorders(profile: LoadProfile): [ms: number, rate: number][] 
   ]
 }
 
-/** It does not depend on the limit of iterations, because one iteration can use several connections. */
+/** Connections to each server. Not derived from `maxInFlight`, because one iteration can use several connections. */
 const DEFAULT_MAX_CONNECTIONS = 4000
 
 /**

@@ -22,8 +22,8 @@ export interface RecordedScriptParts extends Pick<
 type Fields = Record<string, unknown>
 
 /**
- * Only against mistakes in a script. As in k6, the options `batch` and `batchPerHost` limit `http.batch()`, and nothing
- * limits `http.asyncRequest()`.
+ * Connections of a virtual user to one server. k6 has no such limit; this one is high, and only protects against
+ * mistakes in a script. `http.batch()` has its own limits, the options `batch` and `batchPerHost`.
  */
 const CONNECTIONS_PER_USER = 100
 

@@ -15,7 +15,7 @@ import type { Origin, ResponseHead } from './script-reply.ts'
 
 /** A server to which the script sends requests with similar timeouts. */
 export interface ScriptTarget extends RequestTarget, Origin {
-  /** Of its lane; that of a request can be shorter. */
+  /** Timeout of the lane. Single requests can have a shorter one. */
   timeoutMs: number
   /** Describes the connections; null until they are allowed. */
   request: CompiledRequest | null
@@ -42,7 +42,7 @@ export interface KnownUrl {
 
 export interface ScriptTargetsParts {
   spec: TaskSpec
-  /** The targets divide the limit of connections if the task sets it. The default applies to each of them. */
+  /** If the task sets `load.connections`, the targets share `maxConnections` evenly. Otherwise each can use all of it. */
   options: Omit<LaneOptions, 'maxBodyBytes' | 'maxHeadBytes'>
   mayReach: MayReach
   source: RequestSource
@@ -54,9 +54,9 @@ export interface ScriptTargetsParts {
 }
 
 const MOST_URLS = 1000
-/** The default of k6. */
+/** The default timeout of k6. */
 const USUAL_TIMEOUT_MS = 60_000
-/** Of a lane, because timers cannot wait much longer. */
+/** Upper bound for the timeout of a lane, because the timers of Node cannot wait longer than 2^31 ms. */
 const LONGEST_TIMEOUT_MS = 2 ** 30
 /** Larger responses are cut off. */
 export const MOST_BODY_BYTES = 64 * 1024 * 1024

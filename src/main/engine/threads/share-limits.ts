@@ -3,18 +3,20 @@ import type { LaneOptions } from '../transport/common/lane.ts'
 export type Limits = Pick<LaneOptions, 'maxConnections' | 'maxInFlight'>
 
 /**
- * Changes the limits of a lane when the share of its thread changes. Higher limits apply at once. Lower ones wait until
- * as many iterations have ended as were in progress at the change: these may still need new connections, and must not
- * take the places of the new share's iterations.
+ * Changes the limits of a lane when its thread gets more or less of the load. Higher limits apply at once.
+ *
+ * Lower limits are delayed, because the iterations in progress began under the old ones. They may still need new
+ * connections, and they could fill a lower `maxInFlight`, so that new arrivals would be dropped. If 50 iterations are in
+ * progress at the change, the lower limits apply after the next 50 have ended.
  */
 export class ShareLimits {
   readonly #inForce: Limits
   readonly #inProgress: () => number
   #started = 0
-  /** Limits that apply when this many iterations have ended, counted from the start of the run. */
+  /** Delayed limits. They apply when the number of ended iterations in this run has reached `ended`. */
   #waiting: { limits: Limits; ended: number } | null = null
 
-  /** @param inForce the lane's own object. */
+  /** @param inForce the object from which the lane reads its limits. It is changed in place. */
   constructor(inForce: Limits, inProgress: () => number) {
     this.#inForce = inForce
     this.#inProgress = inProgress

@@ -98,7 +98,7 @@ export class ThreadRun {
     this.#pacer.start()
   }
 
-  /** @param limits those of the latest share, if they change with the profile. */
+  /** @param limits new limits for the most recent share. A higher rate can raise them. */
   setProfile(profile: LoadProfile, limits?: Limits): void {
     if (limits !== undefined) this.#setLatestLimits(limits)
     if (this.#feed instanceof OpenFeed) this.#feed.schedule.setProfile(profile)
@@ -210,7 +210,10 @@ export class ThreadRun {
     this.#isStarting = false
   }
 
-  /** The last arrivals of a share are started first, because the limits of a smaller one would drop them. */
+  /**
+   * Switches to each new share whose time has come. Before that, it starts the arrivals that are still due from the old
+   * share, so that lower limits cannot drop them.
+   */
   #applyLimits(nowMs: number, mayStart: boolean): void {
     while (Math.min(nowMs, this.#secondEndMs()) >= (this.#pendingLimits[0]?.fromMs ?? Infinity)) {
       const { fromMs, limits, share } = this.#pendingLimits.shift()!

@@ -29,9 +29,9 @@ class UndiciLane implements Lane, ExchangeHost {
   readonly pool: UndiciPool
   readonly timeouts: Timeouts
   readonly #request: CompiledRequest
-  /** The most by which a timeout was shortened. */
+  /** The highest `spentMs` so far. An exchange can time out this much sooner than one that began before it. */
   #mostSpentMs = 0
-  /** In the order of their deadlines, apart from shortened timeouts. */
+  /** In the order in which they began. */
   readonly #exchanges = new Set<UndiciExchange>()
   #isClosed = false
 
