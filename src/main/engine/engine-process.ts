@@ -69,7 +69,7 @@ function execute(command: Exclude<ProcessCommand, { type: 'plan' }>): void {
     case 'profile':
       return run?.setProfile(command.profile)
     case 'share':
-      return run?.setShare(command.share, command.fromMs)
+      return run?.setShare(command.share, command.fromMs, command.progress)
     case 'stop':
       return run?.stop(command.atMs, command.graceMs)
   }

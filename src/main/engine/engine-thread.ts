@@ -151,7 +151,7 @@ function execute(run: ThreadRun, command: Exclude<ThreadCommand, { type: 'plan' 
     case 'profile':
       return run.setProfile(command.profile, command)
     case 'share':
-      return run.setShare(command.share, command.fromMs, command)
+      return run.setShare(command.share, command.fromMs, command, command.progress)
     case 'stop':
       return run.stop(command.atMs, command.graceMs)
   }

@@ -3,9 +3,11 @@ import { msg } from '../../shared/messages/en/engine.ts'
 import type { Worker } from 'node:worker_threads'
 import { steadyNow } from '../../shared/clock.ts'
 import type { Share } from '../../shared/cluster/cluster.ts'
+import { subdivide } from '../../shared/cluster/split.ts'
+import { isCounted } from '../../shared/cluster/user-progress.ts'
 import { AppError, problem, reasonOf } from '../../shared/errors.ts'
 import type { Problem } from '../../shared/errors.ts'
-import type { Sample } from '../../shared/results/sample.ts'
+import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadProfile } from '../../shared/task/load.ts'
 import { protocolOf } from '../../shared/task/protocol.ts'
 import { hasScript, hasSteps, iterationSpec, loadsFiles } from '../../shared/task/steps.ts'
@@ -16,7 +18,7 @@ import type { CompiledScript } from '../script/compile/compiled-script.ts'
 import type { Engine, EngineRun, EnginePlan } from './plan.ts'
 import type { TokenRenewer } from './request/access-token.ts'
 import { compileRequest } from './request/compile-request.ts'
-import { threadsFor, threadPlans } from './thread-plans.ts'
+import { keepingUsers, threadsFor, threadPlans } from './thread-plans.ts'
 import type { ThreadPart } from './thread-plans.ts'
 import { leaseMemory, extendLease } from './threads/run-lease.ts'
 import type { Limits } from './threads/share-limits.ts'
@@ -135,6 +137,8 @@ class ThreadedRun implements EngineRun {
   readonly threads: number
   /** With the latest profile and share. */
   #plan: EnginePlan
+  /** The latest share of each thread. */
+  #shares: Share[]
   readonly #stepLanes: LaneName[] | undefined
   readonly #lease = leaseMemory()
   readonly #workers: Worker[]
@@ -151,6 +155,7 @@ class ThreadedRun implements EngineRun {
   /** Only with a script, once the run has begun. */
   #watch: { silence: SilenceWatch; timer: NodeJS.Timeout; startAt: number } | null = null
   #prepared = false
+  #hasBegun = false
   #over = false
 
   constructor(plan: EnginePlan, lanes: Lanes, given: ThreadGiven, tokens: TokenRenewer | null, supply: ThreadSupply) {
@@ -160,6 +165,7 @@ class ThreadedRun implements EngineRun {
     this.lane = lanes.choice
     this.#stepLanes = lanes.steps
     this.threads = threadsFor(plan)
+    this.#shares = subdivide(plan.share, this.threads)
     this.#merger = new ThreadMerger(plan.runId, this.threads, processCpuMeter(), otherProgramsMeter())
     this.#readiness = Array.from({ length: this.threads }, () => Promise.withResolvers<void>())
     this.#workers = threadPlans(plan, this.threads, this.lane.lane).map((part, index) =>
@@ -184,6 +190,7 @@ class ThreadedRun implements EngineRun {
 
   begin(startAt: number, fromMs?: number): void {
     const at = fromMs === undefined ? Math.max(steadyNow() + HANDOVER_MS, startAt) : startAt
+    this.#hasBegun = true
     this.#merger.begin(Math.floor((fromMs ?? 0) / 1000))
     this.#send({ type: 'begin', at, fromMs: fromMs ?? 0 })
     if (this.#script !== undefined) this.#watchScript(this.#script, at, fromMs ?? 0)
@@ -195,14 +202,19 @@ class ThreadedRun implements EngineRun {
     this.#change({ load: withProfile(spec, load, profile) }, (limits) => ({ type: 'profile', profile, ...limits }))
   }
 
-  setShare(share: Share, fromMs: number): void {
-    this.#change({ share }, (limits, part) => ({ type: 'share', share: part, fromMs, ...limits }))
+  setShare(share: Share, fromMs: number, progress: UserProgress[] = []): void {
+    this.#shares =
+      this.#hasBegun && isCounted(this.#plan.load)
+        ? keepingUsers(this.#shares, share, this.#ended)
+        : subdivide(share, this.threads)
+    this.#change({ share }, (limits, part) => ({ type: 'share', share: part, fromMs, progress, ...limits }))
   }
 
   /** Changes the plan, and sends each thread a command with its part of the limits and of the share. */
   #change(change: Partial<EnginePlan>, commandOf: (limits: Limits, share: Share) => ThreadCommand): void {
     this.#plan = { ...this.#plan, ...change }
-    threadPlans(this.#plan, this.threads, this.lane.lane).forEach(({ share, maxConnections, maxInFlight }, index) =>
+    const parts = threadPlans(this.#plan, this.threads, this.lane.lane, this.#shares)
+    parts.forEach(({ share, maxConnections, maxInFlight }, index) =>
       this.#workers[index]!.postMessage(commandOf({ maxConnections, maxInFlight }, share)),
     )
   }

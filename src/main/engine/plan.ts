@@ -1,6 +1,6 @@
 import type { Share } from '../../shared/cluster/cluster.ts'
 import type { Problem } from '../../shared/errors.ts'
-import type { Sample } from '../../shared/results/sample.ts'
+import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadPlan, LoadProfile } from '../../shared/task/load.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { LaneChoice } from './transport/common/lane-choice.ts'
@@ -51,9 +51,10 @@ export interface EngineRun {
   setProfile(profile: LoadProfile): void
   /**
    * Changes the share from `fromMs` of the run on: of the arrivals due then, or of the virtual users. The limits of
-   * connections and iterations change with it.
+   * connections and iterations change with it. Users with a fixed number of iterations continue from `progress`; those
+   * that it does not list, and that were not executed here, begin with their first iteration.
    */
-  setShare(share: Share, fromMs: number): void
+  setShare(share: Share, fromMs: number, progress?: UserProgress[]): void
   /**
    * Starts nothing after `atMs` of the run (0: immediately), waits `graceMs` for responses, then counts the rest as
    * cancelled. May be called more than once.

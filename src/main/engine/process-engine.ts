@@ -2,7 +2,7 @@ import type { Share } from '../../shared/cluster/cluster.ts'
 import { AppError } from '../../shared/errors.ts'
 import type { Problem } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/engine.ts'
-import type { Sample } from '../../shared/results/sample.ts'
+import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadProfile } from '../../shared/task/load.ts'
 import { memoryLimit } from '../system/container.ts'
 import { restrictedProcess } from '../system/restricted-process.ts'
@@ -84,8 +84,8 @@ class ProcessRun implements EngineRun {
     this.#process.send({ type: 'profile', profile })
   }
 
-  setShare(share: Share, fromMs: number): void {
-    this.#process.send({ type: 'share', share, fromMs })
+  setShare(share: Share, fromMs: number, progress: UserProgress[] = []): void {
+    this.#process.send({ type: 'share', share, fromMs, progress })
   }
 
   stop(atMs: number, graceMs: number): void {

@@ -1,7 +1,7 @@
 import { steadyNow } from '../../shared/clock.ts'
 import type { Share } from '../../shared/cluster/cluster.ts'
 import type { Problem, WireError } from '../../shared/errors.ts'
-import type { Sample } from '../../shared/results/sample.ts'
+import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadProfile } from '../../shared/task/load.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { ScriptExports } from '../script/api/program.ts'
@@ -21,7 +21,7 @@ export type ProcessCommand =
   | { type: 'begin'; startAt: number; fromMs: number | undefined }
   | { type: 'lease'; untilMs: number }
   | { type: 'profile'; profile: LoadProfile }
-  | { type: 'share'; share: Share; fromMs: number }
+  | { type: 'share'; share: Share; fromMs: number; progress: UserProgress[] }
   | { type: 'stop'; atMs: number; graceMs: number }
 
 export interface ProcessGiven {

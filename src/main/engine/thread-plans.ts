@@ -1,9 +1,10 @@
 import type { Share } from '../../shared/cluster/cluster.ts'
+import { common, union, without } from '../../shared/cluster/share.ts'
 import { measure, subdivide, split } from '../../shared/cluster/split.ts'
 import type { ClosedLoad, OpenLoad, LoadPlan } from '../../shared/task/load.ts'
 import { Container } from '../system/container.ts'
 import type { EnginePlan } from './plan.ts'
-import { ActiveUsers, closedPart } from './schedule/virtual-users.ts'
+import { ActiveUsers, userCount } from './schedule/virtual-users.ts'
 import type { Limits } from './threads/share-limits.ts'
 import type { ThreadPlan } from './threads/thread-messages.ts'
 import type { LaneName } from './transport/common/lane-choice.ts'
@@ -25,7 +26,7 @@ export function threadsFor(
   const connections = Math.max(
     1,
     load.model === 'closed'
-      ? closedPart(load, share).connections
+      ? userCount(load, share)
       : Math.min(load.maxConnections, load.maxInFlight, maxInFlight ?? Infinity),
   )
   if (threads > 0) return Math.min(threads, connections)
@@ -40,18 +41,29 @@ export type ThreadPart = Omit<
   'ticker' | 'lease' | 'data' | 'allowedHosts' | 'script' | 'token' | 'stepLanes'
 >
 
-/** Divides a plan among threads: the shares have equal size, and the limits add up to those of the node. */
+/** Divides a plan among threads. The limits add up to those of the node. By default, the shares have equal size. */
 export function threadPlans(
   { spec, load, share, seed, maxInFlight }: EnginePlan,
   threads: number,
   lane: LaneName,
+  shares: Share[] = subdivide(share, threads),
 ): ThreadPart[] {
-  const shares = subdivide(share, threads)
   const limits =
     load.model === 'closed'
       ? shares.map((part) => userLimits(load, part))
       : arrivalLimits(load, measure(share), threads, maxInFlight ?? Infinity)
   return shares.map((part, i) => ({ spec, load, share: part, seed, lane, ...limits[i]! }))
+}
+
+/**
+ * The shares of the threads after the share of the node has changed, for virtual users with a fixed number of iterations.
+ * Users stay on their thread, because only that thread knows how far they have got. New users are divided among the
+ * threads that have not ended.
+ */
+export function keepingUsers(shares: readonly Share[], share: Share, hasEnded: readonly boolean[]): Share[] {
+  const running = shares.flatMap((_, index) => (hasEnded[index] === true ? [] : [index]))
+  const gained = subdivide(without(share, union(shares)), running.length)
+  return shares.map((own, index) => union([common(own, share), gained[running.indexOf(index)] ?? []]))
 }
 
 /**
@@ -74,7 +86,7 @@ export function warmConnections({
 
 /** Each virtual user has one connection and one iteration. */
 function userLimits(load: ClosedLoad, share: Share): Limits {
-  const users = Math.max(1, closedPart(load, share).connections)
+  const users = Math.max(1, userCount(load, share))
   return { maxConnections: users, maxInFlight: users }
 }
 

@@ -2,7 +2,7 @@ import type { Translatable } from '../messages/message.ts'
 import type { WireError } from '../errors.ts'
 import type { LoadPlan } from '../task/load.ts'
 import type { AssignmentPhase } from '../results/run.ts'
-import type { Sample } from '../results/sample.ts'
+import type { Sample, UserProgress } from '../results/sample.ts'
 import type { TaskSpec } from '../task/task.ts'
 
 /** Data that the nodes of a cluster exchange. */
@@ -78,6 +78,11 @@ export interface WorkReport {
   elapsedMs?: number
   /** Number of samples, if the run ended on this node without a last sample and without a problem. */
   samples?: number
+  /**
+   * How far its virtual users have got, if they have a fixed number of iterations. Missing if the node does not know, or
+   * is of an older release.
+   */
+  users?: UserProgress[]
   /** The transport implementation that the engine chose, and why. Available from the phase `armed` on. */
   lane?: { lane: string; reason: string } & Translatable
   threads?: number
@@ -126,6 +131,11 @@ export interface Assignment {
    * this information.
    */
   former?: Share
+  /**
+   * How far the virtual users of the share had got when it was assigned, if they have a fixed number of iterations. Users
+   * that are not listed had not started. Missing for the first share, and from masters of an older release.
+   */
+  users?: UserProgress[]
   phase: AssignmentPhase
   /** Start of the run by the cluster clock, ms since the epoch; 0 until all nodes are ready. */
   startAt: number

@@ -180,8 +180,15 @@ export class RunAggregate implements MeasuredRun {
     }
     const planned = plannedOf(sample)
     this.#reported += planned
-    if (second < this.#next) this.#shortfall.addLate(second, planned, this.#isAfterChange(second))
+    if (second < this.#next) this.#addLate(second, planned)
     else this.#open.of(second).add(nodeId, sample, cells, this.#total.names)
+  }
+
+  /** Only uniform arrivals have an exact number for each second, so only they can exceed it. */
+  #addLate(second: number, planned: number): void {
+    const isExact = this.#load.model === 'open' && this.#load.arrivals !== 'poisson'
+    const counted = isExact ? planned : Math.min(planned, this.#shortfall.missingIn(second))
+    this.#shortfall.addLate(second, counted, this.#isAfterChange(second))
   }
 
   /**
@@ -229,6 +236,16 @@ export class RunAggregate implements MeasuredRun {
     if (this.#stopAtMs !== null) this.#shortfall.stopIn(Math.floor(this.#stopAtMs / 1000))
     else if (atMs >= sendingMs) this.#countRandomArrivals()
     this.#reportOverload()
+  }
+
+  /**
+   * Counts the iterations as lost that virtual users should have executed but did not. Call it after {@link end}.
+   * @param requests iterations planned after the warm-up. @param rows unique rows, which the warm-up uses as well.
+   */
+  countUnexecuted(requests: number, rows: number = Infinity): void {
+    this.#shortfall = new Shortfall()
+    const missing = Math.min(requests - this.ledger().planned, rows - this.#reported)
+    this.#shortfall = Shortfall.of(Math.max(0, missing))
   }
 
   /** Records that a node was given up. */

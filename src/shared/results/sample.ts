@@ -29,8 +29,29 @@ export interface Sample {
   errorSamples: ErrorSample[]
   /** A script has marked the run as failed. */
   failure?: ScriptFailure
+  /** Only for virtual users with a fixed number of iterations. */
+  users?: UsersSample
   /** True for the last sample that this node sends for the run. */
   last: boolean
+}
+
+/** The state of a node's virtual users at the end of a second. */
+export interface UsersSample {
+  /** Includes the users that the node has given up. */
+  progress: UserProgress[]
+  /** When the share that the node now executes took effect, ms of the run. */
+  shareFromMs: number
+}
+
+/** Virtual users that have all got equally far. `cluster/user-progress.ts` explains users and rounds. */
+export interface UserProgress {
+  /** The users from `first` up to, but not including, `end`. */
+  first: number
+  end: number
+  /** Their next round. */
+  round: number
+  /** How many iterations each of them still has to execute after the warm-up. */
+  left: number
 }
 
 /** A script has called `exec.test.fail()`, or `exec.test.abort()`, which also ends the run. */

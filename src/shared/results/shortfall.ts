@@ -67,7 +67,7 @@ export class Shortfall {
   }
 
   /**
-   * For random arrivals, of which only the total is known.
+   * For random arrivals and for virtual users, where only the total is known.
    * @param missing number of missing arrivals; negative for excess ones.
    */
   static of(missing: number): Shortfall {
@@ -84,6 +84,11 @@ export class Shortfall {
     if (closed.missing !== 0) this.#seconds.push(closed)
     this.#settle(second - KEPT_SECONDS)
     return Math.max(0, -closed.missing)
+  }
+
+  /** Arrivals of a closed second that no node has reported so far. */
+  missingIn(second: number): number {
+    return Math.max(0, this.#seconds.find((each) => each.second === second)?.missing ?? 0)
   }
 
   /** Adds a sample that arrived after its second was closed. */

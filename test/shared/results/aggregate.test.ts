@@ -247,6 +247,17 @@ describe('RunAggregate', () => {
     })
   })
 
+  it.each([
+    ['virtual users', { connections: 4, duration: '10s' }],
+    ['random arrivals', { rate: 20, duration: '10s', arrivals: 'poisson' }],
+  ])('does not count a late sample of %s as excess load', (_, load) => {
+    const run = aggregateOf(load)
+    run.add('a', sample(0, { response: times(10, 1000) }))
+    run.closeSecond(0, 0.5)
+    run.add('b', sample(0, { response: times(13, 1000) }))
+    expect([run.overload, run.ledger().lost, run.ledger().completed]).toEqual([0, 0, 23])
+  })
+
   it('corrects the ledger with late samples of a lost node', () => {
     const run = aggregateOf({ rate: 20, duration: '2s' })
     run.add('a', sample(0, { response: times(10, 1000) }))

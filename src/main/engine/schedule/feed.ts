@@ -1,7 +1,10 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
+import { isCounted, unknownProgress } from '../../../shared/cluster/user-progress.ts'
+import type { UsersSample, UserProgress } from '../../../shared/results/sample.ts'
 import type { ClosedLoad } from '../../../shared/task/load.ts'
 import type { Schedule } from './schedule.ts'
-import { ActiveUsers, closedPart, UserNumbers, type ClosedPart } from './virtual-users.ts'
+import { UserTurns } from './user-turns.ts'
+import { ActiveUsers } from './virtual-users.ts'
 
 /** Starts an iteration. @param n its number, counted over all nodes from 1. */
 export type StartIteration = (dueMs: number, n: number) => void
@@ -20,8 +23,8 @@ export interface Feed {
   limit(ms: number): void
   /** Drops everything due before `ms` that has not been started. */
   skip(ms: number): void
-  /** Changes the share of the load from `fromMs` on. */
-  setShare(share: Share, fromMs: number): void
+  /** Changes the share of the load from `fromMs` on. `progress`: how far its virtual users have got elsewhere. */
+  setShare(share: Share, fromMs: number, progress?: readonly UserProgress[]): void
 }
 
 /** Open model: iterations start at their instants, however slowly the target responds. */
@@ -70,6 +73,12 @@ export class OpenFeed implements Feed {
 }
 
 /**
+ * Users that come from several nodes arrive one after the other. So after a change of its share, a feed without any
+ * iteration left waits this long before it ends, ms.
+ */
+const MORE_USERS_WITHIN_MS = 2000
+
+/**
  * Closed model: each virtual user starts its next iteration as soon as the previous one has ended. A user that is no
  * longer needed ends its iteration first.
  */
@@ -78,26 +87,24 @@ export class ClosedFeed implements Feed {
   readonly #load: ClosedLoad
   readonly #outstanding: () => number
   readonly #startIteration: StartIteration
-  readonly #share: Share
-  #part: ClosedPart
+  readonly #turns: UserTurns
   #active: ActiveUsers
-  #numbers: UserNumbers
   #hasStarted = false
-  #left: number
   #endMs: number
   #fromMs = 0
+  #share: Share
+  #shareFromMs = 0
   /** Shares that will apply later, ordered by their instants. */
-  #pendingShares: { fromMs: number; share: Share }[] = []
+  #pendingShares: ShareChange[] = []
 
-  constructor(load: ClosedLoad, share: Share, outstanding: () => number, start: StartIteration) {
+  /** @param lastRow iterations with a higher number are not started, because they have no row of unique data. */
+  constructor(load: ClosedLoad, share: Share, outstanding: () => number, start: StartIteration, lastRow?: number) {
     this.#load = load
     this.#outstanding = outstanding
     this.#startIteration = start
     this.#share = share
-    this.#part = closedPart(load, share)
     this.#active = new ActiveUsers(load, share)
-    this.#numbers = new UserNumbers(share, load.connections, 0)
-    this.#left = this.#part.requests ?? Infinity
+    this.#turns = new UserTurns(load, share, lastRow)
     this.#endMs = load.durationMs ?? Infinity
   }
 
@@ -107,18 +114,19 @@ export class ClosedFeed implements Feed {
 
   startDue(nowMs: number, beforeMs: number): void {
     if (nowMs < this.#fromMs || nowMs >= beforeMs || nowMs >= this.#endMs) return
-    while (nowMs >= (this.#pendingShares[0]?.fromMs ?? Infinity)) this.#changeShare(this.#pendingShares.shift()!)
-    const warming = nowMs < this.#load.warmupMs
+    this.#changeShares(nowMs)
+    if (nowMs >= this.#load.warmupMs) this.#turns.startCounting()
     let free = this.#active.at(nowMs) - this.#outstanding()
-    while (free-- > 0 && this.#left > 0) {
-      if (!warming) this.#left--
+    while (free-- > 0 && this.#turns.hasNext) {
       this.#hasStarted = true
-      this.#startIteration(nowMs, this.#numbers.next())
+      this.#startIteration(nowMs, this.#turns.next())
     }
   }
 
   ended(nowMs: number): boolean {
-    return (this.#left === 0 && this.#pendingShares.length === 0) || nowMs >= this.#endMs
+    if (nowMs >= this.#endMs) return true
+    if (this.#load.requests === null || this.#turns.hasNext || this.#pendingShares.length > 0) return false
+    return this.#shareFromMs === 0 || nowMs >= this.#shareFromMs + MORE_USERS_WITHIN_MS
   }
 
   limit(ms: number): void {
@@ -128,20 +136,41 @@ export class ClosedFeed implements Feed {
   /** Virtual users do not catch up: they continue at `ms`. */
   skip(ms: number): void {
     this.#fromMs = Math.max(this.#fromMs, ms)
-    if (!this.#hasStarted) this.#numbers = new UserNumbers(this.#share, this.#load.connections, ms)
+    if (!this.#hasStarted) this.#turns.setShare(this.#share, this.#assumedProgress(this.#share, ms))
   }
 
-  setShare(share: Share, fromMs: number): void {
-    this.#pendingShares = [...this.#pendingShares.filter((pending) => pending.fromMs < fromMs), { fromMs, share }]
+  setShare(share: Share, fromMs: number, progress: readonly UserProgress[] = []): void {
+    const earlier = this.#pendingShares.filter((pending) => pending.fromMs < fromMs)
+    const replaced = this.#pendingShares.slice(earlier.length).flatMap((pending) => pending.progress)
+    this.#pendingShares = [...earlier, { fromMs, share, progress: [...replaced, ...progress] }]
   }
 
-  /** Changes to a new share. Iterations of virtual users that leave are not started here. */
-  #changeShare({ fromMs, share }: { fromMs: number; share: Share }): void {
-    const part = closedPart(this.#load, share)
-    const gained = (part.requests ?? 0) - (this.#part.requests ?? 0)
-    this.#part = part
-    this.#active = new ActiveUsers(this.#load, share)
-    this.#numbers = new UserNumbers(share, this.#load.connections, fromMs)
-    this.#left = Math.max(0, this.#left + gained)
+  /** How far the users have got by now; undefined if the load has no fixed number of iterations. */
+  usersAt(nowMs: number): UsersSample | undefined {
+    if (!isCounted(this.#load)) return undefined
+    this.#changeShares(nowMs)
+    return { progress: this.#turns.progress, shareFromMs: this.#shareFromMs }
   }
+
+  /** Changes to each new share whose time has come. Users that leave start no further iteration here. */
+  #changeShares(nowMs: number): void {
+    while (nowMs >= (this.#pendingShares[0]?.fromMs ?? Infinity)) {
+      const { fromMs, share, progress } = this.#pendingShares.shift()!
+      this.#share = share
+      this.#shareFromMs = fromMs
+      this.#active = new ActiveUsers(this.#load, share)
+      this.#turns.setShare(share, [...progress, ...this.#assumedProgress(share, Math.max(fromMs, this.#fromMs))])
+    }
+  }
+
+  /** Without a fixed number of iterations, nodes do not pass on the progress of their users. */
+  #assumedProgress(share: Share, atMs: number): UserProgress[] {
+    return isCounted(this.#load) ? [] : unknownProgress(this.#load, share, atMs)
+  }
+}
+
+interface ShareChange {
+  fromMs: number
+  share: Share
+  progress: readonly UserProgress[]
 }

@@ -1,6 +1,14 @@
+import { mergeProgress } from '../../../shared/cluster/user-progress.ts'
 import type { AppError } from '../../../shared/errors.ts'
 import { Histogram } from '../../../shared/results/histogram.ts'
-import type { Sample, GeneratorVitals, ErrorSample, Tally, ErrorTally } from '../../../shared/results/sample.ts'
+import type {
+  Sample,
+  GeneratorVitals,
+  ErrorSample,
+  Tally,
+  ErrorTally,
+  UserProgress,
+} from '../../../shared/results/sample.ts'
 import { TallyTotal, TIMES } from '../../../shared/results/tally-total.ts'
 import type { TimeName } from '../../../shared/results/tally-total.ts'
 import { problemsOf } from '../measure/health.ts'
@@ -18,6 +26,8 @@ export class ThreadMerger {
   readonly #othersCpu: () => number | null
   readonly #scratch = new Histogram()
   #next = 0
+  /** Includes the virtual users of threads that have ended. */
+  #progress: UserProgress[] = []
 
   /**
    * Both functions measure since their last call.
@@ -76,9 +86,17 @@ export class ThreadMerger {
         othersPercent: this.#othersCpu(),
       }),
       ...(failure === undefined ? {} : { failure }),
+      ...this.#users(parts),
       errorSamples: parts.flatMap(({ errorSamples }) => errorSamples).filter((sample) => this.#admits(sample)),
       last,
     }
+  }
+
+  #users(parts: ThreadSecond[]): Pick<Sample, 'users'> {
+    const users = parts.flatMap((part) => part.users ?? [])
+    if (users.length === 0) return {}
+    this.#progress = mergeProgress([...this.#progress, ...users.flatMap(({ progress }) => progress)])
+    return { users: { progress: this.#progress, shareFromMs: Math.min(...users.map((each) => each.shareFromMs)) } }
   }
 
   #medianMs(encoded: Uint8Array[]): number | null {

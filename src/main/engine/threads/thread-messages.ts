@@ -1,7 +1,7 @@
 import type { Translatable } from '../../../shared/messages/message.ts'
 import type { WireError } from '../../../shared/errors.ts'
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import type { Tally, ErrorSample, ScriptFailure } from '../../../shared/results/sample.ts'
+import type { Tally, ErrorSample, ScriptFailure, UsersSample, UserProgress } from '../../../shared/results/sample.ts'
 import type { LoadPlan, LoadProfile } from '../../../shared/task/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { SharedRows } from '../../data/row-table.ts'
@@ -52,7 +52,14 @@ export type ThreadCommand =
   | { type: 'token'; token: string }
   /** The lease was extended; valid together with the commands before. */
   | { type: 'lease'; end: LeaseEnd }
-  | { type: 'share'; share: Share; fromMs: number; maxConnections: number; maxInFlight: number }
+  | {
+      type: 'share'
+      share: Share
+      fromMs: number
+      progress: UserProgress[]
+      maxConnections: number
+      maxInFlight: number
+    }
   | { type: 'stop'; atMs: number; graceMs: number }
 
 export type ThreadReport =
@@ -73,5 +80,6 @@ export interface ThreadSecond {
   vitals: ThreadVitals
   errorSamples: ErrorSample[]
   failure?: ScriptFailure
+  users?: UsersSample
   last: boolean
 }

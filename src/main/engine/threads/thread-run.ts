@@ -1,5 +1,6 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { measure } from '../../../shared/cluster/split.ts'
+import type { UserProgress } from '../../../shared/results/sample.ts'
 import type { Histogram } from '../../../shared/results/histogram.ts'
 import { rateAt } from '../../../shared/task/load.ts'
 import type { LoadProfile } from '../../../shared/task/load.ts'
@@ -37,7 +38,10 @@ export interface ThreadRunParts {
   vitals: { tick(now: number): void; drain(lateness: Histogram): ThreadVitals }
   /** Timeout of one iteration: how long to wait for responses after the end of the load. */
   timeoutMs: number
-  /** Iterations with a higher number have no row of unique data left; by default all have one. */
+  /**
+   * Iterations with a higher number have no row of unique data left; by default all have one. Such arrivals are dropped,
+   * and virtual users stop before them.
+   */
   lastRow?: number
   emit: (second: ThreadSecond) => void
   timers?: Timers
@@ -105,11 +109,11 @@ export class ThreadRun {
     this.#pacer.wake()
   }
 
-  setShare(share: Share, fromMs: number, limits: Limits): void {
+  setShare(share: Share, fromMs: number, limits: Limits, progress?: UserProgress[]): void {
     this.#share = share
     const pending = { fromMs, limits, share }
     this.#pendingLimits = [...this.#pendingLimits.filter((earlier) => earlier.fromMs < fromMs), pending]
-    this.#feed.setShare(share, fromMs)
+    this.#feed.setShare(share, fromMs, progress)
     this.#pacer.wake()
   }
 
@@ -130,6 +134,7 @@ export class ThreadRun {
         share,
         () => this.#parts.recorder.outstanding + (this.#parts.lane.pausing ?? 0),
         start,
+        this.#parts.lastRow,
       )
     return new OpenFeed(new Schedule({ profile: load.profile, arrivals: load.arrivals, share, seed }), start)
   }
@@ -138,15 +143,8 @@ export class ThreadRun {
     const { lane, recorder, lastRow = Infinity } = this.#parts
     const dueAt = this.#startedAt + dueMs
     recorder.planned(dueAt, Math.max(this.#passAt, recorder.lastSentAt))
-    if (n > lastRow) this.#exhausted(dueAt)
-    else if (lane.send(dueAt, n)) this.#limits.countStarted()
+    if (n <= lastRow && lane.send(dueAt, n)) this.#limits.countStarted()
     else recorder.dropped(dueAt)
-  }
-
-  /** All unique rows are used, earlier than planned. Virtual users stop; arrivals that are still due are dropped. */
-  #exhausted(dueAt: number): void {
-    this.#parts.recorder.dropped(dueAt)
-    if (this.#feed instanceof ClosedFeed) this.#feed.limit(dueAt - this.#startedAt)
   }
 
   /** Called by the pacer: starts what is due, closes seconds, and returns when to be called again. */
@@ -258,7 +256,9 @@ export class ThreadRun {
     const { lane, recorder, emit } = this.#parts
     const vitals = this.#vitalsAt(now)
     const { inFlight, queued, connections } = lane
-    emit({ second: this.#second++, ...recorder.drain(), inFlight, queued, connections, vitals, last })
+    const users = this.#feed instanceof ClosedFeed ? this.#feed.usersAt(now - this.#startedAt) : undefined
+    const state = { inFlight, queued, connections, vitals, ...(users === undefined ? {} : { users }) }
+    emit({ second: this.#second++, ...recorder.drain(), ...state, last })
     this.#tune(now - this.#startedAt, vitals.cpuPercent)
   }
 

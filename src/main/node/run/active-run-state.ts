@@ -1,6 +1,7 @@
 import type { NodeInfo, Share, WorkReport } from '../../../shared/cluster/cluster.ts'
 import { common, without } from '../../../shared/cluster/share.ts'
 import { measure } from '../../../shared/cluster/split.ts'
+import type { UserProgress } from '../../../shared/results/sample.ts'
 import { roundedRate } from '../../../shared/format.ts'
 import type { AssignmentPhase, Run } from '../../../shared/results/run.ts'
 import { newRun } from '../../../shared/results/run-view.ts'
@@ -90,6 +91,10 @@ export interface Part extends ShareHolder {
   readonly lastHeartbeatMs?: number | null
   /** Arrivals of the whole run that it may have executed too early, because a lower rate reached it late. */
   readonly executed: number
+  /** How far its virtual users have got, including those that it gave up. Only if they have a fixed number of iterations. */
+  readonly progress?: UserProgress[]
+  /** How far the users of its newest share had got when the share was assigned. */
+  readonly assignedProgress?: UserProgress[]
   /** Number of its last sample that was counted; 0: none. */
   readonly taken: number
   /** Whether its final sample was counted. */

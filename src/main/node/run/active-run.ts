@@ -3,6 +3,14 @@ import { msg } from '../../../shared/messages/en/cluster.ts'
 import { explanationOf } from '../../../shared/errors.ts'
 import type { Assignment, Share, WorkReport } from '../../../shared/cluster/cluster.ts'
 import { isSame, without } from '../../../shared/cluster/share.ts'
+import {
+  isCounted,
+  mergeProgress,
+  progressOf,
+  unknownProgress,
+  usersIn,
+} from '../../../shared/cluster/user-progress.ts'
+import type { UserProgress } from '../../../shared/results/sample.ts'
 import { endedRun } from '../../../shared/results/run-view.ts'
 import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { TIMINGS } from '../../../shared/cluster/timings.ts'
@@ -21,6 +29,7 @@ import {
   formerShare,
   latestFromMs,
   latestShare,
+  mayExecute,
   withoutPast,
   withShare,
   type Stamp,
@@ -244,6 +253,7 @@ export class ActiveRun {
       share: part.standing === 'joining' ? part.asked : latestShare(part),
       shareFromMs: latestFromMs(part),
       ...(former.length === 0 ? {} : { former }),
+      ...(part.assignedProgress === undefined ? {} : { users: part.assignedProgress }),
       startAt,
       ...phaseOf(this.#state, part),
     }
@@ -276,6 +286,7 @@ export class ActiveRun {
       lastHeartbeatMs: elapsedMs === undefined ? null : Math.max(part.lastHeartbeatMs ?? 0, elapsedMs),
     })
     if (!hasBegun(this.#state) || this.#state.phase === 'prepare') return
+    this.noteUsers(part, report.users, now)
     this.#acknowledge(part, report, nowMs)
     if (isBack(part, report) && !this.#isOverdue(now)) this.#regain(part, nowMs)
   }
@@ -291,6 +302,25 @@ export class ActiveRun {
   /** Until when the node may have sent load since its last heartbeat, ms of the run. */
   #sentUntil({ lastHeartbeatMs }: Part, nowMs: number): number {
     return Math.min(nowMs, (lastHeartbeatMs ?? Infinity) + this.#runLeaseMs)
+  }
+
+  /**
+   * Notes how far the virtual users of a node have got, so that another node can continue their iterations.
+   * @param progress undefined if the node does not know.
+   */
+  noteUsers(part: Part, progress: readonly UserProgress[] | undefined, now: number): void {
+    if (!isCounted(this.#state.load)) return
+    const nowMs = elapsedOf(this.#state, now)
+    if (progress === undefined) this.#loseTrack(part, formerShare(part, nowMs), nowMs)
+    else this.#set(part, { progress: mergeProgress([...(part.progress ?? []), ...progress]) })
+  }
+
+  /** Notes that users which leave a node may have got further than it has reported. */
+  #loseTrack(part: Part, share: Share, nowMs: number): void {
+    const { load } = this.#state
+    if (!isCounted(load) || !hasBegun(this.#state)) return
+    const unknown = unknownProgress(load, share, Math.max(nowMs, latestFromMs(part)))
+    this.#set(part, { progress: mergeProgress([...(part.progress ?? []), ...unknown]) })
   }
 
   countSample(part: Part, seq: number): void {
@@ -348,6 +378,7 @@ export class ActiveRun {
   }
 
   #takeShare(part: Part, atMs: number): void {
+    this.#loseTrack(part, mayExecute(part, atMs), atMs)
     this.#set(part, { shareAssignments: asGivenUp(part, atMs, this.#aheadUntil(part, atMs)) })
   }
 
@@ -415,6 +446,7 @@ export class ActiveRun {
       if (less.length > 0 && part.standing === 'in' && !this.#state.parts.some(({ goal }) => goal !== null))
         this.#free(part.name, less, nowMs)
     }
+    this.#passOnProgress(changes.map(({ index }) => parts[index]!))
     for (const part of parts)
       if (part.goal !== null && fractionOf(part) >= part.goal - MET) this.#set(part, { goal: null })
     this.#state.freed = this.#state.freed
@@ -424,6 +456,15 @@ export class ActiveRun {
         return left
       })
       .filter(({ share }) => share.length > 0)
+  }
+
+  /** Lets the virtual users of new shares continue where they stopped on other nodes. */
+  #passOnProgress(changed: readonly Part[]): void {
+    const { load, parts } = this.#state
+    if (!isCounted(load) || changed.length === 0) return
+    const all = mergeProgress(parts.flatMap(({ progress = [] }) => progress))
+    for (const part of changed)
+      this.#set(part, { assignedProgress: progressOf(all, usersIn(latestShare(part), load.connections)) })
   }
 
   #free(node: string, share: Share, atMs: number): void {

@@ -200,6 +200,8 @@ function inheritPart(active: Draft, written: WrittenAssignment, known: Part | un
   if (written.phase === 'prepare') return
   if (part.standing === 'joining') Object.assign(part, { standing: 'in', fromMs: written.shareFromMs })
   if (part.standing === 'in' && written.phase === 'stop' && active.phase === 'run') part.standing = 'leaving'
+  if (written.users === undefined) delete part.assignedProgress
+  else part.assignedProgress = written.users
   if (!isKnown(part, written))
     part.shareAssignments = fromManifest(written.share, written.former ?? [], written.shareFromMs, written.stamp)
 }

@@ -1,9 +1,11 @@
+import { isCounted } from '../../../shared/cluster/user-progress.ts'
 import { RunAggregate } from '../../../shared/results/aggregate.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
+import { taskLoad } from '../../../shared/task/task-load.ts'
 import type { Poll } from '../../backend/cluster-state.ts'
 import { bootKey } from '../common/process.ts'
-import { elapsedOf, fractionOf, isDone, type Part } from './active-run-state.ts'
+import { elapsedOf, fractionOf, isDone, type ActiveRunState, type Part } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 
 export type Result = Poll['results'][number]
@@ -70,6 +72,7 @@ export class RunResults {
     }
     this.aggregate.add(part.id, sample)
     this.queued = sample.queued
+    this.#run.noteUsers(part, sample.users?.progress, now)
     if (sample.last) this.#run.countLastSample(part)
     return true
   }
@@ -103,21 +106,21 @@ export class RunResults {
   end(now: number): boolean {
     const { state } = this.#run
     const reportedMs = this.#collector.endMs
-    // A drained node does not mean that the run was stopped: arrivals that no other node took over are lost.
+    const isShort = state.stopAtMs === null && !this.#hasAllRequests() && reportedMs < sendingEndMs(state.load, null)
+    // A lost or drained node does not mean that the run was stopped: what no other node took over is lost.
+    const requests = isShort && isCounted(state.load) && hasLostUsers(state) ? state.load.requests : null
     const endedEarly =
-      state.stopAtMs === null &&
-      !this.#hasAllRequests() &&
-      state.parts.some(({ standing, lastTaken }) => standing === 'in' && lastTaken) &&
-      reportedMs < sendingEndMs(state.load, null)
+      isShort && requests === null && state.parts.some(({ standing, lastTaken }) => standing === 'in' && lastTaken)
     if (endedEarly) this.aggregate.stop(reportedMs)
     this.aggregate.end(elapsedOf(state, now))
+    if (requests !== null) this.aggregate.countUnexecuted(requests, taskLoad(state.run.spec).endsWith?.rows)
     return endedEarly || state.stopAtMs !== null
   }
 
   /** Whether virtual users have executed the number of iterations with which their run ends. */
   #hasAllRequests(): boolean {
     const { load } = this.#run.state
-    return load.model === 'closed' && load.requests !== null && this.aggregate.ledger().started >= load.requests
+    return isCounted(load) && this.aggregate.ledger().started >= load.requests
   }
 
   /** New events from thresholds, load generators and counts, with names of nodes instead of ids. */
@@ -158,6 +161,11 @@ export class RunResults {
     const { load, stopAtMs } = this.#run.state
     return atMs - 1000 >= sendingEndMs(load, stopAtMs) && started + completed + dropped + cancelled === 0
   }
+}
+
+/** Whether a node was lost or left during the run, so that other nodes had to take over its virtual users. */
+function hasLostUsers({ parts }: ActiveRunState): boolean {
+  return parts.some(({ standing, shareAssignments }) => standing === 'out' && shareAssignments.length > 0)
 }
 
 /** How long a second stays open for samples that are missing, ms. */

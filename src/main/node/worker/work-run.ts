@@ -8,9 +8,11 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Applied } from '../../backend/cluster-state.ts'
 import type { Engine, EngineRun } from '../../engine/plan.ts'
 import { measure } from '../../../shared/cluster/split.ts'
+import { isCounted } from '../../../shared/cluster/user-progress.ts'
 import { seedOf } from '../../../shared/seed.ts'
 import { AFTER_LAST_MS, graceOf, LONGEST_LEAD_MS } from '../common/run-times.ts'
 import { SampleRing } from './sample-ring.ts'
+import { UserHandover } from './user-handover.ts'
 
 export interface WorkRunDeps {
   engine: Engine
@@ -47,6 +49,7 @@ const JOIN_LEAD_MS = 20
 export class WorkRun {
   readonly ring: SampleRing
   readonly #deps: WorkRunDeps
+  readonly #users: UserHandover
   #assignment: Assignment
   #stamp: Applied
   #engineRun: EngineRun | null = null
@@ -70,13 +73,9 @@ export class WorkRun {
   #leaseUntilMs = Infinity
 
   /** `ring`: samples of the same run from before this node had to leave it. Their numbers are continued. */
-  constructor(
-    assignment: Assignment,
-    stamp: Applied,
-    deps: WorkRunDeps,
-    ring: SampleRing = new SampleRing(assignment.runId),
-  ) {
-    this.ring = ring
+  constructor(assignment: Assignment, stamp: Applied, deps: WorkRunDeps, ring?: SampleRing) {
+    this.ring = ring ?? new SampleRing(assignment.runId)
+    this.#users = new UserHandover(ring !== undefined)
     this.#assignment = assignment
     this.#stamp = stamp
     this.#deps = deps
@@ -89,13 +88,18 @@ export class WorkRun {
     return {
       taskId,
       runId,
-      ...this.#stamp,
+      ...(this.#users.stamp ?? this.#stamp),
       phase: this.#complete && this.ring.allAccepted ? 'stop' : this.#phase,
       ...this.#course,
+      ...(this.#knowsUsers ? { users: this.#users.progress } : {}),
       ...(this.#cutShort && this.#problem === undefined ? { samples: this.ring.lastSeq } : {}),
       ...(engine === null ? {} : { lane: engine.lane, threads: engine.threads }),
       ...(this.#problem === undefined ? {} : { problem: this.#problem }),
     }
+  }
+
+  get #knowsUsers(): boolean {
+    return isCounted(this.#assignment.load) && this.#begun && !this.#cutShort && this.#problem === undefined
   }
 
   get #course(): Pick<WorkReport, 'startAt' | 'elapsedMs'> {
@@ -133,8 +137,8 @@ export class WorkRun {
   /** Follows the newest assignment. `stamp`: of its manifest. */
   follow(assignment: Assignment, stamp: Applied): void {
     this.#assignment = assignment
-    this.#stamp = stamp
     this.#apply()
+    this.#stamp = stamp
   }
 
   /** Until when load may be sent, by the steady clock. */
@@ -153,6 +157,7 @@ export class WorkRun {
     if (this.#stopped) return this.stop(0) // by its own clock the engine would stop too late
     this.#engineRun = null
     this.#begun = false
+    this.#users.loseEngine()
     clearTimeout(this.#startTimer)
     void engine.kill()
     void this.#prepare()
@@ -280,7 +285,12 @@ export class WorkRun {
       this.#noteExecuted()
       engine.setProfile(wanted.load.profile)
     }
-    if (share !== this.#inForce.share) engine.setShare(wanted.share, wanted.shareFromMs)
+    if (!this.#begun) {
+      const progress = this.#users.begin(wanted, this.#deps.now() - this.#deps.toLocal(wanted.startAt))
+      if (share !== this.#inForce.share || progress.length > 0)
+        engine.setShare(wanted.share, wanted.shareFromMs, progress)
+    } else if (share !== this.#inForce.share && !this.#complete)
+      engine.setShare(wanted.share, wanted.shareFromMs, this.#users.change(wanted, this.#stamp))
     this.#inForce = { profile, share }
   }
 
@@ -289,6 +299,7 @@ export class WorkRun {
       for await (const sample of engine.samples()) {
         this.ring.push(sample)
         this.#measured = sample
+        if (this.#users.addSample(sample)) this.#deps.onChange()
         if (sample.last) this.#end()
         this.#deps.onSample()
       }
@@ -319,6 +330,7 @@ export class WorkRun {
 
   #end(): void {
     this.#complete = true
+    this.#users.loseEngine()
     clearTimeout(this.#startTimer)
     this.#deps.onChange()
   }

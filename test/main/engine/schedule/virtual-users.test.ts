@@ -1,10 +1,8 @@
 import fc from 'fast-check'
 import { describe, it, expect } from 'vitest'
-import { ActiveUsers, UserIds, UserNumbers, closedPart } from '../../../../src/main/engine/schedule/virtual-users.ts'
+import { ActiveUsers, UserIds, userCount } from '../../../../src/main/engine/schedule/virtual-users.ts'
 import { intervals, measure, subdivide } from '../../../../src/shared/cluster/split.ts'
 import { usersAt, type ClosedLoad } from '../../../../src/shared/task/load.ts'
-
-const take = (numbers: UserNumbers, count: number): number[] => Array.from({ length: count }, () => numbers.next())
 
 const load = (connections: number, requests: number | null): ClosedLoad => ({
   model: 'closed',
@@ -14,20 +12,16 @@ const load = (connections: number, requests: number | null): ClosedLoad => ({
   warmupMs: 0,
 })
 
-describe('closedPart', () => {
-  it('divides virtual users and iterations among nodes and threads without a remainder', () => {
+describe('userCount', () => {
+  it('divides virtual users among nodes and threads without a remainder', () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 300 }),
-        fc.integer({ min: 0, max: 100_000 }),
         fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1, maxLength: 6 }),
         fc.integer({ min: 1, max: 5 }),
-        (connections, requests, weights, threads) => {
+        (connections, weights, threads) => {
           const shares = intervals(weights).flatMap((interval) => subdivide([interval], threads))
-          const parts = shares.map((share) => closedPart(load(connections, requests), share))
-          expect(parts.reduce((sum, part) => sum + part.connections, 0)).toBe(connections)
-          expect(parts.reduce((sum, part) => sum + (part.requests ?? 0), 0)).toBe(requests)
-          expect(parts.every((part) => part.connections > 0 || part.requests === 0)).toBe(true)
+          expect(shares.reduce((sum, share) => sum + userCount(load(connections, null), share), 0)).toBe(connections)
         },
       ),
     )
@@ -89,35 +83,8 @@ describe('ActiveUsers', () => {
 
   it('has all users at once if their number never changes', () => {
     expect(new ActiveUsers(load(7, null), [{ from: 0, to: 0.5 }]).at(0)).toBe(
-      closedPart(load(7, null), [{ from: 0, to: 0.5 }]).connections,
+      userCount(load(7, null), [{ from: 0, to: 0.5 }]),
     )
-  })
-})
-
-describe('UserNumbers', () => {
-  it('numbers the iterations from 1 to the total, each once, for any number of shares', () => {
-    fc.assert(
-      fc.property(
-        fc.integer({ min: 1, max: 40 }),
-        fc.integer({ min: 1, max: 8 }),
-        fc.integer({ min: 0, max: 500 }),
-        (users, parts, requests) => {
-          const shares = subdivide([{ from: 0, to: 1 }], parts)
-          const all = shares.flatMap((share) =>
-            take(new UserNumbers(share, users, 0), closedPart(load(users, requests), share).requests ?? 0),
-          )
-          expect(all.sort((a, b) => a - b)).toEqual(Array.from({ length: requests }, (_, i) => i + 1))
-        },
-      ),
-    )
-  })
-
-  it('never repeats a number when virtual users move to another share during a run', () => {
-    const [left, right] = subdivide([{ from: 0, to: 1 }], 2)
-    const before = [left!, right!].flatMap((share) => take(new UserNumbers(share, 10, 0), 5000))
-    const after = [right!, left!].flatMap((share) => take(new UserNumbers(share, 10, 1000), 5000))
-    const again = [left!, right!].flatMap((share) => take(new UserNumbers(share, 10, 2000), 5000))
-    expect(new Set([...before, ...after, ...again]).size).toBe(30_000)
   })
 })
 

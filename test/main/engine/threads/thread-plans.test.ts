@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { threadPlans, threadsFor, warmConnections } from '../../../../src/main/engine/thread-plans.ts'
+import { keepingUsers, threadPlans, threadsFor, warmConnections } from '../../../../src/main/engine/thread-plans.ts'
 import type { EnginePlan } from '../../../../src/main/engine/plan.ts'
 import { compileLoad } from '../../../../src/shared/task/load.ts'
 import { measure } from '../../../../src/shared/cluster/split.ts'
@@ -86,5 +86,17 @@ describe('warmConnections', () => {
   it('opens no connection for a load that begins later', () => {
     const later = planOf({ rate: 1000, duration: '1s', startAfter: '1m' })
     expect(warmConnections(threadPlans(later, 1, 'http1')[0]!)).toBe(0)
+  })
+})
+
+describe('keepingUsers', () => {
+  it('leaves users on their threads, and divides new ones among the threads that have not ended', () => {
+    const part = (from, to) => ({ from: from / 16, to: to / 16 })
+    const shares = [[part(0, 2)], [part(2, 4)], [part(4, 6)]]
+    expect(keepingUsers(shares, [part(1, 6), part(8, 12)], [false, true])).toEqual([
+      [part(1, 2), part(8, 10)],
+      [part(2, 4)],
+      [part(4, 6), part(10, 12)],
+    ])
   })
 })

@@ -180,3 +180,41 @@ describe('a node that receives a lower rate late', () => {
     expect([joined.executed, latestShare(joined)]).toEqual([0, []])
   })
 })
+
+describe('virtual users with a number of iterations that move to another node', () => {
+  const task = runningTask({ spec: specOf({ load: { connections: 4, requests: 400 } }) })
+  const reported = [{ first: 0, end: 2, round: 30, left: 70 }]
+
+  /** Returns the progress with which node b gets all users, after `release` has taken those of node a. */
+  function passedOn(release) {
+    const run = new ActiveRun(runOf({ a: [{ from: 0, to: 0.5 }], b: [{ from: 0.5, to: 1 }] }, 0, task))
+    const [a, b] = run.state.parts
+    run.begin(0, 1000)
+    run.written({ epoch: 1, revision: 2 })
+    release(run, a)
+    run.assign([b], [{ index: 0, share: WHOLE, fromMs: 6000 }], 6500)
+    return run.assignmentOf(b).users
+  }
+
+  function giveUp(run, part, changes) {
+    run.assign([part], [{ index: 0, share: [], fromMs: 5000 }], 3000)
+    run.written({ epoch: 1, revision: 3 })
+    run.receiveReport(part, reportOf(3, changes), 3100)
+  }
+
+  test('continue where they stopped', () => {
+    expect(passedOn((run, a) => giveUp(run, a, { users: reported }))).toEqual(reported)
+  })
+
+  test('skip numbers if their node is of an older release', () => {
+    expect(passedOn((run, a) => giveUp(run, a, {}))).toEqual([{ first: 0, end: 2, round: 320_000, left: 400 }])
+  })
+
+  test('skip numbers, but keep the count of their iterations, if their node is lost', () => {
+    const users = passedOn((run, a) => {
+      run.receiveReport(a, reportOf(2, { users: reported }), 2000)
+      run.lose(a, 6000)
+    })
+    expect(users).toEqual([{ first: 0, end: 2, round: 320_000, left: 70 }])
+  })
+})

@@ -1,0 +1,95 @@
+import type { Share } from '../../../shared/cluster/cluster.ts'
+import { initialProgress, mergeProgress, progressOf, usersIn } from '../../../shared/cluster/user-progress.ts'
+import type { UserProgress } from '../../../shared/results/sample.ts'
+import type { ClosedLoad } from '../../../shared/task/load.ts'
+
+/**
+ * Numbers the iterations of the virtual users of one thread, and counts how many are left. The users take turns, so a
+ * load of n iterations uses the numbers from 1 to n. `user-progress.ts` explains the numbers.
+ */
+export class UserTurns {
+  readonly #users: number
+  readonly #lastRow: number
+  /** Users of the share that have iterations left. It is the turn of the first entry. */
+  #queue: UserProgress[] = []
+  /** The next user of that entry. */
+  #user = 0
+  /** What is known of all users. For those in the queue, it is outdated. */
+  #known: UserProgress[]
+  #isCounting = false
+
+  /** @param lastRow iterations with a higher number are not executed, because they have no row of unique data. */
+  constructor(load: ClosedLoad, share: Share, lastRow: number = Infinity) {
+    this.#users = load.connections
+    this.#lastRow = lastRow
+    this.#known = initialProgress(load)
+    this.setShare(share)
+  }
+
+  get hasNext(): boolean {
+    return this.#queue.length > 0
+  }
+
+  /** The progress of all users that have started, including those that have moved elsewhere. */
+  get progress(): UserProgress[] {
+    return mergeProgress([...this.#known, ...this.#current()]).filter(({ round }) => round > 0)
+  }
+
+  /** The number of the next iteration. Call it only if {@link hasNext} is true. */
+  next(): number {
+    const turn = this.#queue[0]!
+    const n = turn.round * this.#users + this.#user + 1
+    if (++this.#user === turn.end) this.#endTurn(turn)
+    return n
+  }
+
+  /** Ends the warm-up. From now on, each iteration counts towards the number of iterations of the load. */
+  startCounting(): void {
+    if (this.#isCounting) return
+    this.#queue = this.#current()
+    this.#isCounting = true
+    this.#beginTurn()
+  }
+
+  /** @param progress how far users have got on other threads and nodes. */
+  setShare(share: Share, progress: readonly UserProgress[] = []): void {
+    this.#known = mergeProgress([...this.#known, ...this.#current(), ...progress])
+    const own = progressOf(this.#known, usersIn(share, this.#users))
+    this.#queue = own.filter(({ left }) => left > 0).sort((a, b) => a.round - b.round)
+    this.#beginTurn()
+  }
+
+  /** The queue, with the users that have already had their turn moved to its end. */
+  #current(): UserProgress[] {
+    const [turn, ...others] = this.#queue
+    if (turn === undefined || this.#user === turn.first) return this.#queue
+    const served = { ...turn, end: this.#user }
+    this.#advance(served)
+    return [{ ...turn, first: this.#user }, ...others, served]
+  }
+
+  #advance(users: UserProgress): void {
+    users.round++
+    if (this.#isCounting) users.left--
+  }
+
+  #endTurn(turn: UserProgress): void {
+    this.#advance(turn)
+    if (this.#queue.length > 1) this.#queue.push(this.#queue.shift()!)
+    this.#beginTurn()
+  }
+
+  /** Finds the next user, and removes those that have no iteration or no row left. */
+  #beginTurn(): void {
+    for (let turn = this.#queue[0]; turn !== undefined; turn = this.#queue[0]) {
+      const end = turn.left === 0 ? turn.first : this.#lastRow - turn.round * this.#users
+      if (end < turn.end) {
+        this.#known.push({ ...turn, first: Math.max(turn.first, end) })
+        turn.end = end
+      }
+      this.#user = turn.first
+      if (turn.end > turn.first) return
+      this.#queue.shift()
+    }
+  }
+}

@@ -1,0 +1,81 @@
+import type { UserProgress } from '../results/sample.ts'
+import type { ClosedLoad, LoadPlan } from '../task/load.ts'
+import type { Share } from './cluster.ts'
+
+/**
+ * How far the virtual users of a closed load have got, so that another thread or node can continue their iterations.
+ *
+ * Users are counted from 0. In round k, user u of N executes the iteration with the number k·N + u + 1. So all nodes
+ * together use every number once, without coordination.
+ */
+
+/** The users from `first` up to, but not including, `end`. */
+export type UserRange = Pick<UserProgress, 'first' | 'end'>
+
+/** A closed load that ends after a number of iterations. */
+export type CountedLoad = ClosedLoad & { requests: number }
+
+/** More iterations than a virtual user can execute in a millisecond, even on loopback. */
+const MOST_ROUNDS_PER_MS = 64
+
+export function isCounted(load: LoadPlan): load is CountedLoad {
+  return load.model === 'closed' && load.requests !== null
+}
+
+/** The users that belong to a share, in ascending order. User u of N is at (u + ½)/N of the unit range. */
+export function usersIn(share: Share, users: number): UserRange[] {
+  const before = (position: number): number => Math.min(users, Math.max(0, Math.ceil(position * users - 0.5)))
+  return share
+    .map(({ from, to }) => ({ first: before(from), end: before(to) }))
+    .filter(({ first, end }) => end > first)
+    .sort((a, b) => a.first - b.first)
+}
+
+/** All users before the start. The iterations are divided equally, and the first users take the remainder. */
+export function initialProgress({ connections, requests }: ClosedLoad): UserProgress[] {
+  const [each, more] = requests === null ? [Infinity, 0] : [Math.floor(requests / connections), requests % connections]
+  return [
+    { first: 0, end: more, round: 0, left: each + 1 },
+    { first: more, end: connections, round: 0, left: each },
+  ].filter(({ first, end }) => end > first)
+}
+
+/**
+ * The progress to assume for users of whom it is not known how far they have got by `atMs` of the run. They continue with
+ * a round that they cannot have reached, so some numbers are skipped, but none is used twice.
+ */
+export function unknownProgress(load: ClosedLoad, share: Share, atMs: number): UserProgress[] {
+  const round = Math.ceil(Math.max(0, atMs) * MOST_ROUNDS_PER_MS)
+  return usersIn(share, load.connections).map((range) => ({ ...range, round, left: load.requests ?? Infinity }))
+}
+
+/**
+ * Keeps the highest round and the fewest iterations left for each user, so the order of the entries does not matter, and
+ * outdated ones do no harm. The result is sorted, and its ranges do not overlap.
+ */
+export function mergeProgress(entries: readonly UserProgress[]): UserProgress[] {
+  const borders = [...new Set(entries.flatMap(({ first, end }) => [first, end]))].sort((a, b) => a - b)
+  const indexOf = new Map(borders.map((border, index) => [border, index]))
+  const pieces = borders.map((first, index) => ({ first, end: borders[index + 1] ?? first, round: -1, left: Infinity }))
+  for (const { first, end, round, left } of entries)
+    for (const piece of pieces.slice(indexOf.get(first), indexOf.get(end))) {
+      piece.round = Math.max(piece.round, round)
+      piece.left = Math.min(piece.left, left)
+    }
+  const merged: UserProgress[] = []
+  for (const piece of pieces.filter(({ round }) => round >= 0)) {
+    const last = merged.at(-1)
+    if (last?.end === piece.first && last.round === piece.round && last.left === piece.left) last.end = piece.end
+    else merged.push(piece)
+  }
+  return merged
+}
+
+/** The part of a progress that concerns these users. */
+export function progressOf(progress: readonly UserProgress[], users: readonly UserRange[]): UserProgress[] {
+  return users.flatMap(({ first, end }) =>
+    progress
+      .filter((entry) => entry.first < end && entry.end > first)
+      .map((entry) => ({ ...entry, first: Math.max(first, entry.first), end: Math.min(end, entry.end) })),
+  )
+}
