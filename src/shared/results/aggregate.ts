@@ -17,6 +17,7 @@ import { timesOf, type MergedSecond, type SavedSecond, OpenSeconds } from './ope
 import { recentTotals } from './recent-totals.ts'
 import { achievedRate, plannedRate, sendingEndMs, targetRate, type RateBasis } from '../task/run-rates.ts'
 import type { Sample, ScriptFailure } from './sample.ts'
+import { MissingUsers, type SavedMissingUsers } from './missing-users.ts'
 import { LATE_RATE_SECONDS, Shortfall, type SavedShortfall } from './shortfall.ts'
 import { metricResult } from './metric-results.ts'
 import type {
@@ -87,6 +88,7 @@ interface Saved {
   delay?: SavedDelay
   crowdedSeconds?: number
   droppingSeconds?: number
+  missingUsers?: SavedMissingUsers
   scriptFailure?: ScriptFailure
 }
 
@@ -123,6 +125,8 @@ export class RunAggregate implements MeasuredRun {
   #nodes = new Map<string, NodeTotal>()
   #open = new OpenSeconds()
   #shortfall = new Shortfall()
+  /** Null in the open model, and if a master of an older release has led the run. */
+  #missingUsers: MissingUsers | null
   /** Arrivals that the nodes reported as due, including the warm-up. */
   #reported = 0
   /**
@@ -153,6 +157,7 @@ export class RunAggregate implements MeasuredRun {
     this.#limitMayBeTooLow = isScript || spec.load.maxInFlight !== undefined
     this.#watch = new ThresholdWatch(spec.thresholds, { isScript })
     this.#delay = newDelay(spec, load)
+    this.#missingUsers = load.model === 'closed' ? new MissingUsers(load) : null
     this.#load = load
   }
 
@@ -165,6 +170,7 @@ export class RunAggregate implements MeasuredRun {
     this.samples++
     if (failure !== undefined && this.scriptFailure?.endsRun !== true) this.scriptFailure = failure
     this.#delay.add(sample)
+    this.#missingUsers?.add(sample)
     addSample(this.#node(nodeId), sample)
     if (second * 1000 >= sendingEndMs(this.#load, this.#stopAtMs)) this.#late += tally.completed
     this.#errors.add(tally.errors, Math.max(second * 1000, this.#load.warmupMs))
@@ -200,6 +206,7 @@ export class RunAggregate implements MeasuredRun {
     const target = plannedRate(this.#load, this.#stopAtMs, second * 1000, (second + 1) * 1000) ?? 0
     const warmup = (second + 1) * 1000 <= this.#load.warmupMs
     this.#compareWithDue(second, reportedShare)
+    if ((second + 1) * 1000 <= sendingEndMs(this.#load, this.#stopAtMs)) this.#missingUsers?.close(second)
     const merged = this.#open.close({ second, warmup, target: roundedRate(target) })
     this.#next = Math.max(this.#next, second + 1)
     this.#closed.push(merged)
@@ -270,6 +277,10 @@ export class RunAggregate implements MeasuredRun {
   /** Arrivals executed in excess of those that were due, because two nodes executed the same ones or stopped late. */
   get overload(): number {
     return this.#shortfall.over
+  }
+
+  get missingUsers(): number {
+    return this.#missingUsers?.fraction ?? 0
   }
 
   /** Results of the whole run so far, without the warm-up. */
@@ -525,6 +536,7 @@ export class RunAggregate implements MeasuredRun {
       delay: this.#delay.save(),
       crowdedSeconds: this.#waitingSeconds,
       droppingSeconds: this.#droppingSeconds,
+      ...(this.#missingUsers === null ? {} : { missingUsers: this.#missingUsers.save() }),
       ...(this.scriptFailure === null ? {} : { scriptFailure: this.scriptFailure }),
     } satisfies Saved)
   }
@@ -559,6 +571,10 @@ export class RunAggregate implements MeasuredRun {
     if (saved.delay !== undefined) this.#delay.restore(saved.delay)
     this.#waitingSeconds = saved.crowdedSeconds ?? 0
     this.#droppingSeconds = saved.droppingSeconds ?? 0
+    this.#missingUsers =
+      this.#load.model === 'closed' && saved.missingUsers !== undefined
+        ? new MissingUsers(this.#load, saved.missingUsers)
+        : null
     this.scriptFailure = saved.scriptFailure ?? null
   }
 

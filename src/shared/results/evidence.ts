@@ -23,6 +23,8 @@ export interface Evidence {
   lost: Lost
   /** Iterations executed in excess of those that were due. */
   overload: number
+  /** For how much of their planned time no node executed the virtual users, 0–1. */
+  missingUsers: number
   /**
    * Set if the run was stopped because too many iterations failed: the error rate of the last seconds and the limit
    * configured on the master, both 0–1. Otherwise null.

@@ -19,6 +19,8 @@ export interface MeasuredRun {
   ledger(): Ledger
   /** Arrivals executed in excess of those that were due. */
   readonly overload: number
+  /** For how much of their planned time no node executed the virtual users, 0–1. */
+  readonly missingUsers: number
   /** Results of the whole run so far, without the warm-up. */
   totals(): RunTotals
   /** Results of the last 5 closed seconds, including the warm-up; after the end, those of the whole run. */

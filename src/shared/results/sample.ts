@@ -29,6 +29,11 @@ export interface Sample {
   errorSamples: ErrorSample[]
   /** A script has marked the run as failed. */
   failure?: ScriptFailure
+  /**
+   * Virtual users that the node executed at the end of the second. Missing in the open model, and as soon as some of its
+   * users have finished.
+   */
+  activeUsers?: number
   /** Only for virtual users with a fixed number of iterations. */
   users?: UsersSample
   /** True for the last sample that this node sends for the run. */

@@ -160,6 +160,7 @@ function evidenceOf(
       capped: events.some(({ kind, detail }) => kind === 'deficit' && detail['perSecond'] !== 0),
     },
     overload: aggregate.overload,
+    missingUsers: aggregate.missingUsers,
     errorLimit: errorLimitOf(events),
     isScript: aggregate.isScript,
     scriptFailure: aggregate.scriptFailure,

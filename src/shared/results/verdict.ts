@@ -143,13 +143,22 @@ function liveDoubt(evidence: Evidence, doubt: Message): Message {
   return worst === null ? doubt : msg('live.generator', { node: worst.node, detail: textOf(worst, 'detail') })
 }
 
-/** Reports a load that differs from the requested one: excess arrivals, or more than 5 % lost. */
-function loadDeviation(when: 'verdict' | 'live', { lost, overload, totals }: Evidence): Message | null {
+/** Reports a load that differs from the requested one: excess arrivals, or more than 5 % missing. */
+function loadDeviation(when: 'verdict' | 'live', evidence: Evidence): Message | null {
+  const { lost, overload, totals } = evidence
   if (overload > 0) return msg(`${when}.overload`, { n: count(overload) })
-  if (totals.planned === 0 || lost.count <= SIGNIFICANT_SHARE * totals.planned) return null
+  if (totals.planned === 0 || lost.count <= SIGNIFICANT_SHARE * totals.planned) return missingUsers(when, evidence)
   const figures = { part: percent(lost.count / totals.planned), n: count(lost.count) }
   if (lost.nodes.length > 0) return msg(`${when}.lost.nodes`, { ...figures, nodes: namesOf(lost.nodes) })
   return msg(lost.capped ? `${when}.lost.caps` : `${when}.lost`, figures)
+}
+
+function missingUsers(when: 'verdict' | 'live', { missingUsers: fraction, lost: { nodes } }: Evidence): Message | null {
+  if (fraction <= SIGNIFICANT_SHARE) return null
+  const part = percent(fraction)
+  return nodes.length > 0
+    ? msg(`${when}.missing-users.nodes`, { part, nodes: namesOf(nodes) })
+    : msg(`${when}.missing-users`, { part })
 }
 
 function namesOf(nodes: readonly string[]): string {

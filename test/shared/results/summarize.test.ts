@@ -388,3 +388,30 @@ describe('judgeLive', () => {
     expect(live(['p99<1ms'], load, [good(), { response: times(140, 4_000) }])).toEqual(['live.overload', 'warn'])
   })
 })
+
+describe('virtual users whose machine sent nothing for a while', () => {
+  function summaryWithout(missingSeconds, events = []) {
+    const load = { connections: 10, duration: '40s' }
+    const run = new RunAggregate(spec(load, ['p95<1s']), compileLoad(load))
+    const points = Array.from({ length: 40 }, (_, second) => {
+      const activeUsers = second < missingSeconds ? 0 : 10
+      run.add('a', sample(second, { response: times(activeUsers, 4000) }, { activeUsers }))
+      return run.closeSecond(second)
+    })
+    run.end(40_000)
+    return summarize(run, meta({ load, thresholds: ['p95<1s'] }, points, { events }))
+  }
+
+  it('make the result not trustworthy if that was more than 5 % of the time', () => {
+    expect(summaryWithout(1).verdict).toBe('passed')
+    expect(summaryWithout(10)).toMatchObject({
+      verdict: 'not-trustworthy',
+      reason: expect.stringContaining('did not run for 25% of their time. A node was paused'),
+    })
+  })
+
+  it('name the node that was lost', () => {
+    const events = [{ atMs: 9000, kind: 'node-lost', detail: { node: 'far', share: 1 } }]
+    expect(summaryWithout(10, events).reason).toContain('25% of their time, because far stopped responding.')
+  })
+})

@@ -1,10 +1,11 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { isCounted, unknownProgress } from '../../../shared/cluster/user-progress.ts'
-import type { UsersSample, UserProgress } from '../../../shared/results/sample.ts'
+import { lastMsOf } from '../../../shared/results/missing-users.ts'
+import type { Sample, UserProgress } from '../../../shared/results/sample.ts'
 import type { ClosedLoad } from '../../../shared/task/load.ts'
 import type { Schedule } from './schedule.ts'
 import { UserTurns } from './user-turns.ts'
-import { ActiveUsers } from './virtual-users.ts'
+import { ActiveUsers, userCount } from './virtual-users.ts'
 
 /** Starts an iteration. @param n its number, counted over all nodes from 1. */
 export type StartIteration = (dueMs: number, n: number) => void
@@ -145,11 +146,15 @@ export class ClosedFeed implements Feed {
     this.#pendingShares = [...earlier, { fromMs, share, progress: [...replaced, ...progress] }]
   }
 
-  /** How far the users have got by now; undefined if the load has no fixed number of iterations. */
-  usersAt(nowMs: number): UsersSample | undefined {
-    if (!isCounted(this.#load)) return undefined
+  /** The state of the users for the sample of a second. @param nowMs when that second is closed. */
+  sample(second: number, nowMs: number): Pick<Sample, 'activeUsers' | 'users'> {
     this.#changeShares(nowMs)
-    return { progress: this.#turns.progress, shareFromMs: this.#shareFromMs }
+    const atMs = lastMsOf(second)
+    const hasFinished = this.ended(atMs) && userCount(this.#load, this.#share) > 0
+    return {
+      ...(hasFinished ? {} : { activeUsers: atMs < this.#fromMs ? 0 : this.#active.at(atMs) }),
+      ...(isCounted(this.#load) ? { users: { progress: this.#turns.progress, shareFromMs: this.#shareFromMs } } : {}),
+    }
   }
 
   /** Changes to each new share whose time has come. Users that leave start no further iteration here. */

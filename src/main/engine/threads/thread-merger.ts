@@ -86,6 +86,7 @@ export class ThreadMerger {
         othersPercent: this.#othersCpu(),
       }),
       ...(failure === undefined ? {} : { failure }),
+      ...activeUsersOf(parts),
       ...this.#users(parts),
       errorSamples: parts.flatMap(({ errorSamples }) => errorSamples).filter((sample) => this.#admits(sample)),
       last,
@@ -121,6 +122,11 @@ export class ThreadMerger {
   #admits({ kind, status, message, atMs }: ErrorSample): boolean {
     return this.#quota.use(groupKey(kind, status, message), atMs)
   }
+}
+
+function activeUsersOf(parts: ThreadSecond[]): Pick<Sample, 'activeUsers'> {
+  const counts = parts.flatMap(({ activeUsers }) => activeUsers ?? [])
+  return counts.length === parts.length ? { activeUsers: sum(counts) } : {}
 }
 
 /** The sum of tallies of the same task. */

@@ -80,6 +80,7 @@ export interface ThreadSecond {
   vitals: ThreadVitals
   errorSamples: ErrorSample[]
   failure?: ScriptFailure
+  activeUsers?: number
   users?: UsersSample
   last: boolean
 }

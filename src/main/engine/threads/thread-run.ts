@@ -256,9 +256,8 @@ export class ThreadRun {
     const { lane, recorder, emit } = this.#parts
     const vitals = this.#vitalsAt(now)
     const { inFlight, queued, connections } = lane
-    const users = this.#feed instanceof ClosedFeed ? this.#feed.usersAt(now - this.#startedAt) : undefined
-    const state = { inFlight, queued, connections, vitals, ...(users === undefined ? {} : { users }) }
-    emit({ second: this.#second++, ...recorder.drain(), ...state, last })
+    const users = this.#feed instanceof ClosedFeed ? this.#feed.sample(this.#second, now - this.#startedAt) : {}
+    emit({ second: this.#second++, ...recorder.drain(), inFlight, queued, connections, vitals, ...users, last })
     this.#tune(now - this.#startedAt, vitals.cpuPercent)
   }
 

@@ -32,6 +32,10 @@ export const results = {
   'verdict.no-response.silent': 'None of the {n} requests got a response.',
   'verdict.imbalance': 'Not trustworthy: the counts do not add up: {what}.',
   'verdict.overload': 'Not trustworthy: {n} more iterations were sent than planned.',
+  'verdict.missing-users':
+    'Not trustworthy: the virtual users did not run for {part} of their time. A node was paused or had no contact with the cluster.',
+  'verdict.missing-users.nodes':
+    'Not trustworthy: the virtual users did not run for {part} of their time, because {nodes} stopped responding.',
   'verdict.lost': 'Not trustworthy: {part} of the load, {n} iterations, was never sent.',
   'verdict.lost.nodes':
     'Not trustworthy: {part} of the load, {n} iterations, was never sent, because {nodes} stopped responding.',
@@ -86,6 +90,10 @@ export const results = {
     'The target handles {achieved} of {target}; {waiting} requests are waiting. The generator is fast enough.',
   'live.generator': 'Not trustworthy so far: {node}: {detail}.',
   'live.overload': 'Not trustworthy so far: {n} more iterations were sent than planned.',
+  'live.missing-users':
+    'Not trustworthy so far: the virtual users did not run for {part} of their time. A node was paused or had no contact with the cluster.',
+  'live.missing-users.nodes':
+    'Not trustworthy so far: the virtual users did not run for {part} of their time, because {nodes} stopped responding.',
   'live.lost': 'Not trustworthy so far: {part} of the load, {n} iterations, was never sent.',
   'live.lost.nodes':
     'Not trustworthy so far: {part} of the load, {n} iterations, was never sent, because {nodes} stopped responding.',

@@ -173,6 +173,11 @@ export class ScenarioResults implements MeasuredRun {
     return this.#all(({ overload }) => overload).reduce((all, count) => all + count, 0)
   }
 
+  /** The value of the scenario that is affected most. */
+  get missingUsers(): number {
+    return Math.max(0, ...this.#all(({ missingUsers }) => missingUsers))
+  }
+
   totals(): RunTotals {
     const { planned, started, completed, failed, dropped } = this.ledger()
     const { times, counts } = this.#total.total

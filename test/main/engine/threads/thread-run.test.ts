@@ -395,6 +395,23 @@ describe('a run with virtual users', () => {
     rig.expectBalance(2)
   })
 
+  it('reports no active users while it may not send, and no number when it has finished', () => {
+    const rig = new Rig(closed({ durationMs: 5500 }), { connections: 5 }).leaseUntil(1500).begin().to(3500)
+    rig.leaseUntil(60_000).to(60_000)
+    expect(rig.seconds.map(({ activeUsers }) => activeUsers)).toEqual([5, 0, 0, 5, 5, undefined])
+  })
+
+  it('reports no active users after it has given them all up', () => {
+    const rig = new Rig(closed({ requests: 10_000 }), { connections: 5 }).begin().to(500)
+    rig.run.setShare([], 1500, rig.bounds)
+    rig.run.stop(1501, 100)
+    expect(rig.to(60_000).seconds.map(({ activeUsers }) => activeUsers)).toEqual([5, 0])
+    expect(rig.seconds[1].users).toEqual({
+      shareFromMs: 1500,
+      progress: [{ first: 0, end: 5, round: 150, left: 1850 }],
+    })
+  })
+
   it('adds and removes users at the time of a share change', () => {
     const rig = new Rig(closed({ connections: 10, durationMs: 4000 }), { connections: 10 }, [
       { from: 0, to: 0.5 },
