@@ -10,7 +10,14 @@ import { GeneratorDelay, type SavedDelay } from './generator-delay.ts'
 import { HealthRanges, type HealthRange } from './health-ranges.ts'
 import { readCells, type Histogram } from './histogram.ts'
 import { ITERATION_DURATION } from './iterations.ts'
-import { arrivalsBetween, jumpsBetween, plannedTotal, profileDuration, type LoadPlan } from '../task/load.ts'
+import {
+  arrivalsBetween,
+  jumpsBetween,
+  cumulative,
+  plannedTotal,
+  profileDuration,
+  type LoadPlan,
+} from '../task/load.ts'
 import type { MeasuredRun } from './measured-run.ts'
 import { addSample, ledgerOf, newNodeTotal, type NodeTotal } from './node-total.ts'
 import { timesOf, type MergedSecond, type SavedSecond, OpenSeconds } from './open-second.ts'
@@ -250,8 +257,7 @@ export class RunAggregate implements MeasuredRun {
    * @param requests iterations planned after the warm-up. @param rows unique rows, which the warm-up uses as well.
    */
   countUnexecuted(requests: number, rows: number = Infinity): void {
-    this.#shortfall = new Shortfall()
-    const missing = Math.min(requests - this.ledger().planned, rows - this.#reported)
+    const missing = Math.min(requests - this.#reportedAfterWarmup, rows - this.#reported)
     this.#shortfall = Shortfall.of(Math.max(0, missing))
   }
 
@@ -622,11 +628,20 @@ export class RunAggregate implements MeasuredRun {
     return { all: between(second * 1000), judged: between(Math.max(second * 1000, warmupMs)) }
   }
 
-  /** The number of random arrivals in one second is unknown, but their total for the run is fixed. */
+  /**
+   * The number of random arrivals in one second is unknown, but their total for the run is fixed. If some are missing, the
+   * part of them that was due in the warm-up is estimated, and does not count as lost.
+   */
   #countRandomArrivals(): void {
     if (this.#load.model === 'closed' || this.#load.arrivals !== 'poisson') return
     const { profile, warmupMs } = this.#load
-    if (warmupMs === (profile.waitMs ?? 0)) this.#shortfall = Shortfall.of(plannedTotal(profile) - this.#reported)
+    const missing = plannedTotal(profile) - this.#reported
+    const missingInWarmup = Math.round(cumulative(profile, warmupMs)) - (this.#reported - this.#reportedAfterWarmup)
+    this.#shortfall = Shortfall.of(missing <= 0 ? missing : Math.max(0, missing - Math.max(0, missingInWarmup)))
+  }
+
+  get #reportedAfterWarmup(): number {
+    return ledgerOf(this.#nodes.values(), 0, true).planned
   }
 
   #reportOverload(): void {

@@ -181,12 +181,14 @@ function errorLimitOf(events: readonly RunEvent[]): Evidence['errorLimit'] {
 
 /**
  * Checks that the nodes together planned exactly the arrivals of the load profile. An arrival due exactly at the end of
- * the warm-up may count on either side.
+ * the warm-up may count on either side. Random arrivals have a fixed number only together with those of the warm-up, and
+ * the aggregate has already compared that.
  */
 function shortOfProfile(aggregate: MeasuredRun, meta: SummaryMeta, ledger: Ledger): Text | null {
   const { load } = aggregate
   const planned = ledger.planned - aggregate.overload
-  if (load.model === 'closed' || meta.status !== 'finished' || aggregate.stoppedAtMs !== null) return null
+  if (load.model === 'closed' || load.arrivals === 'poisson') return null
+  if (meta.status !== 'finished' || aggregate.stoppedAtMs !== null) return null
   const held = (fromMs: number): number => {
     const { first, end } = arrivalsBetween(load.profile, fromMs, Infinity)
     return end - first

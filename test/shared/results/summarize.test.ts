@@ -4,7 +4,7 @@ import { compileLoad } from '../../../src/shared/task/load.ts'
 import { judgeLive, summarize, type SummaryMeta } from '../../../src/shared/results/summarize.ts'
 import type { Point, Summary } from '../../../src/shared/results/summary.ts'
 import type { LoadSpec } from '../../../src/shared/task/task.ts'
-import { cpu, sample, spec, times, type Counts } from '../samples.ts'
+import { cpu, sample, spec, tally, times, type Counts } from '../samples.ts'
 
 interface Case {
   load?: LoadSpec
@@ -413,5 +413,28 @@ describe('virtual users whose machine sent nothing for a while', () => {
   it('name the node that was lost', () => {
     const events = [{ atMs: 9000, kind: 'node-lost', detail: { node: 'far', share: 1 } }]
     expect(summaryWithout(10, events).reason).toContain('25% of their time, because far stopped responding.')
+  })
+})
+
+describe('random arrivals with a warm-up', () => {
+  /** 1 s of warm-up and 3 s of load, with 400 arrivals in all. */
+  function summaryWith(inWarmup, afterwards) {
+    const load = { rate: 100, duration: '3s', warmup: '1s', arrivals: 'poisson' }
+    const run = new RunAggregate(spec(load, ['p95<1s']), compileLoad(load))
+    run.add('a', sample(0, {}, { warmup: tally({ response: times(inWarmup, 4000) }) }))
+    for (const [i, count] of afterwards.entries()) run.add('a', sample(i + 1, { response: times(count, 4000) }))
+    const points = [0, 1, 2, 3].map((second) => run.closeSecond(second))
+    run.end(4000)
+    return summarize(run, meta({ load, thresholds: ['p95<1s'] }, points, { complete: true }))
+  }
+
+  it('pass, however many of them happen to fall into the warm-up', () => {
+    expect(summaryWith(88, [104, 100, 108])).toMatchObject({ verdict: 'passed', ledger: { planned: 312, lost: 0 } })
+    expect(summaryWith(110, [90, 100, 100])).toMatchObject({ verdict: 'passed', ledger: { planned: 290, lost: 0 } })
+  })
+
+  it('count as lost only if they are missing after the warm-up', () => {
+    expect(summaryWith(40, [100, 100, 100])).toMatchObject({ verdict: 'passed', ledger: { lost: 0 } })
+    expect(summaryWith(105, [100, 35, 100])).toMatchObject({ verdict: 'not-trustworthy', ledger: { lost: 60 } })
   })
 })
