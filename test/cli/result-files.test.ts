@@ -111,3 +111,19 @@ test('a result file that cannot be written is reported before the run starts', a
   const ended = await runCommand(['demo', ...SHORT, '-o', `json=${file('nowhere/r.json')}`], { dataDir })
   expect([ended.code, ended.stdout, ended.stderr]).toEqual([2, '', expect.stringContaining('r.json cannot be written')])
 })
+
+test('Ctrl-C just after the end of a run does not cost its result', async () => {
+  const script = `
+    export default function () {}
+    export function handleSummary() {
+      console.log('summing up')
+      for (const end = Date.now() + 1000; Date.now() < end; );
+      return {}
+    }`
+  writeFileSync(file('late.js'), script)
+  const run = startCli(['run', file('late.js'), '-o', `json=${file('late.json')}`], { dataDir })
+  await run.waitForOutput(/summing up/)
+  run.child.kill('SIGINT')
+  expect((await run.ended).signal).toBeNull()
+  expect(JSON.parse(readFileSync(file('late.json'), 'utf8')).ledger.completed).toBe(1)
+})

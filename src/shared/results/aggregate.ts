@@ -24,6 +24,7 @@ import { timesOf, type MergedSecond, type SavedSecond, OpenSeconds } from './ope
 import { recentTotals } from './recent-totals.ts'
 import { achievedRate, plannedRate, sendingEndMs, targetRate, type RateBasis } from '../task/run-rates.ts'
 import type { Sample, ScriptFailure } from './sample.ts'
+import { isShortOfTarget } from './evidence.ts'
 import { MissingUsers, type SavedMissingUsers } from './missing-users.ts'
 import { LATE_RATE_SECONDS, Shortfall, type SavedShortfall } from './shortfall.ts'
 import { metricResult } from './metric-results.ts'
@@ -283,6 +284,18 @@ export class RunAggregate implements MeasuredRun {
   /** Arrivals executed in excess of those that were due, because two nodes executed the same ones or stopped late. */
   get overload(): number {
     return this.#shortfall.over
+  }
+
+  get keptUp(): boolean {
+    const basis = this.#basis()
+    const sendingMs = Math.min(this.atMs, sendingEndMs(this.#load, this.#stopAtMs)) - this.#load.warmupMs
+    if (this.#load.model === 'closed' || sendingMs <= 0) return true
+    const dueRate = Math.min(targetRate(basis) ?? 0, (this.ledger().planned * 1000) / sendingMs)
+    return !isShortOfTarget({ targetRate: dueRate, achievedRate: achievedRate(basis) })
+  }
+
+  get hasOnlyWarmup(): boolean {
+    return this.#reported > 0 && this.#reportedAfterWarmup === 0
   }
 
   get missingUsers(): number {
@@ -658,8 +671,6 @@ export class RunAggregate implements MeasuredRun {
 
   #basis(): RateBasis {
     const completed = this.#total.counts.completed - (this.ended ? 0 : this.#open.completed)
-    const iterations = this.#total.metrics.get(ITERATION_DURATION.name)?.values
-    const fastestMs = iterations?.min ?? statMs(this.#total.times.response, 'min') ?? 0
     return {
       load: this.#load,
       stopAtMs: this.#stopAtMs,
@@ -667,7 +678,8 @@ export class RunAggregate implements MeasuredRun {
       ended: this.ended,
       completed,
       late: Math.min(this.#late, completed),
-      fastestMs,
+      cancelled: this.#total.counts.cancelled,
+      leastMs: leastIterationMs(this.#total),
     }
   }
 
@@ -678,6 +690,15 @@ export class RunAggregate implements MeasuredRun {
     const ofTarget = target === null || target === 0 ? null : achieved / target
     return figuresOf(this.#total, { ofTarget, achieved, seconds: this.#judgedSeconds }, this.#measured)
   }
+}
+
+/** The mean pauses of an iteration plus the fastest response, but at least the duration of the fastest iteration, ms. */
+function leastIterationMs({ metrics, times: { response, lag } }: TallyTotal): number {
+  const fastestMs = statMs(response, 'min') ?? 0
+  const iterations = metrics.get(ITERATION_DURATION.name)?.values
+  if (iterations == null || iterations.count === 0) return fastestMs
+  const waitingMs = ((statMs(response, 'mean') ?? 0) * response.count) / iterations.count + (statMs(lag, 'mean') ?? 0)
+  return Math.max(iterations.min ?? 0, (iterations.mean ?? 0) - waitingMs + fastestMs)
 }
 
 function plannedOf({ tally, warmup }: Sample): number {

@@ -25,6 +25,10 @@ export interface Evidence {
   overload: number
   /** For how much of their planned time no node executed the virtual users, 0–1. */
   missingUsers: number
+  /** Whether the target completed nearly all iterations as fast as they came due. */
+  keptUp: boolean
+  /** Set if the run ended in its warm-up. `data`: name of the data whose unique rows ran out, if that was the reason. */
+  endedInWarmup: { data: string | null } | null
   /**
    * Set if the run was stopped because too many iterations failed: the error rate of the last seconds and the limit
    * configured on the master, both 0–1. Otherwise null.
@@ -67,8 +71,8 @@ export interface Lost {
 const SHORT_OF_TARGET = 0.95
 
 /** Whether the target completed clearly less than was requested. */
-export function fallsShort({ totals }: Evidence): boolean {
-  return totals.completed > 0 && isShortOfTarget(totals)
+export function fallsShort({ totals, keptUp }: Evidence): boolean {
+  return totals.completed > 0 && !keptUp && isShortOfTarget(totals)
 }
 
 export function isShortOfTarget({ targetRate, achievedRate }: Pick<RunTotals, 'targetRate' | 'achievedRate'>): boolean {

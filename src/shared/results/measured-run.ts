@@ -21,6 +21,13 @@ export interface MeasuredRun {
   readonly overload: number
   /** For how much of their planned time no node executed the virtual users, 0–1. */
   readonly missingUsers: number
+  /**
+   * Whether the target completed nearly all iterations as fast as they came due. With random arrivals, or very few, that
+   * can be fewer than the target rate suggests.
+   */
+  readonly keptUp: boolean
+  /** Whether iterations were due in the warm-up, but none after it. */
+  readonly hasOnlyWarmup: boolean
   /** Results of the whole run so far, without the warm-up. */
   totals(): RunTotals
   /** Results of the last 5 closed seconds, including the warm-up; after the end, those of the whole run. */

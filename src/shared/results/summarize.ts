@@ -161,6 +161,8 @@ function evidenceOf(
     },
     overload: aggregate.overload,
     missingUsers: aggregate.missingUsers,
+    keptUp: aggregate.keptUp,
+    endedInWarmup: aggregate.hasOnlyWarmup ? { data: exhaustedData(events) } : null,
     errorLimit: errorLimitOf(events),
     isScript: aggregate.isScript,
     scriptFailure: aggregate.scriptFailure,
@@ -170,6 +172,13 @@ function evidenceOf(
     scarceIterations: aggregate.scarceIterations,
     imbalance,
   }
+}
+
+/** The name of the data whose unique rows ended the run; null if it ended for another reason. */
+function exhaustedData(events: readonly RunEvent[]): string | null {
+  const data = events.find(({ kind }) => kind === 'rows-limited')?.detail['data']
+  const isStopped = events.some(({ kind }) => kind === 'stop-requested')
+  return data === undefined || isStopped ? null : String(data)
 }
 
 function errorLimitOf(events: readonly RunEvent[]): Evidence['errorLimit'] {

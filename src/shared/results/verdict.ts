@@ -172,9 +172,13 @@ function isFailed({ thresholds, errorLimit, isScript = false }: Evidence): boole
 }
 
 /** Explains why there was no response. Null if there was at least one. */
-function noResponse({ totals, responses, errors }: Evidence): Message | null {
+function noResponse({ totals, responses, errors, endedInWarmup }: Evidence): Message | null {
   if (responses > 0) return null
   const n = totals.planned
+  if (n === 0 && endedInWarmup !== null) {
+    const { data } = endedInWarmup
+    return data === null ? msg('verdict.only-warmup') : msg('verdict.only-warmup.rows', { data })
+  }
   if (n === 0) return msg('verdict.nothing-sent')
   return errors[0] === undefined
     ? msg('verdict.no-response.silent', { n: count(n) })

@@ -13,8 +13,10 @@ export interface RateBasis {
   completed: number
   /** Those of them that completed after the last second in which any were due. */
   late: number
-  /** Fastest response time, ms. */
-  fastestMs: number
+  /** Iterations that were still in progress when the run ended. */
+  cancelled: number
+  /** How long an iteration takes on average if the target responds as fast as it can, including its pauses, ms. */
+  leastMs: number
 }
 
 /** When sending ends, in ms since the start of the run. Infinity if only a number of requests or a stop ends it. */
@@ -37,20 +39,21 @@ export function targetRate({ load, stopAtMs, atMs }: RateBasis): number | null {
 }
 
 /**
- * Achieved rate of a run so far: completed iterations divided by the time they took.
+ * Achieved rate of a run so far: the rate at which iterations were completed while the load was being sent.
  *
- * The last responses arrive after sending has ended. Of this extra time, only the part needed to catch up at the
- * achieved rate counts. So a target that falls behind does not appear to keep up because it gets extra time at the end.
- * The time of the fastest response is subtracted, so that a slow but steady target is not penalized, and a few late
- * responses have little effect.
+ * The first iterations cannot end at once, even if the target keeps up, so the time that they need does not count. What
+ * completes after sending has ended does not count either, so a target that falls behind gains nothing from the extra
+ * time at the end.
  */
 export function achievedRate(basis: RateBasis): number {
-  const { load, stopAtMs, atMs, ended, completed, late, fastestMs } = basis
+  const { load, stopAtMs, atMs, ended, completed, cancelled, late, leastMs } = basis
   if (load.model === 'closed') return atMs > load.warmupMs ? (completed * 1000) / (atMs - load.warmupMs) : 0
   const sendingMs = Math.min(atMs, sendingEndMs(load, stopAtMs)) - load.warmupMs
   if (sendingMs <= 0 || completed === 0) return 0
   const drainMs = atMs - load.warmupMs - sendingMs
-  if (drainMs <= 0) return (completed * 1000) / (ended ? sendingMs : Math.max(sendingMs - fastestMs, sendingMs / 2))
-  const catchingUpMs = completed > late ? (late * sendingMs) / (completed - late) : drainMs
-  return (completed * 1000) / (sendingMs + Math.max(0, Math.min(drainMs, catchingUpMs) - fastestMs))
+  if (drainMs <= 0) return (completed * 1000) / (ended ? sendingMs : Math.max(sendingMs - leastMs, sendingMs / 2))
+  const whileSending = sendingMs > leastMs ? (completed - late) / (sendingMs - leastMs) : Infinity
+  const lowest = completed / (sendingMs + Math.max(0, drainMs - leastMs))
+  const highest = (completed + (stopAtMs === null ? 0 : cancelled)) / sendingMs
+  return 1000 * Math.min(highest, Math.max(lowest, whileSending))
 }

@@ -16,7 +16,8 @@ const basis = (more: Partial<RateBasis>): RateBasis => ({
   ended: true,
   completed: 10_000,
   late: 3,
-  fastestMs: 1,
+  cancelled: 0,
+  leastMs: 1,
   ...more,
 })
 
@@ -33,7 +34,7 @@ describe('rates of a run', () => {
   })
 
   it('are not reduced by the response time of a slow but steady target', () => {
-    expect(achievedRate(basis({ atMs: 11_000, late: 1000, fastestMs: 990 }))).toBeGreaterThan(980)
+    expect(achievedRate(basis({ atMs: 11_000, late: 1000, leastMs: 990 }))).toBeGreaterThan(980)
   })
 
   it('are hardly reduced by a single late response', () => {
@@ -45,13 +46,13 @@ describe('rates of a run', () => {
   })
 
   it('refer to the elapsed time during the run', () => {
-    expect(achievedRate(basis({ atMs: 4000, completed: 3000, late: 0, fastestMs: 1000, ended: false }))).toBe(1000)
+    expect(achievedRate(basis({ atMs: 4000, completed: 3000, late: 0, leastMs: 1000, ended: false }))).toBe(1000)
     expect(achievedRate(basis({ atMs: 0, completed: 0, late: 0 }))).toBe(0)
     expect(targetRate(basis({ atMs: 4000 }))).toBe(1000)
   })
 
   it('are reduced by requests without a response', () => {
-    expect(achievedRate(basis({ atMs: 10_000, completed: 7000, late: 0, fastestMs: 4000 }))).toBe(700)
+    expect(achievedRate(basis({ atMs: 10_000, completed: 7000, late: 0, leastMs: 4000 }))).toBe(700)
   })
 
   it('exclude the warm-up', () => {
@@ -71,6 +72,6 @@ describe('rates of a run', () => {
     const closed = compileLoad({ connections: 5, requests: 100 })
     expect(sendingEndMs(closed, null)).toBe(Infinity)
     expect(targetRate(basis({ load: closed }))).toBeNull()
-    expect(achievedRate(basis({ load: closed, atMs: 4000, completed: 100, late: 0, fastestMs: 1000 }))).toBe(25)
+    expect(achievedRate(basis({ load: closed, atMs: 4000, completed: 100, late: 0, leastMs: 1000 }))).toBe(25)
   })
 })

@@ -59,8 +59,14 @@ async function follow(app: App, taskId: string, flags: RunFlags, outputs: Output
     const { runId, summary, exitCode } = ended
     const decision = gate?.decide({ summary, spec }, exitCode) ?? exitCode
     if (decision === 'repeat') continue
-    const printed = hasScript(spec) ? await summaryOfScript(app, runId, summary) : null
-    await outputs.summary({ summary, spec, baseline }, language, flags.color, printed)
+    // The run is over, so a single Ctrl-C or SIGTERM has nothing to stop and must not cost its result.
+    const signals = stopOnSignal(async () => undefined)
+    try {
+      const printed = hasScript(spec) ? await summaryOfScript(app, runId, summary) : null
+      await outputs.summary({ summary, spec, baseline }, language, flags.color, printed)
+    } finally {
+      signals.close()
+    }
     gate?.explain()
     return decision
   }

@@ -26,6 +26,9 @@ export const results = {
     'Stopped at {at}: {errors} of the requests in the last five seconds failed, more than the limit of {limit}.',
   'verdict.script-ended': 'The script ended the run: {reason}',
   'verdict.script-failed': 'The script marked the run as failed: {reason}',
+  'verdict.only-warmup': 'The run ended during its warm-up, so nothing was measured.',
+  'verdict.only-warmup.rows':
+    'The warm-up used all rows of {data}, so nothing was measured. Add rows, or shorten the warm-up.',
   'verdict.nothing-sent': 'Nothing was sent.',
   'verdict.not-started': 'Nothing was sent. {reason}',
   'verdict.no-response': 'None of the {n} requests got a response: {message}. Is the server running?',

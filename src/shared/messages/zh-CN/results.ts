@@ -20,6 +20,8 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.error-limit': '已在 {at} 停止：最近五秒的请求中有 {errors} 失败，超过上限 {limit}。',
   'verdict.script-ended': '脚本结束了运行：{reason}',
   'verdict.script-failed': '脚本将本次运行标记为失败：{reason}',
+  'verdict.only-warmup': '运行在预热期间结束，因此没有测得任何数据。',
+  'verdict.only-warmup.rows': '预热用完了 {data} 的所有行，因此没有测得任何数据。请增加行数或缩短预热。',
   'verdict.nothing-sent': '未发送任何请求。',
   'verdict.not-started': '未发送任何请求。{reason}',
   'verdict.no-response': '{n} 个请求均未得到应答：{message}。服务是否已启动？',

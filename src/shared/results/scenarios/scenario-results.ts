@@ -178,6 +178,14 @@ export class ScenarioResults implements MeasuredRun {
     return Math.max(0, ...this.#all(({ missingUsers }) => missingUsers))
   }
 
+  get keptUp(): boolean {
+    return this.#all(({ keptUp }) => keptUp).every(Boolean)
+  }
+
+  get hasOnlyWarmup(): boolean {
+    return this.ledger().planned === 0 && this.#all(({ hasOnlyWarmup }) => hasOnlyWarmup).some(Boolean)
+  }
+
   totals(): RunTotals {
     const { planned, started, completed, failed, dropped } = this.ledger()
     const { times, counts } = this.#total.total

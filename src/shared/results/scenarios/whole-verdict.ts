@@ -1,7 +1,7 @@
 import { translate } from '../../locales/translate.ts'
 import { msg } from '../../messages/en/results.ts'
 import { Message, type MessageData } from '../../messages/message.ts'
-import { isShortOfTarget, type JudgedThreshold } from '../evidence.ts'
+import type { JudgedThreshold } from '../evidence.ts'
 import { toneOf } from '../run-view.ts'
 import type { Summary, ThresholdResult, Verdict } from '../summary.ts'
 import type { Tone } from '../verdict.ts'
@@ -16,9 +16,12 @@ export interface Judged {
 
 export type JudgedScenario = Judged & { name: string; thresholds: readonly ThresholdResult[] }
 
+/** Keys of the sentences that say that the target rate was not reached. */
+const SHORT_OF_TARGET = /^verdict\.(?:passed|done)\.(?:bound|connections|iterations)$/
+
 export function judgedBy(summary: Summary): Required<Judged> {
   const tone = toneOf(summary)
-  const isShort = isShortOfTarget({ targetRate: summary.rate.target, achievedRate: summary.rate.achieved })
+  const isShort = SHORT_OF_TARGET.test(summary.sentence.key)
   return {
     verdict: summary.verdict,
     sentence: new Message(summary.sentence, summary.reason),
@@ -55,11 +58,14 @@ export function judgeWhole<T extends Judged & { thresholds: readonly ThresholdRe
   const verdict = VERDICTS[Math.max(...verdicts)]
   const judged = verdict === undefined ? own : { ...own, verdict }
   if (worst === undefined || severity(worst) <= severity(own)) return judged
-  return {
-    ...judged,
-    tone: worst.tone,
-    sentence: msg('verdict.scenario', { name: worst.name, sentence: worst.sentence }),
-  }
+  const sentence = verdict === 'passed' ? asPassed(worst.sentence) : worst.sentence
+  return { ...judged, tone: worst.tone, sentence: msg('verdict.scenario', { name: worst.name, sentence }) }
+}
+
+/** A scenario without thresholds of its own must not say that none were set, if those of the run are met. */
+function asPassed(sentence: Message): Message {
+  const { key, params } = sentence
+  return SHORT_OF_TARGET.test(key) ? messageOf({ key: key.replace('.done.', '.passed.'), params }) : sentence
 }
 
 /**

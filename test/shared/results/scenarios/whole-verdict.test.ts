@@ -36,3 +36,12 @@ test('a scenario whose load was not sent makes the result not trustworthy, whate
     sentence: { text: 'browse: Not trustworthy: 50% of the load, 500 iterations, was never sent.' },
   })
 })
+
+test('a slow scenario without thresholds does not deny the thresholds of the run', () => {
+  const sentence = msg('verdict.done.bound', { achieved: '5 req/s', target: '9 req/s' })
+  const slow = { ...finished, name: 'browse', thresholds: [], sentence, tone: 'warn' as const }
+  expect(judgeWhole({ ...passed, thresholds: [met] }, [slow]).sentence.text).toMatch(
+    /^browse: The thresholds are met, but the target handled only 5 req\/s of 9 req\/s/,
+  )
+  expect(judgeWhole({ ...finished, thresholds: [] }, [slow]).sentence.text).toMatch(/No thresholds were set.$/)
+})
