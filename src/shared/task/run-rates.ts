@@ -1,4 +1,4 @@
-import { cumulative, profileDuration, type LoadPlan } from './load.ts'
+import { cumulative, profileDuration, type LoadPlan, type OpenLoad } from './load.ts'
 
 /** The figures from which the rates of a run are computed. */
 export interface RateBasis {
@@ -41,9 +41,9 @@ export function targetRate({ load, stopAtMs, atMs }: RateBasis): number | null {
 /**
  * Achieved rate of a run so far: the rate at which iterations were completed while the load was being sent.
  *
- * The first iterations cannot end at once, even if the target keeps up, so the time that they need does not count. What
- * completes after sending has ended does not count either, so a target that falls behind gains nothing from the extra
- * time at the end.
+ * Iterations that complete after sending has ended do not count, so a target that falls behind gains nothing from the
+ * extra time at the end. The last iterations cannot complete earlier even if the target keeps up, so the time is
+ * shortened by their share.
  */
 export function achievedRate(basis: RateBasis): number {
   const { load, stopAtMs, atMs, ended, completed, cancelled, late, leastMs } = basis
@@ -51,9 +51,17 @@ export function achievedRate(basis: RateBasis): number {
   const sendingMs = Math.min(atMs, sendingEndMs(load, stopAtMs)) - load.warmupMs
   if (sendingMs <= 0 || completed === 0) return 0
   const drainMs = atMs - load.warmupMs - sendingMs
-  if (drainMs <= 0) return (completed * 1000) / (ended ? sendingMs : Math.max(sendingMs - leastMs, sendingMs / 2))
-  const whileSending = sendingMs > leastMs ? (completed - late) / (sendingMs - leastMs) : Infinity
+  const usableMs = sendingMs * finishableShare(load, sendingMs, leastMs)
+  if (drainMs <= 0) return (completed * 1000) / (ended ? sendingMs : Math.max(usableMs, sendingMs / 2))
+  const whileSending = usableMs > 0 ? (completed - late) / usableMs : Infinity
   const lowest = completed / (sendingMs + Math.max(0, drainMs - leastMs))
   const highest = (completed + (stopAtMs === null ? 0 : cancelled)) / sendingMs
   return 1000 * Math.min(highest, Math.max(lowest, whileSending))
+}
+
+/** The share of the arrivals after the warm-up that were due early enough to be completed within `sendingMs`. */
+function finishableShare({ profile, warmupMs }: OpenLoad, sendingMs: number, leastMs: number): number {
+  const dueWithin = (ms: number): number => cumulative(profile, warmupMs + ms) - cumulative(profile, warmupMs)
+  const all = dueWithin(sendingMs)
+  return all > 0 ? dueWithin(Math.max(0, sendingMs - leastMs)) / all : 1
 }

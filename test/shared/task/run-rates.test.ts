@@ -37,6 +37,13 @@ describe('rates of a run', () => {
     expect(achievedRate(basis({ atMs: 11_000, late: 1000, leastMs: 990 }))).toBeGreaterThan(980)
   })
 
+  it('are not reduced by long iterations while the rate rises', () => {
+    // Of 3,000 iterations of 10 s, 917 are due in the last 10 s.
+    const rising = { load: compileLoad({ stages: [{ duration: '60s', target: 100 }] }), leastMs: 10_000 }
+    expect(achievedRate(basis({ ...rising, atMs: 70_000, completed: 3000, late: 917 }))).toBeCloseTo(50, 1)
+    expect(achievedRate(basis({ ...rising, atMs: 60_000, completed: 2083, ended: false }))).toBeCloseTo(50, 1)
+  })
+
   it('are hardly reduced by a single late response', () => {
     expect(achievedRate(basis({ atMs: 15_000, late: 1 }))).toBeGreaterThan(999)
   })
