@@ -136,6 +136,18 @@ describe.concurrent('exit code of run', () => {
     expect(ended.code).toBe(3)
   })
 
+  test('0 with the limit of the node as the reason, if it made the node drop iterations', async () => {
+    const target = await startTarget('slow')
+    try {
+      const limited = ['--node-max-in-flight', '2', '--allow-saturated', '--json']
+      const ended = await runCli(['run', target.url, '-r', '500', '-d', '2s', ...limited], options)
+      expect(summaryOf(ended).reason).toMatch(/a node allows only 2 iterations in progress.*--node-max-in-flight/)
+      expect(ended.code).toBe(0)
+    } finally {
+      await target.stop()
+    }
+  })
+
   test('130 after Ctrl-C, with the summary printed', async () => {
     const run = startCli(['run', nginx.url, '-r', '100', '-d', '60s', '--ndjson'], options)
     await run.waitForOutput(/"atMs":2000/)

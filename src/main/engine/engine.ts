@@ -18,7 +18,7 @@ import type { CompiledScript } from '../script/compile/compiled-script.ts'
 import type { Engine, EngineRun, EnginePlan } from './plan.ts'
 import type { TokenRenewer } from './request/access-token.ts'
 import { compileRequest } from './request/compile-request.ts'
-import { keepingUsers, threadsFor, threadPlans } from './thread-plans.ts'
+import { keepingUsers, reachedLimit, threadsFor, threadPlans } from './thread-plans.ts'
 import type { ThreadPart } from './thread-plans.ts'
 import { leaseMemory, extendLease } from './threads/run-lease.ts'
 import type { Limits } from './threads/share-limits.ts'
@@ -271,7 +271,7 @@ class ThreadedRun implements EngineRun {
         this.#watch?.silence.reported(index, steadyNow(), report.second.last)
         for (const sample of this.#merger.add(index, report.second)) {
           this.#over ||= sample.last
-          this.#stream.push(sample)
+          this.#stream.push({ ...sample, ...reachedLimit(this.#plan, sample) })
         }
         if (this.#over) {
           this.#tokens?.stop()

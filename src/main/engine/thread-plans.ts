@@ -1,6 +1,7 @@
 import type { Share } from '../../shared/cluster/cluster.ts'
 import { common, union, without } from '../../shared/cluster/share.ts'
 import { measure, subdivide, split } from '../../shared/cluster/split.ts'
+import type { Sample } from '../../shared/results/sample.ts'
 import type { ClosedLoad, OpenLoad, LoadPlan } from '../../shared/task/load.ts'
 import { Container } from '../system/container.ts'
 import type { EnginePlan } from './plan.ts'
@@ -82,6 +83,17 @@ export function warmConnections({
       ? new ActiveUsers(load, share).at(0)
       : Math.max(1, Math.ceil(peakRate(load) * measure(share) * EXPECTED_SERVICE_SECONDS))
   return Math.min(wanted, maxConnections, maxInFlight, MOST_WARM_CONNECTIONS)
+}
+
+/**
+ * The node's own limit of iterations, if it made the node drop arrivals in the second of this sample. If less than half of
+ * it is in use, the drops have another cause.
+ */
+export function reachedLimit({ load, share, maxInFlight }: EnginePlan, sample: Sample): Pick<Sample, 'reachedLimit'> {
+  if (load.model === 'closed' || maxInFlight == null || maxInFlight >= load.maxInFlight * measure(share)) return {}
+  return sample.tally.dropped > 0 && sample.inFlight + sample.queued >= maxInFlight / 2
+    ? { reachedLimit: maxInFlight }
+    : {}
 }
 
 /** Each virtual user has one connection and one iteration. */

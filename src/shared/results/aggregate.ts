@@ -97,7 +97,15 @@ interface Saved {
   crowdedSeconds?: number
   droppingSeconds?: number
   missingUsers?: SavedMissingUsers
+  nodeLimit?: ReachedNodeLimit
   scriptFailure?: ScriptFailure
+}
+
+/** The limit that a node last reported as reached, the second of that report, and the number of such seconds. */
+interface ReachedNodeLimit {
+  iterations: number
+  lastSecond: number
+  seconds: number
 }
 
 /**
@@ -127,6 +135,7 @@ export class RunAggregate implements MeasuredRun {
    * limit is high enough, and reaching it means that the target is slow.
    */
   readonly #limitMayBeTooLow: boolean
+  #nodeLimit: ReachedNodeLimit | null = null
   #errors = new ErrorGroups()
   #health = new HealthRanges()
   #watch: ThresholdWatch
@@ -179,6 +188,12 @@ export class RunAggregate implements MeasuredRun {
     if (failure !== undefined && this.scriptFailure?.endsRun !== true) this.scriptFailure = failure
     this.#delay.add(sample)
     this.#missingUsers?.add(sample)
+    if (sample.reachedLimit !== undefined && second > (this.#nodeLimit?.lastSecond ?? -1))
+      this.#nodeLimit = {
+        iterations: sample.reachedLimit,
+        lastSecond: second,
+        seconds: (this.#nodeLimit?.seconds ?? 0) + 1,
+      }
     addSample(this.#node(nodeId), sample)
     if (second * 1000 >= sendingEndMs(this.#load, this.#stopAtMs)) this.#late += tally.completed
     this.#errors.add(tally.errors, Math.max(second * 1000, this.#load.warmupMs))
@@ -457,6 +472,10 @@ export class RunAggregate implements MeasuredRun {
     return this.#load.model === 'open' && this.#isLasting(this.#droppingSeconds) ? this.#load.maxInFlight : null
   }
 
+  get scarceOnNode(): number | null {
+    return this.#nodeLimit !== null && this.#isLasting(this.#nodeLimit.seconds) ? this.#nodeLimit.iterations : null
+  }
+
   #isLasting(seconds: number): boolean {
     return seconds * 1000 > LEAST_WAITING_SHARE * (this.atMs - this.#load.warmupMs)
   }
@@ -556,6 +575,7 @@ export class RunAggregate implements MeasuredRun {
       crowdedSeconds: this.#waitingSeconds,
       droppingSeconds: this.#droppingSeconds,
       ...(this.#missingUsers === null ? {} : { missingUsers: this.#missingUsers.save() }),
+      ...(this.#nodeLimit === null ? {} : { nodeLimit: this.#nodeLimit }),
       ...(this.scriptFailure === null ? {} : { scriptFailure: this.scriptFailure }),
     } satisfies Saved)
   }
@@ -594,6 +614,7 @@ export class RunAggregate implements MeasuredRun {
       this.#load.model === 'closed' && saved.missingUsers !== undefined
         ? new MissingUsers(this.#load, saved.missingUsers)
         : null
+    this.#nodeLimit = saved.nodeLimit ?? null
     this.scriptFailure = saved.scriptFailure ?? null
   }
 

@@ -49,6 +49,8 @@ export interface Evidence {
   scarceConnections: number | null
   /** The limit of iterations in progress, if arrivals were dropped because of it; otherwise null. */
   scarceIterations: number | null
+  /** The same for the limit that a node has set for itself with `--node-max-in-flight`. */
+  scarceOnNode: number | null
   /** Describes an inconsistency of the ledger; null if it balances or the run has not ended. */
   imbalance: Text | null
 }

@@ -57,6 +57,8 @@ export interface MeasuredRun {
   readonly scarceConnections: number | null
   /** The limit of iterations in progress, if it dropped arrivals during more than 5 % of the run; otherwise null. */
   readonly scarceIterations: number | null
+  /** The same for the limit that a node has set for itself with `--node-max-in-flight`. */
+  readonly scarceOnNode: number | null
   /** Problems of the generators, ordered by their start. */
   health(): HealthRange[]
   nodes(): ReadonlyMap<string, Readonly<NodeTotal>>

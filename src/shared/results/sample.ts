@@ -29,6 +29,8 @@ export interface Sample {
   errorSamples: ErrorSample[]
   /** A script has marked the run as failed. */
   failure?: ScriptFailure
+  /** The node's own limit of iterations in progress, if that limit made it drop arrivals in this second. */
+  reachedLimit?: number
   /**
    * Virtual users that the node executed at the end of the second. Missing in the open model, and as soon as some of its
    * users have finished.

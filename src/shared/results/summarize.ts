@@ -170,6 +170,7 @@ function evidenceOf(
     ownDelay: aggregate.ownDelay(),
     scarceConnections: aggregate.scarceConnections,
     scarceIterations: aggregate.scarceIterations,
+    scarceOnNode: aggregate.scarceOnNode,
     imbalance,
   }
 }

@@ -199,6 +199,8 @@ function bound(key: 'verdict.passed' | 'verdict.done' | 'live', evidence: Eviden
   const figures = rates(evidence)
   if (evidence.scarceConnections !== null)
     return msg(`${key}.connections`, { ...figures, connections: count(evidence.scarceConnections) })
+  if (evidence.scarceOnNode !== null)
+    return msg(`${key}.node-limit`, { ...figures, iterations: count(evidence.scarceOnNode) })
   if (evidence.scarceIterations !== null)
     return msg(`${key}.iterations`, { ...figures, iterations: count(evidence.scarceIterations) })
   return key === 'live'
@@ -222,6 +224,8 @@ function failedSentence(evidence: Evidence): Message {
   if (evidence.scarceConnections !== null)
     return msg('verdict.failed.connections', { ...figures, connections: count(evidence.scarceConnections) })
   if (!fallsShort(evidence)) return crossed(failed)
+  if (evidence.scarceOnNode !== null)
+    return msg('verdict.failed.node-limit', { ...figures, iterations: count(evidence.scarceOnNode) })
   return evidence.scarceIterations === null
     ? msg('verdict.failed.bound', figures)
     : msg('verdict.failed.iterations', { ...figures, iterations: count(evidence.scarceIterations) })

@@ -73,16 +73,24 @@ export const results = {
     'The target handled only {achieved} of {target}, because all {connections} connections were waiting for it. If it can handle more at once, allow more with --connections (load.connections). No thresholds were set.',
   'verdict.passed.iterations':
     'The thresholds are met, but only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script).',
+  'verdict.passed.node-limit':
+    'The thresholds are met, but only {achieved} of {target} were reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight.',
   'verdict.failed.iterations':
     '{name} was {value}, the threshold is {expression}. Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script).',
+  'verdict.failed.node-limit':
+    '{name} was {value}, the threshold is {expression}. Only {achieved} of {target} were reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight.',
   'verdict.done.iterations':
     'Only {achieved} of {target} were reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script). No thresholds were set.',
+  'verdict.done.node-limit':
+    'Only {achieved} of {target} were reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight. No thresholds were set.',
   'verdict.scenario': '{name}: {sentence}',
   'verdict.scenario-stopped': '{name} was stopped at {at}. {sentence}',
   'live.connections':
     'The target handles only {achieved} of {target}, because all {connections} connections are waiting for it. If it can handle more at once, allow more with --connections (load.connections).',
   'live.iterations':
     'Only {achieved} of {target} are reached, with {iterations} iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script).',
+  'live.node-limit':
+    'Only {achieved} of {target} are reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight.',
   'live.passing': 'All {n} thresholds are met so far.',
   'live.passing.one': 'The threshold {expression} is met so far.',
   'live.failing': '{expression} has not been met since {since}; {name} is now {value}.',

@@ -57,16 +57,24 @@ export const results: Record<keyof typeof english, string> = {
     '仅应答 {achieved}（目标 {target}），全部 {connections} 个连接都在等待被测服务。若被测服务能同时处理更多请求，可用 --connections（load.connections）增加连接数。未设置通过标准。',
   'verdict.passed.iterations':
     '满足通过标准，但仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs）提高上限。',
+  'verdict.passed.node-limit':
+    '满足通过标准，但仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。',
   'verdict.failed.iterations':
     '{name} 为 {value}，未满足通过标准 {expression}；仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs）提高上限。',
+  'verdict.failed.node-limit':
+    '{name} 为 {value}，未满足通过标准 {expression}；仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。',
   'verdict.done.iterations':
     '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs）提高上限。未设置通过标准。',
+  'verdict.done.node-limit':
+    '仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。未设置通过标准。',
   'verdict.scenario': '{name}：{sentence}',
   'verdict.scenario-stopped': '场景 {name} 已在 {at} 停止。{sentence}',
   'live.connections':
     '仅应答 {achieved}（目标 {target}），全部 {connections} 个连接都在等待被测服务。若被测服务能同时处理更多请求，可用 --connections（load.connections）增加连接数。',
   'live.iterations':
     '仅达到 {achieved}（目标 {target}），同时进行的迭代已达上限 {iterations}。若被测服务能同时处理更多请求，可用 --max-in-flight（load.maxInFlight；脚本中为 maxVUs）提高上限。',
+  'live.node-limit':
+    '仅达到 {achieved}（目标 {target}），有节点最多只允许 {iterations} 次迭代同时进行。若被测服务能同时处理更多请求，请提高该节点的 --node-max-in-flight。',
   'live.passing': '目前全部 {n} 项通过标准均满足。',
   'live.passing.one': '目前满足通过标准 {expression}。',
   'live.failing': '{name} 自 {since} 起未满足 {expression}，当前为 {value}。',

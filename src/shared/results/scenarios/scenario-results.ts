@@ -315,6 +315,10 @@ export class ScenarioResults implements MeasuredRun {
     return sumOfReached(this.#all(({ scarceConnections }) => scarceConnections))
   }
 
+  get scarceOnNode(): number | null {
+    return this.#all(({ scarceOnNode }) => scarceOnNode).find((limit) => limit !== null) ?? null
+  }
+
   get scarceIterations(): number | null {
     return sumOfReached(this.#all(({ scarceIterations }) => scarceIterations))
   }

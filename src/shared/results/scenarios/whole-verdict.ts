@@ -17,7 +17,7 @@ export interface Judged {
 export type JudgedScenario = Judged & { name: string; thresholds: readonly ThresholdResult[] }
 
 /** Keys of the sentences that say that the target rate was not reached. */
-const SHORT_OF_TARGET = /^verdict\.(?:passed|done)\.(?:bound|connections|iterations)$/
+const SHORT_OF_TARGET = /^verdict\.(?:passed|done)\.(?:bound|connections|iterations|node-limit)$/
 
 export function judgedBy(summary: Summary): Required<Judged> {
   const tone = toneOf(summary)
