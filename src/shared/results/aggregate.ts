@@ -10,14 +10,8 @@ import { GeneratorDelay, type SavedDelay } from './generator-delay.ts'
 import { HealthRanges, type HealthRange } from './health-ranges.ts'
 import { readCells, type Histogram } from './histogram.ts'
 import { ITERATION_DURATION } from './iterations.ts'
-import {
-  arrivalsBetween,
-  jumpsBetween,
-  cumulative,
-  plannedTotal,
-  profileDuration,
-  type LoadPlan,
-} from '../task/load.ts'
+import { profileDuration, type LoadPlan } from '../task/load.ts'
+import { LoadComparison, type SavedComparison } from './load-comparison.ts'
 import type { MeasuredRun } from './measured-run.ts'
 import { addSample, ledgerOf, newNodeTotal, type NodeTotal } from './node-total.ts'
 import { timesOf, type MergedSecond, type SavedSecond, OpenSeconds } from './open-second.ts'
@@ -25,8 +19,7 @@ import { recentTotals } from './recent-totals.ts'
 import { achievedRate, plannedRate, sendingEndMs, targetRate, type RateBasis } from '../task/run-rates.ts'
 import type { Sample, ScriptFailure } from './sample.ts'
 import { isShortOfTarget } from './evidence.ts'
-import { MissingUsers, type SavedMissingUsers } from './missing-users.ts'
-import { LATE_RATE_SECONDS, Shortfall, type SavedShortfall } from './shortfall.ts'
+import { ReachedLimits, type HoldingLimits, type SavedLimits } from './reached-limits.ts'
 import { metricResult } from './metric-results.ts'
 import type {
   ErrorGroup,
@@ -53,13 +46,8 @@ import {
 } from './without-delay.ts'
 
 const RECENT_SECONDS = 5
-/** A limit is reported only if it held iterations back for more than this share of the run. */
-const LEAST_WAITING_SHARE = 0.05
-/**
- * The connection limit counts as reached from this share on, because it is divided among nodes and threads, which do
- * not all reach their parts at once.
- */
-const CONNECTIONS_IN_USE = 0.95
+/** During a run, this many iterations can be in progress by chance, without the target falling behind. */
+const FEW_ITERATIONS = 5
 
 /** The measurements of a run, see {@link RunAggregate.measured}. They must not be changed. */
 export interface Measured {
@@ -75,17 +63,13 @@ export interface Measured {
 }
 
 /** The saved state, as written by {@link RunAggregate.serialize}. The load is stored separately. */
-interface Saved {
+interface Saved extends SavedComparison, SavedLimits {
   total: SavedTotal
   errors: ErrorGroup[]
   health: HealthRange[]
   failingSinceMs: (number | null)[]
   nodes: [string, NodeTotal][]
   open: [number, SavedSecond][]
-  shortfall: SavedShortfall
-  /** The stored name of the number of reported arrivals. */
-  told: number
-  overSince: { second: number; count: number } | null
   recent: MergedSecond[]
   next: number
   late: number
@@ -94,18 +78,7 @@ interface Saved {
   events: RunEvent[]
   /** Missing in a state saved by an older version. */
   delay?: SavedDelay
-  crowdedSeconds?: number
-  droppingSeconds?: number
-  missingUsers?: SavedMissingUsers
-  nodeLimit?: ReachedNodeLimit
   scriptFailure?: ScriptFailure
-}
-
-/** The limit that a node last reported as reached, the second of that report, and the number of such seconds. */
-interface ReachedNodeLimit {
-  iterations: number
-  lastSecond: number
-  seconds: number
 }
 
 /**
@@ -126,31 +99,13 @@ export class RunAggregate implements MeasuredRun {
   samples = 0
   #total = new TallyTotal()
   #delay: GeneratorDelay
-  /** Seconds in which iterations waited because all allowed connections were in use. */
-  #waitingSeconds = 0
-  /** Seconds in which arrivals were dropped because too many iterations were in progress. */
-  #droppingSeconds = 0
-  /**
-   * True if the user has set the limit of iterations, or if the task is a script, whose pauses are unknown. Otherwise the
-   * limit is high enough, and reaching it means that the target is slow.
-   */
-  readonly #limitMayBeTooLow: boolean
-  #nodeLimit: ReachedNodeLimit | null = null
+  #limits: ReachedLimits
   #errors = new ErrorGroups()
   #health = new HealthRanges()
   #watch: ThresholdWatch
   #nodes = new Map<string, NodeTotal>()
   #open = new OpenSeconds()
-  #shortfall = new Shortfall()
-  /** Null in the open model, and if a master of an older release has led the run. */
-  #missingUsers: MissingUsers | null
-  /** Arrivals that the nodes reported as due, including the warm-up. */
-  #reported = 0
-  /**
-   * The latest consecutive closed seconds in which more was executed than was due: the first of them and the number of
-   * excess arrivals.
-   */
-  #overSince: { second: number; count: number } | null = null
+  #comparison: LoadComparison
   /** The last closed seconds: those of {@link recent}, and all from `#keptFrom` on. */
   #closed: MergedSecond[] = []
   #keptFrom = Infinity
@@ -171,11 +126,11 @@ export class RunAggregate implements MeasuredRun {
     this.#parts = isScript ? null : measuredParts(spec)
     this.#declaredRequests = isScript ? null : mostRequests(spec)
     this.#timedChecks = isScript ? [] : timedChecks(spec)
-    this.#limitMayBeTooLow = isScript || spec.load.maxInFlight !== undefined
+    this.#limits = newLimits(spec)
     this.#watch = new ThresholdWatch(spec.thresholds, { isScript })
     this.#delay = newDelay(spec, load)
-    this.#missingUsers = load.model === 'closed' ? new MissingUsers(load) : null
     this.#load = load
+    this.#comparison = this.#newComparison(task)
   }
 
   /** Throws AppError `bad-input` for a sample with damaged histograms, without counting any part of it. */
@@ -187,13 +142,8 @@ export class RunAggregate implements MeasuredRun {
     this.samples++
     if (failure !== undefined && this.scriptFailure?.endsRun !== true) this.scriptFailure = failure
     this.#delay.add(sample)
-    this.#missingUsers?.add(sample)
-    if (sample.reachedLimit !== undefined && second > (this.#nodeLimit?.lastSecond ?? -1))
-      this.#nodeLimit = {
-        iterations: sample.reachedLimit,
-        lastSecond: second,
-        seconds: (this.#nodeLimit?.seconds ?? 0) + 1,
-      }
+    this.#limits.addSample(sample)
+    this.#comparison.add(sample, second < this.#next)
     addSample(this.#node(nodeId), sample)
     if (second * 1000 >= sendingEndMs(this.#load, this.#stopAtMs)) this.#late += tally.completed
     this.#errors.add(tally.errors, Math.max(second * 1000, this.#load.warmupMs))
@@ -207,17 +157,7 @@ export class RunAggregate implements MeasuredRun {
         detail: { node: nodeId, kind, detail, ...(others === undefined ? {} : { others }) },
       })
     }
-    const planned = plannedOf(sample)
-    this.#reported += planned
-    if (second < this.#next) this.#addLate(second, planned)
-    else this.#open.of(second).add(nodeId, sample, cells, this.#total.names)
-  }
-
-  /** Only uniform arrivals have an exact number for each second, so only they can exceed it. */
-  #addLate(second: number, planned: number): void {
-    const isExact = this.#load.model === 'open' && this.#load.arrivals !== 'poisson'
-    const counted = isExact ? planned : Math.min(planned, this.#shortfall.missingIn(second))
-    this.#shortfall.addLate(second, counted, this.#isAfterChange(second))
+    if (second >= this.#next) this.#open.of(second).add(nodeId, sample, cells, this.#total.names)
   }
 
   /**
@@ -228,15 +168,13 @@ export class RunAggregate implements MeasuredRun {
   closeSecond(second: number, reportedShare = 1): Point {
     const target = plannedRate(this.#load, this.#stopAtMs, second * 1000, (second + 1) * 1000) ?? 0
     const warmup = (second + 1) * 1000 <= this.#load.warmupMs
-    this.#compareWithDue(second, reportedShare)
-    if ((second + 1) * 1000 <= sendingEndMs(this.#load, this.#stopAtMs)) this.#missingUsers?.close(second)
+    this.#comparison.closeSecond(second, this.#open.dueIn(second), reportedShare)
     const merged = this.#open.close({ second, warmup, target: roundedRate(target) })
     this.#next = Math.max(this.#next, second + 1)
     this.#closed.push(merged)
     this.#dropClosed()
     if (!warmup) this.#events.push(...this.#watch.judge(this.#figures(), merged.point.atMs))
-    if (!warmup && isShortOfConnections(merged.point, this.#load)) this.#waitingSeconds++
-    if (!warmup && this.#limitMayBeTooLow && isAtIterationLimit(merged.point, this.#load)) this.#droppingSeconds++
+    if (!warmup) this.#limits.addPoint(merged.point, this.#load)
     return merged.point
   }
 
@@ -260,21 +198,16 @@ export class RunAggregate implements MeasuredRun {
   end(atMs: number): void {
     if (this.#endedAtMs !== null) return
     const sendingMs = Math.min(atMs, sendingEndMs(this.#load, this.#stopAtMs))
-    for (let second = this.#next; second * 1000 < sendingMs; second++)
-      this.#compareWithDue(second, this.#open.has(second) ? 1 : 0)
+    if (this.#load.model === 'open')
+      for (let second = this.#next; second * 1000 < sendingMs; second++)
+        this.#comparison.closeSecond(second, this.#open.dueIn(second), this.#open.has(second) ? 1 : 0)
     this.#endedAtMs = atMs
-    if (this.#stopAtMs !== null) this.#shortfall.stopIn(Math.floor(this.#stopAtMs / 1000))
-    else if (atMs >= sendingMs) this.#countRandomArrivals()
-    this.#reportOverload()
+    this.#comparison.end(this.#reportedAfterWarmup)
   }
 
-  /**
-   * Counts the iterations as lost that virtual users should have executed but did not. Call it after {@link end}.
-   * @param requests iterations planned after the warm-up. @param rows unique rows, which the warm-up uses as well.
-   */
-  countUnexecuted(requests: number, rows: number = Infinity): void {
-    const missing = Math.min(requests - this.#reportedAfterWarmup, rows - this.#reported)
-    this.#shortfall = Shortfall.of(Math.max(0, missing))
+  /** Counts the iterations as lost that virtual users should have executed but did not. Call it after {@link end}. */
+  countUnexecuted(): void {
+    this.#comparison.countUnexecuted(this.#reportedAfterWarmup)
   }
 
   /** Records that a node was given up. */
@@ -293,28 +226,31 @@ export class RunAggregate implements MeasuredRun {
   }
 
   ledger(): Ledger {
-    return ledgerOf(this.#nodes.values(), this.#shortfall.lost, this.#endedAtMs !== null)
+    return ledgerOf(this.#nodes.values(), this.#comparison.lost, this.#endedAtMs !== null)
   }
 
   /** Arrivals executed in excess of those that were due, because two nodes executed the same ones or stopped late. */
   get overload(): number {
-    return this.#shortfall.over
+    return this.#comparison.excess
   }
 
   get keptUp(): boolean {
     const basis = this.#basis()
     const sendingMs = Math.min(this.atMs, sendingEndMs(this.#load, this.#stopAtMs)) - this.#load.warmupMs
     if (this.#load.model === 'closed' || sendingMs <= 0) return true
-    const dueRate = Math.min(targetRate(basis) ?? 0, (this.ledger().planned * 1000) / sendingMs)
-    return !isShortOfTarget({ targetRate: dueRate, achievedRate: achievedRate(basis) })
+    const planned = this.ledger().planned - (this.ended ? 0 : this.#open.due)
+    const dueRate = Math.min(targetRate(basis) ?? 0, (planned * 1000) / sendingMs)
+    const achieved = achievedRate(basis)
+    const isNegligible = !this.ended && ((dueRate - achieved) * sendingMs) / 1000 <= FEW_ITERATIONS
+    return isNegligible || !isShortOfTarget({ targetRate: dueRate, achievedRate: achieved })
   }
 
   get hasOnlyWarmup(): boolean {
-    return this.#reported > 0 && this.#reportedAfterWarmup === 0
+    return this.#comparison.reported > 0 && this.#reportedAfterWarmup === 0
   }
 
   get missingUsers(): number {
-    return this.#missingUsers?.fraction ?? 0
+    return this.#comparison.missingUsers
   }
 
   /** Results of the whole run so far, without the warm-up. */
@@ -462,22 +398,8 @@ export class RunAggregate implements MeasuredRun {
     return { unsent, saturated }
   }
 
-  /** The connection limit, if iterations waited for it during more than 5 % of the run; otherwise null. */
-  get scarceConnections(): number | null {
-    return this.#load.model === 'open' && this.#isLasting(this.#waitingSeconds) ? this.#load.maxConnections : null
-  }
-
-  /** The limit of iterations in progress, if it dropped arrivals during more than 5 % of the run; otherwise null. */
-  get scarceIterations(): number | null {
-    return this.#load.model === 'open' && this.#isLasting(this.#droppingSeconds) ? this.#load.maxInFlight : null
-  }
-
-  get scarceOnNode(): number | null {
-    return this.#nodeLimit !== null && this.#isLasting(this.#nodeLimit.seconds) ? this.#nodeLimit.iterations : null
-  }
-
-  #isLasting(seconds: number): boolean {
-    return seconds * 1000 > LEAST_WAITING_SHARE * (this.atMs - this.#load.warmupMs)
+  holdingLimits(): HoldingLimits {
+    return this.#limits.limits(this.#load, this.atMs)
   }
 
   /** Problems of the generators, ordered by their start. */
@@ -562,9 +484,7 @@ export class RunAggregate implements MeasuredRun {
       failingSinceMs: this.#watch.save(),
       nodes: [...this.#nodes],
       open: this.#open.save(),
-      shortfall: this.#shortfall.save(),
-      told: this.#reported,
-      overSince: this.#overSince,
+      ...this.#comparison.save(),
       recent: this.#closed,
       next: this.#next,
       late: this.#late,
@@ -572,10 +492,7 @@ export class RunAggregate implements MeasuredRun {
       endedAtMs: this.#endedAtMs,
       events: this.#events,
       delay: this.#delay.save(),
-      crowdedSeconds: this.#waitingSeconds,
-      droppingSeconds: this.#droppingSeconds,
-      ...(this.#missingUsers === null ? {} : { missingUsers: this.#missingUsers.save() }),
-      ...(this.#nodeLimit === null ? {} : { nodeLimit: this.#nodeLimit }),
+      ...this.#limits.save(),
       ...(this.scriptFailure === null ? {} : { scriptFailure: this.scriptFailure }),
     } satisfies Saved)
   }
@@ -598,9 +515,7 @@ export class RunAggregate implements MeasuredRun {
     this.#watch = new ThresholdWatch(spec.thresholds, { isScript: this.isScript, failingSinceMs: saved.failingSinceMs })
     this.#nodes = new Map(saved.nodes)
     this.#open = OpenSeconds.restore(saved.open)
-    this.#shortfall = new Shortfall(saved.shortfall)
-    this.#reported = saved.told
-    this.#overSince = saved.overSince
+    this.#comparison = this.#newComparison(spec, saved)
     this.#closed = saved.recent
     this.#next = saved.next
     this.#late = saved.late
@@ -608,13 +523,7 @@ export class RunAggregate implements MeasuredRun {
     this.#endedAtMs = saved.endedAtMs
     this.#events = saved.events
     if (saved.delay !== undefined) this.#delay.restore(saved.delay)
-    this.#waitingSeconds = saved.crowdedSeconds ?? 0
-    this.#droppingSeconds = saved.droppingSeconds ?? 0
-    this.#missingUsers =
-      this.#load.model === 'closed' && saved.missingUsers !== undefined
-        ? new MissingUsers(this.#load, saved.missingUsers)
-        : null
-    this.#nodeLimit = saved.nodeLimit ?? null
+    this.#limits = newLimits(spec, saved)
     this.scriptFailure = saved.scriptFailure ?? null
   }
 
@@ -628,60 +537,12 @@ export class RunAggregate implements MeasuredRun {
     if (unused > 0) this.#closed.splice(0, kept < 0 ? unused : Math.min(unused, kept))
   }
 
-  /** Compares the arrivals that the nodes reported for a second with those that were due. */
-  #compareWithDue(second: number, reportedShare: number): void {
-    if (this.#load.model === 'closed') return
-    const reported = this.#open.dueIn(second)
-    const due = this.#dueIn(second)
-    // Arrivals of this second are not excess: some nodes receive the stop a moment later than others.
-    if (this.#stopAtMs !== null && (second + 1) * 1000 > this.#stopAtMs) due.all = Math.max(due.all, reported)
-    const random = this.#load.arrivals === 'poisson'
-    const over = this.#shortfall.close(
-      second,
-      random ? { ...due, all: reported + Math.round(due.all * (1 - reportedShare)) } : due,
-      reported,
-      this.#isAfterChange(second),
-    )
-    if (over === 0) return this.#reportOverload()
-    this.#overSince = { second: this.#overSince?.second ?? second, count: (this.#overSince?.count ?? 0) + over }
-  }
-
-  #isAfterChange(second: number): boolean {
-    const load = this.#load
-    return load.model === 'open' && jumpsBetween(load.profile, (second - LATE_RATE_SECONDS) * 1000, (second + 1) * 1000)
-  }
-
-  #dueIn(second: number): { all: number; judged: number } {
-    if (this.#load.model === 'closed') return { all: 0, judged: 0 }
-    const { profile, warmupMs } = this.#load
-    const toMs = Math.min((second + 1) * 1000, this.#stopAtMs ?? Infinity)
-    const between = (fromMs: number): number => {
-      const { first, end } = arrivalsBetween(profile, fromMs, Math.max(fromMs, toMs))
-      return end - first
-    }
-    return { all: between(second * 1000), judged: between(Math.max(second * 1000, warmupMs)) }
-  }
-
-  /**
-   * The number of random arrivals in one second is unknown, but their total for the run is fixed. If some are missing, the
-   * part of them that was due in the warm-up is estimated, and does not count as lost.
-   */
-  #countRandomArrivals(): void {
-    if (this.#load.model === 'closed' || this.#load.arrivals !== 'poisson') return
-    const { profile, warmupMs } = this.#load
-    const missing = plannedTotal(profile) - this.#reported
-    const missingInWarmup = Math.round(cumulative(profile, warmupMs)) - (this.#reported - this.#reportedAfterWarmup)
-    this.#shortfall = Shortfall.of(missing <= 0 ? missing : Math.max(0, missing - Math.max(0, missingInWarmup)))
+  #newComparison(task: TaskSpec, saved?: SavedComparison): LoadComparison {
+    return new LoadComparison(task, this, (event) => this.#events.push(event), saved)
   }
 
   get #reportedAfterWarmup(): number {
     return ledgerOf(this.#nodes.values(), 0, true).planned
-  }
-
-  #reportOverload(): void {
-    const over = this.#overSince
-    this.#overSince = null
-    if (over !== null) this.#events.push({ atMs: over.second * 1000, kind: 'overload', detail: { count: over.count } })
   }
 
   #node(nodeId: string): NodeTotal {
@@ -722,8 +583,8 @@ function leastIterationMs({ metrics, times: { response, lag } }: TallyTotal): nu
   return Math.max(iterations.min ?? 0, (iterations.mean ?? 0) - waitingMs + fastestMs)
 }
 
-function plannedOf({ tally, warmup }: Sample): number {
-  return tally.planned + (warmup?.planned ?? 0)
+function newLimits(spec: TaskSpec, saved?: SavedLimits): ReachedLimits {
+  return new ReachedLimits(hasScript(spec) || spec.load.maxInFlight !== undefined, saved)
 }
 
 /** A request waits for the event loop once after the pause before it, and once for its response. */
@@ -734,21 +595,4 @@ function newDelay({ steps, transport }: TaskSpec, load: LoadPlan): GeneratorDela
     runMs,
     reads: steps === undefined ? 1 : 2,
   })
-}
-
-/**
- * Whether iterations wait because the connection limit is reached. Over HTTP/2 it limits concurrent requests instead.
- */
-function isShortOfConnections({ queued, inFlight, connections }: Point, load: LoadPlan): boolean {
-  return (
-    load.model === 'open' && queued > 0 && Math.max(inFlight, connections) >= CONNECTIONS_IN_USE * load.maxConnections
-  )
-}
-
-/**
- * Whether arrivals were dropped because too many iterations were in progress. If less than half of the limit is in use,
- * the drops have another cause, such as a data file with no rows left.
- */
-function isAtIterationLimit({ dropped, queued, inFlight }: Point, load: LoadPlan): boolean {
-  return load.model === 'open' && dropped > 0 && inFlight + queued >= load.maxInFlight / 2
 }

@@ -1,5 +1,6 @@
 import type { Text } from '../messages/message.ts'
 import type { HealthRange } from './health-ranges.ts'
+import type { HoldingLimits } from './reached-limits.ts'
 import type { RunTotals } from './run.ts'
 import type { ScriptFailure } from './sample.ts'
 import type { ErrorGroup, ThresholdResult } from './summary.ts'
@@ -45,12 +46,8 @@ export interface Evidence {
   heldBack: { unsent: number; saturated: number }
   /** How much of the response times may be delay caused by the generators. */
   ownDelay: PercentileDelays
-  /** The connection limit, if iterations had to wait for it; otherwise null. */
-  scarceConnections: number | null
-  /** The limit of iterations in progress, if arrivals were dropped because of it; otherwise null. */
-  scarceIterations: number | null
-  /** The same for the limit that a node has set for itself with `--node-max-in-flight`. */
-  scarceOnNode: number | null
+  /** The limits of the generator that held the load back. */
+  limits: HoldingLimits
   /** Describes an inconsistency of the ledger; null if it balances or the run has not ended. */
   imbalance: Text | null
 }

@@ -2,6 +2,7 @@ import type { LoadPlan } from '../task/load.ts'
 import type { HealthRange } from './health-ranges.ts'
 import type { Histogram } from './histogram.ts'
 import type { NodeTotal } from './node-total.ts'
+import type { HoldingLimits } from './reached-limits.ts'
 import type { RunTotals } from './run.ts'
 import type { ScriptFailure } from './sample.ts'
 import type { ErrorGroup, Ledger, MetricResult, StepResult, Summary, ThresholdResult } from './summary.ts'
@@ -53,12 +54,8 @@ export interface MeasuredRun {
   ownDelay(): PercentileDelays
   /** See `heldBack` in `Evidence`. */
   heldBack(): { unsent: number; saturated: number }
-  /** The connection limit, if iterations waited for it during more than 5 % of the run; otherwise null. */
-  readonly scarceConnections: number | null
-  /** The limit of iterations in progress, if it dropped arrivals during more than 5 % of the run; otherwise null. */
-  readonly scarceIterations: number | null
-  /** The same for the limit that a node has set for itself with `--node-max-in-flight`. */
-  readonly scarceOnNode: number | null
+  /** The limits that held the load back during more than 5 % of the run. */
+  holdingLimits(): HoldingLimits
   /** Problems of the generators, ordered by their start. */
   health(): HealthRange[]
   nodes(): ReadonlyMap<string, Readonly<NodeTotal>>

@@ -301,6 +301,11 @@ export class OpenSeconds {
     return this.#open.get(second)?.due ?? 0
   }
 
+  /** Arrivals that the nodes reported as due in all open seconds. */
+  get due(): number {
+    return [...this.#open.values()].reduce((sum, { due }) => sum + due, 0)
+  }
+
   /** Completed iterations in all open seconds, without the warm-up. */
   get completed(): number {
     return [...this.#open.values()].reduce((sum, { completed }) => sum + completed, 0)

@@ -168,9 +168,7 @@ function evidenceOf(
     scriptFailure: aggregate.scriptFailure,
     heldBack: aggregate.heldBack(),
     ownDelay: aggregate.ownDelay(),
-    scarceConnections: aggregate.scarceConnections,
-    scarceIterations: aggregate.scarceIterations,
-    scarceOnNode: aggregate.scarceOnNode,
+    limits: aggregate.holdingLimits(),
     imbalance,
   }
 }

@@ -196,13 +196,12 @@ function isGeneratorFault({ errors, heldBack, totals }: Evidence): boolean {
 
 /** Message for a run short of its target rate: the target was too slow, or a limit of the task was too low. */
 function bound(key: 'verdict.passed' | 'verdict.done' | 'live', evidence: Evidence): Message {
+  const { limits } = evidence
   const figures = rates(evidence)
-  if (evidence.scarceConnections !== null)
-    return msg(`${key}.connections`, { ...figures, connections: count(evidence.scarceConnections) })
-  if (evidence.scarceOnNode !== null)
-    return msg(`${key}.node-limit`, { ...figures, iterations: count(evidence.scarceOnNode) })
-  if (evidence.scarceIterations !== null)
-    return msg(`${key}.iterations`, { ...figures, iterations: count(evidence.scarceIterations) })
+  if (limits.connections !== null)
+    return msg(`${key}.connections`, { ...figures, connections: count(limits.connections) })
+  if (limits.ofNode !== null) return msg(`${key}.node-limit`, { ...figures, iterations: count(limits.ofNode) })
+  if (limits.iterations !== null) return msg(`${key}.iterations`, { ...figures, iterations: count(limits.iterations) })
   return key === 'live'
     ? msg('live.bound', { ...figures, waiting: count(evidence.queued + evidence.totals.inFlight) })
     : msg(`${key}.bound`, figures)
@@ -220,15 +219,15 @@ function failedSentence(evidence: Evidence): Message {
     return msg(evidence.totals.completed === 0 ? 'verdict.failed.incomplete' : 'verdict.failed.unmeasured', {
       expression: failed[0] === undefined ? '' : shownThreshold(failed[0]).expression,
     })
+  const { limits } = evidence
   const figures = { ...shownThreshold(first), ...rates(evidence) }
-  if (evidence.scarceConnections !== null)
-    return msg('verdict.failed.connections', { ...figures, connections: count(evidence.scarceConnections) })
+  if (limits.connections !== null)
+    return msg('verdict.failed.connections', { ...figures, connections: count(limits.connections) })
   if (!fallsShort(evidence)) return crossed(failed)
-  if (evidence.scarceOnNode !== null)
-    return msg('verdict.failed.node-limit', { ...figures, iterations: count(evidence.scarceOnNode) })
-  return evidence.scarceIterations === null
+  if (limits.ofNode !== null) return msg('verdict.failed.node-limit', { ...figures, iterations: count(limits.ofNode) })
+  return limits.iterations === null
     ? msg('verdict.failed.bound', figures)
-    : msg('verdict.failed.iterations', { ...figures, iterations: count(evidence.scarceIterations) })
+    : msg('verdict.failed.iterations', { ...figures, iterations: count(limits.iterations) })
 }
 
 function crossed(failed: readonly JudgedThreshold[]): Message {

@@ -196,6 +196,11 @@ export function endAfter(profile: LoadProfile, n: number): LoadProfile {
   return until(profile, instantOf(profile, n))
 }
 
+/** The profile itself, or its beginning if it has more than `n` arrivals. */
+export function withAtMost(profile: LoadProfile, n: number): LoadProfile {
+  return plannedTotal(profile) > n ? endAfter(profile, n) : profile
+}
+
 /** Corner points of the profile, `[ms, rate]` in order, for charts. A jump gives two points at the same instant. */
 export function planBorders(profile: LoadProfile): [ms: number, rate: number][] {
   let ms = 0
@@ -216,7 +221,9 @@ export function compileLoad(spec: LoadSpec, timeoutMs: number = DEFAULT_TIMEOUT_
   const waitMs = lengthOf(spec.startAfter)
   const warmupMs = lengthOf(spec.warmup)
   if (isClosed(spec)) return closedAfter(closed(spec, warmupMs), waitMs)
-  const profile = after(warmedUp(spec.stages === undefined ? steady(spec) : staged(rateStages(spec)), warmupMs), waitMs)
+  const whole = after(warmedUp(spec.stages === undefined ? steady(spec) : staged(rateStages(spec)), warmupMs), waitMs)
+  // An arrival that is due exactly at the end of the warm-up is the first of the requests, not an additional one.
+  const profile = withAtMost(whole, dueBefore(whole, waitMs + warmupMs) + (spec.requests ?? Infinity))
   return {
     model: 'open',
     profile,
@@ -330,7 +337,7 @@ function until(profile: LoadProfile, ms: number): LoadProfile {
 }
 
 /** Number of arrivals due before an instant: arrival k is if k - 0.5 < N. */
-function dueBefore(profile: LoadProfile, ms: number): number {
+export function dueBefore(profile: LoadProfile, ms: number): number {
   if (ms >= profileDuration(profile)) return plannedTotal(profile)
   return Math.max(0, Math.ceil(cumulative(profile, ms) + 0.5) - 1)
 }

@@ -1,6 +1,7 @@
 import {
   compileLoad,
-  cumulative,
+  dueBefore,
+  withAtMost,
   defaultMaxInFlight,
   endAfter,
   plannedTotal,
@@ -62,8 +63,7 @@ export function changedProfile(spec: TaskSpec, profile: LoadProfile, atMs: numbe
   const planned = Math.min(requests, rows) === Infinity ? null : taskLoad(spec).load
   if (planned?.model !== 'open') return withRate(profile, atMs, rate)
   const changed = withRate(profile, atMs, rate, profileDuration(planned.profile))
-  const most = Math.min(rows, Math.round(cumulative(changed, planned.warmupMs)) + requests)
-  return plannedTotal(changed) > most ? endAfter(changed, most) : changed
+  return withAtMost(changed, Math.min(rows, dueBefore(changed, planned.warmupMs) + requests))
 }
 
 /** The load after a change of its rate. The default limit of iterations grows with the rate, and never falls. */

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { RunAggregate } from '../../../src/shared/results/aggregate.ts'
 import { ITERATION_DURATION } from '../../../src/shared/results/iterations.ts'
 import { MetricTotals } from '../../../src/shared/results/metric-totals.ts'
-import { summarize } from '../../../src/shared/results/summarize.ts'
+import { judgeLive, summarize } from '../../../src/shared/results/summarize.ts'
 import { compileLoad, profileDuration } from '../../../src/shared/task/load.ts'
 import { sample, spec, tally, times } from '../samples.ts'
 
@@ -105,4 +105,17 @@ describe('a run that ends in its warm-up', () => {
   it('names the data whose unique rows ran out', () => {
     expect(reasonWith('rows-limited')).toMatch(/^The warm-up used all rows of users, so nothing was measured/)
   })
+})
+
+it('a few iterations in progress do not make the target look slow while the run goes on', () => {
+  function sentenceWith(completed) {
+    const load = { rate: 30, duration: '10s' }
+    const run = new RunAggregate(spec(load, []), compileLoad(load))
+    run.add('a', sample(0, { started: 30, response: times(completed, 4000) }, { inFlight: 30 - completed }))
+    run.closeSecond(0)
+    // The next second is not closed yet, so its arrivals do not count.
+    run.add('a', sample(1, { started: 30, response: times(30, 4000) }))
+    return judgeLive(run, { nodes: [], events: [] }, 0).sentence.key
+  }
+  expect([sentenceWith(27), sentenceWith(15)]).toEqual(['live.running', 'live.bound'])
 })

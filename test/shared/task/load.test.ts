@@ -268,6 +268,16 @@ describe('compileLoad', () => {
     expect(plannedTotal(open({ rate: 10, duration: '1s', warmup: '1s' }).profile)).toBe(20)
   })
 
+  it.each([
+    [5, 500, 10],
+    [47.5, 1000, 201],
+    [33.3, 1500, 7],
+  ])('has exactly its requests after the warm-up, at %d/s for %i ms', (rate, warmupMs, requests) => {
+    const { profile } = open({ rate, requests, warmup: `${warmupMs}ms` })
+    const { first, end } = arrivalsBetween(profile, warmupMs, Infinity)
+    expect(end - first).toBe(requests)
+  })
+
   it('limits the requests in flight by peak rate and timeout', () => {
     expect(open({ rate: 10, duration: '1s' })).toMatchObject({ maxInFlight: 1000, maxConnections: 4000 })
     expect(compileLoad({ rate: 1000, duration: '1s' }, 2000)).toMatchObject({ maxInFlight: 2000, maxConnections: 4000 })

@@ -2,7 +2,6 @@ import { isCounted } from '../../../shared/cluster/user-progress.ts'
 import { RunAggregate } from '../../../shared/results/aggregate.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
-import { taskLoad } from '../../../shared/task/task-load.ts'
 import type { Poll } from '../../backend/cluster-state.ts'
 import { bootKey } from '../common/process.ts'
 import { elapsedOf, fractionOf, isDone, type ActiveRunState, type Part } from './active-run-state.ts'
@@ -108,12 +107,12 @@ export class RunResults {
     const reportedMs = this.#collector.endMs
     const isShort = state.stopAtMs === null && !this.#hasAllRequests() && reportedMs < sendingEndMs(state.load, null)
     // A lost or drained node does not mean that the run was stopped: what no other node took over is lost.
-    const requests = isShort && isCounted(state.load) && hasLostUsers(state) ? state.load.requests : null
+    const isUnfinished = isShort && isCounted(state.load) && hasLostUsers(state)
     const endedEarly =
-      isShort && requests === null && state.parts.some(({ standing, lastTaken }) => standing === 'in' && lastTaken)
+      isShort && !isUnfinished && state.parts.some(({ standing, lastTaken }) => standing === 'in' && lastTaken)
     if (endedEarly) this.aggregate.stop(reportedMs)
     this.aggregate.end(elapsedOf(state, now))
-    if (requests !== null) this.aggregate.countUnexecuted(requests, taskLoad(state.run.spec).endsWith?.rows)
+    if (isUnfinished) this.aggregate.countUnexecuted()
     return endedEarly || state.stopAtMs !== null
   }
 

@@ -11,6 +11,7 @@ import { ErrorGroups } from '../error-groups.ts'
 import { distributionOf } from '../figures.ts'
 import type { HealthRange } from '../health-ranges.ts'
 import type { Histogram } from '../histogram.ts'
+import type { HoldingLimits } from '../reached-limits.ts'
 import type { MeasuredRun } from '../measured-run.ts'
 import { metricResult } from '../metric-results.ts'
 import type { NodeTotal } from '../node-total.ts'
@@ -311,16 +312,13 @@ export class ScenarioResults implements MeasuredRun {
     return { unsent, saturated }
   }
 
-  get scarceConnections(): number | null {
-    return sumOfReached(this.#all(({ scarceConnections }) => scarceConnections))
-  }
-
-  get scarceOnNode(): number | null {
-    return this.#all(({ scarceOnNode }) => scarceOnNode).find((limit) => limit !== null) ?? null
-  }
-
-  get scarceIterations(): number | null {
-    return sumOfReached(this.#all(({ scarceIterations }) => scarceIterations))
+  holdingLimits(): HoldingLimits {
+    const all = this.#all((aggregate) => aggregate.holdingLimits())
+    return {
+      connections: sumOfReached(all.map(({ connections }) => connections)),
+      iterations: sumOfReached(all.map(({ iterations }) => iterations)),
+      ofNode: all.find(({ ofNode }) => ofNode !== null)?.ofNode ?? null,
+    }
   }
 
   health(): HealthRange[] {

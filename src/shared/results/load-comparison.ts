@@ -1,0 +1,175 @@
+import { arrivalsBetween, cumulative, jumpsBetween, plannedTotal, type LoadPlan, type OpenLoad } from '../task/load.ts'
+import { sendingEndMs } from '../task/run-rates.ts'
+import { taskLoad } from '../task/task-load.ts'
+import type { TaskSpec } from '../task/task.ts'
+import { MissingUsers, type SavedMissingUsers } from './missing-users.ts'
+import type { Sample } from './sample.ts'
+import { LATE_RATE_SECONDS, Shortfall, type SavedShortfall } from './shortfall.ts'
+import type { RunEvent } from './summary.ts'
+
+/** What a run should execute. Both can change while it goes on. */
+interface Plan {
+  readonly load: LoadPlan
+  /** When the run was ordered to stop, in ms since its start; null if it was not. */
+  readonly stoppedAtMs: number | null
+}
+
+export interface SavedComparison {
+  shortfall: SavedShortfall
+  /** The stored name of the number of reported arrivals. */
+  told: number
+  overSince: { second: number; count: number } | null
+  /** Missing in the open model, and in a state saved by an older version. */
+  missingUsers?: SavedMissingUsers
+}
+
+/**
+ * Compares the load that the nodes report with the planned one, to find lost and excess load.
+ *
+ * - Uniform arrivals are compared second by second (`shortfall.ts`).
+ * - Random arrivals have a fixed number only for the whole run. Until its end, the missing ones are estimated.
+ * - Virtual users are compared by the time for which they ran (`missing-users.ts`).
+ */
+export class LoadComparison {
+  readonly #task: TaskSpec
+  readonly #plan: Plan
+  readonly #onEvent: (event: RunEvent) => void
+  #shortfall: Shortfall
+  readonly #missingUsers: MissingUsers | null
+  #reported: number
+  /**
+   * The latest consecutive closed seconds in which more was executed than was due: the first of them and the number of
+   * excess arrivals.
+   */
+  #overSince: SavedComparison['overSince']
+
+  constructor(task: TaskSpec, plan: Plan, onEvent: (event: RunEvent) => void, saved?: SavedComparison) {
+    this.#task = task
+    this.#plan = plan
+    this.#onEvent = onEvent
+    this.#shortfall = new Shortfall(saved?.shortfall)
+    this.#reported = saved?.told ?? 0
+    this.#overSince = saved?.overSince ?? null
+    const knowsUsers = saved === undefined || saved.missingUsers !== undefined
+    this.#missingUsers =
+      plan.load.model === 'closed' && knowsUsers ? new MissingUsers(plan.load, saved?.missingUsers) : null
+  }
+
+  /** Iterations that the nodes reported as due, including the warm-up. */
+  get reported(): number {
+    return this.#reported
+  }
+
+  /** Iterations after the warm-up that no node executed. */
+  get lost(): number {
+    return this.#shortfall.lost
+  }
+
+  /** Arrivals executed in excess of those that were due. */
+  get excess(): number {
+    return this.#shortfall.over
+  }
+
+  /** For how much of their planned time no node executed the virtual users, 0–1. */
+  get missingUsers(): number {
+    return this.#missingUsers?.fraction ?? 0
+  }
+
+  /** @param isLate whether the second of the sample is already closed. */
+  add(sample: Sample, isLate: boolean): void {
+    const { second, tally, warmup } = sample
+    const planned = tally.planned + (warmup?.planned ?? 0)
+    this.#reported += planned
+    this.#missingUsers?.add(sample)
+    const { load } = this.#plan
+    if (!isLate || load.model === 'closed') return
+    // Random arrivals have no exact number for each second, so they cannot exceed it.
+    const counted = load.arrivals === 'poisson' ? Math.min(planned, this.#shortfall.missingIn(second)) : planned
+    this.#shortfall.addLate(second, counted, isAfterChange(load, second))
+  }
+
+  /**
+   * @param reported arrivals of the second that the nodes have reported.
+   * @param reportedShare share of all arrivals that is assigned to these nodes. It is used only for random arrivals.
+   */
+  closeSecond(second: number, reported: number, reportedShare: number): void {
+    const { load, stoppedAtMs } = this.#plan
+    const isAfterEnd = (second + 1) * 1000 > sendingEndMs(load, stoppedAtMs)
+    if (load.model === 'closed') return isAfterEnd ? undefined : this.#missingUsers?.close(second)
+    const due = dueIn(load, second, stoppedAtMs)
+    // Arrivals of this second are not excess: some nodes receive the stop a moment later than others.
+    if (stoppedAtMs !== null && (second + 1) * 1000 > stoppedAtMs) due.all = Math.max(due.all, reported)
+    if (load.arrivals === 'poisson') due.all = reported + Math.round(due.all * (1 - reportedShare))
+    const over = this.#shortfall.close(second, due, reported, isAfterChange(load, second))
+    if (over === 0) return this.#reportExcess()
+    this.#overSince = { second: this.#overSince?.second ?? second, count: (this.#overSince?.count ?? 0) + over }
+  }
+
+  /** @param afterWarmup iterations after the warm-up that the nodes reported as due. */
+  end(afterWarmup: number): void {
+    const { load, stoppedAtMs } = this.#plan
+    if (stoppedAtMs !== null) this.#shortfall.stopIn(Math.floor(stoppedAtMs / 1000))
+    else if (load.model === 'open' && load.arrivals === 'poisson')
+      this.#shortfall = Shortfall.of(this.#missingRandomArrivals(load, afterWarmup))
+    this.#reportExcess()
+  }
+
+  /**
+   * Counts the iterations as lost that virtual users should have executed but did not. Call it after {@link end}.
+   * @param afterWarmup iterations after the warm-up that the nodes reported.
+   */
+  countUnexecuted(afterWarmup: number): void {
+    const { load, endsWith } = taskLoad(this.#task)
+    if (load.model === 'open' || load.requests === null) return
+    // The warm-up uses unique rows as well.
+    const missing = Math.min(load.requests - afterWarmup, (endsWith?.rows ?? Infinity) - this.#reported)
+    this.#shortfall = Shortfall.of(Math.max(0, missing))
+  }
+
+  save(): SavedComparison {
+    return {
+      shortfall: this.#shortfall.save(),
+      told: this.#reported,
+      overSince: this.#overSince,
+      ...(this.#missingUsers === null ? {} : { missingUsers: this.#missingUsers.save() }),
+    }
+  }
+
+  /** Negative if there were too many. Those that are missing in the warm-up are estimated and left out. */
+  #missingRandomArrivals({ profile, warmupMs }: OpenLoad, afterWarmup: number): number {
+    const missing = plannedTotal(profile) - this.#reported
+    // A lower rate can reduce the total to fewer arrivals than happened to be due before it. These are no excess.
+    if (missing <= 0) return this.#hasFirstTotal(plannedTotal(profile)) ? missing : 0
+    const missingInWarmup = Math.round(cumulative(profile, warmupMs)) - (this.#reported - afterWarmup)
+    return Math.max(0, missing - Math.max(0, missingInWarmup))
+  }
+
+  #hasFirstTotal(total: number): boolean {
+    const { load } = taskLoad(this.#task)
+    return load.model === 'open' && plannedTotal(load.profile) === total
+  }
+
+  #reportExcess(): void {
+    const over = this.#overSince
+    this.#overSince = null
+    if (over !== null) this.#onEvent({ atMs: over.second * 1000, kind: 'overload', detail: { count: over.count } })
+  }
+}
+
+/** The arrivals that are due in a second: all of them, and those after the warm-up. */
+function dueIn(
+  { profile, warmupMs }: OpenLoad,
+  second: number,
+  stopAtMs: number | null,
+): { all: number; judged: number } {
+  const toMs = Math.min((second + 1) * 1000, stopAtMs ?? Infinity)
+  const between = (fromMs: number): number => {
+    const { first, end } = arrivalsBetween(profile, fromMs, Math.max(fromMs, toMs))
+    return end - first
+  }
+  return { all: between(second * 1000), judged: between(Math.max(second * 1000, warmupMs)) }
+}
+
+function isAfterChange({ profile }: OpenLoad, second: number): boolean {
+  return jumpsBetween(profile, (second - LATE_RATE_SECONDS) * 1000, (second + 1) * 1000)
+}
