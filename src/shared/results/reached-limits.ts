@@ -16,7 +16,7 @@ export interface HoldingLimits {
   connections: number | null
   /** The most iterations in progress, if arrivals were dropped because of it. */
   iterations: number | null
-  /** The same for the limit that a node has set for itself with `--node-max-in-flight`. */
+  /** The value of `--node-max-in-flight` on a node that dropped arrivals because of it. */
   ofNode: number | null
 }
 

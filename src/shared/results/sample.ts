@@ -36,7 +36,7 @@ export interface Sample {
    * users have finished.
    */
   activeUsers?: number
-  /** Only for virtual users with a fixed number of iterations. */
+  /** It is set only if the run has virtual users with a fixed number of iterations. */
   users?: UsersSample
   /** True for the last sample that this node sends for the run. */
   last: boolean

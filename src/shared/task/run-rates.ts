@@ -42,8 +42,8 @@ export function targetRate({ load, stopAtMs, atMs }: RateBasis): number | null {
  * Achieved rate of a run so far: the rate at which iterations were completed while the load was being sent.
  *
  * Iterations that complete after sending has ended do not count, so a target that falls behind gains nothing from the
- * extra time at the end. The last iterations cannot complete earlier even if the target keeps up, so the time is
- * shortened by their share.
+ * extra time at the end. But even with a fast target, the last iterations end after that, because of their pauses. If
+ * they are a tenth of all, the others are therefore divided by nine tenths of the time.
  */
 export function achievedRate(basis: RateBasis): number {
   const { load, stopAtMs, atMs, ended, completed, cancelled, late, leastMs } = basis

@@ -168,7 +168,7 @@ export class ClosedFeed implements Feed {
     }
   }
 
-  /** Without a fixed number of iterations, nodes do not pass on the progress of their users. */
+  /** Nodes pass on the progress of their users only if these have a fixed number of iterations. Others skip numbers. */
   #assumedProgress(share: Share, atMs: number): UserProgress[] {
     return isCounted(this.#load) ? [] : unknownProgress(this.#load, share, atMs)
   }

@@ -91,7 +91,10 @@ export interface Part extends ShareHolder {
   readonly lastHeartbeatMs?: number | null
   /** Arrivals of the whole run that it may have executed too early, because a lower rate reached it late. */
   readonly executed: number
-  /** How far its virtual users have got, including those that it gave up. Only if they have a fixed number of iterations. */
+  /**
+   * How far its virtual users have got, including those that it gave up. It is missing if they have no fixed number of
+   * iterations.
+   */
   readonly progress?: UserProgress[]
   /** How far the users of its newest share had got when the share was assigned. */
   readonly assignedProgress?: UserProgress[]

@@ -10,7 +10,7 @@ import type { Applied } from '../../backend/cluster-state.ts'
  * stopped, and its report says how far they have got.
  */
 export class UserHandover {
-  /** From the last sample. */
+  /** How far the users had got in the last sample. */
   #progress: UserProgress[] = []
   /** The share that the engine has last been given. */
   #share: Share = []
@@ -40,7 +40,7 @@ export class UserHandover {
     return [...this.#progress, ...this.#received(assignment)]
   }
 
-  /** The progress with which the engine changes to a new share. @param stamp of the manifest before this one. */
+  /** The progress with which the engine changes to a new share. @param stamp identifies the manifest before this one. */
   change(assignment: Assignment, stamp: Applied): UserProgress[] {
     const isLosing = isCounted(assignment.load) && without(this.#share, assignment.share).length > 0
     if (isLosing) this.#leaving = { fromMs: assignment.shareFromMs, stamp: this.stamp ?? stamp }
@@ -56,13 +56,13 @@ export class UserHandover {
     return true
   }
 
-  /** The engine is gone. If another one begins, it cannot rely on the last sample, because the users may have got further. */
+  /** Notes that the engine is gone. Another one cannot rely on the last sample: the users may have got further. */
   loseEngine(): void {
     this.#hasLostEngine = true
     this.#leaving = null
   }
 
-  /** A master of an older release does not say how far the new users have got. */
+  /** The progress that comes with a share. A master of an older release sends none, so the new users skip numbers. */
   #received({ load, share, shareFromMs, users }: Assignment): UserProgress[] {
     const gained = without(share, this.#share)
     this.#share = share
