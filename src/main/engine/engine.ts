@@ -168,7 +168,7 @@ class ThreadedRun implements EngineRun {
     this.#shares = subdivide(plan.share, this.threads)
     this.#merger = new ThreadMerger(plan.runId, this.threads, processCpuMeter(), otherProgramsMeter())
     this.#readiness = Array.from({ length: this.threads }, () => Promise.withResolvers<void>())
-    this.#workers = threadPlans(plan, this.threads, this.lane.lane).map((part, index) =>
+    this.#workers = threadPlans(plan, this.threads, this.lane.lane, this.#shares).map((part, index) =>
       this.#start(supply, { ...part, ...given, token: tokens?.text ?? '' }, index),
     )
     tokens?.watch(

@@ -13,7 +13,7 @@ import type { Share } from './cluster.ts'
 export type UserRange = Pick<UserProgress, 'first' | 'end'>
 
 /** A closed load that ends after a number of iterations. */
-export type CountedLoad = ClosedLoad & { requests: number }
+type CountedLoad = ClosedLoad & { requests: number }
 
 /** More iterations than a virtual user can execute in a millisecond, even on loopback. */
 const MOST_ROUNDS_PER_MS = 64

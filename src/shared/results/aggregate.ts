@@ -16,7 +16,7 @@ import type { MeasuredRun } from './measured-run.ts'
 import { addSample, ledgerOf, newNodeTotal, type NodeTotal } from './node-total.ts'
 import { timesOf, type MergedSecond, type SavedSecond, OpenSeconds } from './open-second.ts'
 import { recentTotals } from './recent-totals.ts'
-import { achievedRate, plannedRate, sendingEndMs, targetRate, type RateBasis } from '../task/run-rates.ts'
+import { achievedRate, plannedRate, sendingEndMs, sendingMsOf, targetRate, type RateBasis } from '../task/run-rates.ts'
 import type { Sample, ScriptFailure } from './sample.ts'
 import { isShortOfTarget } from './evidence.ts'
 import { ReachedLimits, type HoldingLimits, type SavedLimits } from './reached-limits.ts'
@@ -202,12 +202,12 @@ export class RunAggregate implements MeasuredRun {
       for (let second = this.#next; second * 1000 < sendingMs; second++)
         this.#comparison.closeSecond(second, this.#open.dueIn(second), this.#open.has(second) ? 1 : 0)
     this.#endedAtMs = atMs
-    this.#comparison.end(this.#reportedAfterWarmup)
+    this.#comparison.end(this.#total.counts.planned)
   }
 
   /** Counts the iterations as lost that virtual users should have executed but did not. Call it after {@link end}. */
   countUnexecuted(): void {
-    this.#comparison.countUnexecuted(this.#reportedAfterWarmup)
+    this.#comparison.countUnexecuted(this.#total.counts.planned)
   }
 
   /** Records that a node was given up. */
@@ -236,7 +236,7 @@ export class RunAggregate implements MeasuredRun {
 
   get keptUp(): boolean {
     const basis = this.#basis()
-    const sendingMs = Math.min(this.atMs, sendingEndMs(this.#load, this.#stopAtMs)) - this.#load.warmupMs
+    const sendingMs = sendingMsOf(basis)
     if (this.#load.model === 'closed' || sendingMs <= 0) return true
     const planned = this.ledger().planned - (this.ended ? 0 : this.#open.due)
     const dueRate = Math.min(targetRate(basis) ?? 0, (planned * 1000) / sendingMs)
@@ -246,7 +246,7 @@ export class RunAggregate implements MeasuredRun {
   }
 
   get hasOnlyWarmup(): boolean {
-    return this.#comparison.reported > 0 && this.#reportedAfterWarmup === 0
+    return this.#comparison.reported > 0 && this.#total.counts.planned === 0
   }
 
   get missingUsers(): number {
@@ -539,10 +539,6 @@ export class RunAggregate implements MeasuredRun {
 
   #newComparison(task: TaskSpec, saved?: SavedComparison): LoadComparison {
     return new LoadComparison(task, this, (event) => this.#events.push(event), saved)
-  }
-
-  get #reportedAfterWarmup(): number {
-    return ledgerOf(this.#nodes.values(), 0, true).planned
   }
 
   #node(nodeId: string): NodeTotal {

@@ -25,6 +25,11 @@ export function sendingEndMs(load: LoadPlan, stopAtMs: number | null): number {
   return Math.min(planned, stopAtMs ?? Infinity)
 }
 
+/** For how long load has been sent since the end of the warm-up, ms. It is negative during the warm-up. */
+export function sendingMsOf({ load, stopAtMs, atMs }: RateBasis): number {
+  return Math.min(atMs, sendingEndMs(load, stopAtMs)) - load.warmupMs
+}
+
 /** Mean planned rate between two instants of the run, in iterations per second; null in the closed model. */
 export function plannedRate(load: LoadPlan, stopAtMs: number | null, fromMs: number, toMs: number): number | null {
   if (load.model === 'closed') return null
@@ -48,7 +53,7 @@ export function targetRate({ load, stopAtMs, atMs }: RateBasis): number | null {
 export function achievedRate(basis: RateBasis): number {
   const { load, stopAtMs, atMs, ended, completed, cancelled, late, leastMs } = basis
   if (load.model === 'closed') return atMs > load.warmupMs ? (completed * 1000) / (atMs - load.warmupMs) : 0
-  const sendingMs = Math.min(atMs, sendingEndMs(load, stopAtMs)) - load.warmupMs
+  const sendingMs = sendingMsOf(basis)
   if (sendingMs <= 0 || completed === 0) return 0
   const drainMs = atMs - load.warmupMs - sendingMs
   const usableMs = sendingMs * finishableShare(load, sendingMs, leastMs)

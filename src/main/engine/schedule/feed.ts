@@ -126,7 +126,7 @@ export class ClosedFeed implements Feed {
 
   ended(nowMs: number): boolean {
     if (nowMs >= this.#endMs) return true
-    if (this.#load.requests === null || this.#turns.hasNext || this.#pendingShares.length > 0) return false
+    if (!isCounted(this.#load) || this.#turns.hasNext || this.#pendingShares.length > 0) return false
     return this.#shareFromMs === 0 || nowMs >= this.#shareFromMs + MORE_USERS_WITHIN_MS
   }
 

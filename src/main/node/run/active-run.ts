@@ -312,15 +312,18 @@ export class ActiveRun {
     if (!isCounted(this.#state.load)) return
     const nowMs = elapsedOf(this.#state, now)
     if (progress === undefined) this.#loseTrack(part, formerShare(part, nowMs), nowMs)
-    else this.#set(part, { progress: mergeProgress([...(part.progress ?? []), ...progress]) })
+    else this.#addProgress(part, progress)
   }
 
   /** Notes that users which leave a node may have got further than it has reported. */
   #loseTrack(part: Part, share: Share, nowMs: number): void {
     const { load } = this.#state
     if (!isCounted(load) || !hasBegun(this.#state)) return
-    const unknown = unknownProgress(load, share, Math.max(nowMs, latestFromMs(part)))
-    this.#set(part, { progress: mergeProgress([...(part.progress ?? []), ...unknown]) })
+    this.#addProgress(part, unknownProgress(load, share, Math.max(nowMs, latestFromMs(part))))
+  }
+
+  #addProgress(part: Part, progress: readonly UserProgress[]): void {
+    this.#set(part, { progress: mergeProgress([...(part.progress ?? []), ...progress]) })
   }
 
   countSample(part: Part, seq: number): void {

@@ -136,9 +136,10 @@ export class WorkRun {
 
   /** Follows the newest assignment. `stamp`: of its manifest. */
   follow(assignment: Assignment, stamp: Applied): void {
+    const previous = this.#stamp
     this.#assignment = assignment
-    this.#apply()
     this.#stamp = stamp
+    this.#apply(previous)
   }
 
   /** Until when load may be sent, by the steady clock. */
@@ -218,13 +219,16 @@ export class WorkRun {
     this.#deps.onChange()
   }
 
-  /** Compares the wanted assignment with what is in force, and applies the differences. */
-  #apply(): void {
+  /**
+   * Compares the wanted assignment with what is in force, and applies the differences.
+   * @param previous the manifest that the node followed until now.
+   */
+  #apply(previous: Applied = this.#stamp): void {
     const engine = this.#engineRun
     const wanted = this.#assignment
     if (engine === null) return wanted.phase === 'stop' ? this.stop(0) : undefined
     // Set the share first: an engine that begins late sends all due arrivals of its share at once.
-    if (this.#begun || wanted.phase === 'run') this.#steer(engine, wanted)
+    if (this.#begun || wanted.phase === 'run') this.#steer(engine, wanted, previous)
     if (!this.#begun && wanted.phase === 'run') this.#begin(engine, wanted.startAt)
     if (wanted.phase === 'stop') this.stop(this.#stopOf(wanted))
   }
@@ -278,7 +282,7 @@ export class WorkRun {
     return load.model === 'open' && this.#executed > 0 ? instantOf(load.profile, this.#executed) : 0
   }
 
-  #steer(engine: EngineRun, wanted: Assignment): void {
+  #steer(engine: EngineRun, wanted: Assignment, previous: Applied): void {
     const profile = profileOf(wanted)
     const share = JSON.stringify(wanted.share)
     if (wanted.load.model === 'open' && profile !== this.#inForce.profile) {
@@ -290,7 +294,7 @@ export class WorkRun {
       if (share !== this.#inForce.share || progress.length > 0)
         engine.setShare(wanted.share, wanted.shareFromMs, progress)
     } else if (share !== this.#inForce.share && !this.#complete)
-      engine.setShare(wanted.share, wanted.shareFromMs, this.#users.change(wanted, this.#stamp))
+      engine.setShare(wanted.share, wanted.shareFromMs, this.#users.change(wanted, previous))
     this.#inForce = { profile, share }
   }
 
