@@ -41,8 +41,8 @@ export function initialProgress({ connections, requests }: ClosedLoad): UserProg
 }
 
 /**
- * The progress to assume for users of whom it is not known how far they have got by `atMs` of the run. They continue with
- * a round that they cannot have reached, so some numbers are skipped, but none is used twice.
+ * A safe guess for users whose progress is unknown: a round that they cannot have reached by `atMs` of the run. Some
+ * iteration numbers are then skipped, but none is used twice.
  */
 export function unknownProgress(load: ClosedLoad, share: Share, atMs: number): UserProgress[] {
   const round = Math.ceil(Math.max(0, atMs) * MOST_ROUNDS_PER_MS)
@@ -71,7 +71,7 @@ export function mergeProgress(entries: readonly UserProgress[]): UserProgress[] 
   return merged
 }
 
-/** The part of a progress that concerns these users. */
+/** The entries for these users, cut to their ranges. */
 export function progressOf(progress: readonly UserProgress[], users: readonly UserRange[]): UserProgress[] {
   return users.flatMap(({ first, end }) =>
     progress

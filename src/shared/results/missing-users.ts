@@ -18,7 +18,8 @@ export interface SavedMissingUsers {
  * paused, or had no contact with the cluster. A closed load has no planned number of iterations to compare with, so this
  * compares the users that the nodes execute at the end of each second with those that are planned.
  *
- * The comparison ends with the first sample that has no such number. Its node has finished, or is of an older release.
+ * The comparison ends at the first sample without `activeUsers`. A node leaves that field out when it has finished, and
+ * nodes of an older release never send it.
  */
 export class MissingUsers {
   readonly #load: ClosedLoad

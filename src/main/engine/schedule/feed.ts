@@ -98,7 +98,7 @@ export class ClosedFeed implements Feed {
   /** Shares that will apply later, ordered by their instants. */
   #pendingShares: ShareChange[] = []
 
-  /** @param lastRow iterations with a higher number are not started, because they have no row of unique data. */
+  /** @param lastRow the number of unique data rows. Iteration n uses row n, so higher numbers are not started. */
   constructor(load: ClosedLoad, share: Share, outstanding: () => number, start: StartIteration, lastRow?: number) {
     this.#load = load
     this.#outstanding = outstanding
@@ -168,7 +168,10 @@ export class ClosedFeed implements Feed {
     }
   }
 
-  /** Nodes pass on the progress of their users only if these have a fixed number of iterations. Others skip numbers. */
+  /**
+   * Without a fixed number of iterations, nodes do not tell each other how far their users have got. The users then skip
+   * ahead to iteration numbers that cannot have been used.
+   */
   #assumedProgress(share: Share, atMs: number): UserProgress[] {
     return isCounted(this.#load) ? [] : unknownProgress(this.#load, share, atMs)
   }

@@ -10,15 +10,15 @@ import type { ClosedLoad } from '../../../shared/task/load.ts'
 export class UserTurns {
   readonly #users: number
   readonly #lastRow: number
-  /** Users of the share that have iterations left. It is the turn of the first entry. */
+  /** Groups of users that have iterations left. The first group is served user by user, and then moves to the end. */
   #queue: UserProgress[] = []
-  /** The next user of that entry. */
+  /** The user in the first group who gets the next iteration. */
   #user = 0
-  /** What is known of all users. For those in the queue, it is outdated. */
+  /** The progress of all users of the load. For users in the queue, the queue has the newer values. */
   #known: UserProgress[]
   #isCounting = false
 
-  /** @param lastRow iterations with a higher number are not executed, because they have no row of unique data. */
+  /** @param lastRow the number of unique data rows. Iteration n uses row n, so higher numbers are not given out. */
   constructor(load: ClosedLoad, share: Share, lastRow: number = Infinity) {
     this.#users = load.connections
     this.#lastRow = lastRow
@@ -59,7 +59,7 @@ export class UserTurns {
     this.#beginTurn()
   }
 
-  /** The queue, with the users that have already had their turn moved to its end. */
+  /** The queue with its first group split in two: the users that were already served move to the end. */
   #current(): UserProgress[] {
     const [turn, ...others] = this.#queue
     if (turn === undefined || this.#user === turn.first) return this.#queue

@@ -315,7 +315,7 @@ export class ActiveRun {
     else this.#addProgress(part, progress)
   }
 
-  /** Notes that users which leave a node may have got further than it has reported. */
+  /** For users that leave a node without a final report. They skip ahead, so that no iteration number is used twice. */
   #loseTrack(part: Part, share: Share, nowMs: number): void {
     const { load } = this.#state
     if (!isCounted(load) || !hasBegun(this.#state)) return

@@ -162,7 +162,7 @@ export class RunResults {
   }
 }
 
-/** Whether a node was lost or left during the run, so that other nodes had to take over its virtual users. */
+/** Whether a node dropped out of the run, because it failed or was drained. Its virtual users then had to move. */
 function hasLostUsers({ parts }: ActiveRunState): boolean {
   return parts.some(({ standing, shareAssignments }) => standing === 'out' && shareAssignments.length > 0)
 }

@@ -5,16 +5,20 @@ import type { Sample, UserProgress } from '../../../shared/results/sample.ts'
 import type { Applied } from '../../backend/cluster-state.ts'
 
 /**
- * A node's part in moving virtual users that have a fixed number of iterations. The master gives users to another node
- * as soon as this one acknowledges the manifest that takes them away. So the node acknowledges it only when they have
- * stopped, and its report says how far they have got.
+ * Hands virtual users with a fixed number of iterations over to other nodes, and takes them over from other nodes.
+ *
+ * The master takes users away with a manifest. As soon as this node acknowledges that manifest, the master gives them to
+ * another node. So this node delays its acknowledgement until the users have stopped and it can report their progress.
  */
 export class UserHandover {
   /** How far the users had got in the last sample. */
   #progress: UserProgress[] = []
   /** The share that the engine has last been given. */
   #share: Share = []
-  /** Set while users are leaving: when they stop, ms of the run, and the last manifest that may be acknowledged. */
+  /**
+   * Set while users are being given up. They stop at `fromMs` of the run. Until then, the node reports `stamp`, the last
+   * manifest in which it still had them.
+   */
   #leaving: { fromMs: number; stamp: Applied } | null = null
   #hasLostEngine: boolean
 
@@ -32,7 +36,7 @@ export class UserHandover {
     return this.#leaving?.stamp ?? null
   }
 
-  /** The progress with which a new engine begins. @param elapsedMs time since the start of the run. */
+  /** Returns the progress from which a new engine continues. @param elapsedMs time since the start of the run. */
   begin(assignment: Assignment, elapsedMs: number): UserProgress[] {
     const { load, share, former = [] } = assignment
     if (this.#hasLostEngine && isCounted(load))
@@ -40,7 +44,10 @@ export class UserHandover {
     return [...this.#progress, ...this.#received(assignment)]
   }
 
-  /** The progress with which the engine changes to a new share. @param stamp identifies the manifest before this one. */
+  /**
+   * Notes a new share of a running engine, and returns the progress of its users.
+   * @param stamp the manifest that the node followed until now.
+   */
   change(assignment: Assignment, stamp: Applied): UserProgress[] {
     const isLosing = isCounted(assignment.load) && without(this.#share, assignment.share).length > 0
     if (isLosing) this.#leaving = { fromMs: assignment.shareFromMs, stamp: this.stamp ?? stamp }
@@ -56,13 +63,19 @@ export class UserHandover {
     return true
   }
 
-  /** Notes that the engine is gone. Another one cannot rely on the last sample: the users may have got further. */
+  /**
+   * Call this when the engine has ended or was killed. It may have started iterations after its last sample, so the next
+   * engine skips ahead to iteration numbers that cannot have been used.
+   */
   loseEngine(): void {
     this.#hasLostEngine = true
     this.#leaving = null
   }
 
-  /** The progress that comes with a share. A master of an older release sends none, so the new users skip numbers. */
+  /**
+   * Returns the progress that the master sent with the share. A master of an older release sends none. The users that are
+   * new on this node then skip ahead to iteration numbers that cannot have been used.
+   */
   #received({ load, share, shareFromMs, users }: Assignment): UserProgress[] {
     const gained = without(share, this.#share)
     this.#share = share

@@ -117,7 +117,7 @@ export function timeoutsOf(timeoutMs: number): Timeouts {
   }
 }
 
-/** Makes the message of a timeout name `timeoutMs` as its time. Returns other failures unchanged. */
+/** If the failure is a timeout, returns it with `timeoutMs` in its message. Returns other failures unchanged. */
 export function withTimeout(failure: Failure, timeoutMs: number): Failure {
   const keyOf = ({ message }: Failure): string | null => (typeof message === 'string' ? null : message.key)
   return Object.values(timeoutsOf(timeoutMs)).find((other) => keyOf(other) === keyOf(failure)) ?? failure
