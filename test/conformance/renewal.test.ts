@@ -81,6 +81,14 @@ describe.each(['http1', 'http2', 'undici'] as const)('%s lane when the address o
     await vi.waitFor(() => expect(driver.lane.connections).toBeLessThanOrEqual(1))
   })
 
+  it('closes a connection that becomes too old between two readings of the clock', async () => {
+    let now = performance.now()
+    vi.spyOn(performance, 'now').mockImplementation(() => (now += 1))
+    const driver = drive(AGE_MS / 2)
+    while (driver.connected.length < 60) expect((await driver.send()).result).toBe(200)
+    await vi.waitFor(() => expect(driver.lane.connections).toBeLessThanOrEqual(1))
+  })
+
   it('keeps its connections without connectionAgeMs', async () => {
     const driver = drive()
     await driver.send()

@@ -65,8 +65,7 @@ export class UndiciPool {
     this.#active -= 1
     connection.active -= 1
     connection.wasIdle = true
-    if (connection.active === 0 && (!connection.isOpen || this.#isClosed)) this.#drop(connection)
-    else this.#offer(connection)
+    this.#offer(connection)
     this.#next()
   }
 
@@ -130,9 +129,13 @@ export class UndiciPool {
     return null
   }
 
-  /** Makes a connection available, unless it already is or accepts no more exchanges. */
+  /**
+   * Makes a connection available if it accepts another exchange. A connection that cannot be used again is closed once it
+   * is idle. Both are decided here, because the connection can become too old between two checks.
+   */
   #offer(connection: UndiciConnection): void {
-    if (!connection.isOpen || connection.isOffered || connection.active >= this.#capacity) return
+    if (!connection.isOpen || this.#isClosed) return connection.active === 0 ? this.#drop(connection) : undefined
+    if (connection.isOffered || connection.active >= this.#capacity) return
     connection.isOffered = true
     this.#free.push(connection)
   }
