@@ -38,7 +38,7 @@ const LONGEST_TIMER_MS = 60_000
  *
  * Measured: 1-ms timers are late by 0.5 ms on average; the ticker by 30–70 µs, but each of its wake-ups costs about
  * 30 µs of both threads. Therefore the time between wake-ups has a minimum that grows with the arrival rate, and timers
- * replace the ticker at high rates and when the thread is short of CPU.
+ * replace the ticker when the thread is short of CPU. ADR 16 has the costs of the alternatives.
  */
 export class Pacer {
   readonly #work: (now: number) => number
@@ -64,7 +64,7 @@ export class Pacer {
 
   /** Adapts the pacing to the arrivals per second of this thread and to its CPU use in % of a core. */
   tune(rate: number, cpuPercent: number): void {
-    this.#wakeUp = wakeUpFor(rate, cpuPercent, this.#wakeUp)
+    this.#wakeUp = wakeUpFor(cpuPercent, this.#wakeUp)
     this.#quantumMs = quantumFor(rate)
   }
 
@@ -100,15 +100,13 @@ export class Pacer {
   }
 }
 
-/** Above this number of arrivals per second, each 1-ms timer starts several arrivals, and the ticker gains little. */
-const TICKER_MAX_RATE = 10_000
-
 /** Minimum time between two ticks, ms. At up to 2,000 arrivals per second, nearly every arrival gets its own tick. */
 export function quantumFor(rate: number): number {
-  return rate <= 2000 ? 0.05 : 0.3
+  if (rate <= 2000) return 0.05
+  return rate <= 10_000 ? 0.3 : 0.5
 }
 
 /** Returns to the ticker only well below the CPU use at which it was given up, so that it does not alternate. */
-export function wakeUpFor(rate: number, cpuPercent: number, current: WakeUp): WakeUp {
-  return rate > TICKER_MAX_RATE || cpuPercent > (current === 'timer' ? 60 : 80) ? 'timer' : 'ticker'
+export function wakeUpFor(cpuPercent: number, current: WakeUp): WakeUp {
+  return cpuPercent > (current === 'timer' ? 60 : 80) ? 'timer' : 'ticker'
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { Pacer, quantumFor, wakeUpFor } from '../../../../src/main/engine/schedule/pacer.ts'
+import { Pacer, wakeUpFor } from '../../../../src/main/engine/schedule/pacer.ts'
 import type { Ticker } from '../../../../src/main/engine/schedule/pacer.ts'
 import { FakeTimers } from '../../../support/fake-timers.ts'
 
@@ -53,14 +53,17 @@ describe('Pacer', () => {
     expect(Math.max(...lateness)).toBeLessThan(1e-6)
   })
 
-  it('limits the number of wake-ups at high rates, and is late by at most one interval', () => {
-    const { timers, pacer, wakes, lateness } = paced(0.2, true)
-    pacer.tune(5000, 10)
+  it.each([
+    [5000, 0.3],
+    [20_000, 0.5],
+  ])('limits the wake-ups at %i/s, and is late by at most %f ms', (rate, mostMs) => {
+    const { timers, pacer, wakes, lateness } = paced(1000 / rate, true)
+    pacer.tune(rate, 10)
     pacer.start()
     timers.advanceTo(1000)
-    expect(lateness.length).toBeGreaterThan(4990)
-    expect(wakes.length).toBeLessThanOrEqual(3400)
-    expect(Math.max(...lateness)).toBeLessThanOrEqual(quantumFor(5000) + 1e-6)
+    expect(lateness.length).toBeGreaterThan(rate * 0.998)
+    expect(wakes.length).toBeLessThanOrEqual(1000 / mostMs + 2)
+    expect(Math.max(...lateness)).toBeLessThanOrEqual(mostMs + 1e-6)
   })
 
   it('uses timers when there is no ticker', () => {
@@ -108,15 +111,14 @@ describe('Pacer', () => {
 })
 
 describe('wakeUpFor', () => {
-  it('uses timers at high rates, and when the thread is short of CPU', () => {
-    expect(wakeUpFor(5000, 50, 'ticker')).toBe('ticker')
-    expect(wakeUpFor(20_000, 50, 'ticker')).toBe('timer')
-    expect(wakeUpFor(1000, 85, 'ticker')).toBe('timer')
+  it('uses timers when the thread is short of CPU', () => {
+    expect(wakeUpFor(50, 'ticker')).toBe('ticker')
+    expect(wakeUpFor(85, 'ticker')).toBe('timer')
   })
 
   it('does not switch back and forth at a medium CPU usage', () => {
-    expect(wakeUpFor(1000, 70, 'timer')).toBe('timer')
-    expect(wakeUpFor(1000, 70, 'ticker')).toBe('ticker')
-    expect(wakeUpFor(1000, 50, 'timer')).toBe('ticker')
+    expect(wakeUpFor(70, 'timer')).toBe('timer')
+    expect(wakeUpFor(70, 'ticker')).toBe('ticker')
+    expect(wakeUpFor(50, 'timer')).toBe('ticker')
   })
 })
