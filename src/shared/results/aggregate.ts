@@ -143,8 +143,9 @@ export class RunAggregate implements MeasuredRun {
     if (failure !== undefined && this.scriptFailure?.endsRun !== true) this.scriptFailure = failure
     this.#delay.add(sample)
     this.#limits.addSample(sample)
-    this.#comparison.add(sample, second < this.#next)
-    addSample(this.#node(nodeId), sample)
+    const node = this.#node(nodeId)
+    this.#comparison.add(sample, second < this.#next, node.lostAtMs !== null)
+    addSample(node, sample)
     if (second * 1000 >= sendingEndMs(this.#load, this.#stopAtMs)) this.#late += tally.completed
     this.#errors.add(tally.errors, Math.max(second * 1000, this.#load.warmupMs))
     this.#errors.keep(

@@ -75,12 +75,16 @@ export class LoadComparison {
     return this.#missingUsers?.fraction ?? 0
   }
 
-  /** @param isLate whether the second of the sample is already closed. */
-  add(sample: Sample, isLate: boolean): void {
+  /**
+   * @param isLate whether the second of the sample is already closed.
+   * @param isGivenUp whether its node has been given up.
+   */
+  add(sample: Sample, isLate: boolean, isGivenUp: boolean): void {
     const { second, tally, warmup } = sample
     const planned = tally.planned + (warmup?.planned ?? 0)
     this.#reported += planned
-    this.#missingUsers?.add(sample)
+    // A node that was given up and then told to stop has not finished: its users are still missing.
+    if (!isGivenUp || sample.activeUsers !== undefined) this.#missingUsers?.add(sample)
     const { load } = this.#plan
     if (!isLate || load.model === 'closed') return
     // Random arrivals have no exact number for each second, so they cannot exceed it.

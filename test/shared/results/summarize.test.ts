@@ -410,6 +410,18 @@ describe('virtual users whose machine sent nothing for a while', () => {
     })
   })
 
+  it('still count if a node that was given up wakes up and sends its last sample', () => {
+    const load = { connections: 10, duration: '40s' }
+    const run = new RunAggregate(spec(load), compileLoad(load))
+    for (let second = 0; second < 20; second++) {
+      run.add('a', sample(second, {}, { activeUsers: 5 }))
+      run.closeSecond(second)
+    }
+    run.loseNode('b', 12_000)
+    run.add('b', sample(0, {}, { last: true }))
+    expect(run.missingUsers).toBe(0.5)
+  })
+
   it('name the node that was lost', () => {
     const events = [{ atMs: 9000, kind: 'node-lost', detail: { node: 'far', share: 1 } }]
     expect(summaryWithout(10, events).reason).toContain('25% of their time, because far stopped responding.')
