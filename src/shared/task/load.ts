@@ -26,6 +26,17 @@ export interface LoadProfile {
    * `cumulative` is only approximate.
    */
   foldedMs?: number
+  /**
+   * Only for random arrivals, which depend on the planned total: the total before each change of rate, oldest first.
+   * With them, a node that joins later draws the same arrivals as the others.
+   */
+  earlierTotals?: EarlierTotal[]
+}
+
+export interface EarlierTotal {
+  total: number
+  /** The number of arrivals that were planned up to the change. */
+  until: number
 }
 
 /** A LoadSpec compiled for execution. */

@@ -1,4 +1,4 @@
-import { cumulative, type LoadProfile } from './load.ts'
+import { cumulative, plannedTotal, type LoadProfile } from './load.ts'
 
 type Piece = LoadProfile['pieces'][number]
 
@@ -34,6 +34,17 @@ export function withPastSummedUp(profile: LoadProfile, fromMs: number, toMs: num
     if (folded !== null) return folded
   }
   return profile
+}
+
+/**
+ * Adds the total of the profile before a change of rate to the changed profile. Once the past has been merged, no totals
+ * are kept, because their list would grow with each change.
+ */
+export function withEarlierTotal(changed: LoadProfile, before: LoadProfile, atMs: number): LoadProfile {
+  const { earlierTotals: _copied, ...profile } = changed
+  if (before.foldedMs !== undefined) return profile
+  const earlier = { total: plannedTotal(before), until: cumulative(before, atMs) }
+  return { ...profile, earlierTotals: [...(before.earlierTotals ?? []), earlier] }
 }
 
 function bordersOf({ startRate, pieces }: LoadProfile): Border[] {

@@ -32,7 +32,8 @@ export class Schedule {
   /** When the next arrival of this thread is due; Infinity if there is none. */
   next = Infinity
   #course: Course
-  readonly #stream: ArrivalStream
+  readonly #newStream: (total: number) => ArrivalStream
+  #stream: ArrivalStream
   #assignments: ShareAssignment[]
   #assignment: ShareAssignment
   #assignmentEndsAtX = Infinity
@@ -49,8 +50,9 @@ export class Schedule {
 
   constructor({ profile, share, arrivals, seed }: ScheduleOptions) {
     this.#course = new Course(profile)
-    const { total } = this.#course
-    this.#stream = arrivals === 'poisson' ? new PoissonArrivals(total, seed) : new UniformArrivals(total)
+    this.#newStream = (total) =>
+      arrivals === 'poisson' ? new PoissonArrivals(total, seed) : new UniformArrivals(total)
+    this.#stream = this.#streamFromStart()
     this.#assignment = { fromMs: -Infinity, fromX: -Infinity, share }
     this.#assignments = [this.#assignment]
     this.#advance()
@@ -83,12 +85,12 @@ export class Schedule {
 
   /** Changes the profile: numbers continue, instants follow the new profile. */
   setProfile(profile: LoadProfile): void {
-    const common = commonArrivals(this.profile, profile)
+    const before = this.profile
     // If the profile holds its past only as a sum, positions in that past stay as they were.
     const { foldedMs = 0 } = profile
     if (this.#skippedMs < foldedMs) this.#skippedX ??= positionAt(this.profile, this.#skippedMs)
     this.#course = new Course(profile)
-    this.#stream.replan(common, this.#course.total)
+    this.#replan(before)
     this.#assignments = this.#assignments.map((assignment) =>
       assignment.fromMs < foldedMs ? assignment : { ...assignment, fromX: positionAt(profile, assignment.fromMs) },
     )
@@ -121,6 +123,29 @@ export class Schedule {
     this.#late = this.#late.filter(({ instant }) => instant >= ms)
     if (this.#upcoming < ms) this.#walkAgain()
     else this.#show()
+  }
+
+  /** The arrivals of the profile, as a thread has them that has followed all its changes. */
+  #streamFromStart(): ArrivalStream {
+    const stream = this.#newStream(this.profile.earlierTotals?.[0]?.total ?? this.#course.total)
+    this.#repeatChanges(stream, 0)
+    stream.seek(0)
+    return stream
+  }
+
+  /** Follows the changes that lead from a profile to the current one. There can be several, or one can be taken back. */
+  #replan(before: LoadProfile): void {
+    const [known, all] = [before.earlierTotals ?? [], this.profile.earlierTotals ?? []]
+    const isContinued = known.every(({ total, until }, i) => all[i]?.total === total && all[i].until === until)
+    if (isContinued && all.length > known.length) this.#repeatChanges(this.#stream, known.length)
+    else if (!isContinued && this.profile.foldedMs === undefined) this.#stream = this.#streamFromStart()
+    else this.#stream.replan(commonArrivals(before, this.profile), this.#course.total)
+  }
+
+  #repeatChanges(stream: ArrivalStream, first: number): void {
+    const { earlierTotals = [] } = this.profile
+    for (let i = first; i < earlierTotals.length; i++)
+      stream.replan(earlierTotals[i]!.until, earlierTotals[i + 1]?.total ?? this.#course.total)
   }
 
   /** Collects arrivals that were passed before the new share assigned them to this thread. */

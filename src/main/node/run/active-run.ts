@@ -15,7 +15,7 @@ import { endedRun } from '../../../shared/results/run-view.ts'
 import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { TIMINGS } from '../../../shared/cluster/timings.ts'
 import { rateAt } from '../../../shared/task/load.ts'
-import { withPastSummedUp } from '../../../shared/task/past-course.ts'
+import { withEarlierTotal, withPastSummedUp } from '../../../shared/task/past-course.ts'
 import { changedProfile, withProfile } from '../../../shared/task/task-load.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
 import { longestIterationMs } from '../../../shared/task/steps.ts'
@@ -186,7 +186,9 @@ export class ActiveRun {
       const atMs = elapsedOf(state, now) + leadMs
       const before = withPastSummedUp(load.profile, load.warmupMs, settledMs)
       const { spec } = state.run
-      state.load = withProfile(spec, load, changedProfile(spec, before, atMs, rate))
+      const changed = changedProfile(spec, before, atMs, rate)
+      const profile = load.arrivals === 'poisson' ? withEarlierTotal(changed, before, atMs) : changed
+      state.load = withProfile(spec, load, profile)
       state.changes = [...state.changes, { atMs, before, writtenIn: null }].slice(-KEPT_CHANGES)
       state.order = { kind: 'rate', toRate: rate, revision: null }
       this.#stage(atMs, 'rate-changed', { from: rateAt(before, atMs), to: rate })

@@ -4,7 +4,7 @@ import { Schedule } from '../../../../src/main/engine/schedule/schedule.ts'
 import type { Share } from '../../../../src/shared/cluster/cluster.ts'
 import { instantOf, plannedTotal, profileDuration, withRate } from '../../../../src/shared/task/load.ts'
 import type { LoadProfile } from '../../../../src/shared/task/load.ts'
-import { withPastSummedUp } from '../../../../src/shared/task/past-course.ts'
+import { withEarlierTotal, withPastSummedUp } from '../../../../src/shared/task/past-course.ts'
 import { intervals, subdivide } from '../../../../src/shared/cluster/split.ts'
 import { constant, profiles, rate } from '../../../support/profiles.ts'
 
@@ -211,6 +211,36 @@ describe('Schedule.limit', () => {
     expect(schedule.endMs).toBe(1500)
     schedule.limit(2500)
     expect(schedule.next).toBe(Infinity)
+  })
+})
+
+describe('random arrivals after changes of rate', () => {
+  const changed = (profile: LoadProfile, atMs: number, to: number): LoadProfile =>
+    withEarlierTotal(withRate(profile, atMs, to), profile, atMs)
+  const first = constant(300, 9000)
+  const second = changed(first, 2000, 500)
+  const third = changed(second, 4000, 100)
+  const after = (...profiles: LoadProfile[]): number[] => {
+    const schedule = create(profiles[0]!, WHOLE, 'poisson')
+    for (const profile of profiles.slice(1)) schedule.setProfile(profile)
+    return takeUntil(schedule, Infinity)
+  }
+
+  it.each([
+    ['joins later', [third]],
+    ['misses a change', [first, third]],
+    ['has received a change that was taken back', [first, second, changed(second, 3000, 900), third]],
+  ])('are the same on a node that %s', (_, profiles) => {
+    expect(after(...profiles)).toEqual(after(first, second, third))
+    expect(after(...profiles)).toHaveLength(plannedTotal(third))
+  })
+
+  it('are the same as with a profile of an older master, which has no earlier totals', () => {
+    expect(after(first, second)).toEqual(after(first, withRate(first, 2000, 500)))
+  })
+
+  it('keep no earlier totals once the past is merged', () => {
+    expect(changed({ ...third, foldedMs: 1000 }, 5000, 200)).not.toHaveProperty('earlierTotals')
   })
 })
 
