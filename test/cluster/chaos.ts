@@ -2,11 +2,12 @@ import { parseArgs } from 'node:util'
 import type { Outcome } from './schedule.ts'
 import { playSchedules } from './schedules.ts'
 import { VARIANTS, type VariantName } from './simpler-designs.ts'
+import { LOADS, type LoadKind } from './simulated-loads.ts'
 
 /**
  * Runs many thousand schedules of faults (`npm run test:chaos`). Prints the seeds that fail, and exits with 1 if there
  * are any. With `--variant`, the cluster has the simpler design of that name (`simpler-designs.ts`), which must fail.
- * With `--scenarios 3`, the task has that many scenarios.
+ * With `--scenarios 3`, the task has that many scenarios. `--load` chooses the kind of load (`simulated-loads.ts`).
  */
 
 const { values } = parseArgs({
@@ -17,6 +18,7 @@ const { values } = parseArgs({
     threads: { type: 'string' },
     variant: { type: 'string' },
     scenarios: { type: 'string' },
+    load: { type: 'string', default: 'rate' },
   },
 })
 const from = wholeOf('seed', values.seed ?? String(1 + Math.floor(Math.random() * 1e9)))
@@ -37,7 +39,7 @@ const failOvers: number[] = []
 const converged: number[] = []
 
 console.log(`${count} schedules from seed ${from}`)
-await playSchedules({ from, count, until, ...threads, ...variant, ...scenarios, onOutcome })
+await playSchedules({ from, count, until, ...threads, ...variant, ...scenarios, load: loadOf(values.load), onOutcome })
 report()
 process.exitCode = failed.length > 0 ? 1 : 0
 
@@ -90,6 +92,12 @@ function wholeOf(name: string, text: string): number {
   if (Number.isSafeInteger(number) && number > 0) return number
   console.error(`--${name} must be a whole number above 0, not "${text}".`)
   process.exit(2)
+}
+
+function loadOf(name: string): LoadKind {
+  const kind = LOADS.find((known) => known === name)
+  if (kind === undefined) throw new Error(`There is no load "${name}". Known: ${LOADS.join(', ')}.`)
+  return kind
 }
 
 function variantOf(name: string): VariantName {

@@ -1,6 +1,8 @@
 import type { Fault, FaultInjector } from './faults.ts'
 import type { Fleet } from './fleet.ts'
+import { hasUsers } from './simulated-loads.ts'
 import type { SimulatedUser } from './simulated-user.ts'
+import type { Sent } from './traffic.ts'
 
 /**
  * A disconnected worker can still send a share that was reassigned, or at a rate that was lowered, for this time, ms.
@@ -13,6 +15,8 @@ const GIVEN_UP_AFTER_MS = 1500
 /** A stop waits this long for the next master if the current one is about to be replaced, ms. */
 const NEXT_MASTER_WITHIN_MS = 10_000
 const SETTLED_MS = 2500
+/** The share of a lost node is sent by others at least this long after its own last arrival, ms. */
+const AHEAD_MS = 2000
 /** Nodes can be out of step by this, because they know the time of Redis only so exactly (`member-driver.ts`), ms. */
 const OUT_OF_STEP_MS = 100
 const NOTHING_SENT = `no arrivals in ${SETTLED_MS} ms`
@@ -41,7 +45,8 @@ const HARMLESS: ReadonlySet<Fault> = new Set<Fault>(['redis-clock', 'rate', 'joi
 export function arrivalsMissing(fleet: Fleet, user: SimulatedUser): string {
   for (const node of fleet.alive) node.engine.catchUp()
   const runs = user.executed(user.runs.at(-1)!)
-  const missing = runs.map((runId) => missingOf(fleet, runId, user.rate / runs.length))
+  const check = hasUsers(user.load) ? missingUsersOf : user.load === 'poisson' ? missingRandomOf : missingOf
+  const missing = runs.map((runId) => check(fleet, runId, user.rate / runs.length))
   // If all nodes are ahead, all pause.
   return missing.find((what) => what !== '' && !(what === NOTHING_SENT && wasLowered(user))) ?? ''
 }
@@ -68,6 +73,20 @@ function missingOf({ time, traffic }: Fleet, runId: string, rate: number): strin
   return missing.length > 1 ? `${missing.length} of the last ${due.length} arrivals were not sent` : ''
 }
 
+/** Random arrivals have no fixed intervals, so only gaps between their numbers show that some are missing. */
+function missingRandomOf({ time, traffic }: Fleet, runId: string): string {
+  const recent = traffic.lastOf(runId, time.now - 500 - SETTLED_MS, time.now - 500)
+  if (recent.length === 0) return NOTHING_SENT
+  const missing = range(recent[0]!.arrival, recent.at(-1)!.arrival).filter((n) => !traffic.of(runId).has(n))
+  return missing.length > 0 ? `${missing.length} of the last arrivals were not sent` : ''
+}
+
+function missingUsersOf({ time, traffic }: Fleet, runId: string, rate: number): string {
+  const sent = traffic.lastOf(runId, time.now - 500 - SETTLED_MS, time.now - 500).length
+  const planned = (rate * SETTLED_MS) / 1000
+  return sent === planned ? '' : `${sent} instead of ${planned} iterations in ${SETTLED_MS} ms`
+}
+
 /** The whole numbers between two others. */
 function range(from: number, to: number): number[] {
   const first = Math.max(1, Math.ceil(from))
@@ -91,14 +110,16 @@ export function checkLoad(fleet: Fleet, user: SimulatedUser, injector: FaultInje
     invariants.misses(
       `${late} arrivals were sent more than ${STOPPED_WITHIN_MS} ms after the stop at ${Math.round(stoppedAt)}`,
     )
-  if (isUninterrupted(injector)) checkUninterrupted(fleet, user, stoppedAt)
+  if (isUninterrupted(injector) && !hasUsers(user.load)) checkUninterrupted(fleet, user, stoppedAt)
   if (redis.lost || redis.rolledBack) return // Loads may overlap for a while if another fault happens as well
-  checkTwice(fleet, injector)
-  if (injector.unreachable.size > 0) return
+  checkTwice(fleet, user, injector)
+  // The number of random arrivals in a second has no upper limit.
+  if (injector.unreachable.size > 0 || user.load === 'poisson') return
   const injected = (kind: Fault): boolean => injector.injected.some(({ fault }) => fault === kind)
   // A machine that has just woken up still sends its old share. That share may have been reassigned if the node was
   // drained, or if its lease expired on a changed clock.
-  const sendsBeside = injected('sleep') && (injected('wall-clock') || injected('drain'))
+  // Virtual users of its old and its new engine can both start an iteration in that time.
+  const sendsBeside = injected('sleep') && (injected('wall-clock') || injected('drain') || hasUsers(user.load))
   const tolerated = TOLERATED * user.executed(user.runs.at(-1)!).length // their arrivals are due at the same instants
   for (const [second, sent] of traffic.perSecond) {
     const wanted = highestRate(user, second * 1000 - MAY_LAST_MS, (second + 1) * 1000)
@@ -108,12 +129,14 @@ export function checkLoad(fleet: Fleet, user: SimulatedUser, injector: FaultInje
   }
 }
 
-/**
- * Leaves out nodes that could not reconnect to Redis: they can overlap with their replacement for less than the lease.
- */
-function checkTwice({ traffic, invariants }: Fleet, { unreachable }: FaultInjector): void {
+/** Leaves out the cases of "What is not guaranteed" in docs/cluster.md. */
+function checkTwice({ traffic, invariants }: Fleet, user: SimulatedUser, { unreachable }: FaultInjector): void {
+  // A node that has missed a lower rate has sent random arrivals in advance, and the others can only estimate which.
+  const wasAhead = (first: Sent, second: Sent): boolean =>
+    user.load === 'poisson' && wasLowered(user) && second.at - first.at > AHEAD_MS
+  // Nodes that could not reconnect to Redis can overlap with their replacement for less than the lease.
   const twice = traffic.twice.filter(
-    ({ first, second }) => !unreachable.has(first.boot) && !unreachable.has(second.boot),
+    ({ first, second }) => !unreachable.has(first.boot) && !unreachable.has(second.boot) && !wasAhead(first, second),
   )
   if (twice.length === 0) return
   const { runId, arrival, first, second } = twice[0]!

@@ -1,6 +1,7 @@
 import { parentPort } from 'node:worker_threads'
 import { optionsOf, type VariantName } from './simpler-designs.ts'
 import { play, type Outcome, type PlayOptions } from './schedule.ts'
+import type { LoadKind } from './simulated-loads.ts'
 
 /** Schedules with the seeds `from` to `to - 1`. */
 export interface Batch {
@@ -9,6 +10,7 @@ export interface Batch {
   variant: VariantName | null
   /** Number of scenarios of the task; 0: an ordinary task. */
   scenarios: number
+  load: LoadKind
   /** Stops after this number of failures. */
   stopAfter: number
 }
@@ -16,10 +18,10 @@ export interface Batch {
 /** Runs its batch, posts each outcome and ends. */
 parentPort?.on('message', (batch: Batch) => void playAll(batch))
 
-async function playAll({ from, to, variant, scenarios, stopAfter }: Batch): Promise<void> {
+async function playAll({ from, to, variant, scenarios, load, stopAfter }: Batch): Promise<void> {
   let failed = 0
   for (let seed = from; seed < to && failed < stopAfter; seed++) {
-    const outcome = await playOne(seed, { scenarios, ...(variant === null ? {} : optionsOf(variant)) })
+    const outcome = await playOne(seed, { scenarios, load, ...(variant === null ? {} : optionsOf(variant)) })
     if (outcome.broken.length + outcome.missed.length > 0) failed++
     parentPort?.postMessage(outcome)
   }

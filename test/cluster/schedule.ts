@@ -3,6 +3,8 @@ import { randomOf, VirtualTime } from '../main/node/virtual-time.ts'
 import { FAULTS, FaultInjector, type Fault, type InjectedFault } from './faults.ts'
 import { Fleet, type Defects } from './fleet.ts'
 import { arrivalsMissing, checkEnd, checkLoad, wasLowered } from './final-checks.ts'
+import { checkUsers } from './user-checks.ts'
+import { COUNTED_SECONDS, type LoadKind } from './simulated-loads.ts'
 import { SimulatedUser } from './simulated-user.ts'
 
 /** Outcome of one schedule of faults. */
@@ -34,6 +36,8 @@ export interface PlayOptions {
   log?: (line: string) => void
   /** Number of scenarios of the task; default 0: an ordinary task. */
   scenarios?: number
+  /** Default: `rate`. */
+  load?: LoadKind
   /** Receives the cluster before the schedule starts. */
   onFleet?: (fleet: Fleet) => void
 }
@@ -68,7 +72,14 @@ const PLAN_MS = 100_000
 
 export async function play(
   seed: number,
-  { defects, faults = FAULTS, scenarios = 0, log = () => undefined, onFleet = () => undefined }: PlayOptions = {},
+  {
+    defects,
+    faults = FAULTS,
+    scenarios = 0,
+    load = 'rate',
+    log = () => undefined,
+    onFleet = () => undefined,
+  }: PlayOptions = {},
 ): Promise<Outcome> {
   const time = new VirtualTime()
   const random = randomOf(seed)
@@ -76,7 +87,7 @@ export async function play(
   onFleet(fleet)
   time.install()
   try {
-    const user = new SimulatedUser(fleet, 10 + Math.floor(random() * 30), PLAN_MS, random() < 0.3, scenarios)
+    const user = new SimulatedUser(fleet, 10 + Math.floor(random() * 30), PLAN_MS, random() < 0.3, scenarios, load)
     const injector = new FaultInjector(fleet, user, HEALED_MS)
     const outcomeOf = (convergedInMs: number | null): Outcome => ({
       seed,
@@ -115,13 +126,16 @@ export async function play(
     if (mayForget && (await isForgotten(fleet))) return outcomeOf(null)
     if (convergedInMs === null && !injector.progressUnknown)
       fleet.invariants.misses(`not converged: ${await unsettled(fleet, user)}`)
-    const stoppedAt = time.now
+    if (load === 'iterations' && (await fleet.until(() => hasEnded(user), 2 * COUNTED_SECONDS * 1000, 500)) === null)
+      fleet.invariants.misses('the virtual users have not finished their iterations')
+    const [stoppedAt, wasStopped] = [time.now, user.rate === 0]
     user.stop()
     const ended = await fleet.until(() => hasEnded(user), ENDED_WITHIN_MS, 500)
     if (ended === null) fleet.invariants.misses(`the run has not ended: ${JSON.stringify(await statusOf(user))}`)
     else await fleet.pass(2000)
     checkLoad(fleet, user, injector, stoppedAt)
     await checkEnd(fleet, user)
+    await checkUsers(fleet, user, injector, wasStopped)
     return outcomeOf(convergedInMs)
   } finally {
     for (const notice of fleet.notices) log(notice)
@@ -179,7 +193,10 @@ async function unsettled(fleet: Fleet, user: SimulatedUser): Promise<string> {
     return `master is ${holder.nodeId}, but believe to be it: ${fleet.actingMasters.join(', ')}`
   const task = await statusOf(user)
   if (task !== null && ['finished', 'failed', 'aborted'].includes(task.status))
-    return user.rate === 0 ? '' : `the task is ${task.status}: ${task.reason ?? ''}`
+    // A fixed number of iterations ends early if the last node with virtual users is lost. `checkUsers` checks its result.
+    return user.rate === 0 || (user.load === 'iterations' && task.status === 'finished')
+      ? ''
+      : `the task is ${task.status}: ${task.reason ?? ''}`
   if (task?.status !== 'running') return `the task is ${task?.status ?? 'gone'}`
   return arrivalsMissing(fleet, user)
 }

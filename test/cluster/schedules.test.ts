@@ -6,6 +6,7 @@ import { playSchedules } from './schedules.ts'
 /** `npm run test:chaos` runs 100,000, and with `--scenarios 2` as many for a task with scenarios. */
 const SCHEDULES = 60
 const SCENARIO_SCHEDULES = 20
+const LOAD_SCHEDULES = 8
 
 describe('simulated cluster', () => {
   test(`keeps its guarantees in ${SCHEDULES} schedules of faults`, async () => {
@@ -28,6 +29,20 @@ describe('simulated cluster', () => {
     expect(failed.map(({ seed, broken, missed }) => ({ seed, broken, missed }))).toEqual([])
     expect(outcomes).toHaveLength(SCENARIO_SCHEDULES)
   }, 300_000)
+
+  test.each([
+    // A node draws its random arrivals again after a change of rate and a sleep.
+    ['poisson', 5567],
+    // A node wakes up after it was given up, and sends its last sample.
+    ['users', 4294],
+    ['iterations', 1],
+  ] as const)(`keeps them with the load %s, in ${LOAD_SCHEDULES} schedules`, async (load, from) => {
+    for (let seed = from; seed < from + LOAD_SCHEDULES; seed++) {
+      const { broken, missed, sent } = await play(seed, { load })
+      expect([...broken, ...missed], `seed ${seed}`).toEqual([])
+      expect(sent).toBeGreaterThan(0)
+    }
+  })
 
   test('has the same outcome with the same seed', async () => {
     expect(await play(7)).toEqual(await play(7))

@@ -2,6 +2,7 @@ import { availableParallelism } from 'node:os'
 import { Worker } from 'node:worker_threads'
 import type { VariantName } from './simpler-designs.ts'
 import type { Outcome } from './schedule.ts'
+import type { LoadKind } from './simulated-loads.ts'
 import type { Batch } from './schedule-worker.ts'
 
 /** A new thread needs some seconds until it is fast. Each ends after this number, so that all end at the same time. */
@@ -13,6 +14,8 @@ export interface Series {
   variant?: VariantName
   /** Number of scenarios of the task; default 0: an ordinary task. */
   scenarios?: number
+  /** Default: `rate`. */
+  load?: LoadKind
   /** Stops after this number of failures. Default: runs all schedules. */
   stopAfter?: number
   /** Starts no more schedules after this time of `performance.now()`. */
@@ -27,6 +30,7 @@ export async function playSchedules({
   count,
   variant,
   scenarios = 0,
+  load = 'rate',
   stopAfter = Infinity,
   until = Infinity,
   threads = availableParallelism(),
@@ -43,6 +47,7 @@ export async function playSchedules({
         to: Math.min(next + size, from + count),
         variant: variant ?? null,
         scenarios,
+        load,
         stopAfter: stopAfter - failed,
       }
       next = batch.to

@@ -1,11 +1,13 @@
 import type { Engine, EnginePlan, EngineRun } from '../../src/main/engine/plan.ts'
 import { SampleStream } from '../../src/main/engine/threads/thread-merger.ts'
+import { ClosedFeed, OpenFeed } from '../../src/main/engine/schedule/feed.ts'
 import { Schedule } from '../../src/main/engine/schedule/schedule.ts'
 import type { Share } from '../../src/shared/cluster/cluster.ts'
 import type { LoadProfile } from '../../src/shared/task/load.ts'
-import type { Sample } from '../../src/shared/results/sample.ts'
+import type { Sample, UserProgress } from '../../src/shared/results/sample.ts'
 import { sampleOf, tallyOf } from '../contract/fixtures.ts'
 import { BORN, type VirtualProcess, type VirtualTime } from '../main/node/virtual-time.ts'
+import { ITERATION_MS } from './simulated-loads.ts'
 
 /** Like the real engine: a run whose start time has passed starts this much later. */
 const HANDOVER_MS = 5
@@ -30,6 +32,7 @@ export interface EngineWorld {
 /**
  * An engine with free requests and immediate responses. The schedule of the real engine decides what is sent, with the
  * same rules for start, share, stop and lease. Arrivals are computed at each change, as if they had been sent on time.
+ * All virtual users start their iterations together, at regular intervals.
  */
 export class SimulatedEngine implements Engine {
   readonly runs: SimulatedRun[] = []
@@ -62,7 +65,7 @@ export class SimulatedRun implements EngineRun {
   /** Number of started requests in each reported sample, by second. */
   readonly reported = new Map<number, number>()
   readonly #world: EngineWorld
-  readonly #schedule: Schedule
+  readonly #feed: OpenFeed | ClosedFeed
   readonly #stream = new SampleStream()
   /** Start of the run on the steady clock of the process. Infinity before `begin`. */
   #originAt = Infinity
@@ -71,17 +74,22 @@ export class SimulatedRun implements EngineRun {
   #leaseUntilWall = Infinity
   /** Everything up to this virtual time has been sent. Older arrivals that are assigned later are sent at once. */
   #passedAt = 0
+  /** When the virtual users start their next iterations, ms of the run. */
+  #roundMs = 0
   #second = 0
   #started = 0
   #killed = false
   #timer: NodeJS.Timeout | undefined
 
   constructor({ runId, load, share, seed }: EnginePlan, world: EngineWorld) {
-    if (load.model === 'closed') throw new Error('the simulation plays open loads only')
     this.runId = runId
     this.share = share
     this.#world = world
-    this.#schedule = new Schedule({ profile: load.profile, arrivals: 'uniform', share, seed })
+    const start = (dueMs: number, n: number): void => this.#send(n, this.#timeOf(dueMs), false)
+    this.#feed =
+      load.model === 'closed'
+        ? new ClosedFeed(load, share, () => 0, start)
+        : new OpenFeed(new Schedule({ profile: load.profile, arrivals: load.arrivals, share, seed }), start)
   }
 
   /** True while the run is prepared but has no start time. */
@@ -94,7 +102,8 @@ export class SimulatedRun implements EngineRun {
     this.#originAt = fromMs === undefined ? Math.max(startAt, steady(this.#world) + HANDOVER_MS) : startAt
     this.#second = Math.floor((fromMs ?? 0) / 1000)
     this.#passedAt = this.#world.time.now
-    if (fromMs !== undefined && fromMs > 0) this.#schedule.skip(fromMs)
+    this.#roundMs = Math.max(0, Math.ceil(this.#nowMs / ITERATION_MS) * ITERATION_MS)
+    if (fromMs !== undefined && fromMs > 0) this.#feed.skip(fromMs)
     this.#wait()
   }
 
@@ -106,20 +115,20 @@ export class SimulatedRun implements EngineRun {
 
   setProfile(profile: LoadProfile): void {
     this.catchUp()
-    this.#schedule.setProfile(profile)
+    if (this.#feed instanceof OpenFeed) this.#feed.schedule.setProfile(profile)
     this.#wait()
   }
 
-  setShare(share: Share, fromMs: number): void {
+  setShare(share: Share, fromMs: number, progress?: UserProgress[]): void {
     this.catchUp()
     this.share = share
-    this.#schedule.setShare(share, fromMs)
+    this.#feed.setShare(share, fromMs, progress)
     this.#wait()
   }
 
   stop(atMs: number, _graceMs: number): void {
     this.catchUp()
-    this.#schedule.limit(atMs > 0 ? atMs : this.#nowMs)
+    this.#feed.limit(atMs > 0 ? atMs : this.#nowMs)
     if (this.#originAt === Infinity && atMs <= 0) this.#end()
     else this.#work()
   }
@@ -148,22 +157,18 @@ export class SimulatedRun implements EngineRun {
     const nowMs = this.#nowMs
     while (nowMs >= (this.#second + 1) * 1000) {
       this.#sendDueBefore((this.#second + 1) * 1000)
-      if (this.#isOver(nowMs)) return this.#end()
+      if (this.#feed.ended(nowMs)) return this.#end()
       this.#closeSecond(false)
     }
     this.#sendDueBefore(nowMs)
-    if (this.#isOver(nowMs)) return this.#end()
+    if (this.#feed.ended(nowMs)) return this.#end()
     this.#wait()
-  }
-
-  #isOver(nowMs: number): boolean {
-    return this.#schedule.next === Infinity && nowMs >= this.#schedule.endMs
   }
 
   #wait(): void {
     clearTimeout(this.#timer)
     if (this.ended || this.#killed || this.#originAt === Infinity) return
-    const { endMs } = this.#schedule
+    const { endMs } = this.#feed
     const borderMs = (this.#second + 1) * 1000
     this.#timer = setTimeout(
       this.#work,
@@ -172,11 +177,16 @@ export class SimulatedRun implements EngineRun {
   }
 
   #sendDueBefore(beforeMs: number): void {
-    const { time, process, sent } = this.#world
-    const schedule = this.#schedule
+    if (this.#feed instanceof OpenFeed) this.#sendArrivals(this.#feed.schedule, beforeMs)
+    else this.#sendRounds(this.#feed, beforeMs)
+    this.#passedAt = this.#world.time.now
+  }
+
+  #sendArrivals(schedule: Schedule, beforeMs: number): void {
+    const { process } = this.#world
     while (schedule.next < beforeMs) {
       const { next: due, n } = schedule
-      const dueAt = time.now - (this.#nowMs - due)
+      const dueAt = this.#timeOf(due)
       const at = Math.max(dueAt, this.#passedAt, process.stoppedUntil)
       if (!this.#mayStart(at) || this.#wasMissed(dueAt)) {
         // Skipped by time, not by number: by a lower rate that arrives later, the same numbers can still be due.
@@ -185,10 +195,28 @@ export class SimulatedRun implements EngineRun {
         continue
       }
       schedule.markStarted()
-      this.#started++
-      sent(this.runId, n, at, at > dueAt)
+      this.#send(n, at, at > dueAt)
     }
-    this.#passedAt = time.now
+  }
+
+  /** Virtual users do not catch up on iterations that they have missed during a pause of the process. */
+  #sendRounds(feed: ClosedFeed, beforeMs: number): void {
+    const { stoppedFrom, stoppedUntil } = this.#world.process
+    for (; this.#roundMs < beforeMs; this.#roundMs += ITERATION_MS) {
+      const at = this.#timeOf(this.#roundMs)
+      if (!this.#mayStart(at) || this.#wasMissed(at)) feed.skip(this.#roundMs + ITERATION_MS)
+      else if (at < stoppedFrom || at >= stoppedUntil) feed.startDue(this.#roundMs, Infinity)
+    }
+  }
+
+  #send(n: number, at: number, late: boolean): void {
+    this.#started++
+    this.#world.sent(this.runId, n, at, late)
+  }
+
+  /** The virtual time of an instant of the run. */
+  #timeOf(ms: number): number {
+    return this.#world.time.now - (this.#nowMs - ms)
   }
 
   #mayStart(at: number): boolean {
@@ -218,7 +246,8 @@ export class SimulatedRun implements EngineRun {
 
   #closeSecond(last: boolean): void {
     this.reported.set(this.#second, this.#started)
-    this.#stream.push(sampleOf(this.runId, this.#second++, { tally: tallyOf(this.#started), last }))
+    const users = this.#feed instanceof ClosedFeed ? this.#feed.sample(this.#second, this.#nowMs) : {}
+    this.#stream.push(sampleOf(this.runId, this.#second++, { tally: tallyOf(this.#started), ...users, last }))
     this.#started = 0
   }
 }

@@ -5,6 +5,7 @@ import type { Task, TaskEvent, TaskSpec } from '../../src/shared/task/task.ts'
 import { specOf } from '../contract/fixtures.ts'
 import type { User } from './faults.ts'
 import type { Fleet } from './fleet.ts'
+import { hasUsers, loadOf, possibleRate, type LoadKind } from './simulated-loads.ts'
 
 const INSIST_EVERY_MS = 1000
 
@@ -28,6 +29,7 @@ export class SimulatedUser implements User {
   taskId = ''
   /** Number of stops. A later stop cancels the start that was planned after an earlier one. */
   stops = 0
+  readonly load: LoadKind
   readonly #fleet: Fleet
   readonly #specRate: number
   readonly #durationMs: number
@@ -41,12 +43,21 @@ export class SimulatedUser implements User {
    * @param leavesRecords a stop also stores a record that nodes follow without a master, as `stop --all` does
    * @param scenarios number of scenarios of the task, which share its rate equally; 0: an ordinary task
    */
-  constructor(fleet: Fleet, rate: number, durationMs: number, leavesRecords: boolean, scenarios = 0) {
+  constructor(
+    fleet: Fleet,
+    rate: number,
+    durationMs: number,
+    leavesRecords: boolean,
+    scenarios = 0,
+    load: LoadKind = 'rate',
+  ) {
+    this.load = load
     this.#scenarios = scenarios
     this.#fleet = fleet
     this.#leavesRecords = leavesRecords
-    this.#specRate = rate
-    this.#rate = rate
+    const parts = Math.max(1, scenarios)
+    this.#specRate = hasUsers(load) ? possibleRate(load, rate / parts) * parts : rate
+    this.#rate = this.#specRate
     this.#durationMs = durationMs
   }
 
@@ -60,8 +71,8 @@ export class SimulatedUser implements User {
   }
 
   get #spec(): TaskSpec {
-    const load = { rate: this.#specRate, duration: `${this.#durationMs / 1000}s` }
-    const part = { load: { ...load, rate: this.#specRate / this.#scenarios } }
+    const load = loadOf(this.load, this.#specRate, this.#durationMs)
+    const part = { load: loadOf(this.load, this.#specRate / this.#scenarios, this.#durationMs) }
     const scenarios = Array.from({ length: this.#scenarios }, (_, k) => [`s${k}`, part])
     return specOf({ load, ...(this.#scenarios === 0 ? {} : { scenarios: Object.fromEntries(scenarios) }) })
   }
@@ -87,7 +98,7 @@ export class SimulatedUser implements User {
   }
 
   changeRate(rate: number): void {
-    if (!this.#going) return
+    if (!this.#going || hasUsers(this.load)) return
     this.#rate = rate
     this.#addCommand()
   }

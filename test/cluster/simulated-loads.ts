@@ -1,0 +1,34 @@
+import type { LoadSpec } from '../../src/shared/task/task.ts'
+
+/**
+ * The loads that a schedule can have. `rate`: a target rate; `poisson`: the same with random arrivals; `users`: virtual
+ * users for a time; `iterations`: virtual users with a fixed number of iterations.
+ */
+export const LOADS = ['rate', 'poisson', 'users', 'iterations'] as const
+export type LoadKind = (typeof LOADS)[number]
+
+/** Duration of each iteration of a simulated virtual user. */
+export const ITERATION_MS = 250
+const PER_USER = 1000 / ITERATION_MS
+/** Virtual users need this long for a fixed number of iterations, so that the cluster recovers before they end. */
+export const COUNTED_SECONDS = 70
+
+export function hasUsers(kind: LoadKind): boolean {
+  return kind === 'users' || kind === 'iterations'
+}
+
+/** The lowest rate from this one on that the load can have. */
+export function possibleRate(kind: LoadKind, rate: number): number {
+  return hasUsers(kind) ? Math.ceil(rate / PER_USER) * PER_USER : rate
+}
+
+/** A load that starts `rate` iterations per second. */
+export function loadOf(kind: LoadKind, rate: number, durationMs: number): LoadSpec {
+  const duration = `${durationMs / 1000}s`
+  return {
+    rate: { rate, duration },
+    poisson: { rate, duration, arrivals: 'poisson' as const },
+    users: { connections: rate / PER_USER, duration },
+    iterations: { connections: rate / PER_USER, requests: rate * COUNTED_SECONDS },
+  }[kind]
+}

@@ -1,0 +1,39 @@
+import type { Fault, FaultInjector } from './faults.ts'
+import type { Fleet } from './fleet.ts'
+import { COUNTED_SECONDS, hasUsers } from './simulated-loads.ts'
+import type { SimulatedUser } from './simulated-user.ts'
+
+/** With only these faults no node is given up, so virtual users move only with their progress. */
+const ORDERLY: ReadonlySet<Fault> = new Set<Fault>(['rate', 'join', 'drain', 'slow', 'stop-start', 'wall-clock'])
+/** A result may be trusted with 5 % missing. The rest allows for the fact that users are counted once a second. */
+const MOST_MISSING = 0.1
+
+/**
+ * Compares what the virtual users of the last run have executed with its plan, and with its verdict.
+ * @param wasStopped whether the run was stopped as one of the faults.
+ */
+export async function checkUsers(
+  fleet: Fleet,
+  user: SimulatedUser,
+  { injected }: FaultInjector,
+  wasStopped: boolean,
+): Promise<void> {
+  const runId = user.runs.at(-1)!
+  const summary = await fleet.redis.tasks.summary(runId)
+  if (!hasUsers(user.load) || summary === null || wasStopped) return
+  const { invariants, traffic } = fleet
+  const sent = user.executed(runId).flatMap((id) => [...traffic.of(id).values()])
+  const rate = user.commands[0]!.rate
+  // Nodes can follow the record of a stop up to a second before the master notices it.
+  const stopMs = (summary.events.find(({ kind }) => kind === 'stop-requested')?.atMs ?? 0) - 1000
+  const planned = rate * (user.load === 'iterations' ? COUNTED_SECONDS : stopMs / 1000)
+  const what = `${sent.length} of ${Math.round(planned)} iterations were executed`
+  // Real engines report short pauses of their process as their own delay. Simulated ones do not.
+  const wasPaused = injected.some(({ fault }) => fault === 'stop')
+  if (sent.length < planned * (1 - MOST_MISSING) && !wasPaused && summary.verdict !== 'not-trustworthy')
+    invariants.breaks(`${what}, but the verdict is ${summary.verdict}`)
+  if (user.load !== 'iterations') return
+  const { planned: counted, lost } = summary.ledger
+  if (counted + lost < planned) invariants.breaks(`${what}, but only ${counted} are counted and ${lost} lost`)
+  if (sent.length !== planned && injected.every(({ fault }) => ORDERLY.has(fault))) invariants.breaks(what)
+}
