@@ -11,6 +11,7 @@ import { overhead } from './groups/overhead.ts'
 import { open } from './groups/open.ts'
 import { pace } from './groups/pace.ts'
 import { record } from './groups/record.ts'
+import { release } from './groups/release.ts'
 import { scripts } from './groups/scripts.ts'
 import { stall } from './groups/stall.ts'
 import { start } from './groups/start.ts'
@@ -38,6 +39,7 @@ const MEASURE: Record<GroupName, (bench: Bench) => Promise<Row[]>> = {
   fleet,
   lanes,
   scripts,
+  release,
 }
 
 const say = (line: string): void => void process.stdout.write(`${line}\n`)
@@ -89,7 +91,7 @@ function write(options: Options, results: GroupResult[]): void {
   writeFileSync(
     path,
     markdownOf(
-      results,
+      results.filter(({ rows }) => rows.length > 0),
       describeMachine(chooseCores()),
       ['npm run bench --', ...process.argv.slice(2)].join(' ').replace(/ --$/, ''),
     ),

@@ -25,15 +25,18 @@ export function describeMachine(cores: { server: number; client: number }): [str
 
 function ownVersion(): string {
   const { version } = JSON.parse(readFileSync(inRepository('package.json'), 'utf8')) as { version: string }
+  const commit = commitOf(inRepository())
+  return commit === null ? version : `${version}, commit ${commit}`
+}
+
+/** Null if the folder is not a Git checkout. */
+export function commitOf(checkout: string): string | null {
+  const git = (...args: string[]): string =>
+    execFileSync('git', ['-C', checkout, ...args], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim()
   try {
-    const git = (...args: string[]): string =>
-      execFileSync('git', ['-C', inRepository(), ...args], {
-        encoding: 'utf8',
-        stdio: ['ignore', 'pipe', 'ignore'],
-      }).trim()
-    return `${version}, commit ${git('rev-parse', '--short', 'HEAD')}${git('status', '--porcelain', 'src') === '' ? '' : ' with changes'}`
+    return `${git('rev-parse', '--short', 'HEAD')}${git('status', '--porcelain', 'src') === '' ? '' : ' with changes'}`
   } catch {
-    return version
+    return null
   }
 }
 

@@ -15,7 +15,7 @@ export interface Noise {
  * Above either limit, the measurement of a round is not reliable. The limit for stolen time is higher, because it is
  * not charged to any process: it only cools the caches, and affects all contestants of a round equally.
  */
-const LOUD: Noise = { foreignPercent: 25, stealPercent: 40 }
+export const LOUD: Noise = { foreignPercent: 25, stealPercent: 40 }
 
 export function isLoud({ foreignPercent, stealPercent }: Noise): boolean {
   return foreignPercent > LOUD.foreignPercent || stealPercent > LOUD.stealPercent

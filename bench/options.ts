@@ -14,6 +14,7 @@ export const GROUPS = [
   'fleet',
   'lanes',
   'scripts',
+  'release',
 ] as const
 export type GroupName = (typeof GROUPS)[number]
 
@@ -26,6 +27,8 @@ export interface Options {
   long: boolean
   /** Also measures tools without a goal, and installs those that Debian has. */
   peers: boolean
+  /** Folder of another built checkout, which the group `release` compares with this one. */
+  against: string | null
   /** File for the table. Null: docs/benchmarks.md for a complete run, otherwise .bench/benchmarks.md. */
   out: string | null
 }
@@ -35,6 +38,7 @@ export const HELP = `npm run bench -- [groups] [flags]
   --quick   short rounds, to see that everything works
   --long    memory over 10 minutes
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
+  --against DIR  the group release compares this build with that of another checkout
   --out F   where the table goes
 Environment: K6, VEGETA, BOMBARDIER, GST (go-stress-testing), WRK2 name programs that are not on PATH;
 SERVER_CORE, CLIENT_CORE (default 0 and 1) name the cores.`
@@ -48,18 +52,22 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
       quick: { type: 'boolean' },
       long: { type: 'boolean' },
       peers: { type: 'boolean' },
+      against: { type: 'string' },
       out: { type: 'string' },
       help: { type: 'boolean', short: 'h' },
     },
   })
   const unknown = positionals.find((name) => !(GROUPS as readonly string[]).includes(name))
   if (unknown !== undefined) throw new Error(`There is no group "${unknown}". Known: ${GROUPS.join(', ')}.`)
+  if (positionals.includes('release') && values.against === undefined)
+    throw new Error('The group "release" needs --against with the folder of another checkout.')
   const groups = positionals.length === 0 ? [...GROUPS] : GROUPS.filter((name) => positionals.includes(name))
   return {
     groups,
     quick: values.quick === true,
     long: values.long === true,
     peers: values.peers === true,
+    against: values.against ?? null,
     out: values.out ?? null,
     help: values.help === true,
   }

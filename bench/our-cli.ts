@@ -1,10 +1,15 @@
+import { join } from 'node:path'
 import type { Summary } from '../src/shared/results/summary.ts'
 import { inRepository, type Bench } from './bench-context.ts'
 import { measure, type Measured, type Probe } from './measure.ts'
 import { interleave, type Rounds, type RoundsPlan } from './rounds.ts'
 
-/** The built command line, which is measured as users start it. */
-export const CLI = inRepository('out', 'main', 'cli.js')
+/** The built command line of a checkout, which is measured as users start it. */
+export function cliOf(checkout: string): string {
+  return join(checkout, 'out', 'main', 'cli.js')
+}
+
+export const CLI = cliOf(inRepository())
 
 /**
  * Exit codes of a successful run. 98 means that the result is not trustworthy, as on a busy machine; the caller decides
@@ -12,8 +17,8 @@ export const CLI = inRepository('out', 'main', 'cli.js')
  */
 const GOOD_ENDS = [0, 98]
 
-export function ourCommand(bench: Bench, url: string, flags: readonly string[]): string[] {
-  return [process.execPath, CLI, 'run', url, ...flags, '--json', '-Q', '--data-dir', bench.folder]
+export function ourCommand(bench: Bench, url: string, flags: readonly string[], cli: string = CLI): string[] {
+  return [process.execPath, cli, 'run', url, ...flags, '--json', '-Q', '--data-dir', bench.folder]
 }
 
 export interface OurRun<P> extends Measured<P> {
@@ -21,11 +26,11 @@ export interface OurRun<P> extends Measured<P> {
 }
 
 /**
- * Executes a run of `seconds`, and kills it if it takes 30 s longer.
+ * Executes a run of `seconds`.
  * @param load flags of the load, without its duration.
  * @param servers processes of the target.
  */
-export async function runOurs<P>(
+export function runOurs<P>(
   bench: Bench,
   url: string,
   load: readonly string[],
@@ -33,8 +38,18 @@ export async function runOurs<P>(
   servers: readonly number[],
   probe: Probe<P>,
 ): Promise<OurRun<P>> {
+  return runProgram(bench, { url, flags: [...load, '-d', `${seconds}s`], seconds }, servers, probe)
+}
+
+/** Executes a run with any flags, and kills it if it takes 30 s longer than `seconds`. */
+export async function runProgram<P>(
+  bench: Bench,
+  { cli, url, flags, seconds }: { cli?: string; url: string; flags: readonly string[]; seconds: number },
+  servers: readonly number[],
+  probe: Probe<P>,
+): Promise<OurRun<P>> {
   const measured = await measure({
-    argv: ourCommand(bench, url, [...load, '-d', `${seconds}s`]),
+    argv: ourCommand(bench, url, flags, cli),
     core: bench.cores.client,
     servers,
     limitSeconds: seconds + 30,

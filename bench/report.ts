@@ -1,3 +1,4 @@
+import { LOUD } from './noise.ts'
 import { outcomeOf, type Row } from './row.ts'
 import type { GroupName } from './options.ts'
 
@@ -20,6 +21,7 @@ const TITLES: Record<GroupName, string> = {
   overhead: 'The whole product compared with its engine alone, 5,000/s',
   lanes: 'CPU per exchange of single lanes, 50 at once, start-up excluded',
   scripts: 'k6 scripts and scenarios',
+  release: 'This build compared with an earlier one, start-up included',
   fleet: 'One master and one Redis under a simulated fleet, each worker with a heartbeat and a sample per second',
 }
 
@@ -91,7 +93,7 @@ const METHOD = [
   'interleaved rounds, and ratios are calculated within each round. The table shows the median, the minimum and the',
   'maximum of the rounds, and their number. CPU is the user and system time of all processes of the client, divided by',
   'the number of requests that the *server* counted. Rounds are discarded and repeated if other programs used more than',
-  '25 % of a core, or the hypervisor more than 8 %; rows without enough quiet rounds are marked "busy machine". "Start-up',
+  `${LOUD.foreignPercent} % of a core, or the hypervisor more than ${LOUD.stealPercent} %; rows without enough quiet rounds are marked "busy machine". "Start-up`,
   'excluded" is the difference between two instants of the same run. A goal is met if the median meets it. Lanes alone',
   'are measured for two seconds, after a warm-up of two seconds; of h2load, the whole run counts.',
 ]

@@ -2,7 +2,7 @@ import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { CONNECTIONS, type Bench } from '../bench-context.ts'
 import { measure, noProbe, type Measured } from '../measure.ts'
-import { ourCommand, roundsOfOurs } from '../our-cli.ts'
+import { ourCommand, roundsOfOurs, runProgram, type OurRun } from '../our-cli.ts'
 import { interleave } from '../rounds.ts'
 import { rowOf, type Row } from '../row.ts'
 import { startRecordingTarget, type RecordingTarget } from '../targets/start-recording.ts'
@@ -10,12 +10,13 @@ import { startRecordingTarget, type RecordingTarget } from '../targets/start-rec
 const LAUNCHES = 7
 
 /**
- * Measures the time from the launch to the first request at the target, and the peak memory of a run without a window.
+ * Measures the time from the launch to the first request at the target, the CPU time of the start-up, and the peak
+ * memory of a run without a window.
  */
 export async function start(bench: Bench): Promise<Row[]> {
   const target = await startRecordingTarget(bench.cores.server)
   try {
-    return [...(await launches(bench, target)), await memoryFlatOut(bench)]
+    return [...(await launches(bench, target)), await startUp(bench), await memoryFlatOut(bench)]
   } finally {
     await target.stop()
   }
@@ -53,6 +54,14 @@ async function launch(
   })
   const { arrivals } = await target.take()
   return { ...measured, firstMs: (arrivals[0] ?? NaN) - measured.launchedAt }
+}
+
+async function startUp(bench: Bench): Promise<Row> {
+  const { nginx, options, say } = bench
+  const oneRequest = { url: `${nginx.url}/`, flags: ['-c', '1', '-n', '1'], seconds: 0 }
+  const run = (): Promise<OurRun<null>> => runProgram(bench, oneRequest, nginx.pids, noProbe)
+  const rounds = await interleave([run], { rounds: options.quick ? 2 : 2 * LAUNCHES, say })
+  return rowOf('CPU of a whole run with one request', 's', 0.5, rounds, ([measured]) => measured?.cpuSeconds ?? NaN)
 }
 
 async function memoryFlatOut(bench: Bench): Promise<Row> {

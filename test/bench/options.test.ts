@@ -14,6 +14,11 @@ describe('parseOptions', () => {
     expect(isComplete(parseOptions(['--quick']))).toBe(false)
   })
 
+  test('the group release needs another checkout', () => {
+    expect(parseOptions(['release', '--against', '../old']).against).toBe('../old')
+    expect(() => parseOptions(['release'])).toThrow('needs --against')
+  })
+
   test('refuses unknown groups and flags by name', () => {
     expect(() => parseOptions(['cpus'])).toThrow('no group "cpus"')
     expect(() => parseOptions(['--fast'])).toThrow('--fast')

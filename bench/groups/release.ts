@@ -1,0 +1,94 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { CONNECTIONS, type Bench } from '../bench-context.ts'
+import { commitOf } from '../machine.ts'
+import { noProbe } from '../measure.ts'
+import { CLI, cliOf, runProgram, type OurRun } from '../our-cli.ts'
+import { interleave, type Rounds } from '../rounds.ts'
+import { rowOf, type Row } from '../row.ts'
+
+type Run = OurRun<null>
+
+interface Case {
+  name: string
+  url: string
+  flags: string[]
+  rounds: number
+  /** What is compared, by its name. */
+  figures: Record<string, (run: Run) => number>
+}
+
+const cpuPerRequest = ({ cpuSeconds, summary }: Run): number => cpuSeconds / summary.ledger.completed
+const memory = ({ peakMb }: Run): number => peakMb
+const lag = ({ summary }: Run): number => summary.scheduleLag.p50 ?? NaN
+
+/**
+ * Compares this build with that of another checkout (`--against`), with the same Node and in the same rounds. Tables
+ * from different days cannot show a change, because virtual machines differ more than most changes do.
+ */
+export async function release(bench: Bench): Promise<Row[]> {
+  const { against } = bench.options
+  if (against === null) return []
+  const other = cliOf(against)
+  if (!existsSync(other)) throw new Error(`${other} does not exist. Run "npm run build" in that checkout.`)
+  const label = commitOf(against) ?? 'the other checkout'
+  const rows: Row[] = []
+  for (const compared of casesOf(bench)) {
+    bench.say(`release, ${compared.name}:`)
+    const rounds = await race(bench, compared, other)
+    for (const [figure, of] of Object.entries(compared.figures))
+      rows.push(rowOf(`${compared.name}: ${figure} / ${label}`, '×', 1, rounds, ([now, then]) => of(now!) / of(then!)))
+  }
+  return rows
+}
+
+function casesOf({ nginx, options }: Bench): Case[] {
+  const url = `${nginx.url}/`
+  const common = ['-d', options.quick ? '2s' : '5s', '--threads', '1', '-k']
+  const closed = (name: string, url: string, ...flags: string[]): Case => ({
+    name,
+    url,
+    flags: ['-c', String(CONNECTIONS), ...common, ...flags],
+    rounds: 5,
+    figures: { 'CPU per request': cpuPerRequest },
+  })
+  const open = (rate: number): Case => ({
+    name: `${rate.toLocaleString('en')}/s`,
+    url,
+    flags: ['-r', String(rate), ...common],
+    rounds: 5,
+    figures: { 'CPU per request': cpuPerRequest, 'schedule lag p50': lag, 'peak RSS': memory },
+  })
+  return [
+    {
+      name: 'one request',
+      url,
+      flags: ['-c', '1', '-n', '1'],
+      rounds: 15,
+      figures: { CPU: cpuPerRequest, 'peak RSS': memory },
+    },
+    closed('100 B body', url),
+    closed('10 KB body', `${nginx.url}/10k`),
+    closed('1 KB POST', url, '-X', 'POST', '--data', 'x'.repeat(1024)),
+    closed('TLS', `${nginx.tlsUrl}/`),
+    open(1000),
+    open(20_000),
+  ]
+}
+
+async function race(bench: Bench, { url, flags, rounds }: Case, other: string): Promise<Rounds<Run>> {
+  const { nginx, folder, options, say } = bench
+  // Each build has its own data, because a newer one may store what an older one cannot read.
+  const builds = [
+    { cli: CLI, folder },
+    { cli: other, folder: join(folder, 'other-checkout') },
+  ]
+  const run = (build: (typeof builds)[number], flags: string[]): Promise<Run> =>
+    runProgram({ ...bench, folder: build.folder }, { cli: build.cli, url, flags, seconds: 5 }, nginx.pids, noProbe)
+  // Node caches compiled code between launches, so the first launch is not measured.
+  for (const build of builds) await run(build, ['-c', '1', '-n', '1', '-k'])
+  return interleave(
+    builds.map((build) => () => run(build, flags)),
+    { rounds: options.quick ? 1 : rounds, say },
+  )
+}
