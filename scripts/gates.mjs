@@ -104,10 +104,17 @@ function resultsIn(report) {
       .filter(({ status, failureMessages }) => status === 'passed' && failureMessages.length > 0)
       .map(({ ancestorTitles, title, failureMessages: [error] }) => ({
         name: [relative(root, name), ...ancestorTitles.filter(Boolean), title].join(' > '),
-        reason: error.split('\n')[0],
+        reason: reasonOf(error, name),
       })),
   )
   return { passed: numPassedTests, failed: numFailedTests, retried }
+}
+
+/** The first line of an error, and the line of the test file where it was thrown. */
+function reasonOf(error, file) {
+  const [first] = error.split('\n')
+  const line = /^:(\d+)/.exec(error.split(file)[1] ?? '')?.[1]
+  return line === undefined ? first : `${first} (line ${line})`
 }
 
 /** Prints the tests that needed a second attempt, then the line that scripts read. Returns the exit code. */

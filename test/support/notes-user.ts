@@ -2,7 +2,6 @@ import type { Page } from 'playwright-core'
 
 /** Uses the notes app in a browser as ada: logs in, saves a note and changes it. */
 export async function useNotes(page: Page) {
-  await page.waitForLoadState('networkidle')
   await page.locator('input[name=user]').pressSequentially('ada')
   await page.locator('input[name=pass]').pressSequentially('lovelace-1815')
   await page.getByRole('button').click()
