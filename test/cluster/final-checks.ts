@@ -197,6 +197,10 @@ async function checkRun(fleet: Fleet, runId: string, executed: ReadonlySet<strin
     return
   }
   if (summary.imbalance !== null) invariants.breaks(`the ledger of ${runId} does not balance: ${summary.imbalance}`)
+  // Every run with a target rate is stopped long before its planned end.
+  const wasStopped = summary.status === 'finished' && summary.ledger.started > 0 && summary.rate.target !== null
+  if (wasStopped && !redis.lost && !redis.rolledBack && !summary.events.some(({ kind }) => kind === 'stop-requested'))
+    invariants.misses(`the summary of ${runId} does not show that it was stopped`)
   const measured = measuredByTheLiving(fleet, executed)
   for (const [nodeId, total] of reported) {
     const parts = summary.nodes.filter(({ id }) => id === nodeId || id.startsWith(`${nodeId}.`))

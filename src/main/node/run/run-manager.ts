@@ -219,9 +219,13 @@ export class RunManager implements ScenarioRun {
     return true
   }
 
-  /** Ends the run. What is committed and stored afterwards is final. */
-  end(now: number): { summary: Summary; event: TaskReport } {
+  /**
+   * Ends the run. What is committed and stored afterwards is final.
+   * @param isStopPending whether a user has asked for a stop that this master has not carried out yet.
+   */
+  end(now: number, isStopPending = false): { summary: Summary; event: TaskReport } {
     const wasStopped = this.#results.end(now)
+    if (wasStopped && (isStopPending || this.run.state.phase === 'stop')) this.#reportStop()
     for (const event of this.#results.takeEvents()) this.run.addEvent(event)
     const outcome = this.run.outcome()
     const { parts, events } = this.run.state
@@ -240,6 +244,15 @@ export class RunManager implements ScenarioRun {
     const view = viewOfEnded(this.run.state.run, summary)
     this.#final = { summary, view: { ...view, events: latestEvents(summary.events).events } }
     return { summary, event: outcome }
+  }
+
+  /**
+   * Nodes also follow the record of a stop, so a run can end before the stop is in a manifest. Its event is then missing,
+   * and a capacity search would continue.
+   */
+  #reportStop(): void {
+    if ([...this.#events, ...this.run.state.events].some(({ kind }) => kind === 'stop-requested')) return
+    this.run.addEvent({ atMs: this.#results.aggregate.stoppedAtMs ?? 0, kind: 'stop-requested', detail: {} })
   }
 
   // ── Saving ──
