@@ -27,8 +27,8 @@ export interface LoadProfile {
    */
   foldedMs?: number
   /**
-   * Only for random arrivals, which depend on the planned total: the total before each change of rate, oldest first.
-   * With them, a node that joins later draws the same arrivals as the others.
+   * The planned number of arrivals before each change of rate, oldest first. It is set only for random arrivals, whose
+   * times depend on these numbers. A node that joins later needs the list to compute the same times as the other nodes.
    */
   earlierTotals?: EarlierTotal[]
 }

@@ -125,7 +125,7 @@ export class Schedule {
     else this.#show()
   }
 
-  /** The arrivals of the profile, as a thread has them that has followed all its changes. */
+  /** Creates the arrivals of the original profile, then applies every change of rate since then. */
   #streamFromStart(): ArrivalStream {
     const stream = this.#newStream(this.profile.earlierTotals?.[0]?.total ?? this.#course.total)
     this.#repeatChanges(stream, 0)
@@ -133,7 +133,10 @@ export class Schedule {
     return stream
   }
 
-  /** Follows the changes that lead from a profile to the current one. There can be several, or one can be taken back. */
+  /**
+   * Updates the arrivals for a new profile. It can contain several changes that this thread has not seen yet. If an
+   * earlier change was taken back, the arrivals are created again.
+   */
   #replan(before: LoadProfile): void {
     const [known, all] = [before.earlierTotals ?? [], this.profile.earlierTotals ?? []]
     const isContinued = known.every(({ total, until }, i) => all[i]?.total === total && all[i].until === until)

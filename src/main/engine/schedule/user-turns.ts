@@ -10,7 +10,10 @@ import type { ClosedLoad } from '../../../shared/task/load.ts'
 export class UserTurns {
   readonly #users: number
   readonly #lastRow: number
-  /** Groups of users that have iterations left. The first group is served user by user, and then moves to the end. */
+  /**
+   * Groups of users that have iterations left. Each user of the first group gets one iteration. Then that group moves to
+   * the end of the queue.
+   */
   #queue: UserProgress[] = []
   /** The user in the first group who gets the next iteration. */
   #user = 0

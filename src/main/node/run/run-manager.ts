@@ -214,8 +214,7 @@ export class RunManager implements ScenarioRun {
     const errorRate = limit === null ? null : aggregate.recentErrorRate()
     if (limit === null || errorRate === null || errorRate <= limit)
       return aggregate.scriptFailure?.endsRun === true || (run.spec.abortOnFail === true && aggregate.isFailing)
-    if (![...this.#events, ...this.run.state.events].some(({ kind }) => kind === 'error-limit'))
-      this.run.reportErrorLimit(aggregate.atMs, errorRate, limit)
+    if (!this.#hasEvent('error-limit')) this.run.reportErrorLimit(aggregate.atMs, errorRate, limit)
     return true
   }
 
@@ -247,12 +246,16 @@ export class RunManager implements ScenarioRun {
   }
 
   /**
-   * Nodes also follow the record of a stop, so a run can end before the stop is in a manifest. Its event is then missing,
-   * and a capacity search would continue.
+   * Adds the event of a stop if it is missing. With `stop --all`, nodes stop without waiting for the master, so the run
+   * can end before the master has added it. A capacity search needs the event to know that it must not continue.
    */
   #reportStop(): void {
-    if ([...this.#events, ...this.run.state.events].some(({ kind }) => kind === 'stop-requested')) return
+    if (this.#hasEvent('stop-requested')) return
     this.run.addEvent({ atMs: this.#results.aggregate.stoppedAtMs ?? 0, kind: 'stop-requested', detail: {} })
+  }
+
+  #hasEvent(wanted: RunEvent['kind']): boolean {
+    return [...this.#events, ...this.run.state.events].some(({ kind }) => kind === wanted)
   }
 
   // ── Saving ──

@@ -7,8 +7,9 @@ import type { Applied } from '../../backend/cluster-state.ts'
 /**
  * Hands virtual users with a fixed number of iterations over to other nodes, and takes them over from other nodes.
  *
- * The master takes users away with a manifest. As soon as this node acknowledges that manifest, the master gives them to
- * another node. So this node delays its acknowledgement until the users have stopped and it can report their progress.
+ * To move users, the master sends this node new instructions (a manifest) without them. When this node acknowledges the
+ * manifest, the master starts the users elsewhere. So this node first stops the users, and then acknowledges the manifest
+ * together with their progress.
  */
 export class UserHandover {
   /** How far the users had got in the last sample. */
