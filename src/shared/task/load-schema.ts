@@ -48,7 +48,8 @@ const stageObject = z
 /** Accepts a stage in the short form of the command line too: `30s:500`, `30s:50users`. */
 const stage = z.preprocess(withoutShortForm, stageObject)
 
-function withoutShortForm(value: unknown): unknown {
+/** Converts a stage that is written as `duration:amount`. Returns other values as they are. */
+export function withoutShortForm(value: unknown): unknown {
   const short = typeof value === 'string' ? /^([^:]*):([^:]*)$/.exec(value) : null
   return short === null ? value : shortStage(short[1]!, short[2]!)
 }

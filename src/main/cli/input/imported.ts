@@ -98,7 +98,7 @@ function environmentOf(values: ReadonlyMap<string, string>): string {
 export async function readPlan(
   text: string,
   source: string,
-  flags: ImportFlags,
+  flags: ImportFlags & { connections?: string },
   notes: Problem[],
 ): Promise<Partial<TaskSpec>> {
   const found = await importedFrom(text, source, flags)
@@ -116,8 +116,10 @@ export async function readPlan(
           : `Add the values: --env ${missing[0]}=VALUE`,
     })
   for (const { what, sentence } of notesByReason(imported.skipped, 'en')) notes.push({ path: what, message: sentence })
+  // With the default rate of an import, `-c` would limit the connections instead of setting the virtual users.
+  const load = imported.whole === true || flags.connections === undefined ? spec.load : {}
   // The other values come from the environment.
-  return { ...spec, env: Object.fromEntries(env.filter(([, value]) => value !== '')) }
+  return { ...spec, load, env: Object.fromEntries(env.filter(([, value]) => value !== '')) }
 }
 
 const WITHOUT_SERVER = /\.(?:no-host|unknown-host|host-value|no-target)$/

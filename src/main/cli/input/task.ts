@@ -4,7 +4,7 @@ import { english } from '../../../shared/messages/message.ts'
 import { wordsOf } from '../../../shared/task/generated-values.ts'
 import { EXPRESSIONS } from '../../../shared/task/masking.ts'
 import { maskProblems } from '../../../shared/task/mask-spec.ts'
-import { shortStage } from '../../../shared/task/load-schema.ts'
+import { shortStage, withoutShortForm } from '../../../shared/task/load-schema.ts'
 import { parseTaskSpec } from '../../../shared/task/task-schema.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { applyConnectionFlags, proxyOfEnvironment, unusedProxy } from './connection.ts'
@@ -94,16 +94,17 @@ export async function taskOf(target: string | undefined, flags: RunFlags, entrie
   return spec
 }
 
-/** A rate or stages given by flags replace the whole load of the task file. */
+/** `--rate` and `--stage` replace the whole load of the task file. `--connections` replaces stages of virtual users. */
 function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
   const load = isRecord(raw.load) ? { ...raw.load } : {}
-  const replacesLoad = flags.rate !== undefined || flags.stage !== undefined
+  const replacesUsers = flags.connections !== undefined && hasUserStages(load['stages'])
+  const replacesLoad = flags.rate !== undefined || flags.stage !== undefined || replacesUsers
   if (replacesLoad) for (const key of ['rate', 'stages', 'duration', 'requests']) delete load[key]
+  if (flags.stage !== undefined) delete load['ramp']
   if (flags.duration !== undefined) delete load['requests']
   if (flags.requests !== undefined) delete load['duration']
   const stages = flags.stage?.flatMap((stage) => parseStage(stage, problems))
-  if (stages?.some((stage) => 'users' in stage) === true)
-    for (const key of ['connections', 'arrivals', 'maxInFlight']) delete load[key]
+  if (hasUserStages(stages)) for (const key of ['connections', 'arrivals', 'maxInFlight']) delete load[key]
   assignDefined(load, {
     rate: flags.rate,
     connections: flags.connections,
@@ -117,6 +118,10 @@ function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): voi
   if (stages !== undefined && stages.length > 0) load['stages'] = stages
   applyDefaults(load)
   raw.load = load
+}
+
+function hasUserStages(stages: unknown): boolean {
+  return Array.isArray(stages) && stages.map(withoutShortForm).some((stage) => isRecord(stage) && 'users' in stage)
 }
 
 /** Without a rate: a closed loop of 10 virtual users. Without a duration or a count: 10 s. */

@@ -201,6 +201,53 @@ describe('body flags and files', () => {
   })
 })
 
+describe('load flags', () => {
+  const task = (load: object): string => file('load.json', JSON.stringify({ request: { url: URL }, load }))
+  const har = (...paths: string[]): string => {
+    const entries = paths.map((path) => ({
+      request: { method: 'GET', url: `${URL}${path}`, headers: [] },
+      response: { status: 200 },
+    }))
+    return file('visit.har', JSON.stringify({ log: { entries } }))
+  }
+
+  it.each([[['/1']], [['/new', '/old']]])('-c sets the virtual users of a file that has no load: %j', async (paths) => {
+    expect((await read({ connections: '50' }, har(...paths))).load).toEqual({ connections: 50, duration: '10s' })
+    expect((await read({ connections: '1', requests: '2' }, har(...paths))).load).toEqual({
+      connections: 1,
+      requests: 2,
+    })
+  })
+
+  it('-c limits the connections if the flags or the file have a rate', async () => {
+    const limited = { rate: 20, connections: 5, duration: '10s' }
+    expect((await read({ connections: '5', rate: '20' }, har('/new', '/old'))).load).toEqual(limited)
+    expect((await read({ connections: '5' }, task({ rate: 20, duration: '10s' }))).load).toEqual(limited)
+    const artillery = {
+      config: { target: URL, phases: [{ duration: 10, arrivalRate: 20 }] },
+      scenarios: [{ flow: [{ get: { url: '/' } }] }],
+    }
+    expect((await read({ connections: '5' }, file('plan.json', JSON.stringify(artillery)))).load).toEqual(limited)
+  })
+
+  it('a file that has no load runs at a low rate without flags', async () => {
+    expect((await read({}, har('/new', '/old'))).load).toEqual({ rate: 10, duration: '30s' })
+  })
+
+  it.each([[{ duration: '1m', users: 50 }], ['1m:50users']])('-c replaces the stage %j', async (stage) => {
+    const { load } = await read({ connections: '1', requests: '1' }, task({ stages: [stage] }))
+    expect(load).toEqual({ connections: 1, requests: 1 })
+  })
+
+  it('--stage replaces the ramp of the file, but cannot be combined with --ramp', async () => {
+    const ramped = task({ rate: 20, duration: '1m', ramp: '10s' })
+    expect((await read({ stage: ['3s:5'] }, ramped)).load).toEqual({ stages: [{ duration: '3s', target: 5 }] })
+    expect(await problems({ stage: ['3s:5'], ramp: '1s' }, ramped)).toEqual([
+      expect.stringContaining('--ramp: Every stage is already a ramp.'),
+    ])
+  })
+})
+
 describe('an invalid flag', () => {
   it('is reported once', async () => {
     expect(await problems({ stage: ['5'], form: ['z'] })).toEqual([
