@@ -44,6 +44,11 @@ describe('simulated cluster', () => {
     }
   })
 
+  test('shows a stop in the result if the nodes have received it, but the master has not', async () => {
+    const { broken, missed } = await play(950_019_660)
+    expect([...broken, ...missed]).toEqual([])
+  })
+
   test('has the same outcome with the same seed', async () => {
     expect(await play(7)).toEqual(await play(7))
   })

@@ -40,6 +40,8 @@ export interface Sample {
   users?: UsersSample
   /** True for the last sample that this node sends for the run. */
   last: boolean
+  /** Set in the last sample if the node was stopped by a user's command that did not come from the master. */
+  stoppedDirectly?: true
 }
 
 /** The state of a node's virtual users at the end of a second. */

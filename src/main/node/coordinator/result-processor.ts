@@ -117,9 +117,8 @@ export class ResultProcessor {
 
   /** Writes to the task store first, so that the summary is there when screens show the run as ended. */
   async #end(manager: RunManager): Promise<void> {
-    const { id: runId, taskId } = manager.run.state.run
-    const task = manager.run.state.phase === 'stop' ? null : await this.#deps.tasks.task(taskId).catch(() => null)
-    const { summary, event } = manager.end(this.#deps.workDriver.clusterNow(), task?.status === 'pending-stop')
+    const { summary, event } = manager.end(this.#deps.workDriver.clusterNow())
+    const runId = manager.run.state.run.id
     this.#ended.add(runId, manager.archive, await manager.archive.close(summary, event))
     if (!(await manager.save(this.#cursor))) return this.#deps.term.fenced()
     this.#runs.delete(runId)

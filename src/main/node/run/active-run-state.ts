@@ -102,6 +102,8 @@ export interface Part extends ShareHolder {
   readonly taken: number
   /** Whether its final sample was counted. */
   readonly lastTaken: boolean
+  /** Whether its final sample says that a user stopped the node directly. States of older releases do not have it. */
+  readonly stoppedDirectly?: boolean
   /** When the node was given up as lost, ms of the run; null: it was not, or it is back. */
   readonly lostAtMs: number | null
   /** Whether its process has ended, so that it cannot come back. */

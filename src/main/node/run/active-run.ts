@@ -332,8 +332,8 @@ export class ActiveRun {
     this.#set(part, { taken: seq })
   }
 
-  countLastSample(part: Part): void {
-    this.#set(part, { lastTaken: true })
+  countLastSample(part: Part, stoppedDirectly = false): void {
+    this.#set(part, { lastTaken: true, stoppedDirectly })
   }
 
   /** The run is stopped because more requests failed than the master allows; fractions. */

@@ -218,13 +218,10 @@ export class RunManager implements ScenarioRun {
     return true
   }
 
-  /**
-   * Ends the run. What is committed and stored afterwards is final.
-   * @param isStopPending whether a user has asked for a stop that this master has not carried out yet.
-   */
-  end(now: number, isStopPending = false): { summary: Summary; event: TaskReport } {
+  /** Ends the run. What is committed and stored afterwards is final. */
+  end(now: number): { summary: Summary; event: TaskReport } {
     const wasStopped = this.#results.end(now)
-    if (wasStopped && (isStopPending || this.run.state.phase === 'stop')) this.#reportStop()
+    if (wasStopped) this.#reportStop()
     for (const event of this.#results.takeEvents()) this.run.addEvent(event)
     const outcome = this.run.outcome()
     const { parts, events } = this.run.state
@@ -250,7 +247,9 @@ export class RunManager implements ScenarioRun {
    * can end before the master has added it. A capacity search needs the event to know that it must not continue.
    */
   #reportStop(): void {
-    if (this.#hasEvent('stop-requested')) return
+    const { phase, parts } = this.run.state
+    const wasRequested = phase === 'stop' || parts.some(({ stoppedDirectly }) => stoppedDirectly === true)
+    if (!wasRequested || this.#hasEvent('stop-requested')) return
     this.run.addEvent({ atMs: this.#results.aggregate.stoppedAtMs ?? 0, kind: 'stop-requested', detail: {} })
   }
 

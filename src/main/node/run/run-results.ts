@@ -72,7 +72,7 @@ export class RunResults {
     this.aggregate.add(part.id, sample)
     this.queued = sample.queued
     this.#run.noteUsers(part, sample.users?.progress, now)
-    if (sample.last) this.#run.countLastSample(part)
+    if (sample.last) this.#run.countLastSample(part, sample.stoppedDirectly)
     return true
   }
 

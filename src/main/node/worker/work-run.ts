@@ -62,6 +62,7 @@ export class WorkRun {
   /** Whether that clock stood still since the start, so that it no longer gives the elapsed time. */
   #outOfStep = false
   #stopped = false
+  #stoppedDirectly = false
   #stopAtMs = Infinity
   #complete = false
   /** Whether the run ended without a last sample. */
@@ -166,7 +167,9 @@ export class WorkRun {
 
   /** A stop command that came without a master. Ignored if the assignment is newer. */
   stopBefore(orderNo: number): void {
-    if (orderNo > this.#assignment.orderNo) this.stop(0)
+    if (orderNo <= this.#assignment.orderNo) return
+    this.#stoppedDirectly = true
+    this.stop(0)
   }
 
   /**
@@ -301,7 +304,7 @@ export class WorkRun {
   async #pump(engine: EngineRun): Promise<void> {
     try {
       for await (const sample of engine.samples()) {
-        this.ring.push(sample)
+        this.ring.push(sample.last && this.#stoppedDirectly ? { ...sample, stoppedDirectly: true } : sample)
         this.#measured = sample
         if (this.#users.addSample(sample)) this.#deps.onChange()
         if (sample.last) this.#end()
