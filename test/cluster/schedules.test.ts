@@ -44,8 +44,12 @@ describe('simulated cluster', () => {
     }
   })
 
-  test('shows a stop in the result if the nodes have received it, but the master has not', async () => {
-    const { broken, missed } = await play(950_019_660)
+  test.each([
+    ['shows a stop that the nodes have received, but the master has not', 'rate', 950_019_660],
+    ['repeats no iteration number if the master is lost right after a worker', 'iterations', 960_007_448],
+    ['counts the iterations as lost that no node takes over from a drained one', 'iterations', 960_004_878],
+  ] as const)('%s', async (_, load, seed) => {
+    const { broken, missed } = await play(seed, { load })
     expect([...broken, ...missed]).toEqual([])
   })
 

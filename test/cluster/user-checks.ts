@@ -22,10 +22,13 @@ export async function checkUsers(
   const summary = await fleet.redis.tasks.summary(runId)
   if (!hasUsers(user.load) || summary === null || wasStopped) return
   const { invariants, traffic } = fleet
+  const stop = summary.events.find(({ kind }) => kind === 'stop-requested')
+  // An older copy of Redis can contain the stop of an earlier run, which then ends this one.
+  if (user.load === 'iterations' && stop !== undefined && fleet.redis.rolledBack) return
   const sent = user.executed(runId).flatMap((id) => [...traffic.of(id).values()])
   const rate = user.commands[0]!.rate
   // Nodes can follow the record of a stop up to a second before the master notices it.
-  const stopMs = (summary.events.find(({ kind }) => kind === 'stop-requested')?.atMs ?? 0) - 1000
+  const stopMs = (stop?.atMs ?? 0) - 1000
   const planned = rate * (user.load === 'iterations' ? COUNTED_SECONDS : stopMs / 1000)
   const what = `${sent.length} of ${Math.round(planned)} iterations were executed`
   // Real engines report short pauses of their process as their own delay. Simulated ones do not.

@@ -1,9 +1,10 @@
 import type { Assignment, Manifest } from '../../../shared/cluster/cluster.ts'
 import { isSame } from '../../../shared/cluster/share.ts'
+import { isCounted, mergeProgress, unknownProgress } from '../../../shared/cluster/user-progress.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
 import { profileDuration, rateAt } from '../../../shared/task/load.ts'
 import { bootKey, type Boot } from '../common/process.ts'
-import { firstAssignment, fromManifest, isBefore, type Stamp } from '../shares/assignments.ts'
+import { firstAssignment, fromManifest, isBefore, mayExecute, type Stamp } from '../shares/assignments.ts'
 import { elapsedOf, hasBegun, joinerOf, type ActiveRunState, type Draft } from './active-run-state.ts'
 
 type WrittenAssignment = Assignment & Boot & { stamp: Stamp }
@@ -29,7 +30,7 @@ export function inheritRun(
   { now, node, epoch }: Successor,
 ): ActiveRunState {
   const active: Draft = { ...saved, parts: saved.parts.map((part) => ({ ...part })) }
-  followManifests(active, manifests)
+  followManifests(active, manifests, now)
   // The node may receive the request only now, so its time to get ready starts again.
   for (const part of active.parts) if (part.standing === 'joining') part.askedAt = now
   const atMs = elapsedOf(active, now)
@@ -37,7 +38,7 @@ export function inheritRun(
   return { ...active, ledSinceMs: atMs, events: [...active.events, { atMs, kind: 'master-changed', detail }] }
 }
 
-function followManifests(active: Draft, manifests: readonly Manifest[]): void {
+function followManifests(active: Draft, manifests: readonly Manifest[], now: number): void {
   const written = manifests.flatMap(({ nodeId, boot, epoch, revision, assignments }) =>
     assignments
       .filter(({ runId }) => runId === active.run.id)
@@ -55,7 +56,7 @@ function followManifests(active: Draft, manifests: readonly Manifest[]): void {
       : undefined
   const known = new Map(active.parts.map((part) => [bootKey(part), part]))
   inheritCommands(active, written, known)
-  for (const each of written) inheritPart(active, each, known.get(bootKey(each)))
+  for (const each of written) inheritPart(active, each, known.get(bootKey(each)), now)
   if (hasBegun(active)) inheritLeavings(active, manifests)
 }
 
@@ -182,7 +183,7 @@ function addEvent(active: Draft, atMs: number, kind: RunEvent['kind'], detail: R
   active.events = [...active.events, { atMs, kind, detail }]
 }
 
-function inheritPart(active: Draft, written: WrittenAssignment, known: Part | undefined): void {
+function inheritPart(active: Draft, written: WrittenAssignment, known: Part | undefined, now: number): void {
   const part: Part =
     known ??
     joinerOf(
@@ -202,8 +203,29 @@ function inheritPart(active: Draft, written: WrittenAssignment, known: Part | un
   if (part.standing === 'in' && written.phase === 'stop' && active.phase === 'run') part.standing = 'leaving'
   if (written.users === undefined) delete part.assignedProgress
   else part.assignedProgress = written.users
-  if (!isKnown(part, written))
-    part.shareAssignments = fromManifest(written.share, written.former ?? [], written.shareFromMs, written.stamp)
+  if (isKnown(part, written)) return
+  if (wasGivenUp(written)) skipUsersAhead(active, part, now)
+  part.shareAssignments = fromManifest(written.share, written.former ?? [], written.shareFromMs, written.stamp)
+}
+
+/** Whether the manifest takes all load from a node at once, without waiting for it to hand its load over. */
+function wasGivenUp({ phase, share, former }: Assignment): boolean {
+  return phase === 'run' && share.length === 0 && former === undefined
+}
+
+/**
+ * The virtual users of a lost node may have got further than its last report says. They continue with iteration numbers
+ * that cannot have been used.
+ */
+function skipUsersAhead(active: Draft, part: Part, now: number): void {
+  if (!isCounted(active.load)) return
+  const reportedMs = part.lastHeartbeatMs ?? 0
+  const skipped = unknownProgress(
+    active.load,
+    mayExecute(part, reportedMs),
+    Math.max(reportedMs, elapsedOf(active, now)),
+  )
+  part.progress = mergeProgress([...(part.progress ?? []), ...skipped])
 }
 
 /**

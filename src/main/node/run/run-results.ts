@@ -164,7 +164,9 @@ export class RunResults {
 
 /** Whether a node dropped out of the run, because it failed or was drained. Its virtual users then had to move. */
 function hasLostUsers({ parts }: ActiveRunState): boolean {
-  return parts.some(({ standing, shareAssignments }) => standing === 'out' && shareAssignments.length > 0)
+  return parts.some(
+    ({ standing, shareAssignments }) => standing === 'leaving' || (standing === 'out' && shareAssignments.length > 0),
+  )
 }
 
 /** How long a second stays open for samples that are missing, ms. */
