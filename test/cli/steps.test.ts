@@ -118,3 +118,21 @@ test('a variable that no earlier step extracts is refused with the path of the s
   }
   expect(shop.counts.requests).toBe(0)
 })
+
+test('if the warm-up leaves too few unique rows, the run finishes and says why it has fewer iterations', async () => {
+  const file = join(folder.path, 'warm.yaml')
+  writeFileSync(
+    file,
+    `
+load: { connections: 1, requests: 40, warmup: 2s }
+data: { users: { csv: users.csv, mode: unique } }
+request: { url: '${shop.url}/status?of=200&user={{users.name}}' }
+`,
+  )
+  const { ledger, events, reason } = summaryOf(await runCommand(['run', file, '--json', '--quiet'], options))
+  expect(shop.counts.requests).toBe(40)
+  expect(ledger.started).toBeLessThan(40)
+  expect(ledger.lost).toBe(0)
+  expect(events).toContainEqual(expect.objectContaining({ kind: 'rows-limited', detail: { data: 'users', rows: 40 } }))
+  expect(reason).not.toMatch(/Stopped/)
+})

@@ -48,6 +48,7 @@ describe('simulated cluster', () => {
     ['shows a stop that the nodes have received, but the master has not', 'rate', 950_019_660],
     ['repeats no iteration number if the master is lost right after a worker', 'iterations', 960_007_448],
     ['counts the iterations as lost that no node takes over from a drained one', 'iterations', 960_004_878],
+    ['counts the iterations as lost of a node that was lost before the start', 'iterations', 961_006_996],
   ] as const)('%s', async (_, load, seed) => {
     const { broken, missed } = await play(seed, { load })
     expect([...broken, ...missed]).toEqual([])

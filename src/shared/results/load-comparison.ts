@@ -1,6 +1,6 @@
 import { arrivalsBetween, cumulative, jumpsBetween, plannedTotal, type LoadPlan, type OpenLoad } from '../task/load.ts'
 import { sendingEndMs } from '../task/run-rates.ts'
-import { taskLoad } from '../task/task-load.ts'
+import { scarceData, taskLoad } from '../task/task-load.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { MissingUsers, type SavedMissingUsers } from './missing-users.ts'
 import type { Sample } from './sample.ts'
@@ -123,10 +123,10 @@ export class LoadComparison {
    * @param afterWarmup iterations after the warm-up that the nodes reported.
    */
   countUnexecuted(afterWarmup: number): void {
-    const { load, endsWith } = taskLoad(this.#task)
+    const { load } = taskLoad(this.#task)
     if (load.model === 'open' || load.requests === null) return
     // The warm-up uses unique rows as well.
-    const missing = Math.min(load.requests - afterWarmup, (endsWith?.rows ?? Infinity) - this.#reported)
+    const missing = Math.min(load.requests - afterWarmup, (scarceData(this.#task)?.rows ?? Infinity) - this.#reported)
     this.#shortfall = Shortfall.of(Math.max(0, missing))
   }
 

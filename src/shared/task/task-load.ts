@@ -21,7 +21,7 @@ export interface ScarceData {
 }
 
 /** Null if the task uses no data in `unique` mode. */
-function scarceData(spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 'steps'>): ScarceData | null {
+export function scarceData(spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 'steps'>): ScarceData | null {
   const used = new Set(dataUsed(spec))
   const unique = Object.entries(spec.data ?? {}).flatMap(([name, { mode, rows }]) =>
     mode === 'unique' && rows !== undefined && used.has(name) ? [{ name, rows }] : [],

@@ -217,6 +217,11 @@ export function hasBegun({ startAt }: Pick<ActiveRunState, 'startAt'>): boolean 
   return startAt !== 0
 }
 
+/** Whether a user's stop has reached a node without the master, as with `stop --all`. */
+export function wasStoppedDirectly({ parts }: ActiveRunState): boolean {
+  return parts.some(({ stoppedDirectly }) => stoppedDirectly === true)
+}
+
 /** Converts a fraction of all arrivals to the current rate per second. */
 export function perSecond({ load, startAt }: ActiveRunState, fraction: number, now: number): number {
   return load.model === 'closed' ? 0 : roundedRate(fraction * rateAt(load.profile, elapsedOf({ startAt }, now)))

@@ -8,7 +8,7 @@ import type { Task, TaskReport } from '../../../shared/task/task.ts'
 import type { Snapshot } from '../../backend/cluster-state.ts'
 import type { MasterDeps, RememberedRun } from '../common/driver.ts'
 import { KNOWS_SUMMED_PAST } from '../common/process.ts'
-import { elapsedOf, fractionOf, movingUntil, type ActiveRunState } from './active-run-state.ts'
+import { elapsedOf, fractionOf, movingUntil, wasStoppedDirectly, type ActiveRunState } from './active-run-state.ts'
 import { ActiveRun } from './active-run.ts'
 import { inheritRun } from './inherited-run.ts'
 import { latestEvents, liveViewOf } from './live-view.ts'
@@ -247,8 +247,7 @@ export class RunManager implements ScenarioRun {
    * can end before the master has added it. A capacity search needs the event to know that it must not continue.
    */
   #reportStop(): void {
-    const { phase, parts } = this.run.state
-    const wasRequested = phase === 'stop' || parts.some(({ stoppedDirectly }) => stoppedDirectly === true)
+    const wasRequested = this.run.state.phase === 'stop' || wasStoppedDirectly(this.run.state)
     if (!wasRequested || this.#hasEvent('stop-requested')) return
     this.run.addEvent({ atMs: this.#results.aggregate.stoppedAtMs ?? 0, kind: 'stop-requested', detail: {} })
   }

@@ -2,9 +2,10 @@ import { isCounted } from '../../../shared/cluster/user-progress.ts'
 import { RunAggregate } from '../../../shared/results/aggregate.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
+import { scarceData, taskLoad } from '../../../shared/task/task-load.ts'
 import type { Poll } from '../../backend/cluster-state.ts'
 import { bootKey } from '../common/process.ts'
-import { elapsedOf, fractionOf, isDone, type ActiveRunState, type Part } from './active-run-state.ts'
+import { elapsedOf, fractionOf, isDone, wasStoppedDirectly, type Part } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 
 export type Result = Poll['results'][number]
@@ -106,14 +107,24 @@ export class RunResults {
     const { state } = this.#run
     const reportedMs = this.#collector.endMs
     const isShort = state.stopAtMs === null && !this.#hasAllRequests() && reportedMs < sendingEndMs(state.load, null)
-    // A lost or drained node does not mean that the run was stopped: what no other node took over is lost.
-    const isUnfinished = isShort && isCounted(state.load) && hasLostUsers(state)
+    // If nobody has stopped the run, iterations are missing because rows ran out or no node took their users over.
+    const isUnfinished = isShort && isCounted(state.load) && !wasStoppedDirectly(state)
     const endedEarly =
       isShort && !isUnfinished && state.parts.some(({ standing, lastTaken }) => standing === 'in' && lastTaken)
     if (endedEarly) this.aggregate.stop(reportedMs)
     this.aggregate.end(elapsedOf(state, now))
-    if (isUnfinished) this.aggregate.countUnexecuted()
+    if (isUnfinished) this.#explainMissing(reportedMs)
     return endedEarly || state.stopAtMs !== null
+  }
+
+  /** Counts missing iterations as lost, unless the warm-up has used the unique rows that they would have needed. */
+  #explainMissing(atMs: number): void {
+    const { spec } = this.#run.state.run
+    this.aggregate.countUnexecuted()
+    const scarce = scarceData(spec)
+    const hasEvent = taskLoad(spec).endsWith !== null
+    if (scarce !== null && !hasEvent && this.aggregate.ledger().planned < (spec.load.requests ?? 0))
+      this.#run.addEvent({ atMs, kind: 'rows-limited', detail: { data: scarce.name, rows: scarce.rows } })
   }
 
   /** Whether virtual users have executed the number of iterations with which their run ends. */
@@ -160,13 +171,6 @@ export class RunResults {
     const { load, stopAtMs } = this.#run.state
     return atMs - 1000 >= sendingEndMs(load, stopAtMs) && started + completed + dropped + cancelled === 0
   }
-}
-
-/** Whether a node dropped out of the run, because it failed or was drained. Its virtual users then had to move. */
-function hasLostUsers({ parts }: ActiveRunState): boolean {
-  return parts.some(
-    ({ standing, shareAssignments }) => standing === 'leaving' || (standing === 'out' && shareAssignments.length > 0),
-  )
 }
 
 /** How long a second stays open for samples that are missing, ms. */

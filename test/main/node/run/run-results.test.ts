@@ -119,14 +119,18 @@ test('seconds that a node never sends are reported as a gap with its first and l
 })
 
 test.each([
-  { requests: 3, wasStopped: false },
-  { requests: 4, wasStopped: true },
-])('virtual users with 3 of $requests iterations were stopped: $wasStopped', ({ requests, wasStopped }) => {
+  { requests: 3, stoppedDirectly: true, wasStopped: false, lost: 0 },
+  { requests: 4, stoppedDirectly: true, wasStopped: true, lost: 0 },
+  { requests: 4, stoppedDirectly: undefined, wasStopped: false, lost: 1 },
+])('virtual users end after 3 of $requests iterations: stopped $wasStopped, $lost lost', (expected) => {
+  const { requests, stoppedDirectly, wasStopped, lost } = expected
   const task = runningTask({ spec: specOf({ load: { connections: 2, requests, duration: '60s' } }) })
   const results = new RunResults(new ActiveRun({ ...runOf({ a: WHOLE }, 0, task), phase: 'run', startAt: 1 }))
   const { tally, ...sample } = sampleOf('run', 0)
   const counts = { planned: 3, started: 3, completed: 3 }
-  results.add(result('a', 0, 'a-boot', { sample: { ...sample, tally: { ...tally, ...counts }, last: true } }), 0)
+  const last = { ...sample, tally: { ...tally, ...counts }, last: true, stoppedDirectly }
+  results.add(result('a', 0, 'a-boot', { sample: last }), 0)
   results.closeSeconds(0)
   expect(results.end(2000)).toBe(wasStopped)
+  expect(results.aggregate.ledger().lost).toBe(lost)
 })
