@@ -27,7 +27,8 @@ function to(location: string, status = 302) {
 const LANES: Record<string, LaneMaker> = {
   http1: createHttp1Lane,
   undici: createUndiciLane,
-  following: withRedirects(createUndiciLane),
+  'following http1': withRedirects(createHttp1Lane, createUndiciLane),
+  'following undici': withRedirects(createUndiciLane, createUndiciLane),
 }
 
 function drive(name: string, method = 'GET', options: Partial<LaneOptions> = {}): LaneDriver {
@@ -43,7 +44,7 @@ function drive(name: string, method = 'GET', options: Partial<LaneOptions> = {})
 }
 
 describe.each(Object.keys(LANES))('%s lane given a redirect', (name) => {
-  const follows = name === 'following'
+  const follows = name.startsWith('following')
 
   it('to the same URL: fails after ten redirects', async () => {
     const driver = drive(name)
@@ -113,9 +114,9 @@ describe.each(Object.keys(LANES))('%s lane given a redirect', (name) => {
   })
 })
 
-describe('lane that follows redirects', () => {
+describe.each(['following http1', 'following undici'])('%s lane', (name) => {
   it('sends cookies set by a redirect, and forgets them after the iteration', async () => {
-    const driver = drive('following')
+    const driver = drive(name)
     near.respondTo = (request) =>
       /seen=1/.test(request)
         ? GOOD
@@ -136,9 +137,24 @@ describe('lane that follows redirects', () => {
     expect([driver.sent, driver.hops, driver.idles, driver.imbalance]).toEqual([2, 2, 2, 0])
   })
 
+  it('repeats a request with variables exactly after 307, also if they depend on the time', async () => {
+    const request = { method: 'POST', headers: { 'X-Name': 'Zoë {{uuid}}' }, body: 'ü {{now}} {{uuid}}' }
+    const url = `http://127.0.0.1:${near.port}/start`
+    const driver = new LaneDriver(LANES[name]!, { url, request, transport: { follow: true } })
+    near.respondTo = (text) => {
+      if (!text.startsWith('POST /start')) return GOOD
+      for (const receivedAt = Date.now(); Date.now() === receivedAt;);
+      return [to('/next', 307)]
+    }
+    expect(await driver.send()).toMatchObject({ result: 200 })
+    near.respondTo = null
+    expect(near.requests[0]).toMatch(/Zo.+ [0-9a-f-]{36}\r\n[^]*\r\n\r\n.+ [0-9a-f-]{36}$/)
+    expect(near.requests[1]).toBe(near.requests[0]!.replace('/start', '/next'))
+  })
+
   it('asks for permission before it connects to another host', async () => {
     const asked: string[] = []
-    const driver = drive('following', 'GET', { mayReach: async (host) => asked.push(host) === 0 })
+    const driver = drive(name, 'GET', { mayReach: async (host) => asked.push(host) === 0 })
     near.behave([to(`http://localhost:${far.port}/landed`)])
     expect(await driver.send()).toMatchObject({
       result: 'other',

@@ -106,8 +106,8 @@ async function laneForRequest(
   const options: LaneOptions = Object.assign(common, { maxBodyBytes: checks.maxBodyBytes })
   const createLane = await loadLane(lane)
   if (!spec.transport.follow) return { lane: createLane(request, options, recorder), recorder }
-  const { withRedirects } = await import('./iteration/create-iteration-lane.ts')
-  return { lane: withRedirects(createLane)(request, options, recorder), recorder }
+  const { GUARDED_LANE, withRedirects } = await import('./iteration/create-iteration-lane.ts')
+  return { lane: withRedirects(createLane, await loadLane(GUARDED_LANE))(request, options, recorder), recorder }
 }
 
 async function laneForSteps(

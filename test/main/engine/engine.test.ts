@@ -12,6 +12,7 @@ import { startCountingTarget } from '../../support/counting-target.ts'
 import type { CountingTarget } from '../../support/counting-target.ts'
 import { entries, PATIENT } from '../../support/entries.ts'
 import { holdRefusingPort } from '../../support/refusing-port.ts'
+import { OVER_UNDICI } from '../../support/undici-transport.ts'
 
 const engine = createEngine(entries)
 
@@ -142,7 +143,7 @@ describe.concurrent('a run counts every request that the server received', () =>
   })
 
   it('over the undici lane', async () => {
-    const run = await start(planOf({ rate: 100, duration: '1s' }, { transport: { follow: true } }))
+    const run = await start(planOf({ rate: 100, duration: '1s' }, { transport: OVER_UNDICI }))
     expect(run.lane.lane).toBe('undici')
     const { sum } = await finish(run)
     expect([sum('completed'), sum('failed'), await arrived(run)]).toEqual([100, 0, 100])

@@ -12,6 +12,7 @@ import { certificates } from '../../support/certificates.ts'
 import { closing, portOf } from '../../support/closing.ts'
 import { runTask } from '../../support/engine-run.ts'
 import { holdRefusingPort } from '../../support/refusing-port.ts'
+import { OVER_UNDICI } from '../../support/undici-transport.ts'
 
 const made = certificates()
 const SECRET = 'gehe&im:1'
@@ -177,7 +178,7 @@ describe('a run with OAuth 2.0', () => {
     expect(
       await runTask(url, {
         load: { connections: 2, requests: 20 },
-        transport: { follow: true },
+        transport: OVER_UNDICI,
         auth: authOf(server.url),
         env: { SECRET },
       }),

@@ -4,7 +4,6 @@ import { stepTasks } from '../../../shared/task/steps.ts'
 import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { decideLane } from '../transport/choose-lane.ts'
 import { keyOf } from '../transport/common/compiled-request.ts'
-import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { LaneChoice, LaneName } from '../transport/common/lane-choice.ts'
 import { compileSteps } from './compile-steps.ts'
 
@@ -15,21 +14,21 @@ export interface StepLanes {
 }
 
 /**
- * Chooses one lane per target, so that all steps to it share connections. If one step needs the undici lane, all steps
- * to the same target use it. Throws AppError `bad-input` like {@link compileSteps}.
+ * Chooses one lane per target, so that all steps to it share connections. Throws AppError `bad-input` like
+ * {@link compileSteps}.
  */
 export async function decideStepLanes(spec: TaskSpec & { steps: StepSpec[] }): Promise<StepLanes> {
   const requests = compileSteps(spec, {}, () => '').steps.map(({ request }) => request)
-  const chosen = await Promise.all(stepTasks(spec).map((task, i) => choose(task, requests, i)))
-  const decided = requests.map((request, i) => {
-    const together = chosen.filter((_, j) => keyOf(requests[j]!) === keyOf(request))
-    return (
-      together.find(({ lane }) => lane === 'undici') ??
-      chosen[requests.findIndex((other) => keyOf(other) === keyOf(request))] ??
-      chosen[i]!
-    )
-  })
-  const [first = chosen[0]!] = decided
+  const tasks = stepTasks(spec)
+  const targets = requests.map(keyOf)
+  const decide = (target: string): Promise<LaneChoice> => {
+    const step = targets.indexOf(target)
+    const follow = tasks.some(({ transport }, i) => targets[i] === target && transport.follow)
+    return decideLane({ ...tasks[step]!, transport: { ...spec.transport, follow } }, requests[step]!)
+  }
+  const byTarget = new Map([...new Set(targets)].map((target) => [target, decide(target)]))
+  const decided = await Promise.all(targets.map((target) => byTarget.get(target)!))
+  const first = decided[0]!
   const others = decided.filter(
     ({ lane, reason }, i) =>
       lane !== first.lane && decided.findIndex((other) => other.lane === lane && other.reason === reason) === i,
@@ -43,21 +42,4 @@ export async function decideStepLanes(spec: TaskSpec & { steps: StepSpec[] }): P
     textOf(first, 'reason'),
   )
   return { choice: { lane: first.lane, ...texts({ reason }) }, steps: decided.map(({ lane }) => lane) }
-}
-
-/** Only the first step to a target asks the server for its protocol; the others use the same lane. */
-async function choose(task: TaskSpec, requests: readonly CompiledRequest[], i: number): Promise<LaneChoice> {
-  const isFirst = requests.findIndex((request) => keyOf(request) === keyOf(requests[i]!)) === i
-  return decideLane(
-    isFirst
-      ? task
-      : {
-          ...task,
-          transport: {
-            ...task.transport,
-            protocol: task.transport.protocol === 'auto' ? 'http1' : task.transport.protocol,
-          },
-        },
-    requests[i]!,
-  )
 }

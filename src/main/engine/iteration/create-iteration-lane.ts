@@ -15,6 +15,9 @@ import type { Iteration, IterationSink } from './iteration.ts'
 import { MOST_AT_ONCE } from './parallel-steps.ts'
 import { StepRequests } from './step-requests.ts'
 
+/** The lane for servers that become known only during the run. It asks for permission before each connection. */
+export const GUARDED_LANE: LaneName = 'undici'
+
 /** The compiled steps of a task, and what builds their requests. */
 export interface PreparedSteps {
   compiled: CompiledSteps
@@ -67,7 +70,7 @@ export async function createIterationLane(
   const toRedirects = withGuard(toSteps, options)
   const creators = await Promise.all(lanes.map(loadLane))
   const toFiles = withGuard(toSteps, { mayReach: options.mayLoadFrom ?? (async () => false) })
-  const createFileLane = files === 0 ? null : await loadLane('undici')
+  const createGuarded = files > 0 || compiled.follow ? await loadLane(GUARDED_LANE) : null
   return new IterationLane({
     compiled,
     iterations,
@@ -77,13 +80,14 @@ export async function createIterationLane(
     mostAtOnce,
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>
-      creators[step]!({ ...request, source: requests }, isRedirect ? toRedirects : toSteps, laneSink),
-    ...(createFileLane === null
+      isRedirect
+        ? createGuarded!({ ...request, source: requests }, toRedirects, laneSink)
+        : creators[step]!({ ...request, source: requests }, toSteps, laneSink),
+    ...(files === 0
       ? {}
       : {
           files: {
-            sentBy: (iteration) => requests.sentBy(iteration),
-            createLane: (request, laneSink) => createFileLane({ ...request, source: requests }, toFiles, laneSink),
+            createLane: (request, laneSink) => createGuarded!({ ...request, source: requests }, toFiles, laneSink),
           },
         }),
   })
@@ -134,8 +138,9 @@ function withGuard(options: LaneOptions, { mayReach }: Pick<LaneOptions, 'mayRea
 /**
  * Makes a lane follow redirects, with the cookies set on the way. Each request is an iteration of one step, reported to
  * the sink as one exchange.
+ * @param createGuarded creates a {@link GUARDED_LANE}, for redirects to other servers.
  */
-export function withRedirects(create: CreateLane): CreateLane {
+export function withRedirects(create: CreateLane, createGuarded: CreateLane): CreateLane {
   return (request, options, sink) => {
     const iterations: Iteration[] = []
     const requests = new StepRequests(iterations)
@@ -154,7 +159,9 @@ export function withRedirects(create: CreateLane): CreateLane {
       sink: asExchanges(sink),
       pausesUsers: false,
       createLane: (to, laneSink, _step, isRedirect) =>
-        create({ ...to, source: requests }, isRedirect ? toRedirects : toTarget, laneSink),
+        isRedirect
+          ? createGuarded({ ...to, source: requests }, toRedirects, laneSink)
+          : create({ ...to, source: requests }, toTarget, laneSink),
     })
   }
 }

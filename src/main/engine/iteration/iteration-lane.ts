@@ -43,8 +43,6 @@ export interface IterationLaneParts {
   createLane(request: CompiledRequest, sink: LaneSink, step: number, isRedirect: boolean): Lane
   /** Only for steps that load the files of their pages. */
   files?: {
-    /** The request that led to the last response of an iteration. */
-    sentBy: (iteration: Iteration) => CompiledRequest
     /** Creates the lane that requests files from a server to which no step sends. */
     createLane: (request: CompiledRequest, sink: LaneSink) => Lane
   }
@@ -161,11 +159,11 @@ export class IterationLane implements Lane {
     return lane
   }
 
-  #createLoader({ sentBy, createLane }: NonNullable<IterationLaneParts['files']>): PageLoader {
+  #createLoader({ createLane }: NonNullable<IterationLaneParts['files']>): PageLoader {
     const { compiled, iterations, options, sink } = this.#parts
     return new PageLoader({
       sink,
-      sentBy,
+      sentBy: (iteration) => iteration.sentRequest(this.#stepOf(iteration).request),
       embeddedIn: (step) => compiled.steps[step]!.embedded,
       laneTo: (request) => {
         const lane = this.#lanes.get(keyOf(request))

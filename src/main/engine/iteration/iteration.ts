@@ -1,7 +1,7 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
-import type { CompiledRequest } from '../transport/common/compiled-request.ts'
+import { partsOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import { CookieJar } from '../../../shared/cookies.ts'
 import { FileCache } from './file-cache.ts'
 import type { FileRequest, PageLoad } from './page-load.ts'
@@ -66,9 +66,11 @@ export class Iteration {
   stepSentAt = 0
   stepHeadAt = 0
   failure: StepFailure | null = null
-  /** Path and target of the request in flight; for requests built as text only the path is known. */
+  /** Path of the request in flight. */
   path = ''
+  /** That request without the added cookies; null if it was built as `text`. See {@link sentRequest}. */
   request: CompiledRequest | null = null
+  text = ''
   /** Bytes of all responses of the step. */
   received = 0
   /** The request that the last redirect asks for. */
@@ -123,6 +125,13 @@ export class Iteration {
     this.step = step
     this.seedNumber = seedNumber
     this.file = file
+  }
+
+  /** The request in flight, without the added cookies. @param ofStep the request of the step, for its target. */
+  sentRequest(ofStep: CompiledRequest): CompiledRequest {
+    if (this.request !== null) return this.request
+    if (ofStep.source === undefined) return ofStep
+    return { ...ofStep, ...partsOf(this.text), wire: Buffer.from(this.text, 'latin1') }
   }
 
   beginStep(dueAt: number): void {

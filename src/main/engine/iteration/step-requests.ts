@@ -37,22 +37,13 @@ export class StepRequests implements RequestSource {
     return this.#present?.seedNumber ?? 0
   }
 
-  /**
-   * The request that an iteration has sent last, without the cookies that were added. Lanes that send text do not keep
-   * it, so it is built again.
-   */
-  sentBy(iteration: Iteration): CompiledRequest {
-    if (iteration.request !== null) return iteration.request
-    const { request } = this.#stepOf(this.#enter(iteration.slot))
-    return { ...(request.source?.requestFor(iteration.n) ?? request), path: iteration.path }
-  }
-
   textFor(slot: number): string {
     const iteration = this.#enter(slot)
-    if (iteration.file !== null) return this.requestFor(slot).wire.toString('latin1')
+    if (iteration.file !== null || iteration.redirect !== null) return this.requestFor(slot).wire.toString('latin1')
     const step = this.#stepOf(iteration)
     const { request } = step
     const text = request.source === undefined ? step.text : request.source.textFor(iteration.n)
+    iteration.text = text
     const pathAt = request.method.length + 1
     iteration.path = text.slice(pathAt, text.indexOf(' ', pathAt))
     const cookies = cookiesFor(iteration, request)

@@ -109,9 +109,10 @@ export class StepResponses {
   /** Returns true when the response is a redirect, including one that cannot be followed. */
   #follow(iteration: Iteration, status: number, head: Buffer, now: number): boolean {
     const location = headerValues(head.toString('latin1'), 'location')[0]
-    if (location === undefined || iteration.request === null) return false
+    if (location === undefined) return false
     try {
-      iteration.redirect = followRedirect(iteration.request, status, location, iteration.redirects++)
+      const sent = iteration.sentRequest(this.#stepOf(iteration).request)
+      iteration.redirect = followRedirect(sent, status, location, iteration.redirects++)
       const { timeoutMs } = this.#parts.options
       if (now - iteration.stepSentAt > timeoutMs) {
         const { kind, message } = timeoutsOf(timeoutMs).wholeResponse

@@ -1,11 +1,9 @@
-import { textOf } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { AppError, problem, inputError, type Problem } from '../../../shared/errors.ts'
 import { parseExpectation } from '../../../shared/task/expect.ts'
 import { protocolOf, isSecureUrl } from '../../../shared/task/protocol.ts'
 import { proxyTo } from '../../../shared/task/allowed-hosts.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
-import { chooseLane } from '../transport/choose-lane.ts'
 import {
   wireOf,
   basicOf,
@@ -160,7 +158,7 @@ function problemsOf(spec: TaskSpec, headers: Header[], body: Buffer | null): Pro
     if (headers.filter(([name]) => name.toLowerCase() === field.toLowerCase()).length < 2) continue
     problems.push(problem(`request.headers["${field}"]`, msg('template.sentOnce', { field }), msg('hint.keepOne')))
   }
-  return chooseLane(spec).lane === 'undici' ? [...problems, ...undiciProblems(spec, headers)] : problems
+  return [...problems, ...undiciProblems(spec.transport, headers)]
 }
 
 function headerProblems([name, value]: Header, body: Buffer | null): Problem[] {
@@ -185,13 +183,15 @@ function headerProblems([name, value]: Header, body: Buffer | null): Problem[] {
   return []
 }
 
-function undiciProblems(spec: TaskSpec, headers: Header[]): Problem[] {
+/** Requests through a proxy and redirects to other servers are sent by undici, which refuses some headers. */
+function undiciProblems({ follow, proxy }: TaskSpec['transport'], headers: Header[]): Problem[] {
+  if (!follow && proxy === undefined) return []
   return headers
     .filter(([name]) => NOT_IN_UNDICI.has(name.toLowerCase()))
     .map(([name]) =>
       problem(
         `request.headers[${JSON.stringify(name)}]`,
-        msg('template.headerRefused', { name, reason: textOf(chooseLane(spec), 'reason') }),
+        msg('template.headerRefused', { name, reason: msg(follow ? 'lane.redirects' : 'lane.proxy') }),
         msg('template.removeHeader', { name }),
       ),
     )

@@ -26,10 +26,10 @@ export function chooseLane(spec: TaskSpec, spoken: ProbedProtocol | null = null)
   const { transport } = spec
   const protocol = protocolOf(spec.request.url)
   if (protocol !== 'http') return choice(protocol, msg('lane.scheme', { schemes: SPOKEN[protocol] }))
-  if (transport.follow) return choice('undici', msg('lane.redirects'))
   if (transport.proxy !== undefined) return choice('undici', msg('lane.proxy'))
   if (transport.protocol === 'http2') return choice('http2', msg('lane.http2Wanted'))
   if (transport.protocol === 'http1') return choice('http1', msg('lane.http1Wanted'))
+  if (transport.follow) return choice('http1', msg('lane.http1Redirects'))
   if (spoken === null) return choice('http1', msg('lane.plain'))
   if ('failure' in spoken) return choice('http1', msg('lane.http1Unknown', { reason: spoken.failure }))
   if (spoken.protocol === 'h2') return choice('http2', msg('lane.http2Supported'))
@@ -42,7 +42,8 @@ function choice(lane: LaneName, reason: Text): LaneChoice {
 
 /** True when the server decides which raw lane is used. This requires ALPN, hence TLS. */
 export function needsProbe(spec: TaskSpec): boolean {
-  return spec.transport.protocol === 'auto' && /^https:/i.test(spec.request.url) && chooseLane(spec).lane === 'http1'
+  const { protocol, follow } = spec.transport
+  return protocol === 'auto' && !follow && /^https:/i.test(spec.request.url) && chooseLane(spec).lane === 'http1'
 }
 
 /** A target that does not respond must not delay the start; the result will show it. */

@@ -1,17 +1,15 @@
 import { isUtf8 } from 'node:buffer'
 import type { SentRequest } from '../../../shared/contract/contract.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
-import type { CompiledRequest, Origin, RequestSource } from '../transport/common/compiled-request.ts'
+import { partsOf } from '../transport/common/compiled-request.ts'
+import type { CompiledRequest, Origin, RequestParts, RequestSource } from '../transport/common/compiled-request.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import { sentPartsOf } from '../transport/common/proxy.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
 import { SHOWN_BODY_BYTES } from './try-report.ts'
 
-/** The parts of a request that differ between iterations. */
-type Parts = Pick<CompiledRequest, 'method' | 'path' | 'headers' | 'body'>
-
 /** Reports every request that a source builds. `n` is the number that the lane passed. */
-export function watchRequests(source: RequestSource, built: (n: number, parts: Parts) => void): void {
+export function watchRequests(source: RequestSource, built: (n: number, parts: RequestParts) => void): void {
   const textFor = source.textFor.bind(source)
   const requestFor = source.requestFor.bind(source)
   source.textFor = (n) => {
@@ -29,7 +27,7 @@ export function watchRequests(source: RequestSource, built: (n: number, parts: P
 /** Makes lanes for a single iteration that report each of its requests when it is sent. */
 export function withReports(create: CreateLane, report: (request: CompiledRequest) => void): CreateLane {
   return (request, options, sink) => {
-    let parts: Parts = request
+    let parts: RequestParts = request
     if (request.source !== undefined) watchRequests(request.source, (_, built) => (parts = built))
     const sent: typeof sink.sent = (...details) => {
       report({ ...request, ...parts })
@@ -48,18 +46,6 @@ export function describeSent(request: CompiledRequest, lane: LaneName, keepAlive
 export function urlOf({ secure, host, port }: Origin, path: string): string {
   const authority = `${host.includes(':') ? `[${host}]` : host}${port === (secure ? 443 : 80) ? '' : `:${port}`}`
   return maskUrl(`${secure ? 'https' : 'http'}://${authority}${path}`)
-}
-
-/** Reads an HTTP/1.1 message, one character per byte. */
-function partsOf(text: string): Parts {
-  const end = text.indexOf('\r\n\r\n')
-  const [first = '', ...lines] = text.slice(0, end).split('\r\n')
-  const [method = '', path = ''] = first.split(' ')
-  const headers = lines.map((line): [string, string] => {
-    const colon = line.indexOf(': ')
-    return [line.slice(0, colon), Buffer.from(line.slice(colon + 2), 'latin1').toString('utf8')]
-  })
-  return { method, path, headers, body: Buffer.from(text.slice(end + 4), 'latin1') }
 }
 
 /** Headers about the connection, which HTTP/2 does not have (RFC 9113 §8.2.2) and undici writes itself. */

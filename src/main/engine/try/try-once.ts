@@ -15,11 +15,12 @@ import { mayLoadFor, mayReachFor } from '../request/destination.ts'
 import { withDescriptor } from '../request/reflection.ts'
 import { withoutSecrets, scrubberOf } from '../request/scrubber.ts'
 import { cursorsOf, type DataCursor } from '../request/variables.ts'
-import { withRedirects } from '../iteration/create-iteration-lane.ts'
+import { GUARDED_LANE, withRedirects } from '../iteration/create-iteration-lane.ts'
 import { decideLane } from '../transport/choose-lane.ts'
 import type { LaneOptions } from '../transport/common/lane.ts'
 import { exchangeOnce } from '../transport/exchange-once.ts'
-import { loadLane } from '../transport/load-lane.ts'
+import type { LaneName } from '../transport/common/lane-choice.ts'
+import { loadLane, type CreateLane } from '../transport/load-lane.ts'
 import type { SingleOutcome } from '../transport/exchange-once.ts'
 import { describeSent, withReports } from './sent-request.ts'
 import { added, judge, bodyOf, SHOWN_BODY_BYTES } from './try-report.ts'
@@ -92,12 +93,14 @@ async function attempt(given: TaskSpec, { token, data }: Values, allowedHosts: r
   const phases: Pick<Timings, 'dnsMs' | 'connectMs' | 'tlsMs'> = { dnsMs: null, connectMs: null, tlsMs: null }
   const options = optionsOf(spec, checks)
   let sent: TryResult['sent']
-  const createLane = withReports(await loadLane(choice.lane), (last) => {
-    if (last.message === null) sent = describeSent(last, choice.lane, options.keepAlive)
-  })
+  const loadReporting = async (lane: LaneName): Promise<CreateLane> =>
+    withReports(await loadLane(lane), (last) => {
+      if (last.message === null) sent = describeSent(last, lane, options.keepAlive)
+    })
+  const createLane = await loadReporting(choice.lane)
   const { exchange, error, firstByteMs, totalMs } = reportOf(
     await exchangeOnce(
-      spec.transport.follow ? withRedirects(createLane) : createLane,
+      spec.transport.follow ? withRedirects(createLane, await loadReporting(GUARDED_LANE)) : createLane,
       request,
       spec.transport.follow ? { ...options, mayReach } : options,
       (dnsMs, connectMs, tlsMs) => {

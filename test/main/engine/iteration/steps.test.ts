@@ -3,6 +3,7 @@ import { imbalanceOf } from '../../../../src/shared/results/node-total.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 import { holdRefusingPort } from '../../../support/refusing-port.ts'
 import { startShop } from '../../../support/shop.ts'
+import { OVER_UNDICI } from '../../../support/undici-transport.ts'
 
 /** Runs tasks with several steps through the whole engine, against servers of node:http and node:http2. */
 
@@ -79,7 +80,7 @@ describe.concurrent('a task with the steps login, list and order', () => {
     ['HTTP/1.1', 'http1', {}, 'http1'],
     ['HTTP/2 without TLS', 'h2c', { protocol: 'http2' }, 'http2'],
     ['HTTP/2 detected by a handshake', 'h2', {}, 'http2'],
-    ['the undici lane, which follows redirects', 'http1', { follow: true }, 'undici'],
+    ['the undici lane', 'http1', OVER_UNDICI, 'undici'],
   ])(
     'uses each data row once, never mixes extracted values and counts every request, over %s',
     async (_, protocol, transport, lane) => {
@@ -234,7 +235,7 @@ describe.concurrent('steps', () => {
     for (const [protocol, transport] of [
       ['http1', {}],
       ['h2c', { protocol: 'http2' }],
-      ['http1', { follow: true }],
+      ['http1', OVER_UNDICI],
     ] as const) {
       const { url } = await shop(protocol)
       const steps = [
@@ -247,13 +248,19 @@ describe.concurrent('steps', () => {
     }
   })
 
-  it('send a cookie from a redirect to its target and with later steps', async () => {
-    const { url, counts } = await shop()
+  it.each<[string, Protocol, object]>([
+    ['http1', 'http1', {}],
+    ['http2', 'h2c', { protocol: 'http2' }],
+    ['undici', 'http1', OVER_UNDICI],
+  ])('send a cookie from a redirect to its target and with later steps, over %s', async (name, protocol, transport) => {
+    const { url, counts } = await shop(protocol)
     const steps = [
       { name: 'form', request: { url: `${url}/form?user=ada` }, checks: ['$.user == "ada"'] },
       { name: 'again', request: { url: `${url}/welcome` } },
     ]
-    const { aggregate } = await runFlow({ load: { rate: 40, duration: '500ms' }, steps, transport: { follow: true } })
+    const load = { rate: 40, duration: '500ms' }
+    const { aggregate, lane } = await runFlow({ load, steps, transport: { ...transport, follow: true } })
+    expect(lane.lane).toBe(name)
     expect(aggregate.errors()).toEqual([])
     expect(counts.mixed).toEqual([])
     expect(aggregate.sent().requests).toBe(60)

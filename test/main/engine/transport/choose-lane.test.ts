@@ -16,21 +16,22 @@ describe('chooseLane', () => {
     ['default settings', {}],
     ['HTTP/1.1', { protocol: 'http1' }],
     ['no keep-alive', { keepAlive: false }],
+    ['redirects', { follow: true }],
     ['TLS options', { insecure: true, cert: 'c', key: 'k', cacert: 'a', sni: 'b.example' }],
   ])('uses the HTTP/1.1 lane for %s', (_, transport) => {
     expect(choose(transport).lane).toBe('http1')
   })
 
   it.each<[string, Partial<TransportSpec>, RegExp]>([
-    ['redirects', { follow: true }, /redirects/],
+    ['redirects through a proxy', { follow: true, proxy: 'http://p.example:3128' }, /proxy/],
     ['a proxy', { proxy: 'http://p.example:3128' }, /proxy/],
   ])('uses the undici lane for %s, and gives the reason', (_, transport, reason) => {
     expect(choose(transport)).toMatchObject({ lane: 'undici', reason: expect.stringMatching(reason) })
   })
 
-  it('uses the HTTP/2 lane for HTTP/2, but undici for redirects and proxies', () => {
+  it('uses the HTTP/2 lane for HTTP/2, but undici for proxies', () => {
     expect(choose({ protocol: 'http2' })).toMatchObject({ lane: 'http2', reason: 'HTTP/2 was requested' })
-    expect(choose({ protocol: 'http2', follow: true }).lane).toBe('undici')
+    expect(choose({ protocol: 'http2', follow: true }).lane).toBe('http2')
     expect(choose({ protocol: 'http2', proxy: 'http://p.example:3128' }).lane).toBe('undici')
   })
 

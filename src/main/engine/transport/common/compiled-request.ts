@@ -89,6 +89,22 @@ export function wireOf(
   return body === null ? head : Buffer.concat([head, body])
 }
 
+/** The parts of a request that differ between iterations. */
+export type RequestParts = Pick<CompiledRequest, 'method' | 'path' | 'headers' | 'body'>
+
+/** The reverse of {@link wireOf}. @param text one character per byte. */
+export function partsOf(text: string): RequestParts {
+  const end = text.indexOf('\r\n\r\n')
+  const [first = '', ...lines] = text.slice(0, end).split('\r\n')
+  const [method = '', path = ''] = first.split(' ')
+  const headers = lines.map((line): [string, string] => {
+    const colon = line.indexOf(': ')
+    return [line.slice(0, colon), Buffer.from(line.slice(colon + 2), 'latin1').toString('utf8')]
+  })
+  const body = text.slice(end + 4)
+  return { method, path, headers, body: body === '' ? null : Buffer.from(body, 'latin1') }
+}
+
 /**
  * Which requests may be sent again when a server closed a reused connection instead of responding: those that are
  * harmless to repeat, by the same rules as net/http of Go.

@@ -15,8 +15,8 @@ import type { Waiting } from './undici-pool.ts'
 import { cachedLookup } from './undici-socket.ts'
 
 /**
- * The lane for proxies, which the raw lanes do not support, and for redirects, because it checks each host before it
- * connects. It allocates memory per request and costs two to three times as much; otherwise it behaves the same.
+ * The lane for proxies, which the raw lanes do not support, and for redirects to other servers, because it checks each
+ * host before it connects. It allocates memory per request and costs two to three times as much; otherwise it behaves the same.
  * Throws AppError `bad-input` for an unusable certificate.
  */
 export function createUndiciLane(request: CompiledRequest, options: LaneOptions, sink: LaneSink): Lane {
