@@ -114,6 +114,16 @@ describe.each(Object.keys(LANES))('%s lane given a redirect', (name) => {
   })
 })
 
+it('does not pass a header on to another host that undici would refuse', async () => {
+  const request = { headers: { Expect: '100-continue' } }
+  const url = `http://127.0.0.1:${near.port}/start`
+  const driver = new LaneDriver(LANES['following http1']!, { url, request, transport: { follow: true } })
+  near.behave([to(`http://127.0.0.1:${far.port}/landed`)])
+  far.behave(GOOD)
+  expect(await driver.send()).toMatchObject({ result: 200 })
+  expect([near.requests[0], far.requests[0]].map((text) => /expect:/i.test(text!))).toEqual([true, false])
+})
+
 describe.each(['following http1', 'following undici'])('%s lane', (name) => {
   it('sends cookies set by a redirect, and forgets them after the iteration', async () => {
     const driver = drive(name)

@@ -10,8 +10,8 @@ const MAX_REDIRECTS = 10
 const REDIRECTS = new Set([301, 302, 303, 307, 308])
 /** Headers that describe a body; they are removed with it. */
 const OF_BODY = new Set(['content-length', 'content-type', 'content-encoding', 'content-language', 'content-location'])
-/** Headers with secrets or names that must reach only the first host. */
-const OF_ORIGIN = new Set(['authorization', 'cookie', 'proxy-authorization', 'host'])
+/** Headers that must reach only the first host: its secrets and its name, and two that undici cannot send. */
+const OF_ORIGIN = new Set(['authorization', 'cookie', 'proxy-authorization', 'host', 'expect', 'upgrade'])
 
 export function isRedirect(status: number): boolean {
   return REDIRECTS.has(status)

@@ -158,7 +158,7 @@ function problemsOf(spec: TaskSpec, headers: Header[], body: Buffer | null): Pro
     if (headers.filter(([name]) => name.toLowerCase() === field.toLowerCase()).length < 2) continue
     problems.push(problem(`request.headers["${field}"]`, msg('template.sentOnce', { field }), msg('hint.keepOne')))
   }
-  return [...problems, ...undiciProblems(spec.transport, headers)]
+  return spec.transport.proxy === undefined ? problems : [...problems, ...proxyHeaderProblems(headers)]
 }
 
 function headerProblems([name, value]: Header, body: Buffer | null): Problem[] {
@@ -183,15 +183,14 @@ function headerProblems([name, value]: Header, body: Buffer | null): Problem[] {
   return []
 }
 
-/** Requests through a proxy and redirects to other servers are sent by undici, which refuses some headers. */
-function undiciProblems({ follow, proxy }: TaskSpec['transport'], headers: Header[]): Problem[] {
-  if (!follow && proxy === undefined) return []
+/** Requests through a proxy are sent by undici, which refuses some headers. */
+function proxyHeaderProblems(headers: Header[]): Problem[] {
   return headers
     .filter(([name]) => NOT_IN_UNDICI.has(name.toLowerCase()))
     .map(([name]) =>
       problem(
         `request.headers[${JSON.stringify(name)}]`,
-        msg('template.headerRefused', { name, reason: msg(follow ? 'lane.redirects' : 'lane.proxy') }),
+        msg('template.headerRefused', { name, reason: msg('lane.proxy') }),
         msg('template.removeHeader', { name }),
       ),
     )

@@ -17,7 +17,7 @@ const MAX_NAME = 100
 /** Default load for several steps; low, because nothing is known about the target. */
 const FLOW_LOAD = { rate: 10, duration: '30s' }
 
-export interface FoundRequest extends Pick<StepSpec, 'extract' | 'checks' | 'onFailure'> {
+export interface FoundRequest extends Pick<StepSpec, 'extract' | 'checks' | 'onFailure' | 'follow'> {
   name: string
   request: RequestSpec
   /** Pause before the next request. */

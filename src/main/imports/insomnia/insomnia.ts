@@ -1,5 +1,5 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
-import { text, type Foreign } from '../common/foreign.ts'
+import { record, text, type Foreign } from '../common/foreign.ts'
 import { refusal, type Found, type ImportNotes, type ImportOptions } from '../common/notes.ts'
 import { parsePostman } from '../postman/postman.ts'
 import { chosenEnvironment, variablesIn, type Variables } from './environments.ts'
@@ -97,8 +97,11 @@ function collectionItems(
 /** The item in folders of its own, because requests can change their places. */
 function postmanItem({ item, folders, request, before, after }: CollectionItem): object {
   const event = [...eventOf('prerequest', before), ...eventOf('test', after)]
+  // The setting has one name in version 4 and another in version 5.
+  const redirects = item.fields['settingFollowRedirects'] ?? record(item.fields['settings'])['followRedirects']
   // Insomnia sends the body of any method.
-  const leaf = { name: item.name, request, event, protocolProfileBehavior: { disableBodyPruning: true } }
+  const protocolProfileBehavior = { disableBodyPruning: true, followRedirects: redirects !== 'off' }
+  const leaf = { name: item.name, request, event, protocolProfileBehavior }
   return folders.reduceRight<object>((inner, folder) => ({ name: folder.name, item: [inner] }), leaf)
 }
 

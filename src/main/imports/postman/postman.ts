@@ -1,4 +1,5 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
+import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { assemble, isSound, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
 import { FoundAuth } from '../common/auth.ts'
@@ -23,7 +24,7 @@ const COMPRESSED = 'gzip, deflate, br'
  * Postman sends no body with these methods unless `disableBodyPruning` is set, even if the editor still contains one.
  */
 const BODILESS = new Set(['GET', 'HEAD', 'COPY', 'PURGE', 'UNLOCK'])
-const SUPPORTED = new Set(['disableBodyPruning', 'disabledSystemHeaders'])
+const SUPPORTED = new Set(['disableBodyPruning', 'disabledSystemHeaders', 'followRedirects'])
 
 interface Leaf {
   item: Foreign
@@ -89,8 +90,10 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
     (one) => variables.translated(one),
     (one) => variables.resolved(one),
   )
-  const found = steps.map(({ auth: _, ...step }, index) => ({
+  const follow = steps.some((step) => step.followsRedirects)
+  const found = steps.map(({ auth: _, followsRedirects, ...step }, index) => ({
     ...step,
+    ...(follow && !followsRedirects ? { follow: false as const } : {}),
     request: auths.authorized(step.request, index),
     ...(steps.length === 1 ? {} : { onFailure: 'continue' as const }),
   }))
@@ -98,7 +101,7 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
   const { requests, draw } = withUsedValues(found, variables.draw)
   const spec = assemble(
     requests,
-    { ...nameFrom(text(record(collection['info'])['name'])), vars, env, draw, ...auths.ofTask },
+    { ...nameFrom(text(record(collection['info'])['name'])), vars, env, draw, transport: { follow }, ...auths.ofTask },
     notes,
   )
   noteValues(vars, env, notes)
@@ -108,6 +111,8 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
 interface Step extends FoundRequest {
   /** Authentication whose values do not change during an iteration. */
   auth: AuthSpec | null
+  /** Postman follows redirects unless that is switched off. */
+  followsRedirects: boolean
 }
 
 /** Reads the requests in order, each between its scripts. */
@@ -136,6 +141,7 @@ function stepsOf(
         name: leaf.name,
         request,
         auth,
+        followsRedirects: leaf.behavior['followRedirects'] !== false && protocolOf(url) === 'http',
         ...(Object.keys(extract).length === 0 ? {} : { extract }),
         ...(checks.length === 0 ? {} : { checks }),
       },

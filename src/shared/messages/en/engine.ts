@@ -16,7 +16,6 @@ export const engine = {
   'process.exitCode': 'ended with exit code {code}',
   'process.exitError': 'ended with exit code {code}: {error}',
   'lane.scheme': 'the URL is one of {schemes}',
-  'lane.redirects': 'redirects are followed',
   'lane.proxy': 'a proxy is used',
   'lane.http2Wanted': 'HTTP/2 was requested',
   'lane.http1Wanted': 'HTTP/1.1 was requested',

@@ -14,7 +14,6 @@ export const engine: Record<keyof typeof english, string> = {
   'process.exitCode': '以退出码 {code} 结束',
   'process.exitError': '以退出码 {code} 结束：{error}',
   'lane.scheme': 'URL 属于 {schemes}',
-  'lane.redirects': '跟随重定向',
   'lane.proxy': '使用了代理',
   'lane.http2Wanted': '指定了 HTTP/2',
   'lane.http1Wanted': '指定了 HTTP/1.1',

@@ -92,10 +92,13 @@ describe('compileRequest', () => {
   })
 
   it('refuses headers that undici cannot send only when undici is used', () => {
-    expect(problemsOf(() => compile({ headers: { Expect: '100-continue' } }, { follow: true }))).toEqual([
+    expect(problemsOf(() => compile({ headers: { Expect: '100-continue' } }, { proxy: 'http://p.example' }))).toEqual([
       'request.headers["Expect"]',
     ])
-    expect(compile({ headers: { Expect: '100-continue' } }).headers).toContainEqual(['Expect', '100-continue'])
+    expect(compile({ headers: { Expect: '100-continue' } }, { follow: true }).headers).toContainEqual([
+      'Expect',
+      '100-continue',
+    ])
   })
 
   it('writes exactly one head for any header value', () => {

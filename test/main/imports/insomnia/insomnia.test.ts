@@ -43,6 +43,16 @@ function requests(...all: Omit<Resource, '_id'>[]): Promise<Imported> {
   return imported(exported(all.map((one, i) => ({ _id: `r${i}`, url: '{{ _.url }}/', ...one }))))
 }
 
+it('redirects are followed, unless a request switches that off', async () => {
+  const { spec } = await requests(
+    { settingFollowRedirects: 'global' },
+    { settingFollowRedirects: 'off' },
+    { settings: { followRedirects: 'off' } },
+  )
+  expect(spec.transport.follow).toBe(true)
+  expect(spec.steps!.map(({ follow }) => follow)).toEqual([undefined, false, false])
+})
+
 describe('an Insomnia export of version 4', () => {
   it('becomes its requests in the order of their sort keys, with folders and variables', async () => {
     const text = exported(

@@ -13,6 +13,27 @@ function collection(...item: object[]): object {
   return { info: { name: 'C', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' }, item }
 }
 
+describe('redirects in a Postman collection', () => {
+  const item = (name: string, followRedirects?: boolean): object => ({
+    name,
+    request: `${SHOP}/${name}`,
+    protocolProfileBehavior: { followRedirects },
+  })
+  const read = (...items: object[]) => imported(JSON.stringify(collection(...items)))
+
+  it('are followed, unless a request or its folder switches that off', async () => {
+    const folder = { ...item('folder', false), item: [{ name: 'c', request: `${SHOP}/c` }, item('d', true)] }
+    const { spec, skipped } = await read(item('a'), item('b', false), folder)
+    expect(spec.transport.follow).toBe(true)
+    expect(spec.steps!.map(({ follow }) => follow)).toEqual([undefined, false, false, undefined])
+    expect(skipped).toEqual([])
+  })
+
+  it.each([true, false])('are a setting of the task if there is one request: %s', async (follow) => {
+    expect((await read(item('a', follow))).spec.transport.follow).toBe(follow)
+  })
+})
+
 describe('a Postman collection', () => {
   it('of version 2.1 becomes its requests in order, with folders, variables and inherited authorization', async () => {
     const result = await imported(corpus('shop-2.1.postman.json'))
