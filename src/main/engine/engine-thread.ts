@@ -132,7 +132,7 @@ async function laneForScript(
   const { limitedLog } = await import('./script/limited-log.ts')
   const { programOf } = await import('../script/load/script-program.ts')
   const log = limitedLog((text) => send({ type: 'log', text }))
-  const program = await programOf(spec.script, script!, log)
+  const program = await programOf(spec, script!, log)
   return createScriptLane(spec, {
     load,
     share,

@@ -2,8 +2,8 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
-import { temporaryFolder } from '../../support/cli.ts'
-import { portOf } from '../../support/closing.ts'
+import { summaryOf, temporaryFolder } from '../../support/cli.ts'
+import { closing, portOf } from '../../support/closing.ts'
 import { runCommand } from '../../support/command.ts'
 
 const folder = temporaryFolder()
@@ -16,14 +16,22 @@ afterAll(() => {
 
 let scripts = 0
 /** Runs a script, which is alone in its folder. */
-function run(text: string): ReturnType<typeof runCommand> {
+function run(text: string, ...flags: string[]): ReturnType<typeof runCommand> {
   const own = join(folder.path, String(++scripts))
   mkdirSync(own)
   writeFileSync(join(own, 'a.js'), text.replaceAll('TARGET', target))
-  return runCommand(['run', join(own, 'a.js')], { dataDir: join(folder.path, 'data') })
+  return runCommand(['run', join(own, 'a.js'), ...flags], { dataDir: join(folder.path, 'data') })
 }
 
 describe('stampede run script.js', () => {
+  test('applies --timeout to requests that do not set their own', async () => {
+    const url = `http://127.0.0.1:${await portOf(closing(createServer((socket) => void socket.resume())))}/`
+    const script = `import http from 'k6/http'
+      export default () => { http.get('${url}'); http.get('${url}', { timeout: '400ms' }) }`
+    const { errors } = summaryOf(await run(script, '--timeout', '200ms', '--json'))
+    expect(errors.map(({ message }) => /\d+ ?ms/.exec(message)?.[0]).sort()).toEqual(['200 ms', '400 ms'])
+  })
+
   test.each([
     ['the init code throws', "throw new Error('x')", 107],
     ['setup() throws', "export const setup = () => { throw new Error('x') }", 107],

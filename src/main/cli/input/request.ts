@@ -3,6 +3,7 @@ import { basename, resolve } from 'node:path'
 import type { Problem } from '../../../shared/errors.ts'
 import { MAX_BODY_BYTES } from '../../../shared/task/body-schema.ts'
 import { mimeTypeOf } from '../../../shared/task/file-type.ts'
+import { protocolOf } from '../../../shared/task/protocol.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import { readFormPart } from '../../imports/curl/form-part.ts'
 import type { RunFlags } from './run-flags.ts'
@@ -12,8 +13,8 @@ import { assignDefined, isRecord, type Fields, type RawTask } from './task-sourc
 /** Flags override the request of the task file. */
 export async function applyRequestFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<void> {
   const request = isRecord(raw.request) ? { ...raw.request } : {}
-  if (flags.header !== undefined)
-    request['headers'] = withHeaders(request['headers'], parseHeaders(flags.header, problems))
+  const headers = flags.header === undefined ? null : parseHeaders(flags.header, problems)
+  if (headers !== null) request['headers'] = withHeaders(request['headers'], headers)
   assignDefined(request, {
     method: flags.method,
     body: flags.data,
@@ -25,21 +26,26 @@ export async function applyRequestFlags(raw: RawTask, flags: RunFlags, problems:
   })
   await applyProtoFlags(request, flags, problems)
   await applyBodyFlags(request, flags, problems)
+  if (['steps', 'script', 'scenarios'].every((name) => raw[name] === undefined)) raw.request = request
+  else if (raw['script'] !== undefined) refuseRequestFlags(raw, flags, problems)
+  else {
+    const { header: _, ...others } = flags
+    refuseRequestFlags(raw, others, problems)
+    if (headers !== null) Object.assign(raw, withHeadersInAll(raw, headers))
+  }
+}
+
+/** Reports flags for a single request, because it is not clear which of the requests they mean. */
+function refuseRequestFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
   const where =
     raw['script'] !== undefined
       ? { why: 'the requests are in the script', hint: 'Set it in the script.' }
       : raw['scenarios'] !== undefined
         ? { why: 'the task has scenarios with their own requests', hint: 'Set it in the task file.' }
         : { why: 'the task has steps, each with its own request', hint: 'Set it in the steps of the task file.' }
-  if (['steps', 'script', 'scenarios'].every((name) => raw[name] === undefined)) raw.request = request
-  else if (Object.keys(request).length > 0)
-    problems.push(
-      ...REQUEST_FLAGS.flatMap(([flag, name]) =>
-        flags[flag] === undefined
-          ? []
-          : [{ path: name, message: `This flag cannot be used here, because ${where.why}.`, hint: where.hint }],
-      ),
-    )
+  for (const [flag, name] of REQUEST_FLAGS)
+    if (flags[flag] !== undefined)
+      problems.push({ path: name, message: `This flag cannot be used here, because ${where.why}.`, hint: where.hint })
 }
 
 const REQUEST_FLAGS = [
@@ -62,6 +68,21 @@ function withHeaders(written: unknown, flagged: Record<string, string | string[]
   const names = new Set(Object.keys(flagged).map((name) => name.toLowerCase()))
   const kept = Object.entries(isRecord(written) ? written : {}).filter(([name]) => !names.has(name.toLowerCase()))
   return { ...Object.fromEntries(kept), ...flagged }
+}
+
+/** Adds headers to all requests of a task, a scenario or a step. TCP has no headers. */
+function withHeadersInAll(owner: unknown, flagged: Record<string, string | string[]>): unknown {
+  if (!isRecord(owner)) return owner
+  const { request, steps, scenarios } = owner
+  const changed = { ...owner }
+  if (isRecord(request) && protocolOf(String(request['url'])) !== 'tcp')
+    changed['request'] = { ...request, headers: withHeaders(request['headers'], flagged) }
+  if (Array.isArray(steps)) changed['steps'] = steps.map((step) => withHeadersInAll(step, flagged))
+  if (isRecord(scenarios))
+    changed['scenarios'] = Object.fromEntries(
+      Object.entries(scenarios).map(([name, scenario]) => [name, withHeadersInAll(scenario, flagged)]),
+    )
+  return changed
 }
 
 /** Headers that differ only in capitals are one header with several values. It keeps the first spelling. */

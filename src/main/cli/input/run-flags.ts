@@ -139,7 +139,7 @@ const ROWS: FlagRow[] = [
   { flags: '--arrivals <spacing>', text: 'spacing of the iterations: uniform or poisson' },
   { flags: '--max-in-flight <n>', text: 'most iterations waiting or in flight; further ones are dropped and counted' },
   { flags: '-X, --method <verb>', text: 'request method', aliases: ['-m <verb>', '--request <verb>'] },
-  { flags: '-H, --header <line>', text: 'header `Name: value`; repeatable', many: true },
+  { flags: '-H, --header <line>', text: 'header `Name: value` for all requests; repeatable', many: true },
   { flags: '-b, --data <text>', text: 'request body', aliases: ['--body <text>'] },
   { flags: '--data-file <file>', text: 'request body from a file' },
   {
@@ -198,7 +198,7 @@ const ROWS: FlagRow[] = [
   { flags: '--credentials-in <place>', text: 'oauth2: send the credentials in the header or body' },
   {
     flags: '-e, --env <NAME=value>',
-    text: 'value of a variable in a k6 script or a file of another tool, a file with a Postman environment, or the name of an Artillery environment; repeatable',
+    text: 'value of {{env.NAME}} or of a variable in a k6 script or a file of another tool, a file with a Postman environment, or the name of an Artillery environment; repeatable',
     many: true,
   },
   { flags: '--target <url>', text: 'send the requests of the task, script or file of another tool to this server' },

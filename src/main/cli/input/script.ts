@@ -85,6 +85,8 @@ function withLoadOf({ user, ...flags }: RunFlags, { vus }: Fields): FlaggedLoad 
 function knownScenario({ scenarios }: Fields, name: string | undefined): string | undefined {
   const known = isRecord(scenarios) ? Object.keys(scenarios) : []
   if (name !== undefined && !known.includes(name))
-    throw new AppError('bad-input', `The script has no scenario ${name}.`, { hint: didYouMean(name, known) })
+    throw new AppError('bad-input', `The script has no scenario ${name}.`, {
+      hint: known.length === 0 ? 'Remove --scenario, because the script has no scenarios.' : didYouMean(name, known),
+    })
   return name
 }

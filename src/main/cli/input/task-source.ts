@@ -61,15 +61,35 @@ export function parsePairs(pairs: string[], flag: string, what: string, problems
 /** Reads the task from its target, or from a cURL command. */
 export async function readTarget(target: Target, flags: RunFlags, notes: Problem[]): Promise<RawTask> {
   if (typeof target === 'object') return { ...target }
-  if (flags.curl !== undefined) return fromCurl(flags.curl, target)
+  if (flags.curl !== undefined) return withOwnFlags(await fromCurl(flags.curl, target), 'this is a cURL command', flags)
   if (target === undefined)
     throw new AppError('bad-input', 'The target of the test is missing.', {
       hint: 'Add a URL, a task file or --curl, e.g. stampede run http://localhost:8080/ -r 500 -d 30s',
     })
-  if (isScript(target) && !(await isCopied(target))) return { script: target }
+  if (isScript(target) && !(await isCopied(target)))
+    return withOwnFlags({ script: target }, `${target} is a k6 script`, flags)
   if (target === '-') return taskIn(await buffer(process.stdin), '-', flags, notes)
   if (looksLikeFile(target)) return taskIn(await readBytes(target, '<task>'), target, flags, notes)
-  return { schema: TASK_SCHEMA, name: nameOf(target), load: {}, request: { url: target } }
+  const task = { schema: TASK_SCHEMA, name: nameOf(target), load: {}, request: { url: target } }
+  return withOwnFlags(task, 'this is a URL', flags)
+}
+
+/**
+ * For tasks that are not converted from a file of another tool: refuses the flags for such files, and adds the values of
+ * `--env`. Throws AppError `bad-input`.
+ * @param what says what the task is, for messages.
+ */
+function withOwnFlags(task: RawTask, what: string, { server, select, env }: RunFlags): RawTask {
+  const refusal = (flag: string, hint: string): AppError =>
+    new AppError('bad-input', `${flag} applies to files of other tools, but ${what}.`, { hint })
+  if (server !== undefined) throw refusal('--server', 'To send the requests to another server, use --target.')
+  if (select !== undefined) throw refusal('--select', 'Remove it, and change the requests themselves.')
+  // Scripts get the values as `__ENV`.
+  if (env === undefined || task['script'] !== undefined) return task
+  const problems: Problem[] = []
+  const values = parsePairs(env, '--env', 'variable', problems)
+  if (problems.length > 0) throw new AppError('bad-input', 'Nothing was sent.', { problems })
+  return { ...task, env: { ...(isRecord(task['env']) ? task['env'] : {}), ...values } }
 }
 
 async function fromCurl(command: string, target: string | undefined): Promise<RawTask> {
@@ -132,15 +152,7 @@ async function taskIn(bytes: Uint8Array, source: string, flags: RunFlags, notes:
     : savedText(bytes, name, notes)
   if (isForeignPlan(content) || isK6Script(content))
     return (await import('./imported.ts')).readPlan(content, source, flags, notes)
-  for (const [flag, value] of [
-    ['--server', flags.server],
-    ['--select', flags.select],
-  ] as const)
-    if (value !== undefined)
-      throw new AppError('bad-input', `${flag} applies to files of other tools, but ${name} is a task.`, {
-        hint: 'Change the requests in the task.',
-      })
-  return parseText(content, name)
+  return withOwnFlags(await parseText(content, name), `${name} is a task`, flags)
 }
 
 async function parseText(content: string, source: string): Promise<RawTask> {

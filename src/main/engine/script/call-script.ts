@@ -46,7 +46,7 @@ export async function callScript(
   { spec, name, argument, allowedHosts }: ScriptCall,
   log: ScriptHost['log'],
 ): Promise<CalledScript | null> {
-  const program = await programOf(spec.script, compileSpec(spec.script), log)
+  const program = await programOf(spec, compileSpec(spec.script), log)
   const { functions } = await program.readExports(() => undefined)
   if (!functions.includes(name)) return null
   const ended = Promise.withResolvers<CallEnd>()

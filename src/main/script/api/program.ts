@@ -43,6 +43,8 @@ export interface CallEnd extends IterationEnd {
 export interface ProgramInput {
   /** Returns the bytes of a file that the script opens; the path is relative to the same folder as the script's. */
   readFile(path: string): Uint8Array
+  /** Timeout of HTTP requests that do not set their own. The default is that of k6. */
+  timeoutMs?: number
   /** Values of `__ENV`. */
   env: Record<string, string>
   /** Name of the exported function that an iteration calls. Default: `default`. */
@@ -138,6 +140,7 @@ function stateOf({
   options,
   scenario: chosen,
   setupData,
+  timeoutMs,
 }: ProgramInput): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'globalsOf'> {
   const seen = testOptions(options)
   const scenarios = seen.scenarios as Record<string, Record<string, unknown>>
@@ -145,7 +148,7 @@ function stateOf({
   return {
     env,
     options: seen,
-    http: httpSettings(options),
+    http: httpSettings(options, timeoutMs),
     keepsCookies: options.noCookiesReset === true,
     setupData,
     metrics: new Map(),

@@ -1,6 +1,8 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
+import { parseDuration } from '../../../shared/duration.ts'
 import { AppError } from '../../../shared/errors.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
 import { createProgram, type ProgramInput, type ScriptProgram } from '../api/program.ts'
 import { compileScript } from '../compile/compile-script.ts'
 import type { CompiledScript } from '../compile/compiled-script.ts'
@@ -20,13 +22,16 @@ export function compileSpec({ file, modules }: ScriptSpec): CompiledScript {
  * @param log receives what the init code prints.
  */
 export async function programOf(
-  { files = {}, env = {}, exec, setupData, options, scenario }: ScriptSpec,
+  task: Pick<TaskSpec, 'transport'> & { script: ScriptSpec },
   script: CompiledScript,
   log: ScriptHost['log'],
 ): Promise<ScriptProgram> {
+  const { files = {}, env = {}, exec, setupData, options, scenario } = task.script
+  const timeoutMs = parseDuration(task.transport.timeout)
   const input: Omit<ProgramInput, 'options'> = {
     readFile: (path) => Buffer.from(entryOf(files, path), 'base64'),
     env,
+    ...(timeoutMs === null ? {} : { timeoutMs }),
     ...(exec === undefined ? {} : { exec }),
     ...(setupData === undefined ? {} : { setupData }),
     ...(scenario === undefined ? {} : { scenario }),

@@ -248,6 +248,56 @@ describe('load flags', () => {
   })
 })
 
+describe('-H', () => {
+  const own = { url: URL, headers: { 'x-tenant': 'file', accept: 'text/html' } }
+  const header = ['X-Tenant: flag']
+  const load = { connections: 1, requests: 1 }
+  const steps = [
+    { name: 'a', request: own },
+    { name: 'b', request: { url: URL } },
+  ]
+  const expected = [{ accept: 'text/html', 'X-Tenant': 'flag' }, { 'X-Tenant': 'flag' }]
+
+  it('sets the header in all steps', async () => {
+    const spec = await read({ header }, file('steps.json', JSON.stringify({ steps })))
+    expect(spec.steps!.map(({ request }) => request.headers)).toEqual(expected)
+  })
+
+  it('sets it in all scenarios, except in those over TCP', async () => {
+    const tcp = { load, request: { url: 'tcp://api.example.com:7' } }
+    const task = { scenarios: { one: { load, request: own }, two: { load, steps }, tcp } }
+    const scenarios = (await read({ header }, file('scenarios.json', JSON.stringify(task)))).scenarios!
+    expect(scenarios['one']!.request!.headers).toEqual(expected[0])
+    expect(scenarios['two']!.steps!.map(({ request }) => request.headers)).toEqual(expected)
+    expect(scenarios['tcp']!.request!.headers).toEqual({})
+  })
+})
+
+describe('flags that are also for files of other tools', () => {
+  const task = (): string =>
+    file('env.json', JSON.stringify({ request: { url: 'https://{{env.HOST}}/{{env.SHOP}}' }, env: { SHOP: 'file' } }))
+
+  it('--env sets variables of a task, also those that the file has', async () => {
+    const { request, env } = await read({ env: ['HOST=eu.example', 'SHOP=flag'] }, task())
+    expect([request.url, env?.['SHOP']]).toEqual(['https://eu.example/{{env.SHOP}}', 'flag'])
+    expect(await problems({ env: ['staging.json'] }, task())).toEqual([
+      expect.stringContaining('--env: "staging.json" is not a valid variable.'),
+    ])
+  })
+
+  it.each([
+    ['a URL', () => URL],
+    ['a task', task],
+    ['a k6 script', () => file('script.js', 'export default () => {}')],
+  ])('--server and --select are refused for %s, because they would be ignored', async (what, target) => {
+    await expect(read({ server: 'https://staging.example' }, target())).rejects.toMatchObject({
+      message: expect.stringMatching(new RegExp(`^--server applies to files of other tools, but .* is ${what}\\.$`)),
+      hint: 'To send the requests to another server, use --target.',
+    })
+    await expect(read({ select: ['GET /'] }, target())).rejects.toThrow('--select applies to files of other tools')
+  })
+})
+
 describe('an invalid flag', () => {
   it('is reported once', async () => {
     expect(await problems({ stage: ['5'], form: ['z'] })).toEqual([

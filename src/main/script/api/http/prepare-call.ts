@@ -35,8 +35,6 @@ export function nameTag(tags: unknown): string | null {
 
 type Headers = ScriptRequest['headers']
 
-const DEFAULT_TIMEOUT_MS = 60_000
-
 /** Reads the arguments of a call. Throws RequestError for a request that cannot be sent. */
 export function prepareCall(
   user: User,
@@ -55,7 +53,7 @@ export function prepareCall(
     body: encoded.data,
     name: address instanceof NamedUrl ? address.name : nameTag(user.tags),
     tags: user.tags,
-    timeoutMs: DEFAULT_TIMEOUT_MS,
+    timeoutMs: http.timeoutMs,
     needsBody: http.responseType !== 'none',
     isExpected: user.isExpected,
   }
