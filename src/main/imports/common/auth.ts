@@ -1,5 +1,5 @@
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
-import { percentEncoded } from './foreign.ts'
+import { encodeUrlText, percentEncoded } from './foreign.ts'
 import type { ImportNotes } from './notes.ts'
 import { encoded, templateOf, type Part } from './template-parts.ts'
 
@@ -52,28 +52,15 @@ export class FoundAuth {
     switch (auth?.type) {
       case undefined:
       case 'oauth2':
-        return this.#beside(request)
+        return this.ofTask.auth === undefined ? request : withoutHeaderOf(this.ofTask.auth, request, this.#notes)
       case 'bearer':
         return withHeader(request, 'Authorization', `Bearer ${this.#translate(auth.token)}`)
       case 'basic':
         return withHeader(request, 'Authorization', `Basic ${templateOf([encoded(this.#userOf(auth), 'base64')])}`)
       case 'api-key':
         if (auth.in === 'header') return withHeader(request, this.#resolve(auth.name), this.#translate(auth.value))
-        return {
-          ...request,
-          url: `${request.url}${request.url.includes('?') ? '&' : '?'}${percentEncoded(this.#resolve(auth.name))}=${this.#translate(auth.value)}`,
-        }
+        return withParameter(request, this.#resolve(auth.name), this.#translate(auth.value))
     }
-  }
-
-  /** Removes a header of the request that the authentication of the task sets as well. */
-  #beside(request: RequestSpec): RequestSpec {
-    const { auth } = this.ofTask
-    const set = auth === undefined ? null : headerOf(auth)
-    const own = Object.keys(request.headers).find((name) => name.toLowerCase() === set)
-    if (own === undefined) return request
-    this.#notes.skip(`${request.method} ${request.url.replace(/\?.*$/s, '')}: ${own}`, 'overridden')
-    return { ...request, headers: Object.fromEntries(Object.entries(request.headers).filter(([name]) => name !== own)) }
   }
 
   #onlyOfTask(auth: AuthSpec): boolean {
@@ -117,4 +104,24 @@ function headerOf(auth: AuthSpec): string | null {
 function withHeader(request: RequestSpec, name: string, value: string): RequestSpec {
   const given = Object.keys(request.headers).some((one) => one.toLowerCase() === name.toLowerCase())
   return given || name === '' ? request : { ...request, headers: { ...request.headers, [name]: value } }
+}
+
+/** Sets a query parameter, and replaces those with the same name. @param value may contain variables of the task. */
+export function withParameter(request: RequestSpec, name: string, value: string): RequestSpec {
+  const [, path = '', query = ''] = /^([^?]*)\??([^]*)$/.exec(request.url) ?? []
+  const key = percentEncoded(name)
+  const others = query.split('&').filter((pair) => pair !== '' && pair.split('=')[0] !== key)
+  const encodedValue = value
+    .split(/(\{\{(?:'[^']*'|[^{}'])*\}\})/)
+    .map((piece, index) => (index % 2 === 0 ? encodeUrlText(piece).replace(/[&#]/g, encodeURIComponent) : piece))
+    .join('')
+  return { ...request, url: `${path}?${[...others, `${key}=${encodedValue}`].join('&')}` }
+}
+
+/** Removes the header that an authentication sets from a request, and reports that. */
+export function withoutHeaderOf(auth: AuthSpec, request: RequestSpec, notes: ImportNotes): RequestSpec {
+  const own = Object.keys(request.headers).find((name) => name.toLowerCase() === headerOf(auth))
+  if (own === undefined) return request
+  notes.skip(`${request.method} ${request.url.replace(/\?.*$/s, '')}: ${own}`, 'overridden')
+  return { ...request, headers: Object.fromEntries(Object.entries(request.headers).filter(([name]) => name !== own)) }
 }

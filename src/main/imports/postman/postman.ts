@@ -285,9 +285,12 @@ function oauth2(settings: Record<string, string>, name: string, notes: ImportNot
   }
   const token = settings['accessToken'] ?? ''
   if (token === '') return leftOut(`${name}: oauth2`, 'interactive', notes)
-  return settings['addTokenTo'] === 'queryParams'
-    ? { type: 'api-key', name: 'access_token', in: 'query', value: token }
-    : { type: 'bearer', token }
+  if (settings['addTokenTo'] === 'queryParams')
+    return { type: 'api-key', name: 'access_token', in: 'query', value: token }
+  const prefix = settings['headerPrefix']?.trim() ?? 'Bearer'
+  return prefix === 'Bearer'
+    ? { type: 'bearer', token }
+    : { type: 'api-key', name: 'Authorization', in: 'header', value: `${prefix} ${token}`.trim() }
 }
 
 function leftOut(what: string, why: PlainReason, notes: ImportNotes): null {

@@ -1,3 +1,4 @@
+import stripJsonComments from 'strip-json-comments'
 import { mimeTypeOf } from '../../../shared/task/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { bodyOfBytes, encodeFormText, formOf, multipartForm, partsOf } from '../common/bodies.ts'
@@ -48,11 +49,22 @@ function fromParts(value: unknown, notes: ImportNotes, name: string): string {
   const pairs = list(query)
     .map(record)
     .filter(({ disabled }) => disabled !== true)
-    .map(({ key, value: content }) =>
-      content === null || content === undefined ? (text(key) ?? '') : `${text(key) ?? ''}=${text(content) ?? ''}`,
-    )
+    .map(({ key, value: content }) => {
+      const encodedKey = encodedInQuery(key, /[&#=]/g)
+      return content === null || content === undefined
+        ? encodedKey
+        : `${encodedKey}=${encodedInQuery(content, /[&#]/g)}`
+    })
   const scheme = text(protocol) === undefined || /:\/\//.test(hostText) ? '' : `${text(protocol)}://`
   return `${scheme}${hostText}${text(port) === undefined || port === '' ? '' : `:${text(port)}`}${segments === '' ? '' : `/${segments.replace(/^\//, '')}`}${pairs.length === 0 ? '' : `?${pairs.join('&')}`}`
+}
+
+/** Encodes the characters that would end a name or a value in a query, except in the names of variables. */
+function encodedInQuery(written: unknown, separators: RegExp): string {
+  return (text(written) ?? '')
+    .split(/(\{\{[^{}]*\}\})/)
+    .map((piece, index) => (index % 2 === 0 ? piece.replace(separators, encodeURIComponent) : piece))
+    .join('')
 }
 
 /**
@@ -121,6 +133,8 @@ const RAW_TYPES: Record<string, string> = {
   text: 'text/plain',
 }
 
+const JSON_TYPE = /^application\/(\S+\+)?json/
+
 interface BodyParts {
   headers: ImportHeaders
   variables: PostmanVariables
@@ -178,12 +192,14 @@ function textual(body: string | undefined): Sent {
   return body === undefined ? {} : { body }
 }
 
+/** Postman allows comments in JSON, and does not send them. */
 function rawBody(body: Foreign, { headers, variables }: BodyParts): string | undefined {
   const raw = text(body['raw'])
   if (raw === undefined || raw === '') return undefined
-  const language = text(record(record(body['options'])['raw'])['language']) ?? 'text'
+  const language = text(record(record(body['options'])['raw'])['language']) ?? ''
+  const mayHaveComments = language === '' ? JSON_TYPE.test(headers.get('Content-Type')) : language === 'json'
   headers.addDefault('Content-Type', Object.hasOwn(RAW_TYPES, language) ? RAW_TYPES[language]! : 'text/plain')
-  return variables.translated(raw)
+  return variables.translated(mayHaveComments ? stripJsonComments(raw, { whitespace: false }) : raw)
 }
 
 /** The fields of a form in a task cannot have variables in their names; such a body stays text. */

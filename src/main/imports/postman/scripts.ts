@@ -1,6 +1,7 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
-import { list, percentEncoded, record, text, type Foreign } from '../common/foreign.ts'
+import { withoutHeaderOf, withParameter } from '../common/auth.ts'
+import { list, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { readScript } from './script-reader.ts'
 import type { PostmanVariables } from './variables.ts'
@@ -111,9 +112,16 @@ export class CollectionScripts {
     const written = auth?.type === 'bearer' ? auth.token : auth?.type === 'api-key' ? auth.value : ''
     const names = [...written.matchAll(/\{\{([^{}]+)\}\}/g)].map(([, name]) => name!.trim())
     const isFixed = !names.some((name) => this.#everSet.has(name)) && !variables.isScripted(written)
-    if (auth === null || isFixed) return { auth, authorized: (request) => request }
+    if (auth === null) return { auth, authorized: (request) => request }
+    if (isFixed) return { auth, authorized: (request) => this.#withoutReplaced(request, auth) }
     if (names.some((name) => this.#isSetLater(name))) return { auth: null, authorized: (request) => request }
-    return { auth: null, authorized: (request) => withAuth(request, auth, variables) }
+    return { auth: null, authorized: (request) => withAuth(this.#withoutReplaced(request, auth), auth, variables) }
+  }
+
+  /** In Postman, the authentication replaces a header of the request with the same name. */
+  #withoutReplaced(request: RequestSpec, auth: AuthSpec): RequestSpec {
+    const named = auth.type === 'api-key' ? { ...auth, name: this.#variables.resolved(auth.name) } : auth
+    return withoutHeaderOf(named, request, this.#notes)
   }
 
   #isSetLater(name: string): boolean {
@@ -123,16 +131,13 @@ export class CollectionScripts {
 }
 
 function withAuth(request: RequestSpec, auth: AuthSpec, variables: PostmanVariables): RequestSpec {
-  if (auth.type === 'api-key' && auth.in === 'query') {
-    const parameter = `${percentEncoded(variables.resolved(auth.name))}=${variables.translated(auth.value)}`
-    return { ...request, url: `${request.url}${request.url.includes('?') ? '&' : '?'}${parameter}` }
-  }
+  if (auth.type === 'api-key' && auth.in === 'query')
+    return withParameter(request, variables.resolved(auth.name), variables.translated(auth.value))
   const [name, value] =
     auth.type === 'api-key'
       ? [variables.resolved(auth.name), auth.value]
       : ['Authorization', `Bearer ${auth.type === 'bearer' ? auth.token : ''}`]
-  const isGiven = Object.keys(request.headers).some((one) => one.toLowerCase() === name.toLowerCase())
-  return isGiven ? request : { ...request, headers: { ...request.headers, [name]: variables.translated(value) } }
+  return { ...request, headers: { ...request.headers, [name]: variables.translated(value) } }
 }
 
 /** The script and the lines with code in it. */

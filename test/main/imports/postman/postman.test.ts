@@ -34,6 +34,55 @@ describe('redirects in a Postman collection', () => {
   })
 })
 
+// The expected requests are those of newman 6.2.
+describe('a request of a Postman collection', () => {
+  const settings = (values: object): object[] => Object.entries(values).map(([key, value]) => ({ key, value }))
+  /** A second request without authentication keeps that of the first one out of the task. */
+  async function sent(request: object) {
+    const other = { name: 'other', request: { url: SHOP, auth: { type: 'noauth' } } }
+    const item = { name: 'one', request: { method: 'POST', url: `${SHOP}/a`, ...request } }
+    return requestsOf(await imported(JSON.stringify(collection(item, other))))['one']!
+  }
+  const commented = '{ // note\n"url": "http://a/*b*/" /* old */}'
+  const json = [{ key: 'Content-Type', value: 'application/vnd.api+json' }]
+
+  it.each([
+    ['json', [], '{ \n"url": "http://a/*b*/" }'],
+    [undefined, json, '{ \n"url": "http://a/*b*/" }'],
+    [undefined, [], commented],
+    ['javascript', json, commented],
+  ])('has no comments in its body if that is JSON: language %s, headers %j', async (language, header, body) => {
+    const request = await sent({ header, body: { mode: 'raw', raw: commented, options: { raw: { language } } } })
+    expect(request.body).toBe(body)
+  })
+
+  it('has & and # in its query encoded', async () => {
+    const query = settings({ q: 'salt & pepper #1=x', 'a=b': '{{$guid}}' })
+    const { url } = await sent({ url: { protocol: 'https', host: ['shop', 'example'], path: ['a'], query } })
+    expect(url).toBe('https://shop.example/a?q=salt%20%26%20pepper%20%231=x&a%3Db={{uuid}}')
+  })
+
+  it('has its own Authorization header replaced by its authentication', async () => {
+    const auth = { type: 'bearer', bearer: settings({ token: 'new' }) }
+    const { headers } = await sent({ auth, header: settings({ authorization: 'old' }) })
+    expect(headers).toEqual({ ...defaultHeaders, Authorization: 'Bearer new' })
+  })
+
+  it('has a parameter replaced by its encoded API key', async () => {
+    const auth = { type: 'apikey', apikey: settings({ key: 'key', value: 'a b&c', in: 'query' }) }
+    expect((await sent({ auth, url: `${SHOP}/a?key=old&n=1` })).url).toBe(`${SHOP}/a?n=1&key=a%20b%26c`)
+  })
+
+  it.each([
+    [undefined, 'Bearer t'],
+    ['Token ', 'Token t'],
+    ['', 't'],
+  ])('has the prefix %j before its OAuth 2.0 token', async (headerPrefix, header) => {
+    const auth = { type: 'oauth2', oauth2: settings({ accessToken: 't', headerPrefix }) }
+    expect((await sent({ auth })).headers['Authorization']).toBe(header)
+  })
+})
+
 describe('a Postman collection', () => {
   it('of version 2.1 becomes its requests in order, with folders, variables and inherited authorization', async () => {
     const result = await imported(corpus('shop-2.1.postman.json'))
