@@ -10,12 +10,15 @@ const NATIVE_CLASSES = new Set(
 /** Global objects whose functions return what they are given, or its parts. */
 const NATIVE_TOOLS = new Set(['Object', 'Array', 'Promise', 'Reflect', 'Map'])
 
+/** Methods that put their arguments into an array or a Map. */
+const STORING_METHODS = new Set('add append concat fill push set splice unshift with'.split(' '))
+
 /** Methods of arrays, Maps and promises through which functions can pass. */
-const CONTAINER_METHODS = new Set(
-  `at add append catch concat each entries every fill filter finally find findIndex findLast flat flatMap forEach get
-  map pop push reduce reduceRight reverse set shift slice some sort splice then toReversed toSorted unshift values
-  with`.split(/\s+/),
-)
+const CONTAINER_METHODS = new Set([
+  ...STORING_METHODS,
+  ...`at catch each entries every filter finally find findIndex findLast flat flatMap forEach get map pop reduce
+  reduceRight reverse shift slice some sort then toReversed toSorted values`.split(/\s+/),
+])
 
 type Arguments = readonly (ValueSet | undefined)[]
 
@@ -43,8 +46,10 @@ export function valuesOfNativeTool({ callee }: CallExpression, given: Arguments)
     defineProperty(first, others[1])
     return first
   }
-  const result = ValueSet.of(containerOf([...given, ...given.map(elementsOf), ...given.map(returnsOf)]))
-  for (const values of given) values?.flowInto(result)
+  // The second argument of these is a callback, and not part of the result.
+  const kept = name === 'from' || name === 'groupBy' ? [first] : given
+  const result = ValueSet.of(containerOf([...kept, ...kept.map(elementsOf), ...given.map(returnsOf)]))
+  for (const values of kept) values?.flowInto(result)
   return result
 }
 
@@ -73,11 +78,13 @@ export function valuesOfNativeMethod(
   const results = given.map(returnsOf)
   const container = containerOf([elements, ...results])
   const result = new ValueSet()
+  // The initial value of reduce() reaches the callback like an element.
+  if (method.startsWith('reduce')) given[1]?.flowInto(elements)
   for (const values of [elements, ...results]) values?.flowInto(result)
   object?.forEach((value) => {
     if (!(value instanceof ObjectValue) || !value.isNative) return
     value.elements.flowInto(elements)
-    for (const values of given) values?.flowInto(value.elements)
+    if (STORING_METHODS.has(method)) for (const values of given) values?.flowInto(value.elements)
     result.add(container)
   })
   for (const values of given) {

@@ -33,8 +33,16 @@ export interface Obstacle {
 /** Whether a function surely waits, or only one with the same name. */
 type Certainty = 'certain' | 'possible'
 
-/** Functions of JavaScript that use the result of their callback at once. */
-const IMPATIENT_FUNCTIONS = new Set(['sort', 'toSorted', 'replace', 'replaceAll', 'parse', 'stringify', 'groupBy'])
+/** Functions of JavaScript that use the result of their callback at once, and which of their arguments that is. */
+const IMPATIENT_FUNCTIONS = new Map([
+  ['sort', 0],
+  ['toSorted', 0],
+  ['replace', 1],
+  ['replaceAll', 1],
+  ['parse', 1],
+  ['stringify', 1],
+  ['groupBy', 1],
+])
 
 const CONVERSIONS = /^(toJSON|toString|valueOf|Symbol\.\w+)$/
 
@@ -106,7 +114,7 @@ class WaitFinder {
   private noteImpatientCallbacks(site: CallSite): void {
     const name = impatientFunction(site)
     if (name === undefined) return
-    for (const value of valuesIn(site.arguments, false)) {
+    for (const value of valuesIn(callbacksOf(site), false)) {
       if (value instanceof FunctionValue) this.obstacles.set(value, { place: 'callback', name })
     }
   }
@@ -147,11 +155,12 @@ class WaitFinder {
   }
 
   /** Whether a callback waits that is given to a function of JavaScript. */
-  private certaintyOfCallbacks({ node, method, targets, arguments: given }: CallSite): Certainty | undefined {
+  private certaintyOfCallbacks(site: CallSite): Certainty | undefined {
+    const { node, method, targets } = site
     if (method === undefined || LATER.has(method) || hasFunction(targets)) return undefined
     const isMethod = node.type === 'CallExpression' && node.callee.type === 'MemberExpression'
     if (!isMethod && method !== 'Promise') return undefined
-    const certainty = this.certaintyOf(valuesIn(given, false), method === 'forEach')
+    const certainty = this.certaintyOf(valuesIn(callbacksOf(site), false), method === 'forEach')
     return certainty && (AWAITING_METHODS.has(method) ? certainty : 'possible')
   }
 
@@ -175,6 +184,12 @@ function impatientFunction({ method, targets, namesakes, object }: CallSite): st
   }
   if (method === undefined || !IMPATIENT_FUNCTIONS.has(method) || hasFunction(targets)) return undefined
   return hasFunction(namesakes) && !isNative(object) ? undefined : method
+}
+
+/** Returns the arguments that a function of JavaScript may call: `JSON.stringify()` does not call its first one. */
+function callbacksOf(site: CallSite): CallSite['arguments'] {
+  const position = IMPATIENT_FUNCTIONS.get(site.method ?? '')
+  return position !== undefined && impatientFunction(site) !== undefined ? [site.arguments[position]] : site.arguments
 }
 
 function stronger(first: Certainty | undefined, second: Certainty | undefined): Certainty | undefined {

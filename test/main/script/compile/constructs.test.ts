@@ -60,6 +60,17 @@ const BODIES = {
     console.log(list.find((i) => http.get(BASE + i).number % 2), list.findIndex((i) => http.get(BASE + i).number % 3 === 0))
     console.log(list.flatMap((i) => [i, http.get(BASE + i).number]), Array.from({ length: 2 }, (_, i) => http.get(BASE + i).status))
     ;(list, [4]).forEach((i) => { http.get(BASE + i) })`,
+  'elements and results of callbacks in functions that cannot wait': `
+    const users = [{ name: 'ada' }, { name: 'bo' }]; const names = ['ada', 'bo']
+    users.forEach((user) => { http.post(BASE, JSON.stringify(user)) })
+    names.forEach((name) => { http.get(BASE + ':name'.replace(':name', name)) })
+    const ids = Array.from({ length: 2 }, () => http.post(BASE).number)
+    console.log(JSON.stringify(users.map((user) => http.get(BASE + user.name).status)), 'id'.replaceAll('id', ids[0]))
+    const step = { name: 'cart', run: () => http.get(BASE) }; step.run()
+    for (const key in step) console.log(JSON.stringify(step[key]))`,
+  'a function as the initial value of reduce': `
+    const wrapped = [1, 2].reduce((inner, i) => () => inner().status + i, () => http.get(BASE))
+    console.log([1].reduce((visit) => visit().status, () => http.get(BASE)), typeof wrapped)`,
   'callbacks of Map and Set': `
     new Map([['a', 1], ['b', 2]]).forEach((value, key) => { http.get(BASE + key + value) })
     new Set([5]).forEach((value) => { http.get(BASE + value) })`,
