@@ -29,6 +29,8 @@ export interface ScriptValues {
   /** The names of all properties with a getter. */
   getterNames: ReadonlySet<string>
   variables: Map<Variable, ValueSet>
+  /** `globalThis`, whose properties are the global variables. */
+  global: ObjectValue
   /** By module; of built-in modules by specifier. */
   modules: Map<SourceModule | string, ModuleValues>
   /** The libraries that are not followed. */

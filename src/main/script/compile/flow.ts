@@ -40,6 +40,7 @@ export function followValues(
     functions: [],
     getterNames: new Set(modules.flatMap((module) => [...module.getterNames])),
     variables: new Map(),
+    global: new ObjectValue(),
     modules: createModuleValues(modules),
     libraries: [],
   }
@@ -113,7 +114,9 @@ const HANDLERS: Handlers = {
       return isArguments ? ValueSet.of(context.functionOfArguments.arguments) : valuesOfVariable(variable, context)
     }
     if (node.name === 'exports') return context.own.commonJs.property('exports')
-    return node.name === 'module' ? ValueSet.of(context.own.commonJs) : undefined
+    if (node.name === 'module') return ValueSet.of(context.own.commonJs)
+    const { global } = context.script
+    return node.name === 'globalThis' || node.name === 'global' ? ValueSet.of(global) : global.property(node.name)
   },
   ThisExpression: (_node, context) => context.self,
   Super: (_node, context) => instancesOf(context.base),

@@ -11,7 +11,7 @@ const NATIVE_CLASSES = new Set(
 const NATIVE_TOOLS = new Set(['Object', 'Array', 'Promise', 'Reflect', 'Map'])
 
 /** Methods that put their arguments into an array or a Map. */
-const STORING_METHODS = new Set('add append concat fill push set splice unshift with'.split(' '))
+const STORING_METHODS = new Set('add append concat fill push set splice toSpliced unshift with'.split(' '))
 
 /** Methods of arrays, Maps and promises through which functions can pass. */
 const CONTAINER_METHODS = new Set([
@@ -24,8 +24,22 @@ type Arguments = readonly (ValueSet | undefined)[]
 
 /** Follows values through `new Map(…)` and the like. Returns undefined for classes of the script. */
 export function valuesOfNativeObject({ callee }: NewExpression, given: Arguments): ValueSet | undefined {
+  if (callee.type === 'Identifier' && callee.name === 'Proxy') return proxyOf(given[0], given[1])
   if (callee.type !== 'Identifier' || !NATIVE_CLASSES.has(callee.name)) return undefined
   return ValueSet.of(containerOf(given.flatMap((values) => [elementsOf(values), elementsOf(elementsOf(values))])))
+}
+
+/** A proxy has the properties of its target, and whatever the function `get` of its handler returns. */
+function proxyOf(target: ValueSet | undefined, handler: ValueSet | undefined): ValueSet | undefined {
+  const proxy = new ObjectValue()
+  handler?.forEach((value) => {
+    if (!(value instanceof ObjectValue)) return
+    value.property('get').forEach((trap) => {
+      if (trap instanceof FunctionValue) trap.accept(target, 0)
+    })
+    returnsOf(value.property('get'))?.flowInto(proxy.elements)
+  })
+  return ValueSet.union(ValueSet.of(proxy), target)
 }
 
 /** Follows values through functions such as Object.assign() and Promise.all(). */
@@ -45,6 +59,11 @@ export function valuesOfNativeTool({ callee }: CallExpression, given: Arguments)
   if (name === 'defineProperty') {
     defineProperty(first, others[1])
     return first
+  }
+  if (name === 'fromEntries') {
+    const object = new ObjectValue()
+    elementsOf(elementsOf(first))?.flowInto(object.elements)
+    return ValueSet.of(object)
   }
   // The second argument of these is a callback, and not part of the result.
   const kept = name === 'from' || name === 'groupBy' ? [first] : given
@@ -81,6 +100,8 @@ export function valuesOfNativeMethod(
   // The initial value of reduce() reaches the callback like an element.
   if (method.startsWith('reduce')) given[1]?.flowInto(elements)
   for (const values of [elements, ...results]) values?.flowInto(result)
+  // These also make a list of functions from a list of data, which is not followed itself.
+  if (method === 'map' || method === 'flatMap') results[0]?.forEach(() => result.add(container))
   object?.forEach((value) => {
     if (!(value instanceof ObjectValue) || !value.isNative) return
     value.elements.flowInto(elements)

@@ -113,7 +113,8 @@ class WaitFinder {
 
   private noteImpatientCallbacks(site: CallSite): void {
     const name = impatientFunction(site)
-    if (name === undefined) return
+    // Other arguments are often only text, like the keys of a table of functions. They are checked during the run.
+    if (name === undefined || !hasPlainCallback(site)) return
     for (const value of valuesIn(callbacksOf(site), false)) {
       if (value instanceof FunctionValue) this.obstacles.set(value, { place: 'callback', name })
     }
@@ -190,6 +191,17 @@ function impatientFunction({ method, targets, namesakes, object }: CallSite): st
 function callbacksOf(site: CallSite): CallSite['arguments'] {
   const position = IMPATIENT_FUNCTIONS.get(site.method ?? '')
   return position !== undefined && impatientFunction(site) !== undefined ? [site.arguments[position]] : site.arguments
+}
+
+/** Whether the callback is a function that is written in the call, or the name of one. */
+function hasPlainCallback({ node, method, module }: CallSite): boolean {
+  const position = IMPATIENT_FUNCTIONS.get(method ?? '')
+  if (position === undefined || node.type !== 'CallExpression') return true
+  const argument = node.arguments[position]
+  const definition = argument?.type === 'Identifier' ? module.variables.get(argument)?.defs[0] : undefined
+  if (definition?.type === 'FunctionName') return true
+  const written = definition?.type === 'Variable' ? definition.node.init : argument
+  return written?.type === 'ArrowFunctionExpression' || written?.type === 'FunctionExpression'
 }
 
 function stronger(first: Certainty | undefined, second: Certainty | undefined): Certainty | undefined {

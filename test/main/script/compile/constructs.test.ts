@@ -68,6 +68,23 @@ const BODIES = {
     console.log(JSON.stringify(users.map((user) => http.get(BASE + user.name).status)), 'id'.replaceAll('id', ids[0]))
     const step = { name: 'cart', run: () => http.get(BASE) }; step.run()
     for (const key in step) console.log(JSON.stringify(step[key]))`,
+  'the keys of a table of functions as text in replace': `
+    const actions = { cart: () => http.get(BASE + 'cart') }
+    for (const [name, action] of Object.entries(actions)) console.log(action().status, '{name}'.replace('{name}', name))
+    const first = (list) => list[0]
+    console.log(first([() => http.get(BASE)])().status, 'x'.replaceAll('x', first(['y'])))`,
+  'functions that are made from data': `
+    const visits = http.get(BASE).json().items.map((id) => () => http.get(BASE + id))
+    for (const visit of visits.toSpliced(0, 1)) console.log(visit().status)
+    const api = Object.fromEntries(['get', 'post'].map((method) => [method, (path) => http[method](BASE + path)]))
+    console.log(api.post('cart').status)`,
+  proxies: `
+    const api = new Proxy({}, { get: (_, name) => () => http.get(BASE + name) })
+    const logged = new Proxy({ cart: () => http.post(BASE) }, { get: (target, name) => () => target[name]().status })
+    console.log(api.orders().status, logged.cart())`,
+  'functions in global variables': `
+    globalThis.visitShop = () => http.get(BASE)
+    console.log(visitShop().status); delete globalThis.visitShop`,
   'a function as the initial value of reduce': `
     const wrapped = [1, 2].reduce((inner, i) => () => inner().status + i, () => http.get(BASE))
     console.log([1].reduce((visit) => visit().status, () => http.get(BASE)), typeof wrapped)`,

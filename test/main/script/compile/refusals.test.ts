@@ -113,6 +113,15 @@ describe('a function that only has the name of one that waits', () => {
   })
 })
 
+test('a callback of replace that is not named in the call causes an error if it waits', async () => {
+  const script = `${IMPORTS}\nconst table = { a: (x) => get(x).body }\nexport default () => 'a'.replace('a', table.a)`
+  expect(await runCompiled(script, { iterations: 1 })).toContainEqual([
+    'threw',
+    expect.stringMatching(/^replace\(\) cannot wait for responses in its callback/),
+    '4',
+  ])
+})
+
 describe('a script with a mistake', () => {
   test.each([
     ['a syntax error', `\nconst a = ;`, 'script.js:2', /syntax error: Unexpected token/],
