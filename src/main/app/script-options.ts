@@ -1,3 +1,4 @@
+import { isIP } from 'node:net'
 import { problem, type Problem } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
 import type { Text } from '../../shared/messages/message.ts'
@@ -5,10 +6,10 @@ import { didYouMean, show } from '../../shared/suggest.ts'
 import { K6_METRICS } from '../../shared/task/k6-metrics.ts'
 import { k6Duration } from '../imports/formats/k6-options.ts'
 
-/** Checks the options of a k6 script, as far as they describe the load. */
+/** Checks the options of a k6 script, as far as Stampede uses them. */
 
 type Fields = Record<string, unknown>
-type Kind = 'number' | 'duration' | 'stages' | 'object' | 'other'
+type Kind = 'number' | 'duration' | 'stages' | 'object' | 'names' | 'networks' | 'other'
 
 const EXECUTORS: Record<string, { fields: Record<string, Kind>; required: string[] }> = {
   'externally-controlled': {
@@ -58,6 +59,9 @@ const OPTIONS: Record<string, Kind> = {
   thresholds: 'object',
   tags: 'object',
   hosts: 'object',
+  minIterationDuration: 'duration',
+  blockHostnames: 'names',
+  blacklistIPs: 'networks',
 }
 
 /**
@@ -138,6 +142,10 @@ function expected(kind: Kind, value: unknown): Text | null {
       return Array.isArray(value) && value.every(isStage) ? null : msg('option.stages')
     case 'object':
       return isRecord(value) ? null : msg('option.object')
+    case 'names':
+      return Array.isArray(value) && value.every((name) => typeof name === 'string') ? null : msg('option.names')
+    case 'networks':
+      return Array.isArray(value) && value.every(isNetwork) ? null : msg('option.networks')
     case 'other':
       return null
   }
@@ -145,6 +153,11 @@ function expected(kind: Kind, value: unknown): Text | null {
 
 function isRecord(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value)
+}
+
+function isNetwork(value: unknown): boolean {
+  const [, address = '', bits] = /^(.+)\/(\d+)$/.exec(String(value)) ?? []
+  return isIP(address) !== 0 && Number(bits) <= (isIP(address) === 4 ? 32 : 128)
 }
 
 function isStage(stage: unknown): boolean {

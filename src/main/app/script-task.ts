@@ -2,7 +2,15 @@ import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
 import { didYouMean } from '../../shared/suggest.ts'
 import { ImportNotes } from '../imports/common/notes.ts'
-import { k6Duration, k6Load, k6Tags, k6Thresholds, k6Transport, noteThresholds } from '../imports/formats/k6-options.ts'
+import {
+  isSet,
+  k6Duration,
+  k6Load,
+  k6Tags,
+  k6Thresholds,
+  k6Transport,
+  noteThresholds,
+} from '../imports/formats/k6-options.ts'
 import type { ReadScript } from './read-script.ts'
 import { lineFinder, optionProblems } from './script-options.ts'
 import { divideThresholds, joinThresholds } from './scenario-thresholds.ts'
@@ -13,6 +21,19 @@ type Fields = Record<string, unknown>
 
 /** As in k6. */
 const TIMEOUT = '60s'
+/** Options that change what k6 sends, but have no effect here. */
+const WITHOUT_EFFECT = [
+  'dns',
+  'executionSegment',
+  'httpDebug',
+  'localIPs',
+  'noSetup',
+  'noTeardown',
+  'noVUConnectionReuse',
+  'tlsAuth',
+  'tlsCipherSuites',
+  'tlsVersion',
+]
 
 /** Throws AppError `bad-input` with the places of wrong options. */
 export function checkOptions({ script, options, metrics }: ReadScript): void {
@@ -47,6 +68,7 @@ export function taskOfScript(
         : names.length > 1
           ? severalScenarios(read, scenarios, notes)
           : singleScenario(read, scenarios, names[0], notes)
+  for (const option of WITHOUT_EFFECT) if (isSet(options[option])) notes.skip(option, 'unsupported')
   const transport = { timeout: TIMEOUT, ...k6Transport(options, notes), follow: false }
   return { task: { name, ...workload, transport }, notes }
 }

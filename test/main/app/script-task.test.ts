@@ -124,3 +124,18 @@ test('the only scenario of a script needs no choice, and a load in its place cal
 test('a function that the script does not export is refused', () => {
   expect(() => taskOf({ scenarios: { ...scenarios, x: { ...scenarios.buy, exec: 'by' } } })).toThrow('called by')
 })
+
+test('options that have no effect are reported, unless they only concern the output of k6', () => {
+  const options = {
+    dns: { ttl: '0' },
+    tlsAuth: [{ cert: 'c', key: 'k' }],
+    noVUConnectionReuse: false,
+    cloud: { name: 'a' },
+  }
+  expect(taskOf(options).skipped).toEqual(['dns', 'tlsAuth'])
+})
+
+test('a threshold for a group limits the metric of k6, which includes pauses', () => {
+  const { spec } = taskOf({ thresholds: { 'group_duration{group:::pay}': ['avg<900'] } })
+  expect(spec.thresholds).toEqual([expect.stringMatching(/^"group_duration\{group:::pay\}": mean<900/)])
+})

@@ -3,10 +3,12 @@ import { FoundNames } from '../../../shared/results/found-names.ts'
 import type { LoadPlan } from '../../../shared/task/load.ts'
 import { scenarioName } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
+import { millisecondsOf } from '../../script/api/user/milliseconds.ts'
 import { Checks } from '../measure/checks.ts'
 import { Recorder } from '../measure/recorder.ts'
 import type { Scrub } from '../request/scrubber.ts'
 import { UserIds } from '../schedule/virtual-users.ts'
+import { withBlockedHosts } from './blocked-hosts.ts'
 import { ScriptLane } from './script-lane.ts'
 import type { ScriptLaneParts } from './script-lane.ts'
 
@@ -34,9 +36,12 @@ export function createScriptLane(
 ): { lane: ScriptLane; recorder: Recorder } {
   const names = new FoundNames()
   const { method, url } = spec.request
+  const options = spec.script?.options ?? {}
   const recorder = new Recorder({ checks: new Checks([]), names, method, url, warmupMs: load.warmupMs, scrub })
   const lane = new ScriptLane({
     ...parts,
+    mayReach: withBlockedHosts(parts.mayReach, options),
+    leastIterationMs: millisecondsOf(options['minIterationDuration']) ?? 0,
     spec,
     recorder,
     names,

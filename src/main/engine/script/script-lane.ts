@@ -37,6 +37,8 @@ export interface ScriptLaneParts extends Pick<
   ids: UserIds
   /** Number of iterations that each virtual user executes; null: those who are free execute the next ones. */
   iterationsPerUser: number | null
+  /** After a shorter iteration, its user waits for the rest of this time. */
+  leastIterationMs: number
   recorder: Recorder
   /** Names that the recorder uses. */
   names: FoundNames
@@ -66,6 +68,8 @@ export class ScriptLane implements Lane {
   readonly #freePauses: number[] = []
   /** Users that have executed all of their iterations. */
   #finished = 0
+  /** Users that wait after an iteration that was shorter than `leastIterationMs`. */
+  readonly #waiting = new Set<ScriptUser>()
   #isClosed = false
 
   constructor(parts: ScriptLaneParts) {
@@ -104,7 +108,7 @@ export class ScriptLane implements Lane {
   }
 
   get pausing(): number {
-    return this.#finished
+    return this.#finished + this.#waiting.size
   }
 
   setShare(share: Share): void {
@@ -117,7 +121,7 @@ export class ScriptLane implements Lane {
   }
 
   send(dueAt: number, n = 1): boolean {
-    if (this.#isClosed || this.#active.size >= this.#parts.options.maxInFlight) return false
+    if (this.#isClosed || this.#active.size + this.#waiting.size >= this.#parts.options.maxInFlight) return false
     const user = this.#free.pop() ?? this.#newUser()
     this.#active.add(user)
     this.#recorder.began(user, n, dueAt, this.#timers.now())
@@ -143,6 +147,8 @@ export class ScriptLane implements Lane {
 
   cancel(now: number): void {
     for (const user of [...this.#active]) this.#cancel(user)
+    for (const user of this.#waiting) this.#retire(user)
+    this.#waiting.clear()
     for (const lane of this.#requests.lanes) lane.cancel(now)
     this.#pauses.clear()
   }
@@ -184,12 +190,26 @@ export class ScriptLane implements Lane {
     while (user.groups.length > 0) user.leave()
     this.#recorder.ended(user, end, now)
     this.#release(user)
+    const restMs = this.#parts.leastIterationMs - (now - user.dueAt)
     if (user.iterations === this.#parts.iterationsPerUser) {
       this.#finished++
       this.#retire(user)
-    } else if (user.program !== null && this.#parts.ids.owns(user.id)) this.#free.push(user)
-    else this.#retire(user)
+    } else if (restMs > 0) void this.#wait(user, restMs)
+    else this.#makeFree(user)
     this.#recorder.idle(now)
+  }
+
+  async #wait(user: ScriptUser, ms: number): Promise<void> {
+    this.#waiting.add(user)
+    await this.#pause(user, ms)
+    this.#waiting.delete(user)
+    this.#makeFree(user)
+    this.#recorder.idle(this.#timers.now())
+  }
+
+  #makeFree(user: ScriptUser): void {
+    if (user.program !== null && this.#parts.ids.owns(user.id)) this.#free.push(user)
+    else this.#retire(user)
   }
 
   /** The user executes no further iteration. */

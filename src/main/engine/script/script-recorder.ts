@@ -43,7 +43,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   sent({ user, dueAt, sentAt }: Exchange, bytes: number): void {
     const { tally } = user!
     tally.requests++
-    tally.bytesSent += bytes
+    this.transferred(user!, bytes, 0)
     tally.lag.record(micros(sentAt - dueAt))
     this.#recorder.lastSentAt = sentAt
   }
@@ -52,7 +52,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     const { tally } = user!
     tally.resent++
     tally.requests++
-    tally.bytesSent += bytes
+    this.transferred(user!, bytes, 0)
   }
 
   responded(exchange: Exchange, status: number, head: Buffer | null, body: Buffer | null): void {
@@ -88,10 +88,14 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     if (exchange.user!.isActive) this.#failure(exchange, this.#ended(exchange, 0, true), failure, 0, null, null)
   }
 
-  /** Bytes of a connection that is not one of a lane. */
-  transferred({ tally }: ScriptUser, sent: number, received: number): void {
-    tally.bytesSent += sent
-    tally.bytesReceived += received
+  /** Counts bytes, also those of a connection that is not one of a lane. */
+  transferred(user: ScriptUser, sent: number, received: number): void {
+    user.tally.bytesSent += sent
+    user.tally.bytesReceived += received
+    if (this.#limited.isEmpty) return
+    // Counters do not use the time of a value.
+    this.#limit(user, 'data_sent', sent, user.dueAt)
+    this.#limit(user, 'data_received', received, user.dueAt)
   }
 
   cancelled(user: ScriptUser): void {
@@ -129,7 +133,8 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     step.response.record(us)
     step.service.record(us)
     const path = { group: `${pathOf(user)}::${group.name}` }
-    this.#limit(user, 'group_duration', us / 1000, now, [path])
+    // Unlike the transaction, the metric of k6 includes pauses.
+    this.#limit(user, 'group_duration', now - group.enteredAt, now, [path])
   }
 
   ended(user: ScriptUser, { error: thrown, abort, failsRun }: IterationEnd, now: number): void {
@@ -189,7 +194,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     if (!this.#limited.isEmpty) this.#limitRequest(exchange, status, failed)
     const place = this.#names.placeOfRequest(name)
     const step = tally.script!.step(place)
-    tally.bytesReceived += received
+    this.transferred(user!, 0, received)
     step.requests++
     if (failed) {
       step.failed++

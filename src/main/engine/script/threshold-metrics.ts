@@ -7,7 +7,7 @@ import type { ScriptMetric, ScriptTags } from '../../script/host.ts'
 
 /** Metrics of k6 that are no trend of times. */
 const TYPES: Readonly<Record<string, ScriptMetric['type']>> = { checks: 'rate', http_req_failed: 'rate' }
-const COUNTER = /^(http_reqs|iterations|ws_sessions|grpc_streams|\w+_msgs_(sent|received))$/
+const COUNTER = /^(http_reqs|iterations|data_sent|data_received|ws_sessions|grpc_streams|\w+_msgs_(sent|received))$/
 /** These are always measured, also without a threshold. */
 const KNOWN = new Set(['http_req_failed', ITERATION_DURATION])
 

@@ -193,7 +193,7 @@ export function noteThresholds(n: number, notes: ImportNotes): void {
 }
 
 /** Metrics of k6 that only scripts have, or that have another meaning in a task without one. */
-const OF_SCRIPT = /^(http_req_failed|(grpc|ws)_\w+)$/
+const OF_SCRIPT = /^(http_req_failed|group_duration\{.*|(grpc|ws)_\w+)$/
 
 /**
  * Thresholds without an equivalent limit a metric by its name and tags: one that the script creates, or one of k6, which is

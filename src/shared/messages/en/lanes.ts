@@ -122,6 +122,7 @@ export const lanes = {
   'connection.closedIncomplete': 'connection closed before the response was complete',
   'httpFailure.lengthsContradict': 'contradicting content-lengths',
   'http2Failure.goAwayPlain': 'connection shut down by the server (HTTP/2 GOAWAY)',
+  'failure.hostBlocked': 'request to {host}, which the option {option} of the script blocks',
   'failure.hostForbidden': 'request to {host}, a public host that is not allowed (--allow-host {host})',
   'failure.redirectForbidden': 'redirect to {host}, a public host that is not allowed (--allow-host {host})',
   'webSocketFailure.closed': 'closed by the server ({reason})',

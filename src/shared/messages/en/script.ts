@@ -22,6 +22,8 @@ export const script = {
   'option.number': 'a number, e.g. 10',
   'option.duration': "a duration, e.g. '30s'",
   'option.stages': "a list of stages, e.g. [{ duration: '30s', target: 10 }]",
+  'option.names': "a list of host names, such as ['*.example.com']",
+  'option.networks': "a list of networks, such as ['10.0.0.0/8']",
   'option.object': 'an object',
   'option.withExecutor': 'an object with an executor',
   'threshold.metricUnknown': 'A threshold limits the metric {name}, which the script does not create.',

@@ -120,6 +120,7 @@ export const lanes: Record<keyof typeof english, string> = {
   'connection.closedIncomplete': '连接在应答完成之前关闭',
   'httpFailure.lengthsContradict': 'content-length 相互矛盾',
   'http2Failure.goAwayPlain': '连接被服务器放弃（HTTP/2 GOAWAY）',
+  'failure.hostBlocked': '请求发往 {host}，脚本的选项 {option} 禁止访问该主机',
   'failure.hostForbidden': '请求发往 {host}，这是未获允许的公网主机（--allow-host {host}）',
   'failure.redirectForbidden': '重定向到 {host}，这是未获允许的公网主机（--allow-host {host}）',
   'webSocketFailure.closed': '被服务器关闭（{reason}）',

@@ -19,6 +19,8 @@ export const script: Record<keyof typeof english, string> = {
   'option.number': '数字，例如 10',
   'option.duration': "时长，例如 '30s'",
   'option.stages': "阶段列表，例如 [{ duration: '30s', target: 10 }]",
+  'option.names': "主机名列表，例如 ['*.example.com']",
+  'option.networks': "网段列表，例如 ['10.0.0.0/8']",
   'option.object': '对象',
   'option.withExecutor': '带有 executor 的对象',
   'threshold.metricUnknown': '阈值所用的指标 {name} 在脚本中没有创建。',

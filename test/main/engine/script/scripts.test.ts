@@ -35,6 +35,52 @@ describe('a k6 script', () => {
     expect(aggregate.ledger()).toMatchObject({ completed: 1, failed: 0 })
   })
 
+  it.each([
+    ['blockHostnames', ['*.test', 'LOCAL*', '*host'], 'localhost', 1],
+    ['blacklistIPs', ['10.0.0.0/8', '127.0.0.0/8', '::1/128'], 'localhost', 0],
+    ['blacklistIPs', ['127.0.0.1/32'], '127.0.0.1', 0],
+  ])('sends nothing to a host that %s blocks with %j: %s', async (option, list, host, allowed) => {
+    const { url, requests } = await startServer()
+    const blocked = url.replace('127.0.0.1', host)
+    const code = `import http from 'k6/http'
+      import ws from 'k6/ws'
+      export default () => {
+        http.get('${url}/address'); http.get('${blocked}/name')
+        ws.connect('${blocked.replace('http', 'ws')}/chat', () => {})
+      }`
+    const script = { options: { [option]: list } }
+    const { aggregate } = await runFlow(taskOf(code, { connections: 1, requests: 1 }, { script }))
+    expect(requests).toEqual(['GET /address'].slice(0, allowed))
+    for (const step of ['GET /name', 'WS /chat'])
+      expect(aggregate.errors().map(({ message }) => message)).toContain(
+        `${step}: request to ${host}, which the option ${option} of the script blocks`,
+      )
+  })
+
+  it('lets a user wait after an iteration that is shorter than minIterationDuration', async () => {
+    const { url, requests } = await startServer()
+    const code = `import http from 'k6/http'\nexport default () => http.get('${url}/' + __VU)`
+    const run = (minIterationDuration, load) =>
+      runFlow(taskOf(code, load, { script: { options: { minIterationDuration } } }))
+    await run('1h', { connections: 2, duration: '2s' })
+    expect(requests.sort()).toEqual(['GET /1', 'GET /2'])
+    const { aggregate } = await run(20, { connections: 1, requests: 3 })
+    expect(aggregate.ledger()).toMatchObject({ completed: 3, failed: 0 })
+  })
+
+  it('counts bytes and the pauses in a group for thresholds, as k6 does', async () => {
+    const { url } = await startServer()
+    const code = `import http from 'k6/http'
+      import { group, sleep } from 'k6'
+      export default () => { http.get('${url}'); group('read', () => sleep(0.1)) }`
+    const thresholds = ['"data_sent": count>0', '"data_received": count>0', '"group_duration{group:::read}": min>0']
+    const { aggregate } = await runFlow({ ...taskOf(code, { connections: 1, requests: 2 }), thresholds })
+    const metrics = Object.fromEntries(aggregate.metrics().map((metric) => [metric.name, metric]))
+    const { bytesSent, bytesReceived } = aggregate.sent()
+    expect([metrics.data_sent.count, metrics.data_received.count]).toEqual([bytesSent, bytesReceived])
+    expect(metrics['group_duration{group:::read}'].min).toBeGreaterThan(95)
+  })
+
   it('follows redirects on the connection that it has', async () => {
     let connections = 0
     const server = createServer((request, response) =>
