@@ -21,7 +21,7 @@ import { loadOf } from './load.ts'
 import { requestOf, urlOf } from './request.ts'
 import { readScript, type Script } from './script.ts'
 import { thresholdsOf } from './thresholds.ts'
-import { transportOf } from './transport.ts'
+import { followsRedirects, transportOf } from './transport.ts'
 import { ScriptValues } from './values.ts'
 
 /**
@@ -164,6 +164,7 @@ class StepBuilder {
       (template) => template.replace(/\{\{vars\.([\w-]+)\}\}/g, (_, name: string) => values.vars[name] ?? ''),
     )
     this.auth = found.ofTask
+    const someFollow = calls.some(({ request }) => followsRedirects(request))
     const steps = calls.map((call, i): StepSpec => {
       const { extract = {}, ...step } = skeleton[i]!
       const checks = checksOf(call.request, call.place, values, notes)
@@ -173,6 +174,7 @@ class StepBuilder {
         ...(Object.keys(extract).length === 0 ? {} : { extract }),
         ...(checks.length === 0 ? {} : { checks }),
         ...(call.pause.mostMs === 0 ? {} : { thinkTime: formatThinkTime(call.pause) }),
+        ...(someFollow && !followsRedirects(call.request) ? { follow: false as const } : {}),
         // Artillery ends a scenario only if a value is missing.
         ...(captured[i]!.some(({ isStrict }) => isStrict) || call.once !== undefined
           ? {}

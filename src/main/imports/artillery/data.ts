@@ -44,10 +44,20 @@ export class ScriptData {
   }
 
   #fieldsOf(payload: Foreign): string[] {
-    const fields = list(payload['fields']).flatMap((one) => text(one) ?? [])
-    return fields.length > 0 || payload['fields'] !== undefined
-      ? fields
-      : headerIn(this.#files.startOf(this.#writtenPath(payload)), this.#delimiterOf(payload) ?? ',')
+    return payload['fields'] === undefined
+      ? this.#firstRow(payload)
+      : list(payload['fields']).flatMap((one) => text(one) ?? [])
+  }
+
+  /** Artillery ignores the columns after its `fields`, but a task needs a name for each. */
+  #allColumns(payload: Foreign): string[] {
+    const fields = this.#fieldsOf(payload)
+    const unnamed = this.#firstRow(payload).slice(fields.length)
+    return columnsOf([...fields, ...unnamed.fill('')])
+  }
+
+  #firstRow(payload: Foreign): string[] {
+    return headerIn(this.#files.startOf(this.#writtenPath(payload)), this.#delimiterOf(payload) ?? ',')
   }
 
   #writtenPath(payload: Foreign): string {
@@ -70,7 +80,7 @@ export class ScriptData {
       ...(delimiter === undefined || delimiter === ',' ? {} : { delimiter }),
       ...(payload['fields'] === undefined
         ? {}
-        : { columns: columnsOf(this.#fieldsOf(payload)), header: payload['skipHeader'] === true }),
+        : { columns: this.#allColumns(payload), header: payload['skipHeader'] === true }),
     }
     this.#known.set(payload, name)
     return name

@@ -8,13 +8,14 @@ export function transportOf(config: Foreign, requests: readonly Foreign[], notes
   const tls = record(config['tls'])
   for (const name of Object.keys(tls)) if (name !== 'rejectUnauthorized') notes.skip(`tls: ${name}`, 'certificate')
   const timeout = secondsOf(config['timeout'] ?? member(config['http'], 'timeout'))
-  const [follow, stay] = [true, false].map((isFollowed) =>
-    requests.some((request) => (request['followRedirect'] !== false) === isFollowed),
-  ) as [boolean, boolean]
-  if (follow && stay) notes.skip('followRedirect: false', 'follows')
+  const follow = requests.some(followsRedirects)
   return {
     ...(follow ? { follow } : {}),
     ...(timeout === null || timeout === 0 ? {} : { timeout: `${timeout}s` }),
     ...(tls['rejectUnauthorized'] === false ? { insecure: true } : {}),
   }
+}
+
+export function followsRedirects(request: Foreign): boolean {
+  return request['followRedirect'] !== false
 }

@@ -174,7 +174,6 @@ export const imports = {
   'imports.skipped.choose-data': 'This file is needed and cannot be read from here: choose it in the Data tab.',
   'imports.skipped.data-file': 'There is no such file beside the plan. Put it there, or correct its path in the task.',
   'imports.skipped.after-error': 'After an error, only the iteration ends.',
-  'imports.skipped.follows': 'Redirects are followed for all requests.',
   'imports.skipped.file-filter': 'This expression cannot be used, so all files of the page are requested.',
   'imports.skipped.cache': 'Only the files of pages are cached. The requests of the plan are always sent.',
   'imports.skipped.at-most': 'It is repeated at most {most} times.',

@@ -64,6 +64,12 @@ describe('a request of an Artillery script', () => {
     expect(spec.transport).toMatchObject({ timeout: '3s', insecure: true, follow: false })
   })
 
+  it('follows redirects only in the requests that do', async () => {
+    const { spec, skipped } = await importFlow([{ get: { url: '/a' } }, { get: { url: '/b', followRedirect: false } }])
+    expect([spec.transport.follow, spec.steps!.map(({ follow }) => follow)]).toEqual([true, [undefined, false]])
+    expect(skipped).toEqual([])
+  })
+
   it('keeps the cookies of earlier requests, and headers whose value they extract', async () => {
     const imported = await importFlow(
       [

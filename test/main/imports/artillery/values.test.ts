@@ -62,6 +62,12 @@ describe('the variables of an Artillery script', () => {
 })
 
 describe('the data files of an Artillery script', () => {
+  it('can have more columns than the script names', async () => {
+    const payload = { path: 'users.csv', fields: ['name'] }
+    const { spec } = await bodyOf(['{{ name }}'], { payload }, { 'users.csv': 'ada,1,x\n' })
+    expect(spec.data!['users']!.columns).toEqual(['name', 'column_2', 'column_3'])
+  })
+
   it('get the names of their columns from the script', async () => {
     const payload = [
       { path: './data/users.csv', fields: ['name', 'pin'], order: 'sequence', skipHeader: true, delimiter: ';' },
