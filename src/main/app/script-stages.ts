@@ -88,7 +88,9 @@ export class ScriptStages {
   /** Returns what the script's `handleSummary()` makes of the results; null if it has no such function. */
   async handleSummary(runId: string, data: unknown): Promise<Record<string, unknown> | null> {
     const spec = this.#runs.get(runId)?.spec
-    const called = spec === undefined ? null : await this.#execute('handleSummary', spec, data)
+    if (spec === undefined || !mentions(spec.script, 'handleSummary')) return null
+    const { summaryForScript } = await import('./script-summary.ts')
+    const called = await this.#execute('handleSummary', spec, summaryForScript(data, spec.script))
     refuseFailed('handleSummary', called)
     return called === null ? null : ((called.value ?? {}) as Record<string, unknown>)
   }

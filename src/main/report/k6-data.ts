@@ -71,7 +71,7 @@ function metricsOf(summary: Results): K6Data['metrics'] {
   const stepMetric = (metric: Threshold['metric'], step: StepResult): object => {
     if (metric === 'requests') return counter(step.requests)
     if (metric === 'errors') return share(step.failed, step.requests - step.failed)
-    return trend(metric === 'service' ? step.serviceTime : step.responseTime)
+    return trend(metric === 'service' ? step.serviceTime : step.responseTime, step.requests)
   }
   const passed = checks.reduce((sum, check) => sum + check.passed, 0)
   const failed = checks.reduce((sum, check) => sum + check.failed, 0)
@@ -79,12 +79,12 @@ function metricsOf(summary: Results): K6Data['metrics'] {
     http_reqs: counter(requests.sent),
     iterations: counter(ledger.completed),
     dropped_iterations: counter(ledger.dropped),
-    http_req_duration: trend(summary.responseTime),
-    stampede_service_time: trend(summary.serviceTime),
-    stampede_schedule_lag: trend(summary.scheduleLag),
-    http_req_connecting: trend(summary.phases.connect),
-    http_req_tls_handshaking: trend(summary.phases.tls),
-    http_req_waiting: trend(summary.phases.firstByte),
+    http_req_duration: trend(summary.responseTime, requests.sent),
+    stampede_service_time: trend(summary.serviceTime, requests.sent),
+    stampede_schedule_lag: trend(summary.scheduleLag, requests.sent),
+    http_req_connecting: trend(summary.phases.connect, requests.sent),
+    http_req_tls_handshaking: trend(summary.phases.tls, requests.sent),
+    http_req_waiting: trend(summary.phases.firstByte, requests.sent),
     http_req_failed: failedRequests(summary),
     data_received: counter(bytes.received, 'data'),
     data_sent: counter(bytes.sent, 'data'),
@@ -154,6 +154,7 @@ function ownMetric(metric: MetricResult): object {
           min: metric.min ?? 0,
           med: metric.p50 ?? 0,
           max: metric.max ?? 0,
+          count: metric.count,
           'p(90)': metric.p90 ?? 0,
           'p(95)': metric.p95 ?? 0,
           'p(99)': metric.p99 ?? 0,
@@ -198,7 +199,7 @@ function share(passes: number, fails: number): Share {
   }
 }
 
-function trend(times: Distribution): object {
+function trend(times: Distribution, count: number): object {
   const known = (value: number | null): number => value ?? 0
   return {
     type: 'trend',
@@ -208,10 +209,13 @@ function trend(times: Distribution): object {
       min: known(times.min),
       med: known(times.p50),
       max: known(times.max),
+      count,
+      'p(75)': known(times.p75),
       'p(90)': known(times.p90),
       'p(95)': known(times.p95),
       'p(99)': known(times.p99),
       'p(99.9)': known(times['p99.9']),
+      'p(99.99)': known(times['p99.99']),
     },
   }
 }

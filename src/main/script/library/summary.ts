@@ -100,7 +100,8 @@ function rowOf(fullName: string, metric: SummaryMetric, options: TextOptions, pa
     cells:
       metric.type === 'trend'
         ? options.summaryTrendStats.map((stat) => {
-            const value = metric.values[stat] ?? 0
+            const value = metric.values[stat]
+            if (value === undefined) return '–'
             return stat === 'count' ? String(value) : format(value)
           })
         : cellsOf(metric, format),
