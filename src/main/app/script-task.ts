@@ -166,7 +166,7 @@ function scenariosOf(options: Fields): Record<string, Fields> {
 }
 
 function hasLoad({ stages, duration, iterations, scenarios }: Fields): boolean {
-  return [stages, duration, iterations, scenarios].some((value) => value !== undefined && value !== null)
+  return isSet(stages) || isSet(scenarios) || [duration, iterations].some((value) => (value ?? '') !== '')
 }
 
 function exportedFunction(name: string, functions: readonly string[], file: string): string {

@@ -139,3 +139,7 @@ test('a threshold for a group limits the metric of k6, which includes pauses', (
   const { spec } = taskOf({ thresholds: { 'group_duration{group:::pay}': ['avg<900'] } })
   expect(spec.thresholds).toEqual([expect.stringMatching(/^"group_duration\{group:::pay\}": mean<900/)])
 })
+
+test.each([{ stages: [] }, { scenarios: {} }, { duration: '' }])('the options %j mean one iteration', (options) => {
+  expect(taskOf(options).spec.load).toEqual({ connections: 1, requests: 1 })
+})

@@ -2,6 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
+import { parse } from 'yaml'
 import { summaryOf, temporaryFolder } from '../../support/cli.ts'
 import { closing, portOf } from '../../support/closing.ts'
 import { runCommand } from '../../support/command.ts'
@@ -16,19 +17,50 @@ afterAll(() => {
 
 let scripts = 0
 /** Runs a script, which is alone in its folder. */
-function run(text: string, ...flags: string[]): ReturnType<typeof runCommand> {
+function run(text: string, flags: string[] = [], env = {}): ReturnType<typeof runCommand> {
   const own = join(folder.path, String(++scripts))
   mkdirSync(own)
   writeFileSync(join(own, 'a.js'), text.replaceAll('TARGET', target))
-  return runCommand(['run', join(own, 'a.js'), ...flags], { dataDir: join(folder.path, 'data') })
+  return runCommand(['run', join(own, 'a.js'), ...flags], { dataDir: join(folder.path, 'data'), env })
 }
 
 describe('stampede run script.js', () => {
+  test.each([
+    ["{ vus: __ENV.N, iterations: '6' }", ['-e', 'N=2'], {}, { connections: 2, requests: 6 }],
+    ["{ scenarios: { a: { executor: 'per-vu-iterations', vus: '3' } } }", [], {}, { connections: 3, requests: 3 }],
+    ['{ iterations: 1 }', [], { K6_VUS: '2', K6_ITERATIONS: '4' }, { connections: 2, requests: 4 }],
+    ['{}', ['-i', '3'], { K6_VUS: '2', K6_DURATION: '1h' }, { connections: 2, requests: 3 }],
+    ["{ scenarios: { a: { executor: 'shared-iterations' } } }", [], { K6_VUS: '2' }, { connections: 1, requests: 1 }],
+    [
+      "{ stages: [{ duration: '1m', target: '9' }] }",
+      ['-u', '5'],
+      {},
+      {
+        stages: [
+          { duration: '0s', users: 5 },
+          { duration: '1m', users: 9 },
+        ],
+      },
+    ],
+  ])('has the load of k6 with the options %s, the flags %j and the variables %j', async (options, flags, env, load) => {
+    const script = `export const options = ${options}\nexport default () => {}`
+    const { stdout, stderr } = await run(script, [...flags, '--explain'], env)
+    expect(parse(/^load:\n(?: .*\n)+/m.exec(stdout)?.[0] ?? ''), stderr).toEqual({ load })
+  })
+
+  test('passes what setup() returns to the iterations as JSON, also a response', async () => {
+    const script = `import http from 'k6/http'
+      import { check } from 'k6'
+      export const setup = () => ({ response: http.get('TARGET/'), helper: () => 1 })
+      export default (data) => check(data, { plain: ({ response, helper }) => response.status === 0 && !helper })`
+    expect(summaryOf(await run(script, ['--json'])).checks).toEqual([{ expression: 'plain', passed: 1, failed: 0 }])
+  })
+
   test('applies --timeout to requests that do not set their own', async () => {
     const url = `http://127.0.0.1:${await portOf(closing(createServer((socket) => void socket.resume())))}/`
     const script = `import http from 'k6/http'
       export default () => { http.get('${url}'); http.get('${url}', { timeout: '400ms' }) }`
-    const { errors } = summaryOf(await run(script, '--timeout', '200ms', '--json'))
+    const { errors } = summaryOf(await run(script, ['--timeout', '200ms', '--json']))
     expect(errors.map(({ message }) => /\d+ ?ms/.exec(message)?.[0]).sort()).toEqual(['200 ms', '400 ms'])
   })
 

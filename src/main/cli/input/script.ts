@@ -5,10 +5,11 @@ import { didYouMean } from '../../../shared/suggest.ts'
 import { readScript } from '../../app/read-script.ts'
 import { checkOptions, taskOfScript } from '../../app/script-task.ts'
 import { dataDirOf } from '../../config/sources.ts'
+import { isSet } from '../../imports/formats/k6-options.ts'
 import type { RunFlags } from './run-flags.ts'
 import { moveScript } from './script-target.ts'
 import { parseTarget, serverText } from './target.ts'
-import { isRecord, parsePairs, type Fields, type RawTask, type ScriptEntries } from './task-source.ts'
+import { assignDefined, isRecord, parsePairs, type Fields, type RawTask, type ScriptEntries } from './task-source.ts'
 
 /**
  * Reads the k6 script that a task names. Its options become the load, thresholds and connection settings, unless the task
@@ -35,8 +36,12 @@ export async function readScriptTask(
   })
   checkOptions(written)
   const placed = server === null ? null : moveScript(written.script, server)
-  const read = { ...written, script: placed?.script ?? written.script }
-  const replaced = withLoadOf(flags, read.options)
+  const replaced = withLoadOf(withK6Variables(flags, written.options, process.env), written.options)
+  const options: Fields = {
+    ...written.options,
+    ...(replaced.firstUsers === undefined ? {} : { vus: replaced.firstUsers }),
+  }
+  const read = { ...written, options, script: placed?.script ?? written.script }
   const scenarios = isRecord(task['scenarios']) ? task['scenarios'] : null
   const scenario = scenarios === null ? knownScenario(read.options, flags.scenario) : undefined
   const hasSeveral = scenario === undefined && Object.keys(Object(read.options['scenarios']) as object).length > 1
@@ -56,17 +61,38 @@ export async function readScriptTask(
   }
 }
 
+/** Reads the environment variables with which pipelines set the load of k6. Flags take precedence. */
+function withK6Variables(flags: RunFlags, { scenarios }: Fields, env: NodeJS.ProcessEnv): RunFlags {
+  const valueOf = (name: string): string | undefined => env[`K6_${name}`]?.trim() || undefined
+  const hasLength = [flags.rate, flags.duration, flags.requests, flags.stage].some((flag) => flag !== undefined)
+  const given: Fields = {}
+  if (!hasLength)
+    assignDefined(given, {
+      duration: valueOf('DURATION'),
+      requests: valueOf('ITERATIONS'),
+      stage: valueOf('STAGES')?.split(/\s*,\s*/),
+    })
+  // Scenarios have their own numbers of users.
+  const keepsScenarios = isSet(scenarios) && !hasLength && Object.keys(given).length === 0
+  if (!keepsScenarios && [flags.connections, flags.user, flags.rate].every((flag) => flag === undefined))
+    assignDefined(given, { connections: valueOf('VUS') })
+  if (valueOf('INSECURE_SKIP_TLS_VERIFY') === 'true') given['insecure'] = true
+  return { ...flags, ...given }
+}
+
 interface FlaggedLoad {
   /** Null: the load of the script stays, with the changes of the flags. */
   load: Fields | null
   flags: RunFlags
+  /** The number of virtual users with which the stages of the script begin, if a flag sets it. */
+  firstUsers?: number
 }
 
 /**
  * Flags for the load have the meaning of k6: `-u` is the number of virtual users, and so is the target of a stage,
  * unless it has a unit: `30s:500/s`.
  */
-function withLoadOf({ user, ...flags }: RunFlags, { vus }: Fields): FlaggedLoad {
+function withLoadOf({ user, ...flags }: RunFlags, { vus, stages: written }: Fields): FlaggedLoad {
   const users = flags.connections ?? user
   const given = users === undefined ? flags : { ...flags, connections: users }
   const first = String(users ?? (typeof vus === 'number' ? vus : 1))
@@ -78,7 +104,10 @@ function withLoadOf({ user, ...flags }: RunFlags, { vus }: Fields): FlaggedLoad 
   }
   if (flags.rate !== undefined) return { load: {}, flags: given }
   const isReplaced = flags.duration !== undefined || flags.requests !== undefined
-  return { load: isReplaced ? { connections: first } : null, flags: given }
+  if (isReplaced) return { load: { connections: first }, flags: given }
+  if (!isSet(written) || !/^\d+$/.test(users ?? '')) return { load: null, flags: given }
+  const { connections: _, ...others } = given
+  return { load: null, flags: others, firstUsers: Number(users) }
 }
 
 /** Throws AppError `bad-input` if the script has no scenario with this name. */

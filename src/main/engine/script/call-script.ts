@@ -77,10 +77,24 @@ export async function callScript(
   try {
     lane.send(performance.now())
     const end = await ended.promise
-    return { ...end, checks: checksIn(recorder.drain().tally) }
+    return { ...withPlainValue(name, end), checks: checksIn(recorder.drain().tally) }
   } finally {
     clearInterval(timer)
     lane.close()
+  }
+}
+
+/**
+ * Users get the value of `setup()` as JSON. It is converted here, because objects such as responses lose their `toJSON()`
+ * on the way to another process.
+ */
+function withPlainValue(name: string, end: CallEnd): CallEnd {
+  if (name === 'handleSummary') return end
+  try {
+    const text = name === 'setup' ? JSON.stringify(end.value) : undefined
+    return { ...end, value: text === undefined ? undefined : JSON.parse(text) }
+  } catch (error) {
+    return { ...end, value: undefined, error: end.error ?? (error as Error).message }
   }
 }
 

@@ -268,6 +268,8 @@ export class ScriptEvaluator {
     if (operator !== '&&' && first.is !== 'condition') {
       // `json.token || ''` is the token.
       if (second.is === 'fixed' && !second.value) return first
+      if (second.is === 'fixed')
+        return typeof second.value === 'object' ? null : { is: 'default', of: first, text: String(second.value) }
       const values = [first, second].flatMap((one) => (one.is === 'either' ? one.values : [one]))
       if (values.every(({ is }) => is === 'json')) return { is: 'either', values }
     }
@@ -276,14 +278,17 @@ export class ScriptEvaluator {
     const other = truth(second)
     if (condition === null || other === null) return null
     const found = operator === '&&' ? both(condition, other) : either(condition, other)
-    return typeof found === 'boolean' ? { is: 'fixed', value: found } : found
+    if (typeof found !== 'boolean') return found
+    // In `isGood || 'text'`, it is only known that the result is truthy, not what it is.
+    return second.is === 'fixed' && typeof second.value === 'boolean' ? second : null
   }
 
   #binary(operator: string, left: ScriptValue | null, right: ScriptValue | null): ScriptValue | null {
     if (left === null || right === null) return null
     if (/^(?:[=!]==?|[<>]=?)$/.test(operator)) return compared(left, operator, right)
     if (operator === 'in') return left.is === 'fixed' ? calledOn(right, 'hasOwnProperty', [left]) : null
-    return calculated(left, operator, right) ?? (operator === '+' ? joined([left, right]) : null)
+    const isJoined = operator === '+' && !mayAddNumbers(left, right)
+    return calculated(left, operator, right) ?? (isJoined ? joined([left, right]) : null)
   }
 }
 
@@ -298,6 +303,15 @@ function regularExpression({ pattern, flags }: { pattern: string; flags: string 
 function fixedList(values: readonly (ScriptValue | null)[]): ScriptValue | null {
   const known = values.flatMap((value) => (value?.is === 'fixed' ? [value.value] : []))
   return known.length === values.length ? { is: 'fixed', value: known } : null
+}
+
+/** Whether `+` may add numbers, as in `json.page + 1`. The type of a value in a response is not known. */
+function mayAddNumbers(left: ScriptValue, right: ScriptValue): boolean {
+  const isNumber = (value: ScriptValue): boolean =>
+    value.is === 'fixed' ? typeof value.value === 'number' : value.is === 'status' || value.is === 'random'
+  const mayBeNumber = (value: ScriptValue): boolean =>
+    isNumber(value) || ['json', 'either', 'default'].includes(value.is)
+  return (isNumber(left) || isNumber(right)) && mayBeNumber(left) && mayBeNumber(right)
 }
 
 /** Joins values to one text. */

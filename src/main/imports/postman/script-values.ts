@@ -27,6 +27,8 @@ export type ScriptValue =
   | { is: 'match'; of: ScriptValue; pattern: RegExp }
   /** The first of these values that exists. */
   | { is: 'either'; values: readonly ScriptValue[] }
+  /** A value of the response, or a fixed text if it is missing. */
+  | { is: 'default'; of: ScriptValue; text: string }
   | { is: 'time'; time: Time }
   /** A random number; `to` is included only if it is whole. */
   | { is: 'random'; from: number; to: number; isWhole: boolean }
@@ -93,6 +95,10 @@ function extractionOf(value: ScriptValue): string | null {
       return 'status'
     case 'either':
       return anyMember(value.values)
+    case 'default': {
+      const extraction = value.of.is === 'default' ? null : extractionOf(value.of)
+      return extraction === null ? null : `${extraction} or ${JSON.stringify(value.text)}`
+    }
   }
   return null
 }

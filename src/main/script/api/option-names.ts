@@ -5,8 +5,15 @@ const OPTIONS =
 const SCENARIO =
   'duration env exec executor gracefulRampDown gracefulStop iterations maxDuration maxVUs options preAllocatedVUs rate stages startRate startTime startVUs tags timeUnit vus'
 const STAGE = 'duration target'
+/** k6 also accepts these as text, as in `vus: __ENV.VUS`. */
+const NUMBERS = new Set(
+  'batch batchPerHost iterations maxRedirects maxVUs preAllocatedVUs rate rps startRate startVUs target vus'.split(' '),
+)
 
-/** Gives options their usual names: k6 ignores the case of letters, so scripts also contain `startvus`. */
+/**
+ * Gives options their usual names and types. k6 ignores the case of letters, so scripts also contain `startvus`, and it
+ * reads numbers from text.
+ */
 export function withUsualNames(options: Fields): Record<string, unknown> {
   const named = renamed(options, OPTIONS)
   if (isRecord(named.scenarios)) {
@@ -34,7 +41,8 @@ function renamed(fields: Fields, names: string): Record<string, unknown> {
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => {
       const known = usual.get(name.toLowerCase()) ?? name
-      return [Object.hasOwn(fields, known) ? name : known, value]
+      const isNumber = NUMBERS.has(known) && typeof value === 'string' && /^\d+$/.test(value)
+      return [Object.hasOwn(fields, known) ? name : known, isNumber ? Number(value) : value]
     }),
   )
 }

@@ -53,6 +53,8 @@ describe('a value that a test script stores', () => {
       'header location "orders/(\\\\d+)"',
     ],
     ["pm.environment.set('x', pm.cookies.get('sid'))", 'cookie sid'],
+    ["pm.environment.set('x', pm.response.json().role || 'guest')", '$.role or "guest"'],
+    ["pm.environment.set('x', pm.response.headers.get('X-Page') ?? 1)", 'header x-page or "1"'],
     ["pm.environment.set('x', pm.response.code)", 'status'],
     [
       "const j = pm.response.json(); pm.environment.set('x', j.token || j.data?.accessToken || '')",
@@ -81,6 +83,14 @@ describe('a value that a test script stores', () => {
     expect(skippedOf(result)).toEqual({})
     expect(first.extract).toEqual({ x: '$.id' })
   })
+
+  it.each(['pm.response.json().page + 1', "pm.response.code === 200 || 'no'"])(
+    'is reported if a task cannot calculate it: %s',
+    async (value) => {
+      const { result, first } = await afterTest(`pm.environment.set('x', ${value})`)
+      expect([first.extract, skippedOf(result)['{{x}}']]).toEqual([undefined, 'no-value'])
+    },
+  )
 
   it('can be part of a text', async () => {
     const { first, second } = await afterTest("pm.environment.set('x', `Bearer ${pm.response.json().token}`)")
