@@ -279,6 +279,8 @@ export class IterationLane implements Lane {
   }
 
   #exchangeOver(iteration: Iteration, now: number): void {
+    // Otherwise each user would keep its last request, with the body, while it pauses.
+    iteration.text = ''
     if (iteration.file !== null) this.#loader!.ended(iteration, now)
     else if (iteration.loading === null) return this.#stepOver(iteration, now)
     else this.#loader!.loadNext(iteration, now)

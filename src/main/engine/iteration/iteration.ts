@@ -70,6 +70,7 @@ export class Iteration {
   path = ''
   /** That request without the added cookies; null if it was built as `text`. See {@link sentRequest}. */
   request: CompiledRequest | null = null
+  /** The same as a whole HTTP/1.1 message, if its lane sends text. */
   text = ''
   /** Bytes of all responses of the step. */
   received = 0
