@@ -268,8 +268,10 @@ export class ScriptEvaluator {
     if (operator !== '&&' && first.is !== 'condition') {
       // `json.token || ''` is the token.
       if (second.is === 'fixed' && !second.value) return first
-      if (second.is === 'fixed')
-        return typeof second.value === 'object' ? null : { is: 'default', of: first, text: String(second.value) }
+      if (second.is === 'fixed') {
+        const [text] = textPartsOf(second) ?? []
+        return typeof text === 'string' ? { is: 'default', of: first, text } : null
+      }
       const values = [first, second].flatMap((one) => (one.is === 'either' ? one.values : [one]))
       if (values.every(({ is }) => is === 'json')) return { is: 'either', values }
     }
