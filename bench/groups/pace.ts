@@ -38,8 +38,20 @@ async function atRate(bench: Bench, target: RecordingTarget, rate: number): Prom
   if (rate !== 1000) return rows
   return [
     ...rows,
-    rowOf(`${name}: CV of arrivals per 10 ms`, '', 0.06, rounds, ([run]) => run?.cv ?? NaN),
-    rowOf(`${name}: the same, averaged over bucket borders`, '', 0.06, rounds, ([run]) => run?.cvAnyBorder ?? NaN),
+    rowOf(
+      `${name}: variation of arrivals per 10 ms (standard deviation / mean)`,
+      '',
+      0.06,
+      rounds,
+      ([run]) => run?.cv ?? NaN,
+    ),
+    rowOf(
+      `${name}: the same, averaged over different starts of the 10 ms intervals`,
+      '',
+      0.06,
+      rounds,
+      ([run]) => run?.cvAnyBorder ?? NaN,
+    ),
   ]
 }
 

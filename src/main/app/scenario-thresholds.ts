@@ -31,7 +31,7 @@ export function joinThresholds(one: Thresholds, other: Thresholds = {}): Thresho
 }
 
 /** Separates the tag `scenario` from the others. */
-function withoutScenario(written: string): { metric: string; scenario: string | null } {
+export function withoutScenario(written: string): { metric: string; scenario: string | null } {
   const [, name = '', list = ''] = /^([^{]*)\{([^]*)\}\s*$/.exec(written) ?? []
   const tags = list.split(',')
   const own = tags.find((tag) => /^\s*["']?scenario["']?\s*:/.test(tag))

@@ -2,12 +2,15 @@ import type { ScriptSpec } from '../../shared/task/script.ts'
 import { record, text } from '../imports/common/foreign.ts'
 import { ImportNotes } from '../imports/common/notes.ts'
 import { k6Thresholds } from '../imports/formats/k6-options.ts'
-
-/** Adapts the data for `handleSummary()` to the script, which looks values up under the names that it has written. */
+import { withoutScenario } from './scenario-thresholds.ts'
 
 type Fields = Record<string, unknown>
 
-/** @param data the results in the format of k6. */
+/**
+ * Builds the argument of a script's `handleSummary()`. It adds what only the script knows to the results: the value of
+ * `setup()`, the option `summaryTrendStats`, and the original wording of the thresholds.
+ * @param data the results of the run, as `k6DataOf()` returns them.
+ */
 export function summaryForScript(data: unknown, { options = {}, setupData }: ScriptSpec): Fields {
   const { metrics, options: shown, ...others } = record(data)
   const { summaryTrendStats, thresholds } = options
@@ -32,8 +35,8 @@ function withWrittenThresholds(name: string, metric: Fields, written: unknown): 
   const results = { ...record(metric['thresholds']) }
   for (const condition of [written].flat()) {
     const expression = text(condition) ?? text(record(condition)['threshold']) ?? ''
-    // One condition of k6 can be two of ours: an exact value is a lower and an upper limit.
-    const ours = [name, withoutScenario(name)]
+    // One threshold of k6 can become two: `count==4` becomes `count>=4` and `count<=4`.
+    const ours = [name, withoutScenario(name).metric]
       .flatMap((one) => k6Thresholds({ [one]: expression }, new ImportNotes(), true).thresholds)
       .filter((one) => Object.hasOwn(results, one))
     if (ours.length === 0) continue
@@ -42,9 +45,4 @@ function withWrittenThresholds(name: string, metric: Fields, written: unknown): 
     results[expression] = { ok }
   }
   return { ...metric, thresholds: results }
-}
-
-/** The threshold of a scenario does not contain its name. */
-function withoutScenario(metric: string): string {
-  return metric.replace(/\{scenario:[^,}]*\}$/, '').replace(/,scenario:[^,}]*\}$/, '}')
 }

@@ -8,7 +8,7 @@ import { joinPath } from '../../../shared/plain-input.ts'
 import { readFormPart } from '../../imports/curl/form-part.ts'
 import type { RunFlags } from './run-flags.ts'
 import { reasonOf } from './named-files.ts'
-import { assignDefined, isRecord, type Fields, type RawTask } from './task-source.ts'
+import { assignDefined, isRecord, mapParts, type Fields, type RawTask } from './task-source.ts'
 
 /** Flags override the request of the task file. */
 export async function applyRequestFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<void> {
@@ -70,19 +70,13 @@ function withHeaders(written: unknown, flagged: Record<string, string | string[]
   return { ...Object.fromEntries(kept), ...flagged }
 }
 
-/** Adds headers to all requests of a task, a scenario or a step. TCP has no headers. */
-function withHeadersInAll(owner: unknown, flagged: Record<string, string | string[]>): unknown {
-  if (!isRecord(owner)) return owner
-  const { request, steps, scenarios } = owner
-  const changed = { ...owner }
-  if (isRecord(request) && protocolOf(String(request['url'])) !== 'tcp')
-    changed['request'] = { ...request, headers: withHeaders(request['headers'], flagged) }
-  if (Array.isArray(steps)) changed['steps'] = steps.map((step) => withHeadersInAll(step, flagged))
-  if (isRecord(scenarios))
-    changed['scenarios'] = Object.fromEntries(
-      Object.entries(scenarios).map(([name, scenario]) => [name, withHeadersInAll(scenario, flagged)]),
-    )
-  return changed
+/** Adds headers to all requests of a task, except those over TCP, which has no headers. */
+function withHeadersInAll(task: RawTask, flagged: Record<string, string | string[]>): Fields {
+  return mapParts(task, (part) => {
+    const { request } = part
+    if (!isRecord(request) || protocolOf(String(request['url'])) === 'tcp') return part
+    return { ...part, request: { ...request, headers: withHeaders(request['headers'], flagged) } }
+  })
 }
 
 /** Headers that differ only in capitals are one header with several values. It keeps the first spelling. */

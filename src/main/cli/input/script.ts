@@ -9,7 +9,7 @@ import { isSet } from '../../imports/formats/k6-options.ts'
 import type { RunFlags } from './run-flags.ts'
 import { moveScript } from './script-target.ts'
 import { parseTarget, serverText } from './target.ts'
-import { assignDefined, isRecord, parsePairs, type Fields, type RawTask, type ScriptEntries } from './task-source.ts'
+import { assignDefined, envOf, isRecord, type Fields, type RawTask, type ScriptEntries } from './task-source.ts'
 
 /**
  * Reads the k6 script that a task names. Its options become the load, thresholds and connection settings, unless the task
@@ -24,9 +24,7 @@ export async function readScriptTask(
   notes: Problem[],
 ): Promise<{ raw: RawTask; flags: RunFlags; moved: string | null }> {
   const path = resolve(folder, String(task['script']))
-  const problems: Problem[] = []
-  const given = parsePairs(flags.env ?? [], '--env', 'variable', problems)
-  if (problems.length > 0) throw new AppError('bad-input', 'Nothing was sent.', { problems })
+  const given = envOf(flags)
   const server = flags.target === undefined ? null : parseTarget(flags.target)
   const written = await readScript(path, {
     process: entries.process,
@@ -61,7 +59,7 @@ export async function readScriptTask(
   }
 }
 
-/** Reads the environment variables with which pipelines set the load of k6. Flags take precedence. */
+/** Treats the environment variables of k6, such as `K6_VUS`, like flags. A flag on the command line wins. */
 function withK6Variables(flags: RunFlags, { scenarios }: Fields, env: NodeJS.ProcessEnv): RunFlags {
   const valueOf = (name: string): string | undefined => env[`K6_${name}`]?.trim() || undefined
   const hasLength = [flags.rate, flags.duration, flags.requests, flags.stage].some((flag) => flag !== undefined)
@@ -72,7 +70,7 @@ function withK6Variables(flags: RunFlags, { scenarios }: Fields, env: NodeJS.Pro
       requests: valueOf('ITERATIONS'),
       stage: valueOf('STAGES')?.split(/\s*,\s*/),
     })
-  // Scenarios have their own numbers of users.
+  // `K6_VUS` alone does not change the scenarios of a script, because each sets its own number of users.
   const keepsScenarios = isSet(scenarios) && !hasLength && Object.keys(given).length === 0
   if (!keepsScenarios && [flags.connections, flags.user, flags.rate].every((flag) => flag === undefined))
     assignDefined(given, { connections: valueOf('VUS') })

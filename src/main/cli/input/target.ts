@@ -2,7 +2,7 @@ import { AppError, type Problem } from '../../../shared/errors.ts'
 import { english } from '../../../shared/messages/message.ts'
 import { protocolOf, SCHEMES } from '../../../shared/task/protocol.ts'
 import { readTargetUrl } from '../../../shared/task/target-url.ts'
-import { isRecord, type Fields, type RawTask } from './task-source.ts'
+import { isRecord, mapParts, type Fields, type RawTask } from './task-source.ts'
 
 /**
  * `--target URL`: the same task on another server. Requests to the host of the task are sent there; those to other hosts,
@@ -162,27 +162,14 @@ function mapUrls(
     const { url, headers } = request
     return { ...request, url: change(url), ...(isRecord(headers) ? { headers: changeHeaders(headers) } : {}) }
   }
-  const { request, steps, scenarios, auth } = task
-  return {
-    ...task,
-    ...(request === undefined ? {} : { request: changed(request) }),
-    ...(Array.isArray(steps)
-      ? {
-          steps: steps.map((step: unknown) => (isRecord(step) ? { ...step, request: changed(step['request']) } : step)),
-        }
-      : {}),
-    ...(isRecord(scenarios)
-      ? {
-          scenarios: Object.fromEntries(
-            Object.entries(scenarios).map(([name, one]) => [
-              name,
-              isRecord(one) ? mapUrls(one, change, changeHeaders) : one,
-            ]),
-          ),
-        }
-      : {}),
-    ...(isRecord(auth) && typeof auth['tokenUrl'] === 'string'
-      ? { auth: { ...auth, tokenUrl: change(auth['tokenUrl']) } }
-      : {}),
-  }
+  return mapParts(task, (part) => {
+    const { request, auth } = part
+    return {
+      ...part,
+      ...(request === undefined ? {} : { request: changed(request) }),
+      ...(isRecord(auth) && typeof auth['tokenUrl'] === 'string'
+        ? { auth: { ...auth, tokenUrl: change(auth['tokenUrl']) } }
+        : {}),
+    }
+  })
 }

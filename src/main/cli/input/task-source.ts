@@ -58,6 +58,27 @@ export function parsePairs(pairs: string[], flag: string, what: string, problems
   return values
 }
 
+/** Reads the `NAME=value` pairs of `--env`. Throws AppError `bad-input`. */
+export function envOf({ env = [] }: RunFlags): Record<string, string> {
+  const problems: Problem[] = []
+  const values = parsePairs(env, '--env', 'variable', problems)
+  if (problems.length > 0) throw new AppError('bad-input', 'Nothing was sent.', { problems })
+  return values
+}
+
+/** Applies a change to a task, to each of its scenarios and to each step. Each of these can have a `request`. */
+export function mapParts(task: Fields, change: (part: Fields) => Fields): Fields {
+  const { steps, scenarios } = task
+  const mapped = (part: unknown): unknown => (isRecord(part) ? mapParts(part, change) : part)
+  return {
+    ...change(task),
+    ...(Array.isArray(steps) ? { steps: steps.map(mapped) } : {}),
+    ...(isRecord(scenarios)
+      ? { scenarios: Object.fromEntries(Object.entries(scenarios).map(([name, one]) => [name, mapped(one)])) }
+      : {}),
+  }
+}
+
 /** Reads the task from its target, or from a cURL command. */
 export async function readTarget(target: Target, flags: RunFlags, notes: Problem[]): Promise<RawTask> {
   if (typeof target === 'object') return { ...target }
@@ -75,21 +96,19 @@ export async function readTarget(target: Target, flags: RunFlags, notes: Problem
 }
 
 /**
- * For tasks that are not converted from a file of another tool: refuses the flags for such files, and adds the values of
- * `--env`. Throws AppError `bad-input`.
- * @param what says what the task is, for messages.
+ * Applies `--env` to a task that was not imported from another tool. Refuses `--server` and `--select`, because they
+ * only work for imports. Throws AppError `bad-input`.
+ * @param what completes the error message, e.g. `this is a URL`.
  */
-function withOwnFlags(task: RawTask, what: string, { server, select, env }: RunFlags): RawTask {
+function withOwnFlags(task: RawTask, what: string, flags: RunFlags): RawTask {
+  const { server, select, env } = flags
   const refusal = (flag: string, hint: string): AppError =>
     new AppError('bad-input', `${flag} applies to files of other tools, but ${what}.`, { hint })
   if (server !== undefined) throw refusal('--server', 'To send the requests to another server, use --target.')
   if (select !== undefined) throw refusal('--select', 'Remove it, and change the requests themselves.')
   // Scripts get the values as `__ENV`.
   if (env === undefined || task['script'] !== undefined) return task
-  const problems: Problem[] = []
-  const values = parsePairs(env, '--env', 'variable', problems)
-  if (problems.length > 0) throw new AppError('bad-input', 'Nothing was sent.', { problems })
-  return { ...task, env: { ...(isRecord(task['env']) ? task['env'] : {}), ...values } }
+  return { ...task, env: { ...(isRecord(task['env']) ? task['env'] : {}), ...envOf(flags) } }
 }
 
 async function fromCurl(command: string, target: string | undefined): Promise<RawTask> {

@@ -15,7 +15,10 @@ import type { Iteration, IterationSink } from './iteration.ts'
 import { MOST_AT_ONCE } from './parallel-steps.ts'
 import { StepRequests } from './step-requests.ts'
 
-/** The lane for servers that become known only during the run. It asks for permission before each connection. */
+/**
+ * Redirects and the files of a page can lead to servers that the task does not name. Requests to them use this lane,
+ * because it checks before each connection that the host is allowed.
+ */
 export const GUARDED_LANE: LaneName = 'undici'
 
 /** The compiled steps of a task, and what builds their requests. */

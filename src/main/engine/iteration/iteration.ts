@@ -68,9 +68,9 @@ export class Iteration {
   failure: StepFailure | null = null
   /** Path of the request in flight. */
   path = ''
-  /** That request without the added cookies; null if it was built as `text`. See {@link sentRequest}. */
+  /** The request in flight, before cookies were added. Null if its lane sends text. See {@link sentRequest}. */
   request: CompiledRequest | null = null
-  /** The same as a whole HTTP/1.1 message, if its lane sends text. */
+  /** The request in flight as an HTTP/1.1 message, before cookies were added. Set only if its lane sends text. */
   text = ''
   /** Bytes of all responses of the step. */
   received = 0

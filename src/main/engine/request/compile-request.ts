@@ -28,7 +28,7 @@ const FORBIDDEN_IN_VALUE = /[\0-\x08\x0a-\x1f\x7f]/
 /** Methods that normally have a body; without one they need `Content-Length: 0` (RFC 9110 §8.6). */
 const BODY_EXPECTED = new Set(['POST', 'PUT', 'PATCH'])
 /** Headers that undici refuses to send. */
-const NOT_IN_UNDICI = new Set(['expect', 'upgrade'])
+export const NOT_IN_UNDICI = new Set(['expect', 'upgrade'])
 
 /**
  * Compiles the request that a run sends repeatedly, with a template if variables differ between iterations. The spec

@@ -88,7 +88,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     if (exchange.user!.isActive) this.#failure(exchange, this.#ended(exchange, 0, true), failure, 0, null, null)
   }
 
-  /** Counts bytes, also those of a connection that is not one of a lane. */
+  /** Counts the bytes that a user has sent and received, over any protocol. */
   transferred(user: ScriptUser, sent: number, received: number): void {
     user.tally.bytesSent += sent
     user.tally.bytesReceived += received

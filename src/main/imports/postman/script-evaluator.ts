@@ -266,9 +266,9 @@ export class ScriptEvaluator {
     const second = this.valueOf(right, names)
     if (first === null || second === null) return null
     if (operator !== '&&' && first.is !== 'condition') {
-      // `json.token || ''` is the token.
-      if (second.is === 'fixed' && !second.value) return first
       if (second.is === 'fixed') {
+        // `json.token || ''` is the token.
+        if (!second.value) return first
         const [text] = textPartsOf(second) ?? []
         return typeof text === 'string' ? { is: 'default', of: first, text } : null
       }
@@ -281,7 +281,7 @@ export class ScriptEvaluator {
     if (condition === null || other === null) return null
     const found = operator === '&&' ? both(condition, other) : either(condition, other)
     if (typeof found !== 'boolean') return found
-    // In `isGood || 'text'`, it is only known that the result is truthy, not what it is.
+    // `isGood || 'text'` is either true or the text. Which one is known only during the run.
     return second.is === 'fixed' && typeof second.value === 'boolean' ? second : null
   }
 

@@ -208,7 +208,10 @@ function inheritPart(active: Draft, written: WrittenAssignment, known: Part | un
   part.shareAssignments = fromManifest(written.share, written.former ?? [], written.shareFromMs, written.stamp)
 }
 
-/** Whether the manifest takes all load from a node at once, without waiting for it to hand its load over. */
+/**
+ * Whether the previous master has declared this node lost. Its manifest then has neither a current share nor a former one
+ * that the node still has to hand over.
+ */
 function wasGivenUp({ phase, share, former }: Assignment): boolean {
   return phase === 'run' && share.length === 0 && former === undefined
 }

@@ -107,7 +107,7 @@ export class RunResults {
     const { state } = this.#run
     const reportedMs = this.#collector.endMs
     const isShort = state.stopAtMs === null && !this.#hasAllRequests() && reportedMs < sendingEndMs(state.load, null)
-    // If nobody has stopped the run, iterations are missing because rows ran out or no node took their users over.
+    // Without a stop, there are two reasons for missing iterations: the unique rows ran out, or users were lost with a node.
     const isUnfinished = isShort && isCounted(state.load) && !wasStoppedDirectly(state)
     const endedEarly =
       isShort && !isUnfinished && state.parts.some(({ standing, lastTaken }) => standing === 'in' && lastTaken)

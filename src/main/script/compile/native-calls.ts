@@ -100,7 +100,7 @@ export function valuesOfNativeMethod(
   // The initial value of reduce() reaches the callback like an element.
   if (method.startsWith('reduce')) given[1]?.flowInto(elements)
   for (const values of [elements, ...results]) values?.flowInto(result)
-  // These also make a list of functions from a list of data, which is not followed itself.
+  // Plain data is not tracked, so `object` can be unknown. The result must be tracked anyway if the callback returns functions.
   if (method === 'map' || method === 'flatMap') results[0]?.forEach(() => result.add(container))
   object?.forEach((value) => {
     if (!(value instanceof ObjectValue) || !value.isNative) return

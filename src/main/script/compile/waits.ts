@@ -33,7 +33,7 @@ export interface Obstacle {
 /** Whether a function surely waits, or only one with the same name. */
 type Certainty = 'certain' | 'possible'
 
-/** Functions of JavaScript that use the result of their callback at once, and which of their arguments that is. */
+/** Built-in functions that cannot wait for their callback, each with the position of the callback among its arguments. */
 const IMPATIENT_FUNCTIONS = new Map([
   ['sort', 0],
   ['toSorted', 0],
@@ -113,7 +113,7 @@ class WaitFinder {
 
   private noteImpatientCallbacks(site: CallSite): void {
     const name = impatientFunction(site)
-    // Other arguments are often only text, like the keys of a table of functions. They are checked during the run.
+    // In `text.replace('x', value)`, the value is usually text. If it is a function that waits, the call fails at run time.
     if (name === undefined || !hasPlainCallback(site)) return
     for (const value of valuesIn(callbacksOf(site), false)) {
       if (value instanceof FunctionValue) this.obstacles.set(value, { place: 'callback', name })

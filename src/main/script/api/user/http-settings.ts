@@ -6,7 +6,7 @@ export interface HttpSettings {
   /** Shared by all requests without headers of their own. */
   headers: [name: string, value: string][]
   maxRedirects: number
-  /** Of requests that do not set their own. */
+  /** Timeout of requests that do not set one. */
   timeoutMs: number
   /** Failed requests throw an error, instead of returning a response with the status 0. */
   throws: boolean
