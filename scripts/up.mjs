@@ -66,5 +66,6 @@ if (run === null) {
   process.exit(2)
 }
 const isReady = mode === 'prepare' ? await prepare() : installPackages() && (await build())
-const code = isReady ? await run() : mode === 'test' || mode === 'check' ? conclude({ passed: 0, failed: 1 }) : 1
+const isTest = mode === 'test' || mode === 'check'
+const code = isReady ? await run() : isTest ? conclude({ passed: 0, failures: [{ name: 'Installation or build' }] }) : 1
 if (code !== undefined) process.exitCode = code

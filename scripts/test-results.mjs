@@ -1,0 +1,52 @@
+// Reads the JSON report of vitest, and writes the last lines of `npm test`. They name everything that failed, because
+// many CI systems show only the end of a long log.
+import { relative } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
+import { root } from './process.mjs'
+
+/** If more have failed, the cause is usually the same, and the list would hide the rest of the log. */
+const MAX_LISTED = 20
+const MAX_REASON_LENGTH = 300
+
+/**
+ * The number of passed tests, the failures, and the tests that passed only at the second attempt.
+ * @param report the JSON report of vitest
+ */
+export function resultsOf({ numPassedTests, testResults }) {
+  const results = { passed: numPassedTests, failures: [], retried: [] }
+  for (const { name: file, status, message, assertionResults: tests } of testResults) {
+    const path = relative(root, file)
+    // The report keeps the errors of all attempts.
+    for (const test of tests.filter(({ failureMessages }) => failureMessages?.length > 0)) {
+      const list = test.status === 'passed' ? results.retried : results.failures
+      list.push({
+        name: [path, ...test.ancestorTitles.filter(Boolean), test.title].join(' > '),
+        reasons: test.failureMessages.map((error) => reasonOf(error, file)),
+      })
+    }
+    // A file that cannot be loaded, or whose hook throws, fails without a failed test.
+    if (status === 'failed' && !tests.some((test) => test.status === 'failed'))
+      results.failures.push({ name: path, reasons: message ? [reasonOf(message, file)] : [] })
+  }
+  return results
+}
+
+/** The first line of an error, and the line of the test file where it was thrown. */
+function reasonOf(error, file) {
+  const first = stripVTControlCharacters(error).split('\n')[0].slice(0, MAX_REASON_LENGTH)
+  const line = /^:(\d+)/.exec(error.split(file)[1] ?? '')?.[1]
+  return line === undefined ? first : `${first} (line ${line})`
+}
+
+/** The tests that needed a second attempt, the failures, and then the line that scripts read. */
+export function lastLines({ passed, failures, retried = [] }) {
+  const list = (label, entries) =>
+    entries
+      .slice(0, MAX_LISTED)
+      .flatMap(({ name, reasons = [] }) => [`${label}: ${name}`, ...[...new Set(reasons)].map((text) => `  ${text}`)])
+  return [
+    ...list('Passed only at the second attempt', retried),
+    ...list('Failed', failures),
+    `${passed} passed, ${failures.length} failed`,
+  ]
+}
