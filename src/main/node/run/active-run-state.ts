@@ -293,6 +293,14 @@ export function mayReturn(
   )
 }
 
+/**
+ * Whether a node was given up while it was joining, because it was slow or silent. It goes on getting ready, so that it
+ * can still take load that no other node executes.
+ */
+export function mayJoinLater({ standing, lostAtMs, shareAssignments, report }: Part): boolean {
+  return standing === 'out' && lostAtMs !== null && shareAssignments.length === 0 && !hasProblem(report)
+}
+
 /** Whether everything that can come from this part has arrived. */
 export function isDone(state: ActiveRunState, part: Part): boolean {
   if (part.lastTaken || part.standing === 'out' || part.standing === 'joining') return true

@@ -51,6 +51,7 @@ import {
   isNews,
   joinerOf,
   mayFollowOldManifest,
+  mayJoinLater,
   mayReturn,
   perSecond,
   type ActiveRunState,
@@ -252,7 +253,7 @@ export class ActiveRun {
       orderNo,
       spec: run.spec,
       load,
-      share: part.standing === 'joining' ? part.asked : latestShare(part),
+      share: part.standing === 'joining' || mayJoinLater(part) ? part.asked : latestShare(part),
       shareFromMs: latestFromMs(part),
       ...(former.length === 0 ? {} : { former }),
       ...(part.assignedProgress === undefined ? {} : { users: part.assignedProgress }),
@@ -356,6 +357,12 @@ export class ActiveRun {
     this.#changed()
   }
 
+  /** Lets a node join after all that was given up before it had a share. */
+  inviteAgain(part: Part, now: number): void {
+    this.#set(part, { standing: 'joining', lostAtMs: null, askedAt: now })
+    this.#changed()
+  }
+
   /** Drained nodes start leaving. They have left when their final sample has arrived. */
   releaseDrained(isDrained: (part: Part) => boolean, now: number): void {
     const atMs = elapsedOf(this.#state, now)
@@ -363,7 +370,8 @@ export class ActiveRun {
       if (part.standing === 'in' && !part.lastTaken && isDrained(part)) {
         this.#free(part.name, latestShare(part), atMs)
         this.#set(part, { standing: 'leaving', goal: null })
-      } else if (part.standing === 'joining' && isDrained(part)) this.#set(part, { standing: 'out' })
+      } else if ((part.standing === 'joining' || mayJoinLater(part)) && isDrained(part))
+        this.#set(part, { standing: 'out', lostAtMs: null })
       if (part.standing !== 'leaving' || !isDone(this.#state, part)) continue
       this.#set(part, { standing: 'out' })
       this.#stage(atMs, 'node-drained', { node: part.name, share: 0 })
@@ -588,6 +596,7 @@ function phaseOf({ phase, stopAtMs }: ActiveRunState, part: Part): Pick<Assignme
     case 'leaving':
       return { phase: 'stop', stopAtMs: latestFromMs(part) + AFTER_LAST_MS }
     case 'out':
+      if (phase === 'run' && mayJoinLater(part)) return { phase: 'prepare', stopAtMs }
       return part.lostAtMs === null || part.shareAssignments.length === 0 || phase === 'prepare'
         ? { phase: 'stop', stopAtMs: 0 }
         : { phase, stopAtMs }

@@ -5,7 +5,15 @@ import { cut, onGrid, WHOLE } from '../../../shared/cluster/share.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
 import { bootKey } from '../common/process.ts'
 import { nextShares, type Sharer } from '../shares/sharing.ts'
-import { activeParts, elapsedOf, fractionOf, isReady, type ActiveRunState, type Part } from './active-run-state.ts'
+import {
+  activeParts,
+  elapsedOf,
+  fractionOf,
+  isReady,
+  mayJoinLater,
+  type ActiveRunState,
+  type Part,
+} from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 import type { Round } from './round.ts'
 
@@ -62,6 +70,8 @@ export class RunShares {
           part.report?.problem === undefined ? msg('node.notReady') : textOf(part.report.problem, 'message'),
         )
     const missing = missingFraction(state, round)
+    if (missing > 0 && state.phase === 'run')
+      for (const part of state.parts) if (canJoinAgain(part, state, round)) run.inviteAgain(part, round.now)
     if (!this.#isWorthJoining(state, missing, round)) return
     const nodes = round.newFor(state)
     if (missing > 0) {
@@ -140,6 +150,13 @@ export class RunShares {
 
 function hasTakenTooLong({ askedAt, report }: Part, { now }: Round): boolean {
   return now - askedAt > (report?.phase === 'prepare' ? READY_AT_LAST_MS : READY_WITHIN_MS)
+}
+
+/** Whether a node that was given up while joining is ready now, and can take load. */
+function canJoinAgain(part: Part, state: ActiveRunState, round: Round): boolean {
+  if (!mayJoinLater(part) || !isReady(part)) return false
+  const node = round.usable().find(({ id, boot }) => id === part.nodeId && boot === part.boot)
+  return node !== undefined && round.cap(node, state) > 0
 }
 
 /**
