@@ -1,13 +1,15 @@
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { CapacityView } from '../../src/shared/results/capacity.ts'
 import { startNginx, type Nginx } from '../support/nginx.ts'
 import { open, type Host } from './host.ts'
 
 /** Generous, because the test machine can be busy. */
 const TIMEOUT = { timeout: 30_000 }
+/** A search ends early if the test machine pauses in two of its runs. It is then started again. */
+const REPEATED = { timeout: 120_000 }
 let nginx: Nginx
 let host: Host
 
@@ -38,9 +40,15 @@ test('a capacity search lists each rate with its run, shows the result, and save
   await page.keyboard.press('ControlOrMeta+4')
   const fields = ['capacity-from', 'capacity-ceiling', 'capacity-hold'].map((name) => page.getByTestId(name))
   expect(await Promise.all(fields.map((field) => field.inputValue()))).toEqual(['40', '60', '3s'])
-  await page.getByTestId('capacity-start').waitFor(TIMEOUT)
+  await vi.waitUntil(async () => {
+    await page.getByTestId('capacity-start').waitFor(TIMEOUT)
+    if (!/generator/.test(await page.getByTestId('capacity-answer').innerText())) return true
+    await page.getByTestId('capacity-start').click()
+    await page.getByTestId('capacity-stop').waitFor(TIMEOUT)
+    return false
+  }, REPEATED)
   expect(await page.getByTestId('capacity-answer').innerText()).toMatch(/60 req\/s/)
-  const rows = page.getByTestId('capacity-holds').locator('tbody tr')
+  const rows = page.getByTestId('capacity-holds').locator('tbody tr').filter({ hasNotText: 'Not trustworthy' })
   expect(await rows.first().innerText()).toMatch(/Passed\s+40 req\/s/)
   await rows.first().getByRole('link', { name: 'Open' }).click()
   await expect.poll(() => page.getByTestId('verdict').first().innerText(), TIMEOUT).toMatch(/thresholds are met/)
@@ -67,12 +75,12 @@ test('a task saved from a capacity search keeps the secrets of the original task
       env: { KEY: 'open sesame' },
     },
   })
-  const before = (await command<CapacityView[]>('capacity.list', {})).length
-  await command('capacity.start', { id, fromRate: 20, ceiling: 20, holdMs: 1000 })
-  await expect
-    .poll(async () => (await command<CapacityView[]>('capacity.list', {}))[0]?.status, TIMEOUT)
-    .toBe('finished')
-  expect(await command('capacity.list', {})).toHaveLength(before + 1)
+  const searches = (): Promise<CapacityView[]> => command('capacity.list', {})
+  await vi.waitUntil(async () => {
+    await command('capacity.start', { id, fromRate: 20, ceiling: 20, holdMs: 1000 })
+    await expect.poll(async () => (await searches())[0], TIMEOUT).toMatchObject({ taskId: id, status: 'finished' })
+    return (await searches())[0]!.bounds.limitedBy !== 'generator'
+  }, REPEATED)
   await page.keyboard.press('ControlOrMeta+1')
   await page.keyboard.press('ControlOrMeta+4')
   await page.getByTestId('capacity-save').click(TIMEOUT)

@@ -60,7 +60,8 @@ function firstView(app: App, wanted: (view: RunView) => boolean): Promise<RunVie
 
 describe('a run', () => {
   test('sends the planned requests, reports each second once, and is stored for the next start', async () => {
-    const app = await open()
+    // The rate of a result that is not trustworthy would not count as measured.
+    const app = await open({ allowSaturated: true })
     const points: Events['run:point'][] = []
     const changed: string[] = []
     app.on('run:point', (fact) => points.push(fact))
