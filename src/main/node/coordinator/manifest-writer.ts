@@ -4,7 +4,6 @@ import type { MasterDeps } from '../common/driver.ts'
 import { bootKey, type Boot } from '../common/process.ts'
 import type { ClusterNodes } from '../master/cluster-nodes.ts'
 import type { NodeSettings } from '../master/node-commands.ts'
-import { mayJoinLater } from '../run/active-run-state.ts'
 import type { ActiveRun } from '../run/active-run.ts'
 import { latestFromMs, latestShare, type Stamp } from '../shares/assignments.ts'
 
@@ -94,7 +93,7 @@ export class ManifestWriter {
         wantedRate,
         phase,
         startAt,
-        parts.map((part) => [part.id, part.standing, mayJoinLater(part), latestFromMs(part), latestShare(part)]),
+        parts.map((part) => [part.id, part.standing, latestFromMs(part), latestShare(part)]),
       ]
     })
     return JSON.stringify([this.#settings.version, this.#nodes.known().map(({ id, boot }) => [id, boot]), outlines])

@@ -253,7 +253,7 @@ export class ActiveRun {
       orderNo,
       spec: run.spec,
       load,
-      share: part.standing === 'joining' || mayJoinLater(part) ? part.asked : latestShare(part),
+      share: part.standing === 'joining' ? part.asked : latestShare(part),
       shareFromMs: latestFromMs(part),
       ...(former.length === 0 ? {} : { former }),
       ...(part.assignedProgress === undefined ? {} : { users: part.assignedProgress }),
@@ -357,7 +357,7 @@ export class ActiveRun {
     this.#changed()
   }
 
-  /** Lets a node join after all that was given up before it had a share. */
+  /** Lets a node join again that was given up before it had a share. */
   inviteAgain(part: Part, now: number): void {
     this.#set(part, { standing: 'joining', lostAtMs: null, askedAt: now })
     this.#changed()
@@ -370,8 +370,7 @@ export class ActiveRun {
       if (part.standing === 'in' && !part.lastTaken && isDrained(part)) {
         this.#free(part.name, latestShare(part), atMs)
         this.#set(part, { standing: 'leaving', goal: null })
-      } else if ((part.standing === 'joining' || mayJoinLater(part)) && isDrained(part))
-        this.#set(part, { standing: 'out', lostAtMs: null })
+      } else if (part.standing === 'joining' && isDrained(part)) this.#set(part, { standing: 'out' })
       if (part.standing !== 'leaving' || !isDone(this.#state, part)) continue
       this.#set(part, { standing: 'out' })
       this.#stage(atMs, 'node-drained', { node: part.name, share: 0 })

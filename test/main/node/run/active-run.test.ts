@@ -77,27 +77,14 @@ describe('stopping a run', () => {
   })
 })
 
-describe('a node that was given up while it was joining', () => {
-  function givenUp(): [ActiveRun, Part] {
-    const run = begun()
-    run.invite([{ node: { id: 'b', boot: 'b1', name: 'b' }, asked: WHOLE, goal: null }], 2000)
-    const part = run.state.parts[1]!
-    run.lose(part, 13_000, msg('node.notReady'))
-    return [run, part]
-  }
-
-  test('goes on getting ready until the run is stopped', () => {
-    const [run, part] = givenUp()
-    expect(run.assignmentOf(part)).toMatchObject({ phase: 'prepare', share: WHOLE })
-    run.stop(4, 14_000, 300)
-    expect(run.assignmentOf(part)).toMatchObject({ phase: 'stop' })
-  })
-
-  test('stops getting ready when it is drained', () => {
-    const [run, part] = givenUp()
-    run.releaseDrained((each) => each === part, 14_000)
-    expect(run.assignmentOf(part)).toMatchObject({ phase: 'stop', share: [] })
-  })
+test('a node that was given up while it was joining goes on getting ready, without a share, until the stop', () => {
+  const run = begun()
+  run.invite([{ node: { id: 'b', boot: 'b1', name: 'b' }, asked: WHOLE, goal: null }], 2000)
+  const part = run.state.parts[1]!
+  run.lose(part, 13_000, msg('node.notReady'))
+  expect(run.assignmentOf(part)).toMatchObject({ phase: 'prepare', share: [] })
+  run.stop(4, 14_000, 300)
+  expect(run.assignmentOf(part)).toMatchObject({ phase: 'stop', share: [] })
 })
 
 test('another master can continue a run from its state as plain JSON', () => {
