@@ -4,7 +4,7 @@ import { relative } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { root } from './process.mjs'
 
-/** If more have failed, the cause is usually the same, and the list would hide the rest of the log. */
+/** Limits the list. Many failures usually have one cause, and a long list would hide the rest of the log. */
 const MAX_LISTED = 20
 const MAX_REASON_LENGTH = 300
 

@@ -8,7 +8,7 @@ import { open, type Host } from './host.ts'
 
 /** Generous, because the test machine can be busy. */
 const TIMEOUT = { timeout: 30_000 }
-/** A search ends early if the test machine pauses in two of its runs. It is then started again. */
+/** On a busy machine, a search can end because the generator was too slow. The tests repeat it for this long. */
 const REPEATED = { timeout: 120_000 }
 let nginx: Nginx
 let host: Host
@@ -77,8 +77,10 @@ test('a task saved from a capacity search keeps the secrets of the original task
   })
   const searches = (): Promise<CapacityView[]> => command('capacity.list', {})
   await vi.waitUntil(async () => {
+    const before = (await searches()).length
     await command('capacity.start', { id, fromRate: 20, ceiling: 20, holdMs: 1000 })
     await expect.poll(async () => (await searches())[0], TIMEOUT).toMatchObject({ taskId: id, status: 'finished' })
+    expect(await searches()).toHaveLength(before + 1)
     return (await searches())[0]!.bounds.limitedBy !== 'generator'
   }, REPEATED)
   await page.keyboard.press('ControlOrMeta+1')

@@ -7,8 +7,8 @@ import { withoutScenario } from './scenario-thresholds.ts'
 type Fields = Record<string, unknown>
 
 /**
- * Builds the argument of a script's `handleSummary()`. It adds what only the script knows to the results: the value of
- * `setup()`, the option `summaryTrendStats`, and the original wording of the thresholds.
+ * Builds the argument of a script's `handleSummary()`. It takes the results of the run and adds three things from the
+ * script: the return value of `setup()`, the option `summaryTrendStats`, and the thresholds as the script wrote them.
  * @param data the results of the run, as `k6DataOf()` returns them.
  */
 export function summaryForScript(data: unknown, { options = {}, setupData }: ScriptSpec): Fields {

@@ -68,9 +68,9 @@ export class Iteration {
   failure: StepFailure | null = null
   /** Path of the request in flight. */
   path = ''
-  /** The request in flight, before cookies were added. Null if its lane sends text. See {@link sentRequest}. */
+  /** The current request without the user's cookies. Null if it is stored in `text`. See {@link sentRequest}. */
   request: CompiledRequest | null = null
-  /** The request in flight as an HTTP/1.1 message, before cookies were added. Set only if its lane sends text. */
+  /** Used instead of `request` by lanes that write HTTP/1.1 themselves: the same request as raw text. */
   text = ''
   /** Bytes of all responses of the step. */
   received = 0

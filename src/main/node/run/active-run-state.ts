@@ -294,8 +294,8 @@ export function mayReturn(
 }
 
 /**
- * Whether a node was given up while it was joining, because it was slow or silent. It goes on getting ready, so that it
- * can still take load that no other node executes.
+ * Whether the master stopped waiting for a node that was slow or silent while it joined. Such a node keeps preparing, so
+ * that it can join later if the other nodes cannot send all of the load.
  */
 export function mayJoinLater({ standing, lostAtMs, shareAssignments, report }: Part): boolean {
   return standing === 'out' && lostAtMs !== null && shareAssignments.length === 0 && !hasProblem(report)

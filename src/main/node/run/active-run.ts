@@ -357,7 +357,7 @@ export class ActiveRun {
     this.#changed()
   }
 
-  /** Lets a node join again that was given up before it had a share. */
+  /** Gives a node a second chance to join; see {@link mayJoinLater}. */
   inviteAgain(part: Part, now: number): void {
     this.#set(part, { standing: 'joining', lostAtMs: null, askedAt: now })
     this.#changed()
