@@ -4,9 +4,9 @@ import { joinPath } from '../plain-input.ts'
 import { SECRET_FIELDS } from './auth-texts.ts'
 import { dataPath } from './data-text.ts'
 import { parseTemplate } from './template-text.ts'
-import type { ScriptSpec } from './script.ts'
 import type { AuthSpec, DataSpec, TaskSpec, RequestSpec, ScenarioSpec, TransportSpec } from './task.ts'
-import { MASK, maskBody, maskHeader, maskNamed, maskUrl } from './masking.ts'
+import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
+import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl } from './masking.ts'
 import { hasMasks, maskColumns, unmaskColumns } from './secret-columns.ts'
 
 /**
@@ -15,8 +15,6 @@ import { hasMasks, maskColumns, unmaskColumns } from './secret-columns.ts'
  * its `setup()`. When a masked task is sent back, each mask is replaced by the stored value.
  */
 export { MASK }
-/** In PEM format, so that it passes validation as a private key. */
-const MASKED_KEY = `-----BEGIN PRIVATE KEY-----\n${MASK}\n-----END PRIVATE KEY-----\n`
 const NOT_HERE = msg('mask.unknown')
 
 type Plain = Record<string, unknown>
@@ -72,9 +70,15 @@ function maskAllValues(values: Record<string, string>): Record<string, string> {
   return Object.fromEntries(Object.keys(values).map((name) => [name, MASK]))
 }
 
-/** What `setup()` returned is often a token. */
-function maskScript({ setupData: _, ...script }: ScriptSpec): ScriptSpec {
-  return script.env === undefined ? script : { ...script, env: maskAllValues(script.env) }
+/** Masks only the secrets that are the same in the stored task, so that {@link unmasked} can restore all of them. */
+export function maskStored(spec: TaskSpec, stored: TaskSpec): TaskSpec {
+  const choose = (shown: unknown, restored: unknown, real: unknown): unknown => {
+    const parts = objectOf(shown)
+    if (parts === null) return typeof shown === 'string' && restored !== real ? real : shown
+    return ofEach(parts, (part, name) => choose(part, objectOf(restored)?.[name], objectOf(real)?.[name]))
+  }
+  const shown = maskSpec(spec)
+  return choose(shown, unmasked(shown, stored), spec) as TaskSpec
 }
 
 /** Masks the task of an object that contains one, for example a run. */
@@ -108,10 +112,9 @@ export function unmasked(input: unknown, stored: TaskSpec | null): unknown {
 
 function unmaskedWorkload(given: Plain, stored: ScenarioSpec): Plain {
   const [auth, transport, script] = [objectOf(given['auth']), objectOf(given['transport']), objectOf(given['script'])]
-  const scriptEnv = objectOf(script?.['env'])
   return {
     ...given,
-    ...(scriptEnv === null ? {} : { script: { ...script, env: unmaskedValues(scriptEnv, stored.script?.env) } }),
+    ...(script === null ? {} : { script: unmaskedScript(script, stored.script) }),
     ...(auth === null || stored.auth === undefined ? {} : { auth: unmaskedAuth(auth, stored.auth) }),
     ...(transport === null || stored.transport === undefined
       ? {}
@@ -170,7 +173,7 @@ function masksOf({
     ...keys,
     ...(transport.proxy?.includes(`:${MASK}@`) === true ? ['transport.proxy'] : []),
   ]
-  return [...masksIn(script?.env ?? {}, 'script.env'), ...fields, ...ways]
+  return [...masksOfScript(script), ...fields, ...ways]
 }
 
 function maskAuth(auth: AuthSpec): AuthSpec {

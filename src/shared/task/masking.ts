@@ -4,6 +4,8 @@
  */
 
 export const MASK = '•••'
+/** In PEM format, so that it passes validation as a private key. */
+export const MASKED_KEY = `-----BEGIN PRIVATE KEY-----\n${MASK}\n-----END PRIVATE KEY-----\n`
 const SECRET_HEADER =
   /^(authorization|proxy-authorization|cookie|set-cookie|www-authenticate|authentication-info|.*(api[-_]?key|token|secret|session|password|credential|signature).*)$/i
 const SECRET_PARAMETER = /(token|key|secret|password|passwd|pwd|auth|session|signature|^sig$|^code$|credential|jwt)/i

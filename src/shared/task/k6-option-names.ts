@@ -1,10 +1,15 @@
 type Fields = Readonly<Record<string, unknown>>
 
-const OPTIONS =
-  'batch batchPerHost blacklistIPs blockHostnames discardResponseBodies dns duration hosts httpDebug insecureSkipTLSVerify iterations localIPs maxRedirects minIterationDuration noConnectionReuse noCookiesReset noVUConnectionReuse rps scenarios setupTimeout stages summaryTimeUnit summaryTrendStats systemTags tags teardownTimeout throw thresholds tlsAuth tlsCipherSuites tlsVersion userAgent vus'
+/** The options of k6, except those for its cloud and its outputs. */
+export const K6_OPTION_NAMES: readonly string[] =
+  'batch batchPerHost blacklistIPs blockHostnames discardResponseBodies dns duration executionSegment hosts httpDebug insecureSkipTLSVerify iterations localIPs maxRedirects minIterationDuration noConnectionReuse noCookiesReset noSetup noSummary noTeardown noVUConnectionReuse rps scenarios setupTimeout stages summaryTimeUnit summaryTrendStats systemTags tags teardownTimeout throw thresholds tlsAuth tlsCipherSuites tlsVersion userAgent vus'.split(
+    ' ',
+  )
 const SCENARIO =
-  'duration env exec executor gracefulRampDown gracefulStop iterations maxDuration maxVUs options preAllocatedVUs rate stages startRate startTime startVUs tags timeUnit vus'
-const STAGE = 'duration target'
+  'duration env exec executor gracefulRampDown gracefulStop iterations maxDuration maxVUs options preAllocatedVUs rate stages startRate startTime startVUs tags timeUnit vus'.split(
+    ' ',
+  )
+const STAGE = ['duration', 'target']
 /** k6 also accepts these as text, as in `vus: __ENV.VUS`. */
 const NUMBERS = new Set(
   'batch batchPerHost iterations maxRedirects maxVUs preAllocatedVUs rate rps startRate startVUs target vus'.split(' '),
@@ -15,7 +20,7 @@ const NUMBERS = new Set(
  * reads numbers from text.
  */
 export function withUsualNames(options: Fields): Record<string, unknown> {
-  const named = renamed(options, OPTIONS)
+  const named = renamed(options, K6_OPTION_NAMES)
   if (isRecord(named.scenarios)) {
     named.scenarios = Object.fromEntries(
       Object.entries(named.scenarios).map(([name, scenario]) => [
@@ -35,9 +40,8 @@ function withStages(options: Record<string, unknown>): Record<string, unknown> {
   return options
 }
 
-/** @param names separated by spaces. */
-function renamed(fields: Fields, names: string): Record<string, unknown> {
-  const usual = new Map(names.split(' ').map((name) => [name.toLowerCase(), name]))
+function renamed(fields: Fields, names: readonly string[]): Record<string, unknown> {
+  const usual = new Map(names.map((name) => [name.toLowerCase(), name]))
   return Object.fromEntries(
     Object.entries(fields).map(([name, value]) => {
       const known = usual.get(name.toLowerCase()) ?? name
