@@ -125,7 +125,8 @@ function valueProblems(values: Fields, kinds: Record<string, Kind>, lineOf: (nam
   return Object.entries(kinds).flatMap(([name, kind]) => {
     const value = values[name]
     const wanted = value === undefined || value === null ? null : expected(kind, value)
-    return wanted === null ? [] : [wrongValue(lineOf(name), name, value, wanted)]
+    const shown: unknown = kind === 'networks' && Array.isArray(value) ? value.find((one) => !isNetwork(one)) : value
+    return wanted === null ? [] : [wrongValue(lineOf(name), name, shown, wanted)]
   })
 }
 

@@ -18,6 +18,7 @@ const LATE = {
   teardown: { lateCode: 'teardown-timeout' },
   handleSummary: {},
 } as const
+const SWITCHED_OFF_BY = { setup: 'noSetup', teardown: 'noTeardown', handleSummary: 'noSummary' } as const
 
 type Stage = 'setup' | 'teardown' | 'handleSummary'
 
@@ -88,6 +89,7 @@ export class ScriptStages {
   /** Returns what the script's `handleSummary()` makes of the results; null if it has no such function. */
   async handleSummary(runId: string, data: unknown): Promise<Record<string, unknown> | null> {
     const spec = this.#runs.get(runId)?.spec
+    if (spec?.script.options?.['noSummary'] === true) return {}
     if (spec === undefined || !mentions(spec.script, 'handleSummary')) return null
     const { summaryForScript } = await import('./script-summary.ts')
     const called = await this.#execute('handleSummary', spec, summaryForScript(data, spec.script))
@@ -101,9 +103,9 @@ export class ScriptStages {
     await Promise.all([...this.#runs.values()].flatMap(({ teardown }) => teardown ?? []))
   }
 
-  /** Returns null if the script does not export the function. */
+  /** Returns null if the script does not export the function, or an option switches it off. */
   async #execute(name: Stage, spec: ScriptTask, argument?: unknown): Promise<CalledScript | null> {
-    if (!mentions(spec.script, name)) return null
+    if (!mentions(spec.script, name) || spec.script.options?.[SWITCHED_OFF_BY[name]] === true) return null
     const { entry, allowedHosts } = this.#parts
     // Few tasks have a script, so the code for it is loaded on demand.
     const { inScriptProcess } = await import('./script-process.ts')

@@ -8,19 +8,23 @@ type Fields = Record<string, unknown>
 
 /**
  * Builds the argument of a script's `handleSummary()`. It takes the results of the run and adds three things from the
- * script: the return value of `setup()`, the option `summaryTrendStats`, and the thresholds as the script wrote them.
+ * script: the return value of `setup()`, the options for summaries, and the thresholds as the script wrote them.
  * @param data the results of the run, as `k6DataOf()` returns them.
  */
 export function summaryForScript(data: unknown, { options = {}, setupData }: ScriptSpec): Fields {
   const { metrics, options: shown, ...others } = record(data)
-  const { summaryTrendStats, thresholds } = options
+  const { summaryTrendStats, summaryTimeUnit, thresholds } = options
   const named = Object.entries(record(metrics)).map(([name, metric]): [string, unknown] => [
     name,
     withWrittenThresholds(name, record(metric), record(thresholds)[name]),
   ])
   return {
     ...others,
-    options: { ...record(shown), ...(Array.isArray(summaryTrendStats) ? { summaryTrendStats } : {}) },
+    options: {
+      ...record(shown),
+      ...(Array.isArray(summaryTrendStats) ? { summaryTrendStats } : {}),
+      ...(typeof summaryTimeUnit === 'string' ? { summaryTimeUnit } : {}),
+    },
     metrics: Object.fromEntries(named),
     ...(setupData === undefined ? {} : { setup_data: JSON.parse(setupData) as unknown }),
   }

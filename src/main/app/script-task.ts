@@ -27,10 +27,7 @@ const WITHOUT_EFFECT = [
   'executionSegment',
   'httpDebug',
   'localIPs',
-  'noSetup',
-  'noTeardown',
   'noVUConnectionReuse',
-  'tlsAuth',
   'tlsCipherSuites',
   'tlsVersion',
 ]

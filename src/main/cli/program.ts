@@ -13,6 +13,7 @@ import type { ImportFlags } from './commands/task-files.ts'
 import type * as Tasks from './commands/tasks.ts'
 import type { TrendFlags } from './commands/trend.ts'
 import { addClusterFlags, addNodeFlags, collect, type NodeFlags } from './input/cluster-flags.ts'
+import { withK6Arguments } from './input/k6-flags.ts'
 import { addRunFlags, LOG_TEXT, type RunFlags } from './input/run-flags.ts'
 import type { StoreFlags } from './input/stored.ts'
 import { textOfError } from './output/error-text.ts'
@@ -42,7 +43,7 @@ export async function runCommandLine(argv: string[], entries: Entries): Promise<
   )
   try {
     if (argv.length === 0) program.outputHelp()
-    else await program.parseAsync(argv, { from: 'user' })
+    else await program.parseAsync(withK6Arguments(argv, process.env), { from: 'user' })
     return exitCode
   } catch (error) {
     return printError(error)
@@ -100,7 +101,14 @@ export function buildProgram(entries: Entries, done: (code: number) => void, wan
 
 function addRun(program: Command, entries: Entries, done: (code: number) => void): void {
   addRunFlags(
-    program.command('run').argument('[url|task.yaml|-]').description('run a test on this machine or a cluster'),
+    program
+      .command('run')
+      .argument('[url|task.yaml|-]')
+      .description('run a test on this machine or a cluster')
+      .addHelpText(
+        'after',
+        '\nWith a k6 script, the flags of `k6 run` work too, such as --config and --no-thresholds.',
+      ),
   ).action(async (target: string | undefined, flags: RunFlags, command: Command) =>
     done(
       flags.explain === true

@@ -18,7 +18,7 @@ export interface ResolveRule {
 
 /**
  * `host:port:host2:port2`: connect to host2:port2 instead. An empty host or port 0 matches anything on the left, and
- * keeps the original on the right.
+ * keeps the original on the right. Unlike in curl, the host on the left can begin with `*`, as in the `hosts` of k6.
  */
 export interface ConnectRule {
   host: string
@@ -89,12 +89,16 @@ export function routeTo(
 ): Route {
   const instead = connectTo
     .map(ruleOf(parseConnectTo))
-    .find((rule) => (rule.host === '' || rule.host === host.toLowerCase()) && (rule.port === 0 || rule.port === port))
+    .find((rule) => isHostOf(rule, host.toLowerCase()) && (rule.port === 0 || rule.port === port))
   const to = { host: instead?.toHost || host, port: instead?.toPort || port }
   const known = resolve
     .map(ruleOf(parseResolve))
     .find((rule) => (rule.host === '*' || rule.host === to.host.toLowerCase()) && rule.port === to.port)
   return { ...to, addresses: known?.addresses ?? null }
+}
+
+function isHostOf({ host: pattern }: ConnectRule, host: string): boolean {
+  return pattern === '' || pattern === host || (pattern.startsWith('*') && host.endsWith(pattern.slice(1)))
 }
 
 function ruleOf<T>(parse: (text: string) => Parsed<T>): (text: string) => T {

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest'
 import { taskOfScript } from '../../../src/main/app/script-task.ts'
+import { routeTo } from '../../../src/shared/task/route.ts'
 import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
 
 const functions = ['default', 'browse', 'buy']
@@ -126,13 +127,8 @@ test('a function that the script does not export is refused', () => {
 })
 
 test('options that have no effect are reported, unless they only concern the output of k6', () => {
-  const options = {
-    dns: { ttl: '0' },
-    tlsAuth: [{ cert: 'c', key: 'k' }],
-    noVUConnectionReuse: false,
-    cloud: { name: 'a' },
-  }
-  expect(taskOf(options).skipped).toEqual(['dns', 'tlsAuth'])
+  const options = { dns: { ttl: '0' }, tlsVersion: 'tls1.2', noVUConnectionReuse: false, cloud: { name: 'a' } }
+  expect(taskOf(options).skipped).toEqual(['dns', 'tlsVersion'])
 })
 
 test('a threshold for a group limits the metric of k6, which includes pauses', () => {
@@ -142,4 +138,18 @@ test('a threshold for a group limits the metric of k6, which includes pauses', (
 
 test.each([{ stages: [] }, { scenarios: {} }, { duration: '' }])('the options %j mean one iteration', (options) => {
   expect(taskOf(options).spec.load).toEqual({ connections: 1, requests: 1 })
+})
+
+test('the most specific entry of hosts applies, whatever their order', () => {
+  const hosts = { '*.test': '10.0.0.1', '*.shop.test': '10.0.0.2', 'a.shop.test': '10.0.0.3', '*.test:81': '10.0.0.4' }
+  const { spec, skipped } = taskOf({ hosts })
+  const addressOf = (host, port) => routeTo(spec.transport, host, port).host
+  expect(skipped).toEqual([])
+  expect(['x.test', 'x.shop.test', 'a.shop.test', 'test'].map((host) => addressOf(host, 80))).toEqual([
+    '10.0.0.1',
+    '10.0.0.2',
+    '10.0.0.3',
+    'test',
+  ])
+  expect(addressOf('a.shop.test', 81)).toBe('10.0.0.4')
 })

@@ -19,6 +19,7 @@ describe('routeTo', () => {
     [{ resolve: ['a.example:81:127.0.0.1'] }, ['a.example', 80, null]],
     [{ resolve: ['*:80:[::1],10.0.0.1'] }, ['a.example', 80, ['::1', '10.0.0.1']]],
     [{ connectTo: ['a.example:80:b.example:8080'] }, ['b.example', 8080, null]],
+    [{ connectTo: ['*.a.example:::1', '*.example:::2'] }, ['a.example', 2, null]],
     [{ connectTo: ['::b.example:'] }, ['b.example', 80, null]],
     [{ connectTo: ['x.example:::1234', 'A.EXAMPLE:80::8080', '::never.example:'] }, ['a.example', 8080, null]],
     [

@@ -1,4 +1,5 @@
 import { reasonOf } from '../../../shared/errors.ts'
+import { translate } from '../../../shared/locales/translate.ts'
 import { english } from '../../../shared/messages/message.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { hasScript } from '../../../shared/task/steps.ts'
@@ -64,6 +65,9 @@ async function follow(app: App, taskId: string, flags: RunFlags, outputs: Output
     try {
       const printed = hasScript(spec) ? await summaryOfScript(app, runId, summary) : null
       await outputs.summary({ summary, spec, baseline }, language, flags.color, printed)
+      // The script's own summary does not explain the exit code.
+      if (printed !== null && exitCode !== EXIT.passed)
+        process.stderr.write(`${translate(language, summary.sentence)}\n`)
     } finally {
       signals.close()
     }
@@ -101,6 +105,7 @@ async function runOnce(
     const { openProgress } = await import('../output/progress.ts')
     const progress = await openProgress({
       quiet: flags.quiet === true,
+      hasScript: hasScript(spec),
       color: flags.color,
       language,
       setRate: (rate) => app.api['task.setRate']({ id: taskId, rate }),

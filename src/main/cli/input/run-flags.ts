@@ -1,6 +1,7 @@
 import { Option, type Command } from 'commander'
 import { AppError } from '../../../shared/errors.ts'
 import { addNodeFlags, collect, type NodeFlags } from './cluster-flags.ts'
+import { addK6Flags, type K6Flags } from './k6-flags.ts'
 
 /**
  * Flags of `run` and `demo` as commander returns them. They stay text, so that parseTaskSpec validates them like a task
@@ -96,6 +97,8 @@ export interface RunFlags extends NodeFlags {
   select?: string[]
   scenario?: string
   summaryExport?: string
+  /** Flags of `k6 run` that apply only to scripts. */
+  k6?: K6Flags
   explain?: boolean
   /** Number of other load nodes to wait for, and for how long. */
   workers?: string
@@ -257,6 +260,7 @@ export function addRunFlags(command: Command): Command {
   addNodeFlags(command, '--node-name')
   for (const row of ROWS)
     for (const alias of row.aliases ?? []) addAlias(command, alias, new Option(row.flags).attributeName())
+  addK6Flags(command)
   return command
 }
 

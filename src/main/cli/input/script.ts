@@ -6,10 +6,19 @@ import { readScript } from '../../app/read-script.ts'
 import { checkOptions, taskOfScript } from '../../app/script-task.ts'
 import { dataDirOf } from '../../config/sources.ts'
 import { isSet } from '../../imports/formats/k6-options.ts'
+import { combinedOptions, k6SettingsOf } from './k6-settings.ts'
 import type { RunFlags } from './run-flags.ts'
 import { moveScript } from './script-target.ts'
 import { parseTarget, serverText } from './target.ts'
-import { assignDefined, envOf, isRecord, type Fields, type RawTask, type ScriptEntries } from './task-source.ts'
+import {
+  assignDefined,
+  envOf,
+  isRecord,
+  mapParts,
+  type Fields,
+  type RawTask,
+  type ScriptEntries,
+} from './task-source.ts'
 
 /**
  * Reads the k6 script that a task names. Its options become the load, thresholds and connection settings, unless the task
@@ -26,19 +35,19 @@ export async function readScriptTask(
   const path = resolve(folder, String(task['script']))
   const given = envOf(flags)
   const server = flags.target === undefined ? null : parseTarget(flags.target)
+  const settings = k6SettingsOf(flags.k6, process.env, notes)
+  const hasThresholds = settings.values['noThresholds'] !== true
   const written = await readScript(path, {
     process: entries.process,
     dataDir: dataDirOf(flags.dataDir),
     env: { ...given, ...(server === null ? {} : { TARGET: serverText(server) }) },
-    environment: process.env,
+    environment: settings.values['includeSystemEnvVars'] === false ? {} : process.env,
   })
   checkOptions(written)
   const placed = server === null ? null : moveScript(written.script, server)
-  const replaced = withLoadOf(withK6Variables(flags, written.options, process.env), written.options)
-  const options: Fields = {
-    ...written.options,
-    ...(replaced.firstUsers === undefined ? {} : { vus: replaced.firstUsers }),
-  }
+  const combined = await combinedOptions(written, settings, notes)
+  const replaced = withLoadOf(withLoadVariables(flags, combined, process.env), combined)
+  const options: Fields = { ...combined, ...(replaced.firstUsers === undefined ? {} : { vus: replaced.firstUsers }) }
   const read = { ...written, options, script: placed?.script ?? written.script }
   const scenarios = isRecord(task['scenarios']) ? task['scenarios'] : null
   const scenario = scenarios === null ? knownScenario(read.options, flags.scenario) : undefined
@@ -51,7 +60,7 @@ export async function readScriptTask(
     scenarios,
   })
   for (const { what, sentence } of found.skipped) notes.push({ path: what, message: translate('en', sentence) })
-  const { script: _, transport, ...others } = task
+  const { script: _, transport, ...others } = hasThresholds ? task : mapParts(task, withoutThresholds)
   return {
     raw: { ...raw, ...others, transport: { ...raw.transport, ...Object(transport) } as Fields },
     flags: replaced.flags,
@@ -59,8 +68,12 @@ export async function readScriptTask(
   }
 }
 
-/** Treats the environment variables of k6, such as `K6_VUS`, like flags. A flag on the command line wins. */
-function withK6Variables(flags: RunFlags, { scenarios }: Fields, env: NodeJS.ProcessEnv): RunFlags {
+function withoutThresholds({ thresholds: _, ...others }: Fields): Fields {
+  return others
+}
+
+/** Treats the environment variables of k6 for the load, such as `K6_VUS`, like flags. A flag on the command line wins. */
+function withLoadVariables(flags: RunFlags, { scenarios }: Fields, env: NodeJS.ProcessEnv): RunFlags {
   const valueOf = (name: string): string | undefined => env[`K6_${name}`]?.trim() || undefined
   const hasLength = [flags.rate, flags.duration, flags.requests, flags.stage].some((flag) => flag !== undefined)
   const given: Fields = {}
@@ -74,7 +87,6 @@ function withK6Variables(flags: RunFlags, { scenarios }: Fields, env: NodeJS.Pro
   const keepsScenarios = isSet(scenarios) && !hasLength && Object.keys(given).length === 0
   if (!keepsScenarios && [flags.connections, flags.user, flags.rate].every((flag) => flag === undefined))
     assignDefined(given, { connections: valueOf('VUS') })
-  if (valueOf('INSECURE_SKIP_TLS_VERIFY') === 'true') given['insecure'] = true
   return { ...flags, ...given }
 }
 

@@ -144,7 +144,7 @@ function looksLikeFile(target: string): boolean {
 }
 
 /** Decodes text in any encoding that editors and shells write. */
-function savedText(bytes: Uint8Array, source: string, notes: Problem[]): string {
+export function savedText(bytes: Uint8Array, source: string, notes: Problem[]): string {
   const encoding = detectEncoding(bytes, true)
   if (encoding === null)
     throw new AppError('bad-input', `${source} cannot be read.`, { problems: [unknownEncodingProblem(source)] })

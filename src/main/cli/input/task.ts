@@ -9,6 +9,7 @@ import { parseTaskSpec } from '../../../shared/task/task-schema.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { applyConnectionFlags, proxyOfEnvironment, unusedProxy } from './connection.ts'
 import { authOf } from './credentials.ts'
+import { K6_SETTINGS, longFlag } from './k6-flags.ts'
 import { applyRequestFlags, readRequestFiles } from './request.ts'
 import type { RunFlags } from './run-flags.ts'
 import { chosenScenario, refuseLoadFlags } from './scenarios.ts'
@@ -41,7 +42,7 @@ export async function readTask(
     typeof written['script'] === 'string'
       ? await (await import('./script.ts')).readScriptTask(written, folderOf(target), given, entries, notes)
       : { raw: fillHosts(written, server), flags: given, moved: null }
-  const problems: Problem[] = []
+  const problems = misplacedK6Flags(written, given)
   await readRequestFiles(raw, folderOf(target), problems)
   await applyRequestFlags(raw, flags, problems)
   raw.auth = await authOf(raw.auth, flags, problems)
@@ -64,10 +65,30 @@ export async function readTask(
     warnings: [
       ...notes,
       ...(placed?.warnings ?? parsed.warnings),
+      ...unusedFlags(parsed.value, flags),
       ...(flags.proxy === 'env' ? [] : unusedProxy(parsed.value, process.env)),
     ],
     moved: placed?.moved ?? moved,
   }
+}
+
+/** Refuses the flags of k6 unless the task names the file of a script, whose options they change. */
+function misplacedK6Flags({ script }: RawTask, { k6 = {} }: RunFlags): Problem[] {
+  return K6_SETTINGS.filter(({ name }) => typeof script !== 'string' && name in k6).map(({ flags = '' }) => ({
+    path: longFlag(flags),
+    message: 'This flag applies only to the file of a k6 script.',
+    hint: 'Remove it.',
+  }))
+}
+
+/** Warns of flags that have no effect on this kind of task. */
+function unusedFlags({ script, scenarios }: TaskSpec, flags: RunFlags): Problem[] {
+  const warnings: Problem[] = []
+  if (flags.var !== undefined && script !== undefined)
+    warnings.push({ path: '--var', message: 'A script cannot read this variable.', hint: 'Use --env instead.' })
+  if (flags.scenario !== undefined && script === undefined && scenarios === undefined)
+    warnings.push({ path: '--scenario', message: 'The task has no scenarios, so all of it is executed.' })
+  return warnings
 }
 
 /** The checked task on the server of `--target`; null if it has problems, which are reported afterwards. */

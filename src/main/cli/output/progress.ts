@@ -13,15 +13,15 @@ interface Progress {
   show(view: RunView): void
   /** @param events those since the previous point. */
   point(point: Point, events: readonly RunEvent[]): void
-  notice(notice: Notice): void
+  notice: (notice: Notice) => void
   close(): void
 }
 
-/** Loads the live view only if it is shown. */
+/** Loads the live view only if it is shown. As in k6, `--quiet` does not hide what a script logs, which are notices. */
 export async function openProgress(
-  options: { quiet: boolean; color: boolean; language: Language } & LiveViewActions,
+  options: { quiet: boolean; hasScript: boolean; color: boolean; language: Language } & LiveViewActions,
 ): Promise<Progress> {
-  if (options.quiet) return SILENT
+  if (options.quiet) return options.hasScript ? { ...SILENT, notice: plainProgress(options.language).notice } : SILENT
   if (!process.stderr.isTTY) return plainProgress(options.language)
   const { LiveView } = await import('./live-view.ts')
   return new LiveView(process.stderr, process.stdin, options)

@@ -229,16 +229,28 @@ export function k6Transport(options: Foreign, notes: ImportNotes): Partial<Trans
     ...(insecure ? { insecure } : {}),
     ...(options['noConnectionReuse'] === true ? { keepAlive: false } : {}),
     ...(follow ? { follow } : {}),
+    ...certificateOf(options['tlsAuth'], notes),
   }
+}
+
+/** A task has one client certificate, which every server gets that asks for one. k6 ignores `domains` as well. */
+function certificateOf(tlsAuth: unknown, notes: ImportNotes): Partial<TransportSpec> {
+  const [first, ...others] = list(tlsAuth)
+  if (first === undefined) return {}
+  if (others.length > 0) notes.skip('tlsAuth', 'further-certificates')
+  const [cert = '', key = '', passphrase = ''] = ['cert', 'key', 'password'].map((name) => text(record(first)[name]))
+  return { cert, key, ...(passphrase === '' ? {} : { passphrase }) }
 }
 
 /**
  * Converts `hosts: { 'api.test': '10.0.0.1', 'api.test:443': '10.0.0.1:8443' }` to `api.test::10.0.0.1:`, the format of
- * curl's --connect-to.
+ * curl's --connect-to. The first rule that matches is used, so the most specific ones come first.
  */
 function hostsOf(hosts: unknown, notes: ImportNotes): string[] {
-  return Object.entries(record(hosts)).flatMap(([name, to]) => {
-    const from = /^([\w.-]+)(?::(\d+))?$/.exec(name)
+  const rank = (name: string): number => (name.includes(':') ? 0 : 2) + (name.startsWith('*') ? 1 : 0)
+  const ordered = Object.entries(record(hosts)).sort(([a], [b]) => rank(a) - rank(b) || b.length - a.length)
+  return ordered.flatMap(([name, to]) => {
+    const from = /^(\*|\*?[\w.-]+)(?::(\d+))?$/.exec(name)
     const target = /^(\[[\da-f:.]+\]|[\w.-]+)(?::(\d+))?$/i.exec(text(to) ?? '')
     if (from === null || target === null) notes.skip(msg('k6.hosts', { name }), 'unsupported')
     return from === null || target === null ? [] : [`${from[1]}:${from[2] ?? ''}:${target[1]}:${target[2] ?? ''}`]

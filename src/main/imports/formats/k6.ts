@@ -25,6 +25,7 @@ const READ = new Set([
   'tags',
   'maxRedirects',
   'hosts',
+  'tlsAuth',
 ])
 /** Options for the output and the internals of k6. */
 const INNER = new Set([

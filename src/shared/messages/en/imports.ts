@@ -143,6 +143,7 @@ export const imports = {
   'imports.skipped.step-threshold':
     'It limits a step, which is in the k6 script. Add the step, and the threshold {threshold}.',
   'imports.skipped.abort': 'Either all thresholds end the run, or none; here only some of them do.',
+  'imports.skipped.further-certificates': 'Only the first client certificate is used.',
   'imports.skipped.k6-inner': 'It only affects the output or the internals of k6.',
   'imports.skipped.glob': 'curl would send one request per value of the pattern; it is sent as written.',
   'imports.skipped.condition': 'This condition cannot be expressed, so its requests are always sent.',

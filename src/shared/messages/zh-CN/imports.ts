@@ -134,6 +134,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.submetric': '通过标准针对整次运行、步骤或事务，而非带有其他标签的请求。',
   'imports.skipped.step-threshold': '它针对 k6 脚本中的某个步骤。请添加该步骤和通过标准 {threshold}。',
   'imports.skipped.abort': '此处要么所有通过标准都会中止运行，要么都不会；而这里并非全部如此。',
+  'imports.skipped.further-certificates': '只使用第一个客户端证书。',
   'imports.skipped.k6-inner': '只涉及 k6 自身的输出或内部机制。',
   'imports.skipped.glob': 'curl 会按模式发送多个请求；此处按原文发送。',
   'imports.skipped.condition': '无法表示此条件，因此始终发送其中的请求。',

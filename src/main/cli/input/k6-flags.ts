@@ -1,0 +1,138 @@
+import { Option, type Command } from 'commander'
+import { isScriptName } from '../../../shared/imports/k6-script.ts'
+
+/**
+ * The flags and environment variables of `k6 run` that Stampede has no flag of its own for, so that the command line of a
+ * pipeline works as it is. `k6-settings.ts` applies them.
+ */
+
+/** Values as text by the name of their setting. */
+export type K6Flags = Record<string, string[]>
+
+export interface K6Setting {
+  /** The name of the option in a script, where there is one. */
+  name: string
+  /** `list`: separated by commas, or repeated. */
+  kind: 'switch' | 'number' | 'text' | 'list'
+  flags?: string
+  variable?: string
+  /** It changes only what k6 prints or reports. `warning`: somebody may miss that. */
+  ignored?: 'silently' | 'warning'
+}
+
+export const K6_SETTINGS: readonly K6Setting[] = [
+  { name: 'config', kind: 'text', flags: '--config', variable: 'K6_CONFIG' },
+  { name: 'batch', kind: 'number', flags: '--batch', variable: 'K6_BATCH' },
+  { name: 'batchPerHost', kind: 'number', flags: '--batch-per-host', variable: 'K6_BATCH_PER_HOST' },
+  { name: 'blacklistIPs', kind: 'list', flags: '--blacklist-ip', variable: 'K6_BLACKLIST_IPS' },
+  { name: 'blockHostnames', kind: 'list', flags: '--block-hostnames', variable: 'K6_BLOCK_HOSTNAMES' },
+  {
+    name: 'discardResponseBodies',
+    kind: 'switch',
+    flags: '--discard-response-bodies',
+    variable: 'K6_DISCARD_RESPONSE_BODIES',
+  },
+  { name: 'dns', kind: 'text', flags: '--dns', variable: 'K6_DNS' },
+  { name: 'httpDebug', kind: 'switch', flags: '--http-debug' },
+  {
+    name: 'includeSystemEnvVars',
+    kind: 'switch',
+    flags: '--include-system-env-vars',
+    variable: 'K6_INCLUDE_SYSTEM_ENV_VARS',
+  },
+  {
+    name: 'insecureSkipTLSVerify',
+    kind: 'switch',
+    flags: '--insecure-skip-tls-verify',
+    variable: 'K6_INSECURE_SKIP_TLS_VERIFY',
+  },
+  { name: 'localIPs', kind: 'text', flags: '--local-ips', variable: 'K6_LOCAL_IPS' },
+  { name: 'maxRedirects', kind: 'number', flags: '--max-redirects', variable: 'K6_MAX_REDIRECTS' },
+  {
+    name: 'minIterationDuration',
+    kind: 'text',
+    flags: '--min-iteration-duration',
+    variable: 'K6_MIN_ITERATION_DURATION',
+  },
+  { name: 'noConnectionReuse', kind: 'switch', flags: '--no-connection-reuse', variable: 'K6_NO_CONNECTION_REUSE' },
+  { name: 'noCookiesReset', kind: 'switch', variable: 'K6_NO_COOKIES_RESET' },
+  { name: 'noSetup', kind: 'switch', flags: '--no-setup', variable: 'K6_NO_SETUP' },
+  { name: 'noSummary', kind: 'switch', flags: '--no-summary', variable: 'K6_NO_SUMMARY' },
+  { name: 'noTeardown', kind: 'switch', flags: '--no-teardown', variable: 'K6_NO_TEARDOWN' },
+  { name: 'noThresholds', kind: 'switch', flags: '--no-thresholds', variable: 'K6_NO_THRESHOLDS' },
+  {
+    name: 'noVUConnectionReuse',
+    kind: 'switch',
+    flags: '--no-vu-connection-reuse',
+    variable: 'K6_NO_VU_CONNECTION_REUSE',
+  },
+  { name: 'setupTimeout', kind: 'text', variable: 'K6_SETUP_TIMEOUT' },
+  { name: 'summaryMode', kind: 'text', flags: '--summary-mode', variable: 'K6_SUMMARY_MODE' },
+  { name: 'summaryTimeUnit', kind: 'text', flags: '--summary-time-unit', variable: 'K6_SUMMARY_TIME_UNIT' },
+  { name: 'summaryTrendStats', kind: 'list', flags: '--summary-trend-stats', variable: 'K6_SUMMARY_TREND_STATS' },
+  { name: 'teardownTimeout', kind: 'text', variable: 'K6_TEARDOWN_TIMEOUT' },
+  { name: 'throw', kind: 'switch', flags: '-w, --throw', variable: 'K6_THROW' },
+  { name: 'userAgent', kind: 'text', flags: '--user-agent', variable: 'K6_USER_AGENT' },
+  { name: 'address', kind: 'text', flags: '-a, --address', ignored: 'warning' },
+  { name: 'compatibilityMode', kind: 'text', flags: '--compatibility-mode', ignored: 'silently' },
+  { name: 'consoleOutput', kind: 'text', flags: '--console-output', variable: 'K6_CONSOLE_OUTPUT', ignored: 'warning' },
+  { name: 'logFormat', kind: 'text', flags: '--log-format', ignored: 'warning' },
+  { name: 'logOutput', kind: 'text', flags: '--log-output', ignored: 'warning' },
+  { name: 'noUsageReport', kind: 'switch', flags: '--no-usage-report', ignored: 'silently' },
+  { name: 'out', kind: 'text', variable: 'K6_OUT', ignored: 'warning' },
+  { name: 'systemTags', kind: 'list', flags: '--system-tags', ignored: 'silently' },
+  { name: 'verbose', kind: 'switch', flags: '-v, --verbose', ignored: 'silently' },
+]
+
+/** A hidden flag that adds its value to `RunFlags.k6`. */
+class K6Option extends Option {
+  /** @param preset the value of a flag that takes none. */
+  constructor(flags: string, name: string, preset?: string) {
+    super(preset === undefined ? `${flags} <value>` : flags)
+    // Otherwise commander would read `--no-setup` as the opposite of `--setup`.
+    this.negate = false
+    this.hideHelp().argParser((value, given: K6Flags = {}) => ({ ...given, [name]: [...(given[name] ?? []), value] }))
+    if (preset !== undefined) this.preset(preset)
+  }
+
+  override attributeName(): string {
+    return 'k6'
+  }
+}
+
+export function addK6Flags(command: Command): void {
+  for (const { name, kind, flags } of K6_SETTINGS) {
+    if (flags === undefined) continue
+    command.addOption(new K6Option(flags, name, kind === 'switch' ? 'true' : undefined))
+    // An optional value in commander would also take the next argument, which is often the script.
+    for (const value of kind !== 'switch' ? [] : name === 'httpDebug' ? ['headers', 'full'] : ['true', 'false'])
+      command.addOption(new K6Option(`${longFlag(flags)}=${value}`, name, String(value !== 'false')))
+  }
+}
+
+/** `-w, --throw` → `--throw`. */
+export function longFlag(flags: string): string {
+  return flags.slice(flags.indexOf('--'))
+}
+
+/** Rewrites the arguments of `run script.js` that k6 reads in another way than commander, or than Stampede. */
+export function withK6Arguments(argv: readonly string[], env: NodeJS.ProcessEnv): string[] {
+  const [command, ...words] = argv
+  if (command !== 'run' || !words.some(isScriptPath)) return [...argv]
+  const split = words.flatMap((word) => /^(-[acdeiosu])=(.*)$/s.exec(word)?.slice(1) ?? [word])
+  const exported = env['K6_SUMMARY_EXPORT']
+  // Before the others, so that a flag replaces it.
+  return [command, ...(exported ? ['--summary-export', exported] : []), ...split.map(meaningInK6)]
+}
+
+function isScriptPath(word: string): boolean {
+  return isScriptName(word) && !/^-|=|:\/\//.test(word)
+}
+
+/** `-q` and `-c` are followed by a number in Stampede. In k6, they are short for `--quiet` and `--config`. */
+function meaningInK6(word: string, index: number, words: readonly string[]): string {
+  const next = words[index + 1] ?? ''
+  if (word === '-q' && (!/^\d/.test(next) || isScriptName(next))) return '--quiet'
+  if (word === '-c' && /\.json$/i.test(next)) return '--config'
+  return /^(--quiet|--no-color)=true$/.exec(word)?.[1] ?? word
+}

@@ -1,0 +1,156 @@
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:https'
+import { join } from 'node:path'
+import type { TLSSocket } from 'node:tls'
+import { afterAll, expect, test } from 'vitest'
+import { parse } from 'yaml'
+import { withK6Arguments } from '../../../src/main/cli/input/k6-flags.ts'
+import { certificates } from '../../support/certificates.ts'
+import { temporaryFolder } from '../../support/cli.ts'
+import { closing, portOf } from '../../support/closing.ts'
+import { runCommand } from '../../support/command.ts'
+
+const folder = temporaryFolder()
+afterAll(() => folder.remove())
+
+let folders = 0
+/** Writes files into a new folder, and returns the path of a file in it. */
+function written(files: Record<string, string>): (name: string) => string {
+  const own = join(folder.path, String(++folders))
+  mkdirSync(own)
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(own, name), text)
+  return (name) => join(own, name)
+}
+
+function run(words: string[], env = {}): ReturnType<typeof runCommand> {
+  return runCommand(['run', ...words], { dataDir: join(folder.path, 'data'), env })
+}
+
+test.each([
+  ['-q a.js', '--quiet a.js'],
+  ['-q 01.js -c k6.json', '--quiet 01.js --config k6.json'],
+  ['a.js -q', 'a.js --quiet'],
+  ['a.js -q 50 -c 5', 'a.js -q 50 -c 5'],
+  ['a.js -e=A=b=c -u=3 --no-color=true', 'a.js -e A=b=c -u 3 --no-color'],
+  ['http://a.test/a.js -q -d=1', 'http://a.test/a.js -q -d=1'],
+  ['task.yaml -e F=a.js -q', 'task.yaml -e F=a.js -q'],
+])('the arguments "%s" are read as "%s"', (given, read) => {
+  expect(withK6Arguments(['run', ...given.split(' ')], {}).join(' ')).toBe(`run ${read}`)
+})
+
+test('flags replace variables, these the options of the script, and those the configuration file', async () => {
+  const path = written({
+    'a.js': `export const options = { iterations: 2, batch: 2, batchPerHost: 2, userAgent: 'script', throw: true }
+      export default () => {}`,
+    'k6.json': `\uFEFF${JSON.stringify({
+      vus: 2,
+      duration: '1h',
+      stages: null,
+      userAgent: 'file',
+      maxredirects: 1,
+      thresholds: { iterations: ['count>1'] },
+    })}`,
+  })
+  const flags = ['--batch', '4', '--throw=false', '--block-hostnames', 'a.test,b.test', '--block-hostnames=c.test']
+  const { stdout, stderr } = await run(['-c', path('k6.json'), ...flags, path('a.js'), '--explain'], {
+    K6_BATCH: '3',
+    K6_BATCH_PER_HOST: '3',
+    K6_NO_CONNECTION_REUSE: 'true',
+  })
+  expect(stderr).toBe('')
+  const task = parse(stdout.slice(stdout.indexOf('schema:')))
+  expect(task).toMatchObject({
+    load: { connections: 2, requests: 2 },
+    thresholds: ['iterations>1'],
+    transport: { keepAlive: false },
+  })
+  expect(task.script.options).toMatchObject({
+    batch: 4,
+    batchPerHost: 3,
+    userAgent: 'script',
+    maxRedirects: 1,
+    throw: false,
+    blockHostnames: ['a.test', 'b.test', 'c.test'],
+  })
+})
+
+const STAGES = `export const options = { thresholds: { iterations: ['count>5'] } }
+  export const setup = () => console.log('in setup')
+  export default () => console.log('in iteration', __ENV.OF_SYSTEM)
+  export const teardown = () => console.log('in teardown')
+  export const handleSummary = ({ options }) => ({ stdout: options.summaryTrendStats.join('|') })`
+
+test('a quiet run prints what the script logs, and why it has failed', async () => {
+  const path = written({ 'a.js': STAGES })
+  const { code, stdout, stderr } = await run(
+    ['-q', path('a.js'), '--summary-trend-stats', 'avg, p(99)', '--no-usage-report', '--allow-saturated'],
+    { OF_SYSTEM: 'set', K6_SUMMARY_EXPORT: path('export.json') },
+  )
+  expect([code, stdout]).toEqual([99, 'avg|p(99)'])
+  expect(stderr).toMatch(/^in setup\n.*in iteration set\nin teardown\niterations was 1, the threshold is .*\n$/)
+  expect(existsSync(path('export.json'))).toBe(true)
+})
+
+test('flags switch off setup(), teardown(), thresholds, the summary and the environment', async () => {
+  const path = written({ 'a.js': STAGES, 'task.yaml': 'script: a.js\nthresholds: [iterations>7]' })
+  const off = ['--no-setup', '--no-teardown', '--no-thresholds', '--no-summary', '--include-system-env-vars=false']
+  const ended = await run([path('task.yaml'), ...off, '--quiet', '--allow-saturated'], { OF_SYSTEM: 'set' })
+  expect(ended).toMatchObject({ code: 0, stdout: '', stderr: expect.stringMatching(/^.*in iteration undefined\n$/) })
+})
+
+test.each([
+  [['--batch', 'many'], {}, 2, '--batch: "many" is not a valid value.'],
+  [[], { K6_THROW: 'yes' }, 2, 'K6_THROW: "yes" is not a valid value.'],
+  [['--blacklist-ip', '10.0.0.0/8,10.1'], {}, 2, '--blacklist-ip: blacklistIPs cannot be "10.1".'],
+  [['--config', 'k6.json'], {}, 2, 'k6.json:2: duration cannot be "soon".'],
+  [['--config', 'none.json'], {}, 2, 'there is no such file'],
+  [['--log-output=none'], {}, 0, 'warning: --log-output: This setting of k6 has no effect here.'],
+  [['--http-debug=full'], {}, 0, 'warning: httpDebug: There is no equivalent here.'],
+  [['--var', 'a=b'], {}, 0, 'warning: --var: A script cannot read this variable.'],
+])('%j with the variables %j ends with %i and a message', async (flags, env, code, message) => {
+  const path = written({ 'a.js': 'export default () => {}', 'k6.json': '{\n"duration": "soon"\n}' })
+  const words = flags.map((word) => (word.endsWith('.json') ? path(word) : word))
+  expect(await run([path('a.js'), ...words, '--explain'], env)).toMatchObject({
+    code,
+    stderr: expect.stringContaining(message),
+  })
+})
+
+test('for a URL, flags of k6 are refused and --scenario gets a warning', async () => {
+  const refused = await run(['http://127.0.0.1/', '--no-thresholds', '--explain'])
+  expect([refused.code, refused.stderr]).toEqual([
+    2,
+    expect.stringContaining('--no-thresholds: This flag applies only'),
+  ])
+  const warned = await run(['http://127.0.0.1/', '--scenario', 'a', '--explain'])
+  expect([warned.code, warned.stderr]).toEqual([0, expect.stringContaining('--scenario: The task has no scenarios')])
+})
+
+test('tlsAuth sends a client certificate, and no secret of the options is in a report or a shown task', async () => {
+  const { ca, good, client } = certificates()
+  const seen: unknown[] = []
+  const server = createServer({ ...good, ca, requestCert: true }, (request, response) => {
+    seen.push([(request.socket as TLSSocket).authorized, request.headers['user-agent']])
+    response.end()
+  })
+  const path = written({
+    'client.crt': client.cert,
+    'client.key': client.key,
+    'a.js': `import http from 'k6/http'
+      export const options = {
+        tlsAuth: [{ cert: open('client.crt'), key: open('client.key') }],
+        hosts: { '*.shop.test': '127.0.0.1:${await portOf(closing(server))}' },
+        userAgent: 'k6 ' + __ENV.PASS,
+        cloud: { token: __ENV.PASS },
+        scenarios: { a: { executor: 'shared-iterations', env: { TOKEN: __ENV.PASS } } },
+      }
+      export default () => { http.get('https://www.shop.test/') }`,
+  })
+  const words = [path('a.js'), '--insecure-skip-tls-verify', '--allow-saturated']
+  const { code, stderr } = await run([...words, '-o', `html=${path('report.html')}`], { PASS: 'sesame' })
+  expect([code, seen], stderr).toEqual([0, [[true, 'k6 sesame']]])
+  const { stdout } = await run([...words, '--explain'], { PASS: 'sesame' })
+  for (const shown of [stdout, readFileSync(path('report.html'), 'utf8')])
+    for (const secret of ['sesame', client.key.split('\n')[1]!, btoa(client.key).slice(40, 100)])
+      expect(shown).not.toContain(secret)
+})
