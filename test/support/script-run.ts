@@ -68,7 +68,6 @@ export async function runScript(
       connectsPerTurn: 8,
       maySend: options.maySend ?? (() => true),
     }),
-    scrub: (text) => text,
     mayReach: options.mayReach ?? (async () => true),
     createUser: async (id, host) => {
       options.createUser?.(id)

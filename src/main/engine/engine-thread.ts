@@ -11,7 +11,7 @@ import { Checks } from './measure/checks.ts'
 import { Recorder } from './measure/recorder.ts'
 import { compileRequest } from './request/compile-request.ts'
 import { mayLoadFor, mayReachFor } from './request/destination.ts'
-import { scrubberOf } from './request/scrubber.ts'
+import { scrubberOf, scrubberOfScript } from './request/scrubber.ts'
 import { cursorsOf, lastRowOf } from './request/variables.ts'
 import type { DataCursor } from './request/variables.ts'
 import { warmConnections } from './thread-plans.ts'
@@ -131,14 +131,13 @@ async function laneForScript(
   const { createScriptLane } = await import('./script/create-script-lane.ts')
   const { limitedLog } = await import('./script/limited-log.ts')
   const { programOf } = await import('../script/load/script-program.ts')
-  const log = limitedLog((text) => send({ type: 'log', text }))
+  const log = limitedLog(scrubberOfScript(spec.script), (text) => send({ type: 'log', text }))
   const program = await programOf(spec, script!, log)
   return createScriptLane(spec, {
     load,
     share,
     options,
     mayReach: mayReachFor(spec, allowedHosts),
-    scrub: scrubberOf(spec, () => token),
     createUser: (id, host) => program.createUser(id, host),
     log,
   })

@@ -12,9 +12,16 @@ export class FoundNames {
   readonly checks: string[] = []
   /** At least one tally contained names, so the results are those of a script. */
   isUsed = false
-  readonly #requests = new Places('other requests', (name) => this.steps.push({ name }) - 1)
-  readonly #groups = new Places('other groups', (name) => this.steps.push({ name, transaction: true }) - 1)
-  readonly #checks = new Places('other checks', (name) => this.checks.push(name) - 1)
+  readonly #requests: Places
+  readonly #groups: Places
+  readonly #checks: Places
+
+  /** @param clean removes secrets from a new name. */
+  constructor(clean: (name: string) => string = (name) => name) {
+    this.#requests = new Places('other requests', clean, (name) => this.steps.push({ name }) - 1)
+    this.#groups = new Places('other groups', clean, (name) => this.steps.push({ name, transaction: true }) - 1)
+    this.#checks = new Places('other checks', clean, (name) => this.checks.push(name) - 1)
+  }
 
   /** Place of a request among the steps. All these functions add names that are new. */
   placeOfRequest(name: string): number {
@@ -52,10 +59,12 @@ export class FoundNames {
 class Places {
   readonly #places = new Map<string, number>()
   readonly #others: string
+  readonly #clean: (name: string) => string
   readonly #add: (name: string) => number
 
   /** @param others name for the results beyond the limit. */
-  constructor(others: string, add: (name: string) => number) {
+  constructor(others: string, clean: (name: string) => string, add: (name: string) => number) {
+    this.#clean = clean
     this.#others = others
     this.#add = add
   }
@@ -66,7 +75,8 @@ class Places {
 
   #newPlace(name: string): number {
     if (this.#places.size >= MOST_NAMES && name !== this.#others) return this.of(this.#others)
-    const place = this.#add(name)
+    const shown = this.#clean(name)
+    const place = shown === name ? this.#add(name) : this.of(shown)
     this.#places.set(name, place)
     return place
   }

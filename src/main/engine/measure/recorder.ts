@@ -18,6 +18,8 @@ const SAMPLE_HEAD_CHARACTERS = 2048
 /** Arrivals with a smaller delay count as on time, µs. */
 const NOTICEABLE_US = 1000
 
+const MOST_CACHED_MESSAGES = 200
+
 export interface RecorderOptions {
   checks: Checks
   /** Number of checks of each step, in order, for a task with steps. `checks` is then not used. */
@@ -33,6 +35,8 @@ export interface RecorderOptions {
   warmupMs: number
   /** Removes secrets from text sent by the target; by default nothing is removed. */
   scrub?: Scrub
+  /** Removes secrets from the messages of failures. Default: `scrub`. */
+  scrubMessage?: Scrub
 }
 
 /**
@@ -57,7 +61,7 @@ export class Recorder implements LaneSink {
   #samples: ErrorSample[] = []
   readonly #scrub: Scrub
   readonly #decoder: ContentDecoder
-  #lastMessage: { message: string; clean: Text } = { message: '', clean: '' }
+  readonly #cleanMessages = new Map<string, Text>()
   #startedAt = 0
   #warmupEndsAt = -Infinity
   /** Reused for all responses, so that checking allocates nothing. */
@@ -273,18 +277,23 @@ export class Recorder implements LaneSink {
       ...texts({ message }),
       atMs,
       method,
-      url,
+      // The URL of a script contains the values themselves, that of a task only their names.
+      url: this.#options.names === undefined ? url : this.#scrub(url),
       responseTimeMs,
       head: head === null ? '' : maskHead(this.#scrub(head.toString('latin1'), true), SAMPLE_HEAD_CHARACTERS),
       body: shown.body === null ? '' : this.#scrub(shown.body.toString('utf8', 0, SAMPLE_BODY_BYTES), true),
     })
   }
 
-  /** Removes secrets from a message. The last result is cached, because most failures have the same message. */
+  /** Removes secrets from a message. The results are cached, because most failures have one of a few messages. */
   cleaned(message: Text): Text {
     const text = english(message)
-    if (text !== this.#lastMessage.message) this.#lastMessage = { message: text, clean: mapText(message, this.#scrub) }
-    return this.#lastMessage.clean
+    const known = this.#cleanMessages.get(text)
+    if (known !== undefined) return known
+    if (this.#cleanMessages.size >= MOST_CACHED_MESSAGES) this.#cleanMessages.clear()
+    const clean = mapText(message, this.#options.scrubMessage ?? this.#scrub)
+    this.#cleanMessages.set(text, clean)
+    return clean
   }
 }
 

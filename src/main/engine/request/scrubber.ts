@@ -6,12 +6,13 @@ import { maskNamed, maskHeader } from '../../../shared/task/masking.ts'
 import { secretValues } from '../../../shared/task/secret-columns.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { basicOf } from '../transport/common/compiled-request.ts'
+import { secretsOfScript, secretsOfSetup } from './script-secrets.ts'
 import { constantText } from './variables.ts'
 
 /** Removes the secrets of a task from a text, including those that a target sent back. `isCut`: the text may end in the middle of one. */
 export type Scrub = (text: string, isCut?: boolean) => string
 
-type Sources = Pick<TaskSpec, 'auth' | 'env' | 'vars' | 'transport' | 'request' | 'steps' | 'data'>
+type Sources = Pick<TaskSpec, 'auth' | 'env' | 'vars' | 'transport' | 'request' | 'steps' | 'data' | 'script'>
 
 /** Shorter secrets would match unrelated text. */
 const LEAST_LENGTH = 4
@@ -22,11 +23,20 @@ const MOST_OF_DATA = 100
 
 /** @param token returns the current OAuth 2.0 access token. @param further secrets that are known to have been used. */
 export function scrubberOf(spec: Sources, token: () => string = () => '', further: readonly string[] = []): Scrub {
+  return scrubberFor(() => [...secretsOf(spec), ...further], token)
+}
+
+/** For what a script writes itself: names, messages and its log. Only values that are certainly secret are removed. */
+export function scrubberOfScript(script: Parameters<typeof secretsOfScript>[0]): Scrub {
+  return scrubberFor(() => secretsOfScript(script).certain)
+}
+
+function scrubberFor(secrets: () => string[], token: () => string = () => ''): Scrub {
   // Built on first use: most runs keep no sample.
   let known: Spellings[] | null = null
   let present = { text: '', spellings: [] as Spellings[] }
   return (text, isCut = false) => {
-    known ??= spellingsOf([...secretsOf(spec), ...further])
+    known ??= spellingsOf(secrets())
     if (present.text !== token()) present = { text: token(), spellings: spellingsOf([token()]) }
     return [...known, ...present.spellings].reduce((clean, spellings) => spellings.maskIn(clean, isCut), text)
   }
@@ -52,7 +62,16 @@ function inBase64(secret: string): string[] {
   )
 }
 
-function secretsOf({ auth, env = {}, vars = {}, transport, request, steps = [], data = {} }: Sources): string[] {
+function secretsOf({
+  auth,
+  env = {},
+  vars = {},
+  transport,
+  request,
+  steps = [],
+  data = {},
+  script,
+}: Sources): string[] {
   const constant = (text: string): string => constantText(text, { env, vars }) ?? ''
   const of = (name: string): string => constant(authTexts(auth).find(({ path }) => path === `auth.${name}`)?.text ?? '')
   const fields = auth === undefined ? [] : SECRET_FIELDS[auth.type].map(of)
@@ -63,8 +82,10 @@ function secretsOf({ auth, env = {}, vars = {}, transport, request, steps = [], 
       .map(([, value]) => value),
     ...[request, ...steps.map((step) => step.request)].flatMap(namedIn).map(constant),
   ]
+  const found = [secretsOfScript(script ?? {}), secretsOfSetup(steps.map(({ values }) => values))]
   return [
     ...Object.values(env),
+    ...found.flatMap(({ certain, possible }) => [...certain, ...possible]),
     ...Object.values(data).flatMap(secretValues).slice(0, MOST_OF_DATA),
     constant(transport.passphrase ?? ''),
     ...fields,

@@ -1,4 +1,5 @@
 import { parseDuration } from '../../../shared/duration.ts'
+import { mapText } from '../../../shared/messages/message.ts'
 import type { CheckResult } from '../../../shared/results/late-checks.ts'
 import type { Tally } from '../../../shared/results/sample.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
@@ -9,6 +10,7 @@ import type { ScriptHost } from '../../script/host.ts'
 import { readScriptFile, type ScriptFolders } from '../../script/load/script-folders.ts'
 import { compileSpec, programOf } from '../../script/load/script-program.ts'
 import { mayReachFor } from '../request/destination.ts'
+import { scrubberOfScript, type Scrub } from '../request/scrubber.ts'
 import { createScriptLane } from './create-script-lane.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
@@ -21,10 +23,11 @@ export async function inspectScript(
   { script, folders, env }: { script: CompiledScript; folders: ScriptFolders; env: Record<string, string> },
   log: ScriptHost['log'],
 ): Promise<{ exports: ScriptExports; files: Record<string, Uint8Array> }> {
+  const scrub = scrubberOfScript({ env })
   const files: Record<string, Uint8Array> = {}
   const readFile = (path: string): Uint8Array => (files[path] ??= readScriptFile(folders, path))
   const program = await createProgram(script, { readFile, env, options: {} })
-  return { exports: await program.readExports(log), files }
+  return { exports: await program.readExports((level, text) => log(level, scrub(text))), files }
 }
 
 export interface ScriptCall {
@@ -44,8 +47,10 @@ export interface CalledScript extends CallEnd {
 /** Calls an exported function once. Returns null if the script does not export it. */
 export async function callScript(
   { spec, name, argument, allowedHosts }: ScriptCall,
-  log: ScriptHost['log'],
+  write: ScriptHost['log'],
 ): Promise<CalledScript | null> {
+  const scrub = scrubberOfScript(spec.script)
+  const log: ScriptHost['log'] = (level, text) => write(level, scrub(text))
   const program = await programOf(spec, compileSpec(spec.script), log)
   const { functions } = await program.readExports(() => undefined)
   if (!functions.includes(name)) return null
@@ -61,7 +66,6 @@ export async function callScript(
       connectsPerTurn: CONNECTIONS,
     },
     mayReach: mayReachFor(spec, allowedHosts),
-    scrub: (text) => text,
     log,
     createUser: async (_, host) => ({
       async iterate() {
@@ -77,7 +81,7 @@ export async function callScript(
   try {
     lane.send(performance.now())
     const end = await ended.promise
-    return { ...withPlainValue(name, end), checks: checksIn(recorder.drain().tally) }
+    return { ...withPlainValue(name, withoutSecrets(end, scrub)), checks: checksIn(recorder.drain().tally) }
   } finally {
     clearInterval(timer)
     lane.close()
@@ -95,6 +99,14 @@ function withPlainValue(name: string, end: CallEnd): CallEnd {
     return { ...end, value: text === undefined ? undefined : JSON.parse(text) }
   } catch (error) {
     return { ...end, value: undefined, error: end.error ?? (error as Error).message }
+  }
+}
+
+function withoutSecrets({ error, abort, ...end }: CallEnd, scrub: Scrub): CallEnd {
+  return {
+    ...end,
+    error: error === null ? null : mapText(error, scrub),
+    ...(abort === undefined ? {} : { abort: scrub(abort) }),
   }
 }
 

@@ -6,7 +6,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import { millisecondsOf } from '../../script/api/user/milliseconds.ts'
 import { Checks } from '../measure/checks.ts'
 import { Recorder } from '../measure/recorder.ts'
-import type { Scrub } from '../request/scrubber.ts'
+import { scrubberOf, scrubberOfScript } from '../request/scrubber.ts'
 import { UserIds } from '../schedule/virtual-users.ts'
 import { withBlockedHosts } from './blocked-hosts.ts'
 import { ScriptLane } from './script-lane.ts'
@@ -18,7 +18,6 @@ export interface RecordedScriptParts extends Pick<
 > {
   load: LoadPlan
   share: Share
-  scrub: Scrub
 }
 
 type Fields = Record<string, unknown>
@@ -32,12 +31,21 @@ const CONNECTIONS_PER_USER = 100
 /** Creates a thread's lane for a script, and its recorder. */
 export function createScriptLane(
   spec: TaskSpec,
-  { load, share, scrub, ...parts }: RecordedScriptParts,
+  { load, share, ...parts }: RecordedScriptParts,
 ): { lane: ScriptLane; recorder: Recorder } {
-  const names = new FoundNames()
+  const scrubMessage = scrubberOfScript(spec.script ?? {})
+  const names = new FoundNames(scrubMessage)
   const { method, url } = spec.request
   const options = spec.script?.options ?? {}
-  const recorder = new Recorder({ checks: new Checks([]), names, method, url, warmupMs: load.warmupMs, scrub })
+  const recorder = new Recorder({
+    checks: new Checks([]),
+    names,
+    method,
+    url,
+    warmupMs: load.warmupMs,
+    scrub: scrubberOf(spec),
+    scrubMessage,
+  })
   const lane = new ScriptLane({
     ...parts,
     mayReach: withBlockedHosts(parts.mayReach, options),

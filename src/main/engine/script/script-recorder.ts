@@ -1,5 +1,5 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
-import type { Text } from '../../../shared/messages/message.ts'
+import { english, type Text } from '../../../shared/messages/message.ts'
 import type { FoundNames } from '../../../shared/results/found-names.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import type { IterationEnd, ScriptMetric, ScriptTags } from '../../script/host.ts'
@@ -140,8 +140,9 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   ended(user: ScriptUser, { error: thrown, abort, failsRun }: IterationEnd, now: number): void {
     const { tally } = user
     const error = abort === undefined ? thrown : msg('script.aborted', { reason: abort })
-    if (abort !== undefined) this.#recorder.failure = { reason: abort, endsRun: true }
-    else if (failsRun !== undefined) this.#recorder.failure ??= { reason: failsRun, endsRun: false }
+    const reason = abort ?? failsRun
+    if (reason !== undefined && (abort !== undefined || this.#recorder.failure === undefined))
+      this.#recorder.failure = { reason: english(this.#recorder.cleaned(reason)), endsRun: abort !== undefined }
     this.#recorder.outstanding--
     tally.completed++
     if (user.failed || error !== null) tally.failed++

@@ -1,0 +1,75 @@
+import { MASK, maskNamed } from '../../../shared/task/masking.ts'
+import type { ScriptSpec } from '../../../shared/task/script.ts'
+
+/**
+ * Finds the secrets among the values that a script gets from its environment and its `setup()`. Many of these are
+ * addresses or settings, and masking them would make the names of requests and checks useless.
+ */
+
+export interface FoundSecrets {
+  /** Their names say that they are secret. They are masked everywhere. */
+  certain: string[]
+  /** They are masked only in the requests and responses of error samples. */
+  possible: string[]
+}
+
+/** Shorter values are often settings, whatever their name: `USE_AUTH=true`. */
+const LEAST_LENGTH = 8
+/** A setup can return thousands of values, and each secret makes the search slower. */
+const MOST_OF_SETUP = 100
+const SHORT_FOR_PASSWORD = /(?:^|_)(?:pass|pw)(?:$|_)/i
+/** A URL, a path, or a host with an optional port. */
+const ADDRESS = /^(?:[a-z][\w+.-]*:\/\/|\/[\w./-]*$|(?:localhost|[\d.]{7,15}|[a-z\d.-]+\.[a-z]{2,})(?::\d+)?$)/
+const TOKEN = /^(?=.*\d)(?=.*[a-z])\S{16,}$/i
+
+export function secretsOfScript({
+  env = {},
+  modules = {},
+  setupData = 'null',
+}: Partial<Pick<ScriptSpec, 'env' | 'modules' | 'setupData'>>): FoundSecrets {
+  const read = namesReadAsSecrets(modules)
+  const variables = Object.entries(env)
+  const others = variables.filter(([, value]) => !ADDRESS.test(value))
+  const ofSetup = secretsOfSetup(JSON.parse(setupData))
+  return {
+    certain: [
+      ...variables.flatMap(([name, value]) => (read.has(name) ? [value] : secretsOfUrl(value))),
+      ...others.filter(isNamedAsSecret).map(([, value]) => value),
+      ...ofSetup.certain,
+    ],
+    possible: [...others.map(([, value]) => value), ...ofSetup.possible],
+  }
+}
+
+/** @param data what the setup of a script or of steps has produced. */
+export function secretsOfSetup(data: unknown): FoundSecrets {
+  const texts = textsIn(data, '').filter(([, value]) => !ADDRESS.test(value))
+  const first = (found: typeof texts): string[] => found.slice(0, MOST_OF_SETUP).map(([, value]) => value)
+  return {
+    certain: first(texts.filter(isNamedAsSecret)),
+    possible: first(texts.filter(([, value]) => TOKEN.test(value))),
+  }
+}
+
+/** Each text with the name of the field that contains it. */
+function textsIn(value: unknown, name: string): [string, string][] {
+  if (typeof value === 'string') return [[name, value]]
+  if (typeof value !== 'object' || value === null) return []
+  return Object.entries(value).flatMap(([key, part]) => textsIn(part, Array.isArray(value) ? name : key))
+}
+
+function isNamedAsSecret([name, value]: readonly [string, string]): boolean {
+  return value.length >= LEAST_LENGTH && (maskNamed(name, '') === MASK || SHORT_FOR_PASSWORD.test(name))
+}
+
+/** The password of a URL, and the values of its secret parameters. */
+function secretsOfUrl(value: string): string[] {
+  const url = value.includes('://') ? URL.parse(value) : null
+  return url === null ? [] : [url.password, ...[...url.searchParams].filter(isNamedAsSecret).map(([, text]) => text)]
+}
+
+/** The names in calls such as `secrets.get('NAME')`, in modules that import `k6/secrets`. */
+function namesReadAsSecrets(modules: Record<string, string>): Set<string> {
+  const texts = Object.values(modules).filter((text) => text.includes('k6/secrets'))
+  return new Set(texts.flatMap((text) => [...text.matchAll(/\.get\(\s*['"`]([^'"`]+)/g)].map(([, name]) => name!)))
+}
