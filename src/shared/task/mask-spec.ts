@@ -284,6 +284,7 @@ function shareableRequest({ descriptor: _, ...request }: RequestSpec): RequestSp
     url: maskUrl(request.url),
     headers: Object.fromEntries(headers) as RequestSpec['headers'],
     ...(request.body === undefined ? {} : { body: maskBody(request.body) }),
+    ...(request.send === undefined ? {} : { send: maskBody(request.send) }),
     ...(request.message === undefined ? {} : { message: maskBody(request.message) }),
     ...(request.form === undefined
       ? {}

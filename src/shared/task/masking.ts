@@ -7,7 +7,7 @@ export const MASK = '•••'
 /** In PEM format, so that it passes validation as a private key. */
 export const MASKED_KEY = `-----BEGIN PRIVATE KEY-----\n${MASK}\n-----END PRIVATE KEY-----\n`
 const SECRET_HEADER =
-  /^(authorization|proxy-authorization|cookie|set-cookie|www-authenticate|authentication-info|.*(api[-_]?key|token|secret|session|password|credential|signature).*)$/i
+  /^(authorization|proxy-authorization|cookie|set-cookie|www-authenticate|authentication-info|.*(api[-_]?key|token|secret|session|password|credential|signature|jwt).*|x-auth.*|.*(?<!idempotency|websocket|surrogate|cache)-key)$/i
 const SECRET_PARAMETER = /(token|key|secret|password|passwd|pwd|auth|session|signature|^sig$|^code$|credential|jwt)/i
 
 /** Masks the values of secret header fields in a raw request or response head, and cuts it to `limit` characters. */
@@ -41,10 +41,24 @@ export function maskNamed(name: string, value: string): string {
   return SECRET_PARAMETER.test(name) ? MASK : value
 }
 
-/** Masks the text values of JSON fields whose names suggest a secret. */
+/** A text field in JSON, XML and a URL-encoded form. The groups are its start, its name, its value and its end. */
+const BODY_FIELDS = [
+  /("([^"\\]{1,100})"\s*:\s*")((?:[^"\\]|\\.)*)(")/g,
+  /(<(?:\w{1,30}:)?([\w.-]{1,100})(?:\s[^<>]{0,300})?>)([^<]+)(<\/)/g,
+  /((?:^|&)([\w.%[\]-]{1,100})=)([^&\s"<]+)()/g,
+]
+
+/** Masks the values of fields whose names suggest a secret. */
 export function maskBody(body: string): string {
-  return body.replace(/("([^"\\]{1,100})"\s*:\s*)"(?:[^"\\]|\\.)*"/g, (whole, head: string, name: string) =>
-    SECRET_PARAMETER.test(name) ? `${head}"${MASK}"` : whole,
+  const masked = (whole: string, head: string, name: string, _value: string, end: string): string =>
+    SECRET_PARAMETER.test(name) ? head + MASK + end : whole
+  return BODY_FIELDS.reduce((text, field) => text.replace(field, masked), body)
+}
+
+/** Returns the values that {@link maskBody} masks, as they are written in the body. */
+export function secretsInBody(body: string): string[] {
+  return BODY_FIELDS.flatMap((field) =>
+    [...body.matchAll(field)].flatMap(([, , name, value]) => (SECRET_PARAMETER.test(name!) ? [value!] : [])),
   )
 }
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { maskHead, maskUrl } from '../../../src/shared/task/masking.ts'
+import { maskBody, maskHead, maskHeader, maskUrl } from '../../../src/shared/task/masking.ts'
 
 describe('maskHead', () => {
   it('masks cookies, tokens and keys', () => {
@@ -33,4 +33,25 @@ describe('maskUrl', () => {
     expect(maskUrl('http://127.0.0.1:8080/a%20b?q=1&q=2')).toBe('http://127.0.0.1:8080/a%20b?q=1&q=2')
     expect(maskUrl('/relative')).toBe('/relative')
   })
+})
+
+it.each([
+  ['{"user":"ada","password":"a\\"b","n":1}', '{"user":"ada","password":"•••","n":1}'],
+  ['user=ada&password=a%26b&n=1', 'user=ada&password=•••&n=1'],
+  ['{"next":"/a?b=1&token=c"}', '{"next":"/a?b=1&token=•••"}'],
+  ['<user>ada</user><s:Password Type="a">b</s:Password>', '<user>ada</user><s:Password Type="a">•••</s:Password>'],
+  ['<Session>\n<id>1</id></Session>', '<Session>\n<id>1</id></Session>'],
+])('maskBody masks the secret fields of %j', (body, masked) => {
+  expect(maskBody(body)).toBe(masked)
+})
+
+it.each([
+  ['Ocp-Apim-Subscription-Key', '•••'],
+  ['x-functions-key', '•••'],
+  ['X-Auth', '•••'],
+  ['Cf-Access-Jwt-Assertion', '•••'],
+  ['Idempotency-Key', 'a'],
+  [':authority', 'a'],
+])('maskHeader shows the value of %s as %s', (name, shown) => {
+  expect(maskHeader(name, 'a')).toBe(shown)
 })

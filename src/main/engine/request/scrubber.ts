@@ -1,8 +1,9 @@
+import { unescape } from 'node:querystring'
 import { mapText, textOf, texts } from '../../../shared/messages/message.ts'
 import type { SentRequest, TryResult } from '../../../shared/contract/contract.ts'
 import { authTexts, SECRET_FIELDS } from '../../../shared/task/auth-texts.ts'
 import { MASK } from '../../../shared/task/mask-spec.ts'
-import { maskNamed, maskHeader } from '../../../shared/task/masking.ts'
+import { maskNamed, maskHeader, secretsInBody } from '../../../shared/task/masking.ts'
 import { secretValues } from '../../../shared/task/secret-columns.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { basicOf } from '../transport/common/compiled-request.ts'
@@ -20,6 +21,8 @@ const LEAST_LENGTH = 4
 const LEAST_NAMED = 8
 /** So many secrets of the data are searched for. */
 const MOST_OF_DATA = 100
+/** Only the beginning of a body is searched for secrets, because this happens during the run. */
+const SEARCHED_CHARACTERS = 16_384
 
 /** @param token returns the current OAuth 2.0 access token. @param further secrets that are known to have been used. */
 export function scrubberOf(spec: Sources, token: () => string = () => '', further: readonly string[] = []): Scrub {
@@ -95,8 +98,8 @@ function secretsOf({
   ]
 }
 
-/** Values in headers, URL and form whose names say that they are secret. */
-function namedIn({ headers, url, form = {} }: RequestSpec): string[] {
+/** Values in headers, URL and body whose names say that they are secret. */
+function namedIn({ headers, url, form = {}, multipart = [], body, message, send }: RequestSpec): string[] {
   const fields = Object.entries(headers)
     .filter(([name]) => maskHeader(name, '') === MASK)
     .flatMap(([, value]) => value)
@@ -106,10 +109,13 @@ function namedIn({ headers, url, form = {} }: RequestSpec): string[] {
   const query = [
     ...new URLSearchParams(/\?([^#]*)/.exec(url)?.[1] ?? ''),
     ...Object.entries(form).flatMap(([name, value]) => [value].flat().map((one) => [name, one] as const)),
+    ...multipart.map(({ name, value = '' }) => [name, value] as const),
   ]
+  const inBody = secretsInBody((body ?? message ?? send ?? '').slice(0, SEARCHED_CHARACTERS))
   return [
     ...fields,
     ...credentials,
+    ...inBody.slice(0, MOST_OF_DATA).flatMap((value) => [value, unescape(value.replaceAll('+', ' '))]),
     ...query.filter(([name]) => maskNamed(name, '') === MASK).map(([, value]) => value),
   ]
 }

@@ -74,6 +74,17 @@ describe('masking secrets in responses', () => {
     expect(masked).toBe('••• ••• ••• ••• application/json overview Friedrichshafen')
   })
 
+  test.each([
+    { body: '{"city":"Friedrichshafen","password":"open sesame!"}' },
+    { body: 'city=Friedrichshafen&user%5Bpassword%5D=open+sesame%21' },
+    { body: '<a><city>Friedrichshafen</city><s:Password Type="text">open sesame!</s:Password></a>' },
+    { multipart: [{ name: 'password', value: 'open sesame!' }] },
+    { send: '{"token":"open sesame!"}' },
+  ])('masks a password in the request %j', (content) => {
+    const request = { method: 'POST', url: 'http://a.test/', headers: {}, ...content }
+    expect(scrubberOf({ request, transport: {} })('open sesame! Friedrichshafen')).toBe('••• Friedrichshafen')
+  })
+
   test('masks nothing else', () => {
     expect(scrub('Pa is no secret, nor is Pass; Pa&<"ss is half of one', false)).toBe(
       'Pa is no secret, nor is Pass; Pa&<"ss is half of one',
