@@ -1,10 +1,12 @@
 import { TASK_SCHEMA, type TaskSpec } from './task.ts'
 
+export const DEMO_NAME = 'demo'
+
 /** The task offered on first start: a short, modest load with thresholds that the built-in demo target meets. */
 export function demoSpec(url: string): TaskSpec {
   return {
     schema: TASK_SCHEMA,
-    name: 'demo',
+    name: DEMO_NAME,
     load: { rate: 500, duration: '30s' },
     request: { method: 'GET', url, headers: {} },
     checks: [],

@@ -7,10 +7,13 @@ import { useSettings } from '../stores/settings.ts'
 
 /** Tips after the first run. Each can be dismissed for good. */
 const HINTS = ['cursor', 'rate', 'url'] as const
+const props = defineProps<{ isDemo: boolean }>()
 const settings = useSettings()
 const notices = useNotices()
 const { t } = useText()
-const shown = computed(() => HINTS.filter((hint) => !settings.settings.dismissedHints.includes(hint)))
+const shown = computed(() =>
+  HINTS.filter((hint) => (hint !== 'url' || props.isDemo) && !settings.settings.dismissedHints.includes(hint)),
+)
 
 function dismiss(hint: string): void {
   settings.change({ dismissedHints: [...settings.settings.dismissedHints, hint] }).catch(notices.showError)

@@ -2,6 +2,7 @@
 import { computed, toRef } from 'vue'
 import type { RunView } from '../../../shared/results/run.ts'
 import { latencyScale, type LatencyScale } from '../../../shared/charts/latency-scale.ts'
+import { DEMO_NAME } from '../../../shared/task/demo-task.ts'
 import StripesLegend from '../charts/StripesLegend.vue'
 import { provideRunCharts } from '../charts/run-charts.ts'
 import { gotNoResponse } from '../labels/run-state.ts'
@@ -93,7 +94,7 @@ useShortcuts({
     <ScenariosCard v-if="view.scenarios" :view="view" />
     <VerdictLine v-if="scenario" class="part" :view="shown" />
     <RunTiles :view="shown" :stretch="charts.stretch.value" :scenario="scenario?.name ?? null" />
-    <RunHints v-if="view.run.endedAt !== null && tasks.rows.length < 2" />
+    <RunHints v-if="view.run.endedAt !== null && tasks.rows.length < 2" :is-demo="view.run.spec.name === DEMO_NAME" />
     <StripesLegend />
     <div class="grid">
       <div class="column">
