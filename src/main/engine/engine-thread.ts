@@ -132,7 +132,8 @@ async function laneForScript(
   const { limitedLog } = await import('./script/limited-log.ts')
   const { programOf } = await import('../script/load/script-program.ts')
   const log = limitedLog(scrubberOfScript(spec.script), (text) => send({ type: 'log', text }))
-  const program = await programOf(spec, script!, log)
+  const { preload } = await import('./script/preload.ts')
+  const [program] = await Promise.all([programOf(spec, script!, log), preload(spec)])
   return createScriptLane(spec, {
     load,
     share,

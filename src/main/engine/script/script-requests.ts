@@ -18,6 +18,11 @@ import { MOST_BODY_BYTES, ScriptTargets } from './script-targets.ts'
 import type { KnownUrl, ScriptTarget, ScriptTargetsParts } from './script-targets.ts'
 
 const NOBODY = (): void => {}
+/**
+ * Other tasks open their first connections before the run, and wait this long for them. The servers of a script are not
+ * known then, so the first requests to each may wait as long without it being part of their response time, ms.
+ */
+const FIRST_CONNECTIONS_MS = 1000
 
 /** A request of a script until its response is complete. Reused; the lanes know it by its slot. */
 export class ScriptExchange<User = unknown> {
@@ -32,6 +37,8 @@ export class ScriptExchange<User = unknown> {
   /** Instants, `performance.now()` ms. It was due earlier than the script asked for it, if its iteration began late. */
   dueAt = 0
   askedAt = 0
+  /** It has to wait for the first connections to its server. */
+  isAmongFirst = false
   /** 0: not sent. */
   sentAt = 0
   headAt = 0
@@ -149,6 +156,7 @@ export class ScriptRequests<User> implements RequestSource {
     if (url === null || flaw !== null) return this.#fail(exchange, flaw!, exchange.askedAt)
     const target = this.#targets.target(url, request.timeoutMs)
     exchange.target = target
+    exchange.isAmongFirst = target.lane === null
     if (target.lane !== null) this.#sendOn(target.lane, exchange)
     else if (target.failure !== null) this.#fail(exchange, target.failure, exchange.askedAt)
     else target.waiting.push(exchange.slot)
@@ -195,6 +203,7 @@ export class ScriptRequests<User> implements RequestSource {
 
   #sent(exchange: ScriptExchange<User>, sentAt: number, bytes: number): void {
     exchange.sentAt = sentAt
+    if (exchange.isAmongFirst) exchange.dueAt += Math.min(sentAt - exchange.askedAt, FIRST_CONNECTIONS_MS)
     exchange.opening = this.#opened
     this.#opened = KEPT_CONNECTION
     this.#sink.sent(exchange, bytes)

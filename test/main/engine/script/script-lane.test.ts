@@ -1,5 +1,6 @@
 import { createServer } from 'node:http'
 import { createSecureServer } from 'node:http2'
+import { setTimeout as delay } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
 import { certificates } from '../../../support/certificates.ts'
@@ -235,6 +236,17 @@ describe('a script', () => {
       { status: 0, error: { kind: 'other' } },
     ])
     expect(requests).toEqual([])
+  })
+
+  it('leaves the first second of waiting for the first connection to a server out of the response time', async () => {
+    const { url } = await startServer()
+    const { aggregate } = await runScript(users(1, 1), async (host) => void (await host.send(get(url))), {
+      mayReach: () => delay(1200, true),
+    })
+    const { responseTime, serviceTime } = aggregate.steps()[0]
+    const iteration = aggregate.metrics().find(({ name }) => name === 'iteration_duration')
+    expect(responseTime.max - serviceTime.max).toBeGreaterThan(150)
+    expect(iteration.max - responseTime.max).toBeGreaterThan(950)
   })
 
   it('leaves pauses out of the times of its requests and groups, but not of its iterations', async () => {

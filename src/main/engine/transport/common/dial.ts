@@ -84,11 +84,8 @@ const loadTls = (): typeof Tls => loadModule('node:tls') as typeof Tls
  * complete.
  */
 let known: string[] | null | undefined
-/**
- * Shared context for connections without a client certificate and with the default authorities, which is the usual
- * case.
- */
-let plain: Tls.SecureContext | undefined
+/** The context that was created last, with its settings as JSON. All targets of a task have the same settings. */
+let last: { settings: string; context: Tls.SecureContext } | undefined
 
 /**
  * The authorities of Node (with NODE_EXTRA_CA_CERTS) and of the system's store, where companies add their own; on Linux
@@ -128,15 +125,15 @@ export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): T
     ...(pfx === undefined ? {} : { pfx: Buffer.from(pfx, 'base64') }),
   }
   const trusted = ca !== undefined ? { ca } : rejectUnauthorized ? authorities() : {}
-  const isPlain = ca === undefined && rejectUnauthorized && Object.keys(own).length === 0
-  if (isPlain && plain !== undefined) return plain
+  const settings = JSON.stringify([ca, cert, key, pfx, passphrase, rejectUnauthorized])
+  if (last?.settings === settings) return last.context
   try {
     const context = loadTls().createSecureContext({
       ...trusted,
       ...own,
       ...(passphrase === undefined ? {} : { passphrase }),
     })
-    if (isPlain) plain = context
+    last = { settings, context }
     return context
   } catch (cause) {
     throw refusal(cause, trust ?? {})

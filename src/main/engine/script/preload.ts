@@ -1,0 +1,35 @@
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import { compileRequest } from '../request/compile-request.ts'
+import { chooseLane, needsProbe } from '../transport/choose-lane.ts'
+import { secureContextOf } from '../transport/common/dial.ts'
+import { loadLane } from '../transport/load-lane.ts'
+import { specOfTarget } from './script-targets.ts'
+
+/** Imports and comments often contain addresses to which nothing is sent. */
+const NOT_EXECUTED = /^[ \t]*(?:import\b|\} from\b|\/\/|\/?\*).*$/gm
+
+/**
+ * Loads the code and the certificates that the requests of a script will need. This takes up to 100 ms, which would
+ * otherwise be part of the first response times. No connection is opened, because a script can also name servers that
+ * it does not use.
+ */
+export async function preload(spec: TaskSpec): Promise<void> {
+  const { modules = {}, env = {}, setupData = '' } = spec.script ?? {}
+  const sources = Object.values(modules)
+  const imports = (name: RegExp): boolean => sources.some((source) => name.test(source))
+  const texts = [...sources.map((source) => source.replace(NOT_EXECUTED, '')), ...Object.values(env), setupData]
+  const isSecure = texts.some((text) => /\b(?:https|wss):/.test(text))
+  const example = specOfTarget(spec, `${isSecure ? 'https' : 'http'}://localhost`)
+  await Promise.all([
+    loadLane(chooseLane(example).lane),
+    needsProbe(example) && loadLane('http2'),
+    imports(/k6\/(?:ws\b|(?:experimental\/)?websockets)/) && import('./script-sockets.ts'),
+    imports(/k6\/(?:net|experimental)\/grpc/) && import('./script-channels.ts'),
+  ])
+  try {
+    const request = compileRequest(example)
+    if (isSecure) secureContextOf(request)
+  } catch {
+    // The requests that need an unusable certificate report it.
+  }
+}
