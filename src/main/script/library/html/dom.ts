@@ -9,13 +9,32 @@ type Predicate = (node: AnyNode) => boolean
 const COMPILED = new Map<string, Predicate>()
 const MOST_COMPILED = 500
 
+/** What the selectors of k6 have in addition to CSS. */
+const PSEUDO_CLASSES = {
+  containsown: (element: Element, text: string | null | undefined) =>
+    ownTextOf(element)
+      .toLowerCase()
+      .includes((text ?? '').replace(/^(["'])(.*)\1$/s, '$2').toLowerCase()),
+  'text-matches': (element: Element, pattern: string | null | undefined) =>
+    new RegExp(pattern ?? '').test(textOf(element)),
+}
+
+/** In k6, `:contains()` ignores the case of letters, and `:matches()` takes a regular expression for the text. */
+function withOwnPseudoClasses(selector: string): string {
+  return selector.replaceAll(':contains(', ':icontains(').replaceAll(':matches(', ':text-matches(')
+}
+
+function ownTextOf(element: Element): string {
+  return element.children.map((child) => (child instanceof Text ? child.data : '')).join('')
+}
+
 /** Returns whether nodes match a CSS selector. One that is not valid matches nothing, as in k6. */
 export function matcher(selector: string): Predicate {
   const known = COMPILED.get(selector)
   if (known !== undefined) return known
   let test: Predicate
   try {
-    const matches = compile<AnyNode, Element>(selector)
+    const matches = compile<AnyNode, Element>(withOwnPseudoClasses(selector), { pseudos: PSEUDO_CLASSES })
     test = (node) => node instanceof Element && matches(node)
   } catch {
     test = () => false

@@ -13,8 +13,8 @@ const treeAdapter: typeof adapter = {
   setTemplateContent() {},
 }
 
-function parseHTML(text: string, url = ''): Selection {
-  return new Selection([parse(String(text), { treeAdapter })], url)
+function parseHTML(text: string | null | undefined, url = ''): Selection {
+  return new Selection([parse(String(text ?? ''), { treeAdapter })], url)
 }
 
 const MODULE = { parseHTML, default: { parseHTML } } satisfies HtmlModule & { default: object }

@@ -9,6 +9,10 @@ const page = parseHTML(PAGE)
 const CASES = [
   [(page) => page.find('h1').text(), 'Lorem ipsum'],
   [(page) => page.find('H1').size(), 1],
+  [(page) => page.find('h1:contains("LOREM")').size(), 1],
+  [(page) => ['"LOREM"', 'ipsum'].map((text) => page.find(`p:containsOwn(${text})`).size()), [1, 0]],
+  [(page) => ['^Lorem', '^ipsum'].map((pattern) => page.find(`h1:matches(${pattern})`).size()), [1, 0]],
+  [() => parseHTML(null).text(), ''],
   [(page) => page.find('h1').attr('id'), 'top'],
   [(page) => page.find('h1').attr('class'), undefined],
   [(page) => page.find('h1').attr('class', 'none'), 'none'],
