@@ -10,7 +10,7 @@ import type { TaskSpec, StepSpec } from '../../shared/task/task.ts'
 import { Checks } from './measure/checks.ts'
 import { Recorder } from './measure/recorder.ts'
 import { compileRequest } from './request/compile-request.ts'
-import { mayLoadFor, mayReachFor } from './request/destination.ts'
+import { mayLoadFor, mayReachFor, prepareTls } from './request/destination.ts'
 import { scrubberOf, scrubberOfScript } from './request/scrubber.ts'
 import { cursorsOf, lastRowOf } from './request/variables.ts'
 import type { DataCursor } from './request/variables.ts'
@@ -49,6 +49,7 @@ async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun>
     maySend: (now) => lease.holds(now),
     ...(spec.transport.follow ? { mayReach: mayReachFor(spec, plan.allowedHosts) } : {}),
   }
+  if (spec.transport.follow || spec.steps?.some(({ embedded }) => embedded !== undefined) === true) prepareTls(spec)
   const { lane, recorder } = await (hasScript(spec)
     ? laneForScript(spec, plan, options)
     : hasSteps(spec)

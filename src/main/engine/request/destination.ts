@@ -3,6 +3,7 @@ import { isAllowed, isFree } from '../../../shared/task/allowed-hosts.ts'
 import { reachedHosts } from '../../../shared/task/route.ts'
 import type { TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
+import { secureContextOf } from '../transport/common/dial.ts'
 import type { MayReach } from '../transport/common/lane.ts'
 import { constantText } from './variables.ts'
 
@@ -17,6 +18,18 @@ export function tlsOf({ transport, vars = {}, env = {} }: TaskSpec, host: string
     ...(transport.passphrase === undefined
       ? {}
       : { passphrase: constantText(transport.passphrase, { vars, env }) ?? '' }),
+  }
+}
+
+/**
+ * For tasks that may meet an HTTPS server only during the run, for example after a redirect. Reading the certificates
+ * blocks the thread for up to 100 ms, which would then be part of the response times.
+ */
+export function prepareTls(spec: TaskSpec): void {
+  try {
+    secureContextOf({ tls: tlsOf(spec, '') })
+  } catch {
+    // The requests that need an unusable certificate report it.
   }
 }
 

@@ -1,7 +1,6 @@
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { compileRequest } from '../request/compile-request.ts'
+import { prepareTls } from '../request/destination.ts'
 import { chooseLane, needsProbe } from '../transport/choose-lane.ts'
-import { secureContextOf } from '../transport/common/dial.ts'
 import { loadLane } from '../transport/load-lane.ts'
 import { specOfTarget } from './script-targets.ts'
 
@@ -26,10 +25,5 @@ export async function preload(spec: TaskSpec): Promise<void> {
     imports(/k6\/(?:ws\b|(?:experimental\/)?websockets)/) && import('./script-sockets.ts'),
     imports(/k6\/(?:net|experimental)\/grpc/) && import('./script-channels.ts'),
   ])
-  try {
-    const request = compileRequest(example)
-    if (isSecure) secureContextOf(request)
-  } catch {
-    // The requests that need an unusable certificate report it.
-  }
+  if (isSecure) prepareTls(spec)
 }
