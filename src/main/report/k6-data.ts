@@ -1,11 +1,14 @@
 import type { Distribution, MetricResult, StepResult, Summary } from '../../shared/results/summary.ts'
 import { ITERATION_DURATION } from '../../shared/results/iterations.ts'
+import { SCRIPT_METHOD } from '../../shared/task/script.ts'
 import type { Threshold } from '../../shared/task/threshold.ts'
 import { parseThreshold } from '../../shared/task/threshold-parser.ts'
 import { checkGroupsOf, exportedGroup, type CheckGroup } from './check-groups.ts'
 
 /** The results of a run or of one of its scenarios. */
 type Results = Omit<Summary, 'schema' | 'version' | 'points' | 'nodes'>
+
+const PERCENTILES = ['p50', 'p75', 'p90', 'p95', 'p99', 'p99.9', 'p99.99'] as const
 
 /**
  * The data that k6 passes to `handleSummary` (k6 documentation, "Custom summary"), for tools that read results of k6.
@@ -21,7 +24,24 @@ export function k6DataOf(summary: Summary): K6Data {
       noColor: true,
     },
     state: { isStdOutTTY: false, isStdErrTTY: false, testRunDurationMs: summary.run.durationMs },
-    metrics: withScenarios(metricsOf(summary), summary),
+    metrics: { ...withScenarios(metricsOf(summary), summary), ...usersOf(summary) },
+  }
+}
+
+/**
+ * The gauges `vus` and `vus_max`, from the iterations in progress at the end of each second. As in k6, a run that is
+ * shorter than a second has none.
+ */
+function usersOf({ points }: Summary): K6Data['metrics'] {
+  const users = points.map(({ inFlight, queued }) => inFlight + queued)
+  // The last point ends after the run.
+  if (users.at(-1) === 0) users.pop()
+  if (users.length === 0) return {}
+  const [min, max] = [users.reduce((a, b) => Math.min(a, b)), users.reduce((a, b) => Math.max(a, b))]
+  const gauge = { type: 'gauge', contains: 'default' }
+  return {
+    vus: { ...gauge, values: { value: users.at(-1)!, min, max } },
+    vus_max: { ...gauge, values: { value: max, min: max, max } },
   }
 }
 
@@ -96,6 +116,9 @@ function metricsOf(summary: Results): K6Data['metrics'] {
     if (!parsed.ok) continue
     const { step } = parsed.threshold
     const base = metricOf(parsed.threshold)
+    const isOfStep = summary.steps.some((one) => one.name === step)
+    if (run.method === SCRIPT_METHOD && !isOfStep && (step !== undefined || base === 'checks'))
+      metrics[step ?? base] ??= emptyMetric(parsed.threshold)
     const scenario = summary.scenarios?.find((one) => one.name === step)
     const isOwn = step !== undefined && Object.hasOwn(metrics, step)
     const name =
@@ -136,6 +159,14 @@ function failedRequests({ scenarios, steps, metrics = [], ledger }: Results): Sh
   return share(failed, sent.reduce((sum, step) => sum + step.requests, 0) - failed)
 }
 
+/** As in k6, a metric with a threshold exists even if it has no values. The threshold shows its type. */
+function emptyMetric(threshold: Threshold): object {
+  if ('stat' in threshold) return trend({ unit: 'ms', ...Object.fromEntries(PERCENTILES.map((name) => [name, 0])) }, 0)
+  const figure = threshold.metric === 'custom' ? threshold.figure : 'rate'
+  if (figure === 'count') return ownMetric({ name: '', type: 'counter', count: 0, perSecond: 0 })
+  return figure === 'value' ? ownMetric({ name: '', type: 'gauge', value: 0, min: 0, max: 0 }) : share(0, 0)
+}
+
 /** A metric that the script has created. */
 function ownMetric(metric: MetricResult): object {
   switch (metric.type) {
@@ -146,20 +177,7 @@ function ownMetric(metric: MetricResult): object {
     case 'rate':
       return share(metric.passed, metric.total - metric.passed)
     case 'trend':
-      return {
-        type: 'trend',
-        contains: metric.unit === 'ms' ? 'time' : 'default',
-        values: {
-          avg: metric.mean ?? 0,
-          min: metric.min ?? 0,
-          med: metric.p50 ?? 0,
-          max: metric.max ?? 0,
-          count: metric.count,
-          'p(90)': metric.p90 ?? 0,
-          'p(95)': metric.p95 ?? 0,
-          'p(99)': metric.p99 ?? 0,
-        },
-      }
+      return trend(metric, metric.count)
   }
 }
 
@@ -199,23 +217,18 @@ function share(passes: number, fails: number): Share {
   }
 }
 
-function trend(times: Distribution, count: number): object {
-  const known = (value: number | null): number => value ?? 0
+function trend(times: Partial<Omit<Distribution, 'unit'>> & { unit: string }, count: number): object {
+  const percentiles = PERCENTILES.filter((name) => times[name] !== undefined)
   return {
     type: 'trend',
-    contains: 'time',
+    contains: times.unit === 'ms' ? 'time' : 'default',
     values: {
-      avg: known(times.mean),
-      min: known(times.min),
-      med: known(times.p50),
-      max: known(times.max),
+      avg: times.mean ?? 0,
+      min: times.min ?? 0,
+      med: times.p50 ?? 0,
+      max: times.max ?? 0,
       count,
-      'p(75)': known(times.p75),
-      'p(90)': known(times.p90),
-      'p(95)': known(times.p95),
-      'p(99)': known(times.p99),
-      'p(99.9)': known(times['p99.9']),
-      'p(99.99)': known(times['p99.99']),
+      ...Object.fromEntries(percentiles.map((name) => [`p(${name.slice(1)})`, times[name] ?? 0])),
     },
   }
 }

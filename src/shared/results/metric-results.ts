@@ -28,9 +28,12 @@ export function metricResult(metric: MetricTotal, seconds: number): MetricResult
         min: shown('min'),
         mean: shown('mean'),
         p50: shown(50),
+        p75: shown(75),
         p90: shown(90),
         p95: shown(95),
         p99: shown(99),
+        'p99.9': shown(99.9),
+        'p99.99': shown(99.99),
         max: shown('max'),
       }
     }

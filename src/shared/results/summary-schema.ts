@@ -126,9 +126,12 @@ const metric = z.discriminatedUnion('type', [
     min: value,
     mean: value,
     p50: value,
+    p75: value.optional(),
     p90: value,
     p95: value,
     p99: value,
+    'p99.9': value.optional(),
+    'p99.99': value.optional(),
     max: value,
   }),
 ])

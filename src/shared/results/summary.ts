@@ -222,7 +222,9 @@ export type MetricResult = { name: string } & (
   | ({ type: 'trend'; unit: 'ms' | ''; count: number } & Pick<
       Distribution,
       'min' | 'mean' | 'p50' | 'p90' | 'p95' | 'p99' | 'max'
-    >)
+    > &
+      // Missing in runs stored by older versions.
+      Partial<Pick<Distribution, 'p75' | 'p99.9' | 'p99.99'>>)
 )
 
 /** Accounts for every iteration: planned = started + dropped + lost, and started = completed + cancelled. */

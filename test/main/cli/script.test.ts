@@ -1,4 +1,5 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
+import { createServer as createHttpServer } from 'node:http'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
@@ -54,6 +55,38 @@ describe('stampede run script.js', () => {
       export const setup = () => ({ response: http.get('TARGET/'), helper: () => 1 })
       export default (data) => check(data, { plain: ({ response, helper }) => response.status === 0 && !helper })`
     expect(summaryOf(await run(script, ['--json'])).checks).toEqual([{ expression: 'plain', passed: 1, failed: 0 }])
+  })
+
+  test('passes the users, timings and percentiles that handleSummary() reads', async () => {
+    const server = closing(createHttpServer((_, response) => response.end()))
+    const script = `import http from 'k6/http'
+      import { sleep } from 'k6'
+      export const options = { vus: 3, iterations: 3 }
+      export default () => { http.get('http://127.0.0.1:${await portOf(server)}/'); sleep(1.5) }
+      export const handleSummary = ({ metrics }) => ({ stdout: JSON.stringify({
+        users: [metrics.vus.values.max, metrics.vus_max.values.value],
+        counts: [metrics.http_req_blocked.values.count, metrics['http_req_duration{expected_response:true}'].values.count],
+        hasPercentiles: ['p(50)', 'p(99.9)'].every((name) => metrics.iteration_duration.values[name] > 1000),
+      }) })`
+    const { stdout, stderr } = await run(script)
+    expect(stdout, stderr).toBe(JSON.stringify({ users: [3, 3], counts: [3, 3], hasPercentiles: true }))
+  })
+
+  test('passes metrics without values to handleSummary() if they have a threshold', async () => {
+    const script = `import { Counter, Rate, Trend } from 'k6/metrics'
+      new Counter('errors'), new Rate('late'), new Trend('wait')
+      const thresholds = { errors: ['count<1'], late: ['rate<1'], wait: ['p(95)<1'], checks: ['rate>0'], vus: ['value>0'] }
+      export const options = { thresholds }
+      export default () => {}
+      export const handleSummary = ({ metrics }) => ({ stdout: JSON.stringify(metrics) })`
+    const { code, stdout, stderr } = await run(script, ['--allow-saturated'])
+    expect([code, stderr]).toEqual([0, expect.stringContaining('warning: vus: value>0')])
+    expect(JSON.parse(stdout)).toMatchObject({
+      errors: { type: 'counter', values: { count: 0 }, thresholds: { 'count<1': { ok: true } } },
+      late: { type: 'rate', values: { rate: 0, passes: 0 } },
+      wait: { type: 'trend', values: { 'p(95)': 0 } },
+      checks: { type: 'rate', thresholds: { 'rate>0': { ok: true } } },
+    })
   })
 
   test('applies --timeout to requests that do not set their own', async () => {

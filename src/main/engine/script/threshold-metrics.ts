@@ -10,10 +10,18 @@ const TYPES: Readonly<Record<string, ScriptMetric['type']>> = { checks: 'rate', 
 const COUNTER = /^(http_reqs|iterations|data_sent|data_received|ws_sessions|grpc_streams|\w+_msgs_(sent|received))$/
 /** These are always measured, also without a threshold. */
 const KNOWN = new Set(['http_req_failed', ITERATION_DURATION])
+/** k6 always passes these to `handleSummary()`. Here they cost time, so they are measured only if a script names them. */
+const FOR_SUMMARY = [
+  'http_req_blocked',
+  'http_req_sending',
+  'http_req_receiving',
+  'http_req_duration{expected_response:true}',
+  'group_duration',
+]
 
 /**
- * Metrics that are only measured because a threshold names them: those with tags, such as `checks{group:::checkout}`,
- * and some of k6.
+ * Metrics that are only measured because a threshold or `handleSummary()` names them: those with tags, such as
+ * `checks{group:::checkout}`, and some of k6.
  */
 export class ThresholdMetrics {
   readonly #byMetric = new Map<string, { kind: ScriptMetric; tags: TaggedMetric['tags'] }[]>()
@@ -27,6 +35,8 @@ export class ThresholdMetrics {
       const named = parsed.ok && parsed.threshold.step !== undefined ? parseTaggedMetric(parsed.threshold.step) : null
       if (named !== null) this.#add(named)
     }
+    const mentions = (word: string): boolean => Object.values(script?.modules ?? {}).some((text) => text.includes(word))
+    if (mentions('handleSummary')) for (const name of FOR_SUMMARY.filter(mentions)) this.#add(parseTaggedMetric(name)!)
   }
 
   /** Most runs need none of these metrics. */

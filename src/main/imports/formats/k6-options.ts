@@ -205,7 +205,8 @@ function scriptThresholds(written: string, expression: string): (ParsedThreshold
     if (parsed?.ok === true) return [parsed]
   }
   const metric = parseTaggedMetric(written)
-  if (metric === null) return [null]
+  // The numbers of users are not measured as metrics, so their thresholds would be judged as 0.
+  if (metric === null || /^vus(_max)?$/.test(metric.metric)) return [null]
   return boundsOf(expression).map((condition) => parseThreshold(`"${metric.name}": ${condition}`))
 }
 
