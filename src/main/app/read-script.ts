@@ -17,6 +17,8 @@ export interface ScriptReading {
   /** Values of `__ENV` that the user has set, and the environment, of which the script gets what it names. */
   env: Record<string, string>
   environment: NodeJS.ProcessEnv
+  /** The source of the script, if it was read already. */
+  text?: string | undefined
 }
 
 export interface ReadScript extends ScriptExports {
@@ -26,7 +28,8 @@ export interface ReadScript extends ScriptExports {
 /** Reads a k6 script with everything that it needs, and what it exports. Throws AppError `bad-input`. */
 export async function readScript(path: string, options: ScriptReading): Promise<ReadScript> {
   const { folders, file } = foldersOf(path)
-  const { script, modules } = await collectModules(file, folders, new RemoteModules(join(options.dataDir, 'modules')))
+  const remote = new RemoteModules(join(options.dataDir, 'modules'))
+  const { script, modules } = await collectModules(file, folders, remote, options.text)
   const env = { ...namedVariables(modules, options.environment), ...options.env }
   const { exports, files } = await inScriptProcess(
     options.process,

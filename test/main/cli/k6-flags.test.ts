@@ -6,7 +6,7 @@ import { afterAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { withK6Arguments } from '../../../src/main/cli/input/k6-flags.ts'
 import { certificates } from '../../support/certificates.ts'
-import { temporaryFolder } from '../../support/cli.ts'
+import { startCli, temporaryFolder } from '../../support/cli.ts'
 import { closing, portOf } from '../../support/closing.ts'
 import { runCommand } from '../../support/command.ts'
 
@@ -72,6 +72,36 @@ test('flags replace variables, these the options of the script, and those the co
     throw: false,
     blockHostnames: ['a.test', 'b.test', 'c.test'],
   })
+})
+
+test.each([
+  [['-u', '2', '-i', '4', '--tag', 'b=2'], { vus: 2, iterations: 4, tags: { b: '2' } }],
+  [['-d', '5s'], { vus: 7, duration: '5s' }],
+  [
+    ['--stage=1s:2,3s:0'],
+    {
+      vus: 7,
+      stages: [
+        { duration: '1s', target: 2 },
+        { duration: '3s', target: 0 },
+      ],
+    },
+  ],
+])('with the flags %j, a script sees the options %j', async (flags, options) => {
+  const path = written({ test: 'export const options = { vus: 7, iterations: 9 }\nexport default () => {}' })
+  const { stdout, stderr } = await run([path('test'), ...flags, '--explain'])
+  expect(parse(stdout.slice(stdout.indexOf('schema:')))?.script.options, stderr).toEqual(options)
+})
+
+test('a script on standard input imports files from the current folder', async () => {
+  const path = written({ 'options.js': 'export const options = { iterations: 3 }' })
+  const input = "export { options } from './options.js'\nimport 'k6'\nexport default () => {}"
+  const { stdout, stderr } = await startCli(['run', '-q', '-', '--explain'], {
+    dataDir: path('data'),
+    cwd: path(''),
+    input,
+  }).ended
+  expect(stdout, stderr).toMatch(/name: stdin.js\n[^]*requests: 3\n/)
 })
 
 const STAGES = `export const options = { thresholds: { iterations: ['count>5'] } }

@@ -126,7 +126,7 @@ export function withK6Arguments(argv: readonly string[], env: NodeJS.ProcessEnv)
 }
 
 function isScriptPath(word: string): boolean {
-  return isScriptName(word) && !/^-|=|:\/\//.test(word)
+  return word === '-' || (isScriptName(word) && !/^-|=|:\/\//.test(word))
 }
 
 /** `-q` and `-c` are followed by a number in Stampede. In k6, they are short for `--quiet` and `--config`. */

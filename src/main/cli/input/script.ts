@@ -15,6 +15,8 @@ import {
   envOf,
   isRecord,
   mapParts,
+  parsePairs,
+  SCRIPT_TEXT,
   type Fields,
   type RawTask,
   type ScriptEntries,
@@ -40,6 +42,7 @@ export async function readScriptTask(
   const written = await readScript(path, {
     process: entries.process,
     dataDir: dataDirOf(flags.dataDir),
+    text: task[SCRIPT_TEXT],
     env: { ...given, ...(server === null ? {} : { TARGET: serverText(server) }) },
     environment: settings.values['includeSystemEnvVars'] === false ? {} : process.env,
   })
@@ -47,7 +50,7 @@ export async function readScriptTask(
   const placed = server === null ? null : moveScript(written.script, server)
   const combined = await combinedOptions(written, settings, notes)
   const replaced = withLoadOf(withLoadVariables(flags, combined, process.env), combined)
-  const options: Fields = { ...combined, ...(replaced.firstUsers === undefined ? {} : { vus: replaced.firstUsers }) }
+  const options = withFlaggedOptions(combined, replaced, flags.tag)
   const read = { ...written, options, script: placed?.script ?? written.script }
   const scenarios = isRecord(task['scenarios']) ? task['scenarios'] : null
   const scenario = scenarios === null ? knownScenario(read.options, flags.scenario) : undefined
@@ -107,7 +110,9 @@ function withLoadOf({ user, ...flags }: RunFlags, { vus, stages: written }: Fiel
   const given = users === undefined ? flags : { ...flags, connections: users }
   const first = String(users ?? (typeof vus === 'number' ? vus : 1))
   if (flags.stage !== undefined) {
-    const stages = flags.stage.map((stage) => (/:\s*[\d.,]+k?$/i.test(stage) ? `${stage}users` : stage))
+    const stages = flags.stage
+      .flatMap((list) => list.split(/,\s*(?=[^,:]+:)/))
+      .map((stage) => (/:\s*[\d.,]+k?$/i.test(stage) ? `${stage}users` : stage))
     if (!stages.some((stage) => stage.endsWith('users'))) return { load: {}, flags: { ...given, stage: stages } }
     const { connections: _, ...others } = given
     return { load: {}, flags: { ...others, stage: [`0s:${first}users`, ...stages] } }
@@ -118,6 +123,26 @@ function withLoadOf({ user, ...flags }: RunFlags, { vus, stages: written }: Fiel
   if (!isSet(written) || !/^\d+$/.test(users ?? '')) return { load: null, flags: given }
   const { connections: _, ...others } = given
   return { load: null, flags: others, firstUsers: Number(users) }
+}
+
+/** Scripts read their load and tags from `exec.test.options`, for example to divide data among their users. */
+function withFlaggedOptions(written: Fields, { load, flags, firstUsers }: FlaggedLoad, tags?: string[]): Fields {
+  const options = { ...written }
+  assignDefined(options, { vus: firstUsers, tags: tags && parsePairs(tags, '--tag', 'tag', []) })
+  if (load === null) return options
+  const whole = (text: unknown): number | undefined => (/^\d+$/.test(String(text)) ? Number(text) : undefined)
+  const [first, ...stages] = (flags.stage ?? []).flatMap((stage) => {
+    const [, duration, users] = /^(.+):\s*(\d+)users$/.exec(stage) ?? []
+    return duration === undefined ? [] : [{ duration, target: Number(users) }]
+  })
+  for (const name of ['duration', 'iterations', 'stages']) delete options[name]
+  assignDefined(options, {
+    vus: first?.target ?? whole(flags.connections),
+    duration: flags.duration,
+    iterations: whole(flags.requests),
+    stages: first && stages,
+  })
+  return options
 }
 
 /** Throws AppError `bad-input` if the script has no scenario with this name. */

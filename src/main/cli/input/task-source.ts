@@ -17,8 +17,13 @@ import type { RunFlags } from './run-flags.ts'
 /** Part of a task before it is validated. */
 export type Fields = Record<string, unknown>
 
+/** A symbol, so that a task file cannot set it. */
+export const SCRIPT_TEXT = Symbol('text of the script')
+
 /** A task before it is validated. */
 export interface RawTask extends Fields {
+  /** The source of the file that `script` names, if it was read already. */
+  [SCRIPT_TEXT]?: string
   load?: unknown
   request?: unknown
   auth?: unknown
@@ -169,8 +174,11 @@ async function taskIn(bytes: Uint8Array, source: string, flags: RunFlags, notes:
   const content = isPacked(bytes)
     ? await textOfFile(new Blob([bytes as BlobPart]), basename(name), MOST_OF_RECORDING)
     : savedText(bytes, name, notes)
-  if (isForeignPlan(content) || isK6Script(content))
-    return (await import('./imported.ts')).readPlan(content, source, flags, notes)
+  if (isK6Script(content)) {
+    const task = { script: source === '-' ? 'stdin.js' : resolve(source), [SCRIPT_TEXT]: content }
+    return withOwnFlags(task, `${name} is a k6 script`, flags)
+  }
+  if (isForeignPlan(content)) return (await import('./imported.ts')).readPlan(content, source, flags, notes)
   return withOwnFlags(await parseText(content, name), `${name} is a task`, flags)
 }
 

@@ -15,17 +15,21 @@ export interface CollectedModules {
 /**
  * Reads a script with all modules that it imports. The compiler finds them, and cannot wait; so it starts again when
  * missing modules have been loaded from the web. Throws AppError `bad-input`.
+ * @param text of the script itself, if it is not in a file.
  */
 export async function collectModules(
   file: string,
   folders: ScriptFolders,
   remote: RemoteModules,
+  text?: string,
 ): Promise<CollectedModules> {
+  const read = (module: string): string => {
+    if (module === file && text !== undefined) return text
+    return isRemote(module) ? remote.read(module) : textOf(readScriptFile(folders, module))
+  }
   for (;;) {
     const modules: Record<string, string> = {}
-    const source = readingFrom(
-      (module) => (modules[module] = isRemote(module) ? remote.read(module) : textOf(readScriptFile(folders, module))),
-    )
+    const source = readingFrom((module) => (modules[module] = read(module)))
     let script: CompiledScript | null = null
     let refusal: unknown
     try {
