@@ -140,7 +140,7 @@ async function laneForScript(
     share,
     options,
     mayReach: mayReachFor(spec, allowedHosts),
-    createUser: (id, host) => program.createUser(id, host),
+    createUser: (id, host) => program.createUser(id + (spec.script.userOffset ?? 0), host),
     log,
   })
 }

@@ -1,3 +1,4 @@
+import { userOffsets } from './scenario-users.ts'
 import { hasScenarios, scenarioTasks } from './scenarios.ts'
 import type { Task, TaskSpec } from './task.ts'
 
@@ -27,13 +28,15 @@ export function wholeOf(id: string): { id: string; index: number } | null {
 /** The tasks that the nodes execute: the task itself, or one for each of its scenarios. */
 export function partsOf(task: Task): TaskPart[] {
   if (!hasScenarios(task.spec)) return [{ scenario: null, task }]
-  return scenarioTasks(task.spec).map(({ name, spec }, index) => ({
+  const scenarios = scenarioTasks(task.spec)
+  const offsets = task.spec.script === undefined ? [] : userOffsets(scenarios.map(({ spec }) => spec.load))
+  return scenarios.map(({ name, spec }, index) => ({
     scenario: name,
     task: {
       ...task,
       id: partId(task.id, index),
       runId: task.runId === null ? null : partId(task.runId, index),
-      spec,
+      spec: spec.script === undefined ? spec : { ...spec, script: { ...spec.script, userOffset: offsets[index]! } },
       ...wantedOf(task, name),
     },
   }))

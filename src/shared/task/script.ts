@@ -18,6 +18,8 @@ export interface ScriptSpec {
   setupData?: string
   /** Only while a scenario of a task runs: thresholds of the whole task, whose metrics must be measured as well. */
   wholeThresholds?: string[]
+  /** Only while a scenario of a task runs: is added to the numbers of its virtual users (`scenario-users.ts`). */
+  userOffset?: number
 }
 
 /** Name of the scenario that a script executes: the chosen or the only one, or `default` as in k6. */

@@ -6,7 +6,7 @@ import { afterAll, expect, test } from 'vitest'
 import { parse } from 'yaml'
 import { withK6Arguments } from '../../../src/main/cli/input/k6-flags.ts'
 import { certificates } from '../../support/certificates.ts'
-import { startCli, temporaryFolder } from '../../support/cli.ts'
+import { startCli, summaryOf, temporaryFolder } from '../../support/cli.ts'
 import { closing, portOf } from '../../support/closing.ts'
 import { runCommand } from '../../support/command.ts'
 
@@ -102,6 +102,22 @@ test('a script on standard input imports files from the current folder', async (
     input,
   }).ended
   expect(stdout, stderr).toMatch(/name: stdin.js\n[^]*requests: 3\n/)
+})
+
+test('the users of scenarios have different numbers, and one scenario of a task file can run alone', async () => {
+  const path = written({
+    'a.js': "import { check } from 'k6'\nexport default () => check(0, { ['user ' + __VU]: true })",
+    'task.yaml': `script: a.js
+scenarios:
+  a: { load: { connections: 2, requests: 2 } }
+  b: { load: { connections: 1, requests: 1 } }`,
+  })
+  const usersWith = async (...flags: string[]) =>
+    summaryOf(await run([path('task.yaml'), '--json', ...flags]))
+      .checks.map(({ expression }) => expression)
+      .sort()
+  expect(await usersWith()).toEqual(['a: user 1', 'a: user 2', 'b: user 3'])
+  expect(await usersWith('--scenario', 'b')).toEqual(['user 1'])
 })
 
 const STAGES = `export const options = { thresholds: { iterations: ['count>5'] } }

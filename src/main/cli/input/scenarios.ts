@@ -45,5 +45,7 @@ export function chosenScenario(spec: TaskSpec, name: string | undefined): TaskSp
       ),
     })
   const { startAfter: _, ...load } = chosen.spec.load
-  return { ...chosen.spec, load }
+  if (chosen.spec.script === undefined) return { ...chosen.spec, load }
+  const { wholeThresholds: __, ...script } = chosen.spec.script
+  return { ...chosen.spec, load, script }
 }

@@ -1,0 +1,39 @@
+import { parseDuration } from '../duration.ts'
+import { compileLoad, profileDuration } from './load.ts'
+import type { LoadSpec } from './task.ts'
+
+/**
+ * Numbers the virtual users of the scenarios of a script. Scripts choose an account by `__VU`, so scenarios that run at
+ * the same time must have different numbers. As in k6, a later scenario reuses them, so that they stay small.
+ */
+
+interface Users {
+  count: number
+  /** In ms of the run. */
+  fromMs: number
+  toMs: number
+  /** With a rate, `count` is only a limit that is seldom reached. */
+  isLimit: boolean
+}
+
+/** Returns for each scenario the number that is added to those of its users. */
+export function userOffsets(loads: readonly LoadSpec[]): number[] {
+  const all = loads.map(usersOf)
+  const offsets = new Map<Users, number>()
+  for (const users of [...all].sort((a, b) => Number(a.isLimit) - Number(b.isLimit) || a.fromMs - b.fromMs)) {
+    const taken = [...offsets].filter(([other]) => other.fromMs < users.toMs && users.fromMs < other.toMs)
+    let offset = 0
+    for (const [other, first] of taken.sort(([, a], [, b]) => a - b))
+      if (first < offset + users.count) offset = Math.max(offset, first + other.count)
+    offsets.set(users, offset)
+  }
+  return all.map((users) => offsets.get(users)!)
+}
+
+function usersOf(spec: LoadSpec): Users {
+  const load = compileLoad(spec)
+  const fromMs = parseDuration(spec.startAfter ?? '') ?? 0
+  return load.model === 'closed'
+    ? { count: load.connections, fromMs, toMs: load.durationMs ?? Infinity, isLimit: false }
+    : { count: load.maxInFlight, fromMs, toMs: profileDuration(load.profile), isLimit: true }
+}
