@@ -55,6 +55,13 @@ test('runs a single scenario with --scenario', async () => {
   expect([ledger.completed, scenarios, counts]).toEqual([70, undefined, { '/orders': 70, '/payments': 70 }])
 })
 
+test('flags change the load of the scenario that --scenario has chosen', async () => {
+  const { run } = await given(example())
+  const { stdout } = await run('--scenario', 'buy', '-r', '7', '-d', '3s', '--explain')
+  expect(stdout).toContain('load:\n  rate: 7\n  duration: 3s\n')
+  expect((await run('--scenario', 'buy', '-r', 'many')).stderr).toContain('--rate: "many"')
+})
+
 test('--explain and "task show" print the task so that it can be run again', async () => {
   const { counts, run, folder } = await given(example())
   const { stdout } = await run('--explain')

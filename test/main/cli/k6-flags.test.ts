@@ -1,4 +1,5 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { createServer as createHttpServer } from 'node:http'
 import { createServer } from 'node:https'
 import { join } from 'node:path'
 import type { TLSSocket } from 'node:tls'
@@ -118,6 +119,20 @@ scenarios:
       .sort()
   expect(await usersWith()).toEqual(['a: user 1', 'a: user 2', 'b: user 3'])
   expect(await usersWith('--scenario', 'b')).toEqual(['user 1'])
+})
+
+test.each(['a.js', 'task.yaml'])('--target moves all addresses of %s to another host', async (file) => {
+  const paths: unknown[] = []
+  const server = closing(createHttpServer((request, response) => response.end(String(paths.push(request.url)))))
+  const path = written({
+    'a.js': `import http from 'k6/http'
+      export const options = { scenarios: { a: { executor: 'shared-iterations', env: { OWN: 'http://localhost:1/own' } } } }
+      export default () => { http.get('http://localhost:1/text'); http.get(__ENV.OWN) }`,
+    'task.yaml': `script: a.js
+scenarios: { a: { load: { connections: 1, requests: 1 }, script: { env: { OWN: 'http://localhost:1/own' } } } }`,
+  })
+  const { stderr } = await run([path(file), '--target', `http://127.0.0.1:${await portOf(server)}`])
+  expect(paths, stderr).toEqual(['/text', '/own'])
 })
 
 const STAGES = `export const options = { thresholds: { iterations: ['count>5'] } }

@@ -18,6 +18,10 @@ const LOAD_FLAGS = [
   ['maxInFlight', '--max-in-flight'],
 ] as const satisfies [keyof RunFlags, string][]
 
+export function hasLoadFlags(flags: RunFlags): boolean {
+  return LOAD_FLAGS.some(([flag]) => flags[flag] !== undefined)
+}
+
 /** Reports flags for the load, because it is not clear which scenario they mean. */
 export function refuseLoadFlags(flags: RunFlags, problems: Problem[]): void {
   for (const [flag, name] of LOAD_FLAGS)
@@ -25,7 +29,7 @@ export function refuseLoadFlags(flags: RunFlags, problems: Problem[]): void {
       problems.push({
         path: name,
         message: 'This flag cannot be used here, because each scenario of the task has its own load.',
-        hint: 'Set it in the scenarios of the task file.',
+        hint: 'Set it in the scenarios of the task file, or choose one with --scenario.',
       })
 }
 

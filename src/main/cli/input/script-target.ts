@@ -14,20 +14,32 @@ const SERVERS =
 const GRPC_SERVERS = /(?<=['"`])(?:[\w.-]+|\[[\da-f:]+\]):\d{2,5}(?=['"`])/gi
 const HINT = 'Use __ENV.TARGET for the server in the script.'
 
+interface MovedScript {
+  script: ScriptSpec
+  /** Changes the addresses in other settings of the script, such as the `env` of its scenarios. */
+  movedValues: <T>(values: T) => T
+  /** Says what was moved. */
+  moved: string
+}
+
 /**
- * Returns the script for the other server, and what was moved; null if the script uses `__ENV.TARGET` and so decides it
+ * Returns the script for the other server; null if the script uses `__ENV.TARGET` and so decides it
  * itself. Throws AppError `bad-input` if the script names no server, or several.
  */
-export function moveScript(script: ScriptSpec, to: URL): { script: ScriptSpec; moved: string } | null {
+export function moveScript(script: ScriptSpec, to: URL): MovedScript | null {
   const texts = Object.entries(script.modules).filter(([path]) => !path.includes('://'))
   if (texts.some(([, text]) => text.includes('__ENV') && /\bTARGET\b/.test(text))) return null
+  const { TARGET: _, ...env } = script.env ?? {}
   const urls = [
     ...texts.flatMap(([, text]) => text.match(SERVERS) ?? []),
-    ...Object.values(script.env ?? {}).filter((value) => /^(?:https?|wss?):\/\//i.test(value)),
+    ...Object.values(env).filter((value) => /^(?:https?|wss?):\/\//i.test(value)),
     ...texts.flatMap(([, text]) => grpcServers(text)).map((address) => `tcp://${address}`),
   ]
   const from = onlyPlace(urls.map(placeOf))
-  const { TARGET: _, ...env } = script.env ?? {}
+  const movedValues = <T>(values: T): T =>
+    JSON.parse(JSON.stringify(values), (_name, value: unknown) =>
+      typeof value === 'string' ? movedUrl(value, from, to) : value,
+    ) as T
   return {
     script: {
       ...script,
@@ -35,10 +47,9 @@ export function moveScript(script: ScriptSpec, to: URL): { script: ScriptSpec; m
         ...script.modules,
         ...Object.fromEntries(texts.map(([path, text]) => [path, movedSource(text, from, to)])),
       },
-      ...(Object.keys(env).length === 0
-        ? {}
-        : { env: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, movedUrl(value, from, to)])) }),
+      env: movedValues(env),
     },
+    movedValues,
     moved: movedText('the requests of the script', from, to, []),
   }
 }

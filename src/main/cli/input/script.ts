@@ -51,7 +51,8 @@ export async function readScriptTask(
   const combined = await combinedOptions(written, settings, notes)
   const replaced = withLoadOf(withLoadVariables(flags, combined, process.env), combined)
   const options = withFlaggedOptions(combined, replaced, flags.tag)
-  const read = { ...written, options, script: placed?.script ?? written.script }
+  const onServer = <T>(values: T): T => placed?.movedValues(values) ?? values
+  const read = { ...written, options: onServer(options), script: placed?.script ?? written.script }
   const scenarios = isRecord(task['scenarios']) ? task['scenarios'] : null
   const scenario = scenarios === null ? knownScenario(read.options, flags.scenario) : undefined
   const hasSeveral = scenario === undefined && Object.keys(Object(read.options['scenarios']) as object).length > 1
@@ -65,7 +66,7 @@ export async function readScriptTask(
   for (const { what, sentence } of found.skipped) notes.push({ path: what, message: translate('en', sentence) })
   const { script: _, transport, ...others } = hasThresholds ? task : mapParts(task, withoutThresholds)
   return {
-    raw: { ...raw, ...others, transport: { ...raw.transport, ...Object(transport) } as Fields },
+    raw: { ...raw, ...onServer(others), transport: { ...raw.transport, ...Object(transport) } as Fields },
     flags: replaced.flags,
     moved: placed?.moved ?? null,
   }

@@ -168,10 +168,11 @@ async function readRun(wanted: string, store: RunFinder & Pick<TaskStore, 'summa
 }
 
 function isFile(wanted: string): boolean {
-  return /[./\\]/.test(wanted) && existsSync(wanted)
+  return /\.json$/i.test(wanted) || (/[./\\]/.test(wanted) && existsSync(wanted))
 }
 
 function runInFile(path: string): RunSource {
+  if (!existsSync(path)) throw new AppError('not-found', `There is no file ${path}.`, { hint: 'Check the path.' })
   return { run: null, spec: null, summary: parseSummary(readFileSync(path, 'utf8'), path) }
 }
 

@@ -12,7 +12,7 @@ import { authOf } from './credentials.ts'
 import { K6_SETTINGS, longFlag } from './k6-flags.ts'
 import { applyRequestFlags, readRequestFiles } from './request.ts'
 import type { RunFlags } from './run-flags.ts'
-import { chosenScenario, refuseLoadFlags } from './scenarios.ts'
+import { chosenScenario, hasLoadFlags, refuseLoadFlags } from './scenarios.ts'
 import { fillHosts, moveTask, namesTarget, parseTarget, serverText } from './target.ts'
 import {
   assignDefined,
@@ -46,8 +46,11 @@ export async function readTask(
   await readRequestFiles(raw, folderOf(target), problems)
   await applyRequestFlags(raw, flags, problems)
   raw.auth = await authOf(raw.auth, flags, problems)
-  if (raw['scenarios'] === undefined) applyLoadFlags(raw, flags, problems)
-  else refuseLoadFlags(flags, problems)
+  const { scenarios } = raw
+  const chosen = isRecord(scenarios) && flags.scenario !== undefined ? scenarios[flags.scenario] : undefined
+  if (scenarios === undefined) applyLoadFlags(raw, flags, problems)
+  else if (isRecord(chosen) && hasLoadFlags(flags)) applyLoadFlags(chosen, flags, problems)
+  else if (flags.scenario === undefined) refuseLoadFlags(flags, problems)
   await applyConnectionFlags(raw, flags, problems)
   applyResultFlags(raw, flags, problems)
   applyVariables(raw, flags, server, problems)
@@ -286,6 +289,7 @@ const FLAG_OF_PATH: [prefix: string, flag: keyof RunFlags, name: string][] = [
 
 /** Names the flag in place of the path in the task, if the flag set the value: `load.rate` becomes `--rate`. */
 function asFlag(problem: Problem, flags: RunFlags): Problem {
-  const row = FLAG_OF_PATH.find(([prefix, flag]) => problem.path.startsWith(prefix) && flags[flag] !== undefined)
+  const path = problem.path.replace(`scenarios.${flags.scenario ?? ''}.load.`, 'load.')
+  const row = FLAG_OF_PATH.find(([prefix, flag]) => path.startsWith(prefix) && flags[flag] !== undefined)
   return row === undefined ? problem : { ...problem, path: row[2] }
 }
