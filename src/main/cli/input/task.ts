@@ -4,15 +4,15 @@ import { english } from '../../../shared/messages/message.ts'
 import { wordsOf } from '../../../shared/task/generated-values.ts'
 import { EXPRESSIONS } from '../../../shared/task/masking.ts'
 import { maskProblems } from '../../../shared/task/mask-spec.ts'
-import { shortStage, withoutShortForm } from '../../../shared/task/load-schema.ts'
 import { parseTaskSpec } from '../../../shared/task/task-schema.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { applyConnectionFlags, proxyOfEnvironment, unusedProxy } from './connection.ts'
 import { authOf } from './credentials.ts'
 import { K6_SETTINGS, longFlag } from './k6-flags.ts'
+import { applyLoadFlags } from './load.ts'
 import { applyRequestFlags, readRequestFiles } from './request.ts'
 import type { RunFlags } from './run-flags.ts'
-import { chosenScenario, hasLoadFlags, refuseLoadFlags } from './scenarios.ts'
+import { chosenScenario } from './scenarios.ts'
 import { fillHosts, moveTask, namesTarget, parseTarget, serverText } from './target.ts'
 import {
   assignDefined,
@@ -20,7 +20,6 @@ import {
   isRecord,
   parsePairs,
   readTarget,
-  type Fields,
   type RawTask,
   type ScriptEntries,
   type Target,
@@ -46,11 +45,7 @@ export async function readTask(
   await readRequestFiles(raw, folderOf(target), problems)
   await applyRequestFlags(raw, flags, problems)
   raw.auth = await authOf(raw.auth, flags, problems)
-  const { scenarios } = raw
-  const chosen = isRecord(scenarios) && flags.scenario !== undefined ? scenarios[flags.scenario] : undefined
-  if (scenarios === undefined) applyLoadFlags(raw, flags, problems)
-  else if (isRecord(chosen) && hasLoadFlags(flags)) applyLoadFlags(chosen, flags, problems)
-  else if (flags.scenario === undefined) refuseLoadFlags(flags, problems)
+  applyLoadFlags(raw, flags, problems, notes)
   await applyConnectionFlags(raw, flags, problems)
   applyResultFlags(raw, flags, problems)
   applyVariables(raw, flags, server, problems)
@@ -116,54 +111,6 @@ export async function taskOf(target: string | undefined, flags: RunFlags, entrie
   if (moved !== null) process.stderr.write(`${moved}\n`)
   for (const warning of warnings) process.stderr.write(`warning: ${warning.path}: ${english(explanationOf(warning))}\n`)
   return spec
-}
-
-/** `--rate` and `--stage` replace the whole load of the task file. `--connections` replaces stages of virtual users. */
-function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
-  const load = isRecord(raw.load) ? { ...raw.load } : {}
-  const replacesUsers = flags.connections !== undefined && hasUserStages(load['stages'])
-  const replacesLoad = flags.rate !== undefined || flags.stage !== undefined || replacesUsers
-  if (replacesLoad) for (const key of ['rate', 'stages', 'duration', 'requests']) delete load[key]
-  if (flags.stage !== undefined) delete load['ramp']
-  if (flags.duration !== undefined) delete load['requests']
-  if (flags.requests !== undefined) delete load['duration']
-  const stages = flags.stage?.flatMap((stage) => parseStage(stage, problems))
-  if (hasUserStages(stages)) for (const key of ['connections', 'arrivals', 'maxInFlight']) delete load[key]
-  assignDefined(load, {
-    rate: flags.rate,
-    connections: flags.connections,
-    duration: flags.duration,
-    requests: flags.requests,
-    ramp: flags.ramp,
-    warmup: flags.warmup,
-    arrivals: flags.arrivals,
-    maxInFlight: flags.maxInFlight,
-  })
-  if (stages !== undefined && stages.length > 0) load['stages'] = stages
-  applyDefaults(load)
-  raw.load = load
-}
-
-function hasUserStages(stages: unknown): boolean {
-  return Array.isArray(stages) && stages.map(withoutShortForm).some((stage) => isRecord(stage) && 'users' in stage)
-}
-
-/** Without a rate: a closed loop of 10 virtual users. Without a duration or a count: 10 s. */
-function applyDefaults(load: Fields): void {
-  if (load['rate'] === undefined && load['stages'] === undefined) load['connections'] ??= 10
-  if (load['stages'] === undefined && load['requests'] === undefined) load['duration'] ??= '10s'
-}
-
-/** Returns an empty list for an invalid stage, so that its parts are not reported as further problems. */
-function parseStage(stage: string, problems: Problem[]): ReturnType<typeof shortStage>[] {
-  const at = stage.lastIndexOf(':')
-  if (at > 0) return [shortStage(stage.slice(0, at), stage.slice(at + 1))]
-  problems.push({
-    path: '--stage',
-    message: `"${stage}" is not a valid stage.`,
-    hint: 'Write duration:rate, e.g. 30s:500 to reach 500/s within 30 s, or 30s:50users.',
-  })
-  return []
 }
 
 function applyResultFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): void {

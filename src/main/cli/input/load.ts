@@ -1,0 +1,113 @@
+import type { Problem } from '../../../shared/errors.ts'
+import { shortStage, withoutShortForm } from '../../../shared/task/load-schema.ts'
+import type { RunFlags } from './run-flags.ts'
+import { assignDefined, isRecord, type Fields, type RawTask } from './task-source.ts'
+
+const LOAD_FLAGS = [
+  ['rate', '--rate'],
+  ['connections', '--connections'],
+  ['duration', '--duration'],
+  ['requests', '--requests'],
+  ['stage', '--stage'],
+  ['ramp', '--ramp'],
+  ['warmup', '--warmup'],
+  ['arrivals', '--arrivals'],
+  ['maxInFlight', '--max-in-flight'],
+] as const satisfies [keyof RunFlags, string][]
+
+/** Changes the load of a task, or of the scenario that `--scenario` has chosen. */
+export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[], notes: Problem[]): void {
+  const { scenarios } = raw
+  const given = LOAD_FLAGS.filter(([flag]) => flags[flag] !== undefined).map(([, name]) => name)
+  let changed: unknown = raw
+  if (scenarios !== undefined) {
+    if (given.length === 0) return
+    if (flags.scenario === undefined) return void problems.push(...given.map(unclearScenario))
+    // A task that was parsed before repeats the load of its first scenario.
+    delete raw.load
+    changed = new Map(Object.entries(Object(scenarios) as Fields)).get(flags.scenario)
+  }
+  if (!isRecord(changed)) return
+  changeLoad(changed, flags, problems)
+  const { rate, stages } = changed['load'] as Fields
+  const isRate = rate !== undefined || (stages !== undefined && !hasUserStages(stages))
+  if (isRate && (flags.rate ?? flags.stage) !== undefined) renewUsers(changed, notes)
+}
+
+function unclearScenario(flag: string): Problem {
+  return {
+    path: flag,
+    message: 'This flag cannot be used here, because each scenario of the task has its own load.',
+    hint: 'Set it in the scenarios of the task file, or choose one with --scenario.',
+  }
+}
+
+/** `--rate` and `--stage` replace the whole load of the task file. `--connections` replaces stages of virtual users. */
+function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
+  const load = isRecord(raw.load) ? { ...raw.load } : {}
+  const replacesUsers = flags.connections !== undefined && hasUserStages(load['stages'])
+  const replacesLoad = flags.rate !== undefined || flags.stage !== undefined || replacesUsers
+  if (replacesLoad) for (const key of ['rate', 'stages', 'duration', 'requests']) delete load[key]
+  if (flags.stage !== undefined) delete load['ramp']
+  if (flags.duration !== undefined) delete load['requests']
+  if (flags.requests !== undefined) delete load['duration']
+  const stages = flags.stage?.flatMap((stage) => parseStage(stage, problems))
+  if (hasUserStages(stages)) for (const key of ['connections', 'arrivals', 'maxInFlight']) delete load[key]
+  assignDefined(load, {
+    rate: flags.rate,
+    connections: flags.connections,
+    duration: flags.duration,
+    requests: flags.requests,
+    ramp: flags.ramp,
+    warmup: flags.warmup,
+    arrivals: flags.arrivals,
+    maxInFlight: flags.maxInFlight,
+  })
+  if (stages !== undefined && stages.length > 0) load['stages'] = stages
+  applyDefaults(load)
+  raw.load = load
+}
+
+function hasUserStages(stages: unknown): boolean {
+  return Array.isArray(stages) && stages.map(withoutShortForm).some((stage) => isRecord(stage) && 'users' in stage)
+}
+
+/** Without a rate: a closed loop of 10 virtual users. Without a duration or a count: 10 s. */
+function applyDefaults(load: Fields): void {
+  if (load['rate'] === undefined && load['stages'] === undefined) load['connections'] ??= 10
+  if (load['stages'] === undefined && load['requests'] === undefined) load['duration'] ??= '10s'
+}
+
+/** Returns an empty list for an invalid stage, so that its parts are not reported as further problems. */
+function parseStage(stage: string, problems: Problem[]): ReturnType<typeof shortStage>[] {
+  const at = stage.lastIndexOf(':')
+  if (at > 0) return [shortStage(stage.slice(0, at), stage.slice(at + 1))]
+  problems.push({
+    path: '--stage',
+    message: `"${stage}" is not a valid stage.`,
+    hint: 'Write duration:rate, e.g. 30s:500 to reach 500/s within 30 s, or 30s:50users.',
+  })
+  return []
+}
+
+/** A rate has no virtual users that last, so what they kept or did once now belongs to each iteration. */
+function renewUsers(task: RawTask, notes: Problem[]): void {
+  const { steps, flow, stepOrder, cookies } = task
+  if (!Array.isArray(steps) || !steps.every(isRecord)) return
+  const isCached = ({ embedded }: Fields): boolean => isRecord(embedded) && embedded['cache'] === 'user'
+  // A random order has no first place, so the parser refuses these steps.
+  const first = stepOrder === 'weighted' ? [] : steps.filter(({ once }) => once === 'user')
+  if (cookies !== 'user' && first.length === 0 && !steps.some(isCached)) return
+  if (cookies === 'user') delete task['cookies']
+  const setup = steps.filter(({ once }) => once === 'setup')
+  const others = steps.filter((step) => !setup.includes(step) && !first.includes(step))
+  task['steps'] = [...setup, ...first.map(({ once: _, ...step }) => step), ...others].map((step) =>
+    isCached(step) ? { ...step, embedded: { ...(step['embedded'] as Fields), cache: 'iteration' } } : step,
+  )
+  if (Array.isArray(flow))
+    task['flow'] = [...first.map(({ name }) => name).filter((name) => !flow.includes(name)), ...(flow as unknown[])]
+  notes.push({
+    path: 'load',
+    message: `With a rate, each iteration is a new user, without cookies or cached files${first.length === 0 ? '' : '. It also executes the steps with "once: user"'}.`,
+  })
+}

@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest'
+import { readTask } from '../../../../src/main/cli/input/task.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+
+const request = { url: 'http://127.0.0.1/' }
+const load = { connections: 5, duration: '1m' }
+const steps = [
+  { name: 'page', request, embedded: { cache: 'user' } },
+  { name: 'login', once: 'user', request },
+  { name: 'fill', once: 'setup', request },
+]
+
+function read(task: object, flags: object) {
+  return readTask({ ...task }, { keepalive: true, color: false, ...flags }, { process: new URL('file:///none') })
+}
+
+test.each([[{ rate: '9' }], [{ stage: ['5s:9'] }]])(
+  'with the flags %j, each iteration is a new user',
+  async (flags) => {
+    const { spec, warnings } = await read({ load, cookies: 'user', steps, flow: ['page', 'page'] }, flags)
+    expect(spec.steps?.map(({ name, once, embedded }) => [name, once, embedded])).toEqual([
+      ['fill', 'setup', undefined],
+      ['login', undefined, undefined],
+      ['page', undefined, { cache: 'iteration' }],
+    ])
+    expect([spec.cookies, spec.flow]).toEqual([undefined, ['login', 'page', 'page']])
+    expect(warnings).toMatchObject([{ path: 'load', message: expect.stringContaining('each iteration is a new user') }])
+  },
+)
+
+test('users keep their state if flags set their number, and a task file with a rate is still refused', async () => {
+  const { spec, warnings } = await read({ load, cookies: 'user', steps }, { stage: ['5s:9users'] })
+  expect([spec.cookies, spec.steps?.[1]?.once, warnings]).toEqual(['user', 'user', []])
+  await expect(read({ load: { rate: 9 }, steps }, {})).rejects.toThrow('The task has problems')
+})
+
+test('flags change the first scenario of a task that was parsed before', async () => {
+  const task = requireTaskSpec({ scenarios: { a: { load, request }, b: { load, request } } })
+  const { spec } = await read(task, { scenario: 'a', connections: '1', requests: '2' })
+  expect(spec.load).toEqual({ connections: 1, requests: 2 })
+})
