@@ -18,8 +18,13 @@ const WITH_LOAD: ReadonlySet<ImportFormat> = new Set(['k6', 'jmeter', 'artillery
 /**
  * Throws only AppError `bad-input`. @param readFile reads files that the text refers to; undefined where they are not
  * accessible.
+ * @param config text of the file that holds the configuration of an Artillery script.
  */
-export async function importText({ format, text, ...given }: ImportInput, readFile?: ReadFile): Promise<Imported> {
+export async function importText(
+  { format, text, ...given }: ImportInput,
+  readFile?: ReadFile,
+  config?: string,
+): Promise<Imported> {
   const content = withoutFence(withLines(text.replace(/^\ufeff/, '')))
   if (content.trim() === '') throw refusal(msg('data.empty'), msg('file.chooseAnother'))
   const { FORMATS, formatOfDocument, formatOfText, isTaskFile } = await import('./formats.ts')
@@ -28,7 +33,8 @@ export async function importText({ format, text, ...given }: ImportInput, readFi
   const asked = early === null ? null : FORMATS[early]
   if (early !== null && asked?.read === 'text')
     return importedOf(early, await asked.parse(content, withBaseUrl(options)))
-  const document = await readDocument(content, asked?.read === 'document' ? asked.name : msg('import.anyFormat'))
+  const written = await readDocument(content, asked?.read === 'document' ? asked.name : msg('import.anyFormat'))
+  const document = config === undefined ? written : await withConfig(written, config)
   // Task files are accepted as well, so that one command can open any file that is dropped on a window.
   if (early === null && isTaskFile(document))
     return {
@@ -42,6 +48,12 @@ export async function importText({ format, text, ...given }: ImportInput, readFi
   if (reader.read === 'text') throw refusal(msg('import.notDocument'), msg('import.giveText'))
   // Only in an OpenAPI document can a server be chosen by a part of its name.
   return importedOf(known, await reader.parse(document, known === 'openapi' ? options : withBaseUrl(options)))
+}
+
+/** As in Artillery, the settings of the configuration replace those of the script. */
+async function withConfig(script: unknown, config: string): Promise<unknown> {
+  const { merged } = await import('./artillery/script.ts')
+  return merged(script, await readDocument(config, msg('import.artillery')))
 }
 
 /** Old Mac programs end lines with a lone carriage return. */

@@ -25,6 +25,8 @@ const PLANS: readonly ((fields: Fields) => boolean)[] = [
   (fields) => !Object.hasOwn(fields, 'load') && K6_OPTIONS.some((name) => Object.hasOwn(fields, name)),
 ]
 const K6_OPTIONS = ['vus', 'stages', 'iterations', 'rps', 'setupTimeout', 'noConnectionReuse']
+/** Artillery, with its `config` in another file. The scenarios of a task are not a list. */
+const LISTED_SCENARIOS = /^scenarios:[ \t\r]*(?:#[^\n]*)?\n(?:[ \t\r]*(?:#[^\n]*)?\n)*[ \t]*- /m
 /** vegeta: a request in one line. */
 const TARGET =
   /^(?:[ \t\r]*(?:#[^\n]*)?\n)*[ \t]*(?:(?:GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS)\s+https?:\/\/|\{"method":)/
@@ -32,6 +34,7 @@ const TARGET =
 /** Recognizes a file by its start, or by the fields at its top. */
 export function isForeignPlan(text: string): boolean {
   if (isJMeterPlan(text) || copiedCommand(text) !== null || TARGET.test(text) || isForeignCode(text)) return true
+  if (LISTED_SCENARIOS.test(text) && /\bflow\b/.test(text) && !/^schema:/m.test(text)) return true
   const fields = /^\s*\{/.test(text) ? fieldsOfJson(text) : fieldsOfYaml(text)
   return !Object.hasOwn(fields, 'schema') && PLANS.some((fits) => fits(fields))
 }

@@ -135,6 +135,27 @@ scenarios: { a: { load: { connections: 1, requests: 1 }, script: { env: { OWN: '
   expect(paths, stderr).toEqual(['/text', '/own'])
 })
 
+test('--config also gives an Artillery script its settings, and is refused for other files', async () => {
+  const common = written({
+    'common.yml': `config:
+  target: http://127.0.0.1:1
+  phases: [{ duration: 7, arrivalRate: 3 }]
+  payload: { path: users.csv, fields: [user] }`,
+    'users.csv': 'ann\nbob\n',
+  })('common.yml')
+  const path = written({
+    'buy.yml': 'scenarios:\n  - flow: [{ get: { url: "/{{ user }}" } }]',
+    'a.txt': 'curl http://127.0.0.1/',
+  })
+  const { stdout, stderr } = await run(['--config', common, path('buy.yml'), '--explain'])
+  expect(parse(stdout.slice(stdout.indexOf('schema:'))), stderr).toMatchObject({
+    load: { rate: 3, duration: '7s' },
+    data: { users: { rows: 2 } },
+  })
+  for (const other of [path('a.txt'), 'http://127.0.0.1/'])
+    expect((await run(['--config', common, other, '--explain'])).stderr).toMatch(/^--config applies .*k6 and Artillery/)
+})
+
 const STAGES = `export const options = { thresholds: { iterations: ['count>5'] } }
   export const setup = () => console.log('in setup')
   export default () => console.log('in iteration', __ENV.OF_SYSTEM)

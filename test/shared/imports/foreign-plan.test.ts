@@ -10,6 +10,7 @@ describe('a plan of another tool is recognized', () => {
     ['Taurus', '---\n# a comment\nexecution:\n- concurrency: 10\n  scenario: shop\n'],
     ['Taurus as JSON', '{"scenarios":{},"execution":{"scenario":"shop"}}'],
     ['Artillery', 'config:\n  target: http://shop.test\nscenarios:\n  - flow: []\n'],
+    ['Artillery without its config', 'scenarios:\r\n  # one\r\n  - name: a\r\n    flow: []\r\n'],
     ['Postman', '{"info":{"name":"Shop"},"item":[]}'],
     ['a Postman environment', '{"name":"e","values":[],"_postman_variable_scope":"environment"}'],
     ['HAR', '{"log":{"entries":[]}}'],

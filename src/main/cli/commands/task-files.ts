@@ -75,7 +75,11 @@ export async function importFile(words: readonly [string, string?], flags: Impor
     throw new AppError('bad-input', 'The file to import is missing.', { hint: `Write stampede import ${source} FILE.` })
   const known = knownFormat(format)
   const imported = await importedFrom(await readSource(source), source, { ...flags, format: known })
-  const spec = withDataPaths(imported.spec, source, flags.output === undefined ? '.' : dirname(flags.output))
+  const spec = withDataPaths(
+    imported.spec,
+    flags.config ?? source,
+    flags.output === undefined ? '.' : dirname(flags.output),
+  )
   const text = await taskText(spec)
   if (flags.output === undefined) process.stdout.write(text)
   else await writeTaskFile(flags.output, text, 'Choose another name, e.g. -o other.yaml')

@@ -23,6 +23,8 @@ export interface ImportFlags {
   select?: string[]
   /** `NAME=value`, the path of an exported environment, or the name of an environment in the file. */
   env?: string[]
+  /** Path of the file with the `config` of an Artillery script. */
+  config?: string | undefined
   /** `--no-think-time` sets it to false. */
   thinkTime?: boolean
 }
@@ -49,7 +51,7 @@ async function blobOf(path: string): Promise<Blob> {
 export async function importedFrom(
   text: string,
   source: string,
-  { format = 'auto', server, select, env = [], thinkTime }: ImportFlags & { format?: ImportInput['format'] },
+  { format = 'auto', server, select, env = [], thinkTime, config }: ImportFlags & { format?: ImportInput['format'] },
 ): Promise<Imported> {
   const pairs = env.filter((one) => PAIR.test(one) && !existsSync(one)).map((one) => PAIR.exec(one)!)
   const values = new Map(pairs.map(([, name, value]) => [name!, value!]))
@@ -70,7 +72,10 @@ export async function importedFrom(
       ...(select === undefined ? {} : { select }),
     },
     readerBeside(source),
+    config === undefined ? undefined : await readSource(config),
   )
+  if (config !== undefined && imported.format !== 'artillery')
+    throw new AppError('bad-input', '--config applies only to scripts of k6 and Artillery.', { hint: 'Remove it.' })
   // Other formats have no environments, so the name can only be that of a missing file.
   if (name !== undefined && !WITH_ENVIRONMENTS.has(imported.format)) await readSource(name)
   const given = Object.keys(imported.spec.env ?? {}).filter((name) => values.has(name))
@@ -105,7 +110,7 @@ export async function readPlan(
   const usesTarget = flags.target !== undefined && flags.server === undefined && lacksServer(found)
   const imported = usesTarget ? await importedFrom(text, source, { ...flags, server: flags.target! }) : found
   requireServer(imported)
-  const spec = withDataPaths(imported.spec, source, source === '-' ? '.' : dirname(source))
+  const spec = withDataPaths(imported.spec, flags.config ?? source, source === '-' ? '.' : dirname(source))
   const env = Object.entries(spec.env ?? {})
   const missing = env.flatMap(([name, value]) => (value === '' && process.env[name] === undefined ? [name] : []))
   if (missing.length > 0)

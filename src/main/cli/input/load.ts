@@ -1,3 +1,4 @@
+import { parseDuration } from '../../../shared/duration.ts'
 import type { Problem } from '../../../shared/errors.ts'
 import { shortStage, withoutShortForm } from '../../../shared/task/load-schema.ts'
 import type { RunFlags } from './run-flags.ts'
@@ -42,13 +43,13 @@ function unclearScenario(flag: string): Problem {
   }
 }
 
-/** `--rate` and `--stage` replace the whole load of the task file. `--connections` replaces stages of virtual users. */
+/** `--rate` and `--stage` replace the whole load of the task file. `--connections` replaces stages of virtual users. A ramp that is longer than `--duration` is left out. */
 function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
   const load = isRecord(raw.load) ? { ...raw.load } : {}
   const replacesUsers = flags.connections !== undefined && hasUserStages(load['stages'])
   const replacesLoad = flags.rate !== undefined || flags.stage !== undefined || replacesUsers
   if (replacesLoad) for (const key of ['rate', 'stages', 'duration', 'requests']) delete load[key]
-  if (flags.stage !== undefined) delete load['ramp']
+  if (flags.stage !== undefined || isLonger(load['ramp'], flags.duration)) delete load['ramp']
   if (flags.duration !== undefined) delete load['requests']
   if (flags.requests !== undefined) delete load['duration']
   const stages = flags.stage?.flatMap((stage) => parseStage(stage, problems))
@@ -66,6 +67,10 @@ function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
   if (stages !== undefined && stages.length > 0) load['stages'] = stages
   applyDefaults(load)
   raw.load = load
+}
+
+function isLonger(ramp: unknown, duration = ''): boolean {
+  return (parseDuration(String(ramp)) ?? 0) > (parseDuration(duration) ?? Infinity)
 }
 
 function hasUserStages(stages: unknown): boolean {

@@ -111,6 +111,10 @@ function withOwnFlags(task: RawTask, what: string, flags: RunFlags): RawTask {
     new AppError('bad-input', `${flag} applies to files of other tools, but ${what}.`, { hint })
   if (server !== undefined) throw refusal('--server', 'To send the requests to another server, use --target.')
   if (select !== undefined) throw refusal('--select', 'Remove it, and change the requests themselves.')
+  if (flags.k6?.['config'] !== undefined && typeof task['script'] !== 'string')
+    throw new AppError('bad-input', `--config applies to scripts of k6 and Artillery, but ${what}.`, {
+      hint: 'Remove it.',
+    })
   // Scripts get the values as `__ENV`.
   if (env === undefined || task['script'] !== undefined) return task
   return { ...task, env: { ...(isRecord(task['env']) ? task['env'] : {}), ...envOf(flags) } }
@@ -178,7 +182,10 @@ async function taskIn(bytes: Uint8Array, source: string, flags: RunFlags, notes:
     const task = { script: source === '-' ? 'stdin.js' : resolve(source), [SCRIPT_TEXT]: content }
     return withOwnFlags(task, `${name} is a k6 script`, flags)
   }
-  if (isForeignPlan(content)) return (await import('./imported.ts')).readPlan(content, source, flags, notes)
+  if (isForeignPlan(content)) {
+    const { readPlan } = await import('./imported.ts')
+    return readPlan(content, source, { ...flags, config: flags.k6?.['config']?.at(-1) }, notes)
+  }
   return withOwnFlags(await parseText(content, name), `${name} is a task`, flags)
 }
 

@@ -1,6 +1,7 @@
 import { basename } from 'node:path'
 import { AppError, explanationOf, type Problem } from '../../../shared/errors.ts'
 import { english } from '../../../shared/messages/message.ts'
+import { joinPath } from '../../../shared/plain-input.ts'
 import { wordsOf } from '../../../shared/task/generated-values.ts'
 import { EXPRESSIONS } from '../../../shared/task/masking.ts'
 import { maskProblems } from '../../../shared/task/mask-spec.ts'
@@ -70,13 +71,15 @@ export async function readTask(
   }
 }
 
-/** Refuses the flags of k6 unless the task names the file of a script, whose options they change. */
+/** Refuses the flags of k6 unless the task names the file of a script. Artillery has `--config` too. */
 function misplacedK6Flags({ script }: RawTask, { k6 = {} }: RunFlags): Problem[] {
-  return K6_SETTINGS.filter(({ name }) => typeof script !== 'string' && name in k6).map(({ flags = '' }) => ({
-    path: longFlag(flags),
-    message: 'This flag applies only to the file of a k6 script.',
-    hint: 'Remove it.',
-  }))
+  return K6_SETTINGS.filter(({ name }) => typeof script !== 'string' && name in k6 && name !== 'config').map(
+    ({ flags = '' }) => ({
+      path: longFlag(flags),
+      message: 'This flag applies only to the file of a k6 script.',
+      hint: 'Remove it.',
+    }),
+  )
 }
 
 /** Warns of flags that have no effect on this kind of task. */
@@ -236,7 +239,7 @@ const FLAG_OF_PATH: [prefix: string, flag: keyof RunFlags, name: string][] = [
 
 /** Names the flag in place of the path in the task, if the flag set the value: `load.rate` becomes `--rate`. */
 function asFlag(problem: Problem, flags: RunFlags): Problem {
-  const path = problem.path.replace(`scenarios.${flags.scenario ?? ''}.load.`, 'load.')
+  const path = problem.path.replace(`${joinPath('scenarios', flags.scenario ?? '')}.load.`, 'load.')
   const row = FLAG_OF_PATH.find(([prefix, flag]) => path.startsWith(prefix) && flags[flag] !== undefined)
   return row === undefined ? problem : { ...problem, path: row[2] }
 }

@@ -99,7 +99,7 @@ function readScenario(scenario: Foreign, config: Foreign, otherwise: string): Sc
 }
 
 /** As Artillery merges the settings of an environment: lists element by element. */
-function merged(value: unknown, over: unknown): unknown {
+export function merged(value: unknown, over: unknown): unknown {
   if (over === undefined) return value
   if (Array.isArray(value) && Array.isArray(over)) {
     const [long, most] = [value as unknown[], Math.max(value.length, over.length)]

@@ -39,3 +39,11 @@ test('flags change the first scenario of a task that was parsed before', async (
   const { spec } = await read(task, { scenario: 'a', connections: '1', requests: '2' })
   expect(spec.load).toEqual({ connections: 1, requests: 2 })
 })
+
+test.each([
+  ['5s', undefined],
+  ['5m', '30s'],
+])('with --duration %s, the ramp of the task is %s', async (duration, ramp) => {
+  const { spec } = await read({ load: { ...load, ramp: '30s' }, request }, { duration })
+  expect(spec.load.ramp).toBe(ramp)
+})
