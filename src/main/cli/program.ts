@@ -213,6 +213,7 @@ function addImport(program: Command, _entries: Entries, done: (code: number) => 
       'value of a variable in the file, a file with an exported environment, or the name of an environment in the file; repeatable',
       collect,
     )
+    .option('--csv <file>', 'Postman: data file (CSV or JSON) whose columns are variables', collect)
     .option('--config <file>', 'Artillery: file with the config of the script')
     .option('--select <request>', "import only these requests, e.g. 'GET /orders/*'; repeatable", collect)
     .option('--no-think-time', 'leave out the pauses of a recording')

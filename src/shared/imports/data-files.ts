@@ -20,6 +20,10 @@ export function isRowsName(name: string): boolean {
   return /\.(?:csv|tsv|jsonl|ndjson)$/i.test(name)
 }
 
+export function rowsFormatOf(name: string): 'csv' | 'jsonl' {
+  return /\.(?:json|jsonl|ndjson)$/i.test(name) ? 'jsonl' : 'csv'
+}
+
 /** The file that a path of the plan names, in whatever folder it was. */
 export function fileNamed<T extends { name: string }>(path: string, files: readonly T[]): T | undefined {
   const name = path.replace(/^.*[\\/]/s, '')

@@ -4,10 +4,12 @@ import { basename, dirname, relative, resolve } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
 import { AppError, type Problem } from '../../../shared/errors.ts'
+import type { FileBeside } from '../../../shared/imports/data-files.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { notesByReason } from '../../../shared/imports/notes-by-reason.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
+import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
 import type { ReadFile } from '../../imports/common/notes.ts'
+import { flaggedData, type DataFlags, type FlaggedData } from './data-flags.ts'
 import { MOST_OF_RECORDING, readNamed, reasonOf } from './named-files.ts'
 
 /**
@@ -15,7 +17,7 @@ import { MOST_OF_RECORDING, readNamed, reasonOf } from './named-files.ts'
  * folder and beside them.
  */
 
-export interface ImportFlags {
+export interface ImportFlags extends DataFlags {
   /** Used as `server` if the file does not name one. */
   target?: string
   /** Base URL instead of the one in the file. */
@@ -51,8 +53,9 @@ async function blobOf(path: string): Promise<Blob> {
 export async function importedFrom(
   text: string,
   source: string,
-  { format = 'auto', server, select, env = [], thinkTime, config }: ImportFlags & { format?: ImportInput['format'] },
+  flags: ImportFlags & { format?: ImportInput['format'] },
 ): Promise<Imported> {
+  const { format = 'auto', server, select, env = [], thinkTime, config } = flags
   const pairs = env.filter((one) => PAIR.test(one) && !existsSync(one)).map((one) => PAIR.exec(one)!)
   const values = new Map(pairs.map(([, name, value]) => [name!, value!]))
   const others = env.filter((one) => !PAIR.test(one) || existsSync(one))
@@ -61,7 +64,8 @@ export async function importedFrom(
   const files = await Promise.all(others.filter((one) => one !== name).map(readSource))
   const environments = [...(values.size === 0 ? [] : [environmentOf(values)]), ...files]
   const { importText } = await import('../../imports/import-text.ts')
-  const imported = await importText(
+  const data = Object.entries(flaggedData(flags)).slice(0, 1)
+  const found = await importText(
     {
       format,
       text,
@@ -70,10 +74,12 @@ export async function importedFrom(
       ...(name === undefined ? {} : { environment: name }),
       ...(server === undefined ? {} : { server }),
       ...(select === undefined ? {} : { select }),
+      ...(data.length === 0 ? {} : { dataFiles: await Promise.all(data.map(headerOf)) }),
     },
     readerBeside(source),
     config === undefined ? undefined : await readSource(config),
   )
+  const imported = found.format === 'postman' ? withFlaggedData(found, data) : found
   if (config !== undefined && imported.format !== 'artillery')
     throw new AppError('bad-input', '--config applies only to scripts of k6 and Artillery.', { hint: 'Remove it.' })
   // Other formats have no environments, so the name can only be that of a missing file.
@@ -83,6 +89,25 @@ export async function importedFrom(
   const known = Object.fromEntries(given.map((name) => [name, values.get(name)!]))
   const skipped = imported.skipped.filter(({ sentence }) => !known[String(sentence.params['name'])])
   return { ...imported, skipped, spec: { ...imported.spec, env: { ...imported.spec.env, ...known } } }
+}
+
+/** A Postman collection needs only the names of the columns, so it gets a file with one empty row. */
+async function headerOf([name, entry]: [string, FlaggedData]): Promise<FileBeside> {
+  const problems: Problem[] = []
+  const { readData } = await import('../../data/read-data.ts')
+  const { columns = [] } = (await readData({ [name]: entry }, process.cwd(), problems))[name] as Partial<DataSpec>
+  if (problems.length > 0) throw new AppError('bad-input', 'Nothing was sent.', { problems })
+  return { name: `${name}.jsonl`, text: JSON.stringify(Object.fromEntries(columns.map((column) => [column, '']))) }
+}
+
+/** Replaces that file by the real one. */
+function withFlaggedData(imported: Imported, [flagged]: [string, FlaggedData][]): Imported {
+  if (flagged === undefined) return imported
+  const data = Object.entries(imported.spec.data ?? {}).map(([name, { jsonl: _, ...entry }]) => [
+    name,
+    { ...entry, ...flagged[1] },
+  ])
+  return { ...imported, spec: { ...imported.spec, data: Object.fromEntries(data) as Record<string, DataSpec> } }
 }
 
 /** Formats whose files contain environments. */
@@ -117,7 +142,7 @@ export async function readPlan(
     throw new AppError('bad-input', `Nothing was sent. These variables have no value: ${missing.join(', ')}.`, {
       hint:
         imported.format === 'postman' || imported.format === 'insomnia'
-          ? `Add the exported environment (--env FILE), or single values: --env ${missing[0]}=VALUE`
+          ? `Add the exported environment (--env FILE), ${imported.format === 'postman' ? 'a data file (--csv FILE), ' : ''}or single values: --env ${missing[0]}=VALUE`
           : `Add the values: --env ${missing[0]}=VALUE`,
     })
   for (const { what, sentence } of notesByReason(imported.skipped, 'en')) notes.push({ path: what, message: sentence })
@@ -156,8 +181,13 @@ export function readerBeside(source: string): ReadFile {
 export function withDataPaths(spec: TaskSpec, source: string, folder: string): TaskSpec {
   if (spec.data === undefined) return spec
   const data = Object.entries(spec.data).map(([name, entry]) => {
-    const found = entry.csv === undefined || entry.content !== undefined ? null : foundBeside(entry.csv, source)
-    return [name, found === null ? entry : { ...entry, csv: relative(folder, found).replaceAll('\\', '/') }] as const
+    const format = entry.jsonl === undefined ? 'csv' : 'jsonl'
+    const path = entry[format]
+    const found = path === undefined || entry.content !== undefined ? null : foundBeside(path, source)
+    return [
+      name,
+      found === null ? entry : { ...entry, [format]: relative(folder, found).replaceAll('\\', '/') },
+    ] as const
   })
   return { ...spec, data: Object.fromEntries(data) }
 }

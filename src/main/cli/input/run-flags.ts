@@ -1,13 +1,14 @@
 import { Option, type Command } from 'commander'
 import { AppError } from '../../../shared/errors.ts'
 import { addNodeFlags, collect, type NodeFlags } from './cluster-flags.ts'
+import type { DataFlags } from './data-flags.ts'
 import { addK6Flags, type K6Flags } from './k6-flags.ts'
 
 /**
  * Flags of `run` and `demo` as commander returns them. They stay text, so that parseTaskSpec validates them like a task
  * file.
  */
-export interface RunFlags extends NodeFlags {
+export interface RunFlags extends NodeFlags, DataFlags {
   rate?: string
   connections?: string
   duration?: string
@@ -62,11 +63,6 @@ export interface RunFlags extends NodeFlags {
   credentialsIn?: string
   /** `name=value`. */
   var?: string[]
-  /** `users.csv` or `name=users.csv`. */
-  csv?: string[]
-  csvMode?: string
-  /** `user,password`. */
-  csvColumns?: string
   check?: string[]
   threshold?: string[]
   abortOnFail?: boolean

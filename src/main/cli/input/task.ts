@@ -1,4 +1,3 @@
-import { basename } from 'node:path'
 import { AppError, explanationOf, type Problem } from '../../../shared/errors.ts'
 import { english } from '../../../shared/messages/message.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
@@ -9,6 +8,7 @@ import { parseTaskSpec } from '../../../shared/task/task-schema.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { applyConnectionFlags, proxyOfEnvironment, unusedProxy } from './connection.ts'
 import { authOf } from './credentials.ts'
+import { flaggedData } from './data-flags.ts'
 import { K6_SETTINGS, longFlag } from './k6-flags.ts'
 import { applyLoadFlags } from './load.ts'
 import { applyRequestFlags, readRequestFiles } from './request.ts'
@@ -168,23 +168,14 @@ async function readDataFiles(
   if (Object.keys(written).length === 0 && flags.csv === undefined) return
   const { readData } = await import('../../data/read-data.ts')
   const folder = folderOf(target)
-  const flagged = Object.fromEntries(
-    (flags.csv ?? []).map((given) => {
-      const [, name, path = given] = /^([A-Za-z_][\w-]*)=(.*)$/.exec(given) ?? []
-      return [
-        name ?? basename(path).replace(/\.[^.]*$/, ''),
-        {
-          csv: path,
-          mode: flags.csvMode ?? 'sequential',
-          ...(flags.csvColumns === undefined
-            ? {}
-            : { columns: flags.csvColumns.split(',').map((column) => column.trim()) }),
-        },
-      ]
-    }),
-  )
+  const flagged = flaggedData(flags)
+  const others = Object.fromEntries(Object.entries(written).filter(([name]) => !Object.hasOwn(flagged, name)))
+  for (const [name, entry] of Object.entries(flagged)) {
+    // A flag replaces the file, but its secret columns stay secret.
+    assignDefined(entry, { secret: isRecord(written[name]) ? written[name]['secret'] : undefined })
+  }
   raw['data'] = {
-    ...(await readData(written, folder, problems, notes)),
+    ...(await readData(others, folder, problems, notes)),
     ...(await readData(flagged, process.cwd(), problems, notes)),
   }
 }

@@ -6,6 +6,7 @@ import type { AuthSpec, RequestSpec, StepSpec, TaskSpec } from '../../../shared/
 import { urlPattern } from '../../../shared/task/url-pattern.ts'
 import { FoundAuth } from './auth.ts'
 import { moveUrl } from './foreign.ts'
+import type { DataSets } from './data-sets.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from './notes.ts'
 import { labelIn, Selection } from './selection.ts'
 
@@ -29,6 +30,7 @@ export interface FoundRequest extends Pick<StepSpec, 'extract' | 'checks' | 'onF
 /** Settings of the task as a whole. */
 export type Around = Partial<Pick<TaskSpec, 'name' | 'vars' | 'env' | 'draw' | 'stepOrder' | 'cookies' | 'auth'>> & {
   transport?: Partial<TaskSpec['transport']>
+  data?: DataSets
 }
 
 /** Leaves out requests that a task cannot hold, and reports them. Throws AppError `bad-input` if none is left. */

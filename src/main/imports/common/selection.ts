@@ -9,6 +9,8 @@ interface Selectable {
   /** The path as in the document, e.g. `/orders/{id}`. */
   path: string
   name: string
+  /** Names of the folders that contain it. Each selects all of its requests. */
+  folders?: readonly string[]
 }
 
 export class Selection {
@@ -49,7 +51,7 @@ export class Selection {
     if (this.isEmpty) return true
     const fitting = this.#patterns.filter(
       (pattern) =>
-        pattern.written.trim() === request.name ||
+        [request.name, ...(request.folders ?? [])].includes(pattern.written.trim()) ||
         ((pattern.method ?? request.method) === request.method &&
           [request.url, request.path, request.name].some((text) => matches(pattern.glob, text))),
     )

@@ -3,11 +3,13 @@ import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { assemble, isSound, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
 import { FoundAuth } from '../common/auth.ts'
+import type { DataSets } from '../common/data-sets.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions, type PlainReason } from '../common/notes.ts'
 import { Selection } from '../common/selection.ts'
 import { readEnvironments } from './environments.ts'
+import { declareData } from './iteration-data.ts'
 import { enabled, postmanBody, postmanUrl } from './request.ts'
 import { CollectionScripts, eventsOf, type ScriptEvent } from './scripts.ts'
 import { withUsedValues } from './used-values.ts'
@@ -30,6 +32,7 @@ interface Leaf {
   item: Foreign
   /** Includes the names of its folders. */
   name: string
+  folders: readonly string[]
   auth: AuthSpec | null
   /** Postman's settings for sending (`protocolProfileBehavior`), combined with those of its folders. */
   behavior: Foreign
@@ -65,6 +68,7 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
   const { environments, globals } = readEnvironments(options.environments)
   for (const { values } of environments) variables.declare('environment', values)
   for (const { values } of globals) variables.declare('globals', values)
+  const data = declareData(options.dataFiles?.[0], variables)
   const leaves = leavesOf(collection, variables, notes)
   const selection = new Selection(options.select)
   // Scripts can only change variables once it is known which requests are sent.
@@ -81,7 +85,7 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
   const steps = stepsOf(
     limited.map(({ leaf }) => leaf),
     variables,
-    options,
+    { ...options, ...data },
     notes,
   )
   const auths = new FoundAuth(
@@ -101,7 +105,15 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
   const { requests, draw } = withUsedValues(found, variables.draw)
   const spec = assemble(
     requests,
-    { ...nameFrom(text(record(collection['info'])['name'])), vars, env, draw, transport: { follow }, ...auths.ofTask },
+    {
+      ...nameFrom(text(record(collection['info'])['name'])),
+      vars,
+      env,
+      draw,
+      ...data,
+      transport: { follow },
+      ...auths.ofTask,
+    },
     notes,
   )
   noteValues(vars, env, notes)
@@ -119,7 +131,7 @@ interface Step extends FoundRequest {
 function stepsOf(
   leaves: readonly Leaf[],
   variables: PostmanVariables,
-  options: ImportOptions,
+  { data, ...options }: ImportOptions & { data?: DataSets },
   notes: ImportNotes,
 ): Step[] {
   const scripts = new CollectionScripts(
@@ -134,7 +146,7 @@ function stepsOf(
     const request = authorized(withHeaders(requestOf(leaf, method, url, variables, options, notes), headers))
     const { vars, env, draw } = variables
     // The values of a response that is never sent do not exist.
-    if (!isSound({ name: leaf.name, request }, { vars, env, draw }, notes)) return []
+    if (!isSound({ name: leaf.name, request }, { vars, env, draw, ...(data && { data }) }, notes)) return []
     const { checks, extract } = scripts.run(leaf.events, 'test')
     return [
       {
@@ -180,7 +192,7 @@ function leavesOf(collection: Foreign, variables: PostmanVariables, notes: Impor
       behavior: { ...outer.behavior, ...record(node['protocolProfileBehavior']) },
       events: [...outer.events, ...eventsOf(node, at)],
     }
-    if (!Array.isArray(node['item'])) return void leaves.push({ item: node, name, ...around })
+    if (!Array.isArray(node['item'])) return void leaves.push({ item: node, name, folders, ...around })
     variables.declare('collection', node['variable'])
     for (const child of list(node['item']))
       visit(record(child), node === collection ? [] : [...folders, text(node['name']) ?? 'folder'], around)
@@ -198,7 +210,12 @@ function noteRest(node: Foreign, name: string, notes: ImportNotes): void {
   if (list(node['response']).length > 0) notes.skip('response', 'saved-answers')
 }
 
-function headOf({ item, name }: Leaf, variables: PostmanVariables, { server }: ImportOptions, notes: ImportNotes) {
+function headOf(
+  { item, name, folders }: Leaf,
+  variables: PostmanVariables,
+  { server }: ImportOptions,
+  notes: ImportNotes,
+) {
   const request = item['request']
   const method = (text(record(request)['method']) ?? 'GET').trim().toUpperCase() || 'GET'
   const { url, path } = postmanUrl(
@@ -208,7 +225,11 @@ function headOf({ item, name }: Leaf, variables: PostmanVariables, { server }: I
     server,
     notes,
   )
-  return { method, url, selectable: { method, url: url.replace(/\?.*$/s, ''), path, name: text(item['name']) ?? '' } }
+  return {
+    method,
+    url,
+    selectable: { method, url: url.replace(/\?.*$/s, ''), path, name: text(item['name']) ?? '', folders },
+  }
 }
 
 function requestOf(

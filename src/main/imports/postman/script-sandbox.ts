@@ -14,7 +14,7 @@ import {
 /** The objects and functions that scripts of Postman can use, and the methods of their values. */
 
 /** Where a variable is stored. A local one takes precedence over that of the environment, and so on. */
-export type VariableScope = 'local' | 'environment' | 'collection' | 'globals'
+export type VariableScope = 'local' | 'data' | 'environment' | 'collection' | 'globals'
 
 /** What a script can change. */
 export interface Sandbox {
@@ -34,6 +34,7 @@ type Given = readonly (ScriptValue | null)[]
 
 const SCOPES: Readonly<Record<string, VariableScope>> = {
   'pm.variables': 'local',
+  'pm.iterationData': 'data',
   'pm.environment': 'environment',
   'pm.collectionVariables': 'collection',
   'pm.globals': 'globals',
@@ -65,6 +66,7 @@ export function propertyOf(sandbox: Sandbox, name: string, key?: string | number
   const [, object = '', member = ''] = /^([^.]+)\.([^]*)$/.exec(name) ?? []
   if (object === 'responseHeaders') return { is: 'header', name: member }
   if (object === 'environment') return sandbox.get('environment', member)
+  if (object === 'data') return sandbox.get('data', member)
   if (object === 'globals') return sandbox.get('globals', member)
   return key === undefined ? null : { is: 'api', name }
 }

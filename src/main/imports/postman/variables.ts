@@ -1,3 +1,4 @@
+import { columnsOf } from '../common/data-sets.ts'
 import { list, literally, record, text } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { DYNAMIC } from './random-values.ts'
@@ -10,10 +11,10 @@ import { NOTHING, type ScriptValue, type TextPart } from './script-values.ts'
  * (`extract`) and to random ones and dates (`draw`).
  */
 
-const SECRET = /token|secret|passw|pwd|api[-_]?key|credential|auth/i
+export const SECRET = /token|secret|passw|pwd|api[-_]?key|credential|auth/i
 const MAX_NESTING = 10
 /** In the order in which a variable is looked for. */
-const SCOPES: readonly VariableScope[] = ['local', 'environment', 'collection', 'globals']
+const SCOPES: readonly VariableScope[] = ['local', 'data', 'environment', 'collection', 'globals']
 
 type Entry =
   | { value: string; secret: boolean }
@@ -36,7 +37,13 @@ export class PostmanVariables {
 
   constructor(notes: ImportNotes, scopes?: Readonly<Record<VariableScope, Map<string, Entry>>>) {
     this.#notes = notes
-    this.#scopes = scopes ?? { local: new Map(), environment: new Map(), collection: new Map(), globals: new Map() }
+    this.#scopes = scopes ?? {
+      local: new Map(),
+      data: new Map(),
+      environment: new Map(),
+      collection: new Map(),
+      globals: new Map(),
+    }
   }
 
   /** The same variables with their first values. What is done with them has no effect on these. */
@@ -54,9 +61,14 @@ export class PostmanVariables {
     }
   }
 
+  /** @param data the name of the data file in the task. */
+  declareColumns(data: string, columns: readonly string[]): void {
+    for (const column of columns) this.#scopes.data.set(column, { parts: [{ variable: `${data}.${column}` }] })
+  }
+
   /** The value that a script reads. @param scope null: any. */
   get(scope: VariableScope | null, name: string): ScriptValue {
-    const entry = scope === null ? this.#find(name) : this.#scopes[scope].get(name)
+    const entry = scope === null ? this.#find(name) : this.#entry(scope, name)
     if (entry === undefined) return NOTHING
     return 'value' in entry ? { is: 'fixed', value: entry.value } : { is: 'text', parts: entry.parts }
   }
@@ -125,12 +137,12 @@ export class PostmanVariables {
    */
   inUrl(written: string, encode: (text: string) => string): string {
     return this.translated(written, encode).replace(
-      /(.?)\{\{((vars|step|draw)\.([\w-]+))\}\}/gs,
+      /(.?)\{\{((?!env\.)([\w-]+)\.([\w-]+))\}\}/gs,
       (whole, before: string, variable: string, kind: string, name: string) => {
         const isLonger =
-          kind === 'step'
-            ? /path|ur[il]|link|href|query|location/i.test(name) || !/[/=,;:._-]/.test(before)
-            : /[/?&%]/.test((kind === 'vars' ? this.vars : this.draw)[name] ?? '')
+          kind === 'vars' || kind === 'draw'
+            ? /[/?&%]/.test(this[kind][name] ?? '')
+            : /path|ur[il]|link|href|query|location/i.test(name) || !/[/=,;:._-]/.test(before)
         return isLonger ? `${before}{{raw ${variable}}}` : whole
       },
     )
@@ -169,7 +181,12 @@ export class PostmanVariables {
   }
 
   #find(name: string): Entry | undefined {
-    return SCOPES.map((scope) => this.#scopes[scope].get(name)).find((entry) => entry !== undefined)
+    return SCOPES.map((scope) => this.#entry(scope, name)).find((entry) => entry !== undefined)
+  }
+
+  /** In a task, the column `First Name` is called `First_Name`. */
+  #entry(scope: VariableScope, name: string): Entry | undefined {
+    return this.#scopes[scope].get(scope === 'data' ? columnsOf([name])[0]! : name)
   }
 
   #variable(name: string, encode: (text: string) => string): string {

@@ -311,6 +311,7 @@ export const imports = {
   'insomnia.exportEnvironment': 'Export the environment from Insomnia, and give the path of that file.',
   'taurus.invalid': 'This Taurus configuration has no execution.',
   'taurus.addExecution': 'Add an execution with a scenario.',
+  'postman.dataInvalid': 'The data file {name} cannot be used.',
   'postman.environmentInvalid': 'This is not a Postman environment.',
   'postman.exportEnvironment': 'Export the environment, or the globals, as JSON.',
   'postman.line': '{place}, line {lines}',

@@ -297,6 +297,7 @@ export const imports: Record<keyof typeof english, string> = {
   'insomnia.exportEnvironment': '请从 Insomnia 导出该环境，并指定该文件的路径。',
   'taurus.invalid': '此 Taurus 配置不含 execution。',
   'taurus.addExecution': '请添加带有场景的 execution。',
+  'postman.dataInvalid': '无法使用数据文件 {name}。',
   'postman.environmentInvalid': '这不是 Postman 环境文件。',
   'postman.exportEnvironment': '请将环境或全局变量导出为 JSON。',
   'postman.line': '{place}，第 {lines} 行',

@@ -1,0 +1,32 @@
+import { basename } from 'node:path'
+import { rowsFormatOf } from '../../../shared/imports/data-files.ts'
+
+export interface DataFlags {
+  /** `users.csv` or `name=users.csv`. */
+  csv?: string[]
+  csvMode?: string
+  /** `user,password`. */
+  csvColumns?: string
+}
+
+/** An entry of `data`, before it is validated. */
+export type FlaggedData = Record<string, unknown>
+
+/** The data files of `--csv` by their names. Their paths are relative to the current folder. */
+export function flaggedData({ csv = [], csvMode = 'sequential', csvColumns }: DataFlags): Record<string, FlaggedData> {
+  const columns = csvColumns === undefined ? {} : { columns: csvColumns.split(',').map((column) => column.trim()) }
+  return Object.fromEntries(
+    csv.map((given) => {
+      const [, name, path = given] = /^([A-Za-z_][\w-]*)=(.*)$/.exec(given) ?? []
+      return [name ?? nameOfFile(path), { [rowsFormatOf(path)]: path, mode: csvMode, ...columns }]
+    }),
+  )
+}
+
+/** `test users.csv` → `test_users`. */
+function nameOfFile(path: string): string {
+  return basename(path)
+    .replace(/\.[^.]*$/, '')
+    .replace(/[^\w-]+/g, '_')
+    .replace(/^(?![A-Za-z_])/, '_')
+}
