@@ -25,6 +25,8 @@ interface Embedding extends Pick<AppOptions, 'memoryStore'> {
   /** Ends the wait for workers. */
   signal?: AbortSignal | undefined
   silent?: boolean
+  /** A script runs in a process of its own, so no engine threads are started for it. */
+  isScript?: boolean
 }
 
 /**
@@ -36,12 +38,12 @@ export async function withApp<T extends TaskSpec | string, R>(
   entries: Entries,
   read: () => Promise<T>,
   use: (app: App, task: T) => Promise<R>,
-  { env = process.env, signal, silent = false, ...storage }: Embedding = {},
+  { env = process.env, signal, silent = false, isScript = false, ...storage }: Embedding = {},
 ): Promise<R> {
   const threads = parseThreads(flags.threads)
   const required = await requiredNodesOf(flags)
   const { startAhead } = await import('../../ahead.ts')
-  const ahead = startAhead(entries, flags.connections === undefined || flags.rate !== undefined)
+  const ahead = isScript ? null : startAhead(entries, flags.connections === undefined || flags.rate !== undefined)
   try {
     const task = await read()
     const [place, { createApp }] = [
@@ -50,7 +52,7 @@ export async function withApp<T extends TaskSpec | string, R>(
     ]
     const app = await createApp({
       entries,
-      ahead,
+      ...(ahead === null ? {} : { ahead }),
       threads,
       allowSaturated: flags.allowSaturated === true,
       targetConsent: true,
@@ -74,7 +76,7 @@ export async function withApp<T extends TaskSpec | string, R>(
       await app.close()
     }
   } finally {
-    ahead.close()
+    ahead?.close()
   }
 }
 

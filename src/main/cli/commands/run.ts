@@ -7,6 +7,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { App } from '../../app/app.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { taskOf } from '../input/task.ts'
+import { isScript as namesScript } from '../input/task-source.ts'
 import { EXIT, exitCodeOf, exitCodeOfError } from '../output/exit-codes.ts'
 import { openOutputs, type Outputs } from '../output/outputs.ts'
 import { languageOf } from '../output/terminal.ts'
@@ -19,15 +20,24 @@ import { stopOnSignal } from './signals.ts'
  * Resolves with the exit code.
  */
 export async function run(target: string | undefined, flags: RunFlags, entries: Entries): Promise<number> {
-  return execute(() => taskOf(target, flags, entries), flags, entries)
+  return execute(() => taskOf(target, flags, entries), flags, entries, target !== undefined && namesScript(target))
 }
 
 /** Reads a task and runs it to its end. Also used by `demo`. */
-export async function execute(read: () => Promise<TaskSpec>, flags: RunFlags, entries: Entries): Promise<number> {
+export async function execute(
+  read: () => Promise<TaskSpec>,
+  flags: RunFlags,
+  entries: Entries,
+  isScript = false,
+): Promise<number> {
   const outputs = openOutputs(flags)
   try {
-    return await withApp(flags, entries, read, async (app, spec) =>
-      follow(app, (await app.api['task.create']({ spec })).id, flags, outputs),
+    return await withApp(
+      flags,
+      entries,
+      read,
+      async (app, spec) => follow(app, (await app.api['task.create']({ spec })).id, flags, outputs),
+      { isScript },
     )
   } finally {
     outputs.close()

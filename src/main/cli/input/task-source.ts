@@ -142,7 +142,7 @@ async function isCopied(path: string): Promise<boolean> {
 }
 
 /** Whether the target is a k6 script. */
-function isScript(target: string): boolean {
+export function isScript(target: string): boolean {
   return isScriptName(target) && !target.includes('://')
 }
 
