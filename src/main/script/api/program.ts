@@ -68,7 +68,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
   const prepared = prepareScript(script, used)
   const opened = new Map<string, Uint8Array>()
   const shared: SharedState = {
-    ...stateOf(input),
+    ...stateOf(input, script),
     files,
     readFile(path) {
       const place = resolvePath(file, path)
@@ -83,6 +83,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
     try {
       const exports = await prepared.start(user)
       user.isStarted = true
+      updateOptions(exports.options, input.options)
       return [user, exports]
     } catch (error) {
       user.stop()
@@ -135,20 +136,21 @@ function usedModules({ modules }: CompiledScript): string[] {
   return readsPages && isBuiltInModule('k6/html') ? [...imported, 'k6/html'] : imported
 }
 
-function stateOf({
-  env,
-  options,
-  scenario: chosen,
-  setupData,
-  timeoutMs,
-}: ProgramInput): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'globalsOf'> {
+function stateOf(
+  { env, options, scenario: chosen, setupData, timeoutMs }: ProgramInput,
+  { modules }: CompiledScript,
+): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'globalsOf'> {
   const seen = testOptions(options)
   const scenarios = seen.scenarios as Record<string, Record<string, unknown>>
   const scenario = scenarioName({ options, scenario: chosen })
   return {
     env,
     options: seen,
-    http: httpSettings(options, timeoutMs),
+    http: httpSettings(
+      options,
+      timeoutMs,
+      modules.map(({ code }) => code),
+    ),
     keepsCookies: options.noCookiesReset === true,
     setupData,
     metrics: new Map(),
@@ -157,6 +159,13 @@ function stateOf({
     scenario: { name: scenario, settings: scenarios[scenario] ?? {} },
     counts: { users: 0, active: 0, completed: 0, interrupted: 0 },
   }
+}
+
+/** As in k6, the options that a script has exported show what flags have changed. */
+function updateOptions(exported: unknown, options: ProgramInput['options']): void {
+  if (typeof exported !== 'object' || exported === null) return
+  for (const [name, value] of Object.entries(options))
+    if (typeof value !== 'object' || name === 'stages' || !(name in exported)) Reflect.set(exported, name, value)
 }
 
 function functionOf(exports: ModuleExports, name: string, file: string): (...args: unknown[]) => unknown {

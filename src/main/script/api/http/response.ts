@@ -18,12 +18,20 @@ export class Response implements HttpResponse {
   /** Address of the last request, after redirects. */
   url: string
 
-  constructor(user: UserContext, request: ScriptRequest, url: string, reply: ScriptReply, type: ResponseType) {
+  constructor(
+    user: UserContext,
+    request: ScriptRequest,
+    url: string,
+    reply: ScriptReply,
+    type: ResponseType,
+    copiesFields: boolean,
+  ) {
     this.#user = user
     this.#request = request
     this.#reply = reply
     this.#type = type
     this.url = url
+    if (copiesFields) this.#makeFieldsOwn()
   }
 
   get status(): number {
@@ -166,6 +174,15 @@ export class Response implements HttpResponse {
     const { tls_version, tls_cipher_suite, ocsp, error, error_code, request } = this
     const fields = { remote_ip, remote_port, url, status, status_text, proto, headers, cookies, body, timings }
     return { ...fields, tls_version, tls_cipher_suite, ocsp, error, error_code, request }
+  }
+
+  /** Makes all fields and methods ordinary properties, so that `{ ...response }` copies them as in k6. */
+  #makeFieldsOwn(): void {
+    const methods = (['json', 'html', 'submitForm', 'clickLink'] as const).map(
+      (name) => [name, this[name].bind(this)] as const,
+    )
+    for (const [name, value] of [...Object.entries(this.toJSON()), ...methods] as [string, unknown][])
+      Object.defineProperty(this, name, { value, enumerable: true, writable: true, configurable: true })
   }
 
   #element(selector: string): HtmlSelection {
