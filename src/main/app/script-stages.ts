@@ -89,7 +89,7 @@ export class ScriptStages {
   /** Returns what the script's `handleSummary()` makes of the results; null if it has no such function. */
   async handleSummary(runId: string, data: unknown): Promise<Record<string, unknown> | null> {
     const spec = this.#runs.get(runId)?.spec
-    if (spec?.script.options?.['noSummary'] === true) return {}
+    if (spec !== undefined && isSwitchedOff('handleSummary', spec.script)) return {}
     if (spec === undefined || !mentions(spec.script, 'handleSummary')) return null
     const { summaryForScript } = await import('./script-summary.ts')
     const called = await this.#execute('handleSummary', spec, summaryForScript(data, spec.script))
@@ -105,7 +105,7 @@ export class ScriptStages {
 
   /** Returns null if the script does not export the function, or an option switches it off. */
   async #execute(name: Stage, spec: ScriptTask, argument?: unknown): Promise<CalledScript | null> {
-    if (!mentions(spec.script, name) || spec.script.options?.[SWITCHED_OFF_BY[name]] === true) return null
+    if (!mentions(spec.script, name) || isSwitchedOff(name, spec.script)) return null
     const { entry, allowedHosts } = this.#parts
     // Few tasks have a script, so the code for it is loaded on demand.
     const { inScriptProcess } = await import('./script-process.ts')
@@ -131,6 +131,10 @@ function refuseFailed(name: Stage, end: CalledScript | null): void {
       end?.abort === undefined ? 'script-failed' : 'script-aborted',
       msg('script.stageFailed', { name, reason: problem }),
     )
+}
+
+function isSwitchedOff(name: Stage, { options }: ScriptSpec): boolean {
+  return options?.[SWITCHED_OFF_BY[name]] === true
 }
 
 /** Spares most scripts a process. A script that exports the function contains its name. */

@@ -20,14 +20,12 @@ import type { ThreadPlan, ThreadCommand, ThreadReport } from './threads/thread-m
 import { ThreadRun, HOUSEKEEPING_MS } from './threads/thread-run.ts'
 import { LinkedTicker } from './threads/ticker.ts'
 import { VitalsMeter } from './threads/vitals.ts'
-import type { LaneOptions, Lane } from './transport/common/lane.ts'
+import { WARM_LIMIT_MS, type LaneOptions, type Lane } from './transport/common/lane.ts'
 import { loadLane } from './transport/load-lane.ts'
 
 /** Entry point of an engine thread: builds its parts, then executes the commands of the engine. */
 
 const CONNECTS_PER_TURN = 8
-/** A target that does not even accept connections must not delay the start; the result will show it. */
-const WARM_LIMIT_MS = 1000
 
 const port = parentPort!
 

@@ -20,6 +20,11 @@ export function isRowsName(name: string): boolean {
   return /\.(?:csv|tsv|jsonl|ndjson)$/i.test(name)
 }
 
+/** Replaces the characters that a variable name cannot contain: `test users` → `test_users`. */
+export function asDataName(text: string): string {
+  return text.replace(/[^\w-]+/g, '_').replace(/^(?![A-Za-z_])/, '_')
+}
+
 export function rowsFormatOf(name: string): 'csv' | 'jsonl' {
   return /\.(?:json|jsonl|ndjson)$/i.test(name) ? 'jsonl' : 'csv'
 }

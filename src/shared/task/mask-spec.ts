@@ -6,6 +6,7 @@ import { dataPath } from './data-text.ts'
 import { parseTemplate } from './template-text.ts'
 import type { AuthSpec, DataSpec, TaskSpec, RequestSpec, ScenarioSpec, TransportSpec } from './task.ts'
 import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
+import { maskAllValues, masksIn, objectOf, ofEach, unmaskedValues, type Plain } from './masked-values.ts'
 import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl } from './masking.ts'
 import { hasMasks, maskColumns, unmaskColumns } from './secret-columns.ts'
 
@@ -16,8 +17,6 @@ import { hasMasks, maskColumns, unmaskColumns } from './secret-columns.ts'
  */
 export { MASK }
 const NOT_HERE = msg('mask.unknown')
-
-type Plain = Record<string, unknown>
 
 export function maskSpec(spec: TaskSpec): TaskSpec {
   const { env, auth, transport, script, scenarios, data } = spec
@@ -62,15 +61,10 @@ function maskTransport(transport: TransportSpec): TransportSpec {
   }
 }
 
-function ofEach<T, U>(values: Record<string, T>, change: (value: T, name: string) => U): Record<string, U> {
-  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, change(value, name)]))
-}
-
-function maskAllValues(values: Record<string, string>): Record<string, string> {
-  return Object.fromEntries(Object.keys(values).map((name) => [name, MASK]))
-}
-
-/** Masks only the secrets that are the same in the stored task, so that {@link unmasked} can restore all of them. */
+/**
+ * Masks an edited task. A secret that differs from the stored task stays visible, because {@link unmasked} could not
+ * restore it.
+ */
 export function maskStored(spec: TaskSpec, stored: TaskSpec): TaskSpec {
   const choose = (shown: unknown, restored: unknown, real: unknown): unknown => {
     const parts = objectOf(shown)
@@ -122,15 +116,6 @@ function unmaskedWorkload(given: Plain, stored: ScenarioSpec): Plain {
   }
 }
 
-function unmaskedValues(values: Plain, stored: Record<string, string> = {}): Plain {
-  return Object.fromEntries(
-    Object.entries(values).map(([name, value]) => [
-      name,
-      value === MASK && Object.hasOwn(stored, name) ? stored[name] : value,
-    ]),
-  )
-}
-
 function unmaskedData(data: Plain, stored: readonly DataSpec[]): Plain {
   return ofEach(data, (value) => {
     const given = objectOf(value)
@@ -147,10 +132,6 @@ export function maskProblems({ env = {}, scenarios = {}, data = {}, ...task }: T
   return [...masksIn(env, 'env'), ...ofData, ...masksOf(task), ...ofScenarios].map((path) =>
     problem(path, NOT_HERE, msg('mask.writeValue')),
   )
-}
-
-function masksIn(values: Record<string, string>, at: string): string[] {
-  return Object.entries(values).flatMap(([name, value]) => (value === MASK ? [`${at}.${name}`] : []))
 }
 
 /** Paths of the masks in a task or scenario. */
@@ -219,10 +200,6 @@ function unmaskedTransport(transport: Plain, { key, pfx, passphrase, proxy }: Tr
 /** The URL of a proxy with its password masked. */
 export function maskProxy(proxy: string): string {
   return proxy.replace(/^([^/]*\/\/[^:@/]*):[^@/]*@/, `$1:${MASK}@`)
-}
-
-function objectOf(value: unknown): Plain | null {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Plain) : null
 }
 
 /** A task as it may appear in a report for other people: all secrets are masked, but it still shows what was sent. */

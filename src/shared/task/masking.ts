@@ -4,7 +4,7 @@
  */
 
 export const MASK = '•••'
-/** In PEM format, so that it passes validation as a private key. */
+/** Shown instead of a private key. It has the PEM format of a key, so that the masked task is still valid. */
 export const MASKED_KEY = `-----BEGIN PRIVATE KEY-----\n${MASK}\n-----END PRIVATE KEY-----\n`
 const SECRET_HEADER =
   /^(authorization|proxy-authorization|cookie|set-cookie|www-authenticate|authentication-info|.*(api[-_]?key|token|secret|session|password|credential|signature|jwt).*|x-auth.*|.*(?<!idempotency|websocket|surrogate|cache)-key)$/i
@@ -41,14 +41,17 @@ export function maskNamed(name: string, value: string): string {
   return SECRET_PARAMETER.test(name) ? MASK : value
 }
 
-/** A text field in JSON, XML and a URL-encoded form. The groups are its start, its name, its value and its end. */
+/**
+ * Patterns for a field in JSON, in XML and in a URL-encoded form. Each has four groups: the text before the value, the
+ * name of the field, the value, and the text after it.
+ */
 const BODY_FIELDS = [
   /("([^"\\]{1,100})"\s*:\s*")((?:[^"\\]|\\.)*)(")/g,
   /(<(?:\w{1,30}:)?([\w.-]{1,100})(?:\s[^<>]{0,300})?>)([^<]+)(<\/)/g,
   /((?:^|&)([\w.%[\]-]{1,100})=)([^&\s"<]+)()/g,
 ]
 
-/** Masks the values of fields whose names suggest a secret. */
+/** Masks fields such as `password` or `token` in a body that is JSON, XML or a URL-encoded form. */
 export function maskBody(body: string): string {
   const masked = (whole: string, head: string, name: string, _value: string, end: string): string =>
     SECRET_PARAMETER.test(name) ? head + MASK + end : whole

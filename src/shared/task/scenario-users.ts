@@ -4,7 +4,7 @@ import type { LoadSpec } from './task.ts'
 
 /**
  * Numbers the virtual users of the scenarios of a script. Scripts choose an account by `__VU`, so scenarios that run at
- * the same time must have different numbers. As in k6, a later scenario reuses them, so that they stay small.
+ * the same time must have different numbers. As in k6, a scenario can reuse the numbers of one that has ended.
  */
 
 interface Users {
@@ -12,11 +12,11 @@ interface Users {
   /** In ms of the run. */
   fromMs: number
   toMs: number
-  /** With a rate, `count` is only a limit that is seldom reached. */
+  /** True for a rate. `count` is then an upper limit, often a large one, so these scenarios get the highest numbers. */
   isLimit: boolean
 }
 
-/** Returns for each scenario the number that is added to those of its users. */
+/** Returns the offset of each scenario. With the offset 10, its first user has the number 11. */
 export function userOffsets(loads: readonly LoadSpec[]): number[] {
   const all = loads.map(usersOf)
   const offsets = new Map<Users, number>()

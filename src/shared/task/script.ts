@@ -18,7 +18,7 @@ export interface ScriptSpec {
   setupData?: string
   /** Only while a scenario of a task runs: thresholds of the whole task, whose metrics must be measured as well. */
   wholeThresholds?: string[]
-  /** Only while a scenario of a task runs: is added to the numbers of its virtual users (`scenario-users.ts`). */
+  /** Set only while a scenario runs. It is added to `__VU`, so that scenarios do not share numbers. */
   userOffset?: number
 }
 

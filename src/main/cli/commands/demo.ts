@@ -1,5 +1,5 @@
 import { AppError } from '../../../shared/errors.ts'
-import { demoSpec } from '../../../shared/task/demo-task.ts'
+import { DEMO_NAME, demoSpec } from '../../../shared/task/demo-task.ts'
 import { parseTaskSpec } from '../../../shared/task/task-schema.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { serveDemoTarget, startDemoTarget } from '../../demo.ts'
@@ -29,7 +29,7 @@ async function demoTask(url: string, given: RunFlags, entries: Entries): Promise
 }
 
 function withDemoThresholds(spec: TaskSpec, thresholds: string[], flags: RunFlags): TaskSpec {
-  const parsed = parseTaskSpec({ ...spec, name: flags.name ?? 'demo', thresholds: flags.threshold ?? thresholds })
+  const parsed = parseTaskSpec({ ...spec, name: flags.name ?? DEMO_NAME, thresholds: flags.threshold ?? thresholds })
   if (!parsed.ok) throw new AppError('bad-input', 'The demo task has problems:', { problems: parsed.problems })
   return parsed.value
 }

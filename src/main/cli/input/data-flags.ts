@@ -1,5 +1,5 @@
 import { basename } from 'node:path'
-import { rowsFormatOf } from '../../../shared/imports/data-files.ts'
+import { asDataName, rowsFormatOf } from '../../../shared/imports/data-files.ts'
 
 export interface DataFlags {
   /** `users.csv` or `name=users.csv`. */
@@ -18,15 +18,10 @@ export function flaggedData({ csv = [], csvMode = 'sequential', csvColumns }: Da
   return Object.fromEntries(
     csv.map((given) => {
       const [, name, path = given] = /^([A-Za-z_][\w-]*)=(.*)$/.exec(given) ?? []
-      return [name ?? nameOfFile(path), { [rowsFormatOf(path)]: path, mode: csvMode, ...columns }]
+      return [
+        name ?? asDataName(basename(path).replace(/\.[^.]*$/, '')),
+        { [rowsFormatOf(path)]: path, mode: csvMode, ...columns },
+      ]
     }),
   )
-}
-
-/** `test users.csv` → `test_users`. */
-function nameOfFile(path: string): string {
-  return basename(path)
-    .replace(/\.[^.]*$/, '')
-    .replace(/[^\w-]+/g, '_')
-    .replace(/^(?![A-Za-z_])/, '_')
 }

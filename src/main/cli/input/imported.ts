@@ -25,7 +25,7 @@ export interface ImportFlags extends DataFlags {
   select?: string[]
   /** `NAME=value`, the path of an exported environment, or the name of an environment in the file. */
   env?: string[]
-  /** Path of the file with the `config` of an Artillery script. */
+  /** For Artillery: path of a second file that contains the `config` section. */
   config?: string | undefined
   /** `--no-think-time` sets it to false. */
   thinkTime?: boolean
@@ -64,22 +64,25 @@ export async function importedFrom(
   const files = await Promise.all(others.filter((one) => one !== name).map(readSource))
   const environments = [...(values.size === 0 ? [] : [environmentOf(values)]), ...files]
   const { importText } = await import('../../imports/import-text.ts')
-  const data = Object.entries(flaggedData(flags)).slice(0, 1)
+  const input: ImportInput = {
+    format,
+    text,
+    ...(thinkTime === undefined ? {} : { thinkTime }),
+    ...(environments.length === 0 ? {} : { environments }),
+    ...(name === undefined ? {} : { environment: name }),
+    ...(server === undefined ? {} : { server }),
+    ...(select === undefined ? {} : { select }),
+  }
   const found = await importText(
-    {
-      format,
-      text,
-      ...(thinkTime === undefined ? {} : { thinkTime }),
-      ...(environments.length === 0 ? {} : { environments }),
-      ...(name === undefined ? {} : { environment: name }),
-      ...(server === undefined ? {} : { server }),
-      ...(select === undefined ? {} : { select }),
-      ...(data.length === 0 ? {} : { dataFiles: await Promise.all(data.map(headerOf)) }),
-    },
+    input,
     readerBeside(source),
     config === undefined ? undefined : await readSource(config),
   )
-  const imported = found.format === 'postman' ? withFlaggedData(found, data) : found
+  const [data] = Object.entries(flaggedData(flags))
+  const imported =
+    found.format === 'postman' && data !== undefined
+      ? withDataFile(await importText({ ...input, dataFiles: [await headerOf(data)] }, readerBeside(source)), data[1])
+      : found
   if (config !== undefined && imported.format !== 'artillery')
     throw new AppError('bad-input', '--config applies only to scripts of k6 and Artillery.', { hint: 'Remove it.' })
   // Other formats have no environments, so the name can only be that of a missing file.
@@ -91,7 +94,7 @@ export async function importedFrom(
   return { ...imported, skipped, spec: { ...imported.spec, env: { ...imported.spec.env, ...known } } }
 }
 
-/** A Postman collection needs only the names of the columns, so it gets a file with one empty row. */
+/** Returns a small stand-in for a data file: its column names with one empty row. The import needs no more. */
 async function headerOf([name, entry]: [string, FlaggedData]): Promise<FileBeside> {
   const problems: Problem[] = []
   const { readData } = await import('../../data/read-data.ts')
@@ -100,12 +103,11 @@ async function headerOf([name, entry]: [string, FlaggedData]): Promise<FileBesid
   return { name: `${name}.jsonl`, text: JSON.stringify(Object.fromEntries(columns.map((column) => [column, '']))) }
 }
 
-/** Replaces that file by the real one. */
-function withFlaggedData(imported: Imported, [flagged]: [string, FlaggedData][]): Imported {
-  if (flagged === undefined) return imported
+/** Replaces the stand-in from {@link headerOf} by the file that `--csv` names. */
+function withDataFile(imported: Imported, file: FlaggedData): Imported {
   const data = Object.entries(imported.spec.data ?? {}).map(([name, { jsonl: _, ...entry }]) => [
     name,
-    { ...entry, ...flagged[1] },
+    { ...entry, ...file },
   ])
   return { ...imported, spec: { ...imported.spec, data: Object.fromEntries(data) as Record<string, DataSpec> } }
 }

@@ -2,8 +2,8 @@ import { Option, type Command } from 'commander'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
 
 /**
- * The flags and environment variables of `k6 run` that Stampede has no flag of its own for, so that the command line of a
- * pipeline works as it is. `k6-settings.ts` applies them.
+ * Flags and environment variables that only k6 has. Stampede accepts them, so that the command line of a pipeline works
+ * unchanged. `k6-settings.ts` applies them.
  */
 
 /** Values as text by the name of their setting. */
@@ -16,7 +16,7 @@ export interface K6Setting {
   kind: 'switch' | 'number' | 'text' | 'list'
   flags?: string
   variable?: string
-  /** It changes only what k6 prints or reports. `warning`: somebody may miss that. */
+  /** Set if the setting has no effect here. Users get a warning if they could miss the effect, such as a log file. */
   ignored?: 'silently' | 'warning'
 }
 
@@ -115,7 +115,7 @@ export function longFlag(flags: string): string {
   return flags.slice(flags.indexOf('--'))
 }
 
-/** Rewrites the arguments of `run script.js` that k6 reads in another way than commander, or than Stampede. */
+/** For `run script.js`: rewrites arguments such as `-q` or `-e=A=1`, so that they mean the same as in k6. */
 export function withK6Arguments(argv: readonly string[], env: NodeJS.ProcessEnv): string[] {
   const [command, ...words] = argv
   if (command !== 'run' || !words.some(isScriptPath)) return [...argv]

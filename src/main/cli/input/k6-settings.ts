@@ -7,8 +7,8 @@ import { readBytes } from './named-files.ts'
 import { isRecord, readYaml, savedText, type Fields } from './task-source.ts'
 
 /**
- * Combines the settings of a script as k6 does. Flags replace environment variables, these replace the options of the
- * script, and those replace the file of `--config`.
+ * Combines the settings of a script in the order of k6. From highest to lowest priority: flags, environment variables,
+ * the options of the script, the file of `--config`.
  */
 
 /** What flags and environment variables have set. */
@@ -18,7 +18,7 @@ export interface K6Settings {
   sources: Record<string, string>
 }
 
-/** Together they are the load, so a script that sets one of them replaces all of the configuration file. */
+/** These options define the load. If the script sets any of them, none is taken from the configuration file. */
 const LOAD_OPTIONS = ['duration', 'iterations', 'stages', 'scenarios']
 
 /** Reads the flags and environment variables of k6. Throws AppError `bad-input`. */

@@ -24,7 +24,7 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
   if (scenarios !== undefined) {
     if (given.length === 0) return
     if (flags.scenario === undefined) return void problems.push(...given.map(unclearScenario))
-    // A task that was parsed before repeats the load of its first scenario.
+    // An imported task has a copy of its first scenario's load at the top. It would no longer match.
     delete raw.load
     changed = new Map(Object.entries(Object(scenarios) as Fields)).get(flags.scenario)
   }
@@ -43,7 +43,10 @@ function unclearScenario(flag: string): Problem {
   }
 }
 
-/** `--rate` and `--stage` replace the whole load of the task file. `--connections` replaces stages of virtual users. A ramp that is longer than `--duration` is left out. */
+/**
+ * `--rate` and `--stage` replace the whole load of the task file. `--connections` replaces stages of virtual users. A
+ * ramp that is longer than `--duration` is left out.
+ */
 function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
   const load = isRecord(raw.load) ? { ...raw.load } : {}
   const replacesUsers = flags.connections !== undefined && hasUserStages(load['stages'])
@@ -95,12 +98,15 @@ function parseStage(stage: string, problems: Problem[]): ReturnType<typeof short
   return []
 }
 
-/** A rate has no virtual users that last, so what they kept or did once now belongs to each iteration. */
+/**
+ * Adapts a task that was written for virtual users to a rate, where each iteration is a new user. Cookies and cached
+ * files then last for one iteration, and steps with `once: user` run in every iteration.
+ */
 function renewUsers(task: RawTask, notes: Problem[]): void {
   const { steps, flow, stepOrder, cookies } = task
   if (!Array.isArray(steps) || !steps.every(isRecord)) return
   const isCached = ({ embedded }: Fields): boolean => isRecord(embedded) && embedded['cache'] === 'user'
-  // A random order has no first place, so the parser refuses these steps.
+  // In a weighted order, no step can come first. Such steps stay as they are, and the parser refuses them.
   const first = stepOrder === 'weighted' ? [] : steps.filter(({ once }) => once === 'user')
   if (cookies !== 'user' && first.length === 0 && !steps.some(isCached)) return
   if (cookies === 'user') delete task['cookies']

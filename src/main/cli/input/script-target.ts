@@ -23,8 +23,8 @@ interface MovedScript {
 }
 
 /**
- * Returns the script for the other server; null if the script uses `__ENV.TARGET` and so decides it
- * itself. Throws AppError `bad-input` if the script names no server, or several.
+ * Returns the script for the other server; null if the script uses `__ENV.TARGET`, and so needs no change.
+ * Throws AppError `bad-input` if the script names no server, or several.
  */
 export function moveScript(script: ScriptSpec, to: URL): MovedScript | null {
   const texts = Object.entries(script.modules).filter(([path]) => !path.includes('://'))

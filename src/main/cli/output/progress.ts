@@ -17,7 +17,7 @@ interface Progress {
   close(): void
 }
 
-/** Loads the live view only if it is shown. As in k6, `--quiet` does not hide what a script logs, which are notices. */
+/** Loads the live view only if it is shown. The log lines of a script are notices; as in k6, `--quiet` keeps them. */
 export async function openProgress(
   options: { quiet: boolean; hasScript: boolean; color: boolean; language: Language } & LiveViewActions,
 ): Promise<Progress> {

@@ -54,12 +54,13 @@ export class Recorder implements LaneSink {
   failure: ScriptFailure | undefined
   /** Delay with which arrivals were passed to the lane, µs: the generator's own part of the schedule lag. */
   readonly lateness = new Histogram()
+  /** Removes secrets from the parts of an error sample. */
+  readonly scrub: Scrub
   readonly #options: RecorderOptions
   readonly #main: LiveTally
   readonly #warmup: LiveTally | null
   readonly #quota = new SampleQuota()
   #samples: ErrorSample[] = []
-  readonly #scrub: Scrub
   readonly #decoder: ContentDecoder
   readonly #cleanMessages = new Map<string, Text>()
   #startedAt = 0
@@ -69,7 +70,7 @@ export class Recorder implements LaneSink {
 
   constructor(options: RecorderOptions) {
     this.#options = options
-    this.#scrub = options.scrub ?? ((text) => text)
+    this.scrub = options.scrub ?? ((text) => text)
     this.#decoder = new ContentDecoder(options.checks.maxBodyBytes)
     const { steps, names, warmupMs, streams = false } = options
     const newTally = (): LiveTally =>
@@ -277,11 +278,10 @@ export class Recorder implements LaneSink {
       ...texts({ message }),
       atMs,
       method,
-      // The URL of a script contains the values themselves, that of a task only their names.
-      url: this.#options.names === undefined ? url : this.#scrub(url),
+      url,
       responseTimeMs,
-      head: head === null ? '' : maskHead(this.#scrub(head.toString('latin1'), true), SAMPLE_HEAD_CHARACTERS),
-      body: shown.body === null ? '' : this.#scrub(shown.body.toString('utf8', 0, SAMPLE_BODY_BYTES), true),
+      head: head === null ? '' : maskHead(this.scrub(head.toString('latin1'), true), SAMPLE_HEAD_CHARACTERS),
+      body: shown.body === null ? '' : this.scrub(shown.body.toString('utf8', 0, SAMPLE_BODY_BYTES), true),
     })
   }
 
@@ -291,7 +291,7 @@ export class Recorder implements LaneSink {
     const known = this.#cleanMessages.get(text)
     if (known !== undefined) return known
     if (this.#cleanMessages.size >= MOST_CACHED_MESSAGES) this.#cleanMessages.clear()
-    const clean = mapText(message, this.#options.scrubMessage ?? this.#scrub)
+    const clean = mapText(message, this.#options.scrubMessage ?? this.scrub)
     this.#cleanMessages.set(text, clean)
     return clean
   }

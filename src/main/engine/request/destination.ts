@@ -29,7 +29,7 @@ export function prepareTls(spec: TaskSpec): void {
   try {
     secureContextOf({ tls: tlsOf(spec, '') })
   } catch {
-    // The requests that need an unusable certificate report it.
+    // If the certificate is unusable, the requests that need it fail with the reason.
   }
 }
 

@@ -4,7 +4,7 @@ import { chooseLane, needsProbe } from '../transport/choose-lane.ts'
 import { loadLane } from '../transport/load-lane.ts'
 import { specOfTarget } from './script-targets.ts'
 
-/** Imports and comments often contain addresses to which nothing is sent. */
+/** Lines with an import or a comment. An `https:` URL in them does not mean that the script sends HTTPS requests. */
 const NOT_EXECUTED = /^[ \t]*(?:import\b|\} from\b|\/\/|\/?\*).*$/gm
 
 /**

@@ -140,9 +140,8 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   ended(user: ScriptUser, { error: thrown, abort, failsRun }: IterationEnd, now: number): void {
     const { tally } = user
     const error = abort === undefined ? thrown : msg('script.aborted', { reason: abort })
-    const reason = abort ?? failsRun
-    if (reason !== undefined && (abort !== undefined || this.#recorder.failure === undefined))
-      this.#recorder.failure = { reason: english(this.#recorder.cleaned(reason)), endsRun: abort !== undefined }
+    if (abort !== undefined) this.#recorder.failure = { reason: this.#cleaned(abort), endsRun: true }
+    else if (failsRun !== undefined) this.#recorder.failure ??= { reason: this.#cleaned(failsRun), endsRun: false }
     this.#recorder.outstanding--
     tally.completed++
     if (user.failed || error !== null) tally.failed++
@@ -159,6 +158,10 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
 
   idle(now: number): void {
     this.#recorder.idle(now)
+  }
+
+  #cleaned(reason: string): string {
+    return english(this.#recorder.cleaned(reason))
   }
 
   /** Records a value in the metrics that exist only for thresholds. @param kind of a metric of the script. */
@@ -219,12 +222,13 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     }
     const message = this.#recorder.cleaned(last.message)
     const { method, url } = request
+    const { scrub } = this.#recorder
     user!.tally.errors.count(kind, status, message)
     this.#recorder.sample(kind, status, message, endedAt, endedAt - dueAt, head, body, {
       method,
       // Read only if the sample is kept.
       get url() {
-        return maskUrl(url)
+        return scrub(maskUrl(url))
       },
     })
   }

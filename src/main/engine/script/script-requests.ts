@@ -8,7 +8,7 @@ import { micros } from '../measure/recorder.ts'
 import type { CompiledRequest, RequestSource } from '../transport/common/compiled-request.ts'
 import { withTimeout } from '../transport/common/failure.ts'
 import type { Failure } from '../transport/common/failure.ts'
-import type { Lane, LaneSink } from '../transport/common/lane.ts'
+import { WARM_LIMIT_MS, type Lane, type LaneSink } from '../transport/common/lane.ts'
 import { nameOfRequest, shortName } from './request-name.ts'
 import { compiledOf, flawOfMethod, textOfHeaders, textOfRequest } from './request-text.ts'
 import type { HeaderText } from './request-text.ts'
@@ -18,11 +18,6 @@ import { MOST_BODY_BYTES, ScriptTargets } from './script-targets.ts'
 import type { KnownUrl, ScriptTarget, ScriptTargetsParts } from './script-targets.ts'
 
 const NOBODY = (): void => {}
-/**
- * Other tasks open their first connections before the run, and wait this long for them. The servers of a script are not
- * known then, so the first requests to each may wait as long without it being part of their response time, ms.
- */
-const FIRST_CONNECTIONS_MS = 1000
 
 /** A request of a script until its response is complete. Reused; the lanes know it by its slot. */
 export class ScriptExchange<User = unknown> {
@@ -37,7 +32,10 @@ export class ScriptExchange<User = unknown> {
   /** Instants, `performance.now()` ms. It was due earlier than the script asked for it, if its iteration began late. */
   dueAt = 0
   askedAt = 0
-  /** It has to wait for the first connections to its server. */
+  /**
+   * Whether the request waits for the first connections to its server. That wait is not part of its response time,
+   * because tasks without a script open these connections before the run.
+   */
   isAmongFirst = false
   /** 0: not sent. */
   sentAt = 0
@@ -203,7 +201,7 @@ export class ScriptRequests<User> implements RequestSource {
 
   #sent(exchange: ScriptExchange<User>, sentAt: number, bytes: number): void {
     exchange.sentAt = sentAt
-    if (exchange.isAmongFirst) exchange.dueAt += Math.min(sentAt - exchange.askedAt, FIRST_CONNECTIONS_MS)
+    if (exchange.isAmongFirst) exchange.dueAt += Math.min(sentAt - exchange.askedAt, WARM_LIMIT_MS)
     exchange.opening = this.#opened
     this.#opened = KEPT_CONNECTION
     this.#sink.sent(exchange, bytes)

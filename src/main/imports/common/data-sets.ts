@@ -1,4 +1,5 @@
 import { parseCsv, type Delimiter } from '../../../shared/csv.ts'
+import { asDataName } from '../../../shared/imports/data-files.ts'
 import type { DataSpec } from '../../../shared/task/task.ts'
 
 /** The data of an imported task, as a user writes it in a task file. */
@@ -16,13 +17,7 @@ const RESERVED = new Set(['vars', 'env', 'step', 'int', 'now', 'seq', 'uuid', 'd
 
 /** A name for data, from a title or the path of a file. @param shared a name that several parts of the file may use. */
 export function dataName(written: string, sets: DataSets, shared?: string): string {
-  const base =
-    written
-      .replace(/^.*[\\/]/s, '')
-      .replace(/\.\w+$/, '')
-      .replace(/[^\w-]+/g, '_')
-      .replace(/^(?![A-Za-z_])/, '_')
-      .slice(0, 50) || 'data'
+  const base = asDataName(written.replace(/^.*[\\/]/s, '').replace(/\.\w+$/, '')).slice(0, 50) || 'data'
   let name = base
   for (let n = 2; (Object.hasOwn(sets, name) && name !== shared) || RESERVED.has(name); n += 1) name = `${base}_${n}`
   return name

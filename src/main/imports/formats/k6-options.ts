@@ -234,7 +234,7 @@ export function k6Transport(options: Foreign, notes: ImportNotes): Partial<Trans
   }
 }
 
-/** A task has one client certificate, which every server gets that asks for one. k6 ignores `domains` as well. */
+/** Takes the first certificate of `tlsAuth`. As in k6, it is sent to any server that asks, whatever `domains` says. */
 function certificateOf(tlsAuth: unknown, notes: ImportNotes): Partial<TransportSpec> {
   const [first, ...others] = list(tlsAuth)
   if (first === undefined) return {}

@@ -161,7 +161,7 @@ function stateOf(
   }
 }
 
-/** As in k6, the options that a script has exported show what flags have changed. */
+/** Writes the options of the run into the script's `options` object, as k6 does: with `--vus 5`, `options.vus` is 5. */
 function updateOptions(exported: unknown, options: ProgramInput['options']): void {
   if (typeof exported !== 'object' || exported === null) return
   for (const [name, value] of Object.entries(options))

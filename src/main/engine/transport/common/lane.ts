@@ -145,3 +145,6 @@ export interface LaneOptions {
   /** Limit of connections opened per turn of the event loop, so that a stall does not cause a burst of connects. */
   connectsPerTurn: number
 }
+
+/** How long a run waits for its first connections, ms. A target that accepts none must not delay the start. */
+export const WARM_LIMIT_MS = 1000

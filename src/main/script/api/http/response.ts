@@ -2,7 +2,7 @@ import type { HtmlSelection, HttpResponse, UserContext } from '../../user-contex
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
 import { responseCookies, type ResponseCookie } from './cookies.ts'
 import { errorCodeOf, errorTextOf } from './failures.ts'
-import type { ResponseType } from '../user/http-settings.ts'
+import type { HttpSettings, ResponseType } from '../user/http-settings.ts'
 import { encodeForm } from './request-body.ts'
 import { MISSING, selectJson } from './select-json.ts'
 
@@ -19,19 +19,18 @@ export class Response implements HttpResponse {
   url: string
 
   constructor(
-    user: UserContext,
+    user: UserContext & { http: Pick<HttpSettings, 'copiesResponses'> },
     request: ScriptRequest,
     url: string,
     reply: ScriptReply,
     type: ResponseType,
-    copiesFields: boolean,
   ) {
     this.#user = user
     this.#request = request
     this.#reply = reply
     this.#type = type
     this.url = url
-    if (copiesFields) this.#makeFieldsOwn()
+    if (user.http.copiesResponses) this.#makeFieldsOwn()
   }
 
   get status(): number {

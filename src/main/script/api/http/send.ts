@@ -31,14 +31,7 @@ export async function send(
     const reply = await user.host.send(call.request)
     if (user.isOver) await new Promise(() => {})
     return isFinal(reply)
-      ? new Response(
-          user,
-          call.request,
-          pageOf(call, call.request.url),
-          reply,
-          call.responseType,
-          user.shared.http.copiesResponses,
-        )
+      ? new Response(user, call.request, pageOf(call, call.request.url), reply, call.responseType)
       : await followUp(user, call, reply)
   } catch (error) {
     if (!(error instanceof RequestError) || user.http.throws) throw error
@@ -80,14 +73,7 @@ async function followUp(user: User, call: Call, first: ScriptReply): Promise<Res
     reply = await user.host.send(request)
   }
   if (reply.error !== null && call.throws) throw new Error(errorTextOf(reply))
-  return new Response(
-    user,
-    call.request,
-    pageOf(call, request.url),
-    reply,
-    call.responseType,
-    user.shared.http.copiesResponses,
-  )
+  return new Response(user, call.request, pageOf(call, request.url), reply, call.responseType)
 }
 
 /** The address of a response. It has the credentials of the first request, so that links on the page have them too. */
@@ -110,5 +96,5 @@ function unsentResponse(user: User, method: string, address: unknown, error: Req
     isExpected: user.isExpected,
   }
   user.host.log('warn', `A request was not sent: ${error.message}`)
-  return new Response(user, request, request.url, new UnsentReply(error), 'none', user.shared.http.copiesResponses)
+  return new Response(user, request, request.url, new UnsentReply(error), 'none')
 }
