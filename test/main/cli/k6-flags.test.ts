@@ -156,6 +156,21 @@ test('--config also gives an Artillery script its settings, and is refused for o
     expect((await run(['--config', common, other, '--explain'])).stderr).toMatch(/^--config applies .*k6 and Artillery/)
 })
 
+test('K6_INSECURE_SKIP_TLS_VERIFY overrides a task file', async () => {
+  const path = written({
+    'a.js': 'export default () => {}',
+    'task.yaml': 'script: a.js\ntransport: { insecure: false }',
+  })
+  const { stdout } = await run([path('task.yaml'), '--explain'], { K6_INSECURE_SKIP_TLS_VERIFY: 'true' })
+  expect(stdout).toContain('  insecure: true\n')
+})
+
+test('an error in teardown() is not followed by the verdict of a run that has passed', async () => {
+  const path = written({ 'a.js': "export default () => {}\nexport function teardown() { throw new Error('broken') }" })
+  const { code, stderr } = await run([path('a.js'), '--no-summary', '--quiet', '--allow-saturated'])
+  expect([code, stderr]).toEqual([107, expect.stringMatching(/^.*broken.*\n$/)])
+})
+
 const STAGES = `export const options = { thresholds: { iterations: ['count>5'] } }
   export const setup = () => console.log('in setup')
   export default () => console.log('in iteration', __ENV.OF_SYSTEM)

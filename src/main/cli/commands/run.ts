@@ -75,8 +75,8 @@ async function follow(app: App, taskId: string, flags: RunFlags, outputs: Output
     try {
       const printed = hasScript(spec) ? await summaryOfScript(app, runId, summary) : null
       await outputs.summary({ summary, spec, baseline }, language, flags.color, printed)
-      // The script's own summary does not explain the exit code.
-      if (printed !== null && exitCode !== EXIT.passed)
+      // The script's own summary does not say why the run has failed.
+      if (printed !== null && exitCodeOf(summary, null) !== EXIT.passed)
         process.stderr.write(`${translate(language, summary.sentence)}\n`)
     } finally {
       signals.close()

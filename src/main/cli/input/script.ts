@@ -67,7 +67,8 @@ export async function readScriptTask(
   const { script: _, transport, ...others } = hasThresholds ? task : mapParts(task, withoutThresholds)
   return {
     raw: { ...raw, ...onServer(others), transport: { ...raw.transport, ...Object(transport) } as Fields },
-    flags: replaced.flags,
+    // Like `--insecure`, this setting also overrides a task file.
+    flags: settings.values['insecureSkipTLSVerify'] === true ? { ...replaced.flags, insecure: true } : replaced.flags,
     moved: placed?.moved ?? null,
   }
 }

@@ -18,8 +18,9 @@ const LEAST_LENGTH = 8
 /** A setup can return thousands of values, and each secret makes the search slower. */
 const MOST_OF_SETUP = 100
 const SHORT_FOR_PASSWORD = /(?:^|_)(?:pass|pw)(?:$|_)/i
-/** A URL, a path, or a host with an optional port. */
-const ADDRESS = /^(?:[a-z][\w+.-]*:\/\/|\/[\w./-]*$|(?:localhost|[\d.]{7,15}|[a-z\d.-]+\.[a-z]{2,})(?::\d+)?$)/
+const URL_START = /^[a-z][\w+.-]*:\/\//
+const PATH_OR_HOST = /^(?:\/[\w./-]*|(?:localhost|\d{1,3}(?:\.\d{1,3}){3}|[a-z\d.-]+\.[a-z]{2,})(?::\d+)?)$/
+const NAME_OF_ADDRESS = /ur[il]|host|path|endpoint|domain|server/i
 const TOKEN = /^(?=.*\d)(?=.*[a-z])\S{16,}$/i
 
 export function secretsOfScript({
@@ -29,7 +30,7 @@ export function secretsOfScript({
 }: Partial<Pick<ScriptSpec, 'env' | 'modules' | 'setupData'>>): FoundSecrets {
   const read = namesReadAsSecrets(modules)
   const variables = Object.entries(env)
-  const others = variables.filter(([, value]) => !ADDRESS.test(value))
+  const others = variables.filter((one) => !isAddress(one))
   const ofSetup = secretsOfSetup(JSON.parse(setupData))
   return {
     certain: [
@@ -43,7 +44,7 @@ export function secretsOfScript({
 
 /** @param data what the setup of a script or of steps has produced. */
 export function secretsOfSetup(data: unknown): FoundSecrets {
-  const texts = textsIn(data, '').filter(([, value]) => !ADDRESS.test(value))
+  const texts = textsIn(data, '').filter((one) => !isAddress(one))
   const first = (found: typeof texts): string[] => found.slice(0, MOST_OF_SETUP).map(([, value]) => value)
   return {
     certain: first(texts.filter(isNamedAsSecret)),
@@ -56,6 +57,12 @@ function textsIn(value: unknown, name: string): [string, string][] {
   if (typeof value === 'string') return [[name, value]]
   if (typeof value !== 'object' || value === null) return []
   return Object.entries(value).flatMap(([key, part]) => textsIn(part, Array.isArray(value) ? name : key))
+}
+
+/** A password can look like a host or a path. So the name decides: `AUTH_HOST` is an address, `PASSWORD` is not. */
+function isAddress([name, value]: readonly [string, string]): boolean {
+  if (URL_START.test(value)) return true
+  return PATH_OR_HOST.test(value) && (NAME_OF_ADDRESS.test(name) || !isNamedAsSecret([name, value]))
 }
 
 function isNamedAsSecret([name, value]: readonly [string, string]): boolean {

@@ -15,6 +15,11 @@ afterAll(() => folder.remove())
 test.each([
   ['API_KEY', 'abcdefgh', 'certain'],
   ['DB_PASS', 'abcdefgh', 'certain'],
+  ['PASSWORD', '12345678', 'certain'],
+  ['PASSWORD', 'open.sesame', 'certain'],
+  ['API_KEY', '/9j4AAQSkZJRg', 'certain'],
+  ['ACCOUNT', '12345678', 'possible'],
+  ['SHOP', '10.0.0.1:8080', 'no'],
   ['READ', 'abcd', 'certain'],
   ['USE_AUTH', 'true', 'possible'],
   ['STAGE', 'production', 'possible'],
