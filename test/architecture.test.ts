@@ -75,7 +75,7 @@ const LAYERS: Record<string, string[]> = {
   'main/script/api/': ['user', 'http', 'sockets', 'grpc', 'modules', ''],
   'main/engine/transport/': ['common', 'http1', 'http2', 'websocket', 'undici', ''],
   'main/backend/': ['', 'memory', 'sqlite', 'redis', 'open'],
-  'main/imports/': ['common', 'artillery', 'curl', 'jmeter', 'postman', 'insomnia', 'taurus', 'formats', ''],
+  'main/imports/': ['common', 'artillery', 'curl', 'jmeter', 'openapi', 'postman', 'insomnia', 'taurus', 'formats', ''],
   'main/cli/': ['input', 'output', 'commands', ''],
   'main/record/': ['browser', ''],
   'main/report/': ['page', 'client', ''],

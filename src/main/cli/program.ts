@@ -200,7 +200,7 @@ function addImport(program: Command, _entries: Entries, done: (code: number) => 
     )
     .argument(
       '<file|->',
-      'the file to import; before it, you can write its format: curl, har, openapi, postman, insomnia, jmeter, artillery, taurus, k6 or vegeta',
+      'the file to import, or its URL; before it, you can write its format: curl, har, openapi, postman, insomnia, jmeter, artillery, taurus, k6 or vegeta',
     )
     .argument('[file|-]')
     .option('-o, --output <task.yaml>', 'output file (default: standard output)')

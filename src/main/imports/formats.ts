@@ -102,7 +102,7 @@ export const FORMATS: Readonly<Record<ImportFormat, Format>> = {
     read: 'document',
     name: msg('import.openApi'),
     has: (top) => top['openapi'] !== undefined || top['swagger'] !== undefined,
-    parse: async (document, options) => (await import('./formats/openapi.ts')).parseOpenApi(document, options),
+    parse: async (document, options) => (await import('./openapi/openapi.ts')).parseOpenApi(document, options),
   },
   postman: {
     read: 'document',

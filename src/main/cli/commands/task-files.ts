@@ -12,7 +12,8 @@ import { defaultTaskSpec } from '../../../shared/task/task-schema.ts'
 import { withoutFirstScenario } from '../../../shared/task/scenario-schema.ts'
 import type { ScenarioSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { dataDirOf } from '../../config/sources.ts'
-import { importedFrom, readSource, withDataPaths, type ImportFlags as FileFlags } from '../input/imported.ts'
+import { downloadSource, isUrl, readSource } from '../input/import-source.ts'
+import { importedFrom, withDataPaths, type ImportFlags as FileFlags } from '../input/imported.ts'
 import { languageOf } from '../output/terminal.ts'
 
 /** `stampede init`: writes a commented task file. Never overwrites a file. */
@@ -74,7 +75,8 @@ export async function importFile(words: readonly [string, string?], flags: Impor
   if (words[1] === undefined && FORMATS.some((one) => one === source) && !existsSync(source))
     throw new AppError('bad-input', 'The file to import is missing.', { hint: `Write stampede import ${source} FILE.` })
   const known = knownFormat(format)
-  const imported = await importedFrom(await readSource(source), source, { ...flags, format: known })
+  const content = await (isUrl(source) ? downloadSource(source) : readSource(source))
+  const imported = await importedFrom(content, source, { ...flags, format: known })
   const spec = withDataPaths(
     imported.spec,
     flags.config ?? source,

@@ -1,16 +1,15 @@
-import { existsSync, openAsBlob } from 'node:fs'
-import { readFile, stat } from 'node:fs/promises'
-import { basename, dirname, relative, resolve } from 'node:path'
-import { buffer } from 'node:stream/consumers'
+import { existsSync } from 'node:fs'
+import { dirname, relative, resolve } from 'node:path'
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import type { FileBeside } from '../../../shared/imports/data-files.ts'
-import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { notesByReason } from '../../../shared/imports/notes-by-reason.ts'
+import { readTargetUrl } from '../../../shared/task/target-url.ts'
 import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
 import type { ReadFile } from '../../imports/common/notes.ts'
 import { flaggedData, type DataFlags, type FlaggedData } from './data-flags.ts'
-import { MOST_OF_RECORDING, readNamed, reasonOf } from './named-files.ts'
+import { isUrl, partsOf, readSource } from './import-source.ts'
+import { readNamed } from './named-files.ts'
 
 /**
  * Files of other tools that can be executed like a task file. Other files that they refer to are looked for in the current
@@ -31,29 +30,16 @@ export interface ImportFlags extends DataFlags {
   thinkTime?: boolean
 }
 
-/** Reads a file to import, which may be compressed. @param source its path, or `-`. */
-export async function readSource(source: string): Promise<string> {
-  if (source === '-') return textOfFile(new Blob([await buffer(process.stdin)]), 'Standard input')
-  return textOfFile(await blobOf(source), basename(source), MOST_OF_RECORDING)
-}
-
-/** A pipe, as in `import <(command)`, has no size and can be read only once. */
-async function blobOf(path: string): Promise<Blob> {
-  try {
-    return (await stat(path)).isFile() ? await openAsBlob(path) : new Blob([await readFile(path)])
-  } catch (cause) {
-    throw new AppError('bad-input', `Cannot read ${path}: ${reasonOf(cause)}.`, {
-      hint: 'Check the path. To read standard input, write - instead.',
-      cause,
-    })
-  }
-}
-
-/** Converts the text of a file. @param source its path, or `-`. */
+/**
+ * Converts the text of a file.
+ * @param source its path, its URL, or `-`.
+ * @param location the URL to which the servers of an OpenAPI document are relative.
+ */
 export async function importedFrom(
   text: string,
   source: string,
   flags: ImportFlags & { format?: ImportInput['format'] },
+  location = isUrl(source) ? source : undefined,
 ): Promise<Imported> {
   const { format = 'auto', server, select, env = [], thinkTime, config } = flags
   const pairs = env.filter((one) => PAIR.test(one) && !existsSync(one)).map((one) => PAIR.exec(one)!)
@@ -73,15 +59,17 @@ export async function importedFrom(
     ...(server === undefined ? {} : { server }),
     ...(select === undefined ? {} : { select }),
   }
-  const found = await importText(
-    input,
-    readerBeside(source),
-    config === undefined ? undefined : await readSource(config),
-  )
+  // A downloaded file must not be able to send the files of this machine.
+  const readFile = isUrl(source) ? undefined : readerBeside(source)
+  const found = await importText(input, readFile, {
+    config: config === undefined ? undefined : await readSource(config),
+    readPart: partsOf(source),
+    location,
+  })
   const [data] = Object.entries(flaggedData(flags))
   const imported =
     found.format === 'postman' && data !== undefined
-      ? withDataFile(await importText({ ...input, dataFiles: [await headerOf(data)] }, readerBeside(source)), data[1])
+      ? withDataFile(await importText({ ...input, dataFiles: [await headerOf(data)] }, readFile), data[1])
       : found
   if (config !== undefined && imported.format !== 'artillery')
     throw new AppError('bad-input', '--config applies only to scripts of k6 and Artillery.', { hint: 'Remove it.' })
@@ -134,8 +122,12 @@ export async function readPlan(
   notes: Problem[],
 ): Promise<Partial<TaskSpec>> {
   const found = await importedFrom(text, source, flags)
-  const usesTarget = flags.target !== undefined && flags.server === undefined && lacksServer(found)
-  const imported = usesTarget ? await importedFrom(text, source, { ...flags, server: flags.target! }) : found
+  // The path of the target is added later, as for every task.
+  const origin = flags.server === undefined && lacksServer(found) ? originOf(flags.target) : undefined
+  const imported =
+    origin === undefined
+      ? found
+      : await importedFrom(text, source, found.format === 'openapi' ? flags : { ...flags, server: origin }, origin)
   requireServer(imported)
   const spec = withDataPaths(imported.spec, flags.config ?? source, source === '-' ? '.' : dirname(source))
   const env = Object.entries(spec.env ?? {})
@@ -152,6 +144,11 @@ export async function readPlan(
   const load = imported.whole === true || flags.connections === undefined ? spec.load : {}
   // The other values come from the environment.
   return { ...spec, load, env: Object.fromEntries(env.filter(([, value]) => value !== '')) }
+}
+
+function originOf(target: string | undefined): string | undefined {
+  const read = readTargetUrl(target ?? '')
+  return read.ok ? URL.parse(read.url)?.origin : undefined
 }
 
 const WITHOUT_SERVER = /\.(?:no-host|unknown-host|host-value|no-target)$/
@@ -175,7 +172,7 @@ function requireServer({ skipped, format }: Imported): void {
   })
 }
 
-export function readerBeside(source: string): ReadFile {
+function readerBeside(source: string): ReadFile {
   return (path) => readNamed(foundBeside(path, source))
 }
 

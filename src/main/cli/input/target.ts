@@ -103,7 +103,8 @@ function usualPlace(places: readonly Place[]): Place {
 
 export function movedText(what: string, from: Place, to: URL, others: readonly string[]): string {
   const rest = others.length === 0 ? '' : ` Requests to ${others.join(', ')} stay.`
-  return `Target: ${what} moved from ${from.host}${from.port && `:${from.port}`} to ${serverText(to)}.${rest}`
+  const before = `${from.host}${from.port && `:${from.port}`}`
+  return `Target: ${what} ${before === to.host ? 'sent' : `moved from ${before}`} to ${serverText(to)}.${rest}`
 }
 
 /**

@@ -31,9 +31,14 @@ export interface ImportOptions {
    * the user are not accessible, as in the browser.
    */
   readFile?: ReadFile | undefined
+  /** Like `readFile`, for the other files of an OpenAPI document. The path is relative to the document. */
+  readPart?: ReadPart | undefined
+  /** The URL that serves an OpenAPI document. Its servers may be relative to it. */
+  location?: string | undefined
 }
 
 export type ReadFile = (path: string) => Uint8Array
+export type ReadPart = (path: string) => Promise<string>
 
 /** The result of a parser. */
 export interface Found {

@@ -29,6 +29,7 @@ export const imports = {
   'imports.taken.variable': '{n} variable',
   'imports.taken.variables': '{n} variables',
   'imports.taken.swagger': 'Swagger {version} as OpenAPI 3',
+  'imports.taken.changing': '{n} of them can change or delete data',
   'imports.taken.made-one': '{n} value generated from a schema',
   'imports.taken.made': '{n} values generated from schemas',
   'imports.taken.auth-kind': 'authorization ({kind})',
@@ -124,7 +125,13 @@ export const imports = {
   'imports.skipped.auth-for-all': 'A task has one authorization. All requests without their own use it.',
   'imports.skipped.auth-value': 'It has no value yet; add the authorization to the task.',
   'imports.skipped.second-auth': 'It needs more than one authorization, but a task has only one.',
-  'imports.skipped.external-ref': 'It is in another file, which is not loaded; bundle the document first.',
+  'imports.skipped.external-ref':
+    'It is in another file. The command line reads files beside the document; for others, bundle the document first.',
+  'imports.skipped.base-path':
+    'The document puts this before each path, but your server is used as given. To keep it, write --server {server}',
+  'imports.skipped.made-up':
+    'A made-up value is sent. Give the real one with --env {name}=VALUE. In the console, open the Variables tab.',
+  'imports.skipped.placeholder-file': 'A short text is sent instead of a real file; replace it in the task.',
   'imports.skipped.dangling-ref': 'The document has nothing at this place.',
   'imports.skipped.optional': 'Optional, and without an example.',
   'imports.skipped.parameter-place': 'It is unclear whether it belongs in the path, the query, a header or a cookie.',
@@ -293,6 +300,7 @@ export const imports = {
   'har.entry': 'entry {number}',
   'k6.invalid': 'These are not k6 options: they have neither a load nor thresholds.',
   'k6.hosts': 'hosts {name}',
+  'openapi.tooManyFiles': 'The document consists of more than {most} files, or of more than 32 MiB.',
   'openapi.invalid': 'This is not an OpenAPI document: openapi: 3.… is missing.',
   'openapi.versionUnsupported': 'OpenAPI {version} is not supported.',
   'openapi.useVersion': 'Use a document of OpenAPI 3.0 or 3.1.',

@@ -46,7 +46,7 @@ describe('an OpenAPI document', () => {
       method: 'POST',
       url: `${BASE}/animals`,
       headers: { 'X-Trace': 'abc', 'Content-Type': 'application/json' },
-      body: `{"name":"{{'{{'}}Rex}}","parent":{},"food":{"kind":"meat","grams":10},"photoUrls":["string"]}`,
+      body: `{"name":"{{'{{'}}Rex}}","food":{"kind":"meat","grams":10},"photoUrls":["string"]}`,
     })
     expect(requests['GET /animals/{animalId}']?.url).toBe(`${BASE}/animals/42`)
     expect(requests['PATCH /animals/{animalId}']).toMatchObject({
@@ -69,7 +69,7 @@ describe('an OpenAPI document', () => {
       'POST /animals/{animalId}/photo: photo': 'file-part',
       'POST /animals: onAdopted': 'webhook',
     })
-    expect(takenOf(result)).toMatchObject({ requests: { n: 6 }, made: { n: 7 } })
+    expect(takenOf(result)).toMatchObject({ requests: { n: 6 }, changing: { n: 4 }, made: { n: 8 } })
     expect(result.servers).toEqual([BASE, 'http://127.0.0.1:9090/v2'])
   })
 
@@ -363,7 +363,7 @@ describe('an OpenAPI document', () => {
     })
   })
 
-  it('with circular schemas is imported without a sample body', async () => {
+  it('with schemas that all refer to each other gets a body of limited size', async () => {
     const names = Array.from({ length: 30 }, (_, i) => `S${i}`)
     const schemas = Object.fromEntries(
       names.map((name) => [
@@ -391,6 +391,61 @@ describe('an OpenAPI document', () => {
         { components: { schemas } },
       ),
     )
-    expect(skippedOf(result)).toEqual({ 'POST /a: application/json': 'no-sample' })
+    expect(JSON.parse(result.spec.request.body!)).toMatchObject({ s1: { s2: {} } })
+    expect(result.spec.request.body!.length).toBeLessThan(20_000)
+  })
+
+  it.each([
+    ['/a#list', '/a?q=1'],
+    ['/a?full=true', '/a?full=true&q=1'],
+    ['/a?q={q}', '/a?q=1'],
+  ])('with the path %s keeps the parameters of the query', async (path, url) => {
+    expect(await urlOf({ name: 'q', in: 'query', example: 1 }, path)).toBe(url)
+  })
+
+  it('sends all keys that an operation needs, each of them once', async () => {
+    const securitySchemes = {
+      id: { type: 'apiKey', in: 'header', name: 'X-Id' },
+      key: { type: 'apiKey', in: 'query', name: 'key' },
+      user: { type: 'http', scheme: 'bearer' },
+    }
+    const parameters = [
+      { name: 'key', in: 'query', required: true },
+      { name: 'Authorization', in: 'header', required: true },
+    ]
+    const security = [{ id: [], key: [], user: [] }]
+    const { spec } = await imported(
+      api({ '/a': { get: { parameters } } }, { security, components: { securitySchemes } }),
+    )
+    expect(spec.auth).toEqual({ type: 'bearer', token: '{{env.USER_TOKEN}}' })
+    expect(spec.request).toEqual({
+      method: 'GET',
+      url: 'http://api.test/a?key={{env.KEY}}',
+      headers: { 'X-Id': '{{env.ID}}' },
+    })
+  })
+
+  it('makes variables of required headers that hold a secret', async () => {
+    const parameters = ['Authorization', 'x-api-key', 'X-Shop'].map((name) => ({
+      name,
+      in: 'header',
+      required: true,
+      schema: { type: 'string' },
+    }))
+    const result = await imported(api({ '/a': { get: { parameters } } }))
+    expect(result.spec.request.headers).toEqual({
+      Authorization: '{{env.AUTHORIZATION}}',
+      'x-api-key': '{{env.X_API_KEY}}',
+      'X-Shop': 'string',
+    })
+    expect(skippedOf(result)).toEqual({ '{{env.AUTHORIZATION}}': 'made-up', '{{env.X_API_KEY}}': 'made-up' })
+  })
+
+  it('reports that a server without a path replaces the base path', async () => {
+    const document = api({ '/a': { get: {} } }, { servers: [{ url: '/v2' }] })
+    const result = await imported(document, { server: 'http://staging.test' })
+    expect(result.spec.request.url).toBe('http://staging.test/a')
+    expect(result.skipped).toMatchObject([{ what: '/v2', sentence: { params: { server: 'http://staging.test/v2' } } }])
+    expect((await imported(document, { server: 'http://staging.test/v2' })).skipped).toEqual([])
   })
 })

@@ -1,0 +1,99 @@
+import { openAsBlob } from 'node:fs'
+import { readFile, realpath, stat } from 'node:fs/promises'
+import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path'
+import { buffer } from 'node:stream/consumers'
+import { AppError } from '../../../shared/errors.ts'
+import { textOfFile } from '../../../shared/imports/file-text.ts'
+import { maskUrl } from '../../../shared/task/masking.ts'
+import type { ReadPart } from '../../imports/common/notes.ts'
+import { MOST_OF_RECORDING, reasonOf } from './named-files.ts'
+
+/** Reads what is to be imported: a file, standard input or a URL, and the other files of an OpenAPI document. */
+
+const DOWNLOAD_TIMEOUT_MS = 60_000
+const MOST_DOWNLOADED_BYTES = 32 * 2 ** 20
+
+export function isUrl(source: string): boolean {
+  return /^https?:\/\//i.test(source)
+}
+
+/** Reads a file, which may be compressed. Throws AppError `bad-input`. @param source its path, or `-`. */
+export async function readSource(source: string): Promise<string> {
+  if (source === '-') return textOfFile(new Blob([await buffer(process.stdin)]), 'Standard input')
+  return textOfFile(await blobOf(source), basename(source), MOST_OF_RECORDING)
+}
+
+/** A pipe, as in `import <(command)`, has no size and can be read only once. */
+async function blobOf(path: string): Promise<Blob> {
+  try {
+    return (await stat(path)).isFile() ? await openAsBlob(path) : new Blob([await readFile(path)])
+  } catch (cause) {
+    throw new AppError('bad-input', `Cannot read ${path}: ${reasonOf(cause)}.`, {
+      hint: 'Check the path. To read standard input, write - instead.',
+      cause,
+    })
+  }
+}
+
+/** Throws AppError `bad-input`. */
+export async function downloadSource(url: string): Promise<string> {
+  const text = await download(url).catch((cause: Error) => {
+    throw new AppError('bad-input', `Cannot download ${maskUrl(url)}: ${cause.message}.`, {
+      hint: 'Check the URL. If the server needs a login or has its own certificate, save the file and import that.',
+    })
+  })
+  if (!/^\s*<(?:!doctype html|html)\b/i.test(text)) return text
+  throw new AppError('bad-input', `${maskUrl(url)} is a web page.`, {
+    hint: 'Give the URL of the OpenAPI document itself. It often ends with /openapi.json, /v3/api-docs or /swagger.json.',
+  })
+}
+
+/** The message of the error is the reason. */
+async function download(url: string): Promise<string> {
+  const { username, password } = URL.parse(url) ?? {}
+  // fetch() refuses these too, but its message would contain the password.
+  if (username !== '' || password !== '') throw new Error('the URL is invalid or contains a login')
+  try {
+    const { ok, status, body } = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) })
+    const chunks: Uint8Array<ArrayBuffer>[] = []
+    let size = 0
+    for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array<ArrayBuffer>>) {
+      if ((size += chunk.length) > MOST_DOWNLOADED_BYTES) throw new Error('it is larger than 32 MiB')
+      chunks.push(chunk)
+    }
+    if (!ok) throw new Error(`the server responds with ${status}`)
+    return await textOfFile(new Blob(chunks), 'The response')
+  } catch (error) {
+    const { message, code } = ((error as Error).cause ?? error) as NodeJS.ErrnoException
+    throw new Error((message || String(code)).replace(/\.$/, ''), { cause: error })
+  }
+}
+
+/**
+ * Returns a reader for the other files of an OpenAPI document. A document may be from somebody else, and what it reads
+ * can be sent to its server. So it may only read JSON and YAML from where it is: its own server, or visible files below
+ * its folder and the current one.
+ */
+export function partsOf(source: string): ReadPart {
+  if (isUrl(source))
+    return async (path) => {
+      const url = new URL(path, source)
+      if (url.origin !== new URL(source).origin) throw new Error('it is on another server')
+      return download(url.href)
+    }
+  return async (path) => {
+    const file = await realpath(resolve(dirname(source), path.replaceAll('%20', ' '))).catch((cause: unknown) => {
+      throw new Error(reasonOf(cause), { cause })
+    })
+    const folders = await Promise.all([dirname(source), '.'].map((folder) => realpath(folder)))
+    if (!folders.some((folder) => isVisibleIn(folder, file)))
+      throw new Error('it is hidden, or outside the folder of the document and the current folder')
+    if (!/\.(?:json|ya?ml)$/i.test(file)) throw new Error('it is neither JSON nor YAML')
+    return readSource(file)
+  }
+}
+
+function isVisibleIn(folder: string, file: string): boolean {
+  const path = relative(folder, file)
+  return !isAbsolute(path) && !path.split(sep).some((name) => name.startsWith('.'))
+}

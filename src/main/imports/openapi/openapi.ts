@@ -1,0 +1,149 @@
+import type { RequestSpec } from '../../../shared/task/task.ts'
+import { assemble, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
+import { FoundAuth, withParameter } from '../common/auth.ts'
+import { literally, member, record, text, type Foreign } from '../common/foreign.ts'
+import { ImportHeaders } from '../common/headers.ts'
+import { ImportNotes, type Found, type ImportOptions } from '../common/notes.ts'
+import { Selection } from '../common/selection.ts'
+import { bodyOf } from './body.ts'
+import { openDocument, type OpenApiDocument } from './document.ts'
+import { parametersOf, type RequestParts } from './parameters.ts'
+import { Samples } from './samples.ts'
+import { Security, type Secured } from './security.ts'
+import { Servers } from './servers.ts'
+
+/**
+ * Converts an OpenAPI document (3.0, 3.1) to one request per operation, with values from its examples and schemas. The
+ * document defines no order, so every iteration chooses one of them at random.
+ */
+
+const METHODS = ['get', 'put', 'post', 'delete', 'options', 'head', 'patch', 'trace', 'query']
+const READING = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE', 'QUERY'])
+
+interface Operation {
+  method: string
+  path: string
+  name: string
+  item: Foreign
+  operation: Foreign
+}
+
+/** Throws AppError `bad-input`. */
+export async function parseOpenApi(document: unknown, options: ImportOptions): Promise<Found> {
+  const notes = new ImportNotes()
+  const open = await openDocument(document, options, notes)
+  const servers = new Servers(open.root, options, notes)
+  const operations = operationsOf(open)
+  const kept = choose(operations, options, notes)
+  const [samples, security] = [new Samples(open), new Security(open, notes)]
+  const secured = kept.map(({ operation }) => security.of(operation))
+  const auths = new FoundAuth(
+    secured.map(({ auth }) => auth),
+    notes,
+  )
+  const found = kept.map((one, index): FoundRequest => {
+    const parts = { document: open, samples, security, notes, name: one.name }
+    const request = requestOf(one, servers.baseUrl(one.operation, one.item), secured[index]!, parts)
+    return { name: one.name, request: auths.authorized(request, index) }
+  })
+  noteRest(open.root, kept, notes)
+  const spec = assemble(
+    found,
+    {
+      ...nameFrom(text(open.follow(open.root['info'])['title'])),
+      env: security.env,
+      stepOrder: 'weighted',
+      ...auths.ofTask,
+    },
+    notes,
+  )
+  const changing = kept.filter(({ method }) => !READING.has(method)).length
+  if (changing > 0 && kept.length > 1) notes.take('changing', { n: changing })
+  if (samples.made > 0) notes.take(samples.made === 1 ? 'made-one' : 'made', { n: samples.made })
+  return {
+    spec,
+    notes,
+    requests: operations.map(({ name }) => name),
+    chosen: kept.map(({ name }) => name),
+    servers: servers.urls,
+  }
+}
+
+function operationsOf({ root, follow }: OpenApiDocument): Operation[] {
+  return Object.entries(follow(root['paths'])).flatMap(([path, written]) => {
+    const item = follow(written)
+    return METHODS.filter((method) => Object.hasOwn(item, method)).flatMap((method) => {
+      const operation = follow(item[method])
+      // An operation that is defined in another file is left out, because all of its details would be missing.
+      const isElsewhere = member(item[method], '$ref') !== undefined && Object.keys(operation).length === 0
+      return isElsewhere
+        ? []
+        : [{ method: method.toUpperCase(), path, name: `${method.toUpperCase()} ${path}`, item, operation }]
+    })
+  })
+}
+
+function choose(operations: readonly Operation[], { select }: ImportOptions, notes: ImportNotes): Operation[] {
+  const selection = new Selection(select)
+  const selectable = operations.map(({ method, path, operation }) => ({
+    method,
+    path,
+    url: path,
+    name: text(operation['operationId']) ?? '',
+  }))
+  const kept = operations.filter(({ name, operation }, index) => {
+    const reason = !selection.isEmpty
+      ? selection.takes(selectable[index]!)
+        ? null
+        : 'not-selected'
+      : operation['deprecated'] === true
+        ? 'deprecated'
+        : null
+    if (reason !== null) notes.skip(name, reason)
+    return reason === null
+  })
+  selection.requireMatches(selectable)
+  return withinLimit(kept, ({ name }) => name, notes)
+}
+
+function requestOf(one: Operation, base: string, secured: Secured, parts: RequestParts): RequestSpec {
+  const { path, query, headers: given, cookies } = parametersOf(one, providedBy(secured), parts)
+  const headers = new ImportHeaders(parts.notes)
+  for (const [name, value] of given) headers.offerIfSound(name, value)
+  const accept = acceptedType(one.operation, parts.document)
+  if (accept !== undefined) headers.addDefault('Accept', accept)
+  const body = bodyOf(one.operation, parts)
+  const { contentType = null, ...content } = body ?? {}
+  if (contentType !== null) headers.replace('Content-Type', contentType)
+  else if (body !== undefined) headers.drop('Content-Type')
+  for (const cookie of cookies) headers.add('Cookie', literally(cookie))
+  for (const { place, name, value } of secured.keys)
+    if (place === 'cookie') headers.add('Cookie', `${name}=${value}`)
+    else if (place === 'header') headers.addIfSound(name, value)
+  const url = `${literally(base)}${literally(path.replace(/^(?!\/)/, '/'))}${query.length === 0 ? '' : `?${query.join('&')}`}`
+  const request: RequestSpec = { method: one.method, url, headers: headers.toRecord(), ...content }
+  return secured.keys
+    .filter(({ place }) => place === 'query')
+    .reduce((before, { name, value }) => withParameter(before, name, value), request)
+}
+
+/** The parameters that the authentication sets. Many documents also list them among those of the operation. */
+function providedBy({ auth, keys }: Secured): Set<string> {
+  const own = auth === null ? [] : [auth.type === 'api-key' ? `${auth.in} ${auth.name}` : 'header authorization']
+  return new Set([...own, ...keys.map(({ place, name }) => `${place} ${name}`)].map((one) => one.toLowerCase()))
+}
+
+/** The content type of a successful response. */
+function acceptedType(operation: Foreign, { follow }: OpenApiDocument): string | undefined {
+  const [good] = Object.entries(record(operation['responses']))
+    .filter(([status]) => /^2/.test(status))
+    .map(([, response]) => Object.keys(record(follow(response)['content'])))
+  return good?.find((type) => /\bjson\b/i.test(type)) ?? good?.[0]
+}
+
+/** Reports webhooks and callbacks, which are requests from the server to the client. */
+function noteRest(root: Foreign, kept: readonly Operation[], notes: ImportNotes): void {
+  for (const name of Object.keys(record(root['webhooks']))) notes.skip(`webhooks.${name}`, 'webhook')
+  for (const { name, operation } of kept)
+    for (const callback of Object.keys(record(operation['callbacks']))) notes.skip(`${name}: ${callback}`, 'webhook')
+}

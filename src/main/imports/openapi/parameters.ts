@@ -1,0 +1,156 @@
+import { MASK, maskHeader } from '../../../shared/task/masking.ts'
+import { list, literally, percentEncoded, record, text, type Foreign } from '../common/foreign.ts'
+import type { ImportNotes } from '../common/notes.ts'
+import type { OpenApiDocument } from './document.ts'
+import type { Sampled, Samples } from './samples.ts'
+import type { Security } from './security.ts'
+
+/** Creates the parameters of an operation in all places and styles of OpenAPI ("Parameter Object", style values). */
+
+interface Parameters {
+  /** The path with its values, without the query. */
+  path: string
+  query: string[]
+  /** Their values may contain variables of the task. */
+  headers: [name: string, value: string][]
+  cookies: string[]
+}
+
+const PLACES = new Set(['path', 'query', 'header', 'cookie'])
+/** OpenAPI says to ignore parameters for these headers, but many documents describe them only in this way. */
+const RESERVED = new Set(['accept', 'content-type', 'authorization'])
+
+export interface RequestParts {
+  document: OpenApiDocument
+  samples: Samples
+  security: Security
+  notes: ImportNotes
+  /** Name of the operation, for reports about what is left out. */
+  name: string
+}
+
+/**
+ * Required parameters, and optional ones that have an example.
+ * @param provided the parameters that the request has already, as `header x-api-key` in lower case.
+ */
+export function parametersOf(
+  { path, item, operation }: { path: string; item: Foreign; operation: Foreign },
+  provided: ReadonlySet<string>,
+  parts: RequestParts,
+): Parameters {
+  // Operations that share a path are often told apart by a fragment or by a part of their query.
+  const [, plainPath = '', fixedQuery = ''] = /^([^?#]*)(?:\?([^#]*))?/.exec(path)!
+  const result: Parameters = { path: plainPath, query: [], headers: [], cookies: [] }
+  let queryInPath = fixedQuery
+  for (const written of merged(item, operation, parts.document)) {
+    const name = text(written['name']) ?? ''
+    const place = (text(written['in']) ?? '').trim().toLowerCase()
+    const parameter: Foreign = { ...written, in: place }
+    if (name === '' || provided.has(`${place} ${name.toLowerCase()}`)) continue
+    if (!PLACES.has(place)) {
+      parts.notes.skip(`${parts.name} ${name}`, 'parameter-place')
+      continue
+    }
+    const { value, given } = valueOf(parameter, name, parts) ?? { value: '1', given: false }
+    const isReserved = place === 'header' && RESERVED.has(name.toLowerCase())
+    const isWanted = place === 'path' || parameter['required'] === true || (given && value !== '' && !isReserved)
+    if (!isWanted) parts.notes.skip(`${parts.name} ?${name}`, 'optional')
+    else if (place === 'header')
+      addHeader(result, name, { value: plain(value, parameter['explode'] === true), given }, parts)
+    else if (queryInPath.includes(`{${name}}`)) queryInPath = queryInPath.replaceAll(`{${name}}`, () => encode(value))
+    else add(result, name, parameter, value)
+  }
+  const withUndeclared = (written: string): string =>
+    written.replace(/\{([^{}]{1,100})\}/g, (_, name: string) => {
+      parts.notes.skip(`${parts.name} {${name}}`, 'path-value')
+      return '1'
+    })
+  const nameOf = (pair: string): string => pair.replace(/=.*/s, '')
+  const fixed = queryInPath === '' ? [] : queryInPath.split('&').map((pair) => literally(withUndeclared(pair)))
+  const query = [...fixed, ...result.query.filter((pair) => !fixed.some((one) => nameOf(one) === nameOf(pair)))]
+  return { ...result, path: withUndeclared(result.path), query }
+}
+
+/** A generated key or token cannot be right, so it becomes a variable that the user can set. */
+function addHeader(
+  { headers }: Parameters,
+  name: string,
+  { value, given }: { value: string; given: boolean },
+  { security }: RequestParts,
+): void {
+  if (!given && maskHeader(name, value) === MASK) headers.push([name, security.placeholder(name, value)])
+  else if (given || !RESERVED.has(name.toLowerCase())) headers.push([name, literally(value)])
+}
+
+/** Parameters of the operation override those of the path. */
+function merged(item: Foreign, operation: Foreign, document: OpenApiDocument): Foreign[] {
+  const all = [...list(item['parameters']), ...list(operation['parameters'])].map((one) => document.follow(one))
+  return [...new Map(all.map((one) => [`${text(one['in'])} ${text(one['name'])}`, one])).values()]
+}
+
+function valueOf(parameter: Foreign, name: string, { samples, document }: RequestParts): Sampled | undefined {
+  const [media] = Object.values(record(parameter['content']))
+  if (media === undefined) return samples.of(parameter, name)
+  const sampled = samples.of(document.follow(media))
+  return sampled === undefined ? undefined : { ...sampled, value: JSON.stringify(sampled.value) }
+}
+
+function add(result: Parameters, name: string, parameter: Foreign, value: unknown): void {
+  const explode = parameter['explode']
+  switch (parameter['in']) {
+    case 'path':
+      return void (result.path = result.path.replaceAll(`{${name}}`, () =>
+        inPath(name, value, text(parameter['style']) ?? 'simple', explode === true),
+      ))
+    case 'query':
+      return void result.query.push(...inQuery(name, value, parameter))
+    case 'cookie':
+      return void result.cookies.push(`${percentEncoded(name)}=${percentEncoded(plain(value, false))}`)
+  }
+}
+
+function inPath(name: string, value: unknown, style: string, explode: boolean): string {
+  const encoded = percentEncoded(plain(value, explode)).replaceAll('%2C', ',').replaceAll('%3D', '=')
+  return style === 'label' ? `.${encoded}` : style === 'matrix' ? `;${percentEncoded(name)}=${encoded}` : encoded || '1'
+}
+
+/** Returns encoded pairs such as `a=1`. The fields of a form are written in the same way. */
+export function inQuery(name: string, value: unknown, settings: Foreign): string[] {
+  const style = text(settings['style']) ?? 'form'
+  const explode = typeof settings['explode'] === 'boolean' ? settings['explode'] : style === 'form'
+  const key = percentEncoded(name)
+  if (style === 'deepObject') return withBrackets(key, value)
+  if (Array.isArray(value)) {
+    const items = value.map((one) => encode(one))
+    if (explode) return items.map((one) => `${key}=${one}`)
+    return [`${key}=${items.join(style === 'spaceDelimited' ? '%20' : style === 'pipeDelimited' ? '|' : ',')}`]
+  }
+  if (typeof value !== 'object' || value === null) return [`${key}=${encode(value)}`]
+  const entries = Object.entries(value)
+  return explode
+    ? entries.map(([member, one]) => `${percentEncoded(member)}=${encode(one)}`)
+    : [`${key}=${entries.flatMap(([member, one]) => [percentEncoded(member), encode(one)]).join(',')}`]
+}
+
+/** `a[b][0]=1`, as Rails, PHP and Express read it. */
+function withBrackets(key: string, value: unknown): string[] {
+  if (typeof value !== 'object' || value === null) return [`${key}=${encode(value)}`]
+  return Object.entries(value).flatMap(([member, one]) => withBrackets(`${key}[${percentEncoded(member)}]`, one))
+}
+
+function encode(value: unknown): string {
+  return percentEncoded(Array.isArray(value) ? plain(value, false) : scalar(value))
+}
+
+/** Style "simple": `a,b`, `k,v`, or `k=v` if exploded. */
+function plain(value: unknown, explode: boolean): string {
+  if (Array.isArray(value)) return value.map((one) => scalar(one)).join(',')
+  if (typeof value !== 'object' || value === null) return scalar(value)
+  return Object.entries(value)
+    .map(([member, one]) => (explode ? `${member}=${scalar(one)}` : `${member},${scalar(one)}`))
+    .join(',')
+}
+
+export function scalar(value: unknown): string {
+  return text(value) ?? (value === null || value === undefined ? '' : JSON.stringify(value))
+}

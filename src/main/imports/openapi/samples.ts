@@ -1,0 +1,235 @@
+import { sample } from 'openapi-sampler'
+import { isJson, list, member, number, record, text, type Foreign } from '../common/foreign.ts'
+import type { OpenApiDocument } from './document.ts'
+import { textMatching } from './patterns.ts'
+import { Schema } from './schema.ts'
+
+/**
+ * Values for parameters and bodies: from the examples of the document, or generated so that they fit its schemas.
+ * openapi-sampler provides the values of formats and writes XML. Its objects are meant for documentation, and servers
+ * refuse many of them, so objects and lists are built here.
+ */
+
+export interface Sampled {
+  value: unknown
+  /** True if the value is from the document, false if it was generated. */
+  given: boolean
+}
+
+/** Optional properties are sent down to the first of these depths at which the value is small enough. */
+const OPTIONAL_DEPTHS = [5, 2, 1, 0]
+const MOST_VALUES = 1000
+const MOST_DEPTH = 30
+const MOST_LENGTH = 5000
+/** Limits for XML, because schemas can refer to each other endlessly. */
+const XML_LIMITS = { depth: 8, references: 5000 }
+
+/** Values of the formats that the sampler does not know. */
+const FORMATS: Foreign = {
+  byte: 'c3RyaW5n',
+  base64: 'c3RyaW5n',
+  url: 'http://example.com',
+  duration: 'PT1S',
+  decimal: '1',
+  int32: '1',
+  int64: '1',
+  uint32: '1',
+  uint64: '1',
+  ipvanyaddress: '192.168.0.1',
+  uuid4: '3fa85f64-5717-4562-b3fc-2c963f66afa6',
+}
+
+/** The state while one value is generated. */
+interface Attempt {
+  optionalDepth: number
+  valuesLeft: number
+  /** The schemas of the objects and lists around the current value. */
+  around: unknown[]
+}
+
+export class Samples {
+  readonly #document: OpenApiDocument
+  readonly #schemas = new WeakMap<object, Schema>()
+  /** Number of generated values. */
+  made = 0
+
+  constructor(document: OpenApiDocument) {
+    this.#document = document
+  }
+
+  /** @param written all of them apply to the value. */
+  schemaOf(...written: readonly unknown[]): Schema {
+    if (written.length !== 1) return new Schema(written, this.#document)
+    const only = record(written[0])
+    if (!this.#schemas.has(only)) this.#schemas.set(only, new Schema(written, this.#document))
+    return this.#schemas.get(only)!
+  }
+
+  /**
+   * The value of a parameter or a media type: its example, or one for its schema. Undefined if none can be created.
+   * @param name of the parameter.
+   */
+  of(holder: Foreign, name = ''): Sampled | undefined {
+    const schema = this.schemaOf(holder['schema'])
+    const example = this.exampleOf(holder)
+    if (example !== undefined) return { value: this.#fitted(example, schema), given: true }
+    if (holder['schema'] === undefined) return undefined
+    const given = schema.example !== undefined
+    for (const optionalDepth of OPTIONAL_DEPTHS) {
+      const attempt = { optionalDepth, valuesLeft: MOST_VALUES, around: [] }
+      const value = this.#valueOf(schema, name, attempt)
+      if (attempt.valuesLeft < 0) continue
+      if (value === undefined) return undefined
+      if (!given) this.made += 1
+      return { value, given }
+    }
+    return undefined
+  }
+
+  /** The `example` of a parameter or a media type, or else the first of its `examples`. */
+  exampleOf({ example, examples }: Foreign): unknown {
+    const named = Object.values(this.#document.follow(examples)).map((one) => this.#document.follow(one)['value'])
+    return [example, ...named, list(examples)[0]].find((one) => (one ?? null) !== null)
+  }
+
+  /** Undefined if none can be created. */
+  xmlOf(schema: unknown): string | undefined {
+    let left = XML_LIMITS.references
+    // Every reference starts at the root object, so accesses to it are counted.
+    const counted = new Proxy(this.#document.root, {
+      get: (root, key, receiver): unknown => {
+        if (--left < 0) throw new RangeError('too many references')
+        return Reflect.get(root, key, receiver)
+      },
+    })
+    const xml = text(fromSampler(schema, { maxSampleDepth: XML_LIMITS.depth, format: 'xml' }, counted))
+    if (xml !== undefined) this.made += 1
+    return xml
+  }
+
+  /** Undefined if the schema does not tell what to send. */
+  #valueOf(schema: Schema, name: string, attempt: Attempt): unknown {
+    if ((attempt.valuesLeft -= 1) < 0) return undefined
+    const { example, type } = schema
+    if (example !== undefined && !schema.hasPartialExample) return this.#fitted(example, schema)
+    if (type === 'boolean') return true
+    if (type === 'integer' || type === 'number') return numberFor(schema)
+    if (type === undefined) return undefined
+    if (type !== 'object' && type !== 'array') return textFor(schema, name)
+    if (attempt.around.length >= MOST_DEPTH) return undefined
+    const isRecursive = schema.identity !== undefined && attempt.around.includes(schema.identity)
+    if (isRecursive) return undefined
+    attempt.around.push(schema.identity)
+    const value = type === 'array' ? this.#listOf(schema, name, attempt) : this.#objectOf(schema, attempt)
+    attempt.around.pop()
+    return value
+  }
+
+  #objectOf(schema: Schema, attempt: Attempt): Foreign {
+    const { required, properties, discriminator } = schema
+    const most = number(schema.get('maxProperties')) ?? Infinity
+    let optionalLeft = attempt.around.length <= attempt.optionalDepth ? most - required.size : 0
+    const more = schema.get('additionalProperties')
+    if (properties.size === 0 && typeof more === 'object') properties.set('key', [more])
+    const members = new Map<string, unknown>()
+    for (const [name, written] of properties) {
+      const isNeeded = required.has(name) || name === discriminator?.name
+      if (!isNeeded && optionalLeft <= 0) continue
+      const property = this.schemaOf(...written)
+      if (property.get('readOnly') === true || (!isNeeded && property.get('deprecated') === true)) continue
+      const isDiscriminator = name === discriminator?.name && property.allows(discriminator.value)
+      const value = isDiscriminator ? discriminator.value : this.#valueOf(property, name, attempt)
+      if (value === undefined && !isNeeded) continue
+      if (!isNeeded) optionalLeft -= 1
+      members.set(name, value ?? emptyValue(property))
+    }
+    return { ...Object.fromEntries(members), ...record(schema.example) }
+  }
+
+  #listOf(schema: Schema, name: string, attempt: Attempt): unknown[] {
+    const written = schema.all('items').filter((one) => !Array.isArray(one))
+    const first = list(schema.get('prefixItems') ?? schema.get('items'))
+    const least = Math.max(number(schema.get('minItems')) ?? 0, first.length)
+    const length = Math.min(Math.max(1, least), number(schema.get('maxItems')) ?? Infinity, MOST_VALUES)
+    const items: unknown[] = []
+    for (let index = 0; index < length; index += 1) {
+      const item = index < first.length ? this.schemaOf(first[index]) : this.schemaOf(...written)
+      const value = this.#valueOf(item, name.replace(/s$/, ''), attempt)
+      if (value === undefined && item.type !== undefined && index >= least) break
+      const one = value ?? emptyValue(item)
+      items.push(schema.get('uniqueItems') === true && items.includes(one) ? anotherValue(one, item, index) : one)
+    }
+    return items
+  }
+
+  /** Corrects an example that is written with the wrong type, such as JSON in a text. */
+  #fitted(written: unknown, { type }: Schema): unknown {
+    const reference = text(member(written, '$ref'))
+    const value = reference === undefined ? written : (this.#document.lookUp(reference) ?? written)
+    if (type === 'string') return text(value) ?? value
+    const parsed = type !== undefined && typeof value === 'string' && isJson(value) ? parsedJson(value) : value
+    return type === 'array' && !Array.isArray(parsed) && !/,/.test(text(parsed) ?? '') ? [parsed] : parsed
+  }
+}
+
+/** A long number stays a text, because its last digits would be lost. */
+function parsedJson(written: string): unknown {
+  const value: unknown = JSON.parse(written)
+  return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER ? written : value
+}
+
+/** The value of a required property whose schema is recursive or has no type. */
+function emptyValue({ type }: Schema): unknown {
+  return type === 'array' ? [] : type === 'object' ? {} : 'string'
+}
+
+/** A value for a list in which no two may be equal. */
+function anotherValue(value: unknown, schema: Schema, index: number): unknown {
+  const listed = list(schema.get('enum'))
+  if (listed.length > 0) return listed[index] ?? value
+  if (typeof value === 'number') return value + index * (number(schema.get('multipleOf')) ?? 1)
+  return typeof value === 'string' ? `${value.slice(0, -String(index).length)}${index + 1}` : value
+}
+
+/** The allowed number that is closest to 1, because 0 is rarely a valid id or amount. */
+function numberFor(schema: Schema): number {
+  const step = number(schema.get('multipleOf')) || (schema.type === 'integer' ? 1 : undefined)
+  const limit = (keyword: string, exclusive: string): { at: number | undefined; isOpen: boolean } => {
+    const open = schema.get(exclusive)
+    return { at: number(open) ?? number(schema.get(keyword)), isOpen: open === true || number(open) !== undefined }
+  }
+  const [low, high] = [limit('minimum', 'exclusiveMinimum'), limit('maximum', 'exclusiveMaximum')]
+  const [least, most] = [low.at ?? -Infinity, high.at ?? Infinity]
+  const near = Math.min(Math.max(1, least), most)
+  const candidates =
+    step === undefined
+      ? [near, near + 1, near - 1, (least + most) / 2]
+      : [0, 1, -1].map((offset) => Number(((Math.ceil(near / step) + offset) * step).toPrecision(15)))
+  const isAllowed = (one: number): boolean =>
+    (low.isOpen ? one > least : one >= least) && (high.isOpen ? one < most : one <= most)
+  return candidates.find(isAllowed) ?? near
+}
+
+function textFor(schema: Schema, name: string): string {
+  const [format, pattern] = [text(schema.get('format')), text(schema.get('pattern'))]
+  const minLength = Math.min(number(schema.get('minLength')) ?? 0, MOST_LENGTH)
+  const limits = { type: 'string', minLength, maxLength: number(schema.get('maxLength')) }
+  const plain = text(fromSampler(limits)) ?? ''
+  const formatted = text(member(FORMATS, format ?? '') ?? fromSampler({ ...limits, format })) ?? plain
+  if (formatted !== plain && (pattern === undefined || format !== 'password')) return formatted
+  const matching = pattern === undefined ? undefined : textMatching(pattern, minLength)
+  return matching ?? (/(?:^id|[_-]id|Id|ID)$/.test(name) && minLength <= 1 ? '1' : plain)
+}
+
+/** Undefined if the sampler fails. The console is silenced, because it prints warnings even with `quiet`. */
+function fromSampler(schema: unknown, options: Parameters<typeof sample>[1] = {}, root?: object): unknown {
+  const { warn } = console
+  console.warn = () => undefined
+  try {
+    return sample(schema as never, { skipReadOnly: true, quiet: true, ...options }, root)
+  } catch {
+    return undefined
+  } finally {
+    console.warn = warn
+  }
+}

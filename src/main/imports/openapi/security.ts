@@ -1,0 +1,120 @@
+import type { AuthSpec } from '../../../shared/task/task.ts'
+import { list, member, record, text, type Foreign } from '../common/foreign.ts'
+import type { ImportNotes } from '../common/notes.ts'
+import type { OpenApiDocument } from './document.ts'
+
+/** The authentication of an operation. Secrets come from the environment, because a document contains none. */
+export interface Secured {
+  auth: AuthSpec | null
+  /** Keys that are part of the request, because they are cookies or because a task has only one `auth`. */
+  keys: Key[]
+}
+
+export interface Key {
+  place: 'header' | 'query' | 'cookie'
+  name: string
+  value: string
+}
+
+const OPEN: Secured = { auth: null, keys: [] }
+
+export class Security {
+  /** Environment variables for secrets. The user must set those that are empty. */
+  readonly env: Record<string, string> = {}
+  readonly #document: OpenApiDocument
+  readonly #notes: ImportNotes
+
+  constructor(document: OpenApiDocument, notes: ImportNotes) {
+    this.#document = document
+    this.#notes = notes
+  }
+
+  /** Uses the first alternative that is supported. An empty alternative means that no authentication is needed. */
+  of(operation: Foreign): Secured {
+    const alternatives = list(operation['security'] ?? this.#document.root['security']).map((one) =>
+      Object.entries(record(one)),
+    )
+    if (alternatives.length === 0 || alternatives.some((schemes) => schemes.length === 0)) return OPEN
+    const met = alternatives.find((schemes) => schemes.every(([name]) => isSupported(this.#definitionOf(name))))
+    if (met === undefined) {
+      for (const [name] of alternatives[0] ?? []) this.#notes.skip(name, 'auth-kind')
+      return OPEN
+    }
+    const isKey = ([name]: [string, unknown]): boolean => this.#definitionOf(name)['type'] === 'apiKey'
+    const keys = met.filter(isKey).map(([name]) => this.#key(name))
+    // All other schemes use the header Authorization, so only one of them can be sent.
+    const [first, ...more] = met.filter((one) => !isKey(one))
+    for (const [name] of more) this.#notes.skip(name, 'second-auth')
+    if (first !== undefined) return { auth: this.#authorization(first[0], list(first[1])), keys }
+    const key = keys.find(({ place }) => place !== 'cookie')
+    if (key === undefined) return { auth: null, keys }
+    return {
+      auth: { type: 'api-key', name: key.name, in: key.place === 'query' ? 'query' : 'header', value: key.value },
+      keys: keys.filter((one) => one !== key),
+    }
+  }
+
+  /** Returns a variable for a secret that the document describes as a parameter. It has this value until it is set. */
+  placeholder(parameter: string, value: string): string {
+    const name = variableFor(parameter)
+    this.env[name] ??= value
+    this.#notes.skip(`{{env.${name}}}`, 'made-up', { name })
+    return `{{env.${name}}}`
+  }
+
+  #definitionOf(name: string): Foreign {
+    const { root, follow } = this.#document
+    return follow(member(follow(follow(root['components'])['securitySchemes']), name))
+  }
+
+  #key(scheme: string): Key {
+    const { in: place, name } = this.#definitionOf(scheme)
+    const value = this.#env(variableFor(scheme))
+    return { place: place === 'query' || place === 'cookie' ? place : 'header', name: text(name) ?? '', value }
+  }
+
+  #authorization(name: string, scopes: readonly unknown[]): AuthSpec {
+    const { type, scheme, flows } = this.#definitionOf(name)
+    const variable = variableFor(name)
+    if (type === 'oauth2') return this.#oauth2(variable, record(record(flows)['clientCredentials']), scopes)
+    return type === 'http' && text(scheme)?.toLowerCase() === 'basic'
+      ? { type: 'basic', username: this.#env(`${variable}_USERNAME`), password: this.#env(`${variable}_PASSWORD`) }
+      : { type: 'bearer', token: this.#env(`${variable}_TOKEN`) }
+  }
+
+  /** Only the client credentials flow can run without a person. For the others the user must provide the token. */
+  #oauth2(variable: string, { tokenUrl }: Foreign, scopes: readonly unknown[]): AuthSpec {
+    const url = text(tokenUrl)
+    if (url === undefined || !/^https?:\/\//.test(url)) return { type: 'bearer', token: this.#env(`${variable}_TOKEN`) }
+    const scope = scopes.map((one) => text(one) ?? '').join(' ')
+    return {
+      type: 'oauth2',
+      tokenUrl: url,
+      clientId: this.#env(`${variable}_CLIENT_ID`),
+      clientSecret: this.#env(`${variable}_CLIENT_SECRET`),
+      credentialsIn: 'header',
+      ...(scope === '' ? {} : { scope }),
+    }
+  }
+
+  #env(name: string): string {
+    this.env[name] = ''
+    this.#notes.skip(`{{env.${name}}}`, 'no-property', { name })
+    return `{{env.${name}}}`
+  }
+}
+
+function isSupported({ type, scheme }: Foreign): boolean {
+  if (type === 'http') return /^(?:basic|bearer)$/i.test(text(scheme) ?? '')
+  return type === 'apiKey' || type === 'oauth2' || type === 'openIdConnect'
+}
+
+/** `myAuth` → `MY_AUTH`. */
+function variableFor(name: string): string {
+  return name
+    .replace(/([a-z\d])([A-Z])/g, '$1_$2')
+    .replace(/\W+/g, '_')
+    .toUpperCase()
+    .replace(/^(?=\d)/, '_')
+    .slice(0, 50)
+}
