@@ -24,8 +24,8 @@ interface Body extends Pick<RequestSpec, 'body' | 'form' | 'multipart'> {
 }
 
 /**
- * If several media types are accepted, the first in the order of preference is used. Undefined if there is no body, or
- * if none can be created, which is reported.
+ * If several media types are accepted, the first in the order of preference is used. If no body can be created, that is
+ * reported; a required one is then a placeholder.
  */
 export function bodyOf(operation: Foreign, parts: RequestParts): Body | undefined {
   const { document, notes, name, samples } = parts
@@ -36,9 +36,12 @@ export function bodyOf(operation: Foreign, parts: RequestParts): Body | undefine
   if (chosen === undefined) return undefined
   const media = document.follow(record(content)[chosen])
   const made = known === undefined ? asText(chosen, samples.exampleOf(media)) : write(chosen, media, parts)
-  if (made === undefined && (known === undefined || required === true))
-    notes.skip(`${name}: ${chosen}`, known === undefined ? 'body-type' : 'no-sample')
-  return made
+  if (made !== undefined) return made
+  const isFile = known === undefined && required === true && !chosen.includes('*')
+  if (known === undefined || required === true)
+    notes.skip(`${name}: ${chosen}`, isFile ? 'placeholder-file' : known === undefined ? 'body-type' : 'no-sample')
+  if (isFile) return asText(chosen, PLACEHOLDER)
+  return required === true && /\bjson\b/i.test(chosen) ? asText(chosen, '{}') : undefined
 }
 
 function write(contentType: string, media: Foreign, parts: RequestParts): Body | undefined {

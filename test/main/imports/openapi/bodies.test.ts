@@ -102,6 +102,18 @@ describe('a generated JSON body', () => {
   )
 })
 
+it.each([
+  ['application/json', '{}', 'no-sample'],
+  ['application/octet-stream', expect.stringContaining('real file'), 'placeholder-file'],
+])(
+  'a required body of the type %s without a schema is a placeholder, which is reported',
+  async (type, body, reason) => {
+    const result = await importedWith(type, {})
+    expect(result.spec.request).toMatchObject({ headers: { 'Content-Type': type }, body })
+    expect(skippedOf(result)).toEqual({ [`POST /a: ${type}`]: reason })
+  },
+)
+
 describe('a generated form', () => {
   const ids = { type: 'array', example: [1, 2] }
   const address = { type: 'object', example: { city: 'Bern' } }

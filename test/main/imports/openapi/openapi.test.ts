@@ -65,7 +65,7 @@ describe('an OpenAPI document', () => {
       oauth2: 'auth-for-all',
       'GET /animals ?debug': 'optional',
       'PUT /animals/{animalId}/photo {animalId}': 'path-value',
-      'PUT /animals/{animalId}/photo: image/png': 'body-type',
+      'PUT /animals/{animalId}/photo: image/png': 'placeholder-file',
       'POST /animals/{animalId}/photo: photo': 'file-part',
       'POST /animals: onAdopted': 'webhook',
     })
