@@ -1,13 +1,13 @@
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/engine.ts'
 import type { ScriptHost } from '../script/host.ts'
-import { prepareForForeignCode } from '../system/foreign-code.ts'
 import { connectToParent } from '../system/parent-link.ts'
 import { threadRights } from '../system/rights.ts'
 import { createThreadEngine } from './engine.ts'
 import type { EnginePlan, EngineRun } from './plan.ts'
 import { clockLead } from './process-messages.ts'
 import type { ProcessCommand, ProcessGiven, ProcessReport, ScriptCommand, ScriptReport } from './process-messages.ts'
+import { prepareThread } from './script/prepare-thread.ts'
 import { ThreadSupply } from './threads/thread-supply.ts'
 
 /**
@@ -50,11 +50,11 @@ function limitMemory(mostMb: number): void {
 async function executeScript(command: ScriptCommand): Promise<void> {
   if (command.type === 'read') {
     const { readGivenScript } = await import('../script/load/given-script.ts')
-    prepareForForeignCode()
+    prepareThread()
     return node.send({ type: 'read', ...(await readGivenScript(command.script)) })
   }
   const { callScript, inspectScript } = await import('./script/call-script.ts')
-  prepareForForeignCode()
+  prepareThread()
   const log: ScriptHost['log'] = (level, text) => node.send({ type: 'log', level, text })
   if (command.type === 'inspect') node.send({ type: 'inspected', ...(await inspectScript(command, log)) })
   else node.send({ type: 'called', end: await callScript(command, log) })

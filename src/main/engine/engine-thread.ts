@@ -34,7 +34,7 @@ let token = ''
 
 async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun> {
   const { spec } = plan
-  if (spec.script !== undefined) (await import('../system/foreign-code.ts')).prepareForForeignCode()
+  if (spec.script !== undefined) (await import('./script/prepare-thread.ts')).prepareThread()
   const data = cursorsOf(plan.data, plan.seed)
   const ticker = plan.ticker === null ? null : new LinkedTicker(plan.ticker)
   const options: CommonOptions = {

@@ -11,7 +11,12 @@ export function createChai(version: string): ModuleFactory {
     const owner = new Owner(user, config)
     const expect = (value: unknown, message?: string) => new Assertion(value, message, owner as never, true)
     const describe = (name: string, callback: () => unknown) => describeFor(user, name, callback)
-    return { expect, describe, default: { expect, config, AssertionError } }
+    const chai = { expect, config, AssertionError, ...forPlugins(owner, expect) }
+    const use = (plugin: (library: object, helpers: object) => void): object => {
+      plugin(chai, chai.util)
+      return chai
+    }
+    return { expect, describe, default: Object.assign(chai, { use }) }
   }
 }
 
@@ -34,6 +39,8 @@ const DEFAULTS = {
 class Owner {
   readonly user: UserContext
   readonly config: typeof DEFAULTS
+  /** The assertions that the script has added for this user, by their names. */
+  readonly added = new Map<string, AddedAssertion>()
 
   constructor(user: UserContext, config: typeof DEFAULTS) {
     this.user = user
@@ -41,11 +48,40 @@ class Owner {
   }
 }
 
-/** All functions of Chai end in this one. */
-const chai = Assertion.prototype as { assert: (this: object, ...args: Chai.AssertionArgs) => void }
-const assertOfChai = chai.assert
+type AddedAssertion = (this: object, ...args: unknown[]) => unknown
 
-chai.assert = function (...args) {
+/**
+ * What plugins such as k6chaijs-contracts use to add assertions. Each user loads the plugin for itself, so the shared
+ * class calls the function of the user that created the assertion.
+ */
+function forPlugins(owner: Owner, expect: (value: unknown, message?: string) => object) {
+  const adder = (kind: 'addMethod' | 'addProperty') => (name: string, added: AddedAssertion) => {
+    owner.added.set(name, added)
+    util[kind](Assertion.prototype, name, function (this: object, ...args: unknown[]) {
+      const creator: unknown = util.flag(this, 'ssfi')
+      return ((creator instanceof Owner && creator.added.get(name)) || added).apply(this, args)
+    })
+  }
+  const [addMethod, addProperty] = [adder('addMethod'), adder('addProperty')]
+  // Plugins call it with `new`, which an arrow function does not allow.
+  function OwnAssertion(value: unknown, message?: string): object {
+    return expect(value, message)
+  }
+  return {
+    Assertion: Object.assign(OwnAssertion, { prototype: Assertion.prototype, addMethod, addProperty }),
+    util: {
+      ...util,
+      addMethod: (_prototype: object, name: string, added: AddedAssertion) => addMethod(name, added),
+      addProperty: (_prototype: object, name: string, added: AddedAssertion) => addProperty(name, added),
+    },
+  }
+}
+
+/** All functions of Chai end in this one. */
+const shared = Assertion.prototype as { assert: (this: object, ...args: Chai.AssertionArgs) => void }
+const assertOfChai = shared.assert
+
+shared.assert = function (...args) {
   const owner: unknown = util.flag(this, 'ssfi')
   if (owner instanceof Owner) assertFor(owner, this, args)
   else assertOfChai.apply(this, args)

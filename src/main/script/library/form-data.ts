@@ -16,8 +16,8 @@ class FormData {
   readonly boundary = `----FormBoundary${Math.random().toString(36).slice(2)}`
   readonly parts: { field: string; file: FormFile }[] = []
 
-  append(field: string, value: string | FormFile): void {
-    const file = typeof value === 'string' ? { data: value, content_type: 'text/plain' } : value
+  append(field: string, value: string | number | boolean | FormFile): void {
+    const file = typeof value === 'object' ? value : { data: String(value), content_type: 'text/plain' }
     this.parts.push({ field, file })
   }
 

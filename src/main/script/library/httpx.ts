@@ -84,10 +84,15 @@ class Session {
     const merged = merge(this.k6params, params)
     const start = Date.now()
     const response = await this.#user.use('k6/http').request(method, this.#addressOf(url, merged), body, merged)
-    this.lastRequestChainDuration = Date.now() - start
-    const hasSucceeded = (merged['expect'] as Condition | undefined) ?? this.#hasSucceeded
-    this.#errorMetric?.add(!hasSucceeded(response))
+    this.postRequestHook(response, merged, start, Date.now())
     return response
+  }
+
+  /** Scripts override it to see each response. */
+  postRequestHook(response: HttpResponse, params: Params, start: number, end: number): void {
+    this.lastRequestChainDuration = end - start
+    const hasSucceeded = (params['expect'] as Condition | undefined) ?? this.#hasSucceeded
+    this.#errorMetric?.add(!hasSucceeded(response))
   }
 
   asyncRequest(method: string, url: string | NamedUrl, body?: unknown, params?: Params): Promise<HttpResponse> {

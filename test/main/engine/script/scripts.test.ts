@@ -23,6 +23,16 @@ const taskOf = (code, load, more = {}) => ({
 })
 
 describe('a k6 script', () => {
+  it('writes dates and numbers as k6 does, unless it names a locale', async () => {
+    const { url, requests } = await startServer()
+    const code = `import http from 'k6/http'
+      const date = new Date(2024, 1, 3, 14, 5, 6)
+      const texts = [date.toLocaleString(), date.toLocaleDateString('en-CA'), (1234.5).toLocaleString()]
+      export default () => http.get('${url}/' + encodeURIComponent(texts.join(' | ')))`
+    await runFlow(taskOf(code, { rate: 10, requests: 1 }))
+    expect(requests.map(decodeURIComponent)).toEqual(['GET /02/03/2024, 14:05:06 | 2024-02-03 | 1234.5'])
+  })
+
   it('gets a connection for each request of a batch, however few iterations may be in progress', async () => {
     const waiting = []
     // The servers respond only when all four requests have arrived.

@@ -10,6 +10,25 @@ async function chai(specifier = K6_CHAI) {
   return { ...(await load(specifier, user)), events }
 }
 
+test('assertions that a plugin adds are checks of the user that has added them', async () => {
+  const users = [await chai(), await chai()]
+  for (const [number, { default: library }] of users.entries())
+    library.use(({ Assertion }, util) => {
+      util.addMethod(Assertion.prototype, 'testedBy', function () {
+        this.assert(true, `is tested by ${number}`)
+      })
+      Assertion.addProperty('evenNumber', function () {
+        new Assertion(util.flag(this, 'object') % 2, 'rest').to.equal(0)
+      })
+    })
+  void users[0].expect(2).to.be.testedBy().and.evenNumber
+  expect(() => users[1].expect(3).to.be.testedBy().and.evenNumber).toThrow('expected 1 to equal')
+  expect(users.map(({ events }) => events)).toEqual([
+    ['passed: is tested by 0', 'passed: expected rest to equal +0'],
+    ['passed: is tested by 1', 'failed: expected rest to equal +0'],
+  ])
+})
+
 describe('expect of k6chaijs', () => {
   /** The names of checks are those of k6 1.2.3 with the original library. */
   test.each([

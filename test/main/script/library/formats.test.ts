@@ -6,12 +6,14 @@ describe('formdata', () => {
     const { FormData } = await load('https://jslib.k6.io/formdata/0.0.2/index.js')
     const form = new FormData()
     form.append('name', 'Zoë')
+    form.append('age', 7)
     form.append('photo', { data: new Uint8Array([65, 66]).buffer, filename: 'a"b.png', content_type: 'image/png' })
     form.append('raw', { data: [67] })
     const start = `--${form.boundary}\r\nContent-Disposition: form-data;`
     expect(Buffer.from(form.body()).toString()).toBe(
       [
         `${start} name="name"\r\nContent-Type: text/plain\r\n\r\nZoë\r\n`,
+        `${start} name="age"\r\nContent-Type: text/plain\r\n\r\n7\r\n`,
         `${start} name="photo"; filename="a%22b.png"\r\nContent-Type: image/png\r\n\r\nAB\r\n`,
         `${start} name="raw"\r\nContent-Type: application/octet-stream\r\n\r\nC\r\n`,
         `--${form.boundary}--\r\n`,

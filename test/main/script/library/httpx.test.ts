@@ -22,6 +22,18 @@ describe('Httpx', () => {
     ])
   })
 
+  test('passes each response to postRequestHook of a subclass', async () => {
+    const { Httpx } = await httpx()
+    const seen = []
+    class Api extends Httpx {
+      postRequestHook({ status }) {
+        seen.push(status)
+      }
+    }
+    await new Api({ baseURL: 'http://shop.test' }).get('/')
+    expect(seen).toEqual([200])
+  })
+
   test('sends to addresses with a name', async () => {
     const { Httpx, events } = await httpx()
     await new Httpx({ baseURL: 'http://shop.test' }).delete({ url: '/orders/7', name: '/orders/${}' })
