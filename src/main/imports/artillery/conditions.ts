@@ -1,17 +1,39 @@
+import type { ScriptValues } from './values.ts'
+
+const VARIABLE = /^(not\s+|!\s*)?([A-Za-z_][\w.]*)$/
 const COMPARISON = /^([A-Za-z_][\w.]*)\s*(==|!=|<=|>=|<|>)\s*(?:"([^"]*)"|'([^']*)'|(-?\d+(?:\.\d+)?|true|false))$/
 
 /**
- * The condition of a request (`ifTrue`), as in the flow of a task: a variable, or one that is compared with a fixed
- * value. Null for anything else. @param nameOf the name in the task.
+ * Reads the condition of a request (`ifTrue`): a variable, or one that is compared with a fixed value. Returns whether
+ * it holds if the script gives the variable a fixed value, and otherwise the condition for the flow of a task. Null for
+ * any other condition.
+ * @param isCaptured whether a response changes this variable.
  */
-export function readCondition(written: string, nameOf: (name: string) => string): string | null {
+export function readCondition(
+  written: string,
+  values: ScriptValues,
+  isCaptured: (name: string) => boolean,
+): string | boolean | null {
   const text = written
     .trim()
     .replace(/^\((.*)\)$/s, '$1')
     .trim()
-  const [, not, name] = /^(not\s+|!\s*)?([A-Za-z_][\w.]*)$/.exec(text) ?? []
-  if (name !== undefined) return `step.${nameOf(name)} ${not === undefined ? 'exists' : 'not exists'}`
-  const [, compared, operator, double, single, bare] = COMPARISON.exec(text) ?? []
+  const fixedValue = (name: string): string | null => (isCaptured(name) ? null : values.fixed(`{{ ${name} }}`))
+  const [, not, name] = VARIABLE.exec(text) ?? []
+  if (name !== undefined) {
+    const known = fixedValue(name)
+    if (known !== null) return ['', '0', 'false'].includes(known) === (not !== undefined)
+    return `step.${values.nameOf(name)} ${not === undefined ? 'exists' : 'not exists'}`
+  }
+  const [, compared, operator = '', double, single, bare] = COMPARISON.exec(text) ?? []
   if (compared === undefined) return null
-  return `step.${nameOf(compared)} ${operator} ${bare ?? JSON.stringify(double ?? single)}`
+  const known = fixedValue(compared)
+  if (known !== null) return holds(known, operator, bare ?? double ?? single ?? '')
+  return `step.${values.nameOf(compared)} ${operator} ${bare ?? JSON.stringify(double ?? single)}`
+}
+
+function holds(value: string, operator: string, other: string): boolean {
+  if (operator === '==' || operator === '!=') return (value === other) === (operator === '==')
+  const difference = Number(value) - Number(other)
+  return difference === 0 ? operator.endsWith('=') : operator.startsWith('<') ? difference < 0 : difference > 0
 }

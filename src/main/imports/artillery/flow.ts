@@ -109,6 +109,11 @@ export class FlowReader {
       text(request['name']) ?? `${verb} ${titleOf(text(request['url'] ?? request['uri']) ?? '')}`,
     )
     const place = `${this.#scenario}: ${name}`
+    const condition = this.#conditionOf(request, place)
+    if (condition === false) {
+      this.#context.notes.skip(place, 'disabled')
+      return []
+    }
     this.#cookies = { ...this.#cookies, ...record(request['cookie']) }
     const cookies = this.#cookies
     const call: Call = {
@@ -122,29 +127,19 @@ export class FlowReader {
     }
     this.calls.push(call)
     this.#last = call
-    return this.#conditional(call)
+    const parts = byChance(name, Number(request['probability'] ?? 100))
+    return condition === true ? parts : [{ if: condition, do: parts }]
   }
 
-  /** A request that is only sent sometimes. */
-  #conditional({ name, request, place }: Call): FlowPart[] {
-    const probability = Number(request['probability'] ?? 100)
-    const parts: FlowPart[] =
-      probability >= 100 || Number.isNaN(probability)
-        ? [name]
-        : [
-            {
-              choose: [
-                { weight: probability, do: [name] },
-                { weight: 100 - probability, do: [] },
-              ],
-            },
-          ]
+  /** The condition for the flow, or whether the request is always or never sent. */
+  #conditionOf(request: Foreign, place: string): string | boolean {
     const written = text(request['ifTrue'])
-    if (written === undefined) return parts
-    const condition = readCondition(written, (one) => this.#context.values.nameOf(one))
-    if (condition !== null) return [{ if: condition, do: parts }]
-    this.#context.notes.skip(`${place}: ifTrue ${written}`, 'condition')
-    return parts
+    if (written === undefined) return true
+    const isCaptured = (name: string): boolean =>
+      this.calls.some((call) => [call.request['capture']].flat().some((one) => record(one)['as'] === name))
+    const condition = readCondition(written, this.#context.values, isCaptured)
+    if (condition === null) this.#context.notes.skip(`${place}: ifTrue ${written}`, 'condition')
+    return condition ?? true
   }
 
   #think(step: Foreign): FlowPart[] {
@@ -243,4 +238,14 @@ function titleOf(url: string): string {
     .join('')
     .replace(/^(?:https?:\/\/[^/?#]*|\{[^{}]*\}(?=\/))/i, '')
   return path.length > 60 ? path.replace(/\?.*$/s, '') : path || '/'
+}
+
+/** @param probability in per cent. */
+function byChance(name: string, probability: number): FlowPart[] {
+  if (probability >= 100 || Number.isNaN(probability)) return [name]
+  const choose = [
+    { weight: probability, do: [name] },
+    { weight: 100 - probability, do: [] },
+  ]
+  return [{ choose }]
 }

@@ -27,6 +27,8 @@ const COMPRESSED = 'gzip, deflate, br'
  */
 const BODILESS = new Set(['GET', 'HEAD', 'COPY', 'PURGE', 'UNLOCK'])
 const SUPPORTED = new Set(['disableBodyPruning', 'disabledSystemHeaders', 'followRedirects'])
+/** Settings that a task has only once. They are used if all requests have this value. */
+const OF_ALL = { strictSSL: false, disableCookies: true }
 
 interface Leaf {
   item: Foreign
@@ -101,6 +103,11 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
     request: auths.authorized(step.request, index),
     ...(steps.length === 1 ? {} : { onFailure: 'continue' as const }),
   }))
+  const shared = sharedSettings(
+    limited.map(({ leaf }) => leaf),
+    notes,
+  )
+  if (shared.has('strictSSL')) notes.take('insecure')
   const { vars, env } = variables
   const { requests, draw } = withUsedValues(found, variables.draw)
   const spec = assemble(
@@ -111,13 +118,25 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
       env,
       draw,
       ...data,
-      transport: { follow },
+      transport: { follow, insecure: shared.has('strictSSL') },
+      ...(shared.has('disableCookies') ? { cookies: false } : {}),
       ...auths.ofTask,
     },
     notes,
   )
   noteValues(vars, env, notes)
   return { spec, notes, requests: read.map(labelOf), chosen: kept.map(labelOf) }
+}
+
+/** The settings of {@link OF_ALL} that all requests have. Those that only some have are reported. */
+function sharedSettings(leaves: readonly Leaf[], notes: ImportNotes): Set<string> {
+  const shared = new Set<string>()
+  for (const [key, value] of Object.entries(OF_ALL)) {
+    const having = leaves.filter(({ behavior }) => behavior[key] === value)
+    if (having.length === leaves.length) shared.add(key)
+    else for (const { name } of having) notes.skip(`${name}: ${key}`, 'only-some')
+  }
+  return shared
 }
 
 interface Step extends FoundRequest {
@@ -203,8 +222,8 @@ function leavesOf(collection: Foreign, variables: PostmanVariables, notes: Impor
 
 /** Reports settings that only Postman supports. */
 function noteRest(node: Foreign, name: string, notes: ImportNotes): void {
-  for (const key of Object.keys(record(node['protocolProfileBehavior'])).filter((one) => !SUPPORTED.has(one)))
-    notes.skip(`${name}: ${key}`, 'unsupported')
+  for (const key of Object.keys(record(node['protocolProfileBehavior'])))
+    if (!SUPPORTED.has(key) && !Object.hasOwn(OF_ALL, key)) notes.skip(`${name}: ${key}`, 'unsupported')
   for (const key of ['proxy', 'certificate'])
     if (record(node['request'])[key]) notes.skip(`${name}: ${key}`, 'unsupported')
   if (list(node['response']).length > 0) notes.skip('response', 'saved-answers')

@@ -132,6 +132,7 @@ export const imports = {
   'imports.skipped.made-up':
     'A made-up value is sent. Give the real one with --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.placeholder-file': 'A short text is sent instead of a real file; replace it in the task.',
+  'imports.skipped.only-some': 'A task has this setting for all requests or for none, but only some have it.',
   'imports.skipped.dangling-ref': 'The document has nothing at this place.',
   'imports.skipped.optional': 'Optional, and without an example.',
   'imports.skipped.parameter-place': 'It is unclear whether it belongs in the path, the query, a header or a cookie.',

@@ -124,6 +124,7 @@ export const imports: Record<keyof typeof english, string> = {
     '文档会在每个路径前加上它，但现在按原样使用你给出的服务器。要保留它，请写 --server {server}',
   'imports.skipped.made-up': '将发送一个虚构的值。请给出真实的值：--env {name}=VALUE。在控制台中，请打开“变量”选项卡。',
   'imports.skipped.placeholder-file': '将发送一段短文本，而不是真实的文件；请在任务中替换它。',
+  'imports.skipped.only-some': '任务中的此设置只能用于全部请求或完全不用，但这里只有部分请求使用它。',
   'imports.skipped.dangling-ref': '文档中此处没有内容。',
   'imports.skipped.optional': '可选参数，且没有示例。',
   'imports.skipped.parameter-place': '未说明它位于路径、查询、请求头还是 Cookie 中。',

@@ -77,6 +77,25 @@ describe('the flow of an Artillery scenario', () => {
     expect(skippedOf(imported)).toEqual({})
   })
 
+  it.each([
+    ['buys', false],
+    ['not buys', true],
+    ['shop == "eu"', true],
+    ['items > 2', false],
+    ['items >= 2', true],
+  ])('decides the condition %s at once, because its variable is fixed', async (ifTrue, isSent) => {
+    const variables = { buys: false, shop: 'eu', items: 2 }
+    const imported = await importFlow([b, { get: { url: '/a', name: 'a', ifTrue } }, c], { variables })
+    expect(imported.spec.flow).toBeUndefined()
+    expect(Object.keys(requestsOf(imported))).toEqual(isSent ? ['b', 'a', 'c'] : ['b', 'c'])
+  })
+
+  it('keeps the condition if a response changes its variable', async () => {
+    const flow = [login, { get: { url: '/a', name: 'a', ifTrue: 'role == "admin"' } }]
+    const { spec } = await importFlow(flow, { variables: { role: 'guest' } })
+    expect(spec.flow).toEqual(['login', { if: 'step.role == "admin"', do: ['a'] }])
+  })
+
   it('writes out loops whose requests differ', async () => {
     const imported = await importFlow([
       {

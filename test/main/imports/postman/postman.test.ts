@@ -13,6 +13,23 @@ function collection(...item: object[]): object {
   return { info: { name: 'C', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' }, item }
 }
 
+describe('settings for certificates and cookies in a Postman collection', () => {
+  const protocolProfileBehavior = { strictSSL: false, disableCookies: true }
+  const [a, b] = ['a', 'b'].map((name) => ({ name, request: `${SHOP}/${name}` }))
+
+  it('apply if all requests have them', async () => {
+    const { spec, skipped } = await imported({ ...collection(a!, b!), protocolProfileBehavior })
+    expect(spec).toMatchObject({ transport: { insecure: true }, cookies: false })
+    expect(skipped).toEqual([])
+  })
+
+  it('are reported if only some requests have them', async () => {
+    const result = await imported(collection({ ...a, protocolProfileBehavior }, b!))
+    expect(result.spec.transport.insecure).toBe(false)
+    expect(skippedOf(result)).toEqual({ 'a: strictSSL': 'only-some', 'a: disableCookies': 'only-some' })
+  })
+})
+
 describe('redirects in a Postman collection', () => {
   const item = (name: string, followRedirects?: boolean): object => ({
     name,
