@@ -91,7 +91,12 @@ export function comparisonText(
   if (verdict === 'worse')
     return words('comparison.worse', { metrics: namesOfAll((figure) => figure.verdict === 'worse') })
   const unsteady = verdict === 'within-noise' ? namesOfAll(isUnsteady) : ''
-  return unsteady === '' ? words(`comparison.${verdict}`) : words('comparison.unsteady', { metrics: unsteady })
+  if (unsteady !== '') return words('comparison.unsteady', { metrics: unsteady })
+  const judgedTimes = namesOfAll((figure, unit) => unit === 'ms' && figure.verdict === 'within-noise')
+  const hasTimes = metrics.some(({ unit }) => unit === 'ms')
+  return words(
+    verdict === 'within-noise' && hasTimes && judgedTimes === '' ? 'comparison.too-few' : `comparison.${verdict}`,
+  )
 }
 
 /** The warnings of a comparison. They name runs by letter, as the tables do, instead of by id. */

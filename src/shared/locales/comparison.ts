@@ -23,6 +23,10 @@ export const comparisonText = {
     en: 'No clear difference. {metrics}: too unsteady to judge.',
     'zh-CN': '没有明确的差异。{metrics}：波动太大，无法判断。',
   },
+  'comparison.too-few': {
+    en: 'The response times cannot be judged, because a run is too short or has too few responses.',
+    'zh-CN': '无法判断响应时间，因为有一次运行太短或响应太少。',
+  },
   'comparison.not-comparable': { en: 'These runs cannot be compared.', 'zh-CN': '这些运行无法比较。' },
 
   'compare.title': { en: 'Compare runs', 'zh-CN': '比较运行' },

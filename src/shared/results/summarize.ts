@@ -1,3 +1,4 @@
+import { MASK, maskUrl } from '../task/masking.ts'
 import { msg } from '../messages/en/results.ts'
 import { answersOf } from './answers.ts'
 import { toBase64 } from '../base64.ts'
@@ -58,7 +59,7 @@ export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
       id: run.id,
       taskId: run.taskId,
       name: run.taskName,
-      target: run.spec.request.url,
+      target: withoutSecrets(run.spec.request.url),
       method: run.spec.request.method,
       startedAt: iso(run.startedAt),
       endedAt: iso(run.startedAt + aggregate.atMs),
@@ -245,4 +246,10 @@ function nameOf(nodes: SummaryMeta['nodes'], id: string): string {
 
 function iso(at: number): string {
   return new Date(at).toISOString()
+}
+
+/** A URL without secrets stays as it is written. */
+function withoutSecrets(url: string): string {
+  const masked = maskUrl(url)
+  return masked.includes(MASK) ? masked : url
 }

@@ -17,6 +17,8 @@ export interface Judged {
 
 /** If more than this share of the load was not sent, the result is not trustworthy. */
 const SIGNIFICANT_SHARE = 0.05
+/** More failures than this share of the responses can change p99, or a usual threshold for errors. */
+const NOTICEABLE_SHARE = 0.01
 /** At most so many lost nodes are named; the others are only counted. */
 const MOST_NAMES = 3
 
@@ -59,20 +61,42 @@ export function verdictOf(evidence: Evidence, options: { allowSaturated?: boolea
       }),
       tone: 'bad',
     }
+  if (thresholds.some(({ ok }) => !ok)) return { verdict: 'failed', sentence: failedSentence(evidence), tone: 'bad' }
+  return withHiddenFailures(withoutFailure(evidence, options.stopped === true), evidence)
+}
+
+/** The verdict of a run in which no threshold has failed. */
+function withoutFailure(evidence: Evidence, stopped: boolean): Judged {
+  const { thresholds, toMs } = evidence
   if (thresholds.length === 0)
     return {
       verdict: 'no-thresholds',
-      sentence: doneSentence(evidence, options.stopped === true),
+      sentence: doneSentence(evidence, stopped),
       tone: fallsShort(evidence) ? 'warn' : 'plain',
     }
-  if (thresholds.some(({ ok }) => !ok)) return { verdict: 'failed', sentence: failedSentence(evidence), tone: 'bad' }
   if (fallsShort(evidence)) return { verdict: 'passed', sentence: bound('verdict.passed', evidence), tone: 'warn' }
   const sentence = passing('verdict.passed', thresholds)
   return {
     verdict: 'passed',
-    sentence: options.stopped === true ? msg('verdict.stopped', { at: elapsed(evidence.toMs), sentence }) : sentence,
+    sentence: stopped ? msg('verdict.stopped', { at: elapsed(toMs), sentence }) : sentence,
     tone: 'ok',
   }
+}
+
+/**
+ * Names failures that make the figures look better than the target is. Requests that time out have no response time, and
+ * steps with `onFailure: continue` do not fail their iteration.
+ */
+function withHiddenFailures(judged: Judged, { errors, totals, responses, isScript }: Evidence): Judged {
+  const sum = (groups: Evidence['errors']): number => groups.reduce((total, group) => total + group.count, 0)
+  const timeouts = sum(errors.filter(({ kind }) => kind === 'timeout'))
+  const failures = sum(errors)
+  const { sentence } = judged
+  if (timeouts > NOTICEABLE_SHARE * responses)
+    return { ...judged, sentence: msg('verdict.timeouts', { sentence, n: count(timeouts) }), tone: 'warn' }
+  if (isScript !== true && failures > NOTICEABLE_SHARE * responses + 2 * totals.failed)
+    return { ...judged, sentence: msg('verdict.continued', { sentence, n: count(failures) }), tone: 'warn' }
+  return judged
 }
 
 /** The verdict after the thresholds of a finished run were evaluated again. Other reasons for a verdict stay. */

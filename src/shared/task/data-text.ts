@@ -1,3 +1,4 @@
+import { parseExactly } from '../long-numbers.ts'
 import { msg } from '../messages/en/data.ts'
 import type { Text } from '../messages/message.ts'
 import { problem, type Problem } from '../errors.ts'
@@ -221,7 +222,7 @@ function linesOf(text: string): string {
 
 function valueOf(text: string): unknown {
   try {
-    return JSON.parse(text)
+    return parseExactly(text)
   } catch {
     return undefined
   }

@@ -2,8 +2,10 @@ import { msg } from '../messages/en/task.ts'
 import type { Text } from '../messages/message.ts'
 import { problem, type Problem } from '../errors.ts'
 import { hasBody } from './body-schema.ts'
+import { stepsIn } from './flow.ts'
 import { formatDuration } from '../duration.ts'
 import { profileDuration, type LoadPlan } from './load.ts'
+import { protocolOf } from './protocol.ts'
 import { likelyMethod } from './request-schema.ts'
 import { readTaskUrl } from './target-url.ts'
 import { taskLoad, type ScarceData } from './task-load.ts'
@@ -21,7 +23,31 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
       : warnings.map((warning) => ({ ...warning, path: `steps[${i}].${warning.path}` }))
   })
   const rows = rowsWarning(spec)
-  return rows === false ? ofRequests : [...ofRequests, rows]
+  return [...ofRequests, ...(rows === false ? [] : [rows]), ...repeatedOnceWarnings(spec), ...variableWarnings(spec)]
+}
+
+/** Warns of steps with `once: user` that the flow executes again. */
+function repeatedOnceWarnings({ steps = [], flow = [] }: TaskSpec): Problem[] {
+  const inFlow = new Set(stepsIn(flow))
+  return steps
+    .filter(({ name, once }) => once === 'user' && inFlow.has(name))
+    .map(({ name }) => problem('flow', msg('warning.onceInFlow', { name }), msg('warning.removeFromFlow')))
+}
+
+const VARIABLE = /\{\{\s*(?:vars|env|step|draw)\.[\w-]+\s*\}\}/
+
+/** Warns of variables in places where they are not replaced. */
+function variableWarnings({ checks, steps = [], vars = {} }: TaskSpec): Problem[] {
+  const texts = [
+    ...checks.map((text, i) => [`checks[${i}]`, text] as const),
+    ...steps.flatMap((step, s) => (step.checks ?? []).map((text, i) => [`steps[${s}].checks[${i}]`, text] as const)),
+    ...Object.entries(vars).map(([name, text]) => [`vars.${name}`, text] as const),
+  ]
+  return texts.flatMap(([path, text]) => {
+    const [variable] = VARIABLE.exec(text) ?? []
+    const hint = path.startsWith('vars.') ? msg('warning.useDraw') : msg('warning.writeValue')
+    return variable === undefined ? [] : [problem(path, msg('warning.notReplaced', { variable }), hint)]
+  })
 }
 
 function requestWarnings(request: RequestSpec, writtenUrl: string): Problem[] {
@@ -74,9 +100,11 @@ function endOf(spec: TaskSpec): { load: LoadPlan | null; endsWith: ScarceData | 
   }
 }
 
-/** Warns about a body that is declared as JSON but does not parse, with the number of the line. */
+/** Warns about JSON without a content type, and about a body that is declared as JSON but does not parse. */
 function jsonWarning(request: RequestSpec): Problem | false {
   const type = Object.entries(request.headers).find(([name]) => name.toLowerCase() === 'content-type')?.[1]
+  if (type === undefined && protocolOf(request.url) === 'http' && /^\s*(?:\[\s*)?\{\s*"/.test(request.body ?? ''))
+    return problem('request.headers', msg('warning.noContentType'), msg('warning.addContentType'))
   if (request.body === undefined || request.body === '' || !/\bjson\b/i.test(String(type))) return false
   try {
     JSON.parse(request.body.replace(/\{\{[^{}]*\}\}/g, '0'))

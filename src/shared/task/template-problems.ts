@@ -131,8 +131,9 @@ export function stepsWithAuth(spec: TaskSpec): boolean[] {
   const needed = authTexts(spec.auth)
     .flatMap(({ text }) => variablesOf(text))
     .flatMap((variable) => (variable.kind === 'step' ? [variable.name] : []))
+  const ofSetup = Object.keys(spec.setupValues ?? {})
   return extractedBefore(spec).map(({ step = [], maybe = [] }) =>
-    needed.every((name) => step.includes(name) || maybe.includes(name)),
+    needed.every((name) => [...ofSetup, ...step, ...maybe].includes(name)),
   )
 }
 

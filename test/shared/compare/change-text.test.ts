@@ -19,6 +19,12 @@ test('a percentile of too few responses says why it has no verdict', () => {
   expect(changeText({ unit: 'ms', metric: 'max' }, figure, words)).toBe('+38%')
 })
 
+test('runs whose response times were not judged are not called equal', () => {
+  const figures = [{ value: 60, change: 4, noise: null, verdict: 'not-judged' as const }]
+  const metrics = [{ metric: 'p50' as const, unit: 'ms' as const, figures }]
+  expect(sentenceOf({ verdict: 'within-noise', metrics }, words)).toMatch(/^The response times cannot be judged/)
+})
+
 test('runs that are too unsteady to judge are not called equal', () => {
   const sentence = (noise: number): string => {
     const figures = [{ value: 10, change: 0.2, noise, verdict: 'within-noise' as const }]

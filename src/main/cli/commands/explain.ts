@@ -1,5 +1,5 @@
 import type { Command } from 'commander'
-import { maskProxy, maskSpec } from '../../../shared/task/mask-spec.ts'
+import { MASK, maskProxy, maskSpec } from '../../../shared/task/mask-spec.ts'
 import { hasScenarios, withoutRepeatedScenario } from '../../../shared/task/scenarios.ts'
 import type { ScenarioSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { clusterSources } from '../../config/cluster.ts'
@@ -24,7 +24,7 @@ export async function explain(target: string | undefined, command: Command, entr
     const source = command.getOptionValueSource(name)
     if (value !== undefined && name !== 'explain' && !CLUSTER.has(name))
       process.stdout.write(
-        `${option.long ?? option.flags} = ${JSON.stringify(name === 'proxy' ? maskProxy(value as string) : value)}  (${SOURCES[source ?? ''] ?? source ?? 'default'})\n`,
+        `${option.long ?? option.flags} = ${JSON.stringify(withoutSecrets(name, value))}  (${SOURCES[source ?? ''] ?? source ?? 'default'})\n`,
       )
   }
   for (const { name, value, source } of clusterSources(await sourcesOf(flags)))
@@ -34,6 +34,12 @@ export async function explain(target: string | undefined, command: Command, entr
     `\nThe complete task (values without a flag come from ${target?.includes('://') === false ? 'the task file or ' : ''}the defaults):\n\n${stringify(readable(maskSpec(spec)), { aliasDuplicateObjects: false })}`,
   )
   return 0
+}
+
+/** Masks the same values as the task below the flags does. */
+function withoutSecrets(flag: string, value: unknown): unknown {
+  if (flag === 'env') return (value as string[]).map((pair) => pair.replace(/=.*/s, `=${MASK}`))
+  return flag === 'proxy' ? maskProxy(value as string) : value
 }
 
 /** The task without requests that it repeats, and without binary data. */

@@ -4,6 +4,8 @@ import { shortStage, withoutShortForm } from '../../../shared/task/load-schema.t
 import type { RunFlags } from './run-flags.ts'
 import { assignDefined, isRecord, type Fields, type RawTask } from './task-source.ts'
 
+const DEFAULT_DURATION = '10s'
+
 const LOAD_FLAGS = [
   ['rate', '--rate'],
   ['connections', '--connections'],
@@ -29,10 +31,21 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
     changed = new Map(Object.entries(Object(scenarios) as Fields)).get(flags.scenario)
   }
   if (!isRecord(changed)) return
+  const { duration, requests } = isRecord(changed['load']) ? changed['load'] : {}
   changeLoad(changed, flags, problems)
+  if (flags.rate !== undefined && (flags.duration ?? flags.requests ?? flags.stage) === undefined)
+    notes.push(...lostLength(duration, requests))
   const { rate, stages } = changed['load'] as Fields
   const isRate = rate !== undefined || (stages !== undefined && !hasUserStages(stages))
   if (isRate && (flags.rate ?? flags.stage) !== undefined) renewUsers(changed, notes)
+}
+
+/** Tells the user that `--rate` has also replaced the length of the task. */
+function lostLength(duration: unknown, requests: unknown): Problem[] {
+  const [flag, length] = duration === undefined ? ['--requests', requests] : ['--duration', duration]
+  if ((typeof length !== 'string' && typeof length !== 'number') || length === DEFAULT_DURATION) return []
+  const message = `This replaces the whole load of the task, so the run lasts ${DEFAULT_DURATION}.`
+  return [{ path: '--rate', message, hint: `To keep its length, add ${flag} ${length}.` }]
 }
 
 function unclearScenario(flag: string): Problem {
@@ -45,14 +58,15 @@ function unclearScenario(flag: string): Problem {
 
 /**
  * `--rate` and `--stage` replace the whole load of the task file. `--connections` replaces stages of virtual users. A
- * ramp that is longer than `--duration` is left out.
+ * ramp that is longer than the new duration is left out.
  */
 function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
   const load = isRecord(raw.load) ? { ...raw.load } : {}
   const replacesUsers = flags.connections !== undefined && hasUserStages(load['stages'])
   const replacesLoad = flags.rate !== undefined || flags.stage !== undefined || replacesUsers
   if (replacesLoad) for (const key of ['rate', 'stages', 'duration', 'requests']) delete load[key]
-  if (flags.stage !== undefined || isLonger(load['ramp'], flags.duration)) delete load['ramp']
+  const duration = flags.duration ?? (replacesLoad && flags.requests === undefined ? DEFAULT_DURATION : undefined)
+  if (flags.stage !== undefined || isLonger(load['ramp'], duration)) delete load['ramp']
   if (flags.duration !== undefined) delete load['requests']
   if (flags.requests !== undefined) delete load['duration']
   const stages = flags.stage?.flatMap((stage) => parseStage(stage, problems))
@@ -83,7 +97,7 @@ function hasUserStages(stages: unknown): boolean {
 /** Without a rate: a closed loop of 10 virtual users. Without a duration or a count: 10 s. */
 function applyDefaults(load: Fields): void {
   if (load['rate'] === undefined && load['stages'] === undefined) load['connections'] ??= 10
-  if (load['stages'] === undefined && load['requests'] === undefined) load['duration'] ??= '10s'
+  if (load['stages'] === undefined && load['requests'] === undefined) load['duration'] ??= DEFAULT_DURATION
 }
 
 /** Returns an empty list for an invalid stage, so that its parts are not reported as further problems. */

@@ -21,6 +21,7 @@ import {
   isRecord,
   parsePairs,
   readTarget,
+  type Fields,
   type RawTask,
   type ScriptEntries,
   type Target,
@@ -49,7 +50,7 @@ export async function readTask(
   applyLoadFlags(raw, flags, problems, notes)
   await applyConnectionFlags(raw, flags, problems)
   applyResultFlags(raw, flags, problems)
-  applyVariables(raw, flags, server, problems)
+  applyVariables(raw, flags, server, problems, notes)
   await readDataFiles(raw, target, flags, problems, notes)
   const placed = server === null || raw['script'] !== undefined || namesTarget(written) ? null : onServer(raw, server)
   const parsed = parseWithProxy(placed?.task ?? raw, flags, problems)
@@ -130,7 +131,13 @@ function applyResultFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): v
  * Variables given by flags override those in the file. Of the environment, only variables that the requests use are
  * read.
  */
-function applyVariables(raw: RawTask, flags: RunFlags, server: URL | null, problems: Problem[]): void {
+function applyVariables(
+  raw: RawTask,
+  flags: RunFlags,
+  server: URL | null,
+  problems: Problem[],
+  notes: Problem[],
+): void {
   if (flags.var !== undefined)
     raw['vars'] = {
       ...(isRecord(raw['vars']) ? raw['vars'] : {}),
@@ -154,6 +161,15 @@ function applyVariables(raw: RawTask, flags: RunFlags, server: URL | null, probl
   const given = server !== null && names.has('TARGET') ? { TARGET: serverText(server) } : {}
   const values = { ...env, ...(isRecord(raw['env']) ? raw['env'] : {}), ...given }
   if (Object.keys(values).length > 0) raw['env'] = values
+  const isFlagged = (name: string): boolean =>
+    name in given || flags.env?.some((pair) => pair.startsWith(`${name}=`)) === true
+  for (const [name, value] of Object.entries(env))
+    if (String((values as Fields)[name]) !== value && !isFlagged(name))
+      notes.push({
+        path: `env.${name}`,
+        message: 'The value in the task is used, not that of the environment variable.',
+        hint: `Remove it from the task, or add --env ${name}=VALUE.`,
+      })
 }
 
 /** Paths in a task file are relative to that file; paths in flags are relative to the current folder. */

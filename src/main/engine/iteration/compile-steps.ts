@@ -9,6 +9,7 @@ import { Checks } from '../measure/checks.ts'
 import { compileRequest } from '../request/compile-request.ts'
 import { withDrawn } from '../request/drawn-values.ts'
 import { seededRandom } from '../request/random-values.ts'
+import { secretStepValues } from '../request/scrubber.ts'
 import type { ValueSources, StepValues } from '../request/variables.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { compilePattern, type Pattern } from '../transport/common/pattern.ts'
@@ -65,6 +66,8 @@ export interface CompiledStep {
   embedded: EmbeddedFiles | null
   /** For error samples, with secrets masked. */
   url: string
+  /** Indexes of the extracted values that error samples must not show. */
+  secrets: readonly number[]
   /** Think time after the step in iteration n, ms. */
   thinkMs(n: number): number
 }
@@ -103,6 +106,7 @@ export function compileSteps(
     ...new Set([...Object.keys(setupValues), ...spec.steps.flatMap(({ extract }) => Object.keys(extract ?? {}))]),
   ]
   const placeOf = (name: string): number => names.indexOf(name)
+  const secrets = [...secretStepValues(spec)].map(placeOf)
   const withAuth = stepsWithAuth(spec)
   const tasks = stepTasks(spec).map(({ auth, ...task }, i): TaskSpec =>
     withAuth[i] === true && auth !== undefined ? { ...task, auth } : task,
@@ -146,6 +150,7 @@ export function compileSteps(
       stopsIteration: step.onFailure !== 'continue',
       followsRedirects: task.transport.follow,
       url: maskUrl(step.request.url),
+      secrets,
       thinkMs: pauseOf(step, own ^ 0x7f4a7c15),
     }
   })

@@ -178,6 +178,7 @@ function singleStep(request: CompiledRequest, maxBodyBytes: number): CompiledSte
     checks: new Checks([]),
     extracts: [],
     needs: [],
+    secrets: [],
     readsResponse: false,
     readsBody: false,
     stopsIteration: true,

@@ -5,7 +5,6 @@ import { inputError } from '../../../shared/errors.ts'
 import { MOST_MATCHES, parseExtraction, formatExtraction } from '../../../shared/task/extraction.ts'
 import type { Extraction, Near, Which } from '../../../shared/task/extraction.ts'
 import { parseTemplate } from '../../../shared/task/template-text.ts'
-import { textOfValue } from '../json/json-reader.ts'
 import type { JsonReader } from '../json/json-reader.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { compileFinder } from '../transport/common/pattern.ts'
@@ -80,7 +79,12 @@ function finderOf(
     case 'json': {
       const { which } = extraction
       const place = json.add(extraction.path)
-      return ({ body }, _, n) => textOfJson(chosen(json.values(body, place) ?? [], which, seed, n))
+      return ({ body }, _, n) => {
+        const values = json.values(body, place) ?? []
+        const index = indexOf(values.length, which, seed, n)
+        const value = values[index] ?? null
+        return value === null ? null : json.textOf(body!, place, value, index)
+      }
     }
     case 'body': {
       const find = compileFinder(extraction.pattern, path)
@@ -147,12 +151,12 @@ function nearest(
 }
 
 function chosen<T>(matches: readonly T[], which: Which, seed: number, n: number): T | undefined {
-  if (typeof which === 'number') return matches[which - 1]
-  return which === 'last' ? matches.at(-1) : matches[Math.floor(seededRandom(seed, n) * matches.length)]
+  return matches[indexOf(matches.length, which, seed, n)]
 }
 
-function textOfJson(value: unknown): string | null {
-  return value === undefined || value === null ? null : textOfValue(value)
+function indexOf(matches: number, which: Which, seed: number, n: number): number {
+  if (typeof which === 'number') return which - 1
+  return which === 'last' ? matches - 1 : Math.floor(seededRandom(seed, n) * matches)
 }
 
 function cookieOf(exchange: Exchange, name: string, jar: CookieJar | null): string | null {

@@ -6,7 +6,7 @@ import { Checks } from '../measure/checks.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
 import { Recorder, micros } from '../measure/recorder.ts'
 import type { LiveStepTally } from '../measure/tally.ts'
-import { scrubberOf } from '../request/scrubber.ts'
+import { scrubberOf, scrubberOfValues, type Scrub } from '../request/scrubber.ts'
 import type { DataCursor } from '../request/variables.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import { statusText } from '../transport/common/response-head.ts'
@@ -212,7 +212,9 @@ class IterationRecorder implements IterationSink {
     head: Buffer | null,
     body: Buffer | null,
   ): void {
-    const { request, url } = this.#steps[iteration.step]!
+    const { request, url, secrets } = this.#steps[iteration.step]!
+    const scrubOwn: Scrub = (text, isCut) =>
+      scrubberOfValues(secrets.map((place) => iteration.values[place]))(text, isCut)
     this.#recorder.sample(
       failure.kind,
       failure.status,
@@ -221,7 +223,7 @@ class IterationRecorder implements IterationSink {
       responseTimeMs,
       head,
       body,
-      { method: request.method, url },
+      { method: request.method, url, scrubOwn },
     )
   }
 }

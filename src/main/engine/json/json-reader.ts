@@ -1,3 +1,4 @@
+import { hasLongNumber, parseExactly } from '../../../shared/long-numbers.ts'
 import { valuesAt } from '../../../shared/task/json-path.ts'
 import type { JsonPath } from '../../../shared/task/json-path.ts'
 import { NOT_JSON, QUOTE, OPEN_OBJECT, OPEN_ARRAY, TRUE, FALSE, NULL, BACKSLASH } from './json-skip.ts'
@@ -44,6 +45,23 @@ export class JsonReader {
     return this.#state === PARSED
       ? valuesAt(this.#root, this.#paths[place]!)
       : this.#walked(body, this.#walker.spans[place]!)
+  }
+
+  /**
+   * Returns one of the {@link values} as text, with all digits of long integers. Null if it is too deeply nested.
+   * @param index its position among them.
+   */
+  textOf(body: Buffer, place: number, value: unknown, index: number): string | null {
+    const text = textOfValue(value)
+    if (typeof value === 'string' || text === null || !hasLongNumber(text)) return text
+    if (this.#state === WALKED) {
+      const spans = this.#walker.spans[place]!
+      return textOfValue(parseExactly(body.toString('utf8', spans[2 * index], spans[2 * index + 1])))
+    }
+    const path = this.#paths[place]!
+    const exact = valuesAt(parseExactly(body.toString('utf8')), path)
+    // A filter that compares a long integer finds other values among the exact ones.
+    return exact.length === valuesAt(this.#root, path).length ? textOfValue(exact[index]) : text
   }
 
   /** Returns the number of values, without creating them. */

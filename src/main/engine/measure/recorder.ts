@@ -254,7 +254,10 @@ export class Recorder implements LaneSink {
     this.sample('check', status, message, now, responseTimeMs, head, body)
   }
 
-  /** Keeps a failed exchange, unless its group has enough samples. @param from the request, with secrets masked. */
+  /**
+   * Keeps a failed exchange, unless its group has enough samples.
+   * @param from the request, with secrets masked, and a function that removes the secrets of its iteration.
+   */
   sample(
     kind: ErrorKind,
     status: number,
@@ -263,11 +266,12 @@ export class Recorder implements LaneSink {
     responseTimeMs: number,
     head: Buffer | null,
     body: Buffer | null,
-    from: { method: string; url: string } = this.#options,
+    from: { method: string; url: string; scrubOwn?: Scrub } = this.#options,
   ): void {
     const atMs = now - this.#startedAt
     if (!this.#quota.use(groupKey(kind, status, english(message)), atMs)) return
-    const { method, url } = from
+    const { method, url, scrubOwn = (text) => text } = from
+    const scrub = (text: string): string => scrubOwn(this.scrub(text, true), true)
     // If the body was already decoded for a check, it no longer matches its Content-Encoding, and `decode` leaves it
     // unchanged.
     const shown: Exchange = { status, head, body, bytesReceived: 0, responseTimeMs }
@@ -280,8 +284,8 @@ export class Recorder implements LaneSink {
       method,
       url,
       responseTimeMs,
-      head: head === null ? '' : maskHead(this.scrub(head.toString('latin1'), true), SAMPLE_HEAD_CHARACTERS),
-      body: shown.body === null ? '' : this.scrub(shown.body.toString('utf8', 0, SAMPLE_BODY_BYTES), true),
+      head: head === null ? '' : maskHead(scrub(head.toString('latin1')), SAMPLE_HEAD_CHARACTERS),
+      body: shown.body === null ? '' : scrub(shown.body.toString('utf8', 0, SAMPLE_BODY_BYTES)),
     })
   }
 

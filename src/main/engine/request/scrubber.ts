@@ -34,6 +34,19 @@ export function scrubberOfScript(script: Parameters<typeof secretsOfScript>[0]):
   return scrubberFor(() => secretsOfScript(script).certain)
 }
 
+/** Names of the extracted values that are secret, because of their own name or of the place where they are sent. */
+export function secretStepValues({ auth, steps = [] }: Pick<Sources, 'auth' | 'steps'>): Set<string> {
+  const places = [...authTexts(auth).map(({ text }) => text), ...steps.flatMap(({ request }) => namedIn(request))]
+  const sent = places.flatMap((text) => [...text.matchAll(/\bstep\.([\w-]+)/g)].map(([, name]) => name!))
+  const extracted = steps.flatMap(({ extract = {} }) => Object.keys(extract))
+  return new Set([...sent, ...extracted.filter((name) => maskNamed(name, '') === MASK)])
+}
+
+/** For the secrets of one iteration. */
+export function scrubberOfValues(values: readonly (string | null | undefined)[]): Scrub {
+  return scrubberFor(() => values.flatMap((value) => (value != null && value.length >= LEAST_NAMED ? [value] : [])))
+}
+
 function scrubberFor(secrets: () => string[], token: () => string = () => ''): Scrub {
   // Built on first use: most runs keep no sample.
   let known: Spellings[] | null = null

@@ -1,11 +1,15 @@
+import { parseExactly } from '../../../shared/long-numbers.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { refusal } from './notes.ts'
+import { isTextOfTask, keepAsWritten } from './yaml-numbers.ts'
 
 const MAX_DEPTH = 200
 const MAX_VALUES = 5_000_000
 /** More aliases than this indicate a file that expands to an enormous size. */
 const MAX_ALIASES = 100
+/** Examples of OpenAPI are kept as they are written, because only their schema tells whether they are numbers. */
+const EXAMPLE = 'example'
 
 /**
  * Parses a JSON or YAML file into plain objects, lists and values. Dangerous content is refused here for all formats:
@@ -20,19 +24,21 @@ export async function readDocument(text: string, what: Text): Promise<unknown> {
 
 function readJson(text: string, what: Text): unknown {
   try {
-    return JSON.parse(text)
+    return parseExactly(text, (digits, key) => (key === EXAMPLE ? digits : Number(digits)))
   } catch (error) {
     throw refusal(msg('import.jsonBroken', { format: what, reason: firstLine(error) }), msg('import.exportAgain'))
   }
 }
 
 async function readYaml(text: string, what: Text): Promise<unknown> {
-  const { parseDocument } = await import('yaml')
+  const { parseDocument, visit } = await import('yaml')
   try {
     const document = parseDocument(text, { prettyErrors: true, merge: true, strict: false, logLevel: 'silent' })
     // A bracket with wrong indentation is common, and its meaning is clear.
     const error = document.errors.find(({ code }) => code !== 'BAD_INDENT')
     if (error !== undefined) throw error
+    const isTask = document.has('load') || String(document.get('schema')).startsWith('stampede.')
+    keepAsWritten(document, visit, isTask ? isTextOfTask : (keys) => keys.at(-1) === EXAMPLE)
     return document.toJS({ maxAliasCount: MAX_ALIASES })
   } catch (error) {
     throw refusal(

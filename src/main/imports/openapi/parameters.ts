@@ -1,3 +1,4 @@
+import { isLongNumber } from '../../../shared/long-numbers.ts'
 import { MASK, maskHeader } from '../../../shared/task/masking.ts'
 import { list, literally, percentEncoded, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
@@ -90,7 +91,10 @@ function merged(item: Foreign, operation: Foreign, document: OpenApiDocument): F
 
 function valueOf(parameter: Foreign, name: string, { samples, document }: RequestParts): Sampled | undefined {
   const [media] = Object.values(record(parameter['content']))
-  if (media === undefined) return samples.of(parameter, name)
+  if (media === undefined) {
+    const own = samples.of(parameter, name)
+    return isLongNumber(own?.value) ? { given: true, value: scalar(own?.value) } : own
+  }
   const sampled = samples.of(document.follow(media))
   return sampled === undefined ? undefined : { ...sampled, value: JSON.stringify(sampled.value) }
 }

@@ -1,4 +1,5 @@
 import { sample } from 'openapi-sampler'
+import { parseExactly } from '../../../shared/long-numbers.ts'
 import { isJson, list, member, number, record, text, type Foreign } from '../common/foreign.ts'
 import type { OpenApiDocument } from './document.ts'
 import { textMatching } from './patterns.ts'
@@ -167,19 +168,14 @@ export class Samples {
     const reference = text(member(written, '$ref'))
     const value = reference === undefined ? written : (this.#document.lookUp(reference) ?? written)
     if (type === 'string') return text(value) ?? value
-    const parsed = type !== undefined && typeof value === 'string' && isJson(value) ? parsedJson(value) : value
+    const parsed = type !== undefined && typeof value === 'string' && isJson(value) ? parseExactly(value) : value
     return type === 'array' && !Array.isArray(parsed) && !/,/.test(text(parsed) ?? '') ? [parsed] : parsed
   }
 }
 
-/** A long number stays a text, because its last digits would be lost. */
-function parsedJson(written: string): unknown {
-  const value: unknown = JSON.parse(written)
-  return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER ? written : value
-}
-
 /** The value of a required property whose schema is recursive or has no type. */
-function emptyValue({ type }: Schema): unknown {
+function emptyValue({ type, isNullable }: Schema): unknown {
+  if (type === 'object' && isNullable) return null
   return type === 'array' ? [] : type === 'object' ? {} : 'string'
 }
 

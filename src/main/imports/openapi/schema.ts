@@ -70,6 +70,12 @@ export class Schema {
     return has('pattern', 'format', 'minLength', 'maxLength') ? 'string' : undefined
   }
 
+  get isNullable(): boolean {
+    const alternatives = [...this.all('anyOf'), ...this.all('oneOf')].flatMap(list)
+    const types = [this.get('type'), ...alternatives.map((one) => member(one, 'type'))].flat()
+    return this.get('nullable') === true || types.includes('null')
+  }
+
   /** A value that the document gives. Undefined if there is none. */
   get example(): unknown {
     const values = [this.get('const'), this.get('example'), list(this.get('examples'))[0], this.get('default')]

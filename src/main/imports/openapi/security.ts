@@ -30,7 +30,7 @@ export class Security {
   }
 
   /** Uses the first alternative that is supported. An empty alternative means that no authentication is needed. */
-  of(operation: Foreign): Secured {
+  #of(operation: Foreign): Secured {
     const alternatives = list(operation['security'] ?? this.#document.root['security']).map((one) =>
       Object.entries(record(one)),
     )
@@ -52,6 +52,19 @@ export class Security {
       auth: { type: 'api-key', name: key.name, in: key.place === 'query' ? 'query' : 'header', value: key.value },
       keys: keys.filter((one) => one !== key),
     }
+  }
+
+  /** A task fetches one token for all of its requests, so it asks for the scopes of all. */
+  ofAll(operations: readonly Foreign[]): Secured[] {
+    const all = operations.map((operation) => this.#of(operation))
+    const scopesFor = (tokenUrl: string): string[] =>
+      all.flatMap(({ auth }) =>
+        auth?.type === 'oauth2' && auth.tokenUrl === tokenUrl ? (auth.scope?.split(' ') ?? []) : [],
+      )
+    return all.map(({ auth, keys }) => {
+      const scope = auth?.type === 'oauth2' ? [...new Set(scopesFor(auth.tokenUrl))].join(' ') : ''
+      return { auth: auth?.type === 'oauth2' && scope !== '' ? { ...auth, scope } : auth, keys }
+    })
   }
 
   /** Returns a variable for a secret that the document describes as a parameter. It has this value until it is set. */

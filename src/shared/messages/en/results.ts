@@ -29,6 +29,8 @@ export const results = {
   'verdict.only-warmup': 'The run ended during its warm-up, so nothing was measured.',
   'verdict.only-warmup.rows':
     'The warm-up used all rows of {data}, so nothing was measured. Add rows, or shorten the warm-up.',
+  'verdict.timeouts': '{sentence} Timeouts ({n}) are not part of the response times.',
+  'verdict.continued': '{sentence} Failed requests ({n}) do not count as errors if their iteration continues.',
   'verdict.nothing-sent': 'Nothing was sent.',
   'verdict.not-started': 'Nothing was sent. {reason}',
   'verdict.no-response': 'None of the {n} requests got a response: {message}. Is the server running?',

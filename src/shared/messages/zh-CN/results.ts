@@ -22,6 +22,8 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.script-failed': '脚本将本次运行标记为失败：{reason}',
   'verdict.only-warmup': '运行在预热期间结束，因此没有测得任何数据。',
   'verdict.only-warmup.rows': '预热用完了 {data} 的所有行，因此没有测得任何数据。请增加行数或缩短预热。',
+  'verdict.timeouts': '{sentence}超时的请求（{n} 个）未计入响应时间。',
+  'verdict.continued': '{sentence}失败的请求（{n} 个）在迭代继续时不计为错误。',
   'verdict.nothing-sent': '未发送任何请求。',
   'verdict.not-started': '未发送任何请求。{reason}',
   'verdict.no-response': '{n} 个请求均未得到应答：{message}。服务是否已启动？',

@@ -15,6 +15,7 @@ const components = {
       'name',
       'children',
     ]),
+    Link: object({ next: { anyOf: [ref('Link'), { type: 'null' }] } }),
     Named: { ...object({ name: { type: 'string' } }), example: { name: 'Ada' } },
     Pet: {
       ...object({ kind: { type: 'string' } }),
@@ -56,6 +57,7 @@ describe('a generated JSON body', () => {
     ['items without a type', { type: 'array', items: {}, minItems: 1, not: { contains: { const: null } } }],
     ['a tuple', { type: 'array', prefixItems: [{ type: 'number' }, { type: 'boolean' }], minItems: 2 }],
     ['recursion', ref('Tree')],
+    ['recursion that ends with null', ref('Link')],
     ['a required property that is not described', { type: 'object', required: ['id'] }],
     ['an example in one of several parts', { allOf: [ref('Named'), object({ age: { type: 'integer' } })] }],
     [

@@ -403,6 +403,36 @@ describe('an OpenAPI document', () => {
     expect(await urlOf({ name: 'q', in: 'query', example: 1 }, path)).toBe(url)
   })
 
+  it('keeps examples as they are written', async () => {
+    const yaml = `openapi: 3.0.0
+paths:
+  /{id}:
+    post:
+      parameters: [{ name: id, in: path, schema: { type: integer, example: 1234567890123456789 } }]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              properties:
+                id: { type: integer, example: 9007199254740993 }
+                zip: { type: string, example: 00123 }
+                price: { type: number, example: 1.50 }`
+    expect((await imported(yaml)).spec.request).toMatchObject({
+      url: expect.stringMatching(/\/1234567890123456789$/),
+      body: '{"id":9007199254740993,"zip":"00123","price":1.5}',
+    })
+    const json = JSON.stringify(api({ '/a': { get: { parameters: [{ name: 'id', in: 'query', example: 0 }] } } }))
+    const { spec } = await imported(json.replace('"example":0', '"example":9007199254740993'))
+    expect(spec.request.url).toBe('http://api.test/a?id=9007199254740993')
+  })
+
+  it('asks for one token with the scopes of all operations', async () => {
+    const shop = { type: 'oauth2', flows: { clientCredentials: { tokenUrl: 'https://login.test/token' } } }
+    const operations = { get: { security: [{ shop: ['read'] }] }, post: { security: [{ shop: ['write', 'read'] }] } }
+    const { spec } = await imported(api({ '/a': operations }, { components: { securitySchemes: { shop } } }))
+    expect(spec.auth).toMatchObject({ type: 'oauth2', scope: 'read write' })
+  })
+
   it('sends all keys that an operation needs, each of them once', async () => {
     const securitySchemes = {
       id: { type: 'apiKey', in: 'header', name: 'X-Id' },

@@ -1,0 +1,30 @@
+/** Ids in JSON often have more digits than a number of JavaScript can hold. These functions keep all of them. */
+
+const { rawJSON, isRawJSON } = JSON as unknown as {
+  rawJSON(this: void, text: string): object
+  isRawJSON(this: void, value: unknown): boolean
+}
+
+/** Whether a text may contain a number that loses digits when it is parsed. */
+export function hasLongNumber(text: string): boolean {
+  return /\d{16}|\de\+\d\d/.test(text)
+}
+
+/**
+ * Like `JSON.parse`, but each integer that is too long becomes an object that `JSON.stringify` writes with all digits.
+ * @param keep makes something else of such an integer.
+ */
+export function parseExactly(
+  text: string,
+  keep: (digits: string, key: string) => unknown = (digits) => rawJSON(digits),
+): unknown {
+  if (!hasLongNumber(text)) return JSON.parse(text)
+  return JSON.parse(text, (key, value: unknown, { source = '' }: { source?: string } = {}) =>
+    typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? keep(source, key) : value,
+  )
+}
+
+/** Whether a value is an integer that {@link parseExactly} has kept. */
+export function isLongNumber(value: unknown): boolean {
+  return isRawJSON(value)
+}

@@ -1,0 +1,140 @@
+import { writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
+import { join } from 'node:path'
+import { afterAll, describe, expect, test } from 'vitest'
+import { summaryOf, temporaryFolder } from '../../support/cli.ts'
+import { closing, portOf } from '../../support/closing.ts'
+import { runCommand } from '../../support/command.ts'
+
+/** Runs task files as people write them, and checks what the server receives. */
+
+const folder = temporaryFolder()
+afterAll(() => folder.remove())
+
+const TOKEN = 'tok-4f9a1c77e2'
+const LOGIN = `{"token":"${TOKEN}","id":9007199254740993,"order":{"id":1234567890123456789012,"sum":1.5}}`
+
+/** `URL` in the task stands for the server. It echoes the header Authorization in an error for the path `/refuse`. */
+async function run(task: string, flags: string[] = [], env = {}) {
+  const received: string[] = []
+  const server = createServer((request, response) => {
+    const { url, headers } = request
+    received.push([url, headers.authorization, headers['x-version']].filter(Boolean).join(' '))
+    if (url === '/hang') return
+    if (url?.startsWith('/refuse')) response.writeHead(401).end(`Unknown: ${headers.authorization}`)
+    else response.end(LOGIN)
+  })
+  const origin = `http://127.0.0.1:${await portOf(closing(server))}`
+  writeFileSync(join(folder.path, 'task.yaml'), task.replaceAll('URL', origin))
+  const words = ['run', 'task.yaml', '--json', '--allow-saturated', ...flags]
+  const ended = await runCommand(words, { dataDir: join(folder.path, 'data'), cwd: folder.path, env })
+  return { ...ended, received }
+}
+
+const ONCE = 'load: { connections: 1, requests: 1 }'
+
+describe('the server receives', () => {
+  test('the token of the setup with each request, if auth uses it', async () => {
+    const { received } = await run(`${ONCE}
+auth: { type: bearer, token: '{{step.token}}' }
+steps:
+  - { name: login, once: setup, request: { url: URL/login }, extract: { token: $.token } }
+  - { name: me, request: { url: URL/me } }
+  - { name: logout, once: teardown, request: { url: URL/logout } }`)
+    expect(received).toEqual(['/login', `/me Bearer ${TOKEN}`, `/logout Bearer ${TOKEN}`])
+  })
+
+  test.each(['$.id', '$..[?(@.sum > 1)].id'])('all digits of the long id at %s', async (path) => {
+    writeFileSync(join(folder.path, 'ids.jsonl'), '{"id":1234567890123456789}\n')
+    const { received } = await run(`${ONCE}
+data: { ids: { jsonl: ids.jsonl } }
+steps:
+  - { name: a, request: { url: 'URL/{{ids.id}}' }, extract: { id: '${path}', order: $.order } }
+  - { name: b, request: { url: 'URL/{{step.id}}', headers: { x-version: '{{step.order}}' } } }`)
+    const id = path === '$.id' ? '9007199254740993' : '1234567890123456789012'
+    expect(received).toEqual(['/1234567890123456789', `/${id} {"id":1234567890123456789012,"sum":1.5}`])
+  })
+
+  test('numbers without quotes as they are written', async () => {
+    const ended = await run(`${ONCE}
+vars: { zip: 01234 }
+request: { url: 'URL/{{vars.zip}}', headers: { x-version: 2.0 } }`)
+    expect(ended.received).toEqual(['/01234 2.0'])
+  })
+})
+
+describe('no secret is shown', () => {
+  test('in the result, if it is in the URL or a step has extracted it', async () => {
+    const ended = await run(`${ONCE}
+steps:
+  - { name: login, request: { url: 'URL/login?api_key=hunter2' }, extract: { t: $.token } }
+  - { name: me, request: { url: URL/refuse, headers: { authorization: 'Bearer {{step.t}}' } } }`)
+    expect(ended.stdout).toContain('Unknown: Bearer •••')
+    expect(ended.stdout).not.toMatch(new RegExp(`hunter2|${TOKEN}`))
+  })
+
+  test('by --explain, if --env gives it', async () => {
+    const { stdout } = await run(`request: { url: 'URL/{{env.KEY}}' }`, ['--explain', '--env', 'KEY=hunter2'])
+    expect(stdout).toContain('KEY=•••')
+    expect(stdout).not.toContain('hunter2')
+  })
+})
+
+describe('the verdict of a run that passes names', () => {
+  test('timeouts, which have no response time', async () => {
+    const ended = await run(`${ONCE}
+transport: { timeout: 2s }
+thresholds: [p99 < 1m]
+steps: [{ name: a, request: { url: URL/a } }, { name: b, request: { url: URL/hang } }]`)
+    expect(summaryOf(ended)).toMatchObject({
+      verdict: 'passed',
+      reason: expect.stringContaining('Timeouts (1) are not'),
+    })
+  })
+
+  test('failures of steps that let their iteration continue', async () => {
+    const ended = await run(`${ONCE}
+thresholds: [errors < 1%]
+steps: [{ name: a, request: { url: URL/refuse }, onFailure: continue }, { name: b, request: { url: URL/b } }]`)
+    expect(summaryOf(ended)).toMatchObject({
+      verdict: 'passed',
+      reason: expect.stringContaining('Failed requests (1)'),
+    })
+  })
+})
+
+describe('a warning tells', () => {
+  const request = 'request: { url: URL/ }'
+
+  test.each<[string, string, RegExp, string[]?]>([
+    [
+      'that the flow repeats a step with once: user',
+      `${ONCE}\nsteps: [{ name: a, once: user, ${request} }, { name: b, ${request} }]\nflow: [a, b]`,
+      /The step a has "once: user", but the flow/,
+    ],
+    [
+      'that variables are not replaced in checks and in vars',
+      `${ONCE}\n${request}\nvars: { a: '{{env.A}}' }\nchecks: ['body not contains "{{vars.a}}"']`,
+      /checks\[0\].*\{\{vars\.a\}\} is used as text[^]*vars\.a.*\{\{env\.A\}\} is used as text/,
+    ],
+    [
+      'that JSON has no content type',
+      `${ONCE}\nrequest: { method: POST, url: URL/, body: '{"a":1}' }`,
+      /looks like JSON, but the request has no Content-Type/,
+    ],
+    [
+      'that the task overrides an environment variable',
+      `${ONCE}\nenv: { SHOP: own }\nrequest: { url: 'URL/{{env.SHOP}}' }`,
+      /env\.SHOP.*The value in the task is used/,
+    ],
+    [
+      'that --rate replaces the length of the task',
+      `load: { rate: 5, duration: 5m, ramp: 20s }\n${request}`,
+      /the run lasts 10s\. To keep its length, add --duration 5m/,
+      ['--rate', '1', '--explain'],
+    ],
+  ])('%s', async (_, task, warning, flags) => {
+    const { code, stderr } = await run(task, flags, { SHOP: 'other' })
+    expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringMatching(warning) })
+  })
+})
