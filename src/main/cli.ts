@@ -14,10 +14,10 @@ if (major < 22 || (major === 22 && minor < 19)) {
 }
 // A named import of enableCompileCache would fail on an older Node before the message above is printed.
 nodeModule.enableCompileCache()
-// A closed pipe, as in `… | head -1`, is not an error: the command runs to its end.
+// A closed pipe, as in `… | head -1`, or a closed terminal is not an error: the command runs to its end.
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', ({ code, message }: NodeJS.ErrnoException) => {
-    if (code === 'EPIPE' || code === 'EOF' || stream === process.stderr) return
+    if (code === 'EPIPE' || code === 'EOF' || (code === 'EIO' && stream.isTTY) || stream === process.stderr) return
     process.stderr.write(`Standard output cannot be written: ${message}.\n`)
     process.exit(1)
   })

@@ -52,6 +52,12 @@ export function rate(perSecond: Figure, unit: RateUnit | '/s' = 'req/s'): string
   return present(perSecond) ? `${rateDigits(perSecond)}${unit === '/s' ? '' : ' '}${unit}` : MISSING
 }
 
+/** A rate without a unit, as a whole number unless it is low: `1,200`, `19`, `2.5`, `0.25`. */
+export function rateNumber(perSecond: Figure): string {
+  if (!present(perSecond) || perSecond >= 10) return count(perSecond)
+  return String(Number(perSecond.toFixed(perSecond >= 1 ? 1 : 2)))
+}
+
 /** For small spaces, without a unit: `12.0k`, `850`. */
 export function rateShort(perSecond: Figure): string {
   if (!present(perSecond)) return MISSING

@@ -159,11 +159,14 @@ describe.concurrent('exit code of run', () => {
     expect(ended.code).toBe(130)
   })
 
-  test('143 after SIGTERM', async () => {
+  test.each([
+    [143, 'SIGTERM'],
+    [129, 'SIGHUP'],
+  ] as const)('%i after %s', async (code, signal) => {
     const run = startCli(['run', nginx.url, '-r', '100', '-d', '60s', '--ndjson'], options)
     await run.waitForOutput(/"atMs":1000/)
-    run.child.kill('SIGTERM')
-    expect((await run.ended).code).toBe(143)
+    run.child.kill(signal)
+    expect((await run.ended).code).toBe(code)
   })
 })
 

@@ -42,6 +42,7 @@ export class EventHub {
   }
 
   #remember(notice: Events['notice']): void {
+    if (notice.isBrief === true) return
     this.#notices.set(notice.id, notice)
     const oldest = this.#notices.keys().next().value
     if (this.#notices.size > STANDING_NOTICES && oldest !== undefined) this.#notices.delete(oldest)
@@ -62,10 +63,15 @@ export class NoticeBoard {
     this.#hub = hub
   }
 
-  /** @param id of a matter that changes: a new notice replaces the earlier one with the same id. */
-  notify(level: Notice['level'], text: Text, id?: string): void {
+  /** `id` names a matter that changes: a new notice replaces the earlier one with the same id. */
+  notify(level: Notice['level'], text: Text, more: Partial<Pick<Notice, 'id' | 'isBrief'>> = {}): void {
     if (this.#sent.has(english(text))) return
     this.#sent.add(english(text))
-    this.#hub.emit('notice', { id: id ?? `notice-${this.#sent.size}`, level, sentence: msg('notice.text', { text }) })
+    this.#hub.emit('notice', {
+      id: `notice-${this.#sent.size}`,
+      ...more,
+      level,
+      sentence: msg('notice.text', { text }),
+    })
   }
 }

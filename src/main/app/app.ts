@@ -19,6 +19,7 @@ import { dataDirOf } from '../config/sources.ts'
 import type { ClusterConfig } from '../config/cluster.ts'
 import type { DemoTarget } from '../demo.ts'
 import type { NodeNotice } from '../node/common/driver.ts'
+import { demandScripts } from '../node/worker/admission.ts'
 import { VERSION } from '../version.ts'
 import { BackgroundWork, endRuns, endSearches } from './ending.ts'
 import { Limits } from './limits.ts'
@@ -26,6 +27,7 @@ import { LateResults } from './late-results.ts'
 import { ScriptStages } from './script-stages.ts'
 import { StepStages } from './step-stages.ts'
 import { recordingsWith, type OpenRecordedWindow } from './recordings.ts'
+import { OwnRuns } from './own-runs.ts'
 import { startOwnNode, type OwnNodeOptions } from './own-node.ts'
 import { secretsIn, storedIn, storePathOf } from './stored-data.ts'
 
@@ -54,8 +56,8 @@ export interface AppOptions extends OwnNodeOptions {
   startDemoTarget?: () => Promise<DemoTarget>
   /** Opens a window in which a visit is recorded. By default a browser of this machine. */
   openRecordedWindow?: OpenRecordedWindow
-  /** Public hosts that may be loaded from here, in addition to those of the settings. */
-  allowHosts?: readonly string[]
+  /** What runs may do if they were started here: load these public hosts, too, and execute a script. */
+  allowForOwnRuns?: { hosts: readonly string[]; scripts: boolean }
 }
 
 export interface App {
@@ -89,7 +91,7 @@ export async function createApp(options: AppOptions): Promise<App> {
   const limits = new Limits(
     config,
     options.stays === true ? (await context.settings()).limits : null,
-    backend.mode === 'local',
+    backend.mode === 'local' || options.allowForOwnRuns?.scripts === true,
   )
   const node = await startOwnNode(options, {
     backend,
@@ -98,9 +100,12 @@ export async function createApp(options: AppOptions): Promise<App> {
     limits,
     dataDir: dataDirOf(options.dataDir),
     forgetful: options.memoryStore === true,
-    admit: nodeGuard(allowedHosts),
+    admit: async (spec, runId) => {
+      if (!context.ownRuns.has(runId)) demandScripts({ allowScripts: config?.allowScripts === true }, spec)
+      await nodeGuard(() => allowedHosts(runId))(spec)
+    },
     allowedHosts,
-    onNotice: ({ id, level, text }) => board.notify(level, text, id),
+    onNotice: ({ level, text, ...rest }) => board.notify(level, text, rest),
   })
   const demo = new DemoTargetOnce(
     options.startDemoTarget ?? (async () => (await import('../demo.ts')).startDemoTarget(options.entries.cli)),
@@ -143,8 +148,9 @@ interface Context {
   background: BackgroundWork
   secrets: SecretKeeper
   settings: () => Promise<Settings>
-  /** Public hosts that may be loaded from here. */
-  allowedHosts: () => Promise<string[]>
+  ownRuns: OwnRuns
+  /** Public hosts that may be loaded from here: by this run, or without one by the user of this process. */
+  allowedHosts: (runId?: string) => Promise<string[]>
   scripts: ScriptStages
   steps: StepStages
 }
@@ -159,11 +165,12 @@ async function openContext(options: AppOptions): Promise<Context> {
   })
   const results = new LateResults(opened.live, opened.tasks)
   const backend = decorated(opened, { live: results.live })
-  const tasks = announcing(backend.tasks, (id) => hub.emit('task:changed', { id }))
+  const ownRuns = new OwnRuns()
+  const tasks = announcing(ownRuns.watching(backend.tasks), (id) => hub.emit('task:changed', { id }))
   const secrets = secretsIn(options)
   const settings = (): Promise<Settings> => readSettings({ settings: backend.local, secrets })
-  const allowedHosts = async (): Promise<string[]> => [
-    ...(options.allowHosts ?? []),
+  const allowedHosts = async (runId?: string): Promise<string[]> => [
+    ...(runId === undefined || ownRuns.has(runId) ? (options.allowForOwnRuns?.hosts ?? []) : []),
     ...(options.cluster?.node.allowHosts ?? []),
     ...(await settings()).allowedHosts,
   ]
@@ -174,7 +181,7 @@ async function openContext(options: AppOptions): Promise<Context> {
     addChecks: (runId, checks) => results.addChecks(runId, checks),
   })
   const steps = new StepStages(allowedHosts)
-  return { options, hub, board, backend, tasks, background, secrets, settings, allowedHosts, scripts, steps }
+  return { options, hub, board, backend, tasks, background, secrets, settings, ownRuns, allowedHosts, scripts, steps }
 }
 
 function apiParts(

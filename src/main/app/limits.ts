@@ -16,10 +16,10 @@ export class Limits implements NodeLimits {
 
   /**
    * @param settings null for a process that ignores the settings.
-   * @param isAlone whether this machine works alone, so that its user has started all tasks.
+   * @param hasOwnScripts whether the user of this machine may start scripts on it.
    */
-  constructor(given: Given | undefined, settings: Settings['limits'] | null, isAlone: boolean) {
-    this.allowScripts = isAlone || given?.allowScripts === true
+  constructor(given: Given | undefined, settings: Settings['limits'] | null, hasOwnScripts: boolean) {
+    this.allowScripts = hasOwnScripts || given?.allowScripts === true
     this.#given = given
     this.#settings = settings
   }

@@ -40,9 +40,9 @@ export interface OwnNodeParts {
   config: NodeConfig | undefined
   limits: NodeLimits
   /** Throws `target-not-allowed`. */
-  admit: (spec: TaskSpec) => Promise<void>
-  /** Public hosts that this node may load. */
-  allowedHosts: () => Promise<readonly string[]>
+  admit: (spec: TaskSpec, runId: string) => Promise<void>
+  /** Public hosts that this node may load in a run. */
+  allowedHosts: (runId: string) => Promise<readonly string[]>
   onNotice: (notice: NodeNotice) => void
 }
 

@@ -45,7 +45,7 @@ const HANDOVER_MS = 5
 export function createEngine(
   entries: EngineEntries,
   supply: ThreadSupply = new ThreadSupply(entries),
-  allowedHosts: () => Promise<readonly string[]> = async () => [],
+  allowedHosts: (runId: string) => Promise<readonly string[]> = async () => [],
 ): Engine {
   const inThreads = createThreadEngine(supply, allowedHosts)
   return {
@@ -59,7 +59,10 @@ export function createEngine(
 }
 
 /** Executes every run in threads of this process. See {@link createEngine}. */
-export function createThreadEngine(supply: ThreadSupply, allowedHosts: () => Promise<readonly string[]>): Engine {
+export function createThreadEngine(
+  supply: ThreadSupply,
+  allowedHosts: (runId: string) => Promise<readonly string[]>,
+): Engine {
   return {
     async prepare(plan, onNote) {
       const spec = await complete(plan.spec)
@@ -70,7 +73,8 @@ export function createThreadEngine(supply: ThreadSupply, allowedHosts: () => Pro
         lanes,
         {
           data,
-          allowedHosts: spec.transport.follow || hasScript(spec) || loadsFiles(spec) ? await allowedHosts() : [],
+          allowedHosts:
+            spec.transport.follow || hasScript(spec) || loadsFiles(spec) ? await allowedHosts(plan.runId) : [],
           ...(await scriptOf(spec)),
         },
         tokens,

@@ -24,10 +24,13 @@ const MOST_HEAP_MB = 2048
  * Executes each run in a restricted process of its own, because its script may be from elsewhere.
  * @param allowedHosts see `createEngine`.
  */
-export function createProcessEngine(entries: EngineEntries, allowedHosts: () => Promise<readonly string[]>): Engine {
+export function createProcessEngine(
+  entries: EngineEntries,
+  allowedHosts: (runId: string) => Promise<readonly string[]>,
+): Engine {
   return {
     async prepare(plan, onNote = () => undefined) {
-      const hosts = await allowedHosts()
+      const hosts = await allowedHosts(plan.runId)
       const process = restrictedProcess<ProcessCommand, ProcessReport>({ entry: entries.process, threads: true })
       const run = new ProcessRun(process, onNote)
       // The process cannot read the limits of its container.

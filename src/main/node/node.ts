@@ -48,7 +48,7 @@ export interface NodeOptions {
   /**
    * Whether this node may send to a task's target; throws AppError `target-not-allowed`. By default it may send to any.
    */
-  admit?: (spec: TaskSpec) => Promise<void>
+  admit?: (spec: TaskSpec, runId: string) => Promise<void>
   /** None by default. */
   limits?: NodeLimits
   /** False: the node takes part in the cluster and may become master, but gets no load. Default: true. */

@@ -7,24 +7,26 @@ import type { Point, StepPoint, Summary } from '../../shared/results/summary.ts'
 import { thresholdValue } from '../../shared/results/labels.ts'
 import { allThresholds } from '../../shared/results/scenarios/all-thresholds.ts'
 import { shownThreshold } from '../../shared/results/threshold-value.ts'
+import { wasStopped } from '../../shared/results/stopped.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { html, type Markup } from './page/markup.ts'
 
 /** The run as tests for CI systems: one per threshold, and one for whether the result can be trusted. */
 export function junitOf(summary: Summary): string {
-  const { run, status, verdict, reason } = summary
+  const { run, reason } = summary
   const thresholds = allThresholds(summary)
   const seconds = (run.durationMs / 1000).toFixed(3)
   const cases = [
     trustCase(summary),
     ...limitCases(summary),
+    ...stopCases(summary),
     ...thresholds.map((result) => thresholdCase(run.name, result)),
   ]
   const failures = thresholds.filter(({ ok }) => !ok).length + limitCases(summary).length
-  const errors = status === 'failed' || verdict === 'not-trustworthy' ? 1 : 0
+  const errors = troubleOf(summary) === null ? 0 : 1
   return html`<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="stampede" tests="${cases.length}" failures="${failures}" errors="${errors}" time="${seconds}">
-  <testsuite name="${run.name}" tests="${cases.length}" failures="${failures}" errors="${errors}" skipped="0" time="${seconds}" timestamp="${run.startedAt.slice(0, 19)}" hostname="${summary.nodes[0]?.name ?? ''}">
+  <testsuite name="${run.name}" tests="${cases.length}" failures="${failures}" errors="${errors}" skipped="${stopCases(summary).length}" time="${seconds}" timestamp="${run.startedAt.slice(0, 19)}" hostname="${summary.nodes[0]?.name ?? ''}">
     <properties><property name="run" value="${run.id}"/><property name="target" value="${targetsOf(summary)}"/></properties>
 ${cases}    <system-out>${reason}</system-out>
   </testsuite>
@@ -38,8 +40,25 @@ function targetsOf({ run, scenarios }: Summary): string {
   return [...new Set(runs.map(({ method, target }) => `${method} ${maskUrl(target)}`))].join(', ')
 }
 
-function trustCase({ run, status, verdict, reason }: Summary): Markup {
-  const trouble = status === 'failed' ? 'could not run' : verdict === 'not-trustworthy' ? 'not trustworthy' : null
+/** Why a run says nothing about its target; null if it does. */
+function troubleOf({ status, verdict, sentence }: Summary): string | null {
+  if (status === 'failed') return 'could not run'
+  if (verdict === 'not-trustworthy') return 'not trustworthy'
+  return verdict === 'no-thresholds' && sentence.key.startsWith('verdict.no-response') ? 'no response' : null
+}
+
+/** A run that has not failed is incomplete if somebody has stopped it. */
+function stopCases(summary: Summary): Markup[] {
+  if (!wasStopped(summary) || summary.verdict === 'failed') return []
+  return [
+    html`    <testcase classname="${summary.run.name}" name="the run reached its end" time="0"><skipped message="${summary.reason}"/></testcase>
+`,
+  ]
+}
+
+function trustCase(summary: Summary): Markup {
+  const { run, reason } = summary
+  const trouble = troubleOf(summary)
   return html`    <testcase classname="${run.name}" name="the result is trustworthy" time="${(run.durationMs / 1000).toFixed(3)}">${trouble !== null && html`<error type="${trouble}" message="${reason}"/>`}</testcase>
 `
 }

@@ -191,14 +191,18 @@ function untilEnd(points: readonly ChartPoint[], spanMs: number, endMs: number):
 }
 
 /**
- * Dots drawn separately from the lines: the maximum of each second, and its p99 if there are few responses. If there
+ * Dots drawn separately from the lines: the maximum of each second or pool, and its p99 if there are few responses. If there
  * are more than `most` seconds, neighbours are reduced to their highest values.
  */
-export function latencyDots(points: readonly ChartPoint[], spanMs = 1000, most = Infinity): Dot[] {
+export function latencyDots(seconds: readonly ChartPoint[], secondMs = 1000, most = Infinity): Dot[] {
+  // The same pools as for the lines, so that no maximum lies below a percentile.
+  const { points, spanMs } = pooledSeconds(seconds, secondMs)
   const width = Math.max(Math.ceil(points.length / most), 1)
   const dots: Dot[] = []
   for (let i = 0; i < points.length; i++) {
-    const dot = dotOf(points[i] as ChartPoint, spanMs)
+    const point = points[i] as ChartPoint
+    // The last pool can be shorter than the others.
+    const dot = dotOf(point, spanMs === secondMs ? spanMs : point.atMs % spanMs || spanMs)
     const last = dots.at(-1)
     if (last === undefined || i % width === 0) dots.push(dot)
     else

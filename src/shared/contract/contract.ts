@@ -205,6 +205,8 @@ export interface Notice {
   id: string
   level: 'info' | 'warn' | 'bad'
   sentence: MessageData
+  /** It matters only at this moment, like a line that a script logs. It is not kept for later listeners. */
+  isBrief?: boolean
 }
 
 export interface Capabilities {

@@ -180,7 +180,7 @@ export const runText = {
   'event.generator': { en: '{node} overloaded', 'zh-CN': '{node} 过载' },
 
   'error.check': { en: 'Check failed: {check}', 'zh-CN': '检查未通过：{check}' },
-  'error.first': { en: 'First at {time}. Newest samples:', 'zh-CN': '首次出现于 {time}。最新样本：' },
+  'error.first': { en: 'First at {time}. Samples:', 'zh-CN': '首次出现于 {time}。样本：' },
   'error.requestBody': { en: 'Request body in the task', 'zh-CN': '任务中的请求体' },
   'error.response': { en: 'Response', 'zh-CN': '响应' },
   'error.noSample': { en: 'No samples kept.', 'zh-CN': '没有保留样本。' },

@@ -152,6 +152,22 @@ describe.concurrent('two apps in one cluster', () => {
     expect((await desk.api['app.capabilities']({})).cluster).toBe(true)
   })
 
+  test('execute only their own scripts, if that is all that they allow', async ({ place }) => {
+    const options = { allowForOwnRuns: { hosts: [], scripts: true } }
+    const [desk] = [await place.joined('desk', options), await place.joined('other', options)]
+    await until('both are listed', async () => (await desk.api['node.list']({})).length === 2)
+    const code = `import http from 'k6/http'\nexport default () => http.get('${place.url}')`
+    const spec = { load: { rate: 10, requests: 10 }, script: { file: 'a.js', modules: { 'a.js': code } } }
+    const { runId } = await desk.api['task.start']({ id: (await desk.api['task.create']({ spec })).id })
+    await isOver(desk, runId)
+    const { events, ledger } = await desk.api['run.summary']({ id: runId })
+    expect(events.find(({ kind }) => kind === 'node-lost')?.detail).toMatchObject({
+      node: 'other',
+      reason: expect.stringContaining('script'),
+    })
+    expect([ledger.completed, place.served]).toEqual([10, 10])
+  })
+
   test('store the result on both machines, and keep separate settings', async ({ place }) => {
     const dataDir = await place.newFolder()
     const desk = await place.joined('desk', { dataDir })

@@ -86,6 +86,13 @@ test('the report translates the reason of a failed run and the kinds of errors',
   expect(chinese).toContain('</i>连接被拒绝<')
 })
 
+test('the shares of status codes add up to all responses, also if an iteration sends several requests', () => {
+  const ledger = { ...HOUR.ledger, completed: 30, failed: 30 }
+  const text = renderReport(reportInput({ ...HOUR, ledger, errors: [], statusCodes: { 200: 60, 500: 30 } }))
+  const table = /Status codes[^]*?<\/table>/.exec(text.replace(/<script[^]*?<\/script>/g, ''))![0]
+  expect(table.match(/\d+%/g)).toEqual(['67%', '33%'])
+})
+
 test('the points of one hour are reduced to at most 1200, without losing extremes or counts', () => {
   const { points } = summaryIn(packReport(reportInput(HOUR)))
   const peak = (summary: readonly Summary['points'][number][]): number =>

@@ -60,7 +60,7 @@ export class EventStream {
   #publish(name: EventName, fact: unknown): void {
     const number = ++this.#number
     const text = `id: ${this.#start}-${number}\nevent: ${name}\ndata: ${JSON.stringify(fact)}\n\n`
-    if (name === 'notice') this.#notices.set((fact as Notice).id, text)
+    if (name === 'notice' && (fact as Notice).isBrief !== true) this.#notices.set((fact as Notice).id, text)
     this.#ring.push({ number, text })
     if (this.#ring.length > KEPT) this.#ring.shift()
     this.#send(text)

@@ -4,6 +4,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { comparisonText as comparisonWords } from '../../../shared/locales/comparison.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { wordsIn } from '../../../shared/locales/words.ts'
+import { wasStopped } from '../../../shared/results/stopped.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import { languageOf } from '../output/terminal.ts'
@@ -38,17 +39,18 @@ export function openGate(
   const print = (text: string): void => void process.stderr.write(`${text}\n`)
   let runs = 0
   let last: Comparison | null = null
-  const repeated = (exitCode: number, reason: string): 'repeat' | number => {
-    if (++runs === RUNS_TO_FAIL) return exitCode
+  const repeated = ({ summary }: ComparableRun, exitCode: number, reason: string): 'repeat' | number => {
+    // Who has stopped the run does not want its load to start again.
+    if (++runs === RUNS_TO_FAIL || wasStopped(summary)) return exitCode
     print(`${reason} Running it again to confirm this (${runs + 1} of ${RUNS_TO_FAIL}).`)
     return 'repeat'
   }
   return {
     decide(run, exitCode) {
-      if (exitCode === EXIT.notTrustworthy) return repeated(exitCode, translate(language, run.summary.sentence))
+      if (exitCode === EXIT.notTrustworthy) return repeated(run, exitCode, translate(language, run.summary.sentence))
       if (exitCode !== EXIT.passed || baseline === null) return exitCode
       last = compareRuns([baseline, run])
-      return last.verdict === 'worse' ? repeated(EXIT.worseThanBaseline, comparisonText(last, words)) : EXIT.passed
+      return last.verdict === 'worse' ? repeated(run, EXIT.worseThanBaseline, comparisonText(last, words)) : EXIT.passed
     },
     explain() {
       if (last === null) return

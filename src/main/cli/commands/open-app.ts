@@ -18,6 +18,9 @@ export interface Entries {
   renderer: URL
 }
 
+const LIMIT_OF_MASTER =
+  '--stop-at-errors applies only while this machine is the master, and then to all runs of the cluster. For this run alone, use --threshold "errors<50%" --abort-on-fail.'
+
 /** How a program opens the app. A command uses the defaults. */
 interface Embedding extends Pick<AppOptions, 'memoryStore'> {
   /** Variables with the settings of the cluster; default: those of this process. */
@@ -46,10 +49,7 @@ export async function withApp<T extends TaskSpec | string, R>(
   const ahead = isScript ? null : startAhead(entries, flags.connections === undefined || flags.rate !== undefined)
   try {
     const task = await read()
-    const [place, { createApp }] = [
-      await clusterOptionsOf(flags, typeof task === 'string' ? null : task, env),
-      await import('../../app/app.ts'),
-    ]
+    const [place, { createApp }] = [await clusterOptionsOf(flags, env), await import('../../app/app.ts')]
     const app = await createApp({
       entries,
       ...(ahead === null ? {} : { ahead }),
@@ -57,14 +57,14 @@ export async function withApp<T extends TaskSpec | string, R>(
       allowSaturated: flags.allowSaturated === true,
       targetConsent: true,
       carriesLoad: flags.localLoad !== false,
-      // As in k6: who starts a script on the command line agrees to the hosts that it chooses.
-      ...(typeof task !== 'string' && hasScript(task) ? { allowHosts: ['*'] } : {}),
+      ...(typeof task === 'string' ? {} : { allowForOwnRuns: permissionsFor(task) }),
       ...place,
       ...storage,
       ...(flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }),
     })
     try {
       if (app.address !== null) {
+        if (flags.stopAtErrors !== undefined && !silent) process.stderr.write(`warning: ${LIMIT_OF_MASTER}\n`)
         if (required.wanted > 0 && !silent)
           process.stderr.write(
             `Waiting for ${required.wanted} ${required.wanted === 1 ? 'worker' : 'workers'} at ${app.address}.\n`,
@@ -78,6 +78,13 @@ export async function withApp<T extends TaskSpec | string, R>(
   } finally {
     ahead?.close()
   }
+}
+
+/** Who types a task agrees to its hosts. As in k6, who starts a script agrees to all hosts that it chooses. */
+function permissionsFor(spec: TaskSpec): NonNullable<AppOptions['allowForOwnRuns']> {
+  return hasScript(spec)
+    ? { hosts: ['*'], scripts: true }
+    : { hosts: reachedHosts(spec).map(({ host }) => host), scripts: false }
 }
 
 interface RequiredNodes {
@@ -111,13 +118,9 @@ async function waitForNodes(
 /** Election priority. Low, because this node leaves the cluster when its run ends. */
 const PRIORITY = 3
 
-/**
- * Returns the cluster of the run. Without one, or with `--local`, the run stays on this machine. This node may load the
- * hosts of the task and execute its script, because the user has typed them.
- */
+/** Returns the cluster of the run. Without one, or with `--local`, the run stays on this machine. */
 async function clusterOptionsOf(
   flags: RunFlags,
-  spec: TaskSpec | null,
   env: NodeJS.ProcessEnv,
 ): Promise<Pick<AppOptions, 'cluster' | 'priority'>> {
   if (flags.local === true && flags.redis !== undefined)
@@ -135,14 +138,7 @@ async function clusterOptionsOf(
       return cluster === null ? {} : { cluster: { ...cluster, redis: null } }
     throw new AppError('bad-input', '--workers needs a cluster.', { hint: GIVE_REDIS })
   }
-  const { node } = cluster
-  const typed = spec === null ? [] : reachedHosts(spec).map(({ host }) => host)
-  const own = {
-    ...node,
-    allowHosts: [...node.allowHosts, ...typed],
-    allowScripts: node.allowScripts || spec?.script !== undefined,
-  }
-  return { cluster: { ...cluster, node: own }, priority: PRIORITY }
+  return { cluster, priority: PRIORITY }
 }
 
 function parseWorkers(value: string | undefined): number {

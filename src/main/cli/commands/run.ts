@@ -8,7 +8,7 @@ import type { App } from '../../app/app.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { taskOf } from '../input/task.ts'
 import { isScript as namesScript } from '../input/task-source.ts'
-import { EXIT, exitCodeOf, exitCodeOfError } from '../output/exit-codes.ts'
+import { EXIT, exitCodeOf, exitCodeOfError, exitCodeOfSignal } from '../output/exit-codes.ts'
 import { openOutputs, type Outputs } from '../output/outputs.ts'
 import { languageOf } from '../output/terminal.ts'
 import { withApp, type Entries } from './open-app.ts'
@@ -110,7 +110,7 @@ async function runOnce(
   try {
     const started = await Promise.race([app.api['task.start']({ id: taskId }), signals.cut])
     // Stopped during the setup() of a script.
-    if (started === undefined) return signals.received() === 'SIGTERM' ? EXIT.terminated : EXIT.interrupted
+    if (started === undefined) return exitCodeOfSignal(signals.received())
     const { runId } = started
     const { openProgress } = await import('../output/progress.ts')
     const progress = await openProgress({

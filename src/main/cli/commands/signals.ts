@@ -1,5 +1,5 @@
 import { STOP_SIGNALS } from '../../system/stop-signals.ts'
-import { EXIT } from '../output/exit-codes.ts'
+import { EXIT, exitCodeOfSignal } from '../output/exit-codes.ts'
 
 /**
  * npm forwards Ctrl-C to a process that the terminal has already interrupted. A signal this soon after the first is
@@ -8,7 +8,7 @@ import { EXIT } from '../output/exit-codes.ts'
 const ECHO_MS = 250
 
 /**
- * Handles Ctrl-C and SIGTERM. The first signal stops the run, and its summary is still printed; a second within 3 s
+ * Handles Ctrl-C, SIGTERM and a closed terminal. The first signal stops the run, and its summary is still printed; a second within 3 s
  * ends the process at once.
  */
 export function stopOnSignal(stop: () => Promise<unknown>): {
@@ -21,19 +21,20 @@ export function stopOnSignal(stop: () => Promise<unknown>): {
   let firstAt = 0
   const onSignal = (signal: NodeJS.Signals): void => {
     const now = performance.now()
-    if (first !== null && now - firstAt < ECHO_MS) return
-    if (first !== null && now - firstAt < 3000) process.exit(signal === 'SIGTERM' ? EXIT.terminated : EXIT.interrupted)
+    // When a terminal is closed, both it and the shell send SIGHUP.
+    if (first !== null && (signal === 'SIGHUP' || now - firstAt < ECHO_MS)) return
+    if (first !== null && now - firstAt < 3000) process.exit(exitCodeOfSignal(signal))
     first ??= signal
     firstAt = now
     process.stderr.write('\nStopping. Press Ctrl-C again within 3 s to exit at once.\n')
     stop().catch(() => resolve())
   }
-  process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
+  for (const signal of STOP_SIGNALS) process.on(signal, onSignal)
   return {
     received: () => first,
     cut,
     close: () => {
-      process.off('SIGINT', onSignal).off('SIGTERM', onSignal)
+      for (const signal of STOP_SIGNALS) process.off(signal, onSignal)
     },
   }
 }

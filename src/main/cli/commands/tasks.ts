@@ -12,6 +12,7 @@ import { stopWorkers } from '../../api/stops.ts'
 import { elapsedOf } from '../../api/task-commands.ts'
 import {
   findRun,
+  onlyOne,
   findTask,
   shortId,
   withAccess,
@@ -120,7 +121,16 @@ export async function rateOfRun(id: string, value: string, flags: RateFlags): Pr
   return withAccess(flags, async (access) => changeRate(access, await taskOfRun(access.store, id), value, flags))
 }
 
+/** A name means the run that is in progress, which need not be the newest. Throws `bad-input` if there are several. */
 async function taskOfRun(store: StoreAccess['store'], id: string): Promise<Task> {
+  const named = (await store.tasks()).filter((task) => task.spec.name === id && isLive(task.status))
+  if (named.length > 0)
+    return onlyOne(named, id, {
+      idOf: ({ runId }) => runId ?? '',
+      names: () => [id],
+      kind: 'run',
+      list: 'stampede history',
+    })
   const run = await findRun(store, id)
   const task = await store.task(run.taskId)
   if (task === null || task.runId !== run.id) throw new AppError('conflict', `Run ${run.id} has already ended.`)

@@ -19,13 +19,14 @@ export const EXIT = {
   scriptFailed: 107,
   scriptAborted: 108,
   scriptMarkedFailed: 110,
+  terminalClosed: 129,
   interrupted: 130,
   terminated: 143,
 } as const
 
 /** The exit code of a finished run. @param signal the signal that ended it, if any. */
 export function exitCodeOf(summary: Summary, signal: NodeJS.Signals | null): number {
-  if (signal !== null) return signal === 'SIGTERM' ? EXIT.terminated : EXIT.interrupted
+  if (signal !== null) return exitCodeOfSignal(signal)
   if (summary.status === 'failed') return EXIT.couldNotStart
   if (summary.verdict === 'not-trustworthy') return EXIT.notTrustworthy
   if (summary.run.method === SCRIPT_METHOD) return exitCodeOfScript(summary)
@@ -33,6 +34,10 @@ export function exitCodeOf(summary: Summary, signal: NodeJS.Signals | null): num
     return EXIT.noResponse
   if (summary.verdict === 'failed') return EXIT.thresholdFailed
   return EXIT.passed
+}
+
+export function exitCodeOfSignal(signal: NodeJS.Signals | null): number {
+  return signal === 'SIGTERM' ? EXIT.terminated : signal === 'SIGHUP' ? EXIT.terminalClosed : EXIT.interrupted
 }
 
 /** As in k6, only thresholds and the script itself decide, not whether a server responded. */

@@ -13,7 +13,10 @@ import { constantText } from './variables.ts'
 /** Removes the secrets of a task from a text, including those that a target sent back. `isCut`: the text may end in the middle of one. */
 export type Scrub = (text: string, isCut?: boolean) => string
 
-type Sources = Pick<TaskSpec, 'auth' | 'env' | 'vars' | 'transport' | 'request' | 'steps' | 'data' | 'script'>
+type Sources = Pick<
+  TaskSpec,
+  'auth' | 'env' | 'vars' | 'transport' | 'request' | 'steps' | 'data' | 'script' | 'setupValues'
+>
 
 /** Shorter secrets would match unrelated text. */
 const LEAST_LENGTH = 4
@@ -87,6 +90,7 @@ function secretsOf({
   steps = [],
   data = {},
   script,
+  setupValues,
 }: Sources): string[] {
   const constant = (text: string): string => constantText(text, { env, vars }) ?? ''
   const of = (name: string): string => constant(authTexts(auth).find(({ path }) => path === `auth.${name}`)?.text ?? '')
@@ -98,7 +102,7 @@ function secretsOf({
       .map(([, value]) => value),
     ...[request, ...steps.map((step) => step.request)].flatMap(namedIn).map(constant),
   ]
-  const found = [secretsOfScript(script ?? {}), secretsOfSetup(steps.map(({ values }) => values))]
+  const found = [secretsOfScript(script ?? {}), secretsOfSetup([setupValues, ...steps.map(({ values }) => values)])]
   return [
     ...Object.values(env),
     ...found.flatMap(({ certain, possible }) => [...certain, ...possible]),

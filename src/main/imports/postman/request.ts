@@ -267,7 +267,7 @@ export function enabled(fields: unknown, notes: ImportNotes, name: string): Fore
   return list(fields)
     .map(record)
     .filter(({ key, disabled }) => {
-      if (disabled === true && text(key)) notes.skip(`${name}: ${text(key)}`, 'disabled')
+      if (disabled === true && text(key)) notes.skip(`${name}: ${text(key)}`, 'disabled-field')
       return disabled !== true
     })
 }

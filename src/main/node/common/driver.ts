@@ -165,6 +165,8 @@ export interface NodeNotice {
   id: string
   level: 'info' | 'warn' | 'bad'
   text: Text
+  /** It matters only at this moment. */
+  isBrief?: boolean
 }
 
 /** Limits that this node sets for itself. The master cannot override them. */
@@ -196,7 +198,7 @@ export interface WorkDeps {
   /** Engine threads per run; 0: the engine chooses. */
   threads: number
   /** Whether this node may send to the task's target. Throws AppError `target-not-allowed`. */
-  admit: (spec: TaskSpec) => Promise<void>
+  admit: (spec: TaskSpec, runId: string) => Promise<void>
   /** Adds the large parts that the task of an assignment leaves out. */
   whole: (spec: TaskSpec) => Promise<TaskSpec>
   limits: NodeLimits

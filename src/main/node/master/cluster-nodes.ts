@@ -100,10 +100,11 @@ export class ClusterNodes {
     return this.readAt - (this.#watchedSince ?? 0) > this.#timings.lostAfterMs ? 'gone' : 'silent'
   }
 
-  /** Nodes that may be given load. */
+  /** Nodes that may be given load. One that is missing from the list has probably just left. */
   usable(): NodeInfo[] {
     return this.known().filter(
-      (info) => this.#presenceOf(info) === 'alive' && !info.drained && !this.#isFlapping(info.id),
+      (info) =>
+        this.#presenceOf(info) === 'alive' && !info.drained && !this.#isMissing(info.id) && !this.#isFlapping(info.id),
     )
   }
 
@@ -151,6 +152,7 @@ export class ClusterNodes {
         this.#presenceOf(before) !== 'alive')
     )
       this.version += 1
+    else if (this.#isMissing(info.id)) this.version += 1
     this.#membership.see(info, before === null ? this.#silentBefore(info) : 0)
     this.#gone.delete(bootKey({ nodeId: info.id, boot: info.boot }))
     const writtenOff = isSilent && this.#listed.get(info.id)?.writtenOff === true
@@ -191,6 +193,10 @@ export class ClusterNodes {
     if (silentMs < this.#timings.goneAfterMs) return 'alive'
     const { connected, writtenOff } = this.#listed.get(id) ?? { connected: null, writtenOff: false }
     return silentMs > this.#timings.lostAfterMs || connected === false || writtenOff ? 'lost' : 'silent'
+  }
+
+  #isMissing(id: string): boolean {
+    return (this.#listed.get(id)?.missingSince ?? null) !== null
   }
 
   #isFlapping(id: string): boolean {

@@ -14,7 +14,7 @@ export interface Admission {
   name: string
   limits: NodeLimits
   /** Throws AppError for a target that this node must not load. */
-  admit: (spec: TaskSpec) => Promise<void>
+  admit: (spec: TaskSpec, runId: string) => Promise<void>
 }
 
 /**
@@ -23,13 +23,13 @@ export interface Admission {
  */
 export async function admitRun(
   { name, limits, admit }: Admission,
-  { spec, load, share }: Pick<Assignment, 'spec' | 'load' | 'share'>,
+  { runId, spec, load, share }: Pick<Assignment, 'runId' | 'spec' | 'load' | 'share'>,
 ): Promise<void> {
   try {
     demandScripts(limits, spec)
     demandDuration(limits, load)
     demandUsers(limits, load, share)
-    await admit(spec)
+    await admit(spec, runId)
   } catch (error) {
     if (!(error instanceof AppError)) throw error
     const hint = textOf(error, 'hint')
@@ -41,7 +41,8 @@ export async function admitRun(
   }
 }
 
-function demandScripts({ allowScripts = true }: NodeLimits, { script }: TaskSpec): void {
+/** Throws AppError if the task has a script that must not be executed. */
+export function demandScripts({ allowScripts = true }: Pick<NodeLimits, 'allowScripts'>, { script }: TaskSpec): void {
   if (script !== undefined && !allowScripts)
     throw new AppError('conflict', msg('admission.noScripts'), { hint: msg('admission.allowScripts') })
 }

@@ -416,7 +416,7 @@ export class StressWorkDriver extends MemberDriver {
     } = deps
     const onNote = (note: Problem): void => {
       const text = msg('text.placed', { place: note.path, problem: explanationOf(note) })
-      deps.onNotice({ id: `${note.path}: ${note.message}`, level: 'warn', text })
+      deps.onNotice({ id: `${note.path}: ${note.message}`, level: 'warn', text, isBrief: true })
     }
     super(
       deps,

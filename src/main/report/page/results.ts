@@ -71,12 +71,14 @@ export function metrics({ data: { summary }, words, section }: ReportView): Mark
 export function responses({ data: { summary }, words, section }: ReportView): Markup | null {
   const shares = statusShares({
     statusCodes: summary.statusCodes,
-    totals: { completed: summary.ledger.completed } as Parameters<typeof statusShares>[0]['totals'],
+    totals: { completed: summary.ledger.completed, failed: summary.ledger.failed } as Parameters<
+      typeof statusShares
+    >[0]['totals'],
     errors: summary.errors,
   })
   const judged = summary.scenarios === undefined ? summary.checks : []
   if (shares.length === 0 && judged.length === 0) return null
-  const total = Math.max(summary.ledger.completed, 1)
+  const total = shares.reduce((sum, { count: n }) => sum + n, 0)
   const codes = shares.map(({ status, count: n }) => [
     status === 0 ? words('run.noResponse') : String(status),
     { shown: count(n), by: n },

@@ -76,8 +76,10 @@ function sentences(summary: Figures, words: ReportWords): string[] {
     unit !== 'req/s' && words('report.say.requests', { requests: rate(requestRateOf(summary)) }),
     words('report.say.latency', { p50: latency(responseTime.p50), p99: latency(responseTime.p99) }),
     ledger.failed === 0
-      ? words('report.say.noErrors')
-      : words('report.say.errors', { errors: percent(ledger.failed / ledger.completed) }),
+      ? summary.errors.length === 0 && words('report.say.noErrors')
+      : words(unit === 'req/s' ? 'report.say.errors' : 'report.say.failedIterations', {
+          errors: percent(ledger.failed / ledger.completed),
+        }),
     ledger.dropped > 0 && words('report.say.dropped', { dropped: count(ledger.dropped) }),
     ledger.lost > 0 && words('report.say.lost', { lost: count(ledger.lost) }),
     health.ok ? words('report.say.trust') : words('report.say.doubt'),

@@ -49,7 +49,7 @@ export function useOpenFiles(): {
   ): Promise<void> {
     if (STORED_RUN.test(name)) await openRun(text, signal)
     else if (!(await openText(text, { beside, file, signal })))
-      notices.show({ level: 'info', text: t('drop.unknown', { name }) }, 6000)
+      notices.show({ level: 'info', text: t(isRowsName(name) ? 'drop.dataFile' : 'drop.unknown', { name }) }, 6000)
   }
 
   async function openRun(text: string, signal: AbortSignal): Promise<void> {

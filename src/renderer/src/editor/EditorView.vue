@@ -99,7 +99,7 @@ async function open(id: string | null): Promise<void> {
   imports.close()
   attempt.value = null
   try {
-    await draft.open(id)
+    await draft.open(id, tasks.pasted !== null)
     missing.value = null
     script.restart()
   } catch (error) {

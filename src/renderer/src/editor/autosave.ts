@@ -3,7 +3,7 @@ import type { AppError } from '../../../shared/errors.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import { asAppError } from '../stores/bridge.ts'
 import { useTasks } from '../stores/tasks.ts'
-import { loadDraft, removeDraft, storeDraft } from './draft-storage.ts'
+import { loadDraft, removeDraft, setDraftAside, storeDraft } from './draft-storage.ts'
 import { emptyForm, taskForm, type TaskForm } from './task-form.ts'
 
 const SAVE_AFTER_MS = 600
@@ -21,6 +21,8 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
   const saving = createQueue(store)
   let timer: ReturnType<typeof setTimeout> | undefined
   let isOpening = false
+  /** The task as it was opened or last saved here, as JSON. */
+  let known = ''
 
   watch(form, () => {
     if (isOpening) return
@@ -30,15 +32,39 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
     timer = setTimeout(() => void save().catch(() => undefined), SAVE_AFTER_MS)
   })
 
-  /** Fills the form with a stored task and the changes that were not saved, or with a new task. */
-  async function open(taskId: string | null): Promise<void> {
+  // Another window may change the task. It is the stored task that runs, so the form has to show it.
+  watch(
+    () => tasks.rows.find(({ task }) => task.id === id.value)?.task.updatedAt,
+    () => void showOtherChanges().catch(() => undefined),
+  )
+
+  async function showOtherChanges(): Promise<void> {
+    const [taskId, before] = [id.value, known]
+    if (taskId === null || state.value !== 'saved') return
+    const task = await tasks.get(taskId)
+    const isUntouched = id.value === taskId && known === before && state.value === 'saved'
+    if (isUntouched && JSON.stringify(task.spec) !== known) show(task, null)
+  }
+
+  /**
+   * Fills the form with a stored task and the changes that were not saved, or with a new task.
+   * @param isForImport whether a new task is about to be filled by an import, which must not mix with a draft.
+   */
+  async function open(taskId: string | null, isForImport = false): Promise<void> {
     clearTimeout(timer)
+    if (taskId === null && isForImport) {
+      setDraftAside()
+      return show(null, null)
+    }
     const task = taskId === null ? null : await tasks.get(taskId)
-    const stored = task === null ? null : taskForm(task.spec)
-    const draft = loadDraft(taskId, stored)
-    id.value = taskId
+    show(task, loadDraft(taskId, task === null ? null : taskForm(task.spec)))
+  }
+
+  function show(task: Task | null, draft: TaskForm | null): void {
+    id.value = task?.id ?? null
+    known = JSON.stringify(task?.spec ?? null)
     isOpening = true
-    Object.assign(form, draft ?? stored ?? emptyForm())
+    Object.assign(form, draft ?? (task === null ? emptyForm() : taskForm(task.spec)))
     onOpen()
     void nextTick(() => (isOpening = false))
     state.value = draft !== null ? 'edited' : task === null ? 'new' : 'saved'
@@ -66,6 +92,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
       const task = former === null ? await tasks.create(complete) : await tasks.update(former, complete)
       removeDraft(former)
       id.value = task.id
+      known = JSON.stringify(task.spec)
       saveError.value = null
       if (state.value === 'saving') state.value = 'saved'
       return task
@@ -76,7 +103,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
     }
   }
 
-  return { id, state, saveError, open, flush }
+  return { id, state, saveError, open, flush, keepDraft: () => storeDraft(id.value, form) }
 }
 
 /** Lets calls of `work` wait for each other. */

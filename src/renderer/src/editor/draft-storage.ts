@@ -6,8 +6,15 @@ import { emptyForm, type TaskForm } from './task-form.ts'
 const MAX_CONTENT = 200_000
 const keyOf = (id: string | null): string => `stampede.draft.3.${id ?? 'new'}`
 
+/** Stands for the id of a new draft that an import has displaced. */
+const SET_ASIDE = 'aside'
+
+/** The drafts with their secrets, until the page is loaded again. */
+const inMemory = new Map<string, TaskForm>()
+
 /** Stores an incomplete task, which the task store would reject, in the browser. Its secrets are left out. */
 export function storeDraft(id: string | null, form: TaskForm): void {
+  inMemory.set(keyOf(id), { ...form })
   try {
     localStorage.setItem(keyOf(id), JSON.stringify(withoutSecrets(form)))
   } catch {
@@ -17,16 +24,33 @@ export function storeDraft(id: string | null, form: TaskForm): void {
 
 /** @param stored the task as last saved, which provides the secrets and large files that a draft leaves out. */
 export function loadDraft(id: string | null, stored: TaskForm | null): TaskForm | null {
+  const draft = readDraft(id, stored)
+  if (draft !== null || id !== null) return draft
+  const displaced = readDraft(SET_ASIDE, null)
+  if (displaced !== null) storeDraft(null, displaced)
+  removeDraft(SET_ASIDE)
+  return displaced
+}
+
+/** Makes room for an import. The draft of a new task comes back when the imported task has been saved. */
+export function setDraftAside(): void {
+  const draft = readDraft(null, null)
+  if (draft !== null) storeDraft(SET_ASIDE, draft)
+  removeDraft(null)
+}
+
+function readDraft(id: string | null, stored: TaskForm | null): TaskForm | null {
   try {
     const draft = JSON.parse(localStorage.getItem(keyOf(id)) ?? 'null') as Partial<TaskForm> | null
     // A draft of an earlier version lacks newer fields.
-    return draft === null ? null : withSecrets({ ...emptyForm(), ...draft }, stored)
+    return draft === null ? null : withSecrets({ ...emptyForm(), ...draft }, inMemory.get(keyOf(id)) ?? stored)
   } catch {
     return null
   }
 }
 
 export function removeDraft(id: string | null): void {
+  inMemory.delete(keyOf(id))
   try {
     localStorage.removeItem(keyOf(id))
   } catch {

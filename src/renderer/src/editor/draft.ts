@@ -47,6 +47,7 @@ export function createDraft() {
     const { place, page, selectScenario } = selection
     page.value = 'request'
     selectScenario(place.value)
+    autosave.keepDraft()
     return () => {
       Object.assign(form, before)
       selectScenario(place.value)

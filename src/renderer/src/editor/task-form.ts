@@ -1,3 +1,4 @@
+import { MASK } from '../../../shared/task/masking.ts'
 import type { Imported } from '../../../shared/contract/contract.ts'
 import { protocolOf, type Protocol } from '../../../shared/task/protocol.ts'
 import { defaultTaskSpec } from '../../../shared/task/task-schema.ts'
@@ -5,7 +6,7 @@ import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { TASK_SCHEMA, type ScenarioSpec, type TaskSpec, type TransportSpec } from '../../../shared/task/task.ts'
 import { checkRow, checkText } from './checks/check-form.ts'
 import { thresholdRow, thresholdText } from './checks/threshold-form.ts'
-import { authForm, authInput } from './connection/auth-form.ts'
+import { withoutMasks, authForm, authInput } from './connection/auth-form.ts'
 import { dataInput, dataRows, type DataRow } from './data/data-form.ts'
 import { filled } from './fields/filled.ts'
 import { pairsOf, type Pair } from './fields/pairs.ts'
@@ -94,7 +95,11 @@ export function importInto(
 ): void {
   const imported = taskForm(spec)
   if (whole === true) {
-    Object.assign(form, imported)
+    // An exported task has masks in place of its secrets. The editor asks for those that are missing.
+    Object.assign(form, imported, {
+      env: imported.env.filter(({ value }) => value !== MASK),
+      auth: withoutMasks(imported.auth),
+    })
     return
   }
   const { script, steps, stepwise, stepOrder, flow, cookies, auth, transport } = imported

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useRouter } from 'vue-router'
-import { count, elapsed, latency, percent } from '../../../shared/format.ts'
+import { elapsed, latency, percent, rateNumber } from '../../../shared/format.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import NameCell from '../components/NameCell.vue'
 import PickCell from '../components/PickCell.vue'
@@ -66,9 +66,9 @@ const menu = computed<MenuItem[]>(() => [
     <td class="number">{{ elapsed(run.headline?.durationMs ?? null) }}</td>
     <td class="number">
       <template v-if="run.headline"
-        >{{ count(run.headline.achievedRate)
+        >{{ rateNumber(run.headline.achievedRate)
         }}<span v-if="run.headline.targetRate !== null" class="dim">
-          / {{ count(run.headline.targetRate) }}</span
+          / {{ rateNumber(run.headline.targetRate) }}</span
         ></template
       >
       <template v-else>–</template>

@@ -13,6 +13,7 @@ export const editorText = {
   'editor.draft': { en: 'incomplete draft, kept on this machine', 'zh-CN': '草稿尚未填写完整，仅保留在本机' },
   'editor.notSaved': { en: 'not saved', 'zh-CN': '未保存' },
   'editor.filled': { en: 'Imported from {from}: {what}.', 'zh-CN': '已从{from}导入：{what}。' },
+  'editor.filledWhole': { en: 'Imported from a task file.', 'zh-CN': '已从任务文件导入。' },
   'editor.moreSkipped': { en: '1 more | {n} more', 'zh-CN': '另外 {n} 项' },
   'editor.skipped': { en: 'Skipped', 'zh-CN': '已跳过' },
   'editor.method': { en: 'Method', 'zh-CN': '方法' },
@@ -100,7 +101,10 @@ export const editorText = {
   'editor.addStage': { en: 'Add stage', 'zh-CN': '添加阶段' },
   'editor.total': { en: '{count} requests in total.', 'zh-CN': '共 {count} 个请求。' },
   'editor.totalIterations': { en: '{count} iterations in total.', 'zh-CN': '共 {count} 次迭代。' },
-  'editor.measured': { en: 'This machine has sent up to {rate} req/s.', 'zh-CN': '本机最高发送过 {rate} req/s。' },
+  'editor.measured': {
+    en: 'The fastest recent run averaged {rate} req/s.',
+    'zh-CN': '最近最快的一次运行平均为 {rate} req/s。',
+  },
   'editor.beyondMeasured': {
     en: 'This machine has never sent more than {rate} req/s. It may not reach the target.',
     'zh-CN': '本机从未超过 {rate} req/s，可能无法达到目标。',

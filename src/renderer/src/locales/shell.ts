@@ -71,6 +71,10 @@ export const shellText = {
   'drop.reading': { en: '{share}% of {size} read', 'zh-CN': '已读取 {size} 的 {share}%' },
   'drop.converting': { en: 'Converting…', 'zh-CN': '正在转换…' },
   'drop.unknown': { en: 'Stampede cannot open {name}.', 'zh-CN': 'Stampede 无法打开 {name}。' },
+  'drop.dataFile': {
+    en: '{name} is a data file. Drop it on the task that uses it, in the editor.',
+    'zh-CN': '{name} 是数据文件。请在编辑器中将它拖到使用它的任务上。',
+  },
   'drop.environment': {
     en: 'Variables imported. Now open the collection that uses them.',
     'zh-CN': '变量已导入。请打开使用它们的集合。',
@@ -161,7 +165,7 @@ export const shellText = {
   },
   'limits.errors': { en: 'Stop at error rate', 'zh-CN': '错误率达到时停止' },
   'limits.errorsNote': {
-    en: 'Stops a run if a larger part of its requests fails for five seconds. Applies to runs that this machine coordinates.',
+    en: 'Stops a run if its error rate stays above this value for five seconds. Applies to runs that this machine coordinates.',
     'zh-CN': '若五秒内的失败比例超过此值，则停止运行。适用于由本机协调的运行。',
   },
   'limits.errorsWrong': {

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { targetAt } from '../../../shared/charts/plan-line.ts'
-import { count, countShort, elapsed, latency, latencyAbout, percent, rate } from '../../../shared/format.ts'
+import { count, countShort, elapsed, latency, latencyAbout, percent, rate, rateNumber } from '../../../shared/format.ts'
 import type { RunTotals, RunView } from '../../../shared/results/run.ts'
 import type { Stretch } from '../../../shared/results/stretch.ts'
 import { rateUnit } from '../../../shared/task/steps.ts'
@@ -52,11 +52,11 @@ function ofRun(view: RunView) {
   return {
     title: span,
     span,
-    achieved: count(now.completed === 0 ? null : now.achievedRate),
+    achieved: rateNumber(now.completed === 0 ? null : now.achievedRate),
     rates: { achieved: now.achievedRate, target: now.targetRate },
     requests: now.requestRate,
     // Before the first second is complete, the target comes from the plan.
-    target: count(now.planned === 0 ? targetAt(view.plan, view.elapsedMs) : now.targetRate),
+    target: rateNumber(now.planned === 0 ? targetAt(view.plan, view.elapsedMs) : now.targetRate),
     p50: latency(now.p50),
     p90: latency(now.p90),
     p95: latency(now.p95),
@@ -80,10 +80,10 @@ function ofStretch(stretch: Stretch): ReturnType<typeof ofRun> {
   return {
     title: t('tile.stretch'),
     span: `${elapsed(stretch.fromMs)} – ${elapsed(stretch.toMs)}`,
-    achieved: count(stretch.achievedRate),
+    achieved: rateNumber(stretch.achievedRate),
     rates: { achieved: stretch.achievedRate, target: stretch.targetRate },
     requests: stretch.requestRate,
-    target: count(stretch.targetRate),
+    target: rateNumber(stretch.targetRate),
     p50: time(stretch.p50),
     p90: time(stretch.p90),
     p95: time(stretch.p95),

@@ -19,6 +19,8 @@ export interface NoticeRow {
   /** An error that asks for a decision, so only its message is shown. */
   question?: AppError
   sentence?: MessageData
+  /** It disappears by itself. */
+  isBrief?: boolean
   action?: { label: string; run: () => void }
 }
 
@@ -26,6 +28,8 @@ export interface NoticeRow {
 const CLUSTER_NOTICES: ReadonlySet<string> = new Set(['cluster', 'master'])
 
 export const UNDO_MS = 10_000
+/** A script can log many lines, which would cover the screen. */
+const MOST_BRIEF = 3
 
 export const useNotices = defineStore('notices', () => {
   const bridge = useBridge()
@@ -52,8 +56,10 @@ export const useNotices = defineStore('notices', () => {
   function listen(): () => void {
     return bridge.on('notice', (notice) => {
       if (CLUSTER_NOTICES.has(notice.id) && cluster.view?.mode === 'redis') return
-      rows.value = [...rows.value.filter((row) => row.id !== notice.id), notice]
-      if (notice.level === 'info') setTimeout(() => dismiss(notice.id), UNDO_MS)
+      const all = [...rows.value.filter((row) => row.id !== notice.id), notice]
+      const older = all.filter(({ isBrief }) => isBrief).slice(0, -MOST_BRIEF)
+      rows.value = all.filter((row) => !older.includes(row))
+      if (notice.level === 'info' || notice.isBrief === true) setTimeout(() => dismiss(notice.id), UNDO_MS)
     })
   }
 

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { count, elapsed, rate } from '../../../shared/format.ts'
+import { elapsed, rate, rateNumber } from '../../../shared/format.ts'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
 import { rateUnit } from '../../../shared/task/steps.ts'
 import StateMark from '../components/StateMark.vue'
@@ -39,7 +39,7 @@ const part = computed(() => {
     </RouterLink>
     <template v-if="view">
       <span class="rate">
-        <b>{{ count(view.recent.achievedRate) }}</b>
+        <b>{{ rateNumber(view.recent.achievedRate) }}</b>
         <span v-if="view.recent.targetRate !== null" class="dim"
           >/ {{ rate(view.recent.targetRate, rateUnit(task.spec)) }}</span
         >

@@ -65,6 +65,7 @@ const menu = computed<MenuItem[]>(() => [
   { label: t('tasks.export'), run: () => actions.exportFile(task.value) },
   { label: t('tasks.delete'), danger: true, run: () => void actions.remove([task.value]) },
 ])
+const load = computed(() => (hasScenarios(task.value.spec) ? scenariosText : loadText)(task.value.spec, t))
 </script>
 
 <template>
@@ -76,8 +77,8 @@ const menu = computed<MenuItem[]>(() => [
     />
     <td class="state"><StateMark :shape="state.shape" :tone="state.tone" :label="t(state.key)" /></td>
     <NameCell class="name" :name="task.spec.name" :to="{ name: 'task', params: { id: task.id } }" :spec="task.spec" />
-    <td>{{ hasScenarios(task.spec) ? scenariosText(task.spec, t) : loadText(task.spec, t) }}</td>
-    <td :title="task.reason === null ? undefined : fieldText(task, 'reason')">
+    <td class="load truncate" :title="load">{{ load }}</td>
+    <td class="result truncate" :title="task.reason === null ? undefined : fieldText(task, 'reason')">
       <template v-if="last">
         <span :class="state.tone">{{ t(state.key) }}</span>
         <span v-if="last.p99 !== null" class="dim"> · p99 {{ latency(last.p99) }}</span>
@@ -107,7 +108,13 @@ td {
   padding-right: 0;
 }
 .name {
-  width: 38%;
+  width: 32%;
+}
+/* In a small window, these columns become narrower together with that of the name. */
+.load,
+.result {
+  width: 28%;
+  max-width: 0;
 }
 .actions {
   width: 1%;

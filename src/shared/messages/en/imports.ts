@@ -29,7 +29,7 @@ export const imports = {
   'imports.taken.variable': '{n} variable',
   'imports.taken.variables': '{n} variables',
   'imports.taken.swagger': 'Swagger {version} as OpenAPI 3',
-  'imports.taken.changing': '{n} of them can change or delete data',
+  'imports.taken.changing': '{n} of the requests can change or delete data',
   'imports.taken.made-one': '{n} value generated from a schema',
   'imports.taken.made': '{n} values generated from schemas',
   'imports.taken.auth-kind': 'authorization ({kind})',
@@ -95,6 +95,7 @@ export const imports = {
   'imports.skipped.script': 'Scripts are not executed; use extractions and checks in the steps instead.',
   'imports.skipped.code': 'This code is not executed. If the requests need it, add what it does to the task.',
   'imports.skipped.saved-answers': 'Saved responses are not sent.',
+  'imports.skipped.disabled-field': 'This field is switched off.',
   'imports.skipped.disabled': 'It is switched off.',
   'imports.skipped.dynamic': 'There is no such variable here; it is sent as written.',
   'imports.skipped.no-value':

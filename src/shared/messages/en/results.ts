@@ -125,7 +125,8 @@ export const results = {
   'capacity.stopped.none': 'Stopped before any rate met the thresholds.',
   'capacity.failed': 'The search ended: {reason}',
   'compare.targets': 'The targets differ, so the runs cannot be compared: {one} and {other}.',
-  'compare.scenarios': 'The scenarios differ, so the figures of all together cannot be compared: {one} and {other}.',
+  'compare.scenarios':
+    'The totals cannot be compared, because the runs have different scenarios: [{one}] and [{other}].',
   'compare.models': 'One run has a target rate, the other virtual users, so they cannot be compared.',
   'compare.rates': 'The target rates differ, so the latencies cannot be compared: {one} and {other}.',
   'compare.iterations':

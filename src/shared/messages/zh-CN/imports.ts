@@ -27,7 +27,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.taken.variable': '{n} 个变量',
   'imports.taken.variables': '{n} 个变量',
   'imports.taken.swagger': 'Swagger {version}（按 OpenAPI 3 读取）',
-  'imports.taken.changing': '其中 {n} 个可能修改或删除数据',
+  'imports.taken.changing': '其中 {n} 个请求可能修改或删除数据',
   'imports.taken.made-one': '{n} 个值由 schema 生成',
   'imports.taken.made': '{n} 个值由 schema 生成',
   'imports.taken.auth-kind': '认证（{kind}）',
@@ -93,6 +93,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.script': '不会执行脚本；请改用步骤中的提取与检查。',
   'imports.skipped.code': '不会执行这段代码。如果请求需要它，请在任务中补上它的作用。',
   'imports.skipped.saved-answers': '已保存的响应不会发送。',
+  'imports.skipped.disabled-field': '此字段已停用。',
   'imports.skipped.disabled': '已停用。',
   'imports.skipped.dynamic': '此处没有该变量；按原文发送。',
   'imports.skipped.no-value':

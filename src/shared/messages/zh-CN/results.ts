@@ -102,7 +102,7 @@ export const results: Record<keyof typeof english, string> = {
   'capacity.stopped.none': '已停止，尚无速率得到确认。',
   'capacity.failed': '查找已结束：{reason}',
   'compare.targets': '被测目标不同，无法比较：{one} 与 {other}。',
-  'compare.scenarios': '场景不同，总体数据无法比较：{one} 与 {other}。',
+  'compare.scenarios': '场景不同，总体数据无法比较：[{one}] 与 [{other}]。',
   'compare.models': '一次运行按目标速率，另一次使用虚拟用户，无法比较。',
   'compare.rates': '目标速率不同，延迟无法比较：{one} 与 {other}。',
   'compare.iterations': '运行 {run} 由旧版本测量，其响应时间包含迭代中的停顿，无法比较。请重新运行。',

@@ -42,6 +42,16 @@ test('a node without a new heartbeat gets no work after 3 s, is lost after 12 s,
   expect([nodes.presenceOf('a', 'a-boot'), nodes.usable().length]).toEqual(['alive', 1])
 })
 
+test('a node that is missing from the list gets no work, until it is listed again', () => {
+  const nodes = newNodes()
+  watch(nodes, 0, 1000, beating('a'))
+  watch(nodes, 1500, 1500, () => [])
+  const { version } = nodes
+  expect([nodes.presenceOf('a', 'a-boot'), nodes.usable()]).toEqual(['alive', []])
+  watch(nodes, 2000, 2000, beating('a'))
+  expect([nodes.usable().length, nodes.version > version]).toEqual([1, true])
+})
+
 test('silence before the first update counts towards the time limits', () => {
   const nodes = new ClusterNodes(TIMINGS, ({ id }) => (id === 'a' ? 5000 : 0))
   watch(nodes, 0, 7000, () => [nodeOf('a'), nodeOf('b')])

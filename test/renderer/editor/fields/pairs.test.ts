@@ -35,5 +35,11 @@ test('keeps variables with spaces, quotes and signs in the query', () => {
     { name: '{{pick "b&c" d}}', value: '{{date +1d}}' },
     { name: 'e', value: '1 2' },
   ])
-  expect(withQuery(url, pairs)).toBe('http://h/?a={{int 1 5}}&{{pick "b&c" d}}={{date +1d}}&e=1%202#f')
+  expect(withQuery(url, pairs)).toBe(url)
+})
+
+test('leaves the parameters that were not changed as they are written', () => {
+  const url = 'http://h/?a=1&empty=&sum=1+2'
+  const [, ...others] = queryPairs(url)
+  expect(withQuery(url, [{ name: 'a', value: '2' }, ...others])).toBe('http://h/?a=2&empty=&sum=1+2')
 })

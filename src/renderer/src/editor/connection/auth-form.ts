@@ -1,3 +1,4 @@
+import { MASK } from '../../../../shared/task/masking.ts'
 import { AUTH_TYPES } from '../../../../shared/task/auth-schema.ts'
 import { SECRET_FIELDS } from '../../../../shared/task/auth-texts.ts'
 import type { AuthSpec } from '../../../../shared/task/task.ts'
@@ -68,4 +69,9 @@ export function withoutAuthSecrets(form: AuthForm): AuthForm {
 export function withAuthSecrets(form: AuthForm, stored: AuthForm | undefined): AuthForm {
   const removed = SECRETS.filter((name) => form[name] === '')
   return { ...form, ...Object.fromEntries(removed.map((name) => [name, stored?.[name] ?? ''])) }
+}
+
+/** Empties the secrets that are masked. */
+export function withoutMasks(form: AuthForm): AuthForm {
+  return { ...form, ...Object.fromEntries(SECRETS.filter((name) => form[name] === MASK).map((name) => [name, ''])) }
 }

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed, nextTick, ref, useTemplateRef } from 'vue'
 import { variablesOf } from '../../../../shared/task/template-text.ts'
 import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'
@@ -18,6 +18,7 @@ const draw = defineModel<Pair[]>('draw', { required: true })
 const { t } = useText()
 const EXAMPLE = '{{int 1 500}}'
 const newName = ref('')
+const secrets = useTemplateRef<HTMLElement>('secrets')
 
 /** Environment variables that the task uses but that have no value yet. */
 const missing = computed(() => {
@@ -34,6 +35,20 @@ function add(): void {
   newName.value = ''
   if (name !== '' && !isKnown(name)) props.env.push({ name, value: '' })
 }
+/** The value is typed next. In any other place, it would be visible. */
+async function askForValue(name: string): Promise<void> {
+  newName.value = ''
+  if (!isKnown(name)) props.env.push({ name, value: '' })
+  await nextTick()
+  const fields = [...(secrets.value?.querySelectorAll<HTMLElement>('.secret input[data-path]') ?? [])]
+  fields[props.env.findIndex((row) => row.name === name)]?.focus()
+}
+function confirmName(event: Event): void {
+  const name = newName.value.trim()
+  if (name === '') return
+  event.preventDefault()
+  void askForValue(name)
+}
 </script>
 
 <template>
@@ -46,7 +61,7 @@ function add(): void {
       <SectionTitle :title="t('draw.title')" :note="t('draw.note', { example: EXAMPLE })" />
       <PairTable v-model="draw" path="draw" plain :name-label="t('vars.name')" />
     </section>
-    <section>
+    <section ref="secrets">
       <SectionTitle :title="t('env.title')" :note="t('env.note')" />
       <div v-for="(row, i) in env" :key="row.name" class="secret">
         <span class="mono truncate" :title="row.name">{{ row.name }}</span>
@@ -61,11 +76,11 @@ function add(): void {
       </div>
       <div v-for="name in missing" :key="name" class="secret">
         <span class="mono truncate warn">{{ name }}</span>
-        <button type="button" class="link" @click="env.push({ name, value: '' })">
+        <button type="button" class="link" @click="askForValue(name)">
           {{ t('env.give') }}
         </button>
       </div>
-      <form class="secret" @submit.prevent="add">
+      <form class="secret" @submit.prevent="confirmName">
         <input
           v-model="newName"
           class="text-box mono"
@@ -75,6 +90,7 @@ function add(): void {
           :placeholder="t('env.add')"
           :aria-label="t('env.add')"
           data-path="env"
+          @keydown.tab.exact="confirmName"
           @blur="add"
         />
       </form>

@@ -24,13 +24,18 @@ export function queryPairs(url: string): Pair[] {
   })
 }
 
-/** Replaces the query of a URL. All other parts stay as written. */
+/** Replaces the query of a URL. Parameters that have not changed, and all other parts, stay as written. */
 export function withQuery(url: string, pairs: readonly Pair[]): string {
   const { text, restore } = maskVariables(url)
-  const [, base = '', fragment = ''] = /^([^?#]*)(?:\?[^#]*)?(#.*)?$/s.exec(text) ?? []
+  const [, base = '', query = '', fragment = ''] = /^([^?#]*)(?:\?([^#]*))?(#.*)?$/s.exec(text) ?? []
+  const [before, written] = [queryPairs(url), query.split('&').map(restore)]
   const parameters = pairs
     .filter(({ name, value }) => name !== '' || value !== '')
-    .map(({ name, value }) => `${encoded(name)}${value === '' ? '' : `=${encoded(value)}`}`)
+    .map(
+      ({ name, value }) =>
+        written[before.findIndex((pair) => pair.name === name && pair.value === value)] ??
+        `${encoded(name)}${value === '' ? '' : `=${encoded(value)}`}`,
+    )
   return `${restore(base)}${parameters.length === 0 ? '' : `?${parameters.join('&')}`}${restore(fragment)}`
 }
 

@@ -39,7 +39,7 @@ watch(
   <div class="strip" role="status" data-testid="import-strip">
     <i aria-hidden="true">✓</i>
     <p>
-      {{ t('editor.filled', { what: taken, from: format }) }}
+      {{ taken === format ? t('editor.filledWhole') : t('editor.filled', { what: taken, from: format }) }}
       <template v-if="skipped.length > 0">
         {{ t('editor.skipped') }}
         <template v-for="({ what, why }, i) in shown" :key="i"

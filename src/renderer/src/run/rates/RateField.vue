@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, ref, useTemplateRef, watch, watchEffect } from 'vue'
-import { count } from '../../../../shared/format.ts'
+import { rateNumber } from '../../../../shared/format.ts'
 import { parseDecimal } from '../../../../shared/quantity.ts'
 
 /** A rate as a number that can be typed over. Enter applies it, Escape reverts. */
@@ -11,7 +11,7 @@ const emit = defineEmits<{ change: [rate: number] }>()
 const field = useTemplateRef<HTMLInputElement>('field')
 const text = ref('')
 const editing = ref(false)
-const shown = computed(() => count(props.rate))
+const shown = computed(() => rateNumber(props.rate))
 defineExpose({ focus: () => field.value?.focus() })
 
 watch(

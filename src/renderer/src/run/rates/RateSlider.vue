@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { SliderRoot, SliderThumb, SliderTrack } from 'reka-ui'
 import { computed, nextTick, onBeforeUnmount, ref, watch } from 'vue'
-import { count } from '../../../../shared/format.ts'
+import { rateNumber } from '../../../../shared/format.ts'
 import type { RunView, ScenarioView } from '../../../../shared/results/run.ts'
 import { rateUnit } from '../../../../shared/task/steps.ts'
 import { useText } from '../../locales/use-text.ts'
@@ -67,7 +67,11 @@ async function release(): Promise<void> {
       @value-commit="send"
     >
       <SliderTrack class="track"><i :style="{ width: `${(100 * current) / scale.max}%` }" /></SliderTrack>
-      <SliderThumb class="thumb" :aria-label="label" :aria-valuetext="`${count(rate)} ${rateUnit(view.run.spec)}`" />
+      <SliderThumb
+        class="thumb"
+        :aria-label="label"
+        :aria-valuetext="`${rateNumber(rate)} ${rateUnit(view.run.spec)}`"
+      />
     </SliderRoot>
     <RateField :rate="rate" :disabled="disabled" :label="label" data-testid="rate-field" @change="change" />
     <span v-if="wanted !== null" class="sr-only" role="status">{{ t('state.changingRate') }}</span>

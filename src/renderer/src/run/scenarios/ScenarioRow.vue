@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { count, elapsed, latency, percent } from '../../../../shared/format.ts'
+import { count, elapsed, latency, percent, rateNumber } from '../../../../shared/format.ts'
 import type { RunView, ScenarioView } from '../../../../shared/results/run.ts'
 import StateMark from '../../components/StateMark.vue'
 import { runState, viewState, type StateLabel } from '../../labels/run-state.ts'
@@ -65,10 +65,10 @@ const chip = computed(() => chips.value.find((each) => each.state === 'fails') ?
       />
       <span v-else-if="plan.length === 0" class="dim">{{ t('scenarios.users', { n: usersOf(shown) }) }}</span>
       <span v-else-if="waitsUntil !== null" class="dim">{{ count(highest) }}</span>
-      <template v-else>{{ count(figures.targetRate) }}</template>
+      <template v-else>{{ rateNumber(figures.targetRate) }}</template>
     </td>
     <td class="achieved" :class="{ warn: isSlow }" data-testid="scenario-achieved">
-      {{ figures.completed === 0 ? '–' : count(figures.achievedRate) }}
+      {{ figures.completed === 0 ? '–' : rateNumber(figures.achievedRate) }}
     </td>
     <td class="p50">{{ latency(figures.p50) }}</td>
     <td class="p95">{{ latency(figures.p95) }}</td>
