@@ -169,6 +169,9 @@ export function describeClusterState(name: string, open: () => Promise<ClusterUn
         await cluster.release(second)
         const third = await becomeMaster('a', second.epoch + 1000)
         expect(third.epoch).toBeGreaterThan(second.epoch + 1000)
+        await cluster.release(third)
+        const farAhead = third.epoch + 3_600_000
+        expect((await becomeMaster('b', farAhead)).epoch).toBeGreaterThan(farAhead)
       })
 
       test('counts renewals, so that others can detect a silent master without a clock', async () => {

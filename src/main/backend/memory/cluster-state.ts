@@ -138,7 +138,7 @@ export class MemoryClusterState implements ClusterState {
     if (!this.sentinels.allows(nodeId)) return { acquired: false, holder: null }
     this.sentinels.followed()
     const former = this.#epoch
-    this.#epoch = Math.max(this.#epoch + 1, claimed + 1, Math.floor(this.#now()))
+    this.#epoch = nextEpoch(Math.max(this.#epoch, claimed), Math.floor(this.#now()))
     this.#lease = { nodeId, epoch: this.#epoch, token, renews: 0 }
     this.#leaseUntil = this.#now() + this.#leaseTtlMs
     this.#nudgeMastership()
@@ -300,4 +300,10 @@ export class MemoryClusterState implements ClusterState {
     for (const taskId of this.#stops.keys()) if (!carried.has(taskId)) this.#stops.delete(taskId)
     this.#nudges.notify('work')
   }
+}
+
+/** The same rule as in the script `acquire` of Redis, which explains it. */
+function nextEpoch(highest: number, now: number): number {
+  const ahead = Math.max(0, highest + 1 - now)
+  return now + (ahead > 1000 ? Math.ceil(ahead / 1000) * 1000 : ahead)
 }

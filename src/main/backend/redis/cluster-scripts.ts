@@ -138,6 +138,9 @@ return 'done'
  * Makes a node master if there is none, and returns everything that a new master needs. The new epoch is higher than
  * the stored one, than any known to the caller, and than the clock, so it rises even after all data was lost.
  *
+ * If the clock was set back, the epoch gets the milliseconds of the clock as its last digits. Otherwise, a node that has
+ * missed the last epoch would get the same number again after a loss of data.
+ *
  * KEYS 1 prefix
  * ARGV 1 node · 2 highest epoch known to it · 3 token · 4 time to live, ms · 5 name for a new data set
  *      6 epoch and 7 renewals of a lock that the caller has not seen renewed, or '' '' · 8 time until the next
@@ -168,7 +171,9 @@ if e then
 end
 
 local former = whole(redis.call('GET', P .. 'epoch'))
-local epoch = int(math.max(former + 1, tonumber(ARGV[2]) + 1, math.floor(clock())))
+local now = math.floor(clock())
+local ahead = math.max(0, math.max(former, tonumber(ARGV[2])) + 1 - now)
+local epoch = int(now + (ahead > 1000 and math.ceil(ahead / 1000) * 1000 or ahead))
 redis.call('SET', P .. 'epoch', epoch)
 redis.call('DEL', P .. 'master')
 redis.call('HSET', P .. 'master', 'node', ARGV[1], 'epoch', epoch, 'token', ARGV[3], 'renews', '0')
