@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto'
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/task.ts'
 import { english, textOf, type Text } from '../../shared/messages/message.ts'
@@ -8,8 +9,17 @@ import type { StepSpec, TaskSpec } from '../../shared/task/task.ts'
 
 type StepTask = TaskSpec & { steps: StepSpec[] }
 
+interface Part {
+  spec: StepTask
+  /** Its setup and its teardown draw the same values, so that one can delete what the other has created. */
+  seed: number
+  /** Undefined for a task without scenarios. */
+  scenario: string | undefined
+}
+
 interface StartedRun {
-  spec: TaskSpec
+  /** The task or its scenarios, as far as their setup has succeeded. */
+  parts: Part[]
   teardown: Promise<void> | null
 }
 
@@ -27,21 +37,35 @@ export class StepStages {
     this.#allowedHosts = allowedHosts
   }
 
-  /** Returns the task with the values that its setup has extracted. Throws AppError `cannot-start` if a step fails. */
+  /**
+   * Returns the task with the values that its setup has extracted. Throws AppError `cannot-start` if a step fails, after
+   * the teardown of the scenarios that were set up before.
+   */
   async setUp(spec: TaskSpec, runId: string): Promise<TaskSpec> {
     for (const [id, { teardown }] of this.#runs) if (teardown !== null) this.#runs.delete(id)
-    const ready = hasSteps(spec) ? { ...spec, steps: await this.#setUp(spec) } : { ...spec }
-    for (const { name, spec: own } of scenarioTasks(spec))
-      if (hasSteps(own))
-        ready.scenarios = { ...ready.scenarios, [name]: { ...spec.scenarios![name]!, steps: await this.#setUp(own) } }
-    this.#runs.set(runId, { spec: ready, teardown: null })
+    const parts: Part[] = []
+    const ready = { ...spec }
+    try {
+      for (const { name, spec: own } of [{ name: undefined, spec }, ...scenarioTasks(spec)]) {
+        if (!hasSteps(own)) continue
+        const part = await this.#setUp({ spec: own, seed: randomInt(2 ** 32), scenario: name })
+        const { steps } = part.spec
+        parts.push(part)
+        if (name === undefined) ready.steps = steps
+        else ready.scenarios = { ...ready.scenarios, [name]: { ...spec.scenarios![name]!, steps } }
+      }
+    } catch (error) {
+      await this.#tearDown(parts)
+      throw error
+    }
+    this.#runs.set(runId, { parts, teardown: null })
     return ready
   }
 
   /** To be called when the run has ended. Resolves when its teardown has ended; an error is printed. */
   async tearDown(runId: string): Promise<void> {
     const run = this.#runs.get(runId)
-    if (run !== undefined) await (run.teardown ??= this.#tearDown(run.spec))
+    if (run !== undefined) await (run.teardown ??= this.#tearDown(run.parts))
   }
 
   /** Resolves when every teardown that has begun has ended. */
@@ -49,38 +73,39 @@ export class StepStages {
     await Promise.all([...this.#runs.values()].flatMap(({ teardown }) => teardown ?? []))
   }
 
-  async #setUp(spec: StepTask): Promise<StepSpec[]> {
-    const results = await this.#execute(spec, 'setup')
-    return spec.steps.map((step) => {
+  async #setUp(part: Part): Promise<Part> {
+    const results = await this.#execute(part, 'setup')
+    const steps = part.spec.steps.map((step) => {
       const { values: _, ...own } = step
       const extracted = results.find(({ name }) => name === step.name)?.extracted
       return extracted === undefined ? own : { ...own, values: extracted }
     })
+    return { ...part, spec: { ...part.spec, steps } }
   }
 
-  async #tearDown(spec: TaskSpec): Promise<void> {
-    for (const task of [spec, ...scenarioTasks(spec).map((scenario) => scenario.spec)]) {
+  async #tearDown(parts: readonly Part[]): Promise<void> {
+    for (const part of parts) {
       try {
-        if (hasSteps(task)) await this.#execute(task, 'teardown')
+        await this.#execute(part, 'teardown')
       } catch (error) {
-        process.stderr.write(`${english(reasonOf(error))}\n`)
+        process.stderr.write(`warning: ${english(reasonOf(error))}\n`)
       }
     }
   }
 
-  async #execute(spec: StepTask, stage: 'setup' | 'teardown'): Promise<readonly TryStep[]> {
+  async #execute({ spec, seed, scenario }: Part, stage: 'setup' | 'teardown'): Promise<readonly TryStep[]> {
     const steps = spec.steps.flatMap(({ once, ...step }) => (once === stage ? [step] : []))
     if (steps.length === 0) return []
     const { stepOrder: _, flow: __, ...task } = spec
     const { executeOnce } = await import('../engine/try/try-once.ts')
     const known = stage === 'setup' ? {} : { setupValues: setupValues(spec.steps) }
-    const { steps: results = [] } = await executeOnce({ ...task, steps, ...known }, await this.#allowedHosts())
+    const { steps: results = [] } = await executeOnce({ ...task, steps, ...known }, await this.#allowedHosts(), seed)
     const failed = results.find(
       ({ name, ok }) => !ok && steps.find((step) => step.name === name)?.onFailure !== 'continue',
     )
-    if (failed !== undefined)
-      throw new AppError('cannot-start', msg(`step.${stage}Failed`, { name: failed.name, reason: reasonFor(failed) }))
-    return results
+    if (failed === undefined) return results
+    const name = scenario === undefined ? failed.name : `${failed.name} (${scenario})`
+    throw new AppError('cannot-start', msg(`step.${stage}Failed`, { name, reason: reasonFor(failed) }))
   }
 }
 
@@ -88,5 +113,7 @@ export class StepStages {
 function reasonFor({ error, checks }: TryStep): Text {
   if (error !== null) return textOf(error, 'message')
   const check = checks.find(({ ok }) => !ok)
-  return check === undefined ? '–' : `${check.expression} (${english(textOf(check, 'actual'))})`
+  if (check === undefined) return '–'
+  const actual = english(textOf(check, 'actual'))
+  return actual === '' ? check.expression : `${check.expression} (${actual})`
 }

@@ -1,3 +1,4 @@
+import { measuredMs } from '../../shared/results/run-length.ts'
 import type { Distribution, MetricResult, StepResult, Summary } from '../../shared/results/summary.ts'
 import { ITERATION_DURATION } from '../../shared/results/iterations.ts'
 import { SCRIPT_METHOD } from '../../shared/task/script.ts'
@@ -81,7 +82,7 @@ function withScenario(metric: string, scenario: string): string {
 
 function metricsOf(summary: Results): K6Data['metrics'] {
   const { ledger, requests, bytes, run, checks } = summary
-  const seconds = Math.max(run.durationMs, 1) / 1000
+  const seconds = measuredMs(summary) / 1000
   const counter = (count: number, contains = 'default'): object => ({
     type: 'counter',
     contains,

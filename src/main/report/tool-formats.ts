@@ -7,7 +7,7 @@ import type { Point, StepPoint, Summary } from '../../shared/results/summary.ts'
 import { thresholdValue } from '../../shared/results/labels.ts'
 import { allThresholds } from '../../shared/results/scenarios/all-thresholds.ts'
 import { shownThreshold } from '../../shared/results/threshold-value.ts'
-import { wasStopped } from '../../shared/results/stopped.ts'
+import { wasStopped } from '../../shared/results/run-length.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { html, type Markup } from './page/markup.ts'
 

@@ -13,7 +13,10 @@ export const trendText = {
   'trend.run': { en: 'run {run}', 'zh-CN': '运行 {run}' },
   'trend.release': { en: '{run} (release {release})', 'zh-CN': '{run}（版本 {release}）' },
   'trend.steady': { en: '{metric}: no change beyond noise', 'zh-CN': '{metric}：没有超出噪声范围的变化' },
-  'trend.allSteady': { en: 'No change beyond noise.', 'zh-CN': '没有超出噪声范围的变化。' },
+  'trend.allSteady': {
+    en: 'No change beyond noise. Runs shorter than 6 s are not judged.',
+    'zh-CN': '没有超出噪声范围的变化。短于 6 秒的运行不作判断。',
+  },
   'trend.other': {
     en: 'Not compared with the newest run: another path or load, or not trustworthy.',
     'zh-CN': '不与最近一次运行比较：路径或负载不同，或结果不可信。',

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
@@ -61,6 +61,64 @@ vars: { zip: 01234 }
 request: { url: 'URL/{{vars.zip}}', headers: { x-version: 2.0 } }`)
     expect(ended.received).toEqual(['/01234 2.0'])
   })
+})
+
+describe('in a task with scenarios', () => {
+  const LOAD = 'load: { connections: 1, requests: 1 }'
+
+  test('--scenario keeps the thresholds that apply to it', async () => {
+    const task = `scenarios:
+  a: { ${LOAD}, request: { url: URL/refuse } }
+  b: { ${LOAD}, request: { url: URL/b } }
+thresholds: [p99 < 1m, 'a: errors < 1%', 'b: errors < 1%', requests > 1]`
+    const ended = await run(task, ['--scenario', 'a'])
+    expect(summaryOf(ended).thresholds).toMatchObject([{ ok: true }, { expression: 'errors<1%', ok: false }])
+    expect([ended.code, ended.stderr]).toEqual([99, expect.stringContaining('counts all scenarios together')])
+  })
+
+  test('flags take precedence over the fields of a scenario', async () => {
+    const own = 'vars: { v: file }, auth: { type: bearer, token: file }, transport: { timeout: 1ms }'
+    const task = `scenarios: { a: { ${LOAD}, request: { url: 'URL/{{vars.v}}' }, ${own} } }`
+    const ended = await run(task, ['--var', 'v=flag', '--auth', 'bearer', '--timeout', '1m'], {
+      STAMPEDE_AUTH_SECRET: 'flag',
+    })
+    expect([ended.received, summaryOf(ended).ledger.failed]).toEqual([['/flag Bearer flag'], 0])
+  })
+
+  test('a setup that fails is followed by the teardown of those before, with the same drawn values', async () => {
+    const steps = (setup: string) => `steps:
+      - { name: create, once: setup, request: { url: 'URL/${setup}/{{draw.name}}' } }
+      - { name: use, request: { url: URL/use } }
+      - { name: delete, once: teardown, request: { url: 'URL/delete/{{draw.name}}' } }`
+    const { code, stderr, received } = await run(`draw: { name: '{{string 8}}-{{uuid}}' }
+scenarios:
+  a:
+    ${LOAD}
+    ${steps('create')}
+  b:
+    ${LOAD}
+    ${steps('refuse')}`)
+    expect([code, stderr]).toEqual([3, expect.stringContaining('The setup failed in step create (b)')])
+    expect(received).toEqual([
+      received[0],
+      expect.stringMatching(/^\/refuse/),
+      received[0]!.replace('create', 'delete'),
+    ])
+  })
+})
+
+test('--target moves the load, even if more requests of the setup go to another host', async () => {
+  const login = "once: setup, request: { url: 'http://login.invalid/' }"
+  const task = `${ONCE}
+steps: [{ name: a, ${login} }, { name: b, ${login} }, { name: c, request: { url: 'http://shop.invalid/' } }]`
+  const { stderr } = await run(task, ['--target', 'http://preview.invalid', '--explain'])
+  expect(stderr).toContain('1 request moved from shop.invalid')
+})
+
+test('the rates in the format of k6 do not include the warm-up', async () => {
+  const ended = await run('load: { rate: 10, warmup: 1s, duration: 1s }\nrequest: { url: URL/ }', ['-o', 'k6=k6.json'])
+  const { count, rate } = JSON.parse(readFileSync(join(folder.path, 'k6.json'), 'utf8')).metrics.http_reqs.values
+  expect(rate).toBeCloseTo((1000 * count) / (summaryOf(ended).run.durationMs - 1000))
 })
 
 describe('no secret is shown', () => {

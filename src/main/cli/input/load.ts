@@ -44,7 +44,7 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
 function lostLength(duration: unknown, requests: unknown): Problem[] {
   const [flag, length] = duration === undefined ? ['--requests', requests] : ['--duration', duration]
   if ((typeof length !== 'string' && typeof length !== 'number') || length === DEFAULT_DURATION) return []
-  const message = `This replaces the whole load of the task, so the run lasts ${DEFAULT_DURATION}.`
+  const message = `This also replaces the length of the task, so the run lasts ${DEFAULT_DURATION}.`
   return [{ path: '--rate', message, hint: `To keep its length, add ${flag} ${length}.` }]
 }
 
@@ -57,7 +57,7 @@ function unclearScenario(flag: string): Problem {
 }
 
 /**
- * `--rate` and `--stage` replace the whole load of the task file. `--connections` replaces stages of virtual users. A
+ * `--rate` and `--stage` replace the rate and the length of the task file. `--connections` replaces stages of virtual users. A
  * ramp that is longer than the new duration is left out.
  */
 function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {

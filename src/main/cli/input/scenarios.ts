@@ -1,25 +1,68 @@
-import { AppError } from '../../../shared/errors.ts'
+import { AppError, type Problem } from '../../../shared/errors.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
 import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
+import { formatThreshold } from '../../../shared/task/threshold.ts'
+import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
+import type { RunFlags } from './run-flags.ts'
+import { isRecord, parsePairs, type Fields, type RawTask } from './task-source.ts'
 
 /**
  * The scenario that the user has chosen, as a task that begins at once; without a choice the whole task. Throws AppError
  * `bad-input` if there is no such scenario.
+ * @param notes receives the thresholds that are left out.
  */
-export function chosenScenario(spec: TaskSpec, name: string | undefined): TaskSpec {
+export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: Problem[]): TaskSpec {
   if (name === undefined || !hasScenarios(spec)) return spec
   const scenarios = scenarioTasks(spec)
+  const names = scenarios.map((scenario) => scenario.name)
   const chosen = scenarios.find((scenario) => scenario.name === name)
   if (chosen === undefined)
-    throw new AppError('bad-input', `The task has no scenario ${name}.`, {
-      hint: didYouMean(
-        name,
-        scenarios.map((scenario) => scenario.name),
-      ),
-    })
+    throw new AppError('bad-input', `The task has no scenario ${name}.`, { hint: didYouMean(name, names) })
   const { startAfter: _, ...load } = chosen.spec.load
-  if (chosen.spec.script === undefined) return { ...chosen.spec, load }
-  const { wholeThresholds: __, ...script } = chosen.spec.script
-  return { ...chosen.spec, load, script }
+  const ofTask = spec.thresholds.flatMap((expression) => forScenario(expression, name, names, notes))
+  const alone = { ...chosen.spec, load, thresholds: [...new Set([...chosen.spec.thresholds, ...ofTask])] }
+  if (alone.script === undefined) return alone
+  const { wholeThresholds: __, ...script } = alone.script
+  return { ...alone, script }
+}
+
+/** A threshold of the task, as it applies if only one of its scenarios runs. */
+function forScenario(expression: string, chosen: string, names: readonly string[], notes: Problem[]): string[] {
+  const parsed = parseThreshold(expression)
+  if (!parsed.ok) return []
+  const { step, ...threshold } = parsed.threshold
+  if (step === chosen) return [formatThreshold(threshold)]
+  if (step !== undefined && names.includes(step)) return []
+  if (threshold.metric !== 'requests' && threshold.metric !== 'iterations') return [expression]
+  notes.push({ path: expression, message: 'This threshold counts all scenarios together, so it is left out.' })
+  return []
+}
+
+/**
+ * Flags are written to the task, but the fields of a scenario replace those of the task. So this removes from the
+ * scenarios what flags have set.
+ * @param before the fields of the task before the flags were applied.
+ */
+export function preferFlags(raw: RawTask, before: Pick<RawTask, 'auth' | 'transport'>, flags: RunFlags): void {
+  if (!isRecord(raw['scenarios'])) return
+  const [former, transport] = [before.transport, raw.transport].map((one) => (isRecord(one) ? one : {}))
+  const flagged = {
+    transport: Object.keys(transport!).filter((key) => transport![key] !== former![key]),
+    vars: Object.keys(parsePairs(flags.var ?? [], '--var', 'variable', [])),
+    tags: Object.keys(parsePairs(flags.tag ?? [], '--tag', 'tag', [])),
+  }
+  const replaced = [...(raw.auth === before.auth ? [] : ['auth']), ...(flags.abortOnFail ? ['abortOnFail'] : [])]
+  const scenarios = Object.entries(raw['scenarios']).map(([name, scenario]) => {
+    if (!isRecord(scenario)) return [name, scenario] as const
+    const own = without(scenario, replaced)
+    for (const [field, keys] of Object.entries(flagged))
+      if (isRecord(own[field])) own[field] = without(own[field], keys)
+    return [name, own] as const
+  })
+  raw['scenarios'] = Object.fromEntries(scenarios)
+}
+
+function without(fields: Fields, keys: readonly string[]): Fields {
+  return Object.fromEntries(Object.entries(fields).filter(([key]) => !keys.includes(key)))
 }

@@ -70,7 +70,7 @@ function hostPart(url: string): string {
  */
 export function moveTask(task: Fields, to: URL): { task: Fields; moved: string } {
   const places = requestUrls(task).map(placeOf)
-  const from = usualPlace(places)
+  const from = usualPlace(requestUrls(task, isLoad).map(placeOf))
   const others = [...new Set(places.map(({ host }) => host))].filter((host) => host !== from.host)
   const problems: Problem[] = []
   const moved = mapUrls(
@@ -145,10 +145,18 @@ function isSame(one: Place, other: Place): boolean {
 }
 
 /** The URLs of all requests, each once. */
-function requestUrls(task: Fields): string[] {
+/** Whether a step is part of the iterations. A setup and a teardown often go to another server, such as a login. */
+function isLoad({ once }: Fields): boolean {
+  return once !== 'setup' && once !== 'teardown'
+}
+
+function requestUrls(task: Fields, counts: (step: Fields) => boolean = () => true): string[] {
   const { request, steps, scenarios } = task
-  if (isRecord(scenarios)) return Object.values(scenarios).flatMap((one) => (isRecord(one) ? requestUrls(one) : []))
-  const requests = Array.isArray(steps) ? steps.map((step) => (isRecord(step) ? step['request'] : null)) : [request]
+  if (isRecord(scenarios))
+    return Object.values(scenarios).flatMap((one) => (isRecord(one) ? requestUrls(one, counts) : []))
+  const requests = Array.isArray(steps)
+    ? steps.map((step) => (isRecord(step) && counts(step) ? step['request'] : null))
+    : [request]
   return requests.flatMap((one) => (isRecord(one) && typeof one['url'] === 'string' ? one['url'] : []))
 }
 

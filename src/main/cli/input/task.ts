@@ -13,7 +13,7 @@ import { K6_SETTINGS, longFlag } from './k6-flags.ts'
 import { applyLoadFlags } from './load.ts'
 import { applyRequestFlags, readRequestFiles } from './request.ts'
 import type { RunFlags } from './run-flags.ts'
-import { chosenScenario } from './scenarios.ts'
+import { chosenScenario, preferFlags } from './scenarios.ts'
 import { fillHosts, moveTask, namesTarget, parseTarget, serverText } from './target.ts'
 import {
   assignDefined,
@@ -46,11 +46,13 @@ export async function readTask(
   const problems = misplacedK6Flags(written, given)
   await readRequestFiles(raw, folderOf(target), problems)
   await applyRequestFlags(raw, flags, problems)
+  const before = { auth: raw.auth, transport: { ...(raw.transport as object) } }
   raw.auth = await authOf(raw.auth, flags, problems)
   applyLoadFlags(raw, flags, problems, notes)
   await applyConnectionFlags(raw, flags, problems)
   applyResultFlags(raw, flags, problems)
   applyVariables(raw, flags, server, problems, notes)
+  preferFlags(raw, before, flags)
   await readDataFiles(raw, target, flags, problems, notes)
   const placed = server === null || raw['script'] !== undefined || namesTarget(written) ? null : onServer(raw, server)
   const parsed = parseWithProxy(placed?.task ?? raw, flags, problems)
@@ -60,8 +62,9 @@ export async function readTask(
   ]
   if (all.length > 0 || !parsed.ok)
     throw new AppError('bad-input', 'Nothing was sent. The task has problems:', { problems: all })
+  const spec = chosenScenario(parsed.value, flags.scenario, notes)
   return {
-    spec: chosenScenario(parsed.value, flags.scenario),
+    spec,
     warnings: [
       ...notes,
       ...(placed?.warnings ?? parsed.warnings),

@@ -1,3 +1,4 @@
+import { measuredMs } from '../../../shared/results/run-length.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { changeText, metricValue } from '../../../shared/compare/change-text.ts'
@@ -52,7 +53,7 @@ export function renderSummary(
     row(
       'received',
       pad(bytes(summary.bytes.received), 14),
-      bytesPerSecond((summary.bytes.received * 1000) / Math.max(1, summary.run.durationMs)),
+      bytesPerSecond((summary.bytes.received * 1000) / measuredMs(summary)),
     ),
     row('errors', pad(count(summary.requests.failed), 14), percent(errorRatio(summary))),
     '',

@@ -35,6 +35,7 @@ interface Values {
   /** The OAuth 2.0 access token; may be empty. */
   token: string
   data: Map<string, DataCursor>
+  seed: number
 }
 
 /** The result of the iteration. */
@@ -55,15 +56,22 @@ export async function tryOnce(spec: TaskSpec, allowedHosts: readonly string[] = 
   const token = await tokenFor(spec)
   const data = cursorsOf(await openData(spec), 0)
   return withoutSecrets(
-    await attempt(spec, { token, data }, allowedHosts),
+    await attempt(spec, { token, data, seed: randomInt(2 ** 32) }, allowedHosts),
     scrubberOf(spec, () => token, secretsIn(spec, data)),
   )
 }
 
-/** Like {@link tryOnce}, for the program itself: the result contains secrets. */
-export async function executeOnce(spec: TaskSpec, allowedHosts: readonly string[]): Promise<TryResult> {
+/**
+ * Like {@link tryOnce}, for the program itself: the result contains secrets.
+ * @param seed decides on the random values.
+ */
+export async function executeOnce(
+  spec: TaskSpec,
+  allowedHosts: readonly string[],
+  seed: number = randomInt(2 ** 32),
+): Promise<TryResult> {
   const token = await tokenFor(spec)
-  return attempt(spec, { token, data: cursorsOf(await openData(spec), 0) }, allowedHosts)
+  return attempt(spec, { token, seed, data: cursorsOf(await openData(spec), 0) }, allowedHosts)
 }
 
 /** The secrets in the rows of data that the first iteration uses. */
@@ -79,15 +87,20 @@ async function tokenFor(spec: TaskSpec): Promise<string> {
   return (await (await import('../request/access-token.ts')).fetchToken(spec, spec.auth)).text
 }
 
-async function attempt(given: TaskSpec, { token, data }: Values, allowedHosts: readonly string[]): Promise<TryResult> {
+async function attempt(
+  given: TaskSpec,
+  { token, data, seed }: Values,
+  allowedHosts: readonly string[],
+): Promise<TryResult> {
   const mayReach = mayReachFor(given, allowedHosts)
   if (hasSteps(given))
-    return (await import('./try-steps.ts')).trySteps(given, data, token, {
-      mayReach,
-      mayLoadFrom: mayLoadFor(given, allowedHosts),
-    })
+    return (await import('./try-steps.ts')).trySteps(
+      given,
+      { data, token, seed },
+      { mayReach, mayLoadFrom: mayLoadFor(given, allowedHosts) },
+    )
   const spec = await withDescriptor(given, token)
-  const request = compileRequest(spec, { seed: randomInt(2 ** 32), data, token: () => token })
+  const request = compileRequest(spec, { seed, data, token: () => token })
   const choice = await decideLane(spec, request)
   const checks = checksOf(spec)
   const phases: Pick<Timings, 'dnsMs' | 'connectMs' | 'tlsMs'> = { dnsMs: null, connectMs: null, tlsMs: null }

@@ -1,4 +1,3 @@
-import { randomInt } from 'node:crypto'
 import { texts } from '../../../shared/messages/message.ts'
 import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
 import { parseDuration } from '../../../shared/duration.ts'
@@ -40,13 +39,12 @@ interface Seen {
  */
 export async function trySteps(
   given: TaskSpec & { steps: StepSpec[] },
-  data: Map<string, DataCursor>,
-  token: string,
+  { data, token, seed }: { data: Map<string, DataCursor>; token: string; seed: number },
   guards: Pick<IterationOptions, 'mayReach' | 'mayLoadFrom'>,
 ): Promise<TryResult> {
   const spec = { ...given, steps: withSetup(given.steps) }
   const lanes = await decideStepLanes(spec)
-  const prepared = prepareSteps(spec, { seed: randomInt(2 ** 32), data, token: () => token })
+  const prepared = prepareSteps(spec, { seed, data, token: () => token })
   const compiled = atOnce(prepared.compiled, spec.stepOrder === 'weighted')
   const seen: Seen[] = []
   const next = (iteration: Iteration): number => (seen.length < MAX_STEPS ? compiled.next(iteration) : -1)
