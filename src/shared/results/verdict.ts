@@ -204,9 +204,11 @@ function noResponse({ totals, responses, errors, endedInWarmup }: Evidence): Mes
     return data === null ? msg('verdict.only-warmup') : msg('verdict.only-warmup.rows', { data })
   }
   if (n === 0) return msg('verdict.nothing-sent')
-  return errors[0] === undefined
-    ? msg('verdict.no-response.silent', { n: count(n) })
-    : msg('verdict.no-response', { n: count(n), message: textOf(errors[0], 'message') })
+  const [error] = errors
+  if (error === undefined) return msg('verdict.no-response.silent', { n: count(n) })
+  const isUnreachable = ['refused', 'dns', 'connect-timeout'].includes(error.kind)
+  const figures = { n: count(n), message: textOf(error, 'message') }
+  return msg(isUnreachable ? 'verdict.no-response' : 'verdict.no-response.reason', figures)
 }
 
 /**

@@ -260,7 +260,10 @@ function readMessage(value: unknown, refuse: Refuse): string | undefined {
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value)
   // Quotes within braces belong to the variable, not to the JSON text.
   const text = isObject
-    ? JSON.stringify(value).replace(/\{\{[^{}]*\}\}/g, (variable) => variable.replaceAll('\\"', '"'))
+    ? JSON.stringify(value, (_, one: unknown) => (typeof one === 'bigint' ? String(one) : one)).replace(
+        /\{\{[^{}]*\}\}/g,
+        (variable) => variable.replaceAll('\\"', '"'),
+      )
     : value
   if (typeof text !== 'string') return refuse(msg('message.notObject', { value: show(value) }), example)
   if (!text.isWellFormed()) return refuse(msg('message.surrogate'), msg('hint.pasteAgain'))

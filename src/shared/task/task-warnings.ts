@@ -34,11 +34,12 @@ function repeatedOnceWarnings({ steps = [], flow = [] }: TaskSpec): Problem[] {
     .map(({ name }) => problem('flow', msg('warning.onceInFlow', { name }), msg('warning.removeFromFlow')))
 }
 
-const VARIABLE = /\{\{\s*(?:vars|env|step|draw)\.[\w-]+\s*\}\}/
+const VARIABLE = /\{\{\s*(?:(?:vars|env|step|draw)\.[\w-]+|seq|uuid)\s*\}\}/
 
 /** Warns of variables in places where they are not replaced. */
-function variableWarnings({ checks, steps = [], vars = {} }: TaskSpec): Problem[] {
+function variableWarnings({ request, checks, steps = [], vars = {} }: TaskSpec): Problem[] {
   const texts = [
+    ['request.expect', request.expect ?? ''] as const,
     ...checks.map((text, i) => [`checks[${i}]`, text] as const),
     ...steps.flatMap((step, s) => (step.checks ?? []).map((text, i) => [`steps[${s}].checks[${i}]`, text] as const)),
     ...Object.entries(vars).map(([name, text]) => [`vars.${name}`, text] as const),
@@ -71,6 +72,9 @@ function requestWarnings(request: RequestSpec, writtenUrl: string): Problem[] {
       (request.body ?? request.bodyBase64) !== '' &&
       ['GET', 'HEAD'].includes(request.method) &&
       problem('request.body', msg('warning.bodyUnusual', { method: request.method }), msg('warning.post')),
+    protocolOf(request.url) === 'tcp' &&
+      /\\[rn]$/.test(request.send ?? '') &&
+      problem('request.send', msg('warning.backslash'), msg('warning.writeLineBreak')),
     jsonWarning(request),
   ]
   return warnings.filter((warning) => warning !== false)

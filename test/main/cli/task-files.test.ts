@@ -176,6 +176,18 @@ describe('a warning tells', () => {
       /checks\[0\].*\{\{vars\.a\}\} is used as text[^]*vars\.a.*\{\{env\.A\}\} is used as text/,
     ],
     [
+      'of a variable in expect, and of a line break that is none',
+      `request: { url: 'tcp://127.0.0.1:1', send: 'PING\\r\\n', expect: 'until "{{seq}}"' }`,
+      /not with a line break[^]*request\.expect.*\{\{seq\}\} is used as text/,
+      ['--explain'],
+    ],
+    [
+      'that a WebSocket cannot use the proxy of the environment',
+      "request: { url: 'ws://127.0.0.1:1', send: a }",
+      /Only HTTP requests can use a proxy/,
+      ['--proxy', 'env', '--explain'],
+    ],
+    [
       'that JSON has no content type',
       `${ONCE}\nrequest: { method: POST, url: URL/, body: '{"a":1}' }`,
       /looks like JSON, but the request has no Content-Type/,

@@ -46,6 +46,14 @@ describe.concurrent('gRPC lane with a grpc-js server', () => {
     expect(server.items[999]).toMatchObject({ sku: 'a', count: 5 })
   })
 
+  it('sends all digits of a 64-bit number, and compares one with a number in a check', async () => {
+    const server = await grpcServer()
+    const request = { descriptor, message: '{"stock":{"x":1234567890123456789}}' }
+    const { checks } = await tryOnce(task(`${server.url}Add`, request, { checks: ['$.id > 0', '$.id != 1'] }))
+    expect(server.items).toMatchObject([{ stock: { x: '1234567890123456789' } }])
+    expect(checks.slice(0, 2).map(({ ok }) => ok)).toEqual([true, false])
+  })
+
   it('fills variables into messages and metadata, with parallel calls over TLS on two threads', async () => {
     const server = await grpcServer({ certificate: certificates().good })
     const counts = await runTask(`${server.url}Add`, {

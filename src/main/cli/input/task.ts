@@ -1,3 +1,4 @@
+import { protocolOf } from '../../../shared/task/protocol.ts'
 import { AppError, explanationOf, type Problem } from '../../../shared/errors.ts'
 import { english } from '../../../shared/messages/message.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
@@ -87,12 +88,17 @@ function misplacedK6Flags({ script }: RawTask, { k6 = {} }: RunFlags): Problem[]
 }
 
 /** Warns of flags that have no effect on this kind of task. */
-function unusedFlags({ script, scenarios }: TaskSpec, flags: RunFlags): Problem[] {
+function unusedFlags({ script, scenarios, request }: TaskSpec, flags: RunFlags): Problem[] {
   const warnings: Problem[] = []
   if (flags.var !== undefined && script !== undefined)
     warnings.push({ path: '--var', message: 'A script cannot read this variable.', hint: 'Use --env instead.' })
   if (flags.scenario !== undefined && script === undefined && scenarios === undefined)
     warnings.push({ path: '--scenario', message: 'The task has no scenarios, so all of it is executed.' })
+  if (flags.proxy === 'env' && script === undefined && protocolOf(request.url) !== 'http')
+    warnings.push({
+      path: '--proxy',
+      message: 'Only HTTP requests can use a proxy, so the target is reached directly.',
+    })
   return warnings
 }
 

@@ -169,7 +169,14 @@ function jsonPredicate(check: Extract<Check, { subject: 'json' }>, json: JsonRea
   const wanted = !isNegative(check.operator)
   if (!('text' in check) && !('value' in check)) return ({ body }) => isPresent(json.count(body, place), wanted)
   const fits = jsonFits(check)
-  return ({ body }) => json.values(body, place)?.some(fits) === wanted
+  // The JSON of gRPC has 64-bit numbers as text.
+  const fitsInGrpc =
+    'value' in check && typeof check.value === 'number' ? (value: unknown) => fits(asNumber(value)) : fits
+  return ({ body, grpc }) => json.values(body, place)?.some(grpc == null ? fits : fitsInGrpc) === wanted
+}
+
+function asNumber(value: unknown): unknown {
+  return typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value
 }
 
 /** @param count null: the body is not JSON, and no check on it passes. */

@@ -1,3 +1,4 @@
+import { parseExactly } from '../../../shared/long-numbers.ts'
 import { textOf, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { parseDuration } from '../../../shared/duration.ts'
@@ -100,7 +101,13 @@ class GrpcSource implements RequestSource {
 
 /** Encodes a message with its gRPC prefix: not compressed, and its length. */
 function bytesOf(json: string, encoder: MessageEncoder): Buffer {
-  return writePrefix(encoder.encode(JSON.parse(json), PREFIX_BYTES))
+  // In the JSON of Protocol Buffers, a number may also be a text, which keeps the digits of a long one.
+  return writePrefix(
+    encoder.encode(
+      parseExactly(json, (digits) => digits),
+      PREFIX_BYTES,
+    ),
+  )
 }
 
 function parsed(make: () => Buffer): Buffer {

@@ -34,6 +34,7 @@ export const results = {
   'verdict.nothing-sent': 'Nothing was sent.',
   'verdict.not-started': 'Nothing was sent. {reason}',
   'verdict.no-response': 'None of the {n} requests got a response: {message}. Is the server running?',
+  'verdict.no-response.reason': 'None of the {n} requests got a usable response: {message}.',
   'verdict.no-response.silent': 'None of the {n} requests got a response.',
   'verdict.imbalance': 'Not trustworthy: the counts do not add up: {what}.',
   'verdict.overload': 'Not trustworthy: {n} more iterations were sent than planned.',

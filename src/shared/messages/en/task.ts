@@ -174,6 +174,8 @@ export const task = {
   'warning.writeValue': 'Write the value itself.',
   'warning.noContentType': 'The body looks like JSON, but the request has no Content-Type.',
   'warning.addContentType': 'Most servers need the header Content-Type: application/json.',
+  'warning.backslash': 'The text ends with a backslash and a letter, not with a line break.',
+  'warning.writeLineBreak': "In YAML, use double quotes. In bash, write --send $'PING\\r\\n'.",
   'warning.jsonAsWritten': 'It is sent as written.',
   'warning.jsonComma': 'Line {line}: a comma before {bracket} is not valid JSON.',
   'warning.jsonInvalid': 'Line {line}: this is not valid JSON.',

@@ -27,6 +27,7 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.nothing-sent': '未发送任何请求。',
   'verdict.not-started': '未发送任何请求。{reason}',
   'verdict.no-response': '{n} 个请求均未得到应答：{message}。服务是否已启动？',
+  'verdict.no-response.reason': '{n} 个请求均未得到可用的应答：{message}。',
   'verdict.no-response.silent': '{n} 个请求均未得到应答。',
   'verdict.imbalance': '结果不可信：计数不平衡：{what}。',
   'verdict.overload': '结果不可信：比计划多发送了 {n} 次迭代。',

@@ -171,6 +171,8 @@ export const task: Record<keyof typeof english, string> = {
   'warning.writeValue': '请直接写出这个值。',
   'warning.noContentType': '请求体看起来是 JSON，但请求没有 Content-Type。',
   'warning.addContentType': '大多数服务器需要请求头 Content-Type: application/json。',
+  'warning.backslash': '文本以反斜杠和字母结尾，而不是换行符。',
+  'warning.writeLineBreak': "在 YAML 中请使用双引号。在 bash 中请写 --send $'PING\\r\\n'。",
   'warning.jsonAsWritten': '将按原文发送。',
   'warning.jsonComma': '第{line}行：{bracket} 之前的逗号不是有效的 JSON。',
   'warning.jsonInvalid': '第{line}行：不是有效的 JSON。',
