@@ -14,13 +14,10 @@ export function hasLongNumber(text: string): boolean {
  * Like `JSON.parse`, but each integer that is too long becomes an object that `JSON.stringify` writes with all digits.
  * @param keep makes something else of such an integer.
  */
-export function parseExactly(
-  text: string,
-  keep: (digits: string, key: string) => unknown = (digits) => rawJSON(digits),
-): unknown {
+export function parseExactly(text: string, keep: (digits: string) => unknown = rawJSON): unknown {
   if (!hasLongNumber(text)) return JSON.parse(text)
-  return JSON.parse(text, (key, value: unknown, { source = '' }: { source?: string } = {}) =>
-    typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? keep(source, key) : value,
+  return JSON.parse(text, (_, value: unknown, { source = '' }: { source?: string } = {}) =>
+    typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? keep(source) : value,
   )
 }
 

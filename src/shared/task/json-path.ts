@@ -1,3 +1,4 @@
+import { isLongNumber } from '../long-numbers.ts'
 import { msg } from '../messages/en/expressions.ts'
 import type { Text } from '../messages/message.ts'
 import { show } from '../suggest.ts'
@@ -148,7 +149,7 @@ function withContents(values: readonly unknown[]): unknown[] {
 }
 
 function fulfils(value: unknown, { path, operator, value: other }: Condition): boolean {
-  const found = valuesAt(value, path)
+  const found = valuesAt(value, path).map((one) => (isLongNumber(one) ? Number(JSON.stringify(one)) : one))
   if (operator === null) return found.length > 0
   if (operator === '==' || operator === '!=') return found.includes(other) === (operator === '==')
   const isOrdered = (one: unknown): boolean => {
@@ -160,7 +161,7 @@ function fulfils(value: unknown, { path, operator, value: other }: Condition): b
 }
 
 function childrenAt(value: unknown, step: Exclude<Step, typeof DEEP>): unknown[] {
-  if (typeof value !== 'object' || value === null) return []
+  if (typeof value !== 'object' || value === null || isLongNumber(value)) return []
   if (step === ALL) return Object.values(value)
   if (typeof step === 'object')
     return Object.values(value).filter((child) => step.where.every((condition) => fulfils(child, condition)))

@@ -44,7 +44,7 @@ steps:
     expect(received).toEqual(['/login', `/me Bearer ${TOKEN}`, `/logout Bearer ${TOKEN}`])
   })
 
-  test.each(['$.id', '$..[?(@.sum > 1)].id'])('all digits of the long id at %s', async (path) => {
+  test.each(['$.id', '$..[?(@.id > 1 && @.sum)].id'])('all digits of the long id at %s', async (path) => {
     writeFileSync(join(folder.path, 'ids.jsonl'), '{"id":1234567890123456789}\n')
     const { received } = await run(`${ONCE}
 data: { ids: { jsonl: ids.jsonl } }
@@ -57,9 +57,9 @@ steps:
 
   test('numbers without quotes as they are written', async () => {
     const ended = await run(`${ONCE}
-vars: { zip: 01234 }
-request: { url: 'URL/{{vars.zip}}', headers: { x-version: 2.0 } }`)
-    expect(ended.received).toEqual(['/01234 2.0'])
+vars: { zip: 01234, n: 1e3 }
+request: { url: 'URL/{{vars.zip}}/{{vars.n}}', headers: { x-version: 2.0 } }`)
+    expect(ended.received).toEqual(['/01234/1000 2.0'])
   })
 })
 
@@ -69,8 +69,8 @@ describe('in a task with scenarios', () => {
   test('--scenario keeps the thresholds that apply to it', async () => {
     const task = `scenarios:
   a: { ${LOAD}, request: { url: URL/refuse } }
-  b: { ${LOAD}, request: { url: URL/b } }
-thresholds: [p99 < 1m, 'a: errors < 1%', 'b: errors < 1%', requests > 1]`
+  b: { load: { rate: 5, requests: 1 }, request: { url: URL/b } }
+thresholds: [p99 < 1m, rate > 1%, 'a: errors < 1%', 'b: errors < 1%', requests > 1]`
     const ended = await run(task, ['--scenario', 'a'])
     expect(summaryOf(ended).thresholds).toMatchObject([{ ok: true }, { expression: 'errors<1%', ok: false }])
     expect([ended.code, ended.stderr]).toEqual([99, expect.stringContaining('counts all scenarios together')])
@@ -78,7 +78,8 @@ thresholds: [p99 < 1m, 'a: errors < 1%', 'b: errors < 1%', requests > 1]`
 
   test('flags take precedence over the fields of a scenario', async () => {
     const own = 'vars: { v: file }, auth: { type: bearer, token: file }, transport: { timeout: 1ms }'
-    const task = `scenarios: { a: { ${LOAD}, request: { url: 'URL/{{vars.v}}' }, ${own} } }`
+    const task = `transport: { timeout: 1m }
+scenarios: { a: { ${LOAD}, request: { url: 'URL/{{vars.v}}' }, ${own} } }`
     const ended = await run(task, ['--var', 'v=flag', '--auth', 'bearer', '--timeout', '1m'], {
       STAMPEDE_AUTH_SECRET: 'flag',
     })
@@ -105,6 +106,13 @@ scenarios:
       received[0]!.replace('create', 'delete'),
     ])
   })
+})
+
+test('a teardown does not repeat the random values of its setup that are not drawn', async () => {
+  const request = "request: { url: 'URL/{{string 16}}' }"
+  const { received } = await run(`${ONCE}
+steps: [{ name: a, once: setup, ${request} }, { name: b, request: { url: URL/ } }, { name: c, once: teardown, ${request} }]`)
+  expect(new Set(received).size).toBe(3)
 })
 
 test('--target moves the load, even if more requests of the setup go to another host', async () => {
@@ -148,6 +156,16 @@ steps: [{ name: a, request: { url: URL/a } }, { name: b, request: { url: URL/han
       verdict: 'passed',
       reason: expect.stringContaining('Timeouts (1) are not'),
     })
+  })
+
+  test('timeouts of a scenario, whose thresholds still count', async () => {
+    const ended = await run(`transport: { timeout: 2s }
+scenarios:
+  one:
+    ${ONCE}
+    thresholds: [p99 < 1m]
+    steps: [{ name: a, request: { url: URL/a } }, { name: b, request: { url: URL/hang } }]`)
+    expect(summaryOf(ended).reason).toMatch(/^The threshold one: p99<\w+ is met\. Timeouts/)
   })
 
   test('failures of steps that let their iteration continue', async () => {

@@ -4,10 +4,10 @@ import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios.ts'
 import type { TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
 import { certificatesOf } from './credentials.ts'
 import type { RunFlags } from './run-flags.ts'
-import { assignDefined, isRecord, type RawTask } from './task-source.ts'
+import { assignDefined, isRecord, type Fields, type RawTask } from './task-source.ts'
 
-/** Flags override the connection settings of the task file. */
-export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<void> {
+/** Flags override the connection settings of the task file. Returns the fields that they have set. */
+export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<string[]> {
   const transport = isRecord(raw.transport) ? { ...raw.transport } : {}
   if (flags.http1 === true && flags.http2 === true)
     problems.push({
@@ -15,7 +15,8 @@ export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, proble
       message: '--http1 and --http2 cannot be used together.',
       hint: 'Remove one of them.',
     })
-  assignDefined(transport, {
+  const flagged: Fields = {}
+  assignDefined(flagged, {
     timeout: flags.timeout,
     connectionAge: flags.connectionAge,
     insecure: flags.insecure,
@@ -26,11 +27,12 @@ export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, proble
     connectTo: flags.connectTo,
   })
   if (flags.proxy === 'env') delete transport['proxy']
-  if (flags.http2 === true) transport['protocol'] = 'http2'
-  if (flags.http1 === true) transport['protocol'] = 'http1'
-  if (!flags.keepalive) transport['keepAlive'] = false
-  Object.assign(transport, await certificatesOf(transport, flags, problems))
-  raw.transport = transport
+  if (flags.http2 === true) flagged['protocol'] = 'http2'
+  if (flags.http1 === true) flagged['protocol'] = 'http1'
+  if (!flags.keepalive) flagged['keepAlive'] = false
+  Object.assign(flagged, await certificatesOf({ ...transport, ...flagged }, flags, problems))
+  raw.transport = { ...transport, ...flagged }
+  return Object.keys(flagged)
 }
 
 /** A proxy from HTTP_PROXY, HTTPS_PROXY or ALL_PROXY. As in curl, the lower-case names come first. */

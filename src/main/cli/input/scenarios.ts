@@ -1,7 +1,8 @@
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
+import { isClosed } from '../../../shared/task/load.ts'
 import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios.ts'
-import type { TaskSpec } from '../../../shared/task/task.ts'
+import type { LoadSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { formatThreshold } from '../../../shared/task/threshold.ts'
 import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
 import type { RunFlags } from './run-flags.ts'
@@ -20,7 +21,7 @@ export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: 
   if (chosen === undefined)
     throw new AppError('bad-input', `The task has no scenario ${name}.`, { hint: didYouMean(name, names) })
   const { startAfter: _, ...load } = chosen.spec.load
-  const ofTask = spec.thresholds.flatMap((expression) => forScenario(expression, name, names, notes))
+  const ofTask = spec.thresholds.flatMap((expression) => forScenario(expression, { name, load }, names, notes))
   const alone = { ...chosen.spec, load, thresholds: [...new Set([...chosen.spec.thresholds, ...ofTask])] }
   if (alone.script === undefined) return alone
   const { wholeThresholds: __, ...script } = alone.script
@@ -28,11 +29,18 @@ export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: 
 }
 
 /** A threshold of the task, as it applies if only one of its scenarios runs. */
-function forScenario(expression: string, chosen: string, names: readonly string[], notes: Problem[]): string[] {
+function forScenario(
+  expression: string,
+  chosen: { name: string; load: LoadSpec },
+  names: readonly string[],
+  notes: Problem[],
+): string[] {
   const parsed = parseThreshold(expression)
   if (!parsed.ok) return []
   const { step, ...threshold } = parsed.threshold
-  if (step === chosen) return [formatThreshold(threshold)]
+  // Virtual users have no target rate to compare with.
+  if (threshold.metric === 'rate' && isClosed(chosen.load)) return []
+  if (step === chosen.name) return [formatThreshold(threshold)]
   if (step !== undefined && names.includes(step)) return []
   if (threshold.metric !== 'requests' && threshold.metric !== 'iterations') return [expression]
   notes.push({ path: expression, message: 'This threshold counts all scenarios together, so it is left out.' })
@@ -42,17 +50,16 @@ function forScenario(expression: string, chosen: string, names: readonly string[
 /**
  * Flags are written to the task, but the fields of a scenario replace those of the task. So this removes from the
  * scenarios what flags have set.
- * @param before the fields of the task before the flags were applied.
+ * @param set the fields of `transport` that flags have set, and whether they have set `auth`.
  */
-export function preferFlags(raw: RawTask, before: Pick<RawTask, 'auth' | 'transport'>, flags: RunFlags): void {
+export function preferFlags(raw: RawTask, set: { transport: readonly string[]; auth: boolean }, flags: RunFlags): void {
   if (!isRecord(raw['scenarios'])) return
-  const [former, transport] = [before.transport, raw.transport].map((one) => (isRecord(one) ? one : {}))
   const flagged = {
-    transport: Object.keys(transport!).filter((key) => transport![key] !== former![key]),
+    transport: set.transport,
     vars: Object.keys(parsePairs(flags.var ?? [], '--var', 'variable', [])),
     tags: Object.keys(parsePairs(flags.tag ?? [], '--tag', 'tag', [])),
   }
-  const replaced = [...(raw.auth === before.auth ? [] : ['auth']), ...(flags.abortOnFail ? ['abortOnFail'] : [])]
+  const replaced = [...(set.auth ? ['auth'] : []), ...(flags.abortOnFail ? ['abortOnFail'] : [])]
   const scenarios = Object.entries(raw['scenarios']).map(([name, scenario]) => {
     if (!isRecord(scenario)) return [name, scenario] as const
     const own = without(scenario, replaced)

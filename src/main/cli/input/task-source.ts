@@ -11,7 +11,7 @@ import { isK6Script, isScriptName } from '../../../shared/imports/k6-script.ts'
 import { encodingNotes, unknownEncodingProblem, unreadableNotes } from '../../../shared/task/data-text.ts'
 import { decode, detectEncoding, unreadableIn } from '../../../shared/task/encoding.ts'
 import { TASK_SCHEMA } from '../../../shared/task/task.ts'
-import { isTextOfTask, keepAsWritten } from '../../imports/common/yaml-numbers.ts'
+import { keepDigitsOfTask } from '../../imports/common/yaml-numbers.ts'
 import { MOST_OF_RECORDING, readBytes, readNamed } from './named-files.ts'
 import type { RunFlags } from './run-flags.ts'
 
@@ -288,7 +288,7 @@ export async function readYaml(text: string, source: string): Promise<unknown> {
     throw new AppError('bad-input', `${source} is not valid YAML or JSON:`, {
       problems: problems.slice(0, MOST_PROBLEMS),
     })
-  keepAsWritten(document, visit, isTextOfTask)
+  keepDigitsOfTask(document, visit)
   return valueOf(document, source)
 }
 

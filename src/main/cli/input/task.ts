@@ -47,13 +47,13 @@ export async function readTask(
   const problems = misplacedK6Flags(written, given)
   await readRequestFiles(raw, folderOf(target), problems)
   await applyRequestFlags(raw, flags, problems)
-  const before = { auth: raw.auth, transport: { ...(raw.transport as object) } }
+  const writtenAuth = raw.auth
   raw.auth = await authOf(raw.auth, flags, problems)
   applyLoadFlags(raw, flags, problems, notes)
-  await applyConnectionFlags(raw, flags, problems)
+  const transport = await applyConnectionFlags(raw, flags, problems)
   applyResultFlags(raw, flags, problems)
   applyVariables(raw, flags, server, problems, notes)
-  preferFlags(raw, before, flags)
+  preferFlags(raw, { transport, auth: raw.auth !== writtenAuth }, flags)
   await readDataFiles(raw, target, flags, problems, notes)
   const placed = server === null || raw['script'] !== undefined || namesTarget(written) ? null : onServer(raw, server)
   const parsed = parseWithProxy(placed?.task ?? raw, flags, problems)

@@ -58,10 +58,7 @@ export class JsonReader {
       const spans = this.#walker.spans[place]!
       return textOfValue(parseExactly(body.toString('utf8', spans[2 * index], spans[2 * index + 1])))
     }
-    const path = this.#paths[place]!
-    const exact = valuesAt(parseExactly(body.toString('utf8')), path)
-    // A filter that compares a long integer finds other values among the exact ones.
-    return exact.length === valuesAt(this.#root, path).length ? textOfValue(exact[index]) : text
+    return textOfValue(valuesAt(parseExactly(body.toString('utf8')), this.#paths[place]!)[index])
   }
 
   /** Returns the number of values, without creating them. */

@@ -102,12 +102,7 @@ class GrpcSource implements RequestSource {
 /** Encodes a message with its gRPC prefix: not compressed, and its length. */
 function bytesOf(json: string, encoder: MessageEncoder): Buffer {
   // In the JSON of Protocol Buffers, a number may also be a text, which keeps the digits of a long one.
-  return writePrefix(
-    encoder.encode(
-      parseExactly(json, (digits) => digits),
-      PREFIX_BYTES,
-    ),
-  )
+  return writePrefix(encoder.encode(parseExactly(json, String), PREFIX_BYTES))
 }
 
 function parsed(make: () => Buffer): Buffer {

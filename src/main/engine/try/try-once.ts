@@ -12,9 +12,10 @@ import type { Exchange } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import { compileRequest } from '../request/compile-request.ts'
 import { mayLoadFor, mayReachFor } from '../request/destination.ts'
+import { withDrawn } from '../request/drawn-values.ts'
 import { withDescriptor } from '../request/reflection.ts'
 import { withoutSecrets, scrubberOf } from '../request/scrubber.ts'
-import { cursorsOf, type DataCursor } from '../request/variables.ts'
+import { cursorsOf, type ValueSources } from '../request/variables.ts'
 import { GUARDED_LANE, withRedirects } from '../iteration/create-iteration-lane.ts'
 import { decideLane } from '../transport/choose-lane.ts'
 import type { LaneOptions } from '../transport/common/lane.ts'
@@ -34,8 +35,7 @@ const FIRST = 1
 interface Values {
   /** The OAuth 2.0 access token; may be empty. */
   token: string
-  data: Map<string, DataCursor>
-  seed: number
+  data: ValueSources['data']
 }
 
 /** The result of the iteration. */
@@ -56,22 +56,24 @@ export async function tryOnce(spec: TaskSpec, allowedHosts: readonly string[] = 
   const token = await tokenFor(spec)
   const data = cursorsOf(await openData(spec), 0)
   return withoutSecrets(
-    await attempt(spec, { token, data, seed: randomInt(2 ** 32) }, allowedHosts),
+    await attempt(spec, { token, data }, allowedHosts),
     scrubberOf(spec, () => token, secretsIn(spec, data)),
   )
 }
 
 /**
  * Like {@link tryOnce}, for the program itself: the result contains secrets.
- * @param seed decides on the random values.
+ * @param seed decides on the values of `draw`. Other random values are new each time.
  */
 export async function executeOnce(
   spec: TaskSpec,
   allowedHosts: readonly string[],
   seed: number = randomInt(2 ** 32),
 ): Promise<TryResult> {
+  const { vars = {}, env = {} } = spec
   const token = await tokenFor(spec)
-  return attempt(spec, { token, seed, data: cursorsOf(await openData(spec), 0) }, allowedHosts)
+  const { data } = withDrawn(spec, { vars, env, seed, data: cursorsOf(await openData(spec), 0) })
+  return attempt(spec, { token, data }, allowedHosts)
 }
 
 /** The secrets in the rows of data that the first iteration uses. */
@@ -87,20 +89,15 @@ async function tokenFor(spec: TaskSpec): Promise<string> {
   return (await (await import('../request/access-token.ts')).fetchToken(spec, spec.auth)).text
 }
 
-async function attempt(
-  given: TaskSpec,
-  { token, data, seed }: Values,
-  allowedHosts: readonly string[],
-): Promise<TryResult> {
+async function attempt(given: TaskSpec, { token, data }: Values, allowedHosts: readonly string[]): Promise<TryResult> {
   const mayReach = mayReachFor(given, allowedHosts)
   if (hasSteps(given))
-    return (await import('./try-steps.ts')).trySteps(
-      given,
-      { data, token, seed },
-      { mayReach, mayLoadFrom: mayLoadFor(given, allowedHosts) },
-    )
+    return (await import('./try-steps.ts')).trySteps(given, data, token, {
+      mayReach,
+      mayLoadFrom: mayLoadFor(given, allowedHosts),
+    })
   const spec = await withDescriptor(given, token)
-  const request = compileRequest(spec, { seed, data, token: () => token })
+  const request = compileRequest(spec, { seed: randomInt(2 ** 32), data, token: () => token })
   const choice = await decideLane(spec, request)
   const checks = checksOf(spec)
   const phases: Pick<Timings, 'dnsMs' | 'connectMs' | 'tlsMs'> = { dnsMs: null, connectMs: null, tlsMs: null }

@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto'
 import { texts } from '../../../shared/messages/message.ts'
 import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
 import { parseDuration } from '../../../shared/duration.ts'
@@ -11,7 +12,7 @@ import type { IterationOptions } from '../iteration/iteration-lane.ts'
 import type { StepFailure, IterationSink, Iteration } from '../iteration/iteration.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
-import type { DataCursor } from '../request/variables.ts'
+import type { ValueSources } from '../request/variables.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { describeSent, urlOf, watchRequests } from './sent-request.ts'
 import { SHOWN_BODY_BYTES, added, judge, bodyOf } from './try-report.ts'
@@ -39,12 +40,13 @@ interface Seen {
  */
 export async function trySteps(
   given: TaskSpec & { steps: StepSpec[] },
-  { data, token, seed }: { data: Map<string, DataCursor>; token: string; seed: number },
+  data: ValueSources['data'],
+  token: string,
   guards: Pick<IterationOptions, 'mayReach' | 'mayLoadFrom'>,
 ): Promise<TryResult> {
   const spec = { ...given, steps: withSetup(given.steps) }
   const lanes = await decideStepLanes(spec)
-  const prepared = prepareSteps(spec, { seed, data, token: () => token })
+  const prepared = prepareSteps(spec, { seed: randomInt(2 ** 32), data, token: () => token })
   const compiled = atOnce(prepared.compiled, spec.stepOrder === 'weighted')
   const seen: Seen[] = []
   const next = (iteration: Iteration): number => (seen.length < MAX_STEPS ? compiled.next(iteration) : -1)

@@ -1,44 +1,48 @@
-import { parseExactly } from '../../../shared/long-numbers.ts'
+import { hasLongNumber, parseExactly } from '../../../shared/long-numbers.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import type { Text } from '../../../shared/messages/message.ts'
+import { member } from './foreign.ts'
 import { refusal } from './notes.ts'
-import { isTextOfTask, keepAsWritten } from './yaml-numbers.ts'
+import { keepDigitsOfOpenApi, keepDigitsOfTask } from './yaml-numbers.ts'
 
 const MAX_DEPTH = 200
 const MAX_VALUES = 5_000_000
 /** More aliases than this indicate a file that expands to an enormous size. */
 const MAX_ALIASES = 100
-/** Examples of OpenAPI are kept as they are written, because only their schema tells whether they are numbers. */
-const EXAMPLE = 'example'
+const KEYS_OF_OPENAPI = ['openapi', 'swagger']
 
 /**
  * Parses a JSON or YAML file into plain objects, lists and values. Dangerous content is refused here for all formats:
  * deep nesting, cycles, huge numbers of aliases, `__proto__`. Throws AppError `bad-input`. @param what the expected
  * kind of file for messages: `a HAR file`.
+ * @param isPart whether it is one of the other files of an OpenAPI document, whose examples must keep their digits too.
  */
-export async function readDocument(text: string, what: Text): Promise<unknown> {
-  const value = /^\s*[{[]/.test(text) ? readJson(text, what) : await readYaml(text, what)
+export async function readDocument(text: string, what: Text, isPart = false): Promise<unknown> {
+  const value = /^\s*[{[]/.test(text) ? readJson(text, what, isPart) : await readYaml(text, what, isPart)
   sanitize(value)
   return value
 }
 
-function readJson(text: string, what: Text): unknown {
+function readJson(text: string, what: Text, isPart: boolean): unknown {
   try {
-    return parseExactly(text, (digits, key) => (key === EXAMPLE ? digits : Number(digits)))
+    const value: unknown = JSON.parse(text)
+    const isOpenApi = isPart || KEYS_OF_OPENAPI.some((key) => member(value, key) !== undefined)
+    return isOpenApi && hasLongNumber(text) ? parseExactly(text) : value
   } catch (error) {
     throw refusal(msg('import.jsonBroken', { format: what, reason: firstLine(error) }), msg('import.exportAgain'))
   }
 }
 
-async function readYaml(text: string, what: Text): Promise<unknown> {
+async function readYaml(text: string, what: Text, isPart: boolean): Promise<unknown> {
   const { parseDocument, visit } = await import('yaml')
   try {
     const document = parseDocument(text, { prettyErrors: true, merge: true, strict: false, logLevel: 'silent' })
     // A bracket with wrong indentation is common, and its meaning is clear.
     const error = document.errors.find(({ code }) => code !== 'BAD_INDENT')
     if (error !== undefined) throw error
-    const isTask = document.has('load') || String(document.get('schema')).startsWith('stampede.')
-    keepAsWritten(document, visit, isTask ? isTextOfTask : (keys) => keys.at(-1) === EXAMPLE)
+    if (isPart || KEYS_OF_OPENAPI.some((key) => document.has(key))) keepDigitsOfOpenApi(document, visit)
+    else if (document.has('load') || String(document.get('schema')).startsWith('stampede.'))
+      keepDigitsOfTask(document, visit)
     return document.toJS({ maxAliasCount: MAX_ALIASES })
   } catch (error) {
     throw refusal(

@@ -1,29 +1,49 @@
-import type { Document, visit } from 'yaml'
+import type { Document, Scalar, visit } from 'yaml'
+import { parseExactly } from '../../../shared/long-numbers.ts'
 
 /**
- * Turns numbers of a YAML document into texts if parsing would change how they are written. A postcode or a version
- * such as `01234` or `1.10` is not meant as a number.
- * @param walk `visit` of the yaml package, which is loaded only when it is needed.
- * @param isText whether the value below these keys is used as a text.
+ * YAML reads a postcode such as `01234`, a version such as `1.10` and a long id as numbers, which changes their digits.
+ * These functions keep the digits where they matter. `walk` is `visit` of the yaml package, which is loaded on demand.
  */
-export function keepAsWritten(
-  document: Document,
-  walk: typeof visit,
-  isText: (keys: string[], written: string) => boolean,
-): void {
-  walk(document, {
-    Scalar(place, scalar, path) {
-      const { value, source } = scalar
-      if (place === 'key' || typeof value !== 'number' || source === undefined || source === String(value)) return
-      const keys = path.flatMap((node) => ('key' in node ? [String(node.key)] : []))
-      if (isText(keys, source)) scalar.value = source
-    },
+
+/** Other ways to write a number, such as `1e3` or `0x10`, are meant as numbers. */
+const DIGITS = /^(?:-?\d+(?:\.\d+)?|\+\d{7,})$/
+const LONG_INTEGER = /^-?[1-9]\d{15,}$/
+const TEXTS_OF_TASK = new Set(['vars', 'env', 'draw', 'tags', 'headers', 'form', 'multipart'])
+
+/** Turns such numbers into texts where a task uses texts. In a gRPC message, a long integer has to be one. */
+export function keepDigitsOfTask(document: Document, walk: typeof visit): void {
+  eachChanged(document, walk, (scalar, written, keys) => {
+    if (TEXTS_OF_TASK.has(keys.at(-2) ?? '') || (keys.includes('message') && LONG_INTEGER.test(written)))
+      scalar.value = written
   })
 }
 
-const TEXTS_OF_TASK = new Set(['vars', 'env', 'draw', 'tags', 'headers', 'form', 'multipart'])
+/** Keeps long integers exact, and the examples of texts and of parameters as they are written. */
+export function keepDigitsOfOpenApi(document: Document, walk: typeof visit): void {
+  eachChanged(document, walk, (scalar, written, keys, holder) => {
+    if (LONG_INTEGER.test(written)) scalar.value = parseExactly(written)
+    else if (keys.at(-1) === 'example' && (holder.get?.('type') === 'string' || holder.get?.('in') !== undefined))
+      scalar.value = written
+  })
+}
 
-/** Whether a task uses the value below these keys as a text. In a gRPC message, a long integer has to be one. */
-export function isTextOfTask(keys: readonly string[], written: string): boolean {
-  return TEXTS_OF_TASK.has(keys.at(-2) ?? '') || (keys.includes('message') && /^-?\d{16,}$/.test(written))
+/** The map around a value. */
+interface Holder {
+  get?(key: string): unknown
+}
+
+function eachChanged(
+  document: Document,
+  walk: typeof visit,
+  keep: (scalar: Scalar, written: string, keys: string[], holder: Holder) => void,
+): void {
+  walk(document, {
+    Scalar(place, scalar, path) {
+      const { value, source = '' } = scalar
+      if (place === 'key' || typeof value !== 'number' || source === String(value) || !DIGITS.test(source)) return
+      const keys = path.flatMap((node) => ('key' in node ? [String(node.key)] : []))
+      keep(scalar, source, keys, (path.at(-2) ?? {}) as Holder)
+    },
+  })
 }

@@ -36,7 +36,7 @@ export async function withOtherFiles(document: Foreign, read: ReadPart | undefin
     try {
       const text = await read(path)
       characters += text.length
-      files.set(path, await readDocument(text, msg('import.openApi')))
+      files.set(path, await readDocument(text, msg('import.openApi'), true))
       for (const reference of referencesIn(files.get(path), path)) references.push(reference)
     } catch (error) {
       unreadable.set(path, (error as Error).message.replace(/\.$/, ''))

@@ -1,5 +1,5 @@
 import { sample } from 'openapi-sampler'
-import { parseExactly } from '../../../shared/long-numbers.ts'
+import { isLongNumber, parseExactly } from '../../../shared/long-numbers.ts'
 import { isJson, list, member, number, record, text, type Foreign } from '../common/foreign.ts'
 import type { OpenApiDocument } from './document.ts'
 import { textMatching } from './patterns.ts'
@@ -20,6 +20,8 @@ export interface Sampled {
 /** Optional properties are sent down to the first of these depths at which the value is small enough. */
 const OPTIONAL_DEPTHS = [5, 2, 1, 0]
 const MOST_VALUES = 1000
+/** The limit for what is required, such as a vector of 4,096 numbers. */
+const MOST_REQUIRED_VALUES = 5000
 const MOST_DEPTH = 30
 const MOST_LENGTH = 5000
 /** Limits for XML, because schemas can refer to each other endlessly. */
@@ -45,7 +47,7 @@ interface Attempt {
   optionalDepth: number
   valuesLeft: number
   /** The schemas of the objects and lists around the current value. */
-  around: unknown[]
+  around: Schema[]
 }
 
 export class Samples {
@@ -77,7 +79,11 @@ export class Samples {
     if (holder['schema'] === undefined) return undefined
     const given = schema.example !== undefined
     for (const optionalDepth of OPTIONAL_DEPTHS) {
-      const attempt = { optionalDepth, valuesLeft: MOST_VALUES, around: [] }
+      const attempt = {
+        optionalDepth,
+        valuesLeft: optionalDepth === 0 ? MOST_REQUIRED_VALUES : MOST_VALUES,
+        around: [],
+      }
       const value = this.#valueOf(schema, name, attempt)
       if (attempt.valuesLeft < 0) continue
       if (value === undefined) return undefined
@@ -112,15 +118,15 @@ export class Samples {
   #valueOf(schema: Schema, name: string, attempt: Attempt): unknown {
     if ((attempt.valuesLeft -= 1) < 0) return undefined
     const { example, type } = schema
+    if (schema.isOnlyNull) return null
     if (example !== undefined && !schema.hasPartialExample) return this.#fitted(example, schema)
     if (type === 'boolean') return true
     if (type === 'integer' || type === 'number') return numberFor(schema)
     if (type === undefined) return undefined
     if (type !== 'object' && type !== 'array') return textFor(schema, name)
     if (attempt.around.length >= MOST_DEPTH) return undefined
-    const isRecursive = schema.identity !== undefined && attempt.around.includes(schema.identity)
-    if (isRecursive) return undefined
-    attempt.around.push(schema.identity)
+    if (attempt.around.some((outer) => outer.isSameAs(schema))) return undefined
+    attempt.around.push(schema)
     const value = type === 'array' ? this.#listOf(schema, name, attempt) : this.#objectOf(schema, attempt)
     attempt.around.pop()
     return value
@@ -142,7 +148,7 @@ export class Samples {
       const value = isDiscriminator ? discriminator.value : this.#valueOf(property, name, attempt)
       if (value === undefined && !isNeeded) continue
       if (!isNeeded) optionalLeft -= 1
-      members.set(name, value ?? emptyValue(property))
+      members.set(name, value === undefined ? emptyValue(property) : value)
     }
     return { ...Object.fromEntries(members), ...record(schema.example) }
   }
@@ -151,13 +157,13 @@ export class Samples {
     const written = schema.all('items').filter((one) => !Array.isArray(one))
     const first = list(schema.get('prefixItems') ?? schema.get('items'))
     const least = Math.max(number(schema.get('minItems')) ?? 0, first.length)
-    const length = Math.min(Math.max(1, least), number(schema.get('maxItems')) ?? Infinity, MOST_VALUES)
+    const length = Math.min(Math.max(1, least), number(schema.get('maxItems')) ?? Infinity, MOST_REQUIRED_VALUES)
     const items: unknown[] = []
-    for (let index = 0; index < length; index += 1) {
+    for (let index = 0; index < length && attempt.valuesLeft >= 0; index += 1) {
       const item = index < first.length ? this.schemaOf(first[index]) : this.schemaOf(...written)
       const value = this.#valueOf(item, name.replace(/s$/, ''), attempt)
       if (value === undefined && item.type !== undefined && index >= least) break
-      const one = value ?? emptyValue(item)
+      const one = value === undefined ? emptyValue(item) : value
       items.push(schema.get('uniqueItems') === true && items.includes(one) ? anotherValue(one, item, index) : one)
     }
     return items
@@ -167,7 +173,7 @@ export class Samples {
   #fitted(written: unknown, { type }: Schema): unknown {
     const reference = text(member(written, '$ref'))
     const value = reference === undefined ? written : (this.#document.lookUp(reference) ?? written)
-    if (type === 'string') return text(value) ?? value
+    if (type === 'string') return isLongNumber(value) ? JSON.stringify(value) : (text(value) ?? value)
     const parsed = type !== undefined && typeof value === 'string' && isJson(value) ? parseExactly(value) : value
     return type === 'array' && !Array.isArray(parsed) && !/,/.test(text(parsed) ?? '') ? [parsed] : parsed
   }

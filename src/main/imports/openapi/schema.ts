@@ -70,6 +70,10 @@ export class Schema {
     return has('pattern', 'format', 'minLength', 'maxLength') ? 'string' : undefined
   }
 
+  get isOnlyNull(): boolean {
+    return this.all('const').includes(null) || [this.get('type')].flat().every((one) => one === 'null')
+  }
+
   get isNullable(): boolean {
     const alternatives = [...this.all('anyOf'), ...this.all('oneOf')].flatMap(list)
     const types = [this.get('type'), ...alternatives.map((one) => member(one, 'type'))].flat()
@@ -126,8 +130,13 @@ export class Schema {
     return this.get('format') === 'binary' || this.get('contentMediaType') !== undefined || this.type === 'file'
   }
 
-  /** Identifies the schema wherever it is referenced, so that recursion can be detected. */
-  get identity(): unknown {
-    return this.get('properties') ?? this.get('items') ?? this.get('additionalProperties')
+  /** Whether both have the same contents, wherever they are referenced. Sharing a base is not enough. */
+  isSameAs(other: Schema): boolean {
+    const [own, others] = [this.#contents(), other.#contents()]
+    return own.length > 0 && own.length === others.length && own.every((part, index) => part === others[index])
+  }
+
+  #contents(): unknown[] {
+    return ['properties', 'items', 'additionalProperties'].flatMap((keyword) => this.all(keyword))
   }
 }

@@ -6,8 +6,8 @@ import { emptyForm, type TaskForm } from './task-form.ts'
 const MAX_CONTENT = 200_000
 const keyOf = (id: string | null): string => `stampede.draft.3.${id ?? 'new'}`
 
-/** Stands for the id of a new draft that an import has displaced. */
-const SET_ASIDE = 'aside'
+/** Stands for the id of the n-th new draft that an import has displaced. */
+const asideId = (n: number): string => `aside-${n}`
 
 /** The drafts with their secrets, until the page is loaded again. */
 const inMemory = new Map<string, TaskForm>()
@@ -26,17 +26,24 @@ export function storeDraft(id: string | null, form: TaskForm): void {
 export function loadDraft(id: string | null, stored: TaskForm | null): TaskForm | null {
   const draft = readDraft(id, stored)
   if (draft !== null || id !== null) return draft
-  const displaced = readDraft(SET_ASIDE, null)
+  const last = asideId(countAside() - 1)
+  const displaced = readDraft(last, null)
   if (displaced !== null) storeDraft(null, displaced)
-  removeDraft(SET_ASIDE)
+  removeDraft(last)
   return displaced
 }
 
 /** Makes room for an import. The draft of a new task comes back when the imported task has been saved. */
 export function setDraftAside(): void {
   const draft = readDraft(null, null)
-  if (draft !== null) storeDraft(SET_ASIDE, draft)
+  if (draft !== null) storeDraft(asideId(countAside()), draft)
   removeDraft(null)
+}
+
+function countAside(): number {
+  let count = 0
+  while (readDraft(asideId(count), null) !== null) count += 1
+  return count
 }
 
 function readDraft(id: string | null, stored: TaskForm | null): TaskForm | null {

@@ -21,7 +21,7 @@ const SHORT_OF_TARGET = /^verdict\.(?:passed|done)\.(?:bound|connections|iterati
 
 export function judgedBy(summary: Summary): Required<Judged> {
   const tone = toneOf(summary)
-  const isShort = SHORT_OF_TARGET.test(summary.sentence.key)
+  const isShort = SHORT_OF_TARGET.test(mainKeyOf(summary.sentence))
   return {
     verdict: summary.verdict,
     sentence: new Message(summary.sentence, summary.reason),
@@ -35,8 +35,13 @@ export function judgedBy(summary: Summary): Required<Judged> {
  */
 export function decisiveThresholds(scenarios: readonly JudgedScenario[]): JudgedThreshold[] {
   return scenarios
-    .filter(({ sentence }) => BY_THRESHOLDS.test(sentence.key))
+    .filter(({ sentence }) => BY_THRESHOLDS.test(mainKeyOf(sentence)))
     .flatMap(({ name, thresholds }) => thresholds.map((threshold) => ({ ...threshold, scenario: name })))
+}
+
+/** The key of a sentence, without a remark on timeouts or failed requests that follows it. */
+function mainKeyOf({ key, messages }: MessageData): string {
+  return key === 'verdict.timeouts' || key === 'verdict.continued' ? (messages?.['sentence']?.key ?? key) : key
 }
 
 /** Keys of the sentences that thresholds lead to. */

@@ -16,6 +16,7 @@ const components = {
       'children',
     ]),
     Link: object({ next: { anyOf: [ref('Link'), { type: 'null' }] } }),
+    Audited: object({ note: { type: 'string' } }, []),
     Named: { ...object({ name: { type: 'string' } }), example: { name: 'Ada' } },
     Pet: {
       ...object({ kind: { type: 'string' } }),
@@ -57,6 +58,12 @@ describe('a generated JSON body', () => {
     ['items without a type', { type: 'array', items: {}, minItems: 1, not: { contains: { const: null } } }],
     ['a tuple', { type: 'array', prefixItems: [{ type: 'number' }, { type: 'boolean' }], minItems: 2 }],
     ['recursion', ref('Tree')],
+    [
+      'a base that a property has too',
+      { allOf: [object({ inner: { allOf: [object({ a: { type: 'integer' } }), ref('Audited')] } }), ref('Audited')] },
+    ],
+    ['a long vector', { type: 'array', items: { type: 'number' }, minItems: 1536 }],
+    ['values that can only be null', object({ a: { type: 'null' }, b: { type: ['string', 'null'], const: null } })],
     ['recursion that ends with null', ref('Link')],
     ['a required property that is not described', { type: 'object', required: ['id'] }],
     ['an example in one of several parts', { allOf: [ref('Named'), object({ age: { type: 'integer' } })] }],

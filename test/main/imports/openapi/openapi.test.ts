@@ -416,10 +416,12 @@ paths:
               properties:
                 id: { type: integer, example: 9007199254740993 }
                 zip: { type: string, example: 00123 }
-                price: { type: number, example: 1.50 }`
+                price: { example: 1.50 }
+                month: { type: integer, example: 08 }
+                user: { example: { id: 9007199254740993 } }`
     expect((await imported(yaml)).spec.request).toMatchObject({
       url: expect.stringMatching(/\/1234567890123456789$/),
-      body: '{"id":9007199254740993,"zip":"00123","price":1.5}',
+      body: '{"id":9007199254740993,"zip":"00123","price":1.5,"month":8,"user":{"id":9007199254740993}}',
     })
     const json = JSON.stringify(api({ '/a': { get: { parameters: [{ name: 'id', in: 'query', example: 0 }] } } }))
     const { spec } = await imported(json.replace('"example":0', '"example":9007199254740993'))
