@@ -208,7 +208,7 @@ export class RunAggregate implements MeasuredRun {
 
   /** Counts the iterations as lost that virtual users should have executed but did not. Call it after {@link end}. */
   countUnexecuted(): void {
-    this.#comparison.countUnexecuted(this.#total.counts.planned)
+    if (this.scriptFailure?.endsRun !== true) this.#comparison.countUnexecuted(this.#total.counts.planned)
   }
 
   /** Records that a node was given up. */

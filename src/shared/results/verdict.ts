@@ -24,7 +24,7 @@ const MOST_NAMES = 3
 
 /**
  * The verdict of a finished run. The checks are ordered so that each one makes those after it meaningless: an
- * inconsistent ledger, a load that differs from the requested one, a script that ended the run, a delay of the
+ * inconsistent ledger, a load that differs from the requested one, a script that failed the run, a delay of the
  * generators that may have changed the outcome (`doubt.ts`), a target that never responded, too many failures to
  * continue, thresholds.
  * @param allowSaturated gives a verdict even if the generator was saturated.
@@ -33,7 +33,8 @@ const MOST_NAMES = 3
 export function verdictOf(evidence: Evidence, options: { allowSaturated?: boolean; stopped?: boolean } = {}): Judged {
   const { imbalance, thresholds, scriptFailure = null } = evidence
   if (imbalance !== null) return untrusted(msg('verdict.imbalance', { what: imbalance }))
-  const deviation = loadDeviation('verdict', evidence)
+  // After a script has ended the run, the rest of the load is not missing.
+  const deviation = scriptFailure?.endsRun === true ? null : loadDeviation('verdict', evidence)
   if (deviation !== null) return untrusted(deviation)
   if (scriptFailure !== null) {
     const { reason, endsRun } = scriptFailure

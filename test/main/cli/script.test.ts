@@ -105,6 +105,7 @@ describe('stampede run script.js', () => {
     ['teardown() takes too long', "export const options = { teardownTimeout: '1s' }, teardown = () => sleep(60)", 101],
     ['setup() ends the test', "export const setup = () => exec.test.abort('x')", 108],
     ['an iteration ends the test', "export const run = () => exec.test.abort('x')", 108],
+    ['the first of many ends it', "export const options = { iterations: 20 }, run = () => exec.test.abort('x')", 108],
     ['an iteration marks the test as failed', "export const run = () => exec.test.fail('x')", 110],
     ['an iteration throws', "export const run = () => { throw new Error('x') }", 0],
     ['no server responds', "export const run = () => http.get('TARGET/')", 0],

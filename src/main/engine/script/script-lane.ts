@@ -196,6 +196,7 @@ export class ScriptLane implements Lane {
       this.#retire(user)
     } else if (restMs > 0) void this.#wait(user, restMs)
     else this.#makeFree(user)
+    if (end.abort !== undefined) this.cancel(now)
     this.#recorder.idle(now)
   }
 

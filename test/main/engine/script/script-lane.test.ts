@@ -315,5 +315,14 @@ describe('a script', () => {
     })
     expect(aggregate.scriptFailure).toEqual({ reason: 'no stock', endsRun: true })
     expect(aggregate.errors()).toMatchObject([{ message: 'The script ended the run: no stock' }])
+    expect(aggregate.ledger().started).toBe(2)
+  })
+
+  it('interrupts the other users when it ends the run', async () => {
+    const { aggregate } = await runScript(users(2, 20), async (host, { ofRun }) => {
+      if (ofRun === 0) throw Object.assign(new Error('test aborted'), { abort: 'no stock' })
+      await host.pause(60_000)
+    })
+    expect([aggregate.ledger().started, aggregate.ledger().cancelled]).toEqual([2, 1])
   })
 })
