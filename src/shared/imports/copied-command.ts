@@ -1,7 +1,7 @@
 /** Recognizes requests copied from browsers and terminals by the start of the text. */
 
-/** Leading empty lines, comments of shells and of cmd, and `@echo off`. */
-const BEFORE = /^(?:[ \t\r\ufeff]*(?:(?:#|\/\/|::|rem\s)[^\n]*|@echo off[ \t\r]*)?\n)*/i
+/** Leading empty lines, comments of shells and of cmd, `set -e` and `@echo off`. */
+const BEFORE = /^(?:[ \t\r\ufeff]*(?:(?:#|\/\/|::|rem\s|set [-+])[^\n]*|@echo off[ \t\r]*)?\n)*/i
 /**
  * Text before a command on the same line: a prompt such as `$`, `ada@host:~$` or `PS C:\>`, `sudo`, or variables such
  * as `TOKEN=x`.

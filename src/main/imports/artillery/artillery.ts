@@ -47,7 +47,9 @@ export function parseArtillery(document: unknown, options: ImportOptions): Found
   const reader = new FlowReader({ script, values, notes, thinkTime: options.thinkTime !== false })
   const parts = flowOf(script, reader, notes)
   const { known, kept } = selected(reader.calls, { script, values, options, notes })
-  const builder = new StepBuilder({ script, values, notes, files, options })
+  const thresholds = thresholdsOf(script.config, notes)
+  const limitsErrors = thresholds.some((threshold) => threshold.startsWith('errors'))
+  const builder = new StepBuilder({ script, values, notes, files, options, limitsErrors })
   const { steps, flow } = builder.build(kept, onlySteps(parts, new Set(kept.map(({ name }) => name))))
   if (steps.every(({ once }) => once === 'setup' || once === 'teardown')) throw nothingLeft(notes)
   const { vars, env, draw } = values
@@ -56,7 +58,7 @@ export function parseArtillery(document: unknown, options: ImportOptions): Found
       load: loadOf(script.config, values, notes),
       steps,
       flow,
-      thresholds: thresholdsOf(script.config, notes),
+      thresholds,
       transport: transportOf(
         script.config,
         kept.map(({ request }) => request),
@@ -125,12 +127,21 @@ function selected(calls: readonly Call[], { script, values, options, notes }: Co
   return { known, kept: kept.map(({ call }) => call) }
 }
 
+interface StepContext extends Context {
+  files: FilesBeside
+  /** Whether a threshold limits the failed iterations. */
+  limitsErrors: boolean
+}
+
+/** In Artillery, a response with any status is a success. */
+const ANY_STATUS = 'status < 600'
+
 /** Turns requests into the steps of a task. */
 class StepBuilder {
   auth: { auth?: AuthSpec } = {}
-  readonly #context: Context & { files: FilesBeside }
+  readonly #context: StepContext
 
-  constructor(context: Context & { files: FilesBeside }) {
+  constructor(context: StepContext) {
     this.#context = context
   }
 
@@ -168,6 +179,11 @@ class StepBuilder {
     const steps = calls.map((call, i): StepSpec => {
       const { extract = {}, ...step } = skeleton[i]!
       const checks = checksOf(call.request, call.place, values, notes)
+      // Artillery ends a scenario only if a value is missing or a request gets no response. A step that continues
+      // after all failures shows error responses too, but a limit on failed iterations would never notice it.
+      const isLenient = !captured[i]!.some(({ isStrict }) => isStrict) && call.once === undefined
+      const mustStop = isLenient && this.#context.limitsErrors && calls.length > 1
+      if (mustStop && !checks.some((check) => check.startsWith('status'))) checks.push(ANY_STATUS)
       return {
         ...step,
         request: found.authorized(built[i]!, i),
@@ -175,10 +191,7 @@ class StepBuilder {
         ...(checks.length === 0 ? {} : { checks }),
         ...(call.pause.mostMs === 0 ? {} : { thinkTime: formatThinkTime(call.pause) }),
         ...(someFollow && !followsRedirects(call.request) ? { follow: false as const } : {}),
-        // Artillery ends a scenario only if a value is missing.
-        ...(captured[i]!.some(({ isStrict }) => isStrict) || call.once !== undefined
-          ? {}
-          : { onFailure: 'continue' as const }),
+        ...(isLenient && !mustStop ? { onFailure: 'continue' as const } : {}),
       }
     })
     return { steps, flow }

@@ -158,7 +158,7 @@ export function nothingLeft({ skipped }: ImportNotes): Error {
   )
 }
 
-export interface CopiedRequest {
+export interface CopiedRequest extends Pick<StepSpec, 'follow'> {
   request: RequestSpec
   auth: AuthSpec | null
 }
@@ -173,18 +173,19 @@ export function taskOfCopied(
   { select, server }: ImportOptions,
   notes: ImportNotes,
 ): Found {
-  const known = copied.map(({ request, auth }) => {
+  const known = copied.map(({ request, auth, follow }) => {
     const { origin = '', pathname = '/', search = '' } = URL.parse(request.url) ?? {}
     const name = `${request.method} ${urlPattern(`${pathname}${search}`)}`
-    return { request, auth, method: request.method, url: `${origin}${pathname}`, path: pathname, origin, name }
+    return { request, auth, follow, method: request.method, url: `${origin}${pathname}`, path: pathname, origin, name }
   })
   const kept = new Selection(select).keep(known, notes, ({ method, path }) => `${method} ${path}`)
   const auths = new FoundAuth(
     kept.map(({ auth }) => auth),
     notes,
   )
-  const found = kept.map(({ name, request }, index) => ({
+  const found = kept.map(({ name, request, follow }, index) => ({
     name,
+    ...(follow === undefined ? {} : { follow }),
     request: auths.authorized({ ...request, url: moveUrl(request.url, server) }, index),
   }))
   return {

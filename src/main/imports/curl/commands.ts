@@ -15,8 +15,9 @@ const MAX_COMMANDS = 500
 export const EXAMPLE = msg('curl.example')
 /** Words that may precede a command on its line. */
 const BEFORE = /^(?:sudo|time|nice|env|exec|&|\w+=.*)$/is
-/** Lines that send nothing: `echo off` and comments in batch files, and comments before the first command. */
-const SILENT = /^[ \t]*(?:@?echo off|(?:rem[ \t]|::)[^\n]*)$|^(?:[ \t\r]*(?:#[^\n]*)?\n)+(?=[^\n]*curl)/gim
+/** Lines that send nothing: `echo off` and comments in batch files, `set -e`, and comments before the first command. */
+const SILENT =
+  /^[ \t]*(?:@?echo off|(?:rem[ \t]|::)[^\n]*)$|^(?:[ \t\r]*(?:#[^\n]*|set [-+][\w +-]*\r?)?\n)+(?=[^\n]*curl)/gim
 /** The start of another command after a pipe or a redirection. */
 const NEXT = /[;&|\n]\s*(?=(?:[^\s;&|'"]*[\\/])?curl(?:\.exe)?\s)/gi
 

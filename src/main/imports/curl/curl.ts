@@ -46,13 +46,13 @@ export function readCurl(text: string, options: ImportOptions): Found {
       notes,
     }
   }
-  // Each command has its own cookies, because curl does not pass them on to the next one.
+  const transport = Object.assign({}, ...requests.map((one) => one.transport)) as Partial<TransportSpec>
   return taskOfCopied(
-    requests,
-    {
-      transport: Object.assign({}, ...requests.map(({ transport }) => transport)) as Partial<TransportSpec>,
-      cookies: false,
-    },
+    requests.map((one) =>
+      transport.follow === true && one.transport.follow !== true ? { ...one, follow: false } : one,
+    ),
+    // Each command has its own cookies, because curl does not pass them on to the next one.
+    { transport, cookies: false },
     options,
     notes,
   )
@@ -142,7 +142,7 @@ function readHeaderFlag(flag: CurlFlag, headers: ImportHeaders, files: NamedFile
   }
 }
 
-/** Flags that are read together moveUrl in this file. */
+/** Flags that are read together elsewhere in this file. */
 function isRequestFlag({ name }: CurlFlag): boolean {
   return [
     'request',

@@ -121,6 +121,15 @@ describe('the limits of an Artillery script', () => {
     expect(skippedOf(imported)).toEqual({})
   })
 
+  it('count the users whose requests get no response', async () => {
+    const two = [{ get: { url: '/a' } }, { get: { url: '/b', expect: [{ statusCode: 200 }] } }]
+    const { spec } = await importFlow(two, { ensure: { maxErrorRate: 1 } })
+    expect(spec.steps?.map(({ onFailure, checks }) => [onFailure, checks])).toEqual([
+      [undefined, ['status < 600']],
+      [undefined, ['status == 200']],
+    ])
+  })
+
   it('are reported if there is no equivalent', async () => {
     const conditions = [{ expression: 'http.codes.200 > 5' }, { expression: 'http.requests > 5', strict: false }]
     expect(skippedOf(await importFlow(flow, { ensure: { conditions } }))).toEqual({

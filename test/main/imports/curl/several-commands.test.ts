@@ -45,6 +45,11 @@ describe('several curl commands', () => {
     ])
   })
 
+  it('follow redirects only if they have -L, and may begin with options of the shell', async () => {
+    const { spec } = await imported('#!/bin/bash\nset -euo pipefail\n\ncurl -L http://a.test/1\ncurl http://a.test/2\n')
+    expect([spec.transport.follow, spec.steps?.map(({ follow }) => follow)]).toEqual([true, [undefined, false]])
+  })
+
   it('can be selected and sent to another server, and each keeps its own authorization and cookies', async () => {
     const text = 'curl http://a.test/1 -u me:x ;\ncurl http://a.test/2 -b a=1 ;\ncurl http://b.test/3 -k'
     const all = await imported(text)
