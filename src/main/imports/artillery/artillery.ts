@@ -182,7 +182,7 @@ class StepBuilder {
       // Artillery ends a scenario only if a value is missing or a request gets no response. A step that continues
       // after all failures shows error responses too, but a limit on failed iterations would never notice it.
       const isLenient = !captured[i]!.some(({ isStrict }) => isStrict) && call.once === undefined
-      const mustStop = isLenient && this.#context.limitsErrors && calls.length > 1
+      const mustStop = isLenient && captured[i]!.length === 0 && this.#context.limitsErrors && calls.length > 1
       if (mustStop && !checks.some((check) => check.startsWith('status'))) checks.push(ANY_STATUS)
       return {
         ...step,

@@ -122,9 +122,14 @@ describe('the limits of an Artillery script', () => {
   })
 
   it('count the users whose requests get no response', async () => {
-    const two = [{ get: { url: '/a' } }, { get: { url: '/b', expect: [{ statusCode: 200 }] } }]
-    const { spec } = await importFlow(two, { ensure: { maxErrorRate: 1 } })
+    const requests = [
+      { get: { url: '/a', capture: { json: '$.id', as: 'id', strict: false } } },
+      { get: { url: '/b', ifTrue: 'id' } },
+      { get: { url: '/c', expect: [{ statusCode: 200 }] } },
+    ]
+    const { spec } = await importFlow(requests, { ensure: { maxErrorRate: 1 } })
     expect(spec.steps?.map(({ onFailure, checks }) => [onFailure, checks])).toEqual([
+      ['continue', undefined],
       [undefined, ['status < 600']],
       [undefined, ['status == 200']],
     ])
