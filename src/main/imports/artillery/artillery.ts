@@ -179,9 +179,9 @@ class StepBuilder {
     const steps = calls.map((call, i): StepSpec => {
       const { extract = {}, ...step } = skeleton[i]!
       const checks = checksOf(call.request, call.place, values, notes)
-      // Artillery ends a scenario only if a value is missing or a request gets no response. A step that continues
-      // after all failures shows error responses too, but a limit on failed iterations would never notice it.
+      // Artillery continues after an error status. So does the step, unless a value is missing.
       const isLenient = !captured[i]!.some(({ isStrict }) => isStrict) && call.once === undefined
+      // A limit on errors counts failed iterations, so a request without a response must then end its iteration.
       const mustStop = isLenient && captured[i]!.length === 0 && this.#context.limitsErrors && calls.length > 1
       if (mustStop && !checks.some((check) => check.startsWith('status'))) checks.push(ANY_STATUS)
       return {
