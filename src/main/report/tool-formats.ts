@@ -16,17 +16,20 @@ export function junitOf(summary: Summary): string {
   const { run, reason } = summary
   const thresholds = allThresholds(summary)
   const seconds = (run.durationMs / 1000).toFixed(3)
+  const trouble = troubleOf(summary)
+  const limits = limitCases(summary)
+  const skipped = stopCases(summary)
   const cases = [
-    trustCase(summary),
-    ...limitCases(summary),
-    ...stopCases(summary),
+    trustCase(summary, trouble),
+    ...limits,
+    ...skipped,
     ...thresholds.map((result) => thresholdCase(run.name, result)),
   ]
-  const failures = thresholds.filter(({ ok }) => !ok).length + limitCases(summary).length
-  const errors = troubleOf(summary) === null ? 0 : 1
+  const failures = thresholds.filter(({ ok }) => !ok).length + limits.length
+  const errors = trouble === null ? 0 : 1
   return html`<?xml version="1.0" encoding="UTF-8"?>
 <testsuites name="stampede" tests="${cases.length}" failures="${failures}" errors="${errors}" time="${seconds}">
-  <testsuite name="${run.name}" tests="${cases.length}" failures="${failures}" errors="${errors}" skipped="${stopCases(summary).length}" time="${seconds}" timestamp="${run.startedAt.slice(0, 19)}" hostname="${summary.nodes[0]?.name ?? ''}">
+  <testsuite name="${run.name}" tests="${cases.length}" failures="${failures}" errors="${errors}" skipped="${skipped.length}" time="${seconds}" timestamp="${run.startedAt.slice(0, 19)}" hostname="${summary.nodes[0]?.name ?? ''}">
     <properties><property name="run" value="${run.id}"/><property name="target" value="${targetsOf(summary)}"/></properties>
 ${cases}    <system-out>${reason}</system-out>
   </testsuite>
@@ -40,14 +43,14 @@ function targetsOf({ run, scenarios }: Summary): string {
   return [...new Set(runs.map(({ method, target }) => `${method} ${maskUrl(target)}`))].join(', ')
 }
 
-/** Why a run says nothing about its target; null if it does. */
+/** The type of the JUnit error for a run without a usable result. Null if the result is usable. */
 function troubleOf({ status, verdict, sentence }: Summary): string | null {
   if (status === 'failed') return 'could not run'
   if (verdict === 'not-trustworthy') return 'not trustworthy'
   return verdict === 'no-thresholds' && sentence.key.startsWith('verdict.no-response') ? 'no response' : null
 }
 
-/** A run that has not failed is incomplete if somebody has stopped it. */
+/** Adds a skipped test if the run was stopped early, so that it does not look like a complete success. */
 function stopCases(summary: Summary): Markup[] {
   if (!wasStopped(summary) || summary.verdict === 'failed') return []
   return [
@@ -56,9 +59,7 @@ function stopCases(summary: Summary): Markup[] {
   ]
 }
 
-function trustCase(summary: Summary): Markup {
-  const { run, reason } = summary
-  const trouble = troubleOf(summary)
+function trustCase({ run, reason }: Summary, trouble: string | null): Markup {
   return html`    <testcase classname="${run.name}" name="the result is trustworthy" time="${(run.durationMs / 1000).toFixed(3)}">${trouble !== null && html`<error type="${trouble}" message="${reason}"/>`}</testcase>
 `
 }

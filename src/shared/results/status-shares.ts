@@ -16,7 +16,7 @@ export function statusShares({
   statusCodes,
   totals,
   errors,
-}: Pick<RunView, 'statusCodes' | 'totals' | 'errors'>): StatusShare[] {
+}: Pick<RunView, 'statusCodes' | 'errors'> & { totals: { completed: number; failed: number } }): StatusShare[] {
   const codes = Object.entries(statusCodes).map(([status, count]) => ({
     status: Number(status),
     count,

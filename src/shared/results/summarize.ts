@@ -1,5 +1,6 @@
 import { MASK, maskUrl } from '../task/masking.ts'
 import { msg } from '../messages/en/results.ts'
+import { wasStopped } from './run-length.ts'
 import { answersOf } from './answers.ts'
 import { toBase64 } from '../base64.ts'
 import type { Run } from './run.ts'
@@ -177,8 +178,7 @@ function evidenceOf(
 /** The name of the data whose unique rows ended the run; null if it ended for another reason. */
 function exhaustedData(events: readonly RunEvent[]): string | null {
   const data = events.find(({ kind }) => kind === 'rows-limited')?.detail['data']
-  const isStopped = events.some(({ kind }) => kind === 'stop-requested')
-  return data === undefined || isStopped ? null : String(data)
+  return data === undefined || wasStopped({ events }) ? null : String(data)
 }
 
 function errorLimitOf(events: readonly RunEvent[]): Evidence['errorLimit'] {
@@ -248,7 +248,7 @@ function iso(at: number): string {
   return new Date(at).toISOString()
 }
 
-/** A URL without secrets stays as it is written. */
+/** Masks the secrets in a URL. One without secrets is returned unchanged, which `maskUrl` does not guarantee. */
 function withoutSecrets(url: string): string {
   const masked = maskUrl(url)
   return masked.includes(MASK) ? masked : url

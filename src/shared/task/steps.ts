@@ -84,7 +84,7 @@ export function lastingValues(
 }
 
 /** Whether a step is executed once per run, outside of all iterations. */
-function isStage({ once }: StepSpec): boolean {
+export function isStage({ once }: { once?: unknown }): boolean {
   return once === 'setup' || once === 'teardown'
 }
 

@@ -1,6 +1,7 @@
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { english } from '../../../shared/messages/message.ts'
 import { protocolOf, SCHEMES } from '../../../shared/task/protocol.ts'
+import { isStage } from '../../../shared/task/steps.ts'
 import { readTargetUrl } from '../../../shared/task/target-url.ts'
 import { isRecord, mapParts, type Fields, type RawTask } from './task-source.ts'
 
@@ -70,7 +71,8 @@ function hostPart(url: string): string {
  */
 export function moveTask(task: Fields, to: URL): { task: Fields; moved: string } {
   const places = requestUrls(task).map(placeOf)
-  const from = usualPlace(requestUrls(task, isLoad).map(placeOf))
+  // The setup and the teardown do not count here, because they often go to another server, such as a login.
+  const from = usualPlace(requestUrls(task, (step) => !isStage(step)).map(placeOf))
   const others = [...new Set(places.map(({ host }) => host))].filter((host) => host !== from.host)
   const problems: Problem[] = []
   const moved = mapUrls(
@@ -144,12 +146,7 @@ function isSame(one: Place, other: Place): boolean {
   return one.host === other.host && one.port === other.port
 }
 
-/** The URLs of all requests, each once. */
-/** Whether a step is part of the iterations. A setup and a teardown often go to another server, such as a login. */
-function isLoad({ once }: Fields): boolean {
-  return once !== 'setup' && once !== 'teardown'
-}
-
+/** The URLs of the requests of a task. `counts` can leave out steps. */
 function requestUrls(task: Fields, counts: (step: Fields) => boolean = () => true): string[] {
   const { request, steps, scenarios } = task
   if (isRecord(scenarios))

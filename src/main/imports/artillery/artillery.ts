@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { stepsIn } from '../../../shared/task/flow.ts'
-import { formatThinkTime, MAX_STEPS } from '../../../shared/task/steps.ts'
+import { formatThinkTime, isStage, MAX_STEPS } from '../../../shared/task/steps.ts'
 import { requireTaskSpec } from '../../../shared/task/task-schema.ts'
 import type { AuthSpec, FlowPart, LoadSpec, StepSpec } from '../../../shared/task/task.ts'
 import { nameFrom, noteTaken, nothingLeft } from '../common/assemble.ts'
@@ -51,7 +51,7 @@ export function parseArtillery(document: unknown, options: ImportOptions): Found
   const limitsErrors = thresholds.some((threshold) => threshold.startsWith('errors'))
   const builder = new StepBuilder({ script, values, notes, files, options, limitsErrors })
   const { steps, flow } = builder.build(kept, onlySteps(parts, new Set(kept.map(({ name }) => name))))
-  if (steps.every(({ once }) => once === 'setup' || once === 'teardown')) throw nothingLeft(notes)
+  if (steps.every(isStage)) throw nothingLeft(notes)
   const { vars, env, draw } = values
   const task = repaired(
     {

@@ -3,6 +3,7 @@ import { stepsIn } from '../../../shared/task/flow.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { StepNames } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'
+import { capturesIn } from './captures.ts'
 import { readCondition } from './conditions.ts'
 import { namesIn, piecesOf, replaced, valueAt } from './expressions.ts'
 import { pauseOf, type Pause } from './pauses.ts'
@@ -136,7 +137,7 @@ export class FlowReader {
     const written = text(request['ifTrue'])
     if (written === undefined) return true
     const isCaptured = (name: string): boolean =>
-      this.calls.some((call) => [call.request['capture']].flat().some((one) => record(one)['as'] === name))
+      this.calls.some((call) => capturesIn(call.request).some((one) => one['as'] === name))
     const condition = readCondition(written, this.#context.values, isCaptured)
     if (condition === null) this.#context.notes.skip(`${place}: ifTrue ${written}`, 'condition')
     return condition ?? true

@@ -144,15 +144,13 @@ export class ClusterNodes {
       this.countLoss(info.id)
     }
     const isSilent = before?.boot === info.boot && before.beat === info.beat
-    if (
+    const hasChanged =
       !isSilent &&
       (before?.boot !== info.boot ||
         before.drained !== info.drained ||
         before.maxRate !== info.maxRate ||
         this.#presenceOf(before) !== 'alive')
-    )
-      this.version += 1
-    else if (this.#isMissing(info.id)) this.version += 1
+    if (hasChanged || this.#isMissing(info.id)) this.version += 1
     this.#membership.see(info, before === null ? this.#silentBefore(info) : 0)
     this.#gone.delete(bootKey({ nodeId: info.id, boot: info.boot }))
     const writtenOff = isSilent && this.#listed.get(info.id)?.writtenOff === true

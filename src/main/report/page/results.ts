@@ -69,13 +69,7 @@ export function metrics({ data: { summary }, words, section }: ReportView): Mark
 
 /** Checks and status codes, side by side. */
 export function responses({ data: { summary }, words, section }: ReportView): Markup | null {
-  const shares = statusShares({
-    statusCodes: summary.statusCodes,
-    totals: { completed: summary.ledger.completed, failed: summary.ledger.failed } as Parameters<
-      typeof statusShares
-    >[0]['totals'],
-    errors: summary.errors,
-  })
+  const shares = statusShares({ statusCodes: summary.statusCodes, totals: summary.ledger, errors: summary.errors })
   const judged = summary.scenarios === undefined ? summary.checks : []
   if (shares.length === 0 && judged.length === 0) return null
   const total = shares.reduce((sum, { count: n }) => sum + n, 0)

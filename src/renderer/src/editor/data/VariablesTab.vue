@@ -30,15 +30,13 @@ const missing = computed(() => {
 function isKnown(name: string): boolean {
   return props.env.some((row) => row.name === name)
 }
-function add(): void {
-  const name = newName.value.trim()
+function add(name: string): void {
   newName.value = ''
   if (name !== '' && !isKnown(name)) props.env.push({ name, value: '' })
 }
-/** The value is typed next. In any other place, it would be visible. */
+/** Adds a secret and focuses its masked field, so that the user does not type the value into a visible one. */
 async function askForValue(name: string): Promise<void> {
-  newName.value = ''
-  if (!isKnown(name)) props.env.push({ name, value: '' })
+  add(name)
   await nextTick()
   const fields = [...(secrets.value?.querySelectorAll<HTMLElement>('.secret input[data-path]') ?? [])]
   fields[props.env.findIndex((row) => row.name === name)]?.focus()
@@ -91,7 +89,7 @@ function confirmName(event: Event): void {
           :aria-label="t('env.add')"
           data-path="env"
           @keydown.tab.exact="confirmName"
-          @blur="add"
+          @blur="add(newName.trim())"
         />
       </form>
     </section>
