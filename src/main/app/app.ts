@@ -56,7 +56,7 @@ export interface AppOptions extends OwnNodeOptions {
   startDemoTarget?: () => Promise<DemoTarget>
   /** Opens a window in which a visit is recorded. By default a browser of this machine. */
   openRecordedWindow?: OpenRecordedWindow
-  /** What runs may do if they were started here: load these public hosts, too, and execute a script. */
+  /** Extra permissions for the runs that this process starts: public hosts to load, and whether scripts may run. */
   allowForOwnRuns?: { hosts: readonly string[]; scripts: boolean }
 }
 
@@ -149,7 +149,7 @@ interface Context {
   secrets: SecretKeeper
   settings: () => Promise<Settings>
   ownRuns: OwnRuns
-  /** Public hosts that may be loaded from here: by this run, or without one by the user of this process. */
+  /** Public hosts that a run may load from this machine. Without `runId`: those for a run that this process starts. */
   allowedHosts: (runId?: string) => Promise<string[]>
   scripts: ScriptStages
   steps: StepStages

@@ -11,7 +11,7 @@ type StepTask = TaskSpec & { steps: StepSpec[] }
 
 interface Part {
   spec: StepTask
-  /** Its setup and its teardown draw the same values, so that one can delete what the other has created. */
+  /** Gives the setup and the teardown the same values in `draw`, so the teardown can delete what the setup created. */
   seed: number
   /** Undefined for a task without scenarios. */
   scenario: string | undefined

@@ -205,7 +205,7 @@ export interface Notice {
   id: string
   level: 'info' | 'warn' | 'bad'
   sentence: MessageData
-  /** It matters only at this moment, like a line that a script logs. It is not kept for later listeners. */
+  /** Shown only for a few seconds, like a line that a script logs. Clients that connect later do not get it. */
   isBrief?: boolean
 }
 

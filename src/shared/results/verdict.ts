@@ -17,7 +17,7 @@ export interface Judged {
 
 /** If more than this share of the load was not sent, the result is not trustworthy. */
 const SIGNIFICANT_SHARE = 0.05
-/** More failures than this share of the responses can change p99, or a usual threshold for errors. */
+/** The verdict mentions hidden failures above this share of the responses, because so many can change p99. */
 const NOTICEABLE_SHARE = 0.01
 /** At most so many lost nodes are named; the others are only counted. */
 const MOST_NAMES = 3
@@ -33,7 +33,7 @@ const MOST_NAMES = 3
 export function verdictOf(evidence: Evidence, options: { allowSaturated?: boolean; stopped?: boolean } = {}): Judged {
   const { imbalance, thresholds, scriptFailure = null } = evidence
   if (imbalance !== null) return untrusted(msg('verdict.imbalance', { what: imbalance }))
-  // After a script has ended the run, the rest of the load is not missing.
+  // If a script has ended the run, the iterations that it prevented are no reason for doubt.
   const deviation = scriptFailure?.endsRun === true ? null : loadDeviation('verdict', evidence)
   if (deviation !== null) return untrusted(deviation)
   if (scriptFailure !== null) {

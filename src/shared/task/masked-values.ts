@@ -1,7 +1,7 @@
 import { toBase64 } from '../base64.ts'
 import { MASK, MASKED_KEY } from './masking.ts'
 
-/** Masks and restores named values, such as the variables of a task or the files of a script. */
+/** Replaces the secrets in a map such as `env` or `files` by masks, and puts the stored values back later. */
 
 export type Plain = Record<string, unknown>
 

@@ -40,7 +40,7 @@ export function openGate(
   let runs = 0
   let last: Comparison | null = null
   const repeated = ({ summary }: ComparableRun, exitCode: number, reason: string): 'repeat' | number => {
-    // Who has stopped the run does not want its load to start again.
+    // A run that the user has stopped is not repeated.
     if (++runs === RUNS_TO_FAIL || wasStopped(summary)) return exitCode
     print(`${reason} Running it again to confirm this (${runs + 1} of ${RUNS_TO_FAIL}).`)
     return 'repeat'

@@ -36,7 +36,7 @@ export async function explain(target: string | undefined, command: Command, entr
   return 0
 }
 
-/** Masks the same values as the task below the flags does. */
+/** Masks the secrets in the value of a flag. */
 function withoutSecrets(flag: string, value: unknown): unknown {
   if (flag === 'env') return (value as string[]).map((pair) => pair.replace(/=.*/s, `=${MASK}`))
   return flag === 'proxy' ? maskProxy(value as string) : value

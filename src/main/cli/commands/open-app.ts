@@ -80,7 +80,7 @@ export async function withApp<T extends TaskSpec | string, R>(
   }
 }
 
-/** Who types a task agrees to its hosts. As in k6, who starts a script agrees to all hosts that it chooses. */
+/** A task on the command line may load the hosts that it names. As in k6, a script may load any host. */
 function permissionsFor(spec: TaskSpec): NonNullable<AppOptions['allowForOwnRuns']> {
   return hasScript(spec)
     ? { hosts: ['*'], scripts: true }

@@ -48,10 +48,10 @@ export async function downloadSource(url: string): Promise<string> {
   })
 }
 
-/** The message of the error is the reason. */
+/** Throws an Error whose message can follow "Cannot download URL:". */
 async function download(url: string): Promise<string> {
   const { username, password } = URL.parse(url) ?? {}
-  // fetch() refuses these too, but its message would contain the password.
+  // Refuse a URL with a login before fetch() does, because the error of fetch() would show the password.
   if (username !== '' || password !== '') throw new Error('the URL is invalid or contains a login')
   try {
     const { ok, status, body } = await fetch(url, { signal: AbortSignal.timeout(DOWNLOAD_TIMEOUT_MS) })
@@ -70,9 +70,9 @@ async function download(url: string): Promise<string> {
 }
 
 /**
- * Returns a reader for the other files of an OpenAPI document. A document may be from somebody else, and what it reads
- * can be sent to its server. So it may only read JSON and YAML from where it is: its own server, or visible files below
- * its folder and the current one.
+ * Returns a reader for the files that an OpenAPI document refers to. Their content can end up in requests, so a document
+ * from somebody else must not be able to read just any file. A downloaded document may read only from its own server. A
+ * local one may read JSON and YAML files below its folder or the current folder, unless they are hidden.
  */
 export function partsOf(source: string): ReadPart {
   if (isUrl(source))

@@ -31,9 +31,9 @@ export interface ImportFlags extends DataFlags {
 }
 
 /**
- * Converts the text of a file.
- * @param source its path, its URL, or `-`.
- * @param location the URL to which the servers of an OpenAPI document are relative.
+ * Converts the text of a file to a task.
+ * @param source where the text comes from: a path, a URL, or `-` for standard input.
+ * @param location the base URL for an OpenAPI document whose server has no host, such as `/v1`.
  */
 export async function importedFrom(
   text: string,

@@ -48,8 +48,8 @@ function forScenario(
 }
 
 /**
- * Flags are written to the task, but the fields of a scenario replace those of the task. So this removes from the
- * scenarios what flags have set.
+ * Lets flags override the fields of scenarios. Flags change the fields of the task, and a scenario inherits only the
+ * fields that it lacks. So each field that a flag has set is removed from all scenarios.
  * @param set the fields of `transport` that flags have set, and whether they have set `auth`.
  */
 export function preferFlags(raw: RawTask, set: { transport: readonly string[]; auth: boolean }, flags: RunFlags): void {

@@ -33,8 +33,8 @@ export class ScriptExchange<User = unknown> {
   dueAt = 0
   askedAt = 0
   /**
-   * Whether the request waits for the first connections to its server. That wait is not part of its response time,
-   * because tasks without a script open these connections before the run.
+   * Whether the request waits for the first connections to its server. That wait is not part of its response time.
+   * Other tasks connect before the run starts, but the servers of a script are not known that early.
    */
   isAmongFirst = false
   /** 0: not sent. */

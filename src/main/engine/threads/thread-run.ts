@@ -202,7 +202,7 @@ export class ThreadRun {
     const nowMs = now - this.#startedAt
     const mayStart = this.#lease.holds(now)
     if (!mayStart || (now - this.#passAt > STOOD_STILL_MS && this.#lease.isLimited)) this.#feed.skip(nowMs)
-    // A script has ended the run. The master learns of it only from the next sample.
+    // After `exec.test.abort()`, start nothing more. The stop from the master would arrive a second or more later.
     if (this.#parts.recorder.failure?.endsRun === true) this.#feed.limit(nowMs)
     this.#passAt = now
     if (nowMs >= (this.#pendingLimits[0]?.fromMs ?? Infinity)) this.#applyLimits(nowMs, mayStart)

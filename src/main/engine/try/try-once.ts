@@ -63,7 +63,7 @@ export async function tryOnce(spec: TaskSpec, allowedHosts: readonly string[] = 
 
 /**
  * Like {@link tryOnce}, for the program itself: the result contains secrets.
- * @param seed decides on the values of `draw`. Other random values are new each time.
+ * @param seed calls with the same seed get the same values in `draw`. Other random values are new each time.
  */
 export async function executeOnce(
   spec: TaskSpec,

@@ -12,10 +12,10 @@ const MAX_ALIASES = 100
 const KEYS_OF_OPENAPI = ['openapi', 'swagger']
 
 /**
- * Parses a JSON or YAML file into plain objects, lists and values. Dangerous content is refused here for all formats:
- * deep nesting, cycles, huge numbers of aliases, `__proto__`. Throws AppError `bad-input`. @param what the expected
- * kind of file for messages: `a HAR file`.
- * @param isPart whether it is one of the other files of an OpenAPI document, whose examples must keep their digits too.
+ * Parses a JSON or YAML file for an import, and removes all keys named `__proto__`. Throws AppError `bad-input` if the
+ * file is invalid, too deeply nested or circular, or if it has too many values or aliases.
+ * @param what the kind of file, for error messages: `a HAR file`.
+ * @param isPart true for a file that an OpenAPI document refers to. Its numbers are read like those of the document.
  */
 export async function readDocument(text: string, what: Text, isPart = false): Promise<unknown> {
   const value = /^\s*[{[]/.test(text) ? readJson(text, what, isPart) : await readYaml(text, what, isPart)

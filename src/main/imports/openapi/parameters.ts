@@ -72,7 +72,7 @@ export function parametersOf(
   return { ...result, path: withUndeclared(result.path), query }
 }
 
-/** A generated key or token cannot be right, so it becomes a variable that the user can set. */
+/** The server would refuse a generated key or token, so such a header gets a variable that the user can set. */
 function addHeader(
   { headers }: Parameters,
   name: string,

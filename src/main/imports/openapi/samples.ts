@@ -17,10 +17,10 @@ export interface Sampled {
   given: boolean
 }
 
-/** Optional properties are sent down to the first of these depths at which the value is small enough. */
+/** How many levels of a body get their optional properties. If the body becomes too large, the next number is tried. */
 const OPTIONAL_DEPTHS = [5, 2, 1, 0]
 const MOST_VALUES = 1000
-/** The limit for what is required, such as a vector of 4,096 numbers. */
+/** A body with only required properties may be larger, for example for a list of 4,096 numbers. */
 const MOST_REQUIRED_VALUES = 5000
 const MOST_DEPTH = 30
 const MOST_LENGTH = 5000
@@ -46,7 +46,7 @@ const FORMATS: Foreign = {
 interface Attempt {
   optionalDepth: number
   valuesLeft: number
-  /** The schemas of the objects and lists around the current value. */
+  /** The schemas of the parents of the current value, outermost first. They reveal recursion. */
   around: Schema[]
 }
 
@@ -60,7 +60,7 @@ export class Samples {
     this.#document = document
   }
 
-  /** @param written all of them apply to the value. */
+  /** Combines the schemas that apply to one value. */
   schemaOf(...written: readonly unknown[]): Schema {
     if (written.length !== 1) return new Schema(written, this.#document)
     const only = record(written[0])

@@ -18,7 +18,7 @@ export class Schema {
   /** The name of the referenced schema, by which a discriminator tells the alternatives apart. */
   #reference: string | undefined
 
-  /** @param written all of them apply to the value. */
+  /** @param written the schemas that apply to one value, as the document has them. */
   constructor(written: readonly unknown[], document: OpenApiDocument) {
     this.#document = document
     for (const one of written) this.#add(record(one))
@@ -130,7 +130,7 @@ export class Schema {
     return this.get('format') === 'binary' || this.get('contentMediaType') !== undefined || this.type === 'file'
   }
 
-  /** Whether both have the same contents, wherever they are referenced. Sharing a base is not enough. */
+  /** Whether both describe the same object or list. Two schemas that only extend the same base are different. */
   isSameAs(other: Schema): boolean {
     const [own, others] = [this.#contents(), other.#contents()]
     return own.length > 0 && own.length === others.length && own.every((part, index) => part === others[index])

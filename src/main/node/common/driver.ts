@@ -165,7 +165,7 @@ export interface NodeNotice {
   id: string
   level: 'info' | 'warn' | 'bad'
   text: Text
-  /** It matters only at this moment. */
+  /** Shown only for a few seconds, like a line that a script logs. */
   isBrief?: boolean
 }
 

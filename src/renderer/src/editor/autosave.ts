@@ -32,7 +32,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
     timer = setTimeout(() => void save().catch(() => undefined), SAVE_AFTER_MS)
   })
 
-  // Another window may change the task. It is the stored task that runs, so the form has to show it.
+  // Show changes from another window, because a run uses the stored task and not this form.
   watch(
     () => tasks.rows.find(({ task }) => task.id === id.value)?.task.updatedAt,
     () => void showOtherChanges().catch(() => undefined),

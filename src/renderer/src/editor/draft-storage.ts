@@ -6,7 +6,7 @@ import { emptyForm, type TaskForm } from './task-form.ts'
 const MAX_CONTENT = 200_000
 const keyOf = (id: string | null): string => `stampede.draft.3.${id ?? 'new'}`
 
-/** Stands for the id of the n-th new draft that an import has displaced. */
+/** The id under which an unfinished new task is kept while an import uses the editor. */
 const asideId = (n: number): string => `aside-${n}`
 
 /** The drafts with their secrets, until the page is loaded again. */
