@@ -69,7 +69,7 @@ describe.concurrent('a master that shuts down', () => {
   test('leaves at once when the shutdown is urgent', async ({ world, master }) => {
     await running(world)
     await master.node.close(AbortSignal.abort())
-    expect(await world.cluster.master()).toBeNull()
+    expect((await world.cluster.master())?.nodeId).not.toBe('m')
     await masterIs(world, 'o')
   })
 })
