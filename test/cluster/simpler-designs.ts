@@ -66,7 +66,7 @@ export const VARIANTS = {
     does: 'sends stops only through the master',
     defects: () => ({ state: (state) => decorated(state, { stop: async () => undefined }) }),
     faults: ['stop-start', 'crash', 'cut'],
-    seed: 43,
+    seed: 77,
   },
   'results-without-sequence': {
     does: 'accepts results without checking their sequence number',

@@ -91,6 +91,23 @@ function canLead({ role, priority }: Pick<Self, 'role' | 'priority'>): boolean {
   return role === 'auto' && priority > 0
 }
 
+/**
+ * In how many ms a candidate should send its next heartbeat at the latest; Infinity if the usual interval will do.
+ *
+ * Without sentinels, each candidate counts its wait from the heartbeat that showed no master. For the best one to go
+ * first, all must learn this within one step of the race. So they ask more often while the lock can expire: the last
+ * renewal took place at most one heartbeat before it was seen.
+ */
+export function nextLookMs(
+  { reply, stillSince }: MastershipSeen,
+  at: number,
+  { leaseTtlMs, heartbeatMs, raceStepMs }: Timings,
+): number {
+  if (reply === null || reply.master === null || reply.sentinels > 0) return Infinity
+  const untilExpiredMs = stillSince + leaseTtlMs - at
+  return untilExpiredMs < 0 ? Infinity : Math.max(raceStepMs / 2, untilExpiredMs - heartbeatMs)
+}
+
 /** Whether the decision depends on the other nodes, so that their list has to be read. */
 export function dependsOnOthers(seen: MastershipSeen, self: Pick<Self, 'id' | 'tried'>): boolean {
   return seen.reply !== null && (seen.reply.master === null || isOurs(seen.reply.master, self))
@@ -207,6 +224,13 @@ export class MasterCandidate {
     const { timings, monotonic } = this.#deps
     this.#seen = recordHeartbeat(this.#seen, reply, askedAt, monotonic(), timings)
     if (reply.master === null) this.#nudge()
+  }
+
+  /** See {@link nextLookMs}. */
+  get nextLookMs(): number {
+    const { self, timings, monotonic } = this.#deps
+    const ms = nextLookMs(this.#seen, monotonic(), timings)
+    return ms < timings.heartbeatMs && canLead(self()) ? ms : Infinity
   }
 
   /** Takes note of the epoch of a manifest that this node has applied. */

@@ -144,7 +144,7 @@ export class MemberDriver implements WorkNodeDriver {
     await Promise.all([
       rounds(() => this.sendNodeInfo(), {
         ...every,
-        everyMs: () => this.#untilHeartbeatMs(),
+        everyMs: () => Math.min(this.#untilHeartbeatMs(), this.#candidate.nextLookMs),
         nudges: (nudge) => {
           this.#heartbeatNow = nudge
           const subscriptions = [

@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest'
+import { randomOf, VirtualTime } from '../main/node/virtual-time.ts'
+import { Fleet } from './fleet.ts'
+
+const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1)
+
+/** Kills the master of an idle cluster whose nodes send their heartbeats at different instants of a second. */
+async function successorWith(seed: number): Promise<string | undefined> {
+  const time = new VirtualTime()
+  const fleet = new Fleet(time, randomOf(seed))
+  time.install()
+  try {
+    const master = fleet.node('master', 'auto', 9)
+    for (const [id, priority] of Object.entries({ best: 8, second: 7, third: 6 })) {
+      await fleet.pass(1000 + 1000 * fleet.random())
+      fleet.node(id, 'auto', priority)
+    }
+    await fleet.pass(3000 + 1000 * fleet.random())
+    fleet.kill(master)
+    await fleet.until(() => fleet.master !== null, 8000)
+    return fleet.master?.id
+  } finally {
+    await fleet.end()
+    time.uninstall()
+  }
+}
+
+test('without sentinels, the node with the highest priority follows a dead master', async () => {
+  const successors = []
+  for (const seed of SEEDS) successors.push(await successorWith(seed))
+  expect(successors).toEqual(SEEDS.map(() => 'best'))
+})
