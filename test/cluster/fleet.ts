@@ -49,7 +49,7 @@ export interface Defects {
   /** Changes the dependencies of masters. */
   master?: (deps: MasterDeps) => MasterDeps
   /** Fraction of the notifications that arrive. */
-  nudges?: number
+  notifications?: number
 }
 
 /** Runs complete nodes and sentinels with one simulated Redis in virtual time. */
@@ -195,7 +195,7 @@ export class Fleet {
       boot: `${id}#${this.#boots++}`,
       link: new FaultyLink(() => this.redis.cluster, process, this.time, this.random, {
         ...LINK,
-        nudges: this.#defects.nudges ?? LINK.nudges,
+        notifications: this.#defects.notifications ?? LINK.notifications,
       }),
     })
     this.all.push(member)

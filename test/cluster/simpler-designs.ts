@@ -40,7 +40,7 @@ export const VARIANTS = {
   },
   'fire-and-forget': {
     does: 'sends commands by pub/sub without a later check',
-    defects: () => ({ seen: notifiedOnly, nudges: 0.97 }),
+    defects: () => ({ seen: notifiedOnly, notifications: 0.97 }),
     faults: ['cut', 'stop', 'rate', 'stop-start'],
     seed: 9,
   },
@@ -166,18 +166,18 @@ function counting(state: ClusterState): ClusterState {
 
 /** Returns commands only with the heartbeat that follows a notification. */
 function notifiedOnly(cluster: ClusterState): ClusterState {
-  let nudged = false
+  let notified = false
   return decorated(cluster, {
     watch: (topic, listener) =>
       cluster.watch(topic, () => {
-        nudged ||= topic === 'work'
+        notified ||= topic === 'work'
         listener()
       }),
     heartbeat: async (...input) => {
-      const wasNudged = nudged
-      nudged = false
+      const wasNotified = notified
+      notified = false
       const reply = await cluster.heartbeat(...input)
-      return wasNudged ? reply : { ...reply, manifest: null, stops: [] }
+      return wasNotified ? reply : { ...reply, manifest: null, stops: [] }
     },
   })
 }

@@ -478,11 +478,11 @@ export function describeClusterState(name: string, open: () => Promise<ClusterUn
       })
 
       test('end with the subscription', async () => {
-        let nudges = 0
-        const unsubscribe = cluster.watch('intents', () => nudges++)
+        let notifications = 0
+        const unsubscribe = cluster.watch('intents', () => notifications++)
         unsubscribe()
         await expectNotified('intents', () => cluster.request({ id: 'i', op: 'look' }))
-        expect(nudges).toBe(0)
+        expect(notifications).toBe(0)
       })
     })
   })

@@ -32,7 +32,7 @@ export function taskCommands(
   stops: Stops,
   admit: (spec: TaskSpec, allowedNow?: readonly string[]) => Promise<void>,
 ): Pick<Api, TaskCommand> {
-  const nudge = (): Promise<void> => cluster.request({ id: newId(), op: 'look' })
+  const notifyMaster = (): Promise<void> => cluster.request({ id: newId(), op: 'look' })
   return {
     'task.list': async () => {
       const rows = await Promise.all((await tasks.tasks()).map((task) => rowOf(tasks, task)))
@@ -69,7 +69,7 @@ export function taskCommands(
         await tasks.update(id, await setUp(task.spec, runId))
       }
       await tasks.change(id, { type: 'start', runId })
-      await nudge()
+      await notifyMaster()
       return { runId }
     },
     'task.stop': ({ id }) => stops.stop(id),
@@ -79,7 +79,7 @@ export function taskCommands(
         ? (live.view(task.runId ?? '')?.elapsedMs ?? (await elapsedOf(tasks, task)))
         : null
       await tasks.change(id, rateChangeOf(task, { rate, scenario, elapsedMs }))
-      await nudge()
+      await notifyMaster()
       return {}
     },
     'task.tryOnce': async ({ spec, id, scenario, allow }) => {

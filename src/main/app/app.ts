@@ -99,7 +99,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     config,
     limits,
     dataDir: dataDirOf(options.dataDir),
-    forgetful: options.memoryStore === true,
+    isTemporary: options.memoryStore === true,
     admit: async (spec, runId) => {
       if (!context.ownRuns.has(runId)) demandScripts({ allowScripts: config?.allowScripts === true }, spec)
       await nodeGuard(() => allowedHosts(runId))(spec)

@@ -36,7 +36,7 @@ export interface OwnNodeParts {
   /** The folder that stores its id. */
   dataDir: string
   /** Keep nothing after the process has ended. */
-  forgetful: boolean
+  isTemporary: boolean
   config: NodeConfig | undefined
   limits: NodeLimits
   /** Throws `target-not-allowed`. */
@@ -93,10 +93,10 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
  * In a cluster the id is stored, so that the node is recognized after a restart. A single machine needs no file for it.
  */
 async function idOf(
-  { backend, dataDir, forgetful, onNotice }: OwnNodeParts,
+  { backend, dataDir, isTemporary, onNotice }: OwnNodeParts,
   boot: string,
 ): Promise<Pick<NodeId, 'id' | 'release'>> {
-  if (backend.mode === 'local' || forgetful) return { id: ulid(), release: () => undefined }
+  if (backend.mode === 'local' || isTemporary) return { id: ulid(), release: () => undefined }
   const [{ claimNodeId }, { settledId }] = await Promise.all([
     import('../backend/node-file.ts'),
     import('./settled-id.ts'),

@@ -9,8 +9,8 @@ import type { Point, RunEvent, Summary } from '../../shared/results/summary.ts'
  * as one Lua script each. One contract suite runs on both.
  *
  * Guarantees: each epoch has one master, and epochs only rise. A write with an outdated lease changes nothing. Each
- * sample is accepted once and in order. All manifests are replaced together. Nudges are not guaranteed to arrive, so
- * polling is needed as well.
+ * sample is accepted once and in order. All manifests are replaced together. Notifications are not guaranteed to
+ * arrive, so polling is needed as well.
  */
 export interface ClusterState {
   /** Sends this node's state, and returns in the same step everything that it has to follow. */
@@ -355,7 +355,7 @@ export const KEPT_ELECTIONS = 100
  * was lost.
  */
 export interface JobState {
-  /** Adds a job and nudges the master. False if there is already a job with this id, which is kept. */
+  /** Adds a job and notifies the master. False if there is already a job with this id, which is kept. */
   submit(job: Job): Promise<boolean>
   /** The progress of all jobs, finished ones included. */
   all(): Promise<JobStanding[]>

@@ -19,7 +19,7 @@ export interface LiveRuns {
   watch(listener: (runId: string) => void): () => void
 }
 
-/** How often views are read without a nudge, because nudges can get lost, ms. */
+/** How often views are read without a notification, because notifications can get lost, ms. */
 const LOOK_EVERY_MS = 1000
 
 /** Follows the views of a cluster until `close` is called. */

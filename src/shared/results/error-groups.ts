@@ -45,8 +45,8 @@ export class ErrorGroups {
 
   #open(group: ErrorGroup): ErrorGroup {
     const full = this.#groups.size >= MOST_GROUPS
-    const { messages: _, ...untold } = group
-    const opened: ErrorGroup = full ? { ...untold, kind: 'other', status: 0, message: 'other' } : group
+    const { messages: _, ...plain } = group
+    const opened: ErrorGroup = full ? { ...plain, kind: 'other', status: 0, message: 'other' } : group
     const key = errorKey(opened)
     const known = this.#groups.get(key) ?? opened
     this.#groups.set(key, known)

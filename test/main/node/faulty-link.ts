@@ -13,7 +13,7 @@ export interface LinkConditions {
   /** Nothing gets through. Messages are held back until the link works again. */
   cut: boolean
   /** Probability that a notification arrives. No code may depend on notifications. */
-  nudges: number
+  notifications: number
   /** Connections are refused at once. */
   refused: boolean
 }
@@ -24,7 +24,7 @@ export const GOOD_LINK: LinkConditions = {
   lost: 0,
   unanswered: 0,
   cut: false,
-  nudges: 0.05,
+  notifications: 0.05,
   refused: false,
 }
 
@@ -153,8 +153,8 @@ export class FaultyLink {
 
   #watch(topic: Topic, listener: () => void): () => void {
     return this.#hub().watch(topic, () => {
-      const { cut, refused, nudges } = this.conditions
-      if (!this.#process.dead && !cut && !refused && this.#random() < nudges)
+      const { cut, refused, notifications } = this.conditions
+      if (!this.#process.dead && !cut && !refused && this.#random() < notifications)
         this.#time.after(this.#delay(), listener, this.#process)
     })
   }

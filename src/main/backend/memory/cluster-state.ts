@@ -20,7 +20,7 @@ import type {
   StopRecord,
   Topic,
 } from '../cluster-state.ts'
-import { Nudges } from '../nudges.ts'
+import { Notifications } from '../notifications.ts'
 import { MemoryJobs } from './jobs.ts'
 import { MemoryResults } from './results.ts'
 import { MemorySentinels } from './sentinels.ts'
@@ -44,7 +44,7 @@ export class MemoryClusterState implements ClusterState {
   readonly #now: () => number
   readonly #leaseTtlMs: number
   readonly #incarnation: string
-  readonly #nudges = new Nudges()
+  readonly #notifications = new Notifications()
   readonly #results = new MemoryResults(() => this.#now())
   readonly sentinels = new MemorySentinels({
     now: () => this.#now(),
@@ -53,11 +53,11 @@ export class MemoryClusterState implements ClusterState {
     nodes: () => [...this.#nodes.values()],
     depose: () => (this.#lease = null),
     guarded: (lease, step) => this.#guarded(lease, step),
-    nudge: () => this.#nudgeMastership(),
+    notify: () => this.#notifyOfMaster(),
   })
   readonly jobs = new MemoryJobs({
     guarded: (lease, step) => this.#guarded(lease, step),
-    nudge: (topic) => this.#nudges.notify(topic),
+    notify: (topic) => this.#notifications.notify(topic),
   })
   readonly #nodes = new Map<string, NodeInfo>()
   readonly #lastHeartbeats = new Map<string, LastHeartbeat>()
@@ -78,7 +78,7 @@ export class MemoryClusterState implements ClusterState {
 
   async heartbeat(info: NodeInfo, applied: Applied): Promise<HeartbeatReply> {
     this.#nodes.set(info.id, info)
-    this.#nudges.notify('nodes')
+    this.#notifications.notify('nodes')
     const [holder, now] = [this.#holder(), this.#now()]
     return {
       now,
@@ -110,7 +110,7 @@ export class MemoryClusterState implements ClusterState {
 
   async leave(nodeId: string, boot: string): Promise<void> {
     if (this.#nodes.get(nodeId)?.boot === boot) this.#remove(nodeId)
-    this.#nudges.notify('nodes')
+    this.#notifications.notify('nodes')
   }
 
   async nodes(): Promise<NodeInfo[]> {
@@ -141,7 +141,7 @@ export class MemoryClusterState implements ClusterState {
     this.#epoch = nextEpoch(Math.max(this.#epoch, claimed), Math.floor(this.#now()))
     this.#lease = { nodeId, epoch: this.#epoch, token, renews: 0 }
     this.#leaseUntil = this.#now() + this.#leaseTtlMs
-    this.#nudgeMastership()
+    this.#notifyOfMaster()
     const snapshot = {
       epoch: former,
       revision: this.#revision,
@@ -163,7 +163,7 @@ export class MemoryClusterState implements ClusterState {
   async release(lease: Lease): Promise<void> {
     this.#guarded(lease, () => {
       this.#lease = null
-      this.#nudgeMastership()
+      this.#notifyOfMaster()
     })
   }
 
@@ -198,14 +198,14 @@ export class MemoryClusterState implements ClusterState {
 
   async report(batch: ReportBatch): Promise<{ accepted: number }> {
     const accepted = this.#results.report(batch)
-    this.#nudges.notify('results')
+    this.#notifications.notify('results')
     return { accepted }
   }
 
   async commitAggregate(lease: Lease, aggregate: AggregateCommit): Promise<Guarded<'done' | 'conflict'>> {
     return this.#guarded(lease, () => {
       const outcome = this.#results.commit(aggregate)
-      if (outcome === 'done') this.#nudges.notify('live')
+      if (outcome === 'done') this.#notifications.notify('live')
       return outcome
     })
   }
@@ -220,27 +220,27 @@ export class MemoryClusterState implements ClusterState {
 
   async forget(runId: string): Promise<void> {
     this.#results.forget(runId)
-    this.#nudges.notify('live')
+    this.#notifications.notify('live')
   }
 
   async request(intent: Intent): Promise<void> {
     this.#intents.push(intent)
     if (this.#intents.length > KEPT_INTENTS) this.#intents.shift()
-    this.#nudges.notify('intents')
+    this.#notifications.notify('intents')
   }
 
   async stop(record: StopRecord): Promise<void> {
     const known = this.#stops.get(record.taskId)
     if (known === undefined || known.orderNo < record.orderNo) this.#stops.set(record.taskId, record)
-    this.#nudges.notify('work')
+    this.#notifications.notify('work')
   }
 
   watch(topic: Topic, listener: () => void): () => void {
-    return this.#nudges.watch(topic, listener)
+    return this.#notifications.watch(topic, listener)
   }
 
   async close(): Promise<void> {
-    this.#nudges.clear()
+    this.#notifications.clear()
   }
 
   #holder(): Lease | null {
@@ -278,9 +278,9 @@ export class MemoryClusterState implements ClusterState {
     return { manifest: confirmed ? null : manifest, confirmed }
   }
 
-  #nudgeMastership(): void {
-    this.#nudges.notify('nodes')
-    this.#nudges.notify('master')
+  #notifyOfMaster(): void {
+    this.#notifications.notify('nodes')
+    this.#notifications.notify('master')
   }
 
   /** Whether a node that is to be removed as lost has sent a heartbeat since. */
@@ -298,7 +298,7 @@ export class MemoryClusterState implements ClusterState {
       commit.manifests.flatMap((manifest) => manifest.assignments.map((assignment) => assignment.taskId)),
     )
     for (const taskId of this.#stops.keys()) if (!carried.has(taskId)) this.#stops.delete(taskId)
-    this.#nudges.notify('work')
+    this.#notifications.notify('work')
   }
 }
 

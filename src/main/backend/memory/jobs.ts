@@ -9,7 +9,7 @@ interface Entry {
 
 interface Hooks {
   guarded: <T>(lease: Lease, step: () => T) => Guarded<T>
-  nudge: (topic: Topic) => void
+  notify: (topic: Topic) => void
 }
 
 /** Implements {@link JobState} in memory. */
@@ -24,7 +24,7 @@ export class MemoryJobs implements JobState {
   async submit(job: Job): Promise<boolean> {
     if (this.#entries.has(job.id)) return false
     this.#entries.set(job.id, { job, outcomes: new Map(), result: null })
-    this.#hooks.nudge('intents')
+    this.#hooks.notify('intents')
     return true
   }
 
@@ -46,7 +46,7 @@ export class MemoryJobs implements JobState {
     const entry = this.#entries.get(jobId)
     if (entry === undefined || entry.result !== null || entry.outcomes.has(piece)) return false
     entry.outcomes.set(piece, outcome)
-    this.#hooks.nudge('results')
+    this.#hooks.notify('results')
     return true
   }
 
@@ -64,7 +64,7 @@ export class MemoryJobs implements JobState {
       if (entry === undefined || entry.result !== null) return 'over'
       entry.result = { value: result }
       entry.outcomes.clear()
-      this.#hooks.nudge('live')
+      this.#hooks.notify('live')
       return 'done'
     })
   }
@@ -75,6 +75,6 @@ export class MemoryJobs implements JobState {
 
   async forget(jobId: string): Promise<void> {
     this.#entries.delete(jobId)
-    this.#hooks.nudge('intents')
+    this.#hooks.notify('intents')
   }
 }

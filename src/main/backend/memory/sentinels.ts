@@ -22,8 +22,8 @@ interface Mastership {
   /** Takes the lock from the master. */
   depose(): void
   guarded<T>(lease: Lease, step: () => T): Guarded<T>
-  /** Nudges nodes and sentinels. */
-  nudge(): void
+  /** Notifies nodes and sentinels. */
+  notify(): void
 }
 
 /** The rules of the sentinels as plain functions, in memory. */
@@ -78,7 +78,7 @@ export class MemorySentinels implements SentinelState {
     this.#term = Math.max(this.#term + 1, claimed + 1, Math.floor(now))
     this.#candidate = { sentinelId, term: this.#term, epoch, at: now }
     this.#votes = new Set([sentinelId])
-    this.#mastership.nudge()
+    this.#mastership.notify()
     return { term: this.#term }
   }
 
@@ -147,7 +147,7 @@ export class MemorySentinels implements SentinelState {
     this.#election = { deputies: record.deputies, at, epoch: record.epoch, term: record.term }
     this.#records.push({ ...record, considered: record.considered.slice(0, KEPT_CONSIDERED), at })
     if (this.#records.length > KEPT_ELECTIONS) this.#records.shift()
-    this.#mastership.nudge()
+    this.#mastership.notify()
   }
 
   #downOf(epoch: number): number {

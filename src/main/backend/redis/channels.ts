@@ -1,24 +1,24 @@
 import { Cluster } from 'ioredis'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import type { Member, Topic } from '../cluster-state.ts'
-import { Nudges } from '../nudges.ts'
+import { Notifications } from '../notifications.ts'
 import { numberOf, pairsOf, textOf, type RedisSpace } from './space.ts'
 
 /**
- * Nudges that follow within this time are delivered as one, ms. With a thousand nodes the master would otherwise look a
- * thousand times.
+ * Notifications that follow within this time are delivered as one, ms. With a thousand nodes the master would otherwise
+ * poll a thousand times.
  */
 const PACE_MS = 50
 
 /**
- * Nudges over pub/sub. A channel is subscribed to while there are listeners. After each subscription and each reconnect
- * the listeners get one nudge, because others may have been missed. Without pub/sub there are no nudges, and everything
- * still works by polling.
+ * Notifications over pub/sub. A channel is subscribed to while there are listeners. After each subscription and each
+ * reconnect the listeners get one notification, because others may have been missed. Without pub/sub there are no
+ * notifications, and everything still works by polling.
  */
-export class NudgeChannel {
+export class NotificationChannel {
   readonly #space: RedisSpace
   readonly #onRefused: (error: Error) => void
-  readonly #nudges = new Nudges()
+  readonly #notifications = new Notifications()
   readonly #waiting = new Map<Topic, number>()
   readonly #paced = new Map<Topic, { timer: NodeJS.Timeout; again: boolean }>()
 
@@ -31,7 +31,7 @@ export class NudgeChannel {
   }
 
   watch(topic: Topic, listener: () => void): () => void {
-    const unsubscribe = this.#nudges.watch(topic, listener)
+    const unsubscribe = this.#notifications.watch(topic, listener)
     const others = this.#waiting.get(topic) ?? 0
     this.#waiting.set(topic, others + 1)
     if (others === 0)
@@ -49,7 +49,7 @@ export class NudgeChannel {
     this.#space.subscriber.off('ready', this.#lookAtAll)
     for (const topic of this.#waiting.keys()) this.#unsubscribe(topic)
     for (const { timer } of this.#paced.values()) clearTimeout(timer)
-    this.#nudges.clear()
+    this.#notifications.clear()
   }
 
   readonly #onMessage = (channel: string): void => {
@@ -66,7 +66,7 @@ export class NudgeChannel {
       paced.again = true
       return
     }
-    this.#nudges.notify(topic)
+    this.#notifications.notify(topic)
     const timer = setTimeout(() => this.#goOn(topic), PACE_MS).unref()
     this.#paced.set(topic, { timer, again: false })
   }

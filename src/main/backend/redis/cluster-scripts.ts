@@ -43,7 +43,7 @@ return {}
  *
  * KEYS 1 prefix
  * ARGV 1 node · 2 boot · 3 envelope of its NodeInfo · 4 name for a new data set · 5 stamp of the manifest that it has
- *      applied, `epoch:revision:boot` · 6 '1' to nudge others, otherwise '' · 7 how long a sentinel counts as
+ *      applied, `epoch:revision:boot` · 6 '1' to notify others, otherwise '' · 7 how long a sentinel counts as
  *      alive, ms · 8 '1' to note that this boot has subscribed to its own channel · 9 its heartbeat number
  * returns {clock, name of the data set, master's node | '', epoch, renews, manifest's envelope | '=' applied already |
  *      '', {task, stop, …},
@@ -55,7 +55,7 @@ export const heartbeat = script(
   `
 redis.call('HSET', P .. 'nodes', ARGV[1], ARGV[3])
 if ARGV[8] == '1' then redis.call('HSET', P .. 'listen', ARGV[1], ARGV[2]) end
-if ARGV[6] == '1' then nudge('nodes') end
+if ARGV[6] == '1' then notify('nodes') end
 
 -- One read is usually enough: the data set has its name, and the last sentinel has counted all living ones.
 local meta, now = redis.call('HMGET', P .. 'meta', 'inc', 'alive', 'aliveAt'), clock()
@@ -108,7 +108,7 @@ if info and info.boot == ARGV[2] then
   redis.call('HDEL', P .. 'listen', ARGV[1])
   redis.call('HDEL', P .. 'heard', ARGV[1])
 end
-nudge('nodes')
+notify('nodes')
 return 'done'
 `,
 )
@@ -138,8 +138,8 @@ return 'done'
  * Makes a node master if there is none, and returns everything that a new master needs. The new epoch is higher than
  * the stored one, than any known to the caller, and than the clock, so it rises even after all data was lost.
  *
- * If the clock was set back, the epoch gets the milliseconds of the clock as its last digits. Otherwise, a node that has
- * missed the last epoch would get the same number again after a loss of data.
+ * If the clock was set back, the epoch gets the milliseconds of the clock as its last digits. Otherwise, a node that
+ * has missed the last epoch would get the same number again after a loss of data.
  *
  * KEYS 1 prefix
  * ARGV 1 node · 2 highest epoch known to it · 3 token · 4 time to live, ms · 5 name for a new data set
@@ -178,7 +178,7 @@ redis.call('SET', P .. 'epoch', epoch)
 redis.call('DEL', P .. 'master')
 redis.call('HSET', P .. 'master', 'node', ARGV[1], 'epoch', epoch, 'token', ARGV[3], 'renews', '0')
 redis.call('PEXPIRE', P .. 'master', ARGV[4])
-nudgeMastership()
+notifyOfMaster()
 
 local aggregates = {}
 for _, run in ipairs(redis.call('HKEYS', P .. 'runs')) do
@@ -225,7 +225,7 @@ export const release = script(
 local refused = fenced(ARGV[1], ARGV[2])
 if refused then return refused end
 redis.call('DEL', P .. 'master')
-nudgeMastership()
+notifyOfMaster()
 return { 'ok' }
 `,
 )
@@ -335,7 +335,7 @@ for i = tasks, #ARGV do carried[ARGV[i]] = true end
 for _, task in ipairs(redis.call('HKEYS', P .. 'stop')) do
   if not carried[task] then redis.call('HDEL', P .. 'stop', task) end
 end
-nudge('work')
+notify('work')
 return { 'ok', 'done' }
 `,
 )
@@ -350,7 +350,7 @@ export const request = script(
   'request',
   `
 redis.call('XADD', P .. 'req', 'MAXLEN', '~', 1000, '*', 'data', ARGV[1])
-nudge('intents')
+notify('intents')
 return 'done'
 `,
 )
@@ -366,7 +366,7 @@ export const stop = script(
   `
 local known = redis.call('HGET', P .. 'stop', ARGV[1]) or ''
 if (tonumber(string.match(known, '^%d+')) or -1) < tonumber(ARGV[2]) then redis.call('HSET', P .. 'stop', ARGV[1], ARGV[2] .. '\\n' .. ARGV[3]) end
-nudge('work')
+notify('work')
 return 'done'
 `,
 )

@@ -22,7 +22,7 @@ import {
   type StopRecord,
   type Topic,
 } from '../cluster-state.ts'
-import { NudgeChannel, Presence } from './channels.ts'
+import { NotificationChannel, Presence } from './channels.ts'
 import {
   acquire,
   claim,
@@ -106,7 +106,7 @@ export class RedisClusterState implements ClusterState {
   readonly #envelopes: Envelopes
   readonly #vault: Vault
   readonly #results: RedisResults
-  readonly #nudges: NudgeChannel
+  readonly #notifications: NotificationChannel
   readonly #list: NodeList
   readonly #presence: Presence
   readonly #leaseTtlMs: number
@@ -122,7 +122,7 @@ export class RedisClusterState implements ClusterState {
     this.#envelopes = new Envelopes(options.secret, options.namespace)
     this.#vault = new Vault(this.#envelopes, onNotice)
     this.#results = new RedisResults(this.#space, this.#vault)
-    this.#nudges = new NudgeChannel(this.#space, (error) =>
+    this.#notifications = new NotificationChannel(this.#space, (error) =>
       onNotice(msg('redis.slowNotifications', { reason: reasonOf(explainRedis(error, link.label)) })),
     )
     this.#list = new NodeList(this.#vault)
@@ -334,11 +334,11 @@ export class RedisClusterState implements ClusterState {
   }
 
   watch(topic: Topic, listener: () => void): () => void {
-    return this.#nudges.watch(topic, listener)
+    return this.#notifications.watch(topic, listener)
   }
 
   async close(): Promise<void> {
-    this.#nudges.close()
+    this.#notifications.close()
     this.#presence.close()
   }
 
@@ -358,8 +358,8 @@ export class RedisClusterState implements ClusterState {
   }
 
   /**
-   * Whether a heartbeat contains more than a new number. If not, the others need no nudge, because the master polls
-   * anyway.
+   * Whether a heartbeat contains more than a new number. If not, the others need no notification, because the master
+   * polls anyway.
    */
   #isNews({ boot, drained, priority, work }: NodeInfo): boolean {
     // `startAt` is measured again with each heartbeat, so a change of it is ignored.

@@ -50,7 +50,7 @@ export function failureOf(error: unknown, starting: boolean): RedisFailure | nul
 }
 
 /** A failure and its cure as texts. `label`: the address without the password. */
-export function failureInWords(
+export function describeFailure(
   error: unknown,
   label: string,
   starting: boolean,
@@ -64,7 +64,7 @@ export function failureInWords(
 export function explainRedis(error: unknown, label: string, starting = false): AppError {
   if (error instanceof AppError) return error
   forgetArguments(error)
-  const { sentence, cure } = failureInWords(error, label, starting)
+  const { sentence, cure } = describeFailure(error, label, starting)
   const code: AppErrorCode = starting ? 'cannot-start' : 'store-unavailable'
   return new AppError(code, sentence, { ...(cure === null ? {} : { hint: cure }), cause: error })
 }

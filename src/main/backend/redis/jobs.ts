@@ -113,7 +113,7 @@ const jobSubmit = script(
 local added = redis.call('HSETNX', P .. 'jobs', ARGV[1], ARGV[2])
 if added == 1 then
   redis.call('HSET', P .. 'job-wholes', ARGV[1], ARGV[3])
-  nudge('intents')
+  notify('intents')
 end
 return added
 `,
@@ -153,7 +153,7 @@ const jobDeliver = script(
   `
 if redis.call('HEXISTS', P .. 'jobs', ARGV[1]) == 0 or redis.call('HEXISTS', P .. 'job-results', ARGV[1]) == 1 then return 0 end
 local added = redis.call('HSETNX', P .. 'job:' .. ARGV[1], ARGV[2], ARGV[3])
-if added == 1 then nudge('results') end
+if added == 1 then notify('results') end
 return added
 `,
   'bulk',
@@ -173,7 +173,7 @@ local refused = fenced(ARGV[1], ARGV[2])
 if refused then return refused end
 if redis.call('HEXISTS', P .. 'jobs', ARGV[3]) == 0 or redis.call('HSETNX', P .. 'job-results', ARGV[3], ARGV[4]) == 0 then return { 'ok', 'over' } end
 redis.call('DEL', P .. 'job:' .. ARGV[3])
-nudge('live')
+notify('live')
 return { 'ok', 'done' }
 `,
 )
@@ -189,7 +189,7 @@ const jobForget = script(
   `
 for _, name in ipairs({ 'jobs', 'job-wholes', 'job-results' }) do redis.call('HDEL', P .. name, ARGV[1]) end
 redis.call('DEL', P .. 'job:' .. ARGV[1])
-nudge('intents')
+notify('intents')
 return 'done'
 `,
 )

@@ -19,7 +19,7 @@ import {
   type ServerFacts,
 } from './connection.ts'
 import { Envelopes } from './envelopes.ts'
-import { failureInWords, failureOf } from './failures.ts'
+import { describeFailure, failureOf } from './failures.ts'
 
 /** What to test. Empty texts and null mean that nothing was given. */
 export interface ProbeOptions extends Omit<RedisLogin, 'username' | 'password' | 'ca'> {
@@ -216,7 +216,7 @@ class Probe {
   }
 
   #failed(error: unknown): Found {
-    const { sentence, cure } = failureInWords(error, labelOf(this.#address), true)
+    const { sentence, cure } = describeFailure(error, labelOf(this.#address), true)
     return { state: 'failed', detail: sentence, hint: cure }
   }
 }

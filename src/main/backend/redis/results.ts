@@ -244,7 +244,7 @@ if before == 0 or math.floor(before / 10) < math.floor(last / 10) then
   redis.call('PEXPIRE', P .. 'rseq:' .. run, ARGV[6])
   redis.call('PEXPIRE', P .. 'res:' .. run, ARGV[6])
 end
-nudge('results')
+notify('results')
 return int(last)
 `,
   'bulk',
@@ -279,7 +279,7 @@ for i = 14, first - 1, 2 do addPoint(points, ARGV[11], ARGV[i], ARGV[i + 1]) end
 for i = first, #ARGV do redis.call('XADD', events, 'MAXLEN', '~', ARGV[11], '*', 'data', ARGV[i]) end
 if ARGV[7] ~= '' then redis.pcall('XTRIM', P .. 'res:' .. run, 'MINID', ARGV[7]) end
 for _, key in ipairs({ aggregate, points, events }) do redis.call('PEXPIRE', key, kept) end
-nudge('live')
+notify('live')
 return { 'ok', 'done' }
 `,
 )
@@ -333,7 +333,7 @@ const forget = script(
   `
 redis.call('HDEL', P .. 'runs', ARGV[1])
 for _, name in ipairs({ 'res:', 'rseq:', 'agg:', 'pts:', 'evt:' }) do redis.call('DEL', P .. name .. ARGV[1]) end
-nudge('live')
+notify('live')
 return 'done'
 `,
 )

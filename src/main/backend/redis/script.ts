@@ -66,16 +66,16 @@ local function clock()
 end
 `,
 
-  nudge: `
--- Tells subscribers to look. If the user may not publish, nodes still poll.
-local function nudge(topic) redis.pcall('PUBLISH', P .. 'ch:' .. topic, '') end
+  notify: `
+-- Notifies subscribers of a change. If the user may not publish, nodes still poll.
+local function notify(topic) redis.pcall('PUBLISH', P .. 'ch:' .. topic, '') end
 `,
 
-  nudgeMastership: `
--- The master has changed: nudges sentinels and candidates.
-local function nudgeMastership()
-  nudge('nodes')
-  nudge('master')
+  notifyOfMaster: `
+-- The master has changed: notifies sentinels and candidates.
+local function notifyOfMaster()
+  notify('nodes')
+  notify('master')
 end
 `,
 
@@ -171,7 +171,7 @@ local function elect(deputies, epoch, term, lives, record)
   redis.call('HSET', P .. 'elect', 'deputies', deputies, 'at', at, 'epoch', epoch, 'term', term)
   redis.call('PEXPIRE', P .. 'elect', lives)
   redis.call('XADD', P .. 'elections', 'MAXLEN', '~', '100', '*', 'at', at, 'data', record)
-  nudgeMastership()
+  notifyOfMaster()
 end
 `,
 }

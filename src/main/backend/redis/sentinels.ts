@@ -214,7 +214,7 @@ redis.call('SET', P .. 'term', term)
 redis.call('DEL', candidate, P .. 'votes')
 redis.call('HSET', candidate, 'sentinel', ARGV[1], 'term', term, 'epoch', ARGV[3], 'at', int(math.floor(now)))
 redis.call('HSET', P .. 'votes', ARGV[1], term)
-nudge('nodes')
+notify('nodes')
 return term
 `,
 )

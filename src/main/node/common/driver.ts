@@ -27,10 +27,10 @@ export interface Candidate {
    */
   tryBeMaster(remembered: number): Promise<Acquired | null>
   /**
-   * Calls `nudge` when it is worth trying at once; otherwise there is one try per second. Returns the function that
+   * Calls `wake` when it is worth trying at once; otherwise there is one try per second. Returns the function that
    * ends this.
    */
-  onChance?(nudge: () => void): () => void
+  onChance?(wake: () => void): () => void
 }
 
 /**

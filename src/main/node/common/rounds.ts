@@ -1,15 +1,15 @@
 /**
- * Options of a loop that runs a round at once, then after each nudge, and at the latest after `everyMs`. Several nudges
- * during a round cause one more round. Rounds never overlap.
+ * Options of a loop that runs a round at once, then after each wake-up, and at the latest after `everyMs`. Several
+ * wake-ups during a round cause one more round. Rounds never overlap.
  */
 export interface RoundsOptions {
   /** A function is called after each round. */
   everyMs: number | (() => number)
   signal: AbortSignal
-  /** Minimum pause after a round, ms. Nudges wait for its end. */
+  /** Minimum pause after a round, ms. Wake-ups wait for its end. */
   restMs?: () => number
-  /** Subscribes to nudges; returns the function that unsubscribes. */
-  nudges?: (nudge: () => void) => () => void
+  /** Subscribes `wake` to whatever should start a round; returns the function that unsubscribes. */
+  subscribe?: (wake: () => void) => () => void
   /** Called when a round throws; the loop goes on. */
   onError: (error: unknown) => void
 }
@@ -17,7 +17,7 @@ export interface RoundsOptions {
 /** Resolves when the signal is aborted and the last round has ended. */
 export async function rounds(round: () => Promise<void>, options: RoundsOptions): Promise<void> {
   const wakeup = new Wakeup()
-  const unsubscribe = options.nudges?.(() => wakeup.wake())
+  const unsubscribe = options.subscribe?.(() => wakeup.wake())
   const wake = (): void => wakeup.wake()
   options.signal.addEventListener('abort', wake)
   while (!options.signal.aborted) {

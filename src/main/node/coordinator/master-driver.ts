@@ -100,7 +100,7 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
         if (isFirst || this.#pendingTasks.length > 0) this.distributeNow()
         await this.#rememberTasks()
       },
-      { ...this.every(signal), nudges: (nudge) => this.deps.cluster.watch('intents', nudge) },
+      { ...this.every(signal), subscribe: (wake) => this.deps.cluster.watch('intents', wake) },
     )
   }
 
@@ -116,7 +116,7 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
     return rounds(() => this.#distribute(signal), {
       ...this.every(signal),
       restMs: () => this.restMs,
-      nudges: this.distributions,
+      subscribe: this.distributions,
     })
   }
 
@@ -153,9 +153,9 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
       {
         ...this.every(signal),
         restMs: () => this.restMs,
-        nudges: (nudge) => {
-          this.#processNow = nudge
-          return this.deps.cluster.watch('results', nudge)
+        subscribe: (wake) => {
+          this.#processNow = wake
+          return this.deps.cluster.watch('results', wake)
         },
       },
     )

@@ -79,8 +79,8 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
       {
         ...this.every(signal),
         restMs: () => this.restMs,
-        nudges: (nudge) => {
-          const subscriptions = [cluster.watch('intents', nudge), cluster.watch('results', nudge)]
+        subscribe: (wake) => {
+          const subscriptions = [cluster.watch('intents', wake), cluster.watch('results', wake)]
           return () => subscriptions.forEach((unsubscribe) => unsubscribe())
         },
       },
@@ -99,7 +99,7 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
         )
         await this.#manifests.write((nodeId) => this.#shares.partsOf(nodeId), this.clusterNodes.lost())
       },
-      { ...this.every(signal), nudges: this.distributions },
+      { ...this.every(signal), subscribe: this.distributions },
     )
   }
 

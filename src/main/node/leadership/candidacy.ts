@@ -21,7 +21,7 @@ export interface MastershipSeen {
   /** Since when there has been no master; null: there is one. */
   vacantSince: number | null
   /** Since when the master's lock has not been renewed. */
-  stillSince: number
+  unrenewedSince: number
   /** The last known master. */
   lastMaster: string | null
 }
@@ -31,7 +31,7 @@ export const NOTHING_SEEN: MastershipSeen = {
   reply: null,
   askedAt: 0,
   vacantSince: null,
-  stillSince: 0,
+  unrenewedSince: 0,
   lastMaster: null,
 }
 
@@ -51,15 +51,15 @@ export function recordHeartbeat(
 ): MastershipSeen {
   const maxEpoch = Math.max(before.maxEpoch, reply.epoch, reply.master?.epoch ?? 0)
   if (at - askedAt > OWN_PAUSE_MS) return { ...before, maxEpoch }
-  const isBlind = askedAt - before.askedAt > timings.heartbeatMs + OWN_PAUSE_MS
-  const was = isBlind ? null : before.reply?.master
-  const isStill = was?.epoch === reply.master?.epoch && was?.renews === reply.master?.renews
+  const wasOutOfContact = askedAt - before.askedAt > timings.heartbeatMs + OWN_PAUSE_MS
+  const was = wasOutOfContact ? null : before.reply?.master
+  const isUnrenewed = was?.epoch === reply.master?.epoch && was?.renews === reply.master?.renews
   return {
     maxEpoch,
     reply,
     askedAt,
-    vacantSince: reply.master === null ? ((isBlind ? null : before.vacantSince) ?? at) : null,
-    stillSince: isStill ? before.stillSince : at,
+    vacantSince: reply.master === null ? ((wasOutOfContact ? null : before.vacantSince) ?? at) : null,
+    unrenewedSince: isUnrenewed ? before.unrenewedSince : at,
     lastMaster: reply.master?.nodeId ?? before.lastMaster,
   }
 }
@@ -98,13 +98,13 @@ function canLead({ role, priority }: Pick<Self, 'role' | 'priority'>): boolean {
  * first, all must learn this within one step of the race. So they ask more often while the lock can expire: the last
  * renewal took place at most one heartbeat before it was seen.
  */
-export function nextLookMs(
-  { reply, stillSince }: MastershipSeen,
+export function nextHeartbeatInMs(
+  { reply, unrenewedSince }: MastershipSeen,
   at: number,
   { leaseTtlMs, heartbeatMs, raceStepMs }: Timings,
 ): number {
   if (reply === null || reply.master === null || reply.sentinels > 0) return Infinity
-  const untilExpiredMs = stillSince + leaseTtlMs - at
+  const untilExpiredMs = unrenewedSince + leaseTtlMs - at
   return untilExpiredMs < 0 ? Infinity : Math.max(raceStepMs / 2, untilExpiredMs - heartbeatMs)
 }
 
@@ -147,12 +147,12 @@ export function choose(
  * long.
  */
 function takeOver(
-  { stillSince }: MastershipSeen,
+  { unrenewedSince }: MastershipSeen,
   { epoch, renews }: StaleLease,
   at: number,
   { leaseTtlMs }: Timings,
 ): Choice {
-  const left = stillSince + 2 * leaseTtlMs - at
+  const left = unrenewedSince + 2 * leaseTtlMs - at
   return left <= 0 ? { go: true, stale: { epoch, renews } } : { go: false, inMs: left }
 }
 
@@ -167,10 +167,10 @@ function waitOf(
 ): number {
   const race = rankOf(seen, self, nodes) * raceStepMs
   // The cluster state has lost epochs that nodes know of. Their last master may be about to restore its data.
-  const isForgetful = newest > reply.epoch
+  const hasLostEpochs = newest > reply.epoch
   // In a new cluster there has been no master yet, so sentinels have none to replace.
   const isLeftToSentinels = reply.sentinels > 0 && reply.epoch > 0
-  return isForgetful || isLeftToSentinels ? sentinelGraceMs + race : race
+  return hasLostEpochs || isLeftToSentinels ? sentinelGraceMs + race : race
 }
 
 function whenVacantFor(waitMs: number, { vacantSince }: MastershipSeen, at: number): Choice {
@@ -207,7 +207,7 @@ export class MasterCandidate {
   #nodes: ReadonlyMap<string, SeenNode> = new Map()
   #barred = false
   #tried = false
-  #nudge: () => void = () => undefined
+  #wake: () => void = () => undefined
   #timer: NodeJS.Timeout | undefined
 
   constructor(deps: CandidateDeps) {
@@ -223,13 +223,13 @@ export class MasterCandidate {
   recordHeartbeat(reply: HeartbeatReply, askedAt: number): void {
     const { timings, monotonic } = this.#deps
     this.#seen = recordHeartbeat(this.#seen, reply, askedAt, monotonic(), timings)
-    if (reply.master === null) this.#nudge()
+    if (reply.master === null) this.#wake()
   }
 
-  /** See {@link nextLookMs}. */
-  get nextLookMs(): number {
+  /** See {@link nextHeartbeatInMs}. */
+  get nextHeartbeatInMs(): number {
     const { self, timings, monotonic } = this.#deps
-    const ms = nextLookMs(this.#seen, monotonic(), timings)
+    const ms = nextHeartbeatInMs(this.#seen, monotonic(), timings)
     return ms < timings.heartbeatMs && canLead(self()) ? ms : Infinity
   }
 
@@ -243,11 +243,11 @@ export class MasterCandidate {
     this.#barred = barred
   }
 
-  /** Calls `nudge` when it is worth trying. Returns the function that ends this. */
-  onChance(nudge: () => void): () => void {
-    this.#nudge = nudge
+  /** Calls `wake` when it is worth trying. Returns the function that ends this. */
+  onChance(wake: () => void): () => void {
+    this.#wake = wake
     return () => {
-      this.#nudge = () => undefined
+      this.#wake = () => undefined
       clearTimeout(this.#timer)
     }
   }
@@ -268,7 +268,7 @@ export class MasterCandidate {
 
   #later(inMs: number | null): null {
     clearTimeout(this.#timer)
-    if (inMs !== null) this.#timer = setTimeout(() => this.#nudge(), inMs)
+    if (inMs !== null) this.#timer = setTimeout(() => this.#wake(), inMs)
     return null
   }
 

@@ -11,13 +11,13 @@ import { succession, type Succession } from './succession.ts'
  * decide who becomes master and when, the lease guarantees that there is only one.
  */
 export type Observation =
-  | { type: 'seen'; look: Look }
+  | { type: 'seen'; poll: Poll }
   /** How many sentinels find the master of this epoch down. `chance`: a new random number in [0, 1). */
-  | { type: 'opined'; down: number; at: number; chance: number }
+  | { type: 'opinions'; down: number; at: number; chance: number }
   /** The term of this sentinel's candidacy; null: refused. */
-  | { type: 'stood'; term: number | null; at: number }
+  | { type: 'candidacy'; term: number | null; at: number }
   /** Votes for this sentinel; null: the term is over. */
-  | { type: 'counted'; term: number; votes: number | null; at: number }
+  | { type: 'votes'; term: number; votes: number | null; at: number }
 
 export type Effect =
   | { type: 'opinion'; epoch: number; down: boolean }
@@ -25,7 +25,7 @@ export type Effect =
   | { type: 'vote'; term: number }
   /** `news`: message for the user after the election. */
   | { type: 'elect'; proposal: Proposal; news: Text }
-  | { type: 'look-again'; inMs: number }
+  | { type: 'poll-again'; inMs: number }
   | { type: 'notify'; text: Text }
 
 export interface SentinelConfig {
@@ -40,7 +40,7 @@ export interface SentinelMemory {
   watched: Watched | null
   view: SentinelView | null
   /** Epoch of the master that this sentinel has reported as down; null: none. */
-  calledDown: number | null
+  reportedDown: number | null
   /** The last vote. There is only one per term, even if the cluster state loses its data. */
   voted: { term: number; sentinelId: string }
   /** The newest candidate, and when it was first seen. */
@@ -60,13 +60,13 @@ export interface Step {
 const JITTER_MS = 300
 /** A candidate that has not won by then is ignored, ms. */
 const CANDIDACY_MS = 1500
-/** Pause between two looks while votes are collected, ms. */
+/** Pause between two polls while votes are collected, ms. */
 const SOON_MS = 100
 
 export const NEW_SENTINEL: SentinelMemory = {
   watched: null,
   view: null,
-  calledDown: null,
+  reportedDown: null,
   voted: { term: 0, sentinelId: '' },
   candidacy: null,
   standAt: null,
@@ -80,39 +80,39 @@ export function majorityOf(configured: number, registered: number): number {
 export function step(memory: SentinelMemory, observation: Observation, config: SentinelConfig): Step {
   switch (observation.type) {
     case 'seen':
-      return see(memory, observation.look)
-    case 'opined':
-      return agree(memory, observation, config)
-    case 'stood':
-      return stood(memory, observation, config)
-    case 'counted':
-      return counted(memory, observation, config)
+      return afterPoll(memory, observation.poll)
+    case 'opinions':
+      return afterOpinions(memory, observation, config)
+    case 'candidacy':
+      return afterCandidacy(memory, observation, config)
+    case 'votes':
+      return afterVotes(memory, observation, config)
     default:
       return observation satisfies never
   }
 }
 
-function see(before: SentinelMemory, look: Look): Step {
-  if (isOutdated(look)) return { memory: before, effects: [] }
-  const seen = watched(before.watched, look)
-  const verdict = judged(seen, look.view)
+function afterPoll(before: SentinelMemory, poll: Poll): Step {
+  if (isOutdated(poll)) return { memory: before, effects: [] }
+  const seen = withPoll(before.watched, poll)
+  const verdict = masterStateOf(seen, poll.view)
   const isDown = verdict !== 'up'
-  const { epoch } = look.view
+  const { epoch } = poll.view
   const memory = {
-    ...withCandidacy(before, look),
+    ...withCandidacy(before, poll),
     watched: seen,
-    view: look.view,
-    calledDown: isDown ? epoch : null,
+    view: poll.view,
+    reportedDown: isDown ? epoch : null,
     standAt: isDown ? before.standAt : null,
   }
-  const effects = noticesOf(before, look, verdict)
+  const effects = noticesOf(before, poll, verdict)
   if (isDown) effects.push({ type: 'opinion', epoch, down: true })
-  else if (before.calledDown !== null) effects.push({ type: 'opinion', epoch: before.calledDown, down: false })
+  else if (before.reportedDown !== null) effects.push({ type: 'opinion', epoch: before.reportedDown, down: false })
   return { memory, effects }
 }
 
 /** Takes note of the current term and candidate. */
-function withCandidacy(memory: SentinelMemory, { view: { term, candidate, epoch }, at }: Look): SentinelMemory {
+function withCandidacy(memory: SentinelMemory, { view: { term, candidate, epoch }, at }: Poll): SentinelMemory {
   const highestTerm = Math.max(memory.highestTerm, term)
   if (candidate === null || candidate.epoch !== epoch) return { ...memory, highestTerm, candidacy: null }
   const isKnown = memory.candidacy?.term === candidate.term && memory.candidacy.sentinelId === candidate.sentinelId
@@ -123,30 +123,30 @@ function withCandidacy(memory: SentinelMemory, { view: { term, candidate, epoch 
   }
 }
 
-function noticesOf(before: SentinelMemory, look: Look, verdict: 'up' | 'down' | 'sick'): Effect[] {
-  const { epoch, master } = look.view
+function noticesOf(before: SentinelMemory, poll: Poll, verdict: 'up' | 'down' | 'stuck'): Effect[] {
+  const { epoch, master } = poll.view
   const notices: Effect[] = []
-  if (before.watched !== null && isTilted(before.watched, look))
+  if (before.watched !== null && hasPaused(before.watched, poll))
     notices.push({ type: 'notify', text: msg('sentinel.paused') })
   const name = master?.nodeId ?? before.watched?.master.nodeId ?? msg('sentinel.gone')
-  if (verdict !== 'up' && before.calledDown !== epoch)
+  if (verdict !== 'up' && before.reportedDown !== epoch)
     notices.push({
       type: 'notify',
-      text: msg(verdict === 'sick' ? 'sentinel.masterStuck' : 'sentinel.masterDown', { name }),
+      text: msg(verdict === 'stuck' ? 'sentinel.masterStuck' : 'sentinel.masterDown', { name }),
     })
   return notices
 }
 
 /** If a majority finds the master down, votes for the current candidate, or becomes one if there is none. */
-function agree(
+function afterOpinions(
   memory: SentinelMemory,
-  { down, at, chance }: Extract<Observation, { type: 'opined' }>,
+  { down, at, chance }: Extract<Observation, { type: 'opinions' }>,
   config: SentinelConfig,
 ): Step {
-  const { view, calledDown, candidacy } = memory
-  if (view === null || calledDown !== view.epoch || isStale(memory, at)) return still(memory)
+  const { view, reportedDown, candidacy } = memory
+  if (view === null || reportedDown !== view.epoch || isStale(memory, at)) return withoutEffects(memory)
   if (down < majorityOf(config.configured, view.registered) || view.election !== null)
-    return still({ ...memory, standAt: null })
+    return withoutEffects({ ...memory, standAt: null })
   if (candidacy !== null && at - candidacy.since < CANDIDACY_MS) return support({ ...memory, standAt: null }, candidacy)
   return campaign(memory, at, chance)
 }
@@ -155,7 +155,7 @@ function agree(
 function support(memory: SentinelMemory, { term, sentinelId }: { term: number; sentinelId: string }): Step {
   const { voted } = memory
   const mayVote = term > voted.term || (term === voted.term && sentinelId === voted.sentinelId)
-  const soon: Effect = { type: 'look-again', inMs: SOON_MS }
+  const soon: Effect = { type: 'poll-again', inMs: SOON_MS }
   return mayVote
     ? { memory: { ...memory, voted: { term, sentinelId } }, effects: [{ type: 'vote', term }, soon] }
     : { memory, effects: [soon] }
@@ -163,35 +163,35 @@ function support(memory: SentinelMemory, { term, sentinelId }: { term: number; s
 
 function campaign(memory: SentinelMemory, at: number, chance: number): Step {
   // If no node could be elected, wait for the lock to expire.
-  if (successionOf(memory).deputies.length === 0) return still({ ...memory, standAt: null })
+  if (successionOf(memory).deputies.length === 0) return withoutEffects({ ...memory, standAt: null })
   const standAt = memory.standAt ?? at + chance * JITTER_MS
-  if (at < standAt) return { memory: { ...memory, standAt }, effects: [{ type: 'look-again', inMs: standAt - at }] }
+  if (at < standAt) return { memory: { ...memory, standAt }, effects: [{ type: 'poll-again', inMs: standAt - at }] }
   const claimed = Math.max(memory.highestTerm, memory.voted.term)
   return { memory: { ...memory, standAt: null }, effects: [{ type: 'stand', claimed, epoch: memory.view?.epoch ?? 0 }] }
 }
 
-function stood(
+function afterCandidacy(
   memory: SentinelMemory,
-  { term, at }: Extract<Observation, { type: 'stood' }>,
+  { term, at }: Extract<Observation, { type: 'candidacy' }>,
   { sentinelId }: SentinelConfig,
 ): Step {
-  if (term === null) return { memory, effects: [{ type: 'look-again', inMs: SOON_MS }] }
+  if (term === null) return { memory, effects: [{ type: 'poll-again', inMs: SOON_MS }] }
   const candidacy = { term, sentinelId, since: at }
   return support({ ...memory, highestTerm: Math.max(memory.highestTerm, term), candidacy }, candidacy)
 }
 
-function counted(
+function afterVotes(
   memory: SentinelMemory,
-  { term, votes, at }: Extract<Observation, { type: 'counted' }>,
+  { term, votes, at }: Extract<Observation, { type: 'votes' }>,
   config: SentinelConfig,
 ): Step {
   const { view, candidacy } = memory
   if (view === null || candidacy?.term !== term || candidacy.sentinelId !== config.sentinelId || isStale(memory, at))
-    return still(memory)
-  if (votes === null || votes < majorityOf(config.configured, view.registered)) return still(memory)
+    return withoutEffects(memory)
+  if (votes === null || votes < majorityOf(config.configured, view.registered)) return withoutEffects(memory)
   const { sentinelId, configured } = config
   const next = successionOf(memory)
-  if (next.deputies.length === 0) return still(memory)
+  if (next.deputies.length === 0) return withoutEffects(memory)
   const news = msg('sentinel.elected', { name: next.deputies[0] ?? '', epoch: view.epoch, votes, term })
   return {
     memory,
@@ -202,20 +202,20 @@ function counted(
 function successionOf({ watched: seen }: SentinelMemory): Succession {
   return seen === null
     ? { deputies: [], considered: [] }
-    : succession(sightingsOf(seen.nodes, seen.lookedAt), seen.master.nodeId)
+    : succession(sightingsOf(seen.nodes, seen.polledAt), seen.master.nodeId)
 }
 
-/** Whether the last look is too old to decide on. */
+/** Whether the last poll is too old to decide on. */
 function isStale({ watched: seen }: SentinelMemory, at: number): boolean {
-  return seen === null || at - seen.lookedAt > BLIND_MS
+  return seen === null || at - seen.polledAt > OUTDATED_MS
 }
 
-function still(memory: SentinelMemory): Step {
+function withoutEffects(memory: SentinelMemory): Step {
   return { memory, effects: [] }
 }
 
-/** One look at the cluster. Times are of the sentinel's monotonic clock, ms. */
-export interface Look {
+/** One poll of the cluster state. Times are of the sentinel's monotonic clock, ms. */
+export interface Poll {
   view: SentinelView
   /** When the request was sent. What the reply reports as unchanged was so until then at least. */
   askedAt: number
@@ -228,7 +228,7 @@ export interface Look {
 /** What a sentinel has seen, and since when it has not changed. */
 export interface Watched {
   /** When the state was last requested. */
-  lookedAt: number
+  polledAt: number
   master: WatchedMaster
   nodes: ReadonlyMap<string, SeenNode>
 }
@@ -243,45 +243,45 @@ interface WatchedMaster {
   progressSince: number
 }
 
-/** How often a sentinel looks, ms. */
-export const LOOK_MS = 500
-/** A sentinel that has not looked for this long does not know what has happened since, ms. */
-const BLIND_MS = LOOK_MS + OWN_PAUSE_MS
+/** How often a sentinel polls, ms. */
+export const POLL_MS = 500
+/** A sentinel that has not polled for this long does not know what has happened since, ms. */
+const OUTDATED_MS = POLL_MS + OWN_PAUSE_MS
 /**
  * A master that does not renew its lock is down after `DOWN_MS`. This is the time if the lock is free, which is shorter
  * because it is certain that there is no master, ms.
  */
 const FREE_AFTER_MS = 1000
 /** A master that renews its lock but makes no progress for this long is stuck, ms. */
-const SICK_AFTER_MS = 2 * DOWN_MS
+const STUCK_AFTER_MS = 2 * DOWN_MS
 
-/** Whether a look is too old to use, because the reply took long or this process paused. */
-function isOutdated(look: Look): boolean {
-  return look.at - look.askedAt > BLIND_MS
+/** Whether a poll is too old to use, because the reply took long or this process paused. */
+function isOutdated(poll: Poll): boolean {
+  return poll.at - poll.askedAt > OUTDATED_MS
 }
 
 /**
- * Whether so much time has passed since the last look that every silence must be measured anew (as in Redis Sentinel's
+ * Whether so much time has passed since the last poll that every silence must be measured anew (as in Redis Sentinel's
  * TILT mode).
  */
-function isTilted(before: Watched, look: Look): boolean {
-  return look.askedAt - before.lookedAt > BLIND_MS
+function hasPaused(before: Watched, poll: Poll): boolean {
+  return poll.askedAt - before.polledAt > OUTDATED_MS
 }
 
 /**
- * Adds a look. Silence counts from the last look that showed a change, so a pause of this sentinel is not held against
+ * Adds a poll. Silence counts from the last poll that showed a change, so a pause of this sentinel is not held against
  * others.
  */
-function watched(before: Watched | null, look: Look): Watched {
-  const known = before === null || isTilted(before, look) ? null : before
+function withPoll(before: Watched | null, poll: Poll): Watched {
+  const known = before === null || hasPaused(before, poll) ? null : before
   return {
-    lookedAt: look.askedAt,
-    master: watchedMaster(before?.master ?? null, known !== null, look),
-    nodes: seenNodes(known?.nodes, look.view.nodes, look.at),
+    polledAt: poll.askedAt,
+    master: watchedMaster(before?.master ?? null, known !== null, poll),
+    nodes: seenNodes(known?.nodes, poll.view.nodes, poll.at),
   }
 }
 
-function watchedMaster(before: WatchedMaster | null, steady: boolean, { view, at, progress }: Look): WatchedMaster {
+function watchedMaster(before: WatchedMaster | null, steady: boolean, { view, at, progress }: Poll): WatchedMaster {
   const { epoch, master } = view
   const same = before?.epoch === epoch ? before : null
   // An expired lock counts like one that is not renewed: the silence goes on.
@@ -297,9 +297,9 @@ function watchedMaster(before: WatchedMaster | null, steady: boolean, { view, at
 }
 
 /** The state of the master in the view of this sentinel; `down` also if there was a master and the lock is now free. */
-function judged({ master, lookedAt }: Watched, view: SentinelView): 'up' | 'down' | 'sick' {
+function masterStateOf({ master, polledAt }: Watched, view: SentinelView): 'up' | 'down' | 'stuck' {
   if (master.epoch === 0) return 'up' // a new cluster: the first master needs no election
-  if (lookedAt - master.since >= (view.master === null ? FREE_AFTER_MS : DOWN_MS)) return 'down'
-  const isSick = view.master !== null && master.progress !== null && lookedAt - master.progressSince >= SICK_AFTER_MS
-  return isSick ? 'sick' : 'up'
+  if (polledAt - master.since >= (view.master === null ? FREE_AFTER_MS : DOWN_MS)) return 'down'
+  const isStuck = view.master !== null && master.progress !== null && polledAt - master.progressSince >= STUCK_AFTER_MS
+  return isStuck ? 'stuck' : 'up'
 }

@@ -6,7 +6,7 @@ import type { BaseNodeDriver, NodeIdentity, NodeNotice, Vitals } from '../common
 import { DuplicateIdDetector, ID_TAKEN, PROTOCOL } from '../common/process.ts'
 import { rounds } from '../common/rounds.ts'
 import {
-  LOOK_MS,
+  POLL_MS,
   NEW_SENTINEL,
   step,
   type Effect,
@@ -72,7 +72,7 @@ export class SentinelDriver implements BaseNodeDriver {
   #vitals: Vitals = { cpuPercent: 0, memoryPercent: 0, memoryBytes: 0, cores: 0, loopLagMs: 0 }
   #beat = 0
   #soon: NodeJS.Timeout | undefined
-  #lookNow: () => void = () => undefined
+  #pollNow: () => void = () => undefined
 
   constructor(deps: SentinelDeps) {
     this.#deps = {
@@ -90,13 +90,13 @@ export class SentinelDriver implements BaseNodeDriver {
       this.#notify('warn', msg('cluster.unreachable', { reason: reasonOf(error) }))
     await Promise.all([
       rounds(() => this.sendNodeInfo(), { everyMs: HEARTBEAT_MS, signal, onError }),
-      // Not nudged by the nodes' heartbeats: with a thousand nodes that would be one look per millisecond.
-      rounds(() => this.#look(), {
-        everyMs: LOOK_MS,
+      // Not woken by the nodes' heartbeats: with a thousand nodes that would be one poll per millisecond.
+      rounds(() => this.#poll(), {
+        everyMs: POLL_MS,
         signal,
         onError,
-        nudges: (nudge) => {
-          this.#lookNow = nudge
+        subscribe: (wake) => {
+          this.#pollNow = wake
           return () => clearTimeout(this.#soon)
         },
       }),
@@ -115,20 +115,20 @@ export class SentinelDriver implements BaseNodeDriver {
     return null
   }
 
-  async #look(): Promise<void> {
+  async #poll(): Promise<void> {
     const { cluster, identity, monotonic, progressOf } = this.#deps
     const askedAt = monotonic()
     const view = await cluster.sentinels.watch(identity.id)
-    await this.#take({ type: 'seen', look: { view, askedAt, at: monotonic(), progress: progressOf(view) } })
+    await this.#observe({ type: 'seen', poll: { view, askedAt, at: monotonic(), progress: progressOf(view) } })
   }
 
-  async #take(observation: Observation): Promise<void> {
+  async #observe(observation: Observation): Promise<void> {
     const { identity, configured } = this.#deps
     const { memory, effects } = step(this.#memory, observation, { sentinelId: identity.id, configured })
     this.#memory = memory
     for (const effect of effects) {
       const next = await this.#carryOut(effect)
-      if (next !== null) await this.#take(next)
+      if (next !== null) await this.#observe(next)
     }
   }
 
@@ -142,21 +142,21 @@ export class SentinelDriver implements BaseNodeDriver {
     switch (effect.type) {
       case 'opinion': {
         const { down } = await sentinels.opinion(id, effect.epoch, effect.down)
-        return effect.down ? { type: 'opined', down, at: monotonic(), chance: random() } : null
+        return effect.down ? { type: 'opinions', down, at: monotonic(), chance: random() } : null
       }
       case 'stand':
         return {
-          type: 'stood',
+          type: 'candidacy',
           term: (await sentinels.stand(id, effect.claimed, effect.epoch))?.term ?? null,
           at: monotonic(),
         }
       case 'vote':
-        return { type: 'counted', term: effect.term, votes: await sentinels.vote(id, effect.term), at: monotonic() }
+        return { type: 'votes', term: effect.term, votes: await sentinels.vote(id, effect.term), at: monotonic() }
       case 'elect':
         if ((await sentinels.elect(effect.proposal)) === 'done') this.#notify('info', effect.news)
         return null
-      case 'look-again':
-        this.#lookAgain(effect.inMs)
+      case 'poll-again':
+        this.#pollAgain(effect.inMs)
         return null
       case 'notify':
         this.#notify('warn', effect.text)
@@ -166,9 +166,9 @@ export class SentinelDriver implements BaseNodeDriver {
     }
   }
 
-  #lookAgain(inMs: number): void {
+  #pollAgain(inMs: number): void {
     clearTimeout(this.#soon)
-    this.#soon = setTimeout(() => this.#lookNow(), inMs)
+    this.#soon = setTimeout(() => this.#pollNow(), inMs)
   }
 
   async #info(): Promise<NodeInfo> {

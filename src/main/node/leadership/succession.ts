@@ -68,9 +68,9 @@ export function succession(sightings: readonly Sighting[], deposed: string | nul
   return {
     deputies: ranked.slice(0, DEPUTIES).map(({ info }) => info.id),
     considered: [
-      ...ranked.map((sighting, index) => inWords(sighting, index === 0, placeOf(sighting, index))),
+      ...ranked.map((sighting, index) => withReasons(sighting, index === 0, placeOf(sighting, index))),
       ...passedOver.map((sighting) =>
-        inWords(sighting, false, [objection([...requirements, ...preferences], sighting)]),
+        withReasons(sighting, false, [objection([...requirements, ...preferences], sighting)]),
       ),
     ],
   }
@@ -82,7 +82,11 @@ function attainablePreferences(able: readonly Sighting[]): readonly Preference[]
   return kept
 }
 
-function inWords({ info: { id, name } }: Sighting, chosen: boolean, reasons: readonly (Message | null)[]): Considered {
+function withReasons(
+  { info: { id, name } }: Sighting,
+  chosen: boolean,
+  reasons: readonly (Message | null)[],
+): Considered {
   const said = reasons.filter((reason) => reason !== null)
   return { nodeId: id, name, chosen, why: said.map((reason) => reason.text).join(', '), said }
 }

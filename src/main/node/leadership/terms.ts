@@ -49,7 +49,7 @@ async function nextTerm(
     {
       everyMs: TRY_EVERY_MS,
       signal: AbortSignal.any([signal, waiting.signal]),
-      nudges: (nudge) => candidate.onChance?.(nudge) ?? cluster.watch('master', nudge),
+      subscribe: (wake) => candidate.onChance?.(wake) ?? cluster.watch('master', wake),
       onError: () => undefined, // unreachable: tried again in the next round
     },
   )

@@ -3,7 +3,7 @@ import type { MasterDeps } from '../common/driver.ts'
 import { rounds, type RoundsOptions } from '../common/rounds.ts'
 import { ClusterNodes, FormerSilence } from './cluster-nodes.ts'
 
-const LOOK_MS = 500
+const ROUND_MS = 500
 
 /**
  * What every master driver does, whatever the kind of work: renews the lease, keeps track of the nodes, and retries
@@ -26,7 +26,7 @@ export abstract class BaseMasterDriver {
     return this.clusterNodes
   }
 
-  /** Minimum pause between two rounds, however many nudges arrive, ms. */
+  /** Minimum pause between two rounds, however many notifications arrive, ms. */
   protected abstract get restMs(): number
 
   /** Sent by the working side of this node. */
@@ -52,18 +52,18 @@ export abstract class BaseMasterDriver {
         this.clusterNodes.update(members, monotonic())
         this.distributeNow()
       },
-      { ...this.every(signal), restMs: () => this.restMs, nudges: (nudge) => cluster.watch('nodes', nudge) },
+      { ...this.every(signal), restMs: () => this.restMs, subscribe: (wake) => cluster.watch('nodes', wake) },
     )
   }
 
   /** Subscribes the distribution loop to `distributeNow`. */
-  protected readonly distributions = (nudge: () => void): (() => void) => {
-    this.distributeNow = nudge
+  protected readonly distributions = (wake: () => void): (() => void) => {
+    this.distributeNow = wake
     return () => undefined
   }
 
   /** Options of a loop that reports a failed round as a notice and tries again. */
-  protected every(signal: AbortSignal, everyMs: number = LOOK_MS): RoundsOptions {
+  protected every(signal: AbortSignal, everyMs: number = ROUND_MS): RoundsOptions {
     return {
       everyMs,
       signal,

@@ -77,7 +77,7 @@ export class Contact {
   }
 
   /** Reads all clocks. Called a few times a second. */
-  look(): { isOver: boolean; slept: boolean } {
+  checkClocks(): { isOver: boolean; slept: boolean } {
     const before = this.#seen
     this.#seen = this.#read()
     const slept = this.#seen.uptime - before.uptime - (this.#seen.monotonic - before.monotonic) > SLEPT_MS

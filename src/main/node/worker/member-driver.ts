@@ -12,10 +12,10 @@ import { AssignedRuns } from './assigned-runs.ts'
 import { ClockOffset, Contact, ContactStreak } from './contact.ts'
 
 /** How often all clocks are checked, ms. */
-const LOOK_MS = 250
+const CHECK_CLOCKS_MS = 250
 /**
- * After the cluster's clock was set, or the machine slept, the clock must be known this exactly before anything relies on
- * it, ms. After `TRIES` measurements any error is accepted.
+ * After the cluster's clock was set, or the machine slept, the clock must be known this exactly before anything relies
+ * on it, ms. After `TRIES` measurements any error is accepted.
  */
 const EXACT_MS = 100
 const TRIES = 3
@@ -85,7 +85,7 @@ export class MemberDriver implements WorkNodeDriver {
       toLocal: (at) => at - this.#clock.best.offsetMs,
       onChange: () => this.#heartbeatNow(),
       onSample: () => this.#uploadNow(),
-      onTrouble: (error) => this.#trouble(error),
+      onTrouble: (error) => this.#reportUnreachable(error),
     })
   }
 
@@ -120,7 +120,7 @@ export class MemberDriver implements WorkNodeDriver {
   }
 
   hasTime(): boolean {
-    if (this.#contact.isLimited) this.#look()
+    if (this.#contact.isLimited) this.#checkClocks()
     return this.#hasTime
   }
 
@@ -140,28 +140,28 @@ export class MemberDriver implements WorkNodeDriver {
       cluster,
       timings: { heartbeatMs },
     } = this.#deps
-    const every = { everyMs: heartbeatMs, signal, onError: (error: unknown) => this.#trouble(error) }
+    const every = { everyMs: heartbeatMs, signal, onError: (error: unknown) => this.#reportUnreachable(error) }
     await Promise.all([
       rounds(() => this.sendNodeInfo(), {
         ...every,
-        everyMs: () => Math.min(this.#untilHeartbeatMs(), this.#candidate.nextLookMs),
-        nudges: (nudge) => {
-          this.#heartbeatNow = nudge
+        everyMs: () => Math.min(this.#untilHeartbeatMs(), this.#candidate.nextHeartbeatInMs),
+        subscribe: (wake) => {
+          this.#heartbeatNow = wake
           const subscriptions = [
-            cluster.watch('work', nudge),
-            ...(this.#deps.identity.role === 'auto' ? [cluster.watch('master', nudge)] : []),
+            cluster.watch('work', wake),
+            ...(this.#deps.identity.role === 'auto' ? [cluster.watch('master', wake)] : []),
           ]
           return () => subscriptions.forEach((unsubscribe) => unsubscribe())
         },
       }),
       rounds(() => this.#work.upload(), {
         ...every,
-        nudges: (nudge) => {
-          this.#uploadNow = nudge
+        subscribe: (wake) => {
+          this.#uploadNow = wake
           return () => undefined
         },
       }),
-      this.#contact.isLimited ? rounds(async () => this.#look(), { ...every, everyMs: LOOK_MS }) : null,
+      this.#contact.isLimited ? rounds(async () => this.#checkClocks(), { ...every, everyMs: CHECK_CLOCKS_MS }) : null,
     ])
   }
 
@@ -186,7 +186,7 @@ export class MemberDriver implements WorkNodeDriver {
     const reply = await this.#deps.cluster.heartbeat(this.info, this.#applied)
     this.#answered = beat
     // Detect a sleep during the request: it would look like a jump of the cluster's clock.
-    if (this.#contact.isLimited) this.#look()
+    if (this.#contact.isLimited) this.#checkClocks()
     const standing = this.#duplicateId.check(reply, this.#deps.monotonic())
     if (standing === 'taken') return this.#deps.onIdTaken?.()
     const isFresh = this.#contact.isFresh(sent) && sent.monotonic >= this.#wokeAt
@@ -210,8 +210,8 @@ export class MemberDriver implements WorkNodeDriver {
     return this.#candidate.tryBeMaster(remembered)
   }
 
-  onChance(nudge: () => void): () => void {
-    return this.#candidate.onChance(nudge)
+  onChance(wake: () => void): () => void {
+    return this.#candidate.onChance(wake)
   }
 
   async drain(signal: AbortSignal): Promise<void> {
@@ -250,7 +250,7 @@ export class MemberDriver implements WorkNodeDriver {
   suspend(): void {
     this.#candidate.bar(true)
     this.#contact.revoke()
-    this.#look()
+    this.#checkClocks()
   }
 
   resume(): void {
@@ -302,11 +302,11 @@ export class MemberDriver implements WorkNodeDriver {
   /** Stops sending: another process with this id may have the work by now. */
   #pause(): void {
     this.#contact.revoke()
-    if (this.#contact.isLimited) this.#look()
+    if (this.#contact.isLimited) this.#checkClocks()
   }
 
-  #look(): void {
-    const { isOver, slept } = this.#contact.look()
+  #checkClocks(): void {
+    const { isOver, slept } = this.#contact.checkClocks()
     if (slept) this.#wakeUp()
     if ((isOver || slept) && !this.#parked) this.#park(true)
   }
@@ -346,8 +346,8 @@ export class MemberDriver implements WorkNodeDriver {
   }
 
   /**
-   * Measures the clock again until the result is exact. Nodes that join a run start by it, and would keep an error until
-   * the end of the run.
+   * Measures the clock again until the result is exact. Nodes that join a run start by it, and would keep an error
+   * until the end of the run.
    */
   #settle(): void {
     if (this.#clock.best.errorMs > EXACT_MS && ++this.#inexact < TRIES) return this.#heartbeatNow()
@@ -390,7 +390,7 @@ export class MemberDriver implements WorkNodeDriver {
     if (isFirst) this.#heartbeatNow()
   }
 
-  #trouble(error: unknown): void {
+  #reportUnreachable(error: unknown): void {
     this.#deps.onNotice({ id: 'cluster', level: 'warn', text: msg('cluster.unreachable', { reason: reasonOf(error) }) })
   }
 }

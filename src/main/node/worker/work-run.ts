@@ -41,7 +41,7 @@ export interface WorkRunDeps {
  * If the start arrives late by up to this, the missed arrivals are sent at once, ms. After a longer delay they
  * are skipped.
  */
-const MAKES_UP_MS = 1500
+const CATCH_UP_MS = 1500
 /** How far ahead a run is joined, so that the engine threads know in time, ms. */
 const JOIN_LEAD_MS = 20
 
@@ -91,7 +91,7 @@ export class WorkRun {
       runId,
       ...(this.#users.stamp ?? this.#stamp),
       phase: this.#complete && this.ring.allAccepted ? 'stop' : this.#phase,
-      ...this.#course,
+      ...this.#timing,
       ...(this.#knowsUsers ? { users: this.#users.progress } : {}),
       ...(this.#cutShort && this.#problem === undefined ? { samples: this.ring.lastSeq } : {}),
       ...(engine === null ? {} : { lane: engine.lane, threads: engine.threads }),
@@ -103,7 +103,7 @@ export class WorkRun {
     return isCounted(this.#assignment.load) && this.#begun && !this.#cutShort && this.#problem === undefined
   }
 
-  get #course(): Pick<WorkReport, 'startAt' | 'elapsedMs'> {
+  get #timing(): Pick<WorkReport, 'startAt' | 'elapsedMs'> {
     return this.elapsed !== null
       ? { startAt: Math.round(this.#beginsAt - this.#deps.toLocal(0)), elapsedMs: Math.round(this.elapsed) }
       : {}
@@ -231,7 +231,7 @@ export class WorkRun {
     const wanted = this.#assignment
     if (engine === null) return wanted.phase === 'stop' ? this.stop(0) : undefined
     // Set the share first: an engine that begins late sends all due arrivals of its share at once.
-    if (this.#begun || wanted.phase === 'run') this.#steer(engine, wanted, previous)
+    if (this.#begun || wanted.phase === 'run') this.#updateLoad(engine, wanted, previous)
     if (!this.#begun && wanted.phase === 'run') this.#begin(engine, wanted.startAt)
     if (wanted.phase === 'stop') this.stop(this.#stopOf(wanted))
   }
@@ -256,10 +256,10 @@ export class WorkRun {
     if (this.#deps.isShared)
       engine.begin(
         beginsAt,
-        Math.max(this.#assignment.shareFromMs, this.#aheadMs, inMs < -MAKES_UP_MS ? JOIN_LEAD_MS - inMs : 0),
+        Math.max(this.#assignment.shareFromMs, this.#aheadMs, inMs < -CATCH_UP_MS ? JOIN_LEAD_MS - inMs : 0),
       )
     else engine.begin(beginsAt)
-    void this.#pump(engine)
+    void this.#collectSamples(engine)
     this.#startTimer = setTimeout(
       () => {
         if (this.#phase !== 'armed') return
@@ -285,7 +285,7 @@ export class WorkRun {
     return load.model === 'open' && this.#executed > 0 ? instantOf(load.profile, this.#executed) : 0
   }
 
-  #steer(engine: EngineRun, wanted: Assignment, previous: Applied): void {
+  #updateLoad(engine: EngineRun, wanted: Assignment, previous: Applied): void {
     const profile = profileOf(wanted)
     const share = JSON.stringify(wanted.share)
     if (wanted.load.model === 'open' && profile !== this.#inForce.profile) {
@@ -301,7 +301,7 @@ export class WorkRun {
     this.#inForce = { profile, share }
   }
 
-  async #pump(engine: EngineRun): Promise<void> {
+  async #collectSamples(engine: EngineRun): Promise<void> {
     try {
       for await (const sample of engine.samples()) {
         this.ring.push(sample.last && this.#stoppedDirectly ? { ...sample, stoppedDirectly: true } : sample)

@@ -7,18 +7,18 @@ afterEach(() => void vi.useRealTimers())
 function loop(round: () => Promise<void>) {
   const ending = new AbortController()
   const errors: unknown[] = []
-  let nudge = (): void => undefined
+  let wake = (): void => undefined
   let silenced = false
   const ended = rounds(round, {
     everyMs: 1000,
     signal: ending.signal,
     onError: (error) => errors.push(error),
-    nudges: (ring) => {
-      nudge = ring
+    subscribe: (ring) => {
+      wake = ring
       return () => void (silenced = true)
     },
   })
-  return { ended, errors, end: () => ending.abort(), nudge: () => nudge(), silenced: () => silenced }
+  return { ended, errors, end: () => ending.abort(), wake: () => wake(), silenced: () => silenced }
 }
 
 test('rounds() runs at once, then every second, until it ends', async () => {
@@ -37,15 +37,15 @@ test('rounds() runs at once, then every second, until it ends', async () => {
 test('rounds() runs at once when notified, and once more when notified during a round', async () => {
   let count = 0
   const gates: (() => void)[] = []
-  const { nudge, ended, end } = loop(
+  const { wake, ended, end } = loop(
     () =>
       new Promise((resolve) => {
         count++
         gates.push(resolve)
       }),
   )
-  nudge()
-  nudge()
+  wake()
+  wake()
   expect(count).toBe(1)
   gates[0]!()
   await vi.advanceTimersByTimeAsync(0)
@@ -53,7 +53,7 @@ test('rounds() runs at once when notified, and once more when notified during a 
   gates[1]!()
   await vi.advanceTimersByTimeAsync(0)
   expect(count).toBe(2)
-  nudge()
+  wake()
   await vi.advanceTimersByTimeAsync(0)
   expect(count).toBe(3)
   end()

@@ -45,7 +45,7 @@ class Sentinel {
       election: null,
       ...view,
     }
-    return this.takes({ type: 'seen', look: { view: whole, askedAt, at: this.at, progress } })
+    return this.takes({ type: 'seen', poll: { view: whole, askedAt, at: this.at, progress } })
   }
 
   /** Looks every 500 ms for the given time. */
@@ -54,7 +54,7 @@ class Sentinel {
   }
 
   opined(down: number): Effect[] {
-    return this.takes({ type: 'opined', down, at: this.at, chance: 0.5 })
+    return this.takes({ type: 'opinions', down, at: this.at, chance: 0.5 })
   }
 
   takes(observation: Observation): Effect[] {
@@ -86,7 +86,7 @@ describe('a sentinel', () => {
     expect(sentinel.sees()).toContainEqual(opinion(true))
   })
 
-  test('repeats its opinion at every look, and withdraws it at the first renewal', () => {
+  test('repeats its opinion at every poll, and withdraws it at the first renewal', () => {
     const sentinel = convinced()
     expect(sentinel.sees()).toEqual([opinion(true)])
     expect(sentinel.sees({ master: { nodeId: 'a', epoch: EPOCH, renews: 2 } })).toEqual([opinion(false)])
@@ -165,14 +165,14 @@ describe('a sentinel', () => {
     const sentinel = convinced()
     sentinel.sees({ term: 40 })
     expect(sentinel.opined(1)).toEqual([])
-    expect(sentinel.opined(2)).toEqual([{ type: 'look-again', inMs: 150 }])
+    expect(sentinel.opined(2)).toEqual([{ type: 'poll-again', inMs: 150 }])
     sentinel.sees({}, { afterMs: 150 })
     expect(sentinel.opined(2)).toEqual([{ type: 'stand', claimed: 40, epoch: EPOCH }])
   })
 
   test('ignores an agreement that arrives late', () => {
     const sentinel = convinced()
-    expect(sentinel.takes({ type: 'opined', down: 3, at: sentinel.at + 2001, chance: 0 })).toEqual([])
+    expect(sentinel.takes({ type: 'opinions', down: 3, at: sentinel.at + 2001, chance: 0 })).toEqual([])
   })
 
   test('does not become a candidate when no node could be the next master', () => {
@@ -184,7 +184,7 @@ describe('a sentinel', () => {
   test('ignores a candidate against an earlier master', () => {
     const sentinel = convinced()
     sentinel.sees({ term: 10, candidate: { sentinelId: 's2', term: 10, epoch: EPOCH - 1 } })
-    expect(sentinel.opined(2)).toEqual([{ type: 'look-again', inMs: 150 }])
+    expect(sentinel.opined(2)).toEqual([{ type: 'poll-again', inMs: 150 }])
   })
 
   test('does not become a candidate while an election is in force', () => {
@@ -222,7 +222,7 @@ describe('a sentinel', () => {
       expect(sentinel.opined(2)).toContainEqual({ type: 'vote', term: 10 })
     }
     sentinel.sees(candidate('s2', 10))
-    expect(sentinel.opined(2)).toEqual([{ type: 'look-again', inMs: 150 }])
+    expect(sentinel.opined(2)).toEqual([{ type: 'poll-again', inMs: 150 }])
     sentinel.sees(candidate('s2', 10))
     expect(sentinel.opined(2)).toEqual([{ type: 'stand', claimed: 10, epoch: EPOCH }])
   })
@@ -230,8 +230,8 @@ describe('a sentinel', () => {
   test('elects a master with a majority of votes, only for its own term, and not if the count arrives late', () => {
     const sentinel = convinced()
     const counted = (term: number, votes: number | null, lateMs = 0) =>
-      sentinel.takes({ type: 'counted', term, votes, at: sentinel.at + lateMs })
-    expect(sentinel.takes({ type: 'stood', term: 12, at: sentinel.at })).toContainEqual({ type: 'vote', term: 12 })
+      sentinel.takes({ type: 'votes', term, votes, at: sentinel.at + lateMs })
+    expect(sentinel.takes({ type: 'candidacy', term: 12, at: sentinel.at })).toContainEqual({ type: 'vote', term: 12 })
     expect([counted(12, 1), counted(12, null), counted(11, 3), counted(12, 3, 2001)]).toEqual([[], [], [], []])
     expect(counted(12, 2)).toMatchObject([
       { type: 'elect', proposal: { sentinelId: 's1', configured: 3, term: 12, epoch: EPOCH, deputies: ['b', 'c'] } },
@@ -243,7 +243,7 @@ describe('a sentinel', () => {
     sentinel.sees(candidate('s2', 10))
     sentinel.opined(2)
     sentinel.sees(candidate('s3', 3))
-    expect(sentinel.opined(2)).toEqual([{ type: 'look-again', inMs: 100 }])
+    expect(sentinel.opined(2)).toEqual([{ type: 'poll-again', inMs: 100 }])
     expect(sentinel.memory.highestTerm).toBe(10)
   })
 })

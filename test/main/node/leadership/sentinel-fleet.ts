@@ -135,7 +135,7 @@ export class SentinelFleet {
         node.info = { ...node.info, beat: node.info.beat + 1, maxEpoch: candidate.maxEpoch }
         candidate.recordHeartbeat(await cluster.heartbeat(node.info, { epoch: 0, revision: 0 }), askedAt)
       },
-      { ...quiet, signal, nudges: (nudge) => cluster.watch('master', nudge) },
+      { ...quiet, signal, subscribe: (wake) => cluster.watch('master', wake) },
     )
     const lead = async (): Promise<void> => {
       for await (const term of terms(candidate, signal, { cluster, monotonic })) {

@@ -27,33 +27,33 @@ describe('the lease for sending load', () => {
 
   test('starts when a heartbeat is sent, not when it is answered', () => {
     pass(3000)
-    contact.look()
+    contact.checkClocks()
     const sent = contact.mark()
     pass(1000)
     contact.renew(sent)
     expect(contact.untilMs).toBe(at.now + 13_000)
     pass(8999)
-    expect(contact.look()).toEqual({ isOver: false, slept: false })
+    expect(contact.checkClocks()).toEqual({ isOver: false, slept: false })
     pass(1)
-    expect(contact.look().isOver).toBe(true)
+    expect(contact.checkClocks().isOver).toBe(true)
   })
 
   test.each(['monotonic', 'wall', 'uptime'] as const)('ends even if only the %s clock has reached its end', (clock) => {
     clocks[clock] += LEASE_MS
-    expect(contact.look().isOver).toBe(true)
+    expect(contact.checkClocks().isOver).toBe(true)
   })
 
   test('has ended after a sleep in which the monotonic clock stood still and the wall clock was set back', () => {
     pass(60_000, ['now', 'monotonic'])
     clocks.wall -= 60_000
-    expect(contact.look()).toEqual({ isOver: true, slept: true })
+    expect(contact.checkClocks()).toEqual({ isOver: true, slept: true })
   })
 
   test('reports a sleep once, and does not mistake a clock change for a sleep', () => {
     clocks.wall += 3_600_000
-    expect(contact.look().slept).toBe(false)
+    expect(contact.checkClocks().slept).toBe(false)
     clocks.uptime += 4000
-    expect([contact.look().slept, contact.look().slept]).toEqual([true, false])
+    expect([contact.checkClocks().slept, contact.checkClocks().slept]).toEqual([true, false])
   })
 
   test('ends at once when it is revoked, until the next reply', () => {
@@ -83,6 +83,6 @@ describe('the lease for sending load', () => {
     )
     pass(1e9)
     contact.revoke()
-    expect([contact.isLimited, contact.look().isOver]).toEqual([false, false])
+    expect([contact.isLimited, contact.checkClocks().isOver]).toEqual([false, false])
   })
 })

@@ -1,10 +1,10 @@
 import type { Topic } from './cluster-state.ts'
 
 /**
- * Listeners by topic. Several nudges in the same turn of the event loop are delivered once, after the step that caused
- * them.
+ * Listeners by topic. Several notifications in the same turn of the event loop are delivered once, after the step that
+ * caused them.
  */
-export class Nudges {
+export class Notifications {
   readonly #listeners = new Map<Topic, Set<() => void>>()
   readonly #due = new Set<Topic>()
 
