@@ -17,7 +17,7 @@ import { SerialSocket } from './common/serial-socket.ts'
 export function createTcpLane(request: CompiledRequest, options: LaneOptions, sink: LaneSink): Lane {
   const { message } = request
   if (message === null) throw new TypeError('not a TCP exchange')
-  const traits = { message, source: request.source ?? null }
+  const traits = { message, source: request.source ?? null, server: { acceptsSilently: false } }
   return new SerialLane(
     (owner, dial, address, now, deadline) => new TcpConnection(owner, dial, address, traits, now, deadline),
     { ...request, alpn: [] },
@@ -36,6 +36,8 @@ interface TcpTraits {
   message: CompiledMessage
   /** Set when the bytes to send differ between iterations. */
   source: RequestSource | null
+  /** `acceptsSilently`: it has not answered to the client certificate, so further connections do not wait for that. */
+  server: { acceptsSilently: boolean }
 }
 
 /** One TCP connection: sends bytes and waits for a response. */
@@ -43,20 +45,24 @@ class TcpConnection extends SerialSocket {
   private readonly message: CompiledMessage
   private readonly source: RequestSource | null
   private readonly finder: ResponseFinder | null
+  private readonly server: TcpTraits['server']
   private used = false
+  /** Runs while an exchange waits for the answer to the client certificate. */
+  private answerTimer: NodeJS.Timeout | null = null
   private readonly whenSent = (): void => this.sent()
 
   constructor(
     owner: SerialOwner,
     dial: Dial,
     address: Address,
-    { message, source }: TcpTraits,
+    { message, source, server }: TcpTraits,
     now: number,
     deadline: number,
   ) {
     super(owner, dial, address, now, deadline)
     this.message = message
     this.source = source
+    this.server = server
     this.finder = responseFinder(message)
   }
 
@@ -64,6 +70,15 @@ class TcpConnection extends SerialSocket {
   override linger(until: number): void {
     super.linger(until)
     this.socket.end()
+  }
+
+  protected override ready(): void {
+    if (this.answer !== null)
+      this.answer.onTicket = () => {
+        this.server.acceptsSilently = false
+        this.accepted()
+      }
+    super.ready()
   }
 
   /** Bytes before the first request are a greeting and are ignored; later they would corrupt a response. */
@@ -82,7 +97,7 @@ class TcpConnection extends SerialSocket {
   }
 
   protected receive(bytes: Uint8Array, count: number): void {
-    if (this.finder === null) return
+    if (this.finder === null) return this.accepted()
     if (this.headAt === 0) this.responseBegins()
     const end = this.finder.find(bytes, 0, count)
     this.collector?.addBody(bytes, 0, end < 0 ? count : end)
@@ -109,7 +124,31 @@ class TcpConnection extends SerialSocket {
     if (this.socket.writableLength > 0) return void this.socket.once('drain', this.whenSent)
     this.readAt = performance.now()
     this.responseBegins()
-    this.completed(NO_STATUS, this.message.payload !== null)
+    if (this.answer?.isPending === true && !this.server.acceptsSilently) this.awaitAnswer(this.answer.dueAt)
+    else this.completed(NO_STATUS, this.message.payload !== null)
+  }
+
+  /** Keeps the exchange open, so that it fails if the server refuses the client certificate. It must not time out. */
+  private awaitAnswer(dueAt: number): void {
+    const waitMs = Math.min(dueAt - this.readAt, (this.deadline - this.readAt) / 2)
+    this.answerTimer = setTimeout(
+      // A busy thread first reads what has arrived meanwhile.
+      () =>
+        setImmediate(() => {
+          if (this.phase === 'busy' && this.answerTimer !== null) this.server.acceptsSilently = true
+          this.accepted()
+        }),
+      Math.max(0, waitMs),
+    )
+  }
+
+  /** Completes an exchange that waits for the answer to the client certificate. The wait is not part of its time. */
+  private accepted(): void {
+    if (this.answerTimer === null || this.phase !== 'busy') return
+    clearTimeout(this.answerTimer)
+    this.answerTimer = null
+    this.readAt = performance.now()
+    this.completed(NO_STATUS, this.message.payload !== null, this.headAt)
   }
 }
 

@@ -110,6 +110,7 @@ export const lanes = {
   'certificate.unknownIssuer': 'issuer of the certificate is unknown',
   'certificate.otherHost': 'certificate is for another host',
   'socket.noTls': 'the server does not support TLS on this port',
+  'socket.certificateRefused': 'connection closed after the TLS handshake, probably because of the client certificate',
   'socket.timedOut': 'the network did not respond in time (ETIMEDOUT)',
   'socket.resetConnecting': 'connection reset while connecting (ECONNRESET)',
   'socket.tlsCode': 'TLS failure ({code})',

@@ -108,6 +108,7 @@ export const lanes: Record<keyof typeof english, string> = {
   'certificate.unknownIssuer': '证书的签发者未知',
   'certificate.otherHost': '证书属于其他主机',
   'socket.noTls': '服务器在此端口不支持 TLS',
+  'socket.certificateRefused': 'TLS 握手后连接被关闭，可能是客户端证书被拒绝',
   'socket.timedOut': '网络等待超时（ETIMEDOUT）',
   'socket.resetConnecting': '建立连接时被重置（ECONNRESET）',
   'socket.tlsCode': 'TLS 失败（{code}）',

@@ -50,7 +50,8 @@ export interface SerialOwner {
   notOpened(connection: SerialConnection, failure: Failure, error: NodeJS.ErrnoException): void
   /** Returns where to collect the response; null: do not collect it. */
   collectorFor(status: number, n: number): ResponseCollector | null
-  responded(connection: SerialConnection, now: number, status: number, reusable: boolean): void
+  /** @param endedAt the end of the exchange; before `now` if its success was confirmed only later. */
+  responded(connection: SerialConnection, now: number, status: number, reusable: boolean, endedAt: number): void
   /** The exchange failed, and the connection is unusable. */
   broke(connection: SerialConnection, now: number, failure: Failure): void
   /** The server closed a reused connection instead of responding, and the request may be sent again. */
@@ -140,11 +141,11 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     this.queue.checkWarm()
   }
 
-  responded(connection: SerialConnection, now: number, status: number, reusable: boolean): void {
+  responded(connection: SerialConnection, now: number, status: number, reusable: boolean, endedAt: number): void {
     const { collector, dueAt, sentAt, headAt, received, n } = connection
     this.inFlight--
-    if (collector === null) this.sink.done(dueAt, sentAt, headAt, now, status, received, null, null, n)
-    else this.sink.done(dueAt, sentAt, headAt, now, status, received, collector.head, collector.body, n)
+    if (collector === null) this.sink.done(dueAt, sentAt, headAt, endedAt, status, received, null, null, n)
+    else this.sink.done(dueAt, sentAt, headAt, endedAt, status, received, collector.head, collector.body, n)
     this.collectors.reclaim(connection)
     this.readAt = now
     if (connection.responses > 1) this.reuse = 'works'

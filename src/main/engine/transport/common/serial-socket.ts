@@ -1,5 +1,6 @@
 import { english } from '../../../../shared/messages/message.ts'
 import type { Socket } from 'node:net'
+import { CertificateAnswer } from './certificate-answer.ts'
 import type { Phase } from './connection-pool.ts'
 import { isSecure } from './dial.ts'
 import type { Dial } from './dial.ts'
@@ -36,6 +37,8 @@ export abstract class SerialSocket implements SerialConnection {
   protected readonly socket: Socket
   /** When bytes were last read; this time holds for everything they complete. */
   protected readAt = 0
+  /** Set if the server answers to the client certificate after the handshake. */
+  protected answer: CertificateAnswer | null = null
   private readonly startedAt: number
   private tcpAt = NaN
   private secureAt = NaN
@@ -135,11 +138,11 @@ export abstract class SerialSocket implements SerialConnection {
     return true
   }
 
-  protected completed(status: number, reusable: boolean): void {
+  protected completed(status: number, reusable: boolean, endedAt = this.readAt): void {
     this.wasIdle = true
     this.responses++
     this.rest()
-    this.owner.responded(this, this.readAt, status, reusable)
+    this.owner.responded(this, this.readAt, status, reusable, endedAt)
   }
 
   protected broken(failure: Failure): void {
@@ -155,7 +158,9 @@ export abstract class SerialSocket implements SerialConnection {
 
   private secured(): void {
     this.secureAt = performance.now()
-    if (this.phase === 'connecting') this.ready()
+    if (this.phase !== 'connecting') return
+    this.answer = CertificateAnswer.after(this.socket, this.startedAt, this.secureAt)
+    this.ready()
   }
 
   private end(): void {
@@ -170,7 +175,8 @@ export abstract class SerialSocket implements SerialConnection {
 
   private fail(error: NodeJS.ErrnoException): void {
     if (this.phase === 'closed') return
-    if (this.phase === 'connecting') return this.owner.notOpened(this, describeSocketError(error, true), error)
+    if (this.phase === 'connecting')
+      return this.owner.notOpened(this, this.explained(describeSocketError(error, true)), error)
     this.readAt = performance.now()
     const failure = describeSocketError(error, false)
     if (this.phase === 'busy' && isClosing(failure)) this.closedByServer(failure, error.syscall === 'write')
@@ -180,6 +186,10 @@ export abstract class SerialSocket implements SerialConnection {
   /** The server may have closed a reused connection because of its age, but a new one only because of the request. */
   private closedByServer(failure: Failure, refused: boolean): void {
     if (this.wasIdle && this.received === 0 && this.mayResend(refused)) this.owner.returned(this, failure)
-    else this.owner.broke(this, this.readAt, failure)
+    else this.owner.broke(this, this.readAt, this.explained(failure))
+  }
+
+  private explained(failure: Failure): Failure {
+    return this.answer?.explain(failure) ?? failure
   }
 }

@@ -1,6 +1,7 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
+import { CertificateAnswer } from '../common/certificate-answer.ts'
 import type { Phase, Pooled } from '../common/connection-pool.ts'
 import { isSecure } from '../common/dial.ts'
 import type { Dial } from '../common/dial.ts'
@@ -30,6 +31,7 @@ export abstract class Http2Socket implements Pooled {
   private readonly startedAt: number
   private tcpAt = NaN
   private secureAt = NaN
+  private answer: CertificateAnswer | null = null
 
   constructor(dial: Dial, address: Address, now: number, deadline: number) {
     this.address = address
@@ -73,6 +75,7 @@ export abstract class Http2Socket implements Pooled {
 
   private secured(): void {
     this.secureAt = performance.now()
+    this.answer = CertificateAnswer.after(this.socket, this.startedAt, this.secureAt)
     if ((this.socket as TLSSocket).alpnProtocol === 'h2') this.sendPreface()
     else if (this.phase === 'connecting')
       this.notOpened({ kind: 'protocol', message: msg('http2Failure.alpn') }, new Error('no h2'))
@@ -96,13 +99,17 @@ export abstract class Http2Socket implements Pooled {
       Number.isNaN(this.tcpAt) || (isSecure(this.socket) && Number.isNaN(this.secureAt))
         ? describeSocketError(Object.assign(new Error('closed'), { code: 'ECONNRESET' }), true)
         : { kind: 'eof', message: msg('http2Failure.closedBeforeSettings') }
-    this.notOpened(failure, new Error('closed'))
+    this.notOpened(this.explained(failure), new Error('closed'))
   }
 
   private fail(error: NodeJS.ErrnoException): void {
     if (this.phase === 'closed') return
-    if (this.phase === 'connecting') return this.notOpened(describeSocketError(error, true), error)
+    if (this.phase === 'connecting') return this.notOpened(this.explained(describeSocketError(error, true)), error)
     this.readAt = performance.now()
     this.closed(describeSocketError(error, false))
+  }
+
+  private explained(failure: Failure): Failure {
+    return this.answer?.explain(failure) ?? failure
   }
 }

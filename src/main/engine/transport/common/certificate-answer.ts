@@ -1,0 +1,51 @@
+import type { Socket } from 'node:net'
+import type { TLSSocket } from 'node:tls'
+import { msg } from '../../../../shared/messages/en/lanes.ts'
+import { isClosing } from './failure.ts'
+import type { Failure } from './failure.ts'
+
+/** A server has twice the time of its handshake to refuse a certificate, and at least this long, ms. */
+const LEAST_WAIT_MS = 250
+
+const REFUSED: Failure = { kind: 'tls', message: msg('socket.certificateRefused') }
+
+/**
+ * The answer of a server to the client certificate, or to the lack of one. With TLS 1.3 it arrives after the client has
+ * finished its handshake. A server that refuses sends an alert, or just closes the connection. One that accepts usually
+ * sends a session ticket, but need not send anything.
+ */
+export class CertificateAnswer {
+  /** Called when a session ticket arrives. */
+  onTicket: () => void = () => {}
+  /** From when silence counts as acceptance, `performance.now()` ms. */
+  readonly dueAt: number
+  private readonly socket: Socket
+  private hasTicket = false
+
+  private constructor(socket: Socket, startedAt: number, secureAt: number) {
+    this.socket = socket
+    this.dueAt = secureAt + Math.max(LEAST_WAIT_MS, 2 * (secureAt - startedAt))
+    socket.once('session', () => {
+      this.hasTicket = true
+      this.onTicket()
+    })
+  }
+
+  /** To be called on `secureConnect`. Returns null if no answer is to come. */
+  static after(socket: Socket, startedAt: number, secureAt: number): CertificateAnswer | null {
+    const secured = socket as TLSSocket
+    // A client learns the signature algorithms of the server only from a request for its certificate.
+    const isAsked = secured.getProtocol() === 'TLSv1.3' && secured.getSharedSigalgs().length > 0
+    return isAsked ? new CertificateAnswer(socket, startedAt, secureAt) : null
+  }
+
+  /** The server may still refuse the certificate. */
+  get isPending(): boolean {
+    return !this.hasTicket && this.socket.bytesRead === 0 && performance.now() < this.dueAt
+  }
+
+  /** Returns a TLS failure if the server has closed the connection in place of an answer, and otherwise `failure`. */
+  explain(failure: Failure): Failure {
+    return isClosing(failure) && this.isPending ? REFUSED : failure
+  }
+}
