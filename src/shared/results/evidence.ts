@@ -1,4 +1,4 @@
-import type { Text } from '../messages/message.ts'
+import type { Message, Text } from '../messages/message.ts'
 import type { HealthRange } from './health-ranges.ts'
 import type { HoldingLimits } from './reached-limits.ts'
 import type { RunTotals } from './run.ts'
@@ -35,6 +35,8 @@ export interface Evidence {
    * configured on the master, both 0–1. Otherwise null.
    */
   errorLimit: { errorRate: number; limit: number } | null
+  /** Only after the end: problems that the task does not count as errors (`remarks.ts`). */
+  remarks?: readonly Message[]
   /** The run executes a script. */
   isScript?: boolean
   /** Set if the script has marked the run as failed. */

@@ -14,6 +14,7 @@ import type { Ledger, Point, RunEvent, Summary } from './summary.ts'
 import { hadLastingProblems } from './doubt.ts'
 import type { Evidence, JudgedThreshold } from './evidence.ts'
 import type { MeasuredRun } from './measured-run.ts'
+import { remarksOn } from './remarks.ts'
 import { liveVerdict, verdictOf, type Judged, type Tone } from './verdict.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
@@ -32,6 +33,8 @@ export interface SummaryMeta {
   points: readonly Point[]
   /** For a run with several scenarios: their thresholds that decide the verdict too. */
   scenarioThresholds?: readonly JudgedThreshold[]
+  /** For a run with several scenarios: the remarks on them. */
+  scenarioRemarks?: readonly Message[]
   /** Give a verdict even if the generator was saturated. */
   allowSaturated?: boolean
   /**
@@ -133,7 +136,16 @@ function judge(aggregate: MeasuredRun, meta: SummaryMeta, imbalance: Text | null
       sentence: msg('verdict.could-not-run', { reason: meta.failure ?? '–' }),
       tone: 'bad',
     }
-  return verdictOf(evidenceOf(aggregate, meta, imbalance), {
+  const remarks =
+    meta.scenarioRemarks ??
+    remarksOn(meta.run.spec, {
+      ledger: aggregate.ledger(),
+      steps: aggregate.steps(),
+      thresholds: aggregate.thresholds(),
+      ...streamOf(aggregate),
+    })
+  const evidence = { ...evidenceOf(aggregate, meta, imbalance), remarks }
+  return verdictOf(evidence, {
     allowSaturated: meta.allowSaturated === true,
     stopped: meta.status === 'aborted' || aggregate.stoppedAtMs !== null,
   })

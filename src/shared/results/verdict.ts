@@ -17,7 +17,7 @@ export interface Judged {
 
 /** If more than this share of the load was not sent, the result is not trustworthy. */
 const SIGNIFICANT_SHARE = 0.05
-/** The verdict mentions hidden failures above this share of the responses, because so many can change p99. */
+/** The verdict mentions timeouts above this share of the responses, because so many can change p99. */
 const NOTICEABLE_SHARE = 0.01
 /** At most so many lost nodes are named; the others are only counted. */
 const MOST_NAMES = 3
@@ -84,20 +84,13 @@ function withoutFailure(evidence: Evidence, stopped: boolean): Judged {
   }
 }
 
-/**
- * Names failures that make the figures look better than the target is. Requests that time out have no response time, and
- * steps with `onFailure: continue` do not fail their iteration.
- */
-function withHiddenFailures(judged: Judged, { errors, totals, responses, isScript }: Evidence): Judged {
-  const sum = (groups: Evidence['errors']): number => groups.reduce((total, group) => total + group.count, 0)
-  const timeouts = sum(errors.filter(({ kind }) => kind === 'timeout'))
-  const failures = sum(errors)
-  const { sentence } = judged
-  if (timeouts > NOTICEABLE_SHARE * responses)
-    return { ...judged, sentence: msg('verdict.timeouts', { sentence, n: count(timeouts) }), tone: 'warn' }
-  if (isScript !== true && failures > NOTICEABLE_SHARE * responses + 2 * totals.failed)
-    return { ...judged, sentence: msg('verdict.continued', { sentence, n: count(failures) }), tone: 'warn' }
-  return judged
+/** Names failures that make the figures look better than the target is. Requests that time out have no response time. */
+function withHiddenFailures(judged: Judged, { errors, responses, remarks = [] }: Evidence): Judged {
+  const timeouts = errors.reduce((sum, group) => (group.kind === 'timeout' ? sum + group.count : sum), 0)
+  let { sentence } = judged
+  if (timeouts > NOTICEABLE_SHARE * responses) sentence = msg('verdict.timeouts', { sentence, n: count(timeouts) })
+  for (const remark of remarks) sentence = msg('verdict.remark', { sentence, remark })
+  return sentence === judged.sentence ? judged : { ...judged, sentence, tone: 'warn' }
 }
 
 /** The verdict after the thresholds of a finished run were evaluated again. Other reasons for a verdict stay. */

@@ -30,7 +30,12 @@ export const results = {
   'verdict.only-warmup.rows':
     'The warm-up used all rows of {data}, so nothing was measured. Add rows, or shorten the warm-up.',
   'verdict.timeouts': '{sentence} Timeouts ({n}) are not part of the response times.',
-  'verdict.continued': '{sentence} Failed requests ({n}) do not count as errors if their iteration continues.',
+  'verdict.remark': '{sentence} {remark}',
+  'remark.continued':
+    'Failed steps with onFailure: continue ({n}) do not count as errors. To fail the run, add {threshold} to the thresholds of their task or scenario.',
+  'remark.empty.sse': 'No response contained an event. To count this as an error, set expect to "events 1".',
+  'remark.empty.chunks': 'No response contained a chunk. To count this as an error, set expect to "chunks 1".',
+  'remark.empty.grpc': 'No response contained a message. To count this as an error, add the check "size > 0".',
   'verdict.nothing-sent': 'Nothing was sent.',
   'verdict.not-started': 'Nothing was sent. {reason}',
   'verdict.no-response': 'None of the {n} requests got a response: {message}. Is the server running?',

@@ -23,7 +23,12 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.only-warmup': '运行在预热期间结束，因此没有测得任何数据。',
   'verdict.only-warmup.rows': '预热用完了 {data} 的所有行，因此没有测得任何数据。请增加行数或缩短预热。',
   'verdict.timeouts': '{sentence}超时的请求（{n} 个）未计入响应时间。',
-  'verdict.continued': '{sentence}失败的请求（{n} 个）在迭代继续时不计为错误。',
+  'verdict.remark': '{sentence}{remark}',
+  'remark.continued':
+    '设置了 onFailure: continue 的步骤失败（{n} 次）不计为错误。要让运行失败，请在其任务或场景的阈值中添加 {threshold}。',
+  'remark.empty.sse': '所有响应都不含事件。要将其计为错误，请把 expect 设为“events 1”。',
+  'remark.empty.chunks': '所有响应都不含数据块。要将其计为错误，请把 expect 设为“chunks 1”。',
+  'remark.empty.grpc': '所有响应都不含消息。要将其计为错误，请添加检查“size > 0”。',
   'verdict.nothing-sent': '未发送任何请求。',
   'verdict.not-started': '未发送任何请求。{reason}',
   'verdict.no-response': '{n} 个请求均未得到应答：{message}。服务是否已启动？',

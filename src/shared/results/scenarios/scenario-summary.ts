@@ -1,6 +1,9 @@
 import { msg } from '../../messages/en/results.ts'
 import { textOf, type Message, type Text } from '../../messages/message.ts'
 import { elapsed } from '../../format.ts'
+import { scenarioTasks } from '../../task/scenarios.ts'
+import type { TaskSpec } from '../../task/task.ts'
+import { remarksOn } from '../remarks.ts'
 import { summarize, type SummaryMeta } from '../summarize.ts'
 import type { ScenarioSummary, Summary } from '../summary.ts'
 import type { ScenarioResults } from './scenario-results.ts'
@@ -31,12 +34,21 @@ export function summarizeScenarios(
     lane: [...new Set(scenarios.map(({ summary }) => summary.run.lane).filter((lane) => lane !== ''))].join(', '),
     nodes: nodesOf(results, scenarios),
     scenarioThresholds: decisiveThresholds(judged),
+    scenarioRemarks: remarksOnScenarios(meta.run.spec, scenarios),
   })
   const whole = { ...own, scenarios: scenarios.map(scenarioSummary) }
   if (ending.status === 'failed') return whole
   const { verdict, sentence } = judgeWhole({ ...judgedBy(own), thresholds: own.thresholds }, judged)
   const text = withStopped(results, sentence)
   return { ...whole, verdict, sentence: text, reason: text.text }
+}
+
+function remarksOnScenarios(task: TaskSpec, scenarios: readonly EndedScenario[]): Message[] {
+  return scenarioTasks(task).flatMap(({ name, spec }) => {
+    const ended = scenarios.find((scenario) => scenario.name === name)
+    const remarks = ended === undefined ? [] : remarksOn(spec, ended.summary)
+    return remarks.map((sentence) => msg('verdict.scenario', { name, sentence }))
+  })
 }
 
 function nodesOf(results: ScenarioResults, scenarios: readonly EndedScenario[]): SummaryMeta['nodes'] {

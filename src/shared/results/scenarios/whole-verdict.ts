@@ -39,9 +39,10 @@ export function decisiveThresholds(scenarios: readonly JudgedScenario[]): Judged
     .flatMap(({ name, thresholds }) => thresholds.map((threshold) => ({ ...threshold, scenario: name })))
 }
 
-/** The key of a sentence, without a remark on timeouts or failed requests that follows it. */
+/** The key of a sentence, without the remarks that follow it. */
 function mainKeyOf({ key, messages }: MessageData): string {
-  return key === 'verdict.timeouts' || key === 'verdict.continued' ? (messages?.['sentence']?.key ?? key) : key
+  const main = key === 'verdict.timeouts' || key === 'verdict.remark' ? messages?.['sentence'] : undefined
+  return main === undefined ? key : mainKeyOf(main)
 }
 
 /** Keys of the sentences that thresholds lead to. */
