@@ -214,11 +214,14 @@ describe('run', () => {
       ['run', `${grpc.url}Add`, '--proto', SHOP_PROTO, '--message', '{"skew":1}', '-n', '1'],
       options,
     )
-    expect(wrong.code).not.toBe(0)
-    expect(`${wrong.stdout}${wrong.stderr}`).toMatch(/no field "skew" in shop\.v1\.Item/)
+    expect([wrong.code, wrong.stderr]).toEqual([
+      2,
+      expect.stringMatching(/request\.message: .*no field "skew" in shop\.v1\.Item/),
+    ])
+    const reflected = await runCommand(['run', `${grpc.url}Add`, '--message', '{"count":"many"}', '-n', '1'], options)
+    expect([reflected.code, reflected.stderr]).toEqual([2, expect.stringMatching(/request\.message: count: /)])
     const other = await runCommand(['run', `${grpc.url}Remove`, '--proto', SHOP_PROTO, '-n', '1'], options)
-    expect(other.code).not.toBe(0)
-    expect(`${other.stdout}${other.stderr}`).toMatch(/no method Remove/)
+    expect([other.code, other.stderr]).toEqual([2, expect.stringMatching(/no method Remove/)])
     expect(grpc.calls).toEqual(before)
   })
 

@@ -1,3 +1,4 @@
+import type { Problem } from '../../shared/errors.ts'
 import type { CapacityView } from '../../shared/results/capacity.ts'
 import type { ComparableRun } from '../../shared/compare/compare.ts'
 import type {
@@ -67,6 +68,8 @@ export interface ApiParts {
   exportRun: (format: ExportFormat, source: ReportSource, language: 'en' | 'zh-CN') => Promise<string>
   /** The comparison of finished runs as an HTML document. */
   exportComparison: (runs: readonly ComparableRun[], language: 'en' | 'zh-CN') => Promise<string>
+  /** Called before a run starts. Finds the mistakes in a task that its schema cannot. */
+  startProblems: (spec: TaskSpec) => Promise<Problem[]>
   /** Called before a run starts. Returns the task with what the script's `setup()` returned. */
   setUp: (spec: TaskSpec, runId: string) => Promise<TaskSpec>
   /** Publishes the progress of a search for capacity. */

@@ -1,7 +1,7 @@
 import { msg } from '../../shared/messages/en/api.ts'
 import { msg as scriptMsg } from '../../shared/messages/en/script.ts'
 import type { Api, TaskRow } from '../../shared/contract/contract.ts'
-import { AppError } from '../../shared/errors.ts'
+import { AppError, type Problem } from '../../shared/errors.ts'
 import { maskProblems, masked, unmasked } from '../../shared/task/mask-spec.ts'
 import { parseTaskSpec } from '../../shared/task/task-schema.ts'
 import { rateChangeOf, unknownScenario } from '../../shared/task/scenario-rates.ts'
@@ -18,7 +18,7 @@ import { withWriter } from './written-json.ts'
 const RECENT_RUNS = 8
 
 type TaskCommand = Extract<keyof Api, `task.${string}`>
-type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'tryOnce' | 'setUp' | 'newId'> & {
+type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'tryOnce' | 'startProblems' | 'setUp' | 'newId'> & {
   live: Pick<ApiParts['live'], 'view'>
 }
 
@@ -28,7 +28,7 @@ type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'tryOnce' | 'setUp' | 'newId'>
  * @param admit throws unless the user may send load to the target. `allowedNow`: further hosts that are allowed this time.
  */
 export function taskCommands(
-  { tasks, cluster, live, tryOnce, setUp, newId }: Parts,
+  { tasks, cluster, live, tryOnce, startProblems, setUp, newId }: Parts,
   stops: Stops,
   admit: (spec: TaskSpec, allowedNow?: readonly string[]) => Promise<void>,
 ): Pick<Api, TaskCommand> {
@@ -62,6 +62,8 @@ export function taskCommands(
     'task.start': async ({ id }) => {
       const task = await existing(tasks, id)
       await admit(task.spec)
+      const problems = await startProblems(task.spec)
+      if (problems.length > 0) throw invalidTask(problems)
       const runId = newId()
       if (hasStages(task.spec)) {
         // Refuses a task that is running before its setup is executed.
@@ -151,7 +153,11 @@ function parsed(spec: unknown, stored: TaskSpec | null = null): TaskSpec {
   const result = parseTaskSpec(unmasked(spec, stored))
   const problems = result.ok ? maskProblems(result.value) : result.problems
   if (result.ok && problems.length === 0) return result.value
-  throw new AppError(
+  throw invalidTask(problems)
+}
+
+function invalidTask(problems: readonly Problem[]): AppError {
+  return new AppError(
     'bad-input',
     problems.length === 1 ? msg('task.oneProblem') : msg('task.problems', { count: problems.length }),
     { problems },

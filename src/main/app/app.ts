@@ -25,6 +25,7 @@ import { BackgroundWork, endRuns, endSearches } from './ending.ts'
 import { Limits } from './limits.ts'
 import { LateResults } from './late-results.ts'
 import { ScriptStages } from './script-stages.ts'
+import { startProblems } from './start-problems.ts'
 import { StepStages } from './step-stages.ts'
 import { recordingsWith, type OpenRecordedWindow } from './recordings.ts'
 import { OwnRuns } from './own-runs.ts'
@@ -222,6 +223,7 @@ function apiParts(
       (await import('../report/exports.ts')).exportRun(format, source, { language }),
     exportComparison: async (runs, language) =>
       (await import('../report/exports.ts')).exportComparison(runs, { language }),
+    startProblems,
     setUp: async (spec, runId) => scripts.setUp(await steps.setUp(spec, runId), runId),
     publishCapacity: (view) => hub.emit('capacity:changed', view),
     recordings: recordingsWith(options.openRecordedWindow),

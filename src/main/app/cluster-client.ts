@@ -14,6 +14,7 @@ import { guardTargets } from '../api/target-guard.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
 import type { TaskStore } from '../backend/task-store.ts'
+import { startProblems } from './start-problems.ts'
 
 /** The connection of a short command to a cluster. It can read and send commands, but is not a node. */
 export interface ClusterClient {
@@ -46,6 +47,7 @@ export async function connectToCluster(
     thisNode: { id: '', mode: 'redis', address: link.label, namespace: redis.namespace, secured: redis.secret !== '' },
     admit: async (spec) => guardTargets()(spec, await allowedHosts()),
     tryOnce: async (spec) => (await import('../engine/try/try-once.ts')).tryOnce(spec),
+    startProblems,
     setUp: withoutStages,
     newId: ulid,
   })

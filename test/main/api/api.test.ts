@@ -20,6 +20,7 @@ function createCommands(isAllowed: boolean) {
       if (!isAllowed) throw new AppError('target-not-allowed', 'Not from here.')
     },
     tryOnce: () => Promise.reject(new Error('not used')),
+    startProblems: async () => [],
     setUp: async (spec: TaskSpec) => {
       setups.push(spec.script?.file ?? '')
       return { ...spec, script: { ...spec.script!, setupData: '{"token":"abc"}' } }

@@ -1,0 +1,18 @@
+import type { Problem } from '../../shared/errors.ts'
+import { protocolOf } from '../../shared/task/protocol.ts'
+import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+
+/** Mistakes in a task that its schema cannot find: gRPC calls that do not fit their service. */
+export async function startProblems(task: TaskSpec): Promise<Problem[]> {
+  const workloads = hasScenarios(task)
+    ? scenarioTasks(task).map(({ name, spec }) => ({ at: `scenarios.${name}.`, spec }))
+    : [{ at: '', spec: task }]
+  const found = workloads
+    .filter(({ spec }) => protocolOf(spec.request.url) === 'grpc')
+    .map(async ({ at, spec }) => {
+      const { grpcProblems } = await import('../engine/request/grpc-problems.ts')
+      return (await grpcProblems(spec)).map((problem) => ({ ...problem, path: `${at}${problem.path}` }))
+    })
+  return (await Promise.all(found)).flat()
+}
