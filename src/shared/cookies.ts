@@ -9,6 +9,11 @@ export class CookieJar {
     return this.#cookies.length === 0
   }
 
+  /** Each name once, the oldest first. */
+  get names(): string[] {
+    return [...new Set(this.#cookies.map(({ name }) => name))]
+  }
+
   clear(): void {
     if (this.#cookies.length > 0) this.#cookies = []
   }

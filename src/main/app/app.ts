@@ -181,7 +181,7 @@ async function openContext(options: AppOptions): Promise<Context> {
     allowedHosts,
     addChecks: (runId, checks) => results.addChecks(runId, checks),
   })
-  const steps = new StepStages(allowedHosts)
+  const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text))
   return { options, hub, board, backend, tasks, background, secrets, settings, ownRuns, allowedHosts, scripts, steps }
 }
 

@@ -3,6 +3,7 @@ import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/task.ts'
 import { english, textOf, type Text } from '../../shared/messages/message.ts'
 import type { TryStep } from '../../shared/contract/contract.ts'
+import { parseExtraction } from '../../shared/task/extraction.ts'
 import { scenarioTasks } from '../../shared/task/scenarios.ts'
 import { hasSteps, setupValues } from '../../shared/task/steps.ts'
 import type { StepSpec, TaskSpec } from '../../shared/task/task.ts'
@@ -29,12 +30,14 @@ interface StartedRun {
  */
 export class StepStages {
   readonly #allowedHosts: () => Promise<readonly string[]>
+  readonly #warn: (text: Text) => void
   /** Runs that were started here. Those that have ended are kept until the next one starts. */
   readonly #runs = new Map<string, StartedRun>()
 
   /** @param allowedHosts public hosts that redirects may lead to. */
-  constructor(allowedHosts: () => Promise<readonly string[]>) {
+  constructor(allowedHosts: () => Promise<readonly string[]>, warn: (text: Text) => void) {
     this.#allowedHosts = allowedHosts
+    this.#warn = warn
   }
 
   /**
@@ -75,6 +78,9 @@ export class StepStages {
 
   async #setUp(part: Part): Promise<Part> {
     const results = await this.#execute(part, 'setup')
+    const cookies = results.at(-1)?.cookieNames ?? []
+    if (cookies.length > 0 && !part.spec.steps.some(extractsSetupCookie))
+      this.#warn(msg('step.setupCookies', { names: cookies.join(', '), name: likelySession(cookies) }))
     const steps = part.spec.steps.map((step) => {
       const { values: _, ...own } = step
       const extracted = results.find(({ name }) => name === step.name)?.extracted
@@ -107,6 +113,22 @@ export class StepStages {
     const name = scenario === undefined ? failed.name : `${failed.name} (${scenario})`
     throw new AppError('cannot-start', msg(`step.${stage}Failed`, { name, reason: reasonFor(failed) }))
   }
+}
+
+/** An author who extracts a cookie in the setup knows that the others are not passed on. */
+function extractsSetupCookie({ once, extract = {} }: StepSpec): boolean {
+  if (once !== 'setup') return false
+  return Object.values(extract).some((expression) => {
+    const parsed = parseExtraction(expression)
+    if (!parsed.ok) return false
+    const { extraction } = parsed
+    return extraction.source === 'cookie' || (extraction.source === 'header' && extraction.name === 'set-cookie')
+  })
+}
+
+/** The cookie to use in an example. */
+function likelySession(names: readonly string[]): string {
+  return names.find((name) => /sess|sid|auth/i.test(name)) ?? names.at(-1)!
 }
 
 /** The error of a failed step, or its first failed check with the value that it found. */

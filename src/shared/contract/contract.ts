@@ -439,6 +439,8 @@ export interface TryStep extends Omit<TryResult, 'lane' | 'steps'> {
   url: string
   /** Extracted values by name. */
   extracted: Record<string, string>
+  /** Names of the cookies that the iteration has after this step. Missing if there are none. */
+  cookieNames?: string[]
 }
 
 /**

@@ -5,6 +5,8 @@ import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
 import { createApp, type App } from '../../../src/main/app/app.ts'
+import { tryOnce } from '../../../src/main/engine/try/try-once.ts'
+import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
 import { entries } from '../../support/entries.ts'
 
 /** A shop that creates and deletes accounts. `refuses`: the path that it answers with 503. */
@@ -14,6 +16,8 @@ async function shop(refuses = '') {
     void text(request).then(() => {
       const { method = '', url = '', headers } = request
       seen.push({ request: `${method} ${url}`, authorization: headers.authorization })
+      if (url === '/login') return response.writeHead(302, { 'set-cookie': 'sid=s%3A12345678', location: '/' }).end()
+      if (url === '/me') return response.writeHead(headers.cookie === 'sid=s%3A12345678' ? 200 : 401).end()
       response.statusCode = refuses !== '' && url.startsWith(refuses) ? 503 : 200
       response.end('{"id":"a7","token":"t-a7"}')
     })
@@ -32,12 +36,14 @@ async function run(spec: unknown) {
   const app = await open()
   try {
     const { id } = await app.api['task.create']({ spec })
+    const notices: string[] = []
+    app.on('notice', ({ sentence }) => notices.push(String(sentence.params['text'])))
     const { promise: ended, resolve } = Promise.withResolvers<void>()
     app.on('run:changed', (view) => view.run.endedAt !== null && resolve())
     const { runId } = await app.api['task.start']({ id })
     await ended
     const task = await app.api['task.get']({ id })
-    return { summary: await app.api['run.summary']({ id: runId }), task }
+    return { summary: await app.api['run.summary']({ id: runId }), task, notices }
   } finally {
     await app.close()
   }
@@ -77,6 +83,28 @@ test('scenarios have a setup of their own', async () => {
   })
   expect(summary).toMatchObject({ status: 'finished', ledger: { completed: 40, failed: 0 } })
   expect([seen[0]?.request, seen.at(-1)?.request]).toEqual(['POST /accounts', 'DELETE /accounts/a7'])
+})
+
+test('a warning names the cookies of the setup, and how to send them; trying the task agrees with the run', async () => {
+  const { url } = await shop()
+  const taskWith = (extract: object, headers: object): object => ({
+    load: { connections: 1, requests: 2 },
+    transport: { follow: true },
+    steps: [
+      { name: 'login', once: 'setup', request: { url: `${url}/login` }, ...extract },
+      { name: 'me', request: { url: `${url}/me`, headers } },
+    ],
+  })
+  const plain = await run(taskWith({}, {}))
+  expect(plain.summary.statusCodes).toEqual({ 401: 2 })
+  expect(plain.notices).toEqual([
+    expect.stringMatching(/: sid\. .*"session: cookie sid".*"Cookie: sid={{step.session}}"/),
+  ])
+  expect(await tryOnce(requireTaskSpec(taskWith({}, {})))).toMatchObject({ ok: false, status: 401 })
+
+  const shared = await run(taskWith({ extract: { session: 'cookie sid' } }, { Cookie: 'sid={{step.session}}' }))
+  expect([shared.summary.statusCodes, shared.notices]).toEqual([{ 200: 2 }, []])
+  expect(JSON.stringify([plain, shared])).not.toContain('12345678')
 })
 
 test('nothing is sent after a failed setup, and the message names the step', async () => {

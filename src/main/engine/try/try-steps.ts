@@ -29,6 +29,7 @@ interface Seen {
   url: string
   method: string
   extracted: Record<string, string>
+  cookieNames: string[]
   timings: TryResult['timings']
   /** Undefined if no request was sent. */
   sent: CompiledRequest | undefined
@@ -49,7 +50,12 @@ export async function trySteps(
   const prepared = prepareSteps(spec, { seed: randomInt(2 ** 32), data, token: () => token })
   const compiled = atOnce(prepared.compiled, spec.stepOrder === 'weighted')
   const seen: Seen[] = []
-  const next = (iteration: Iteration): number => (seen.length < MAX_STEPS ? compiled.next(iteration) : -1)
+  const lastOfSetup = given.steps.filter(({ once }) => once === 'setup').length - 1
+  const next = (iteration: Iteration): number => {
+    // As in a run, the cookies of the setup are not passed on.
+    if (iteration.step === lastOfSetup) iteration.jar?.clear()
+    return seen.length < MAX_STEPS ? compiled.next(iteration) : -1
+  }
   const { promise: over, resolve } = Promise.withResolvers<void>()
   const options = {
     maxConnections: 1,
@@ -81,7 +87,14 @@ export async function trySteps(
     const sent = one.sent && describeSent(one.sent, lanes.steps[one.step]!, spec.transport.keepAlive)
     return { ...stepResultOf(spec, one), ...(sent === undefined ? {} : { sent }) }
   })
-  const { name: _name, method: _method, url: _url, extracted: _extracted, ...last } = steps.at(-1)!
+  const {
+    name: _name,
+    method: _method,
+    url: _url,
+    extracted: _extracted,
+    cookieNames: _cookies,
+    ...last
+  } = steps.at(-1)!
   return { lane: lanes.choice, ...last, ok: steps.every(({ ok }) => ok), steps }
 }
 
@@ -124,6 +137,7 @@ function watch({ compiled, requests }: PreparedSteps, seen: Seen[], over: () => 
       failure,
       ...targetOf(compiled, iteration),
       extracted: extractedBy(compiled, iteration),
+      cookieNames: iteration.jar?.names ?? [],
       timings,
       sent: sent.get(iteration.slot),
     })
@@ -180,7 +194,7 @@ function extractedBy(compiled: CompiledSteps, { step, values }: Iteration): Reco
 
 function stepResultOf(
   spec: TaskSpec & { steps: StepSpec[] },
-  { step, exchange, failure, method, url, extracted, timings }: Seen,
+  { step, exchange, failure, method, url, extracted, cookieNames, timings }: Seen,
 ): TryStep {
   const checks = exchange === null ? [] : judge(checksOf(stepTasks(spec)[step]!), exchange)
   const failed = checks.some(({ ok }) => !ok)
@@ -195,6 +209,7 @@ function stepResultOf(
     timings,
     checks,
     extracted,
+    ...(cookieNames.length === 0 ? {} : { cookieNames }),
     error: failure === null || failed ? null : { kind: failure.kind, ...texts({ message: failure.message }) },
   }
 }

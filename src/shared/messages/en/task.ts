@@ -52,6 +52,8 @@ export const task = {
   'step.cookiesWithoutSteps': 'Cookies are stored for the steps of an iteration, but the task has no steps.',
   'step.setupFailed': 'The setup failed in step {name}: {reason}',
   'step.teardownFailed': 'The teardown failed in step {name}: {reason}',
+  'step.setupCookies':
+    'The cookies that the setup received are not sent by the iterations: {names}. To log in each virtual user, use once: user. To share one session, add "session: cookie {name}" to extract in the setup, and send the header "Cookie: {name}={{step.session}}".',
   'step.stagesNeedNode': 'The task has steps for setup or teardown, which this command cannot execute.',
   'step.startElsewhere': 'Start the task in the console, or with stampede run.',
   'step.onceNeedsUsers': 'This needs virtual users, but the load is a rate.',

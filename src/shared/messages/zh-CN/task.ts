@@ -50,6 +50,8 @@ export const task: Record<keyof typeof english, string> = {
   'step.cookiesWithoutSteps': 'Cookie 供一次迭代的各步骤使用，而任务没有步骤。',
   'step.setupFailed': '运行前的步骤{name}失败：{reason}',
   'step.teardownFailed': '运行后的步骤{name}失败：{reason}',
+  'step.setupCookies':
+    '迭代不会发送运行前的步骤收到的 Cookie：{names}。要让每个虚拟用户各自登录，请使用 once: user。要共用一个会话，请在运行前的步骤的 extract 中添加“session: cookie {name}”，并发送请求头“Cookie: {name}={{step.session}}”。',
   'step.stagesNeedNode': '任务包含运行前或运行后的步骤，此命令无法执行。',
   'step.startElsewhere': '请在控制台中启动任务，或使用 stampede run。',
   'step.onceNeedsUsers': '此设置需要虚拟用户，而负载按速率设定。',
