@@ -35,7 +35,7 @@ export const results = {
     'Failed steps with onFailure: continue ({n}) do not count as errors. To fail the run, add {threshold} to the thresholds of their task or scenario.',
   'remark.empty.sse': 'No response contained an event. To count this as an error, set expect to "events 1".',
   'remark.empty.chunks': 'No response contained a chunk. To count this as an error, set expect to "chunks 1".',
-  'remark.empty.grpc': 'No response contained a message. To count this as an error, add the check "size > 0".',
+  'remark.empty.grpc': 'No response contained a message. To count this as an error, add the check "size > 0b".',
   'verdict.nothing-sent': 'Nothing was sent.',
   'verdict.not-started': 'Nothing was sent. {reason}',
   'verdict.no-response': 'None of the {n} requests got a response: {message}. Is the server running?',
