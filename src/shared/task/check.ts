@@ -3,6 +3,7 @@ import type { Text } from '../messages/message.ts'
 import { problem, type Problem } from '../errors.ts'
 import { formatBytes, formatTime, parseBytes, parseTime } from '../quantity.ts'
 import { formatJsonPath, parseJsonPath, type JsonPath } from './json-path.ts'
+import { formatJsonTest, isJsonTest, JSON_KINDS, type JsonTest } from './json-test.ts'
 import { GRPC_STATUSES, grpcStatusOf, protocolOf } from './protocol.ts'
 import { didYouMean, show } from '../suggest.ts'
 
@@ -13,6 +14,7 @@ import { didYouMean, show } from '../suggest.ts'
  *     body contains "id" · body not contains "error" · body == "pong"
  *     header content-type contains "json" · header etag exists
  *     $.ok == true · $.items[0].sku exists · $.items[*].name matches "^a" (json-path.ts; one match suffices)
+ *     $.id is number · $.items length > 0 · $.tags includes "new" (json-test.ts)
  *     size < 10kb · duration < 500ms
  *     grpc-status == OK · grpc-status in OK,NOT_FOUND (over grpc://; names or numbers)
  *
@@ -24,7 +26,7 @@ export type Check =
   | { subject: 'body'; operator: TextComparison; text: string }
   | { subject: 'header'; name: string; operator: TextComparison; text: string }
   | { subject: 'header'; name: string; operator: 'exists' | 'not exists' }
-  | ({ subject: 'json'; path: JsonPath } & ValueComparison)
+  | ({ subject: 'json'; path: JsonPath } & (ValueComparison | JsonTest))
   | { subject: 'size'; operator: Comparison; bytes: number }
   | { subject: 'duration'; operator: Comparison; ms: number }
   | { subject: 'grpc-status'; operator: '==' | '!=' | 'in'; codes: number[] }
@@ -95,7 +97,7 @@ export function formatCheck(check: Check): string {
         ? `header ${check.name} ${check.operator} ${JSON.stringify(check.text)}`
         : `header ${check.name} ${check.operator}`
     case 'json':
-      return `${formatJsonPath(check.path)} ${formatComparison(check)}`
+      return `${formatJsonPath(check.path)} ${isJsonTest(check) ? formatJsonTest(check) : formatComparison(check)}`
     case 'size':
       return `size ${check.operator} ${formatBytes(check.bytes)}`
     case 'duration':
@@ -205,8 +207,34 @@ function parseJson(text: string): ParsedCheck {
   const parsed = parseJsonPath(text)
   if (!parsed.ok) return refuse(parsed.message, parsed.hint)
   const { path } = parsed
-  const compared = parseComparison(parsed.rest.trim(), formatJsonPath(path), JSON_EXAMPLES)
+  const rest = parsed.rest.trim()
+  const compared = parseJsonTest(rest) ?? parseComparison(rest, formatJsonPath(path), JSON_EXAMPLES)
   return compared.ok ? accept({ subject: 'json', path, ...compared.check }) : compared
+}
+
+/** Null if the text begins with none of their operators. */
+function parseJsonTest(rest: string): Parsed<JsonTest> | null {
+  const [, written, operand = ''] = /^(is(?:\s+not)?|length|(?:not\s+)?includes)\b\s*([^]*)$/i.exec(rest) ?? []
+  const operator = written?.toLowerCase().replace(/\s+/, ' ') as JsonTest['operator'] | undefined
+  if (operator === undefined) return null
+  if (operator === 'is' || operator === 'is not') {
+    const kind = JSON_KINDS.find((one) => one === operand.toLowerCase())
+    return kind === undefined
+      ? refuse(msg('check.kindUnknown', { value: show(operand) }), didYouMean(operand, [...JSON_KINDS]))
+      : accept({ operator, kind })
+  }
+  if (operator === 'length') {
+    const [, sign, length] = /^(==|!=|<=|>=|<|>)\s*(\d{1,15})$/.exec(operand) ?? []
+    return length === undefined
+      ? refuse(msg('check.lengthInvalid', { value: show(rest) }), msg('check.lengthExample'))
+      : accept({ operator, comparison: sign as Comparison, length: Number(length) })
+  }
+  const example = msg('check.includesExample')
+  if (operand === '') return refuse(msg('check.textMissing', { check: show(rest) }), example)
+  const part = scalarOf(operand)
+  return part === undefined
+    ? refuse(msg('check.quotesOpen', { value: show(operand) }), example)
+    : accept({ operator, part })
 }
 
 /** Parses what follows a value. @param subject how messages name the value. */

@@ -176,3 +176,18 @@ describe('checks of a task', () => {
     ])
   })
 })
+
+describe('checks that depend on the type of a JSON value', () => {
+  it.each([
+    ['$.a IS  NOT Set', '$.a is not set'],
+    ['$.a length>=2', '$.a length >= 2'],
+    ['$.a includes new', '$.a includes "new"'],
+    ['$.a not includes 5', '$.a not includes 5'],
+    ['$.a is integer', null],
+    ['$.a length > -1', null],
+    ['$.a includes', null],
+  ])('%s is read as %s', (written, canonical) => {
+    const parsed = parseCheck(written)
+    expect(parsed.ok ? formatCheck(parsed.check) : null).toBe(canonical)
+  })
+})

@@ -1,5 +1,6 @@
 import { formatCheck } from '../../../shared/task/check.ts'
 import type { Check, TextComparison, StatusRange, Comparison, ValueComparison } from '../../../shared/task/check.ts'
+import { includes, isJsonTest, isOfKind, lengthOf, type JsonTest } from '../../../shared/task/json-test.ts'
 import { JsonReader, textOfValue } from '../json/json-reader.ts'
 import { compilePattern } from '../transport/common/pattern.ts'
 import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
@@ -167,12 +168,25 @@ function headerPredicate(check: Extract<Check, { subject: 'header' }>): Predicat
 function jsonPredicate(check: Extract<Check, { subject: 'json' }>, json: JsonReader): Predicate {
   const place = json.add(check.path)
   const wanted = !isNegative(check.operator)
+  if (isJsonTest(check)) {
+    const passes = testFits(check)
+    return ({ body }) => json.values(body, place)?.some(passes) === wanted
+  }
   if (!('text' in check) && !('value' in check)) return ({ body }) => isPresent(json.count(body, place), wanted)
   const fits = jsonFits(check)
   // The JSON of gRPC has 64-bit numbers as text.
   const fitsInGrpc =
     'value' in check && typeof check.value === 'number' ? (value: unknown) => fits(asNumber(value)) : fits
   return ({ body, grpc }) => json.values(body, place)?.some(grpc == null ? fits : fitsInGrpc) === wanted
+}
+
+function testFits(test: JsonTest): (value: unknown) => boolean {
+  if ('kind' in test) return (value) => isOfKind(value, test.kind)
+  if ('part' in test) return (value) => includes(value, test.part)
+  return (value) => {
+    const length = lengthOf(value)
+    return length !== null && compares(length, test.comparison, test.length)
+  }
 }
 
 function asNumber(value: unknown): unknown {
@@ -228,7 +242,7 @@ function textFits(operator: TextComparison, text: string): (value: string) => bo
 }
 
 function isNegative(operator: string): boolean {
-  return operator === '!=' || operator.startsWith('not ')
+  return operator === '!=' || operator === 'is not' || operator.startsWith('not ')
 }
 
 /**

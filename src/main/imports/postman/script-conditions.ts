@@ -1,9 +1,10 @@
 import { parseCheck } from '../../../shared/task/check.ts'
 import { formatJsonPath } from '../../../shared/task/json-path.ts'
+import { isOfKind, type JsonKind } from '../../../shared/task/json-test.ts'
 import { OPPOSITE, type Comparison } from '../common/comparisons.ts'
-import { text } from '../common/foreign.ts'
+import { isJson, text } from '../common/foreign.ts'
 import { escaped } from '../common/extractions.ts'
-import { patternText, statusOf, type Condition, type ScriptValue } from './script-values.ts'
+import { patternText, statusOf, type Condition, type JsonValue, type ScriptValue } from './script-values.ts'
 
 /** Conditions in scripts of Postman, as checks of a step. */
 
@@ -16,12 +17,39 @@ const MIRRORED: Readonly<Record<Comparison, Comparison>> = {
   '>=': '<=',
 }
 
-/** A condition that one check expresses, and another one its opposite. */
-function condition(yes: string | null, no: string | null): Condition | null {
-  const isSound = (check: string | null): check is string => check !== null && parseCheck(check).ok
-  return isSound(yes) || isSound(no)
-    ? { is: 'condition', yes: isSound(yes) ? [yes] : null, no: isSound(no) ? [no] : null }
-    : null
+/**
+ * A condition that one check expresses, and another one its opposite.
+ * @param about the value that they check.
+ */
+function condition(yes: string | null, no: string | null, about?: ScriptValue): Condition | null {
+  const sound = (check: string | null): string[] | null => (check !== null && parseCheck(check).ok ? [check] : null)
+  const found: Condition = { is: 'condition', yes: sound(yes), no: sound(no) }
+  if (found.yes === null && found.no === null) return null
+  return about?.is === 'json' ? { ...found, also: { yes: furtherFor(yes, about), no: furtherFor(no, about) } } : found
+}
+
+/** What makes a check of a JSON value fail wherever the script does. */
+function furtherFor(check: string | null, { path, holder, isConverted }: JsonValue): string[] | null {
+  const operator = check?.slice(formatJsonPath(path).length + 1) ?? ''
+  if (isConverted && !/^(?:not )?(?:contains|matches) /.test(operator)) return null
+  const passesIfMissing = /^(?:not|is not|!=) /.test(operator)
+  return passesIfMissing && holder !== undefined && holder.steps.length > 0 ? [`${formatJsonPath(holder)} is set`] : []
+}
+
+/** Adds what a test has to check as well, if it expects the condition or its opposite. */
+export function needing(found: Condition | null, yes: readonly string[], no: readonly string[]): Condition | null {
+  return found && { ...found, also: alsoOf(found, { ...found, also: { yes, no } }) }
+}
+
+function alsoOf(...conditions: readonly Condition[]): NonNullable<Condition['also']> {
+  const all = (side: 'yes' | 'no'): string[] | null =>
+    conditions.some(({ also }) => also?.[side] === null) ? null : conditions.flatMap(({ also }) => also?.[side] ?? [])
+  return { yes: all('yes'), no: all('no') }
+}
+
+/** The checks of a test that expects the condition; null if none say exactly that. */
+export function checksFor({ yes, also }: Condition): string[] | null {
+  return yes === null || also?.yes === null ? null : [...yes, ...(also?.yes ?? [])]
 }
 
 function known(value: boolean): ScriptValue {
@@ -33,13 +61,60 @@ export function compared(left: ScriptValue, written: string, right: ScriptValue)
   const operator = written.replace(/^([=!]=)=$/, '$1') as Comparison
   if (!Object.hasOwn(OPPOSITE, operator)) return null
   if (left.is === 'fixed' && right.is === 'fixed') return knownComparison(left.value, written, right.value)
-  if (left.is === 'fixed') return compared(right, MIRRORED[operator], left)
+  if (left.is === 'fixed') return compared(right, written.length === 3 ? written : MIRRORED[operator], left)
   if (right.is !== 'fixed') return null
   if (left.is === 'text' && (right.value === undefined || right.value === null || right.value === ''))
     return known(operator === '!=')
   if (left.is === 'condition' && typeof right.value === 'boolean' && (operator === '==' || operator === '!='))
     return right.value === (operator === '==') ? left : negated(left)
-  return condition(comparison(left, operator, right.value), comparison(left, OPPOSITE[operator], right.value))
+  if (operator === '==' || operator === '!=') {
+    const equal = specialEquality(left, right.value, written.length === 3)
+    if (equal !== undefined) return equal === null || operator === '==' ? equal : negated(equal)
+  }
+  const [yes, no] = [comparison(left, operator, right.value), comparison(left, OPPOSITE[operator], right.value)]
+  if (left.is !== 'length' || left.of.is !== 'json') return condition(yes, no, left.is === 'length' ? left.of : left)
+  // In a script, an object has no length.
+  const isNoObject = [`${formatJsonPath(left.of.path)} is not object`]
+  return needing(condition(yes, no, left.of), isNoObject, isNoObject)
+}
+
+/** Equality that is not a comparison of the value itself. Undefined for any other. */
+function specialEquality(left: ScriptValue, value: unknown, isStrict: boolean): Condition | null | undefined {
+  if (left.is === 'type') return typeOfIs(left.of, String(value))
+  if (left.is === 'json' && !isStrict && (value === null || value === undefined)) {
+    const isSet = ofKind(left, 'set')
+    return isSet && negated(isSet)
+  }
+  // A missing header is undefined.
+  if (left.is === 'header' && isStrict && value === null) return condition(null, existence(left, true))
+  return undefined
+}
+
+/** `typeof value === name` */
+function typeOfIs(value: ScriptValue, name: string): Condition | null {
+  const there = presence(value)
+  if (name === 'undefined') return there && negated(there)
+  if (name === 'string' || name === 'number' || name === 'boolean') return ofKind(value, name)
+  if (name !== 'object' || value.is !== 'json' || there === null) return null
+  // Lists and null are objects as well.
+  const others = ['string', 'number', 'boolean'].map((kind) => `${formatJsonPath(value.path)} is not ${kind}`)
+  return needing({ ...there, no: null }, others, [])
+}
+
+/** Whether a value of the JSON body or a header is of this kind. */
+export function ofKind(value: ScriptValue, kind: JsonKind): Condition | null {
+  const subject = subjectOf(value)
+  if (value.is === 'json') return condition(`${subject} is ${kind}`, `${subject} is not ${kind}`, value)
+  if (value.is !== 'header') return null
+  if (kind === 'truthy')
+    return subject === null ? null : condition(`${subject} matches "."`, `${subject} not matches "."`)
+  return isOfKind('', kind) ? presence(value) : null
+}
+
+/** Whether a text, a list or an object of the JSON body has this many characters, elements or members. */
+export function ofLength(value: JsonValue, length: number): Condition | null {
+  const subject = formatJsonPath(value.path)
+  return condition(`${subject} length == ${length}`, `${subject} length != ${length}`, value)
 }
 
 function knownComparison(left: unknown, operator: string, right: unknown): ScriptValue | null {
@@ -82,8 +157,6 @@ function comparison(left: ScriptValue, operator: Comparison, value: unknown): st
       return typeof value === 'number' ? `size ${operator} ${value}b` : null
     case 'length':
       return typeof value === 'number' ? lengthCheck(left.of, operator, value + left.minus) : null
-    case 'type':
-      return isEquality ? existence(left.of, (operator === '==') !== (value === 'undefined')) : null
     case 'json':
       if (isMissing) return isEquality ? existence(left, operator === '!=') : null
       return typeof value === 'object' && value !== null
@@ -92,7 +165,7 @@ function comparison(left: ScriptValue, operator: Comparison, value: unknown): st
     case 'header':
     case 'body':
       if (left.pattern !== undefined || !isEquality) return null
-      if (value === null || isMissing || value === '') return existence(left, operator === '!=')
+      if (value === null || isMissing) return existence(left, operator === '!=')
       return `${subjectOf(left)} ${operator} ${JSON.stringify(text(value) ?? '')}`
   }
   return null
@@ -110,19 +183,13 @@ function existence(value: ScriptValue, isThere: boolean): string | null {
   return subject === null ? null : `${subject} ${isThere ? '' : 'not '}exists`
 }
 
-/** Of a value that can be a text or a list, only whether it is empty is known to be meant. */
 function lengthCheck(of: ScriptValue, operator: Comparison, length: number): string | null {
-  if (of.is === 'body') return comparison({ is: 'size' }, operator, length)
-  if (of.is !== 'json' || !Number.isInteger(length) || length < 0) return null
-  const element = (index: number, isThere: boolean): string =>
-    `${formatJsonPath({ steps: [...of.path.steps, index] })} ${isThere ? '' : 'not '}exists`
-  const isList = of.path.steps.length === 0
-  const least = operator === '>' || (operator === '!=' && length === 0) ? length + 1 : operator === '>=' ? length : null
-  if (least !== null) return isList && least > 0 ? element(least - 1, true) : least === 1 ? existence(of, true) : null
-  if (!isList) return null
-  if (operator === '<=') return element(length, false)
-  if (operator === '<') return length === 0 ? null : element(length - 1, false)
-  return operator === '==' && length === 0 ? element(0, false) : null
+  if (of.is === 'json') return `${formatJsonPath(of.path)} length ${operator} ${length}`
+  // The size of a body is in bytes as they were sent, so it only says whether the text is empty.
+  const isAboutEmpty = length === (operator === '>=' || operator === '<' ? 1 : 0)
+  return of.is === 'body' && of.pattern === undefined && isAboutEmpty
+    ? comparison({ is: 'size' }, operator, length)
+    : null
 }
 
 /** Whether a text or a list contains a value. */
@@ -132,8 +199,16 @@ export function containing(whole: ScriptValue, part: ScriptValue): ScriptValue |
   if (written === undefined) return null
   if (whole.is === 'fixed') return known((text(whole.value) ?? '').includes(written))
   const subject = subjectOf(whole)
+  if (subject === null) return null
+  if (whole.is === 'json' && !whole.isConverted && part.is === 'fixed') {
+    const value = JSON.stringify(part.value)
+    const found = condition(`${subject} includes ${value}`, `${subject} not includes ${value}`)
+    // Anything but a text or a list is an error.
+    return needing(found, [], [`${subject} length >= 0`, `${subject} is not object`])
+  }
   const quoted = JSON.stringify(written)
-  return subject === null ? null : condition(`${subject} contains ${quoted}`, `${subject} not contains ${quoted}`)
+  const found = condition(`${subject} contains ${quoted}`, `${subject} not contains ${quoted}`)
+  return needing(found, [], whole.is === 'body' ? [] : [`${subject} exists`])
 }
 
 /** Whether a value is one of several: of statuses a list, of other values an expression. */
@@ -145,13 +220,21 @@ export function amongst(value: ScriptValue, choices: readonly unknown[]): Script
   const subject = subjectOf(value)
   if (subject === null || !choices.every((one) => typeof one === 'string' || typeof one === 'number')) return null
   const pattern = JSON.stringify(`^(?:${choices.map((one) => escaped(String(one))).join('|')})$`)
-  return condition(`${subject} matches ${pattern}`, `${subject} not matches ${pattern}`)
+  const found = condition(`${subject} matches ${pattern}`, `${subject} not matches ${pattern}`, value)
+  // The expression cannot tell 1 from "1".
+  if (value.is !== 'json' || value.isConverted || !choices.some((one) => isJson(String(one)))) return found
+  const [kind, ...others] = new Set(choices.map((one) => typeof one))
+  return others.length === 0 ? needing(found, [`${subject} is ${kind}`], []) : null
 }
 
-export function matching(value: ScriptValue, pattern: RegExp): ScriptValue | null {
+export function matching(value: ScriptValue, pattern: RegExp): Condition | null {
   const subject = subjectOf(value)
   const quoted = JSON.stringify(patternText(pattern))
-  return subject === null ? null : condition(`${subject} matches ${quoted}`, `${subject} not matches ${quoted}`)
+  if (subject === null) return null
+  const found = condition(`${subject} matches ${quoted}`, `${subject} not matches ${quoted}`, value)
+  if (value.is !== 'json' || value.isConverted) return found
+  // Checks see lists and objects as JSON, scripts as `1,2` and `[object Object]`.
+  return needing(found, [`${subject} is not object`, `${subject} is not array`], [`${subject} is not array`])
 }
 
 /** Whether a script takes a value for true. */
@@ -171,8 +254,11 @@ export function truth(value: ScriptValue): Condition | boolean | null {
       return true
     case 'length':
       return value.minus === 0 ? asCondition(compared(value, '>', { is: 'fixed', value: 0 })) : null
+    case 'json':
+    case 'header':
+      return ofKind(value, 'truthy')
     case 'match':
-      return asCondition(matching(value.of, value.pattern))
+      return matching(value.of, value.pattern)
     case 'either': {
       const all = value.values.map(truth)
       return all.reduce((sum, one) => (sum === null || one === null ? null : either(sum, one)))
@@ -183,15 +269,15 @@ export function truth(value: ScriptValue): Condition | boolean | null {
 
 /** Whether a value exists. */
 export function presence(value: ScriptValue): Condition | null {
-  return condition(existence(value, true), existence(value, false))
+  return condition(existence(value, true), existence(value, false), value)
 }
 
 function asCondition(value: ScriptValue | null): Condition | boolean | null {
   return value === null ? null : truth(value)
 }
 
-export function negated({ yes, no }: Condition): Condition {
-  return { is: 'condition', yes: no, no: yes }
+export function negated({ yes, no, also }: Condition): Condition {
+  return { is: 'condition', yes: no, no: yes, ...(also && { also: { yes: also.no, no: also.yes } }) }
 }
 
 export function both(a: Condition | boolean, b: Condition | boolean): Condition | boolean {
@@ -201,6 +287,7 @@ export function both(a: Condition | boolean, b: Condition | boolean): Condition 
     is: 'condition',
     yes: a.yes === null || b.yes === null ? null : [...new Set([...a.yes, ...b.yes])],
     no: a.no === null || b.no === null ? null : anyStatus(a.no, b.no),
+    also: alsoOf(a, b),
   }
 }
 
@@ -230,6 +317,7 @@ function isGood(check: string): boolean {
   if (operator === '==' || operator === 'in') return /(?:^|,)[23]/.test(codes)
   if (operator !== undefined) return operator.startsWith('<')
   const isPositive =
-    / != (?:null|false|"")$/.test(check) || !/ not (?:exists|contains|matches)| != | == (?:null|false|"")$/.test(check)
+    / != (?:null|false|"")$| length != 0$/.test(check) ||
+    !/ not (?:exists|contains|includes|matches)| is not | != | == (?:null|false|"")$| length (?:==|<=) 0$/.test(check)
   return isPositive !== /^\$\S*(?:err|fail)/i.test(check)
 }

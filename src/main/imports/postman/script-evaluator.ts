@@ -4,7 +4,15 @@ import { both, compared, either, negated, truth } from './script-conditions.ts'
 import { expectedBy, expectedByCall, type Expected } from './script-expectations.ts'
 import { calledOn, memberOf, propertyOf, sandboxCall, type Sandbox } from './script-sandbox.ts'
 import { calculated } from './script-numbers.ts'
-import { NOTHING, textPartsOf, type Condition, type ScriptValue, type TextPart } from './script-values.ts'
+import {
+  asConverted,
+  NOTHING,
+  textPartsOf,
+  type Condition,
+  type JsonValue,
+  type ScriptValue,
+  type TextPart,
+} from './script-values.ts'
 
 /** The local variables of a script, and of the functions in it. */
 export class Names {
@@ -82,6 +90,7 @@ export class ScriptEvaluator {
           ? sandboxCall(this.#sandbox, `new ${node.callee.name}`, this.#given(node.arguments, names))
           : null
       case 'ChainExpression':
+        return unheld(this.valueOf(node.expression, names))
       case 'ParenthesizedExpression':
         return this.valueOf(node.expression, names)
       case 'AwaitExpression':
@@ -167,7 +176,7 @@ export class ScriptEvaluator {
     const value = this.#callFunction(test, [{ is: 'json', path: { steps: [] } }], names)
     const condition = value === null ? null : truth(value)
     if (condition === null || typeof condition === 'boolean' || condition.yes === null) return null
-    const conditions = condition.yes.map((check) => check.replace(/^\$/, '@').replace(/ exists$/, ''))
+    const conditions = condition.yes.map((check) => filterOf(check.replace(/^\$/, '@')))
     const parsed = parseJsonPath(`${formatJsonPath(list.path)}[?(${conditions.join(' && ')})]`)
     return parsed.ok && parsed.rest === '' ? { is: 'json', path: parsed.path } : null
   }
@@ -268,7 +277,7 @@ export class ScriptEvaluator {
     if (operator !== '&&' && first.is !== 'condition') {
       if (second.is === 'fixed') {
         // `json.token || ''` is the token.
-        if (!second.value) return first
+        if (!second.value) return asConverted(first)
         const [text] = textPartsOf(second) ?? []
         return typeof text === 'string' ? { is: 'default', of: first, text } : null
       }
@@ -276,7 +285,7 @@ export class ScriptEvaluator {
       if (values.every(({ is }) => is === 'json')) return { is: 'either', values }
     }
     // `json && json.token` is the token.
-    if (operator === '&&' && first.is !== 'condition' && second.is === 'json') return second
+    if (operator === '&&' && second.is === 'json' && isInside(second, first)) return unheld(second)
     const other = truth(second)
     if (condition === null || other === null) return null
     const found = operator === '&&' ? both(condition, other) : either(condition, other)
@@ -292,6 +301,28 @@ export class ScriptEvaluator {
     const isJoined = operator === '+' && !mayAddNumbers(left, right)
     return calculated(left, operator, right) ?? (isJoined ? joined([left, right]) : null)
   }
+}
+
+/** A member that is read in a way that throws no error, as in `json.user?.id`. */
+function unheld(value: ScriptValue | null): ScriptValue | null {
+  return value?.is === 'json' ? { ...value, holder: undefined } : value
+}
+
+function isInside({ path }: JsonValue, outer: ScriptValue): boolean {
+  return outer.is === 'json' && outer.path.steps.every((step, i) => step === path.steps[i])
+}
+
+/** The values that are not of a kind. */
+const EXCLUDED: Readonly<Record<string, readonly string[]>> = {
+  exists: [],
+  'is set': ['null'],
+  'is truthy': ['null', 'false', '0', '""'],
+}
+
+/** A check as the condition of a JSON path. */
+function filterOf(check: string): string {
+  const [, path, operator] = /^(.*) (exists|is set|is truthy)$/.exec(check) ?? []
+  return path === undefined ? check : [path, ...EXCLUDED[operator!]!.map((value) => `${path} != ${value}`)].join(' && ')
 }
 
 function regularExpression({ pattern, flags }: { pattern: string; flags: string }): RegExp | undefined {

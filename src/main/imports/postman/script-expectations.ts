@@ -1,14 +1,27 @@
 import { formatJsonPath, parseJsonPath } from '../../../shared/task/json-path.ts'
-import { amongst, both, compared, containing, matching, negated, presence, truth } from './script-conditions.ts'
+import { isOfKind, JSON_KINDS, type JsonKind } from '../../../shared/task/json-test.ts'
+import {
+  amongst,
+  both,
+  compared,
+  containing,
+  matching,
+  needing,
+  negated,
+  ofKind,
+  ofLength,
+  presence,
+  truth,
+} from './script-conditions.ts'
 import { memberOf } from './script-sandbox.ts'
-import type { Condition, Expectation, ScriptValue } from './script-values.ts'
+import type { Condition, Expectation, JsonValue, ScriptValue } from './script-values.ts'
 
 /**
  * Expectations in the style of Chai, such as `pm.expect(json.id).to.eql(5)` and `pm.response.to.have.status(200)`, as
  * conditions. Each function returns null if there is nothing like it.
  */
 
-/** Words that only make a chain readable, or that make no difference here. */
+/** Words that expect nothing by themselves. */
 const FILLERS =
   /^(?:to|be|been|is|that|which|and|has|have|with|at|of|same|but|does|still|also|deep|own|nested|ordered|all|any|include|contain)$/
 
@@ -49,7 +62,7 @@ export interface Expected {
 
 /** Reads a word of a chain that is not called, such as `.to` or `.true`. Null if it cannot be expressed. */
 export function expectedBy(chain: Expectation, word: string): Expected | null {
-  if (FILLERS.test(word)) return { next: chain, condition: null }
+  if (FILLERS.test(word)) return { next: { ...chain, words: [...(chain.words ?? []), word] }, condition: null }
   if (word === 'not') return { next: { ...chain, isNegated: true }, condition: null }
   const next = nextSubject(chain.subject, word)
   if (next !== null) return { next: { ...chain, subject: next }, condition: null }
@@ -61,17 +74,35 @@ export function expectedByCall(chain: Expectation, method: string, given: readon
   const { subject } = chain
   const [first] = given
   if (/^(?:property|ownProperty|nestedProperty)$/.test(method)) {
-    const member = first?.is === 'fixed' ? memberAt(subject, String(first.value)) : null
+    const isNested = method === 'nestedProperty' || hasWord(chain, 'nested')
+    const member = first?.is === 'fixed' ? (isNested ? memberAt : propertyAt)(subject, String(first.value)) : null
     if (member === null) return null
     const condition = given[1] === undefined ? presence(member) : equality(member, given[1])
     const found = expected(chain, condition)
     return found && { ...found, next: { ...chain, subject: member } }
   }
+  if (method === 'key' || method === 'keys') return expected(chain, keysCondition(chain, given))
+  // With a value, `not` does not mean the opposite for a header or a member of the body.
+  if (subject.is === 'response' && chain.isNegated && given.length > 1) return null
+  // `to.contain.oneOf` looks for parts.
+  if (method === 'oneOf' && hasWord(chain, 'include', 'contain')) return null
   return expected(chain, methodCondition(subject, method, given))
 }
 
+function hasWord({ words = [] }: Expectation, ...wanted: readonly string[]): boolean {
+  return wanted.some((word) => words.includes(word))
+}
+
+/** Whether the value is a variable that holds a value of a response. No check can examine it. */
+function isExtracted(value: ScriptValue): boolean {
+  return (
+    value.is === 'text' &&
+    value.parts.some((part) => typeof part === 'object' && 'variable' in part && part.variable.startsWith('step.'))
+  )
+}
+
 function expected(chain: Expectation, condition: Condition | boolean | null): Expected | null {
-  if (condition === null) return null
+  if (condition === null || isExtracted(chain.subject)) return null
   const wanted = !chain.isNegated ? condition : typeof condition === 'boolean' ? !condition : negated(condition)
   return { next: chain, condition: wanted }
 }
@@ -93,9 +124,10 @@ function propertyCondition(subject: ScriptValue, word: string): Condition | bool
   }
   switch (word) {
     case 'ok':
+      return truth(subject)
     case 'exist':
     case 'exists':
-      return truth(subject)
+      return kindCondition(subject, 'set')
     case 'true':
     case 'false':
       return equality(subject, { is: 'fixed', value: word === 'true' })
@@ -104,6 +136,7 @@ function propertyCondition(subject: ScriptValue, word: string): Condition | bool
     case 'undefined':
       return equality(subject, { is: 'fixed', value: undefined })
     case 'empty': {
+      if (subject.is === 'json') return ofLength(subject, 0)
       const filled = truth({ is: 'length', of: subject, minus: 0 })
       return filled === null || typeof filled === 'boolean' ? null : negated(filled)
     }
@@ -128,8 +161,13 @@ function methodCondition(
     case 'includes':
     case 'contain':
     case 'contains':
-    case 'string':
       return conditionOf(containing(subject, first))
+    case 'string': {
+      const found = conditionOf(containing(subject, first))
+      if (subject.is !== 'json' || subject.isConverted || typeof found === 'boolean') return found
+      const isText = [`${formatJsonPath(subject.path)} is string`]
+      return needing(found, isText, isText)
+    }
     case 'match':
     case 'matches':
       return first.is === 'fixed' && first.value instanceof RegExp ? conditionOf(matching(subject, first.value)) : null
@@ -146,15 +184,6 @@ function methodCondition(
       return second === undefined
         ? null
         : allOf(conditionOf(compared(subject, '>=', first)), conditionOf(compared(subject, '<=', second)))
-    case 'key':
-    case 'keys': {
-      const names = given.flatMap((one) => (one.is === 'fixed' ? [one.value].flat() : [null]))
-      const members = names.map((name) => (typeof name === 'string' ? memberAt(subject, `["${name}"]`) : null))
-      return members.reduce<Condition | boolean | null>(
-        (sum, member) => (member === null ? null : allOf(sum, presence(member))),
-        true,
-      )
-    }
   }
   return null
 }
@@ -185,21 +214,60 @@ function responseCondition(method: string, given: readonly ScriptValue[]): Condi
   return null
 }
 
-/** A check of the type only says that the value exists. */
+/** Without `any`, `include` or `contain`, an object must have no other members. */
+function keysCondition(chain: Expectation, given: readonly ScriptValue[]): Condition | boolean | null {
+  const { subject } = chain
+  const names = given.flatMap((one) => (one.is === 'fixed' ? [one.value].flat() : [null]))
+  if (subject.is !== 'json' || names.length === 0 || !names.every((name) => typeof name === 'string')) return null
+  const each = names.map((name) => presence(memberNamed(subject, name)))
+  const all = (conditions: readonly (Condition | null)[]): Condition | boolean | null =>
+    conditions.reduce<Condition | boolean | null>(allOf, true)
+  if (hasWord(chain, 'any')) {
+    const none = all(each.map((one) => one && negated(one)))
+    return typeof none === 'boolean' ? null : none && negated(none)
+  }
+  return all(hasWord(chain, 'include', 'contain') ? each : [...each, ofLength(subject, names.length)])
+}
+
 function typeCondition(subject: ScriptValue, type: ScriptValue): Condition | boolean | null {
-  if (subject.is === 'fixed') return typeof subject.value === (type.is === 'fixed' ? type.value : null)
-  if (['status', 'duration', 'size', 'text', 'response'].includes(subject.is)) return true
-  if (type.is === 'fixed' && (type.value === 'undefined' || type.value === 'null')) return null
-  return presence(subject)
+  const name = type.is === 'fixed' ? String(type.value).toLowerCase() : ''
+  if (name === 'null' || name === 'undefined') return propertyCondition(subject, name)
+  const kind = JSON_KINDS.find((one) => one === name && one !== 'set' && one !== 'truthy')
+  return kind === undefined ? null : kindCondition(subject, kind)
+}
+
+/** A value of the type that these subjects always have. */
+const EXAMPLES: Partial<Record<ScriptValue['is'], unknown>> = {
+  status: 0,
+  duration: 0,
+  size: 0,
+  reason: '',
+  response: {},
+}
+
+function kindCondition(subject: ScriptValue, kind: JsonKind): Condition | boolean | null {
+  if (subject.is === 'fixed') return isOfKind(subject.value, kind)
+  if (subject.is === 'text' || (subject.is === 'body' && subject.pattern === undefined)) return isOfKind('', kind)
+  return Object.hasOwn(EXAMPLES, subject.is) ? isOfKind(EXAMPLES[subject.is], kind) : ofKind(subject, kind)
 }
 
 /** The value at a path such as `data.items[0]`. */
-export function memberAt(subject: ScriptValue, path: string): ScriptValue | null {
+function memberAt(subject: ScriptValue, path: string): ScriptValue | null {
   if (subject.is !== 'json') return memberOf(subject, path)
   const start = formatJsonPath(subject.path)
   const parsed = parseJsonPath(`${start}${path.startsWith('[') ? '' : '.'}${path}`)
-  if (parsed.ok && parsed.rest === '') return { is: 'json', path: parsed.path }
-  return { is: 'json', path: { steps: [...subject.path.steps, path] } }
+  return parsed.ok && parsed.rest === ''
+    ? { is: 'json', path: parsed.path, holder: subject.path }
+    : memberNamed(subject, path)
+}
+
+/** The member with this name, even if the name contains dots. */
+function propertyAt(subject: ScriptValue, name: string): ScriptValue | null {
+  return subject.is === 'json' ? memberNamed(subject, name) : memberOf(subject, name)
+}
+
+function memberNamed({ path }: JsonValue, name: string): JsonValue {
+  return { is: 'json', path: { steps: [...path.steps, name] }, holder: path }
 }
 
 function equality(subject: ScriptValue, value: ScriptValue): Condition | boolean | null {

@@ -6,7 +6,7 @@ import {
   type IfStatement,
   type Statement,
 } from 'acorn'
-import { isOfSuccess, negated, truth } from './script-conditions.ts'
+import { checksFor, isOfSuccess, negated, truth } from './script-conditions.ts'
 import { Names, ScriptEvaluator } from './script-evaluator.ts'
 import type { Sandbox } from './script-sandbox.ts'
 import { NOTHING, type Condition, type ScriptValue } from './script-values.ts'
@@ -18,7 +18,7 @@ import { NOTHING, type Condition, type ScriptValue } from './script-values.ts'
 
 /** Code that changes variables, requests or results. Other code has no effect on the task. */
 const ACTS =
-  /\b(?:pm|postman)\s*(?:\.\s*\w+\s*)*\.\s*(?:set|unset|clear|sendRequest|setNextRequest|skipRequest|test|expect|add|upsert|remove|update|addHeader|addQueryParams|(?:set|clear)\w*Variable)\b|\bpm\.(?:request|response\.to)\b|\btests\s*\[|\b(?:environment|globals)\s*(?:\.\w+|\[[^\]]*\])\s*=[^=]/
+  /\b(?:pm|postman)\s*(?:\.\s*\w+\s*)*\.\s*(?:set|unset|clear|sendRequest|setNextRequest|skipRequest|test|expect|add|upsert|remove|update|addHeader|addQueryParams|(?:set|clear)\w*Variable)\b|\bpm\.(?:request|response\.to)\b|\btests\s*\[|\b(?:expect|assert)\s*[.(]|\b(?:environment|globals)\s*(?:\.\w+|\[[^\]]*\])\s*=[^=]/
 
 export interface ReadScript {
   /** What the response has to be like: checks of a step. */
@@ -73,8 +73,9 @@ class ScriptReader {
 
   #expect(condition: Condition | boolean): boolean {
     if (typeof condition === 'boolean') return condition
-    if (condition.yes === null) return false
-    this.#checks.push({ checks: condition.yes, under: this.#under, line: this.#line })
+    const checks = checksFor(condition)
+    if (checks === null) return false
+    this.#checks.push({ checks, under: this.#under, line: this.#line })
     return true
   }
 
@@ -124,8 +125,9 @@ class ScriptReader {
         return
       case 'FunctionDeclaration':
       case 'EmptyStatement':
-      case 'ThrowStatement':
         return
+      case 'ThrowStatement':
+        return this.#report(statement)
     }
     this.#leaveOut(statement, names)
   }
@@ -160,6 +162,9 @@ class ScriptReader {
   #if({ test, consequent, alternate }: IfStatement, names: Names): void {
     const condition = this.#evaluator.conditionOf(test, names)
     this.#branches(condition, consequent, alternate ?? null, names)
+    // An error that is thrown fails the test.
+    if (typeof condition !== 'boolean')
+      for (const last of [consequent, alternate].map(lastOf)) if (last?.type === 'ThrowStatement') this.#report(last)
     // `if (!json.token) return`: the rest depends on the opposite.
     if (endsHere(consequent) && condition !== null && typeof condition !== 'boolean' && isOfSuccess(negated(condition)))
       this.#under = [...this.#under, ...(condition.no ?? [UNKNOWN])]
@@ -223,8 +228,12 @@ class ScriptReader {
 /** Stands for a condition that no check expresses. */
 const UNKNOWN = ''
 
+function lastOf(branch: Statement | null | undefined): Statement | null | undefined {
+  return branch?.type === 'BlockStatement' ? branch.body.at(-1) : branch
+}
+
 /** Whether a branch ends the script or the function. */
 function endsHere(node: Statement): boolean {
-  const last = node.type === 'BlockStatement' ? node.body.at(-1) : node
+  const last = lastOf(node)
   return last?.type === 'ReturnStatement' || last?.type === 'ThrowStatement'
 }

@@ -1,7 +1,8 @@
-import { containing, matching, presence, truth } from './script-conditions.ts'
+import { containing, matching, ofKind, presence, truth } from './script-conditions.ts'
 import { rounded } from './script-numbers.ts'
 import { distanceOf, momentFormat, partOfIso } from './script-time.ts'
 import {
+  asConverted,
   groupAt,
   NOTHING,
   pieceAt,
@@ -97,7 +98,7 @@ export function sandboxCall(sandbox: Sandbox, written: string, given: Given): Sc
       return first?.is === 'fixed'
         ? { is: 'fixed', value: JSON.stringify(first.value) }
         : first?.is === 'json'
-          ? first
+          ? asConverted(first)
           : null
     case 'String':
     case 'parseInt':
@@ -138,7 +139,7 @@ export function sandboxCall(sandbox: Sandbox, written: string, given: Given): Sc
     case 'encodeURIComponent':
       return named(first, (text) => ({ is: 'fixed', value: encodeURIComponent(text.toWellFormed()) }))
     case 'Array.isArray':
-      return first === null ? null : asValue(truth(first))
+      return first?.is === 'fixed' ? asValue(Array.isArray(first.value)) : first && ofKind(first, 'array')
   }
   return null
 }
@@ -197,7 +198,7 @@ function converted(by: string, value: ScriptValue | null): ScriptValue | null {
   }
   const how = by.replace(/^Math\./, '')
   if (value.is === 'fixed' || value.is === 'random') return by === 'String' ? value : rounded(value, how)
-  return value
+  return asConverted(value)
 }
 
 function asValue(found: Condition | boolean | null): ScriptValue | null {
@@ -210,7 +211,7 @@ export function memberOf(of: ScriptValue, key: string | number): ScriptValue | n
   if (key === 'length' && of.is !== 'response') return lengthOf(of)
   switch (of.is) {
     case 'json':
-      return { is: 'json', path: { steps: [...of.path.steps, index ?? key] } }
+      return { is: 'json', path: { steps: [...of.path.steps, index ?? key] }, holder: of.path }
     case 'object':
       return of.members.get(String(key)) ?? null
     case 'fixed':
@@ -266,10 +267,11 @@ export function calledOn(of: ScriptValue, method: string, given: Given): ScriptV
   if (known !== null) return known
   switch (method) {
     case 'toString':
-      return of.is === 'random' && !of.isWhole && text === 36 ? { is: 'letters', length: 11 } : of
+      return of.is === 'random' && !of.isWhole && text === 36 ? { is: 'letters', length: 11 } : asConverted(of)
     case 'valueOf':
-    case 'trim':
       return of
+    case 'trim':
+      return asConverted(of)
     case 'includes':
     case 'has':
     case 'contains':

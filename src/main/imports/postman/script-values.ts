@@ -11,8 +11,7 @@ export type ScriptValue =
   | { is: 'object'; members: ReadonlyMap<string, ScriptValue | null> }
   /** Text with parts that are only known during the run. */
   | { is: 'text'; parts: readonly TextPart[] }
-  /** A value of the JSON body. */
-  | { is: 'json'; path: JsonPath }
+  | JsonValue
   /** A header, or the text of the body. Of the text, a pattern selects the first group. */
   | { is: 'header'; name: string; pattern?: string }
   | { is: 'body'; pattern?: string }
@@ -40,11 +39,26 @@ export type ScriptValue =
   | { is: 'api'; name: string }
   | Expectation
 
+/** A value of the JSON body. */
+export interface JsonValue {
+  is: 'json'
+  path: JsonPath
+  /** The value of which it is a member. The script throws an error if that is missing or null. */
+  holder?: JsonPath | undefined
+  /** The script has changed it, for example with `Number()`, so that its type is not that in the response. */
+  isConverted?: true
+}
+
 /** What has to be true of the response, and what if the condition is false. Null: no checks say so. */
 export interface Condition {
   is: 'condition'
   yes: readonly string[] | null
   no: readonly string[] | null
+  /**
+   * What a test has to check in addition to `yes` and `no`, for responses of an unexpected shape. It does not decide
+   * which branch is that of the usual response. Null: no checks say so.
+   */
+  also?: { yes: readonly string[] | null; no: readonly string[] | null }
 }
 
 /** A chain such as `pm.expect(value).to.be`. */
@@ -52,6 +66,8 @@ export interface Expectation {
   is: 'expectation'
   subject: ScriptValue
   isNegated: boolean
+  /** Earlier words of the chain, such as `any` and `nested`. */
+  words?: readonly string[]
 }
 
 /**
@@ -61,6 +77,11 @@ export interface Expectation {
 export type TextPart = string | { extract: string } | { template: string } | { variable: string }
 
 export const NOTHING: ScriptValue = { is: 'fixed', value: undefined }
+
+/** Marks a value of the JSON body as changed by the script. */
+export function asConverted(value: ScriptValue): ScriptValue {
+  return value.is === 'json' ? { ...value, isConverted: true } : value
+}
 
 /** The value as text; null if a task has nothing like it. */
 export function textPartsOf(value: ScriptValue | null): readonly TextPart[] | null {

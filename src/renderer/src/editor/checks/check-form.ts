@@ -1,6 +1,7 @@
 import { parseCheck, type Check } from '../../../../shared/task/check.ts'
 import { GRPC_STATUSES } from '../../../../shared/task/protocol.ts'
 import { formatJsonPath } from '../../../../shared/task/json-path.ts'
+import { isJsonTest } from '../../../../shared/task/json-test.ts'
 import { formatBytes, formatTime } from '../../../../shared/quantity.ts'
 
 /** A check as form fields. `name` is the header or JSON path. The subject `text` is an expression typed by hand. */
@@ -77,7 +78,9 @@ export function newCheck(subject: CheckSubject): CheckRow {
 export function checkRow(expression: string): CheckRow {
   const parsed = parseCheck(expression)
   // A single-line field cannot hold a line break and would lose it.
-  return parsed.ok && !('text' in parsed.check && /[\u0000-\u001f]/.test(parsed.check.text))
+  return parsed.ok &&
+    !isJsonTest(parsed.check) &&
+    !('text' in parsed.check && /[\u0000-\u001f]/.test(parsed.check.text))
     ? rowOf(parsed.check)
     : { subject: 'text', name: '', operator: '', value: expression }
 }
