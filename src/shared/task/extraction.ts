@@ -23,11 +23,13 @@ import type { JsonPath } from './json-path.ts'
  * nearest to a text. A cookie and an expression in quotes can be followed by `decoded`. All can end with `or "text"`,
  * which is the value if nothing is found, or with `or keep`, which then keeps the value of an earlier step.
  *
+ * A path and its choice can be followed by a {@link JsonForm}.
+ *
  * {@link parseExtraction} parses it, {@link formatExtraction} writes the canonical form, which parses to the same
  * extraction.
  */
 export type Extraction = (
-  | { source: 'json'; path: JsonPath; which: Which }
+  | { source: 'json'; path: JsonPath; which: Which; form?: JsonForm }
   | { source: 'body'; pattern: string; which: Which; near?: Near }
   /** `name` is in lower case. If `pattern` is null, the whole value is taken. */
   | { source: 'header'; name: string; pattern: string | null; which: Which }
@@ -41,6 +43,13 @@ export type Extraction = (
   otherwise?: string
   keeps?: true
 }
+
+/**
+ * How a JSON value becomes text. Without a form, a text is taken as it is and other values as JSON. `as json`: a text in
+ * quotes too. `as string`: as `String()` in JavaScript, so a list is `1,2`. With these two, null is a value. `joined`:
+ * like `as string`, but null counts as missing.
+ */
+export type JsonForm = 'as json' | 'as string' | 'joined'
 
 /** The last match before the last place of a text, or the first one after it. The text can contain variables. */
 export interface Near {
@@ -58,6 +67,7 @@ export const MOST_MATCHES = 10_000
 export type ParsedExtraction = { ok: true; extraction: Extraction } | { ok: false; problem: Problem }
 
 const SOURCES = ['$.path', 'body', 'header', 'input', 'meta', 'cookie', 'status']
+const JSON_FORMS: readonly JsonForm[] = ['as json', 'as string', 'joined']
 const MAX_LENGTH = 4096
 const OTHERWISE = /^([^]*\S)\s+or\s+("(?:[^"\\]|\\.)*"|'[^']*')$/
 const KEEPS = /^([^]*\S)\s+or\s+keep$/i
@@ -135,7 +145,9 @@ export function formatExtraction(extraction: Extraction): string {
 function formatSource(extraction: Extraction): string {
   switch (extraction.source) {
     case 'json':
-      return formatJsonPath(extraction.path) + suffixOf(extraction.which)
+      return (
+        formatJsonPath(extraction.path) + suffixOf(extraction.which) + (extraction.form ? ` ${extraction.form}` : '')
+      )
     case 'body':
       return `body ${JSON.stringify(extraction.pattern)}${suffixOf(extraction.which)}${
         extraction.near === undefined ? '' : ` ${extraction.near.side} ${JSON.stringify(extraction.near.text)}`
@@ -190,9 +202,11 @@ function parseTag(source: 'input' | 'meta', rest: string): ParsedExtraction {
 function parseJson(text: string): ParsedExtraction {
   const parsed = parseJsonPath(text)
   if (!parsed.ok) return refuse(parsed.message, parsed.hint)
-  const which = parseWhich(parsed.rest.trim() || '1')
+  const rest = parsed.rest.trim().toLowerCase().replace(/\s+/g, ' ')
+  const form = JSON_FORMS.find((one) => ` ${rest}`.endsWith(` ${one}`))
+  const which = parseWhich(rest.slice(0, rest.length - (form?.length ?? 0)).trim() || '1')
   return which !== null && /^(?:\s|$)/.test(parsed.rest)
-    ? accept({ source: 'json', path: parsed.path, which })
+    ? accept({ source: 'json', path: parsed.path, which, ...(form && { form }) })
     : refuse(
         msg('extract.afterPath', { path: formatJsonPath(parsed.path) }),
         msg('hint.write', { text: formatJsonPath(parsed.path) }),

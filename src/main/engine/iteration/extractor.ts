@@ -2,8 +2,10 @@ import { decodeHTMLAttribute } from 'entities'
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { inputError } from '../../../shared/errors.ts'
+import { javaScriptText } from '../../../shared/javascript-text.ts'
 import { MOST_MATCHES, parseExtraction, formatExtraction } from '../../../shared/task/extraction.ts'
 import type { Extraction, Near, Which } from '../../../shared/task/extraction.ts'
+import { formatJsonPath } from '../../../shared/task/json-path.ts'
 import { parseTemplate } from '../../../shared/task/template-text.ts'
 import type { JsonReader } from '../json/json-reader.ts'
 import type { Exchange } from '../measure/checks.ts'
@@ -53,10 +55,12 @@ export function compileExtractors(
   seed = 0,
   sources: ValueSources = { vars: {}, env: {}, seed, data: new Map() },
 ): Extractor[] {
-  return Object.entries(extract).map(([name, expression], i) => {
+  const expressions = Object.values(extract)
+  return Object.entries(extract).map(([name, expression], place) => {
     const parsed = parseExtraction(expression)
     if (!parsed.ok) throw inputError([{ ...parsed.problem, path: `${path}.${name}` }])
     const { extraction } = parsed
+    const i = randomSequenceOf(extraction, expressions) ?? place
     const found = finderOf(extraction, `${path}.${name}`, { json, seed: seed ^ Math.imul(i + 1, 0x27d4eb2f), sources })
     const find: Extractor['find'] = extraction.isDecoded
       ? (exchange, jar, n, row) => decodedText(found(exchange, jar, n, row))
@@ -70,6 +74,18 @@ export function compileExtractors(
   })
 }
 
+/** A value `as json` makes the same random choice as the extraction of that value as text, whose index this is. */
+function randomSequenceOf(extraction: Extraction, expressions: readonly string[]): number | null {
+  if (extraction.source !== 'json' || extraction.form !== 'as json') return null
+  const path = formatJsonPath(extraction.path)
+  const index = expressions.findIndex((expression) => {
+    const parsed = parseExtraction(expression)
+    const other = parsed.ok && parsed.extraction.source === 'json' ? parsed.extraction : null
+    return other?.which === 'random' && other.form === undefined && formatJsonPath(other.path) === path
+  })
+  return index === -1 ? null : index
+}
+
 function finderOf(
   extraction: Extraction,
   path: string,
@@ -77,13 +93,16 @@ function finderOf(
 ): Extractor['find'] {
   switch (extraction.source) {
     case 'json': {
-      const { which } = extraction
+      const { which, form } = extraction
       const place = json.add(extraction.path)
       return ({ body }, _, n) => {
         const values = json.values(body, place) ?? []
         const index = indexOf(values.length, which, seed, n)
-        const value = values[index] ?? null
-        return value === null ? null : json.textOf(body!, place, value, index)
+        const value = values[index]
+        if (value === undefined || (value === null && (form === undefined || form === 'joined'))) return null
+        if (form === 'as json' && typeof value === 'string') return JSON.stringify(value)
+        if (form !== undefined && form !== 'as json' && typeof value === 'object') return javaScriptText(value)
+        return json.textOf(body!, place, value, index)
       }
     }
     case 'body': {

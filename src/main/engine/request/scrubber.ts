@@ -45,9 +45,11 @@ export function secretStepValues({ auth, steps = [] }: Pick<Sources, 'auth' | 's
   return new Set([...sent, ...extracted.filter((name) => maskNamed(name, '') === MASK)])
 }
 
-/** For the secrets of one iteration. */
+/** For the secrets of one iteration. A text that was extracted `as json` is also found without its quotes. */
 export function scrubberOfValues(values: readonly (string | null | undefined)[]): Scrub {
-  return scrubberFor(() => values.flatMap((value) => (value != null && value.length >= LEAST_NAMED ? [value] : [])))
+  return scrubberFor(() =>
+    values.map((value) => value?.replace(/^"(.*)"$/s, '$1') ?? '').filter(({ length }) => length >= LEAST_NAMED),
+  )
 }
 
 function scrubberFor(secrets: () => string[], token: () => string = () => ''): Scrub {

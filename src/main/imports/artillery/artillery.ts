@@ -12,10 +12,10 @@ import { member, record, text } from '../common/foreign.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
 import { repaired, written } from '../common/repair.ts'
 import { labelIn, Selection } from '../common/selection.ts'
-import { capturedBy, type Captured } from './captures.ts'
+import { asJson, capturedBy, withJsonValues, type Captured } from './captures.ts'
 import { ScriptData } from './data.ts'
 import { checksOf } from './expectations.ts'
-import { namesIn } from './expressions.ts'
+import { namesIn, wholeNamesIn } from './expressions.ts'
 import { FlowReader, type Call } from './flow.ts'
 import { loadOf } from './load.ts'
 import { requestOf, urlOf } from './request.ts'
@@ -151,13 +151,10 @@ class StepBuilder {
     const calls = all.slice(0, MAX_STEPS)
     const compared = comparedIn(calls)
     const used = new Set([...usedIn(calls, script), ...compared])
-    const captured = calls.map((call) => this.#capturedBy(call, used))
+    const typed = wholeNamesIn(calls.map(({ request: { json, body } }) => [json, typeof body === 'object' && body]))
+    const captured = calls.map((call) => withJsonValues(this.#capturedBy(call, used), typed))
     const skeleton = calls.map(({ name, once }, i) => {
-      const extract = captured[i]!.map(({ name: value, expression, isStrict }) => [
-        values.nameOf(value),
-        // A condition needs to know whether there is a value.
-        isStrict || compared.has(value) ? expression! : `${expression} or ""`,
-      ])
+      const extract = captured[i]!.map((one) => [values.nameOf(one.name), extractionOf(one, compared)])
       return {
         name,
         extract: Object.fromEntries(extract) as Record<string, string>,
@@ -168,6 +165,8 @@ class StepBuilder {
     const { built, flow } = withKnownValues(skeleton, repeated, (i, isKnown) =>
       requestOf({ call: calls[i]!, config: script.config, values, notes, files, server: options.server, isKnown }),
     )
+    const pairs = [...typed].map((name) => [values.nameOf(name), values.nameOf(asJson(name))])
+    const outlines = withUsedForms(skeleton, [built, flow], pairs)
     const found = new FoundAuth(
       calls.map((call) => authOf(call, values)),
       notes,
@@ -177,7 +176,7 @@ class StepBuilder {
     this.auth = found.ofTask
     const someFollow = calls.some(({ request }) => followsRedirects(request))
     const steps = calls.map((call, i): StepSpec => {
-      const { extract = {}, ...step } = skeleton[i]!
+      const { extract = {}, ...step } = outlines[i]!
       const checks = checksOf(call.request, call.place, values, notes)
       // Artillery continues after an error status. So does the step, unless a value is missing.
       const isLenient = !captured[i]!.some(({ isStrict }) => isStrict) && call.once === undefined
@@ -204,6 +203,21 @@ class StepBuilder {
       return expression !== null
     })
   }
+}
+
+function extractionOf({ name, expression, isStrict, isJson }: Captured, compared: ReadonlySet<string>): string {
+  // A condition needs to know whether there is a value.
+  return isStrict || compared.has(name) ? expression! : `${expression} or ${JSON.stringify(isJson ? '""' : '')}`
+}
+
+/** Leaves out the form of a value that is not used, if its other form is. @param uses the requests and the flow. */
+function withUsedForms(steps: readonly StepSpec[], uses: unknown, pairs: readonly (readonly string[])[]): StepSpec[] {
+  const used = new Set([...JSON.stringify(uses).matchAll(/\bstep\.([\w-]+)/g)].map(([, name]) => name))
+  const unused = new Set(pairs.flatMap(([plain, json]) => (!used.has(json) ? [json] : used.has(plain) ? [] : [plain])))
+  return steps.map((step) => ({
+    ...step,
+    extract: Object.fromEntries(Object.entries(step.extract ?? {}).filter(([name]) => !unused.has(name))),
+  }))
 }
 
 /** The names that requests use, also in the defaults of the script. */

@@ -10,6 +10,8 @@ export interface Captured {
   /** As in the steps of a task; null if there is nothing like it. */
   expression: string | null
   isText: boolean
+  /** The value is JSON text. */
+  isJson?: true
   /** The scenario ends if there is no such value. */
   isStrict: boolean
 }
@@ -31,6 +33,20 @@ export function capturedBy(request: Foreign, used: ReadonlySet<string>, isStrict
         }
       })
   })
+}
+
+/** The name of a captured value as JSON, with the quotes of a text. No name in a script has a space. */
+export function asJson(name: string): string {
+  return `${name} json`
+}
+
+/** A JSON body needs values with their types, so that the text "123" stays a text. @param typed their names. */
+export function withJsonValues(captured: readonly Captured[], typed: ReadonlySet<string>): Captured[] {
+  return captured.flatMap((one) =>
+    one.isText || !typed.has(one.name)
+      ? [one]
+      : [one, { ...one, name: asJson(one.name), expression: `${one.expression} as json`, isJson: true }],
+  )
 }
 
 export function capturesIn(request: Foreign): Foreign[] {

@@ -30,6 +30,16 @@ export function namesIn(value: unknown): Set<string> {
   return names
 }
 
+/** The names that make up a whole text of a value. In JSON, they keep their type. */
+export function wholeNamesIn(value: unknown): Set<string> {
+  const names = new Set<string>()
+  eachText(value, (text) => {
+    const name = wholeExpression(text)
+    if (name !== null) names.add(name)
+  })
+  return names
+}
+
 function eachText(value: unknown, visit: (text: string) => void): void {
   if (typeof value === 'string') visit(value)
   else if (typeof value === 'object' && value !== null)

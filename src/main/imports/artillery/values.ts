@@ -2,6 +2,7 @@ import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { VariableNames } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { jsonTextOf, pickOf, templateOf, type Part } from '../common/template-parts.ts'
+import { asJson } from './captures.ts'
 import type { ScriptData } from './data.ts'
 import { piecesOf, splitName, valueAt, wholeExpression } from './expressions.ts'
 
@@ -129,6 +130,9 @@ export class ScriptValues {
     }
     if (typeof value !== 'string') return JSON.stringify(value ?? null)
     const whole = wholeExpression(value)
+    const typed = whole === null ? '' : this.nameOf(asJson(whole))
+    // Another request may capture a text under the same name.
+    if (whole !== null && !this.#texts.has(this.nameOf(whole)) && isKnown(typed)) return `{{step.${typed}}}`
     const only = whole === null ? null : this.#valueOf(whole, value, isKnown)
     if (typeof only === 'object' && only !== null && only.kind !== 'text')
       return only.kind === 'json' ? `{{${only.variable}}}` : `{{json ${only.variable}}}`

@@ -1,4 +1,5 @@
 import { parseJsonPath } from '../../../shared/task/json-path.ts'
+import { RESPONSE_TAG } from '../postman/script-sandbox.ts'
 import type { InsomniaItem } from './tree.ts'
 
 /**
@@ -49,5 +50,6 @@ function expressionOf(field: string, filter: string): string | null {
   const parsed = parseJsonPath(filter.replace(/\.(?=\[)/g, ''))
   if (!parsed.ok || parsed.rest !== '') return null
   // Of several values, the first one is taken.
-  return `pm.response.json()${parsed.path.steps.map((step) => `[${JSON.stringify(step ?? 0)}]`).join('')}`
+  const members = parsed.path.steps.map((step) => `[${JSON.stringify(step ?? 0)}]`)
+  return `${RESPONSE_TAG}(pm.response.json()${members.join('')})`
 }

@@ -160,6 +160,9 @@ export class ScriptEvaluator {
         return given.includes(null) ? null : this.#expected(expectedByCall(of, String(method), given as ScriptValue[]))
       const [first] = given
       if (method === 'find' && of.is === 'json' && first?.is === 'function') return this.#found(of, first, names)
+      // These change the list.
+      if ((method === 'shift' || method === 'pop') && of.is === 'fixed' && callee.object.type === 'Identifier')
+        names.assign(callee.object.name, null)
       return calledOn(of, String(method), given)
     }
     const called = this.valueOf(callee, names)

@@ -9,7 +9,7 @@ import {
 import { checksFor, isOfSuccess, negated, truth } from './script-conditions.ts'
 import { Names, ScriptEvaluator } from './script-evaluator.ts'
 import type { Sandbox } from './script-sandbox.ts'
-import { NOTHING, type Condition, type ScriptValue } from './script-values.ts'
+import { NOTHING, type Condition, type ScriptValue, type TextPart } from './script-values.ts'
 
 /**
  * Reads what a script of Postman plainly does: it takes values of the response, sets variables and checks the response.
@@ -45,7 +45,14 @@ class ScriptReader {
   constructor(text: string, actions: Omit<Sandbox, 'expect'>) {
     this.#text = text
     const expect = (condition: Condition | boolean): boolean => this.#expect(condition)
-    this.#evaluator = new ScriptEvaluator({ ...actions, expect }, (body, names) => this.#body(body, names))
+    const set: Sandbox['set'] = (scope, name, parts, fixed) =>
+      actions.set(
+        scope,
+        name,
+        parts.map((part) => this.#guarded(part)),
+        fixed,
+      )
+    this.#evaluator = new ScriptEvaluator({ ...actions, expect, set }, (body, names) => this.#body(body, names))
   }
 
   read(): ReadScript {
@@ -77,6 +84,13 @@ class ScriptReader {
     if (checks === null) return false
     this.#checks.push({ checks, under: this.#under, line: this.#line })
     return true
+  }
+
+  /** In `if (json.id) pm.environment.set('id', json.id)`, null is no value. */
+  #guarded(part: TextPart): TextPart {
+    const path = typeof part === 'object' && 'extract' in part ? /^(.*) as string$/.exec(part.extract)?.[1] : undefined
+    const isGuarded = this.#under.some((check) => check.startsWith(`${path} `) && check !== `${path} exists`)
+    return path !== undefined && isGuarded ? { extract: `${path} joined` } : part
   }
 
   /** The body of a function. */

@@ -1,3 +1,5 @@
+import { javaScriptText } from '../../../shared/javascript-text.ts'
+import { formatJsonPath } from '../../../shared/task/json-path.ts'
 import { containing, matching, ofKind, presence, truth } from './script-conditions.ts'
 import { rounded } from './script-numbers.ts'
 import { distanceOf, momentFormat, partOfIso } from './script-time.ts'
@@ -21,7 +23,8 @@ export type VariableScope = 'local' | 'data' | 'environment' | 'collection' | 'g
 export interface Sandbox {
   /** @param scope null: any. */
   get: (scope: VariableScope | null, name: string) => ScriptValue
-  set: (scope: VariableScope, name: string, parts: readonly TextPart[]) => void
+  /** @param fixed the value with its type, if it is known. */
+  set: (scope: VariableScope, name: string, parts: readonly TextPart[], fixed?: unknown) => void
   unset: (scope: VariableScope, name: string) => void
   /** Sets a header of the request; false if it has already been sent. */
   setHeader: (name: string, parts: readonly TextPart[]) => boolean
@@ -40,6 +43,9 @@ const SCOPES: Readonly<Record<string, VariableScope>> = {
   'pm.collectionVariables': 'collection',
   'pm.globals': 'globals',
 }
+
+/** A function for scripts that stand for a template tag of Insomnia, which inserts lists and objects as JSON. */
+export const RESPONSE_TAG = 'responseTag'
 
 /** Older names. */
 const OLD_CALLS: Readonly<Record<string, string>> = {
@@ -76,8 +82,12 @@ export function propertyOf(sandbox: Sandbox, name: string, key?: string | number
 export function sandboxCall(sandbox: Sandbox, written: string, given: Given): ScriptValue | null {
   const name = Object.hasOwn(OLD_CALLS, written) ? OLD_CALLS[written]! : written
   const [, object = '', method = ''] = /^(.*)\.(\w+)$/.exec(name) ?? []
-  if (Object.hasOwn(SCOPES, object)) return variableCall(sandbox, SCOPES[object]!, method, given)
   const [first = null, second = null] = given
+  if (Object.hasOwn(SCOPES, object)) {
+    // The older functions store texts.
+    const isText = name !== written && second?.is === 'fixed' && Boolean(second.value)
+    return variableCall(sandbox, SCOPES[object]!, method, isText ? [first, converted('String', second)] : given)
+  }
   switch (name) {
     case 'pm.expect':
       return first && { is: 'expectation', subject: first, isNegated: false }
@@ -98,8 +108,10 @@ export function sandboxCall(sandbox: Sandbox, written: string, given: Given): Sc
       return first?.is === 'fixed'
         ? { is: 'fixed', value: JSON.stringify(first.value) }
         : first?.is === 'json'
-          ? asConverted(first)
+          ? asConverted(first, 'as json')
           : null
+    case RESPONSE_TAG:
+      return first?.is === 'json' ? { is: 'text', parts: [{ extract: formatJsonPath(first.path) }] } : null
     case 'String':
     case 'parseInt':
     case 'parseFloat':
@@ -165,7 +177,7 @@ function variableCall(sandbox: Sandbox, scope: VariableScope, method: string, gi
     case 'set': {
       const parts = textPartsOf(value)
       if (parts === null || (value?.is === 'fixed' && value.value === undefined)) return null
-      sandbox.set(scope, name, parts)
+      sandbox.set(scope, name, parts, value?.is === 'fixed' ? value.value : undefined)
       return NOTHING
     }
   }
@@ -193,12 +205,13 @@ function parsedText(text: string): ScriptValue | null {
 function converted(by: string, value: ScriptValue | null): ScriptValue | null {
   if (value === null) return null
   if (value.is === 'fixed') {
-    if (by === 'String') return { is: 'fixed', value: String(value.value) }
+    if (by === 'String')
+      return { is: 'fixed', value: value.value instanceof RegExp ? String(value.value) : javaScriptText(value.value) }
     if (by === 'Number' || by === 'parseFloat') return { is: 'fixed', value: Number(value.value) }
   }
   const how = by.replace(/^Math\./, '')
   if (value.is === 'fixed' || value.is === 'random') return by === 'String' ? value : rounded(value, how)
-  return asConverted(value)
+  return asConverted(value, by === 'String' ? 'as string' : 'joined')
 }
 
 function asValue(found: Condition | boolean | null): ScriptValue | null {

@@ -1,5 +1,7 @@
 import { STATUS_CODES } from 'node:http'
 import type { Function as FunctionNode } from 'acorn'
+import { javaScriptText } from '../../../shared/javascript-text.ts'
+import type { JsonForm } from '../../../shared/task/extraction.ts'
 import { formatJsonPath, type JsonPath } from '../../../shared/task/json-path.ts'
 import { escaped } from '../common/extractions.ts'
 import { timeTemplate, type Time } from './script-time.ts'
@@ -47,6 +49,8 @@ export interface JsonValue {
   holder?: JsonPath | undefined
   /** The script has changed it, for example with `Number()`, so that its type is not that in the response. */
   isConverted?: true
+  /** How it becomes text; by default `as string`, as Postman inserts variables. */
+  form?: JsonForm
 }
 
 /** What has to be true of the response, and what if the condition is false. Null: no checks say so. */
@@ -79,15 +83,15 @@ export type TextPart = string | { extract: string } | { template: string } | { v
 export const NOTHING: ScriptValue = { is: 'fixed', value: undefined }
 
 /** Marks a value of the JSON body as changed by the script. */
-export function asConverted(value: ScriptValue): ScriptValue {
-  return value.is === 'json' ? { ...value, isConverted: true } : value
+export function asConverted(value: ScriptValue, form: JsonForm = 'joined'): ScriptValue {
+  return value.is === 'json' ? { form, ...value, isConverted: true } : value
 }
 
 /** The value as text; null if a task has nothing like it. */
 export function textPartsOf(value: ScriptValue | null): readonly TextPart[] | null {
   switch (value?.is) {
     case 'fixed':
-      return typeof value.value === 'object' && value.value !== null ? null : [String(value.value)]
+      return value.value instanceof RegExp ? null : [javaScriptText(value.value)]
     case 'text':
       return value.parts
     case 'time':
@@ -105,7 +109,7 @@ export function textPartsOf(value: ScriptValue | null): readonly TextPart[] | nu
 function extractionOf(value: ScriptValue): string | null {
   switch (value.is) {
     case 'json':
-      return formatJsonPath(value.path)
+      return `${formatJsonPath(value.path)} ${value.form ?? 'as string'}`
     case 'header':
       return `header ${value.name.toLowerCase()}${value.pattern === undefined ? '' : ` ${JSON.stringify(value.pattern)}`}`
     case 'body':
@@ -117,7 +121,7 @@ function extractionOf(value: ScriptValue): string | null {
     case 'either':
       return anyMember(value.values)
     case 'default': {
-      const extraction = value.of.is === 'default' ? null : extractionOf(value.of)
+      const extraction = value.of.is === 'default' ? null : extractionOf(asConverted(value.of))
       return extraction === null ? null : `${extraction} or ${JSON.stringify(value.text)}`
     }
   }
@@ -129,7 +133,7 @@ function anyMember(values: readonly ScriptValue[]): string | null {
   const names = values.map((value) => (value.is === 'json' ? value.path.steps.at(-1) : undefined))
   if (!names.every((name) => typeof name === 'string')) return null
   const [first, ...others] = new Set(names)
-  if (others.length === 0) return /^\w+$/.test(first!) ? `$..${first}` : `$..[${JSON.stringify(first)}]`
+  if (others.length === 0) return /^\w+$/.test(first!) ? `$..${first} joined` : `$..[${JSON.stringify(first)}] joined`
   const name = [first!, ...others].map(escaped).join('|')
   return `body ${JSON.stringify(`"(?:${name})"\\s*:\\s*"?([^",}\\]\\s]+)`)}`
 }

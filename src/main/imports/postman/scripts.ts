@@ -70,7 +70,7 @@ export class CollectionScripts {
       .flatMap((event) => {
         const read = readScript(event.text, {
           get: (scope, name) => variables.get(scope, name),
-          set: (scope, name, parts) => variables.set(scope, name, parts),
+          set: (scope, name, parts, fixed) => variables.set(scope, name, parts, fixed),
           unset: (scope, name) => variables.unset(scope, name),
           filled: (written) => variables.filled(written),
           setHeader: (name, parts) => {

@@ -1,3 +1,4 @@
+import { javaScriptText } from '../../../shared/javascript-text.ts'
 import { columnsOf } from '../common/data-sets.ts'
 import { list, literally, record, text } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
@@ -17,7 +18,8 @@ const MAX_NESTING = 10
 const SCOPES: readonly VariableScope[] = ['local', 'data', 'environment', 'collection', 'globals']
 
 type Entry =
-  | { value: string; secret: boolean }
+  /** `typed` is what scripts read, if that is not the text. */
+  | { value: string; secret: boolean; typed?: unknown }
   /** Set by a script: text of Postman, and variables of the task. */
   | { parts: readonly (string | { variable: string })[] }
 
@@ -57,7 +59,11 @@ export class PostmanVariables {
     for (const { key, id, value, type, disabled, enabled } of list(variables).map(record)) {
       const name = text(key) ?? text(id) ?? ''
       if (name === '' || disabled === true || enabled === false || this.#scopes[scope].has(name)) continue
-      this.#scopes[scope].set(name, { value: text(value) ?? '', secret: type === 'secret' || SECRET.test(name) })
+      this.#scopes[scope].set(name, {
+        value: javaScriptText(value === undefined ? '' : value),
+        secret: type === 'secret' || SECRET.test(name),
+        typed: type === 'string' ? undefined : value,
+      })
     }
   }
 
@@ -70,13 +76,15 @@ export class PostmanVariables {
   get(scope: VariableScope | null, name: string): ScriptValue {
     const entry = scope === null ? this.#find(name) : this.#entry(scope, name)
     if (entry === undefined) return NOTHING
-    return 'value' in entry ? { is: 'fixed', value: entry.value } : { is: 'text', parts: entry.parts }
+    return 'value' in entry
+      ? { is: 'fixed', value: entry.typed === undefined ? entry.value : entry.typed }
+      : { is: 'text', parts: entry.parts }
   }
 
   /** Stores a value that a script sets. Values of the response are extracted by the current step. */
-  set(scope: VariableScope, name: string, parts: readonly TextPart[]): void {
+  set(scope: VariableScope, name: string, parts: readonly TextPart[], typed?: unknown): void {
     const isText = parts.every((part) => typeof part === 'string')
-    if (isText) this.#scopes[scope].set(name, { value: parts.join(''), secret: SECRET.test(name) })
+    if (isText) this.#scopes[scope].set(name, { value: parts.join(''), secret: SECRET.test(name), typed })
     else this.#scopes[scope].set(name, { parts: this.#stored(name, parts) })
   }
 
@@ -128,7 +136,7 @@ export class PostmanVariables {
       if (Object.hasOwn(DYNAMIC, name)) return [{ template: DYNAMIC[name]! }]
       const value = this.get(null, name)
       if (value.is === 'text') return value.parts
-      return [(value.is === 'fixed' ? text(value.value) : undefined) ?? piece]
+      return [value.is === 'fixed' && value.value !== undefined ? javaScriptText(value.value) : piece]
     })
   }
 

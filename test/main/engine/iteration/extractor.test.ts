@@ -17,6 +17,21 @@ function found(expression: string, body: string, jar: CookieJar | null = null, n
 }
 
 describe('extractors', () => {
+  it('choose the same random value as text and as JSON', () => {
+    const extractors = compileExtractors({ a: '$[*] random', b: '$[*] random as json' }, 'extract', new JsonReader())
+    const exchange = {
+      status: 200,
+      head: null,
+      body: Buffer.from('["1","2","3"]'),
+      bytesReceived: 0,
+      responseTimeMs: 1,
+    }
+    for (let n = 1; n <= 20; n++) {
+      const [text, json] = extractors.map((one) => one.find(exchange, null, n))
+      expect(json).toBe(`"${text}"`)
+    }
+  })
+
   it.each<[string, string, string | null]>([
     ['$.token', '{"token":"é\\n"}', 'é\n'],
     ['$.items[*].id', '{"items":[{"id":7},{"id":8}]}', '7'],
@@ -26,6 +41,14 @@ describe('extractors', () => {
     ['$.token', '{"token":null}', null],
     ['$.token', '{"other":1}', null],
     ['$.token', 'no json', null],
+    ['$.a as json', '{"a":"123"}', '"123"'],
+    ['$.a as json', '{"a":null}', 'null'],
+    ['$.a[*] last as json', '{"a":[1,12345678901234567890]}', '12345678901234567890'],
+    ['$.a as string', '{"a":[1,"a",null,[2,{"toString":1}]]}', '1,a,,2,[object Object]'],
+    ['$.a as string', '{"a":null}', 'null'],
+    ['$.a as string', '{}', null],
+    ['$.a joined', '{"a":[1,2]}', '1,2'],
+    ['$.a joined or "none"', '{"a":null}', 'none'],
     ['body "id=(\\d+)"', 'a id=17 id=18', '17'],
     ['body "id=\\d+"', 'a id=17', 'id=17'],
     ['body "(a)|b"', 'b', null],

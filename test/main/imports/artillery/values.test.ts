@@ -129,6 +129,15 @@ describe('the captures of an Artillery request', () => {
       },
       { post: { url: '/b', json: { id: '{{ id }}', tag: '{{ tag }}' } } },
     ])
-    expect(spec.steps![1]!.request.body).toBe('{"id":{{json step.id}},"tag":"{{step.tag}}"}')
+    expect(spec.steps![1]!.request.body).toBe('{"id":{{step.id_json}},"tag":"{{step.tag}}"}')
+    expect(spec.steps![0]!.extract).toEqual({ id_json: '$.id as json', tag: 'header etag' })
+  })
+
+  it('are taken in both forms if they are used in JSON and in a text', async () => {
+    const { spec } = await importFlow([
+      { get: { url: '/a', capture: { json: '$.id', as: 'id', strict: false } } },
+      { post: { url: '/b/{{ id }}', json: ['{{ id }}'] } },
+    ])
+    expect(spec.steps![0]!.extract).toEqual({ id: '$.id or ""', id_json: '$.id as json or "\\"\\""' })
   })
 })

@@ -269,7 +269,7 @@ it('an Insomnia export of version 5 has nested folders, scripts and tests', asyn
   const { spec, skipped } = await imported(text)
   expect(skipped).toEqual([])
   expect(spec.steps).toMatchObject([
-    { name: 'Orders / Create', extract: { id: '$.id' }, checks: ['status == 201'] },
+    { name: 'Orders / Create', extract: { id: '$.id as string' }, checks: ['status == 201'] },
     { name: 'Orders / Get', request: { url: 'http://only.test/orders/{{step.id}}', headers: { 'X-All': '1' } } },
   ])
 })

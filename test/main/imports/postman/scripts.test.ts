@@ -32,23 +32,32 @@ async function beforeRequest(script: string, use = '{{x}}', options: Partial<Imp
 
 describe('a value that a test script stores', () => {
   it.each([
-    ["pm.environment.set('x', pm.response.json().access_token)", '$.access_token'],
-    ["const json = pm.response.json(); pm.collectionVariables.set('x', json.data.items[0].id)", '$.data.items[0].id'],
-    ["var data = JSON.parse(responseBody); postman.setEnvironmentVariable('x', data['odd key'])", '$["odd key"]'],
-    ["const { user: { id } } = pm.response.json(); pm.globals.set('x', id)", '$.user.id'],
-    ["pm.variables.set('x', pm.response.json()?.token?.value)", '$.token.value'],
-    ["const list = pm.response.json(); pm.environment.set('x', list[list.length - 1].id)", '$[-1].id'],
-    ["const read = () => pm.response.json()\nconst body = read()\npm.environment.set('x', String(body.id))", '$.id'],
-    ["pm.environment.set('x', JSON.parse(responseBody))", '$'],
+    ["pm.environment.set('x', pm.response.json().access_token)", '$.access_token as string'],
+    [
+      "const json = pm.response.json(); pm.collectionVariables.set('x', json.data.items[0].id)",
+      '$.data.items[0].id as string',
+    ],
+    [
+      "var data = JSON.parse(responseBody); postman.setEnvironmentVariable('x', data['odd key'])",
+      '$["odd key"] as string',
+    ],
+    ["const { user: { id } } = pm.response.json(); pm.globals.set('x', id)", '$.user.id as string'],
+    ["pm.variables.set('x', pm.response.json()?.token?.value)", '$.token.value as string'],
+    ["const list = pm.response.json(); pm.environment.set('x', list[list.length - 1].id)", '$[-1].id as string'],
+    [
+      "const read = () => pm.response.json()\nconst body = read()\npm.environment.set('x', String(body.id))",
+      '$.id as string',
+    ],
+    ["pm.environment.set('x', JSON.parse(responseBody))", '$ as string'],
     [
       "const item = pm.response.json().items.find((one) => one.name === 'a' && one.n > 1)\npm.environment.set('x', item.id)",
-      '$.items[?(@.name == "a" && @.n > 1)].id',
+      '$.items[?(@.name == "a" && @.n > 1)].id as string',
     ],
     [
       "pm.environment.set('x', pm.response.json().find((one) => one.on).id)",
-      '$[?(@.on && @.on != null && @.on != false && @.on != 0 && @.on != "")].id',
+      '$[?(@.on && @.on != null && @.on != false && @.on != 0 && @.on != "")].id as string',
     ],
-    ["const j = pm.response.json(); pm.environment.set('x', j.token || j.data.token)", '$..token'],
+    ["const j = pm.response.json(); pm.environment.set('x', j.token || j.data.token)", '$..token joined'],
     ["pm.environment.set('x', pm.response.headers.get('X-Token'))", 'header x-token'],
     ["postman.setGlobalVariable('x', postman.getResponseHeader('ETag'))", 'header etag'],
     ["pm.environment.set('x', pm.response.headers.get('Location').split('/').pop())", 'header location "([^/]*)$"'],
@@ -57,8 +66,10 @@ describe('a value that a test script stores', () => {
       'header location "orders/(\\\\d+)"',
     ],
     ["pm.environment.set('x', pm.cookies.get('sid'))", 'cookie sid'],
-    ["pm.environment.set('x', pm.response.json().role || 'guest')", '$.role or "guest"'],
+    ["pm.environment.set('x', pm.response.json().role || 'guest')", '$.role joined or "guest"'],
     ["pm.environment.set('x', pm.response.headers.get('X-Page') ?? 1)", 'header x-page or "1"'],
+    ["pm.environment.set('x', JSON.stringify(pm.response.json().ids))", '$.ids as json'],
+    ["const j = pm.response.json(); if (j.ids) pm.environment.set('x', j.ids)", '$.ids joined'],
     ["pm.environment.set('x', pm.response.code)", 'status'],
     [
       "const j = pm.response.json(); pm.environment.set('x', j.token || j.data?.accessToken || '')",
@@ -85,7 +96,7 @@ describe('a value that a test script stores', () => {
   ])('is extracted when the response is as usual: %s', async (script) => {
     const { result, first } = await afterTest(script)
     expect(skippedOf(result)).toEqual({})
-    expect(first.extract).toEqual({ x: '$.id' })
+    expect(first.extract).toEqual({ x: expect.stringMatching(/^\$\.id (?:as string|joined)$/) as string })
   })
 
   it.each(['pm.response.json().page + 1', "pm.response.code === 200 || 'no'"])(
@@ -98,7 +109,7 @@ describe('a value that a test script stores', () => {
 
   it('can be part of a text', async () => {
     const { first, second } = await afterTest("pm.environment.set('x', `Bearer ${pm.response.json().token}`)")
-    expect(first.extract).toEqual({ x: '$.token' })
+    expect(first.extract).toEqual({ x: '$.token as string' })
     expect(second.request.headers['X-Value']).toBe('Bearer {{step.x}}')
   })
 
@@ -237,6 +248,19 @@ describe('a variable that a pre-request script sets', () => {
     const found = await beforeRequest(script)
     expect(skippedOf(found.result)).toEqual({})
     expect(found.value).toBe(value)
+  })
+
+  it.each([
+    ["pm.environment.set('x', [1, 'a'])", '1,a'],
+    ["pm.environment.set('x', pm.environment.get('list')[1] + 1)", '3'],
+    ["pm.environment.set('x', '{{list}} {{none}}')", '1,2 null'],
+  ])('is written as Postman does: %s', async (script, x) => {
+    const values = [
+      { key: 'list', value: [1, 2] },
+      { key: 'none', value: null },
+    ]
+    const environments = [JSON.stringify({ name: 'e', values, _postman_variable_scope: 'environment' })]
+    expect((await beforeRequest(script, '{{x}}', { environments })).result.spec.vars).toEqual({ x })
   })
 
   it('has one value in all places that use it', async () => {

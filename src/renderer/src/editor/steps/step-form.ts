@@ -137,6 +137,7 @@ function extractFields(expression: string): Omit<ExtractRow, 'name'> {
     extraction.keeps ||
     extraction.isDecoded ||
     'near' in extraction ||
+    'form' in extraction ||
     ('which' in extraction && extraction.which !== 1)
   if (isSpecial) return { source: 'text', where: expression, pattern: '' }
   switch (extraction.source) {
