@@ -1,7 +1,12 @@
 /** Recognizes requests copied from browsers and terminals by the start of the text. */
 
+/** The source of an expression for a command that sets options of a shell, such as `set -euo pipefail`. */
+export const SET_OPTIONS = String.raw`set[ \t]+[-+]\w+(?:[ \t]+[-+]?\w+)*(?:[ \t]*;|(?=[ \t\r]*[#\n]))`
 /** Leading empty lines, comments of shells and of cmd, `set -e` and `@echo off`. */
-const BEFORE = /^(?:[ \t\r\ufeff]*(?:(?:#|\/\/|::|rem\s|set [-+])[^\n]*|@echo off[ \t\r]*)?\n)*/i
+const BEFORE = new RegExp(
+  String.raw`^(?:[ \t\r\ufeff]*(?:${SET_OPTIONS}|(?:(?:#|//|::|rem\s)[^\n]*|@echo off[ \t\r]*)?\n))*`,
+  'i',
+)
 /**
  * Text before a command on the same line: a prompt such as `$`, `ada@host:~$` or `PS C:\>`, `sudo`, or variables such
  * as `TOKEN=x`.

@@ -243,9 +243,9 @@ export interface StepSpec {
   weight?: number
   /**
    * `stop` (the default): the iteration fails and ends. `continue`: only the step counts as failed, and the iteration
-   * continues.
+   * continues. `fail-at-end`: the iteration continues, and counts as failed.
    */
-  onFailure?: 'stop' | 'continue'
+  onFailure?: 'stop' | 'continue' | 'fail-at-end'
   /**
    * The step is not part of every iteration. `user`: executed at the start of the first iteration of each virtual user,
    * for example to log in. The values that it extracts last for all iterations of the user. `setup` and `teardown`:

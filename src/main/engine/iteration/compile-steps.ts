@@ -60,7 +60,9 @@ export interface CompiledStep {
   readsResponse: boolean
   /** A check or an extraction needs the body. */
   readsBody: boolean
+  /** What a failure of the step does to its iteration. */
   stopsIteration: boolean
+  failsIteration: boolean
   followsRedirects: boolean
   /** Files that are loaded with the page; null: none. */
   embedded: EmbeddedFiles | null
@@ -147,7 +149,8 @@ export function compileSteps(
       readsResponse: checks.needsContent || extractors.length > 0 || embedded !== null,
       readsBody: checks.readsBody || extractors.some((extractor) => extractor.readsBody) || embedded !== null,
       embedded,
-      stopsIteration: step.onFailure !== 'continue',
+      stopsIteration: (step.onFailure ?? 'stop') === 'stop',
+      failsIteration: step.onFailure !== 'continue',
       followsRedirects: task.transport.follow,
       url: maskUrl(step.request.url),
       secrets,

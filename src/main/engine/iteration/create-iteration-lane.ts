@@ -182,6 +182,7 @@ function singleStep(request: CompiledRequest, maxBodyBytes: number): CompiledSte
     readsResponse: false,
     readsBody: false,
     stopsIteration: true,
+    failsIteration: true,
     followsRedirects: true,
     embedded: null,
     thinkMs: () => 0,

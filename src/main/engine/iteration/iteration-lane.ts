@@ -294,6 +294,7 @@ export class IterationLane implements Lane {
     this.#parts.sink.stepEnded(iteration, now)
     const pauseMs = step.thinkMs(iteration.seedNumber)
     const stops = failure !== null && step.stopsIteration
+    if (failure !== null && step.failsIteration) (whole ?? iteration).failed = true
     if (whole === null) return this.#continue(iteration, pauseMs, stops, now)
     const parallel = whole.parallel!
     parallel.pauseMs = Math.max(parallel.pauseMs, pauseMs)
@@ -313,7 +314,6 @@ export class IterationLane implements Lane {
   #continue(iteration: Iteration, pauseMs: number, stops: boolean, now: number): void {
     const { compiled, sink } = this.#parts
     const next = stops ? -1 : compiled.next(iteration)
-    if (stops) iteration.failed = true
     if (next < 0) return this.#end(iteration, now, pauseMs)
     iteration.step = next
     if (pauseMs > 0) this.#thinking.add(iteration.slot, now + pauseMs)

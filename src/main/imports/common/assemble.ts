@@ -161,6 +161,8 @@ export function nothingLeft({ skipped }: ImportNotes): Error {
 export interface CopiedRequest extends Pick<StepSpec, 'follow'> {
   request: RequestSpec
   auth: AuthSpec | null
+  /** The later commands are not executed if this one fails. By default they are. */
+  stops?: boolean
 }
 
 /**
@@ -173,18 +175,29 @@ export function taskOfCopied(
   { select, server }: ImportOptions,
   notes: ImportNotes,
 ): Found {
-  const known = copied.map(({ request, auth, follow }) => {
+  const known = copied.map(({ request, auth, follow, stops }) => {
     const { origin = '', pathname = '/', search = '' } = URL.parse(request.url) ?? {}
     const name = `${request.method} ${urlPattern(`${pathname}${search}`)}`
-    return { request, auth, follow, method: request.method, url: `${origin}${pathname}`, path: pathname, origin, name }
+    return {
+      request,
+      auth,
+      follow,
+      stops,
+      method: request.method,
+      url: `${origin}${pathname}`,
+      path: pathname,
+      origin,
+      name,
+    }
   })
   const kept = new Selection(select).keep(known, notes, ({ method, path }) => `${method} ${path}`)
   const auths = new FoundAuth(
     kept.map(({ auth }) => auth),
     notes,
   )
-  const found = kept.map(({ name, request, follow }, index) => ({
+  const found = kept.map(({ name, request, follow, stops }, index) => ({
     name,
+    ...(stops === true ? {} : { onFailure: 'fail-at-end' as const }),
     ...(follow === undefined ? {} : { follow }),
     request: auths.authorized({ ...request, url: moveUrl(request.url, server) }, index),
   }))

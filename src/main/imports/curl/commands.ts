@@ -1,8 +1,9 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
-import { copiedCommand } from '../../../shared/imports/copied-command.ts'
+import { copiedCommand, SET_OPTIONS } from '../../../shared/imports/copied-command.ts'
 import { refusal, shorten } from '../common/notes.ts'
 import { posixWords } from './posix-words.ts'
+import { DEFAULT_OPTIONS, optionsAfter, stopsOnError } from './shell-errors.ts'
 import { cmdWords, powershellWords } from './windows-words.ts'
 import { UnclosedQuote, type WordList } from './word-list.ts'
 
@@ -16,13 +17,20 @@ export const EXAMPLE = msg('curl.example')
 /** Words that may precede a command on its line. */
 const BEFORE = /^(?:sudo|time|nice|env|exec|&|\w+=.*)$/is
 /** Lines that send nothing: `echo off` and comments in batch files, `set -e`, and comments before the first command. */
-const SILENT =
-  /^[ \t]*(?:@?echo off|(?:rem[ \t]|::)[^\n]*)$|^(?:[ \t\r]*(?:#[^\n]*|set [-+][\w +-]*\r?)?\n)+(?=[^\n]*curl)/gim
+const SILENT = new RegExp(
+  String.raw`^[ \t]*(?:@?echo off|(?:rem[ \t]|::)[^\n]*)$|^(?:[ \t\r]*(?:${SET_OPTIONS}|(?:#[^\n]*)?\n))+(?=[^\n]*curl)`,
+  'gim',
+)
 /** The start of another command after a pipe or a redirection. */
 const NEXT = /[;&|\n]\s*(?=(?:[^\s;&|'"]*[\\/])?curl(?:\.exe)?\s)/gi
 
+export interface Command extends WordList {
+  /** If it ends with an error, the shell does not execute the next command. */
+  stopsOnError: boolean
+}
+
 /** Returns the words after each `curl`. Throws AppError `bad-input` if the text is something else. */
-export function commandsOf(text: string): WordList[] {
+export function commandsOf(text: string): Command[] {
   if (text.length > MAX_CHARACTERS) throw refusal(msg('curl.tooLarge'), msg('curl.commandOnly'))
   const plain = withoutPrompts(text.replace(/^\ufeff/, ' ').replace(SILENT, blank))
   if (plain.trim() === '') throw refusal(msg('curl.missing'), EXAMPLE)
@@ -36,7 +44,12 @@ export function commandsOf(text: string): WordList[] {
     from = nextCommand(plain, list.tailAt)
     if (from !== -1) commands.at(-1)!.tail = plain.slice(list.tailAt, from).trim()
   }
-  return commands
+  let [options, read] = [DEFAULT_OPTIONS, 0]
+  return commands.map((command) => {
+    options = optionsAfter(text.slice(read, command.words[0]?.at), options)
+    read = command.words.at(-1)?.at ?? read
+    return { ...command, stopsOnError: stopsOnError(command.tail, options) }
+  })
 }
 
 /** Replaces text by spaces, so that the positions in messages stay correct. */

@@ -8,7 +8,7 @@ import { moveUrl, percentEncoded } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, shorten, type Found, type ImportOptions } from '../common/notes.ts'
 import { bodyOf, defaultContentType, sentAs, urlEncoded, type CurlBody } from './body.ts'
-import { commandsOf, EXAMPLE } from './commands.ts'
+import { commandsOf, EXAMPLE, type Command } from './commands.ts'
 import { readCurlLine, skipReason, type CurlFlag, type CurlLine } from './flags.ts'
 import { readTransportFlag, withoutRules, withProxyUser } from './transport.ts'
 import type { WordList } from './word-list.ts'
@@ -29,9 +29,10 @@ export function parseCurl(text: string, options: ImportOptions = {}): Pick<Impor
 export function readCurl(text: string, options: ImportOptions): Found {
   const notes = new ImportNotes()
   const files = new NamedFiles(options.readFile, notes)
-  const requests = commandsOf(text).flatMap((line) =>
-    readCurlLine(line.words).map((one) => requestOf(one, line, files, notes)),
-  )
+  const requests = commandsOf(text).flatMap((command) => {
+    const parts = readCurlLine(command.words)
+    return parts.map((one) => ({ ...requestOf(one, command, files, notes), stops: stopsAfter(one, parts, command) }))
+  })
   const [first, ...more] = requests
   if (first !== undefined && more.length === 0) {
     const { request, auth, transport, taken } = first
@@ -56,6 +57,14 @@ export function readCurl(text: string, options: ImportOptions): Found {
     options,
     notes,
   )
+}
+
+/** Whether an error status keeps the next request from being sent. @param parts of the command, joined by `--next`. */
+function stopsAfter(part: CurlLine, parts: readonly CurlLine[], command: Command): boolean {
+  const has = ({ flags }: CurlLine, ...names: string[]): boolean => flags.some(({ name }) => names.includes(name))
+  // Without these flags, curl succeeds with any status.
+  if (!has(part, 'fail', 'fail-with-body')) return false
+  return part === parts.at(-1) ? command.stopsOnError : parts.some((one) => has(one, 'fail-early'))
 }
 
 interface CurlRequest extends CopiedRequest {

@@ -13,7 +13,8 @@ export function posixWords(text: string, from = 0): WordList {
       words.end()
       index += 1
     } else if (character === '#' && !words.inWord) index = lineEnd(text, index)
-    else if (endsCommand(text, index, words.inWord)) return words.finish(text, index)
+    else if (endsCommand(text, index, words.inWord) || (!words.inWord && text.startsWith('2>', index)))
+      return words.finish(text, index)
     else index = readPiece(text, index, words)
   }
   return words.finish(text, text.length)

@@ -116,6 +116,7 @@ export const stepText = {
   'steps.onFailure': { en: 'On failure', 'zh-CN': '失败时' },
   'steps.failure.stop': { en: 'stop', 'zh-CN': '停止' },
   'steps.failure.continue': { en: 'continue', 'zh-CN': '继续' },
+  'steps.failure.fail-at-end': { en: 'fail at the end', 'zh-CN': '结束时记为失败' },
   'steps.moreOf': { en: 'More actions for {name}', 'zh-CN': '{name} 的更多操作' },
   'steps.move': { en: 'Move {name}', 'zh-CN': '移动 {name}' },
   'steps.moveHint': { en: 'Drag, or press the arrow keys', 'zh-CN': '拖动，或按方向键' },

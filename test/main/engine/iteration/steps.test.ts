@@ -173,19 +173,25 @@ describe.concurrent('step failures', () => {
     ])
   })
 
-  it('a failed step does not fail the iteration with onFailure "continue"', async () => {
-    const { url, counts } = await shop()
-    const { aggregate } = await runFlow({
-      load: { rate: 80, duration: '500ms' },
-      steps: [at(url, 500, { onFailure: 'continue' }), at(url, 200)],
-    })
-    expect(aggregate.ledger()).toMatchObject({ completed: 40, failed: 0 })
-    expect(aggregate.steps().map(({ requests, failed }) => [requests, failed])).toEqual([
-      [40, 40],
-      [40, 0],
-    ])
-    expect(counts.requests).toBe(80)
-  })
+  it.each([
+    ['continue', 0],
+    ['fail-at-end', 40],
+  ] as const)(
+    'the iteration goes on after a failed step with onFailure "%s", and %i fail',
+    async (onFailure, failed) => {
+      const { url, counts } = await shop()
+      const { aggregate } = await runFlow({
+        load: { rate: 80, duration: '500ms' },
+        steps: [at(url, 500, { onFailure }), at(url, 200)],
+      })
+      expect(aggregate.ledger()).toMatchObject({ completed: 40, failed })
+      expect(aggregate.steps().map(({ requests, failed }) => [requests, failed])).toEqual([
+        [40, 40],
+        [40, 0],
+      ])
+      expect(counts.requests).toBe(80)
+    },
+  )
 
   it('a step fails when it extracts nothing, and later steps that need the value are not sent', async () => {
     const { url, counts } = await shop()

@@ -50,6 +50,29 @@ describe('several curl commands', () => {
     expect([spec.transport.follow, spec.steps?.map(({ follow }) => follow)]).toEqual([true, [undefined, false]])
   })
 
+  it.each([
+    ['curl A\ncurl B', false],
+    ['curl -f A\ncurl B', false],
+    ['curl A && curl B', false],
+    ['curl -f A && curl B', true],
+    ['curl -f A 2>&1 >/dev/null && \\\n curl B', true],
+    ['set -e\ncurl A\ncurl B', false],
+    ['set -e # stop early\ncurl -sf A\ncurl B', true],
+    ['set -o errexit; curl --fail-with-body A; curl B', true],
+    ['#!/bin/sh -e\ncurl -f A\ncurl B', true],
+    ['set -e\nset +e\ncurl -f A\ncurl B', false],
+    ['curl -f A\nset -e\ncurl B', false],
+    ['set -e\ncurl -f A || true\ncurl B', false],
+    ['curl -f A || exit 1\ncurl B', true],
+    ['set -e\ncurl -f A | cat\ncurl B', false],
+    ['set -euo pipefail\ncurl -f A | cat\ncurl B', true],
+    ['set -e\ncurl -f A --next B', false],
+    ['curl --fail-early -f A --next B', true],
+  ])('end at an error status as in bash: %j %s', async (text, stops) => {
+    const { spec } = await imported(text.replace(/\b[AB]\b/g, 'http://a.test/$&'))
+    expect(spec.steps?.[0]?.onFailure).toBe(stops ? undefined : 'fail-at-end')
+  })
+
   it('can be selected and sent to another server, and each keeps its own authorization and cookies', async () => {
     const text = 'curl http://a.test/1 -u me:x ;\ncurl http://a.test/2 -b a=1 ;\ncurl http://b.test/3 -k'
     const all = await imported(text)

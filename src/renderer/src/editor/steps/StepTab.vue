@@ -11,7 +11,7 @@ const props = defineProps<{ form: StepsForm; index: number }>()
 const { t } = useText()
 const step = computed(() => props.form.steps[props.index]!)
 const failures = computed(() =>
-  (['stop', 'continue'] as const).map((value) => ({ value, label: t(`steps.failure.${value}`) })),
+  (['stop', 'continue', 'fail-at-end'] as const).map((value) => ({ value, label: t(`steps.failure.${value}`) })),
 )
 const times = computed(() =>
   (['iterations', 'user', 'setup', 'teardown'] as const).map((value) => ({ value, label: t(`steps.once.${value}`) })),

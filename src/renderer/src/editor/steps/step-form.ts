@@ -15,7 +15,7 @@ export interface StepForm {
   checks: CheckRow[]
   thinkTime: string
   weight: string
-  onFailure: 'stop' | 'continue'
+  onFailure: NonNullable<StepSpec['onFailure']>
   /** `iterations`: in all of them. */
   once: 'iterations' | NonNullable<StepSpec['once']>
   /** Fields that have no control in the editor stay as they are. */
@@ -123,7 +123,7 @@ export function stepInput(step: StepForm, weighted: boolean): Record<string, unk
       : { extract: Object.fromEntries(extract.map((row) => [row.name.trim(), extractText(row)])) }),
     ...(step.checks.length === 0 ? {} : { checks: step.checks.map(checkText) }),
     ...filled({ thinkTime: step.thinkTime, weight: weighted ? step.weight : '' }),
-    ...(step.onFailure === 'continue' ? { onFailure: 'continue' } : {}),
+    ...(step.onFailure === 'stop' ? {} : { onFailure: step.onFailure }),
     ...(step.once === 'iterations' ? {} : { once: step.once }),
   }
 }
