@@ -1,5 +1,6 @@
 import { msg } from '../../shared/messages/en/imports.ts'
 import type { Imported, ImportFormat, ImportInput } from '../../shared/contract/contract.ts'
+import type { FileBeside } from '../../shared/imports/data-files.ts'
 import { readTargetUrl } from '../../shared/task/target-url.ts'
 import { requireTaskSpec } from '../../shared/task/task-schema.ts'
 import { refusal, type Found, type ImportOptions, type ReadFile } from './common/notes.ts'
@@ -19,6 +20,8 @@ const WITH_LOAD: ReadonlySet<ImportFormat> = new Set(['k6', 'jmeter', 'artillery
 export interface Surroundings extends Pick<ImportOptions, 'readPart' | 'location'> {
   /** Text of the file that holds the configuration of an Artillery script. */
   config?: string | undefined
+  /** Reads the data file of a Postman collection. Not called for other formats. */
+  readData?: (() => Promise<FileBeside>) | undefined
 }
 
 /**
@@ -28,7 +31,7 @@ export interface Surroundings extends Pick<ImportOptions, 'readPart' | 'location
 export async function importText(
   { format, text, ...given }: ImportInput,
   readFile?: ReadFile,
-  { config, ...around }: Surroundings = {},
+  { config, readData, ...around }: Surroundings = {},
 ): Promise<Imported> {
   const content = withoutFence(withLines(text.replace(/^\ufeff/, '')))
   if (content.trim() === '') throw refusal(msg('data.empty'), msg('file.chooseAnother'))
@@ -51,6 +54,7 @@ export async function importText(
   const known = formatOfDocument(document, early)
   const reader = FORMATS[known]
   if (reader.read === 'text') throw refusal(msg('import.notDocument'), msg('import.giveText'))
+  if (known === 'postman' && readData !== undefined) options.dataFiles = [await readData()]
   // Only in an OpenAPI document can a server be chosen by a part of its name.
   return importedOf(known, await reader.parse(document, known === 'openapi' ? options : withBaseUrl(options)))
 }

@@ -61,16 +61,14 @@ export async function importedFrom(
   }
   // A downloaded file must not be able to send the files of this machine.
   const readFile = isUrl(source) ? undefined : readerBeside(source)
+  const [data] = Object.entries(flaggedData(flags))
   const found = await importText(input, readFile, {
     config: config === undefined ? undefined : await readSource(config),
+    readData: data && (() => headerOf(data)),
     readPart: partsOf(source),
     location,
   })
-  const [data] = Object.entries(flaggedData(flags))
-  const imported =
-    found.format === 'postman' && data !== undefined
-      ? withDataFile(await importText({ ...input, dataFiles: [await headerOf(data)] }, readFile), data[1])
-      : found
+  const imported = found.format === 'postman' && data !== undefined ? withDataFile(found, data[1]) : found
   if (config !== undefined && imported.format !== 'artillery')
     throw new AppError('bad-input', '--config applies only to scripts of k6 and Artillery.', { hint: 'Remove it.' })
   // Other formats have no environments, so the name can only be that of a missing file.

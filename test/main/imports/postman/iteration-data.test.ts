@@ -1,7 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
-import { afterAll, expect, test } from 'vitest'
+import { afterAll, expect, test, vi } from 'vitest'
+import { importedFrom } from '../../../../src/main/cli/input/imported.ts'
+import { FORMATS } from '../../../../src/main/imports/formats.ts'
 import { withDataFiles } from '../../../../src/shared/imports/data-files.ts'
 import { temporaryFolder } from '../../../support/cli.ts'
 import { closing, portOf } from '../../../support/closing.ts'
@@ -55,6 +57,16 @@ test.each([
     '/c?city=Rom&name=Bob',
     `/login?v=Rom-x Basic ${btoa('Rom:p2')}`,
   ])
+})
+
+test('a collection with --csv is converted once', async () => {
+  const data = join(folder.path, 'once.csv')
+  writeFileSync(data, CSV)
+  const parse = vi.spyOn(FORMATS.postman, 'parse')
+  const { spec } = await importedFrom(JSON.stringify(collectionFor('http://shop.test')), '-', { csv: [data] })
+  expect(spec.data).toMatchObject({ once: { csv: data } })
+  expect(parse).toHaveBeenCalledOnce()
+  parse.mockRestore()
 })
 
 test('a file that is opened with a collection becomes its data, and passwords in it are secret', async () => {
