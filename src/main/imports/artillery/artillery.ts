@@ -14,7 +14,7 @@ import { repaired, written } from '../common/repair.ts'
 import { labelIn, Selection } from '../common/selection.ts'
 import { asJson, capturedBy, withJsonValues, type Captured } from './captures.ts'
 import { ScriptData } from './data.ts'
-import { checksOf } from './expectations.ts'
+import { expectedOf, expectPluginOf, matchedOf } from './expectations.ts'
 import { namesIn, wholeNamesIn } from './expressions.ts'
 import { FlowReader, type Call } from './flow.ts'
 import { loadOf } from './load.ts'
@@ -58,7 +58,7 @@ export function parseArtillery(document: unknown, options: ImportOptions): Found
       load: loadOf(script.config, values, notes),
       steps,
       flow,
-      thresholds,
+      thresholds: [...thresholds, ...(builder.hasExpectations ? [ALL_CHECKS] : [])],
       transport: transportOf(
         script.config,
         kept.map(({ request }) => request),
@@ -135,10 +135,14 @@ interface StepContext extends Context {
 
 /** In Artillery, a response with any status is a success. */
 const ANY_STATUS = 'status < 600'
+/** One failed `expect` fails a run of Artillery. */
+const ALL_CHECKS = 'checks >= 100%'
 
 /** Turns requests into the steps of a task. */
 class StepBuilder {
   auth: { auth?: AuthSpec } = {}
+  /** Whether a step has checks that come from `expect`. */
+  hasExpectations = false
   readonly #context: StepContext
 
   constructor(context: StepContext) {
@@ -175,14 +179,10 @@ class StepBuilder {
     )
     this.auth = found.ofTask
     const someFollow = calls.some(({ request }) => followsRedirects(request))
+    const judged = this.#judged(calls, captured)
     const steps = calls.map((call, i): StepSpec => {
       const { extract = {}, ...step } = outlines[i]!
-      const checks = checksOf(call.request, call.place, values, notes)
-      // Artillery continues after an error status. So does the step, unless a value is missing.
-      const isLenient = !captured[i]!.some(({ isStrict }) => isStrict) && call.once === undefined
-      // A limit on errors counts failed iterations, so a request without a response must then end its iteration.
-      const mustStop = isLenient && captured[i]!.length === 0 && this.#context.limitsErrors && calls.length > 1
-      if (mustStop && !checks.some((check) => check.startsWith('status'))) checks.push(ANY_STATUS)
+      const { checks, continues } = judged[i]!
       return {
         ...step,
         request: found.authorized(built[i]!, i),
@@ -190,10 +190,32 @@ class StepBuilder {
         ...(checks.length === 0 ? {} : { checks }),
         ...(call.pause.mostMs === 0 ? {} : { thinkTime: formatThinkTime(call.pause) }),
         ...(someFollow && !followsRedirects(call.request) ? { follow: false as const } : {}),
-        ...(isLenient && !mustStop ? { onFailure: 'continue' as const } : {}),
+        ...(continues ? { onFailure: 'continue' as const } : {}),
       }
     })
     return { steps, flow }
+  }
+
+  /** The checks of each step, and whether its iteration continues if it fails. */
+  #judged(calls: readonly Call[], captured: readonly Captured[][]): { checks: string[]; continues: boolean }[] {
+    const { script, values, notes, limitsErrors } = this.#context
+    const plugin = expectPluginOf(script.config)
+    const expected = calls.map((call) => expectedOf(call, plugin, values, notes))
+    this.hasExpectations = expected.some((checks) => checks.length > 0)
+    return calls.map((call, i) => {
+      const checks = [...new Set([...expected[i]!, ...matchedOf(call, values, notes)])]
+      const isExpected = expected[i]!.length > 0
+      // Artillery continues after an error status. So does the step, unless a value is missing.
+      const isLenient = !captured[i]!.some(({ isStrict }) => isStrict) && call.once === undefined
+      // A limit on errors counts failed iterations, so a request without a response must then end its iteration.
+      const mustStop = isLenient && captured[i]!.length === 0 && limitsErrors && calls.length > 1
+      const continues = isLenient && !mustStop && !(isExpected && plugin!.endsUser)
+      // An error status may be what an ignored `expect` names.
+      const mayBeWanted = !isExpected && call.request['expect'] !== undefined && (!continues || limitsErrors)
+      const takesAnyStatus = mustStop || mayBeWanted || (this.hasExpectations && call.once === undefined)
+      if (takesAnyStatus && !checks.some((check) => check.startsWith('status'))) checks.push(ANY_STATUS)
+      return { checks, continues }
+    })
   }
 
   #capturedBy(call: Call, used: ReadonlySet<string>): Captured[] {

@@ -1,21 +1,70 @@
 import { parseCheck } from '../../../shared/task/check.ts'
-import { jsonPathOf } from '../common/extractions.ts'
-import { record, text, type Foreign } from '../common/foreign.ts'
+import { escaped, jsonPathOf } from '../common/extractions.ts'
+import { member, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { capturedPath } from './captures.ts'
 import { wholeExpression } from './expressions.ts'
+import type { Call } from './flow.ts'
 import type { ScriptValues } from './values.ts'
 
 /** What a request expects of its response (`expect`, `match`), as checks of a step. */
 
-/** @param place names the request in notes. */
-export function checksOf(request: Foreign, place: string, values: ScriptValues, notes: ImportNotes): string[] {
-  const expected = [request['expect'] ?? []].flat().flatMap((one) => Object.entries(record(one)))
+/** The settings of the plugin `expect`. With it, a failed expectation fails the run. */
+export interface ExpectPlugin {
+  /** What a request without `expect` expects. */
+  defaults: readonly Foreign[]
+  /** A failed expectation also ends its virtual user. */
+  endsUser: boolean
+}
+
+/** Null if the script does not enable it. */
+export function expectPluginOf(config: Foreign): ExpectPlugin | null {
+  const settings = member(config['plugins'], 'expect')
+  if (settings === undefined) return null
+  const { expectDefault200, reportFailuresAsErrors } = record(settings)
+  return {
+    defaults: text(expectDefault200) === 'true' ? [{ statusCode: 200 }] : [],
+    endsUser: Boolean(reportFailuresAsErrors),
+  }
+}
+
+/** The checks of `expect`. Artillery ignores it without the plugin, and in `before` and `after`. */
+export function expectedOf(
+  call: Call,
+  plugin: ExpectPlugin | null,
+  values: ScriptValues,
+  notes: ImportNotes,
+): string[] {
+  const { request, place, once } = call
+  const written = [request['expect'] ?? []].flat()
+  if (plugin === null || once !== undefined) {
+    if (written.length > 0) notes.skip(`${place}: expect`, 'expect-ignored')
+    return []
+  }
+  const expected = (written.length === 0 ? plugin.defaults : written).flatMap((one) => Object.entries(record(one)))
+  return soundChecks(
+    expected.map(([name, value]) => ({ name, checks: checksFor(name, value, request, values) })),
+    place,
+    notes,
+  )
+}
+
+/** The checks of `match`. */
+export function matchedOf({ request, place }: Call, values: ScriptValues, notes: ImportNotes): string[] {
   const matches = [request['match'] ?? []].flat().map(record)
-  const found = [
-    ...expected.map(([name, value]) => ({ name, checks: checksFor(name, value, request, values) })),
-    ...matches.map((match) => ({ name: 'match', checks: matchOf(match, values) })),
-  ]
+  return soundChecks(
+    matches.map((match) => ({ name: 'match', checks: matchOf(match, values) })),
+    place,
+    notes,
+  )
+}
+
+/** Reports the others. @param place names the request in notes. */
+function soundChecks(
+  found: readonly { name: string; checks: string[] | null }[],
+  place: string,
+  notes: ImportNotes,
+): string[] {
   return [
     ...new Set(
       found.flatMap(({ name, checks }) => {
@@ -39,9 +88,11 @@ function checksFor(name: string, value: unknown, request: Foreign, values: Scrip
     case 'notStatusCode':
       return texts.map((one) => `status != ${one}`)
     case 'contentType':
-      return [`header content-type contains ${JSON.stringify(first)}`]
+      return first === 'json'
+        ? ['header content-type matches "application/(?:problem[+]|ld[+])?json"', '$ exists']
+        : [`header content-type matches ${JSON.stringify(`(?i)^${escaped(first)}$`)}`]
     case 'hasHeader':
-      return [`header ${first} exists`]
+      return [`header ${first} matches "."`]
     case 'headerEquals':
       return [`header ${first} == ${JSON.stringify(second)}`]
     case 'hasProperty':

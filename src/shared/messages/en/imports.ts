@@ -179,6 +179,7 @@ export const imports = {
   'imports.skipped.later-value': 'Its value is only known after a later request.',
   'imports.skipped.extraction': 'This value cannot be extracted; add it to the step.',
   'imports.skipped.check': 'This condition cannot be checked, or only in part.',
+  'imports.skipped.expect-ignored': 'Artillery checks it only in scenarios, and only with expect in config.plugins.',
   'imports.skipped.number-format': 'Its format is not used.',
   'imports.skipped.counter': 'The number of the iteration is used, from 1.',
   'imports.skipped.choose-data': 'This file is needed and cannot be read from here: choose it in the Data tab.',

@@ -127,9 +127,9 @@ describe('the limits of an Artillery script', () => {
       { get: { url: '/b', ifTrue: 'id' } },
       { get: { url: '/c', expect: [{ statusCode: 200 }] } },
     ]
-    const { spec } = await importFlow(requests, { ensure: { maxErrorRate: 1 } })
+    const { spec } = await importFlow(requests, { ensure: { maxErrorRate: 1 }, plugins: { expect: {} } })
     expect(spec.steps?.map(({ onFailure, checks }) => [onFailure, checks])).toEqual([
-      ['continue', undefined],
+      ['continue', ['status < 600']],
       [undefined, ['status < 600']],
       [undefined, ['status == 200']],
     ])
@@ -141,5 +141,32 @@ describe('the limits of an Artillery script', () => {
       'ensure: http.codes.200 > 5': 'metric',
       'ensure: http.requests > 5': 'not-strict',
     })
+  })
+})
+
+describe('a failed expect of an Artillery script', () => {
+  const requests = [{ get: { url: '/a', expect: [{ statusCode: 201 }] } }, { get: { url: '/b' } }]
+
+  it.each([
+    [{}, 'continue', 'status < 600'],
+    [{ reportFailuresAsErrors: true }, undefined, 'status < 600'],
+    [{ expectDefault200: true }, 'continue', 'status == 200'],
+  ])('fails the run with the plugin: %j', async (settings, onFailure, otherCheck) => {
+    const { spec } = await importFlow(requests, { plugins: { expect: settings } })
+    expect(spec.thresholds).toEqual(['checks>=100%'])
+    expect(spec.steps?.map(({ checks }) => checks)).toEqual([['status == 201'], [otherCheck]])
+    expect(spec.steps?.[0]?.onFailure).toBe(onFailure)
+  })
+
+  it('is ignored without the plugin', async () => {
+    const imported = await importFlow(requests)
+    expect([imported.spec.thresholds, imported.spec.steps?.[0]?.checks]).toEqual([[], undefined])
+    expect(skippedOf(imported)).toEqual({ 'scenario 1: GET /a: expect': 'expect-ignored' })
+  })
+
+  it('is ignored before the test', async () => {
+    const config = { plugins: { expect: {} } }
+    const { spec } = await importScript({ config, before: { flow: requests }, scenarios: [{ flow }] })
+    expect([spec.thresholds, spec.steps?.[0]?.checks]).toEqual([[], ['status < 600']])
   })
 })

@@ -96,6 +96,8 @@ describe('a request of an Artillery script', () => {
 })
 
 describe('what a request of an Artillery script expects', () => {
+  const config = { plugins: { expect: {} } }
+
   it.each<[string, object, string[]]>([
     ['a status', { expect: { statusCode: 201 } }, ['status == 201']],
     [
@@ -106,8 +108,14 @@ describe('what a request of an Artillery script expects', () => {
     [
       'headers',
       { expect: [{ contentType: 'json' }, { hasHeader: 'etag' }, { headerEquals: ['x-a', 'b'] }] },
-      ['header content-type contains "json"', 'header etag exists', 'header x-a == "b"'],
+      [
+        'header content-type matches "application/(?:problem[+]|ld[+])?json"',
+        '$ exists',
+        'header etag matches "."',
+        'header x-a == "b"',
+      ],
     ],
+    ['a whole type', { expect: { contentType: 'text/html' } }, ['header content-type matches "(?i)^text/html$"']],
     [
       'properties',
       { expect: [{ hasProperty: 'user.id' }, { notHasProperty: 'error' }] },
@@ -121,13 +129,13 @@ describe('what a request of an Artillery script expects', () => {
     ],
     ['a match', { match: { json: '$.n', value: 5 } }, ['$.n == 5']],
   ])('becomes checks: %s', async (_, request, checks) => {
-    const imported = await importFlow([{ get: { url: '/', ...request } }])
-    expect(imported.spec.checks).toEqual(checks)
+    const imported = await importFlow([{ get: { url: '/', ...request } }], config)
+    expect(imported.spec.checks.filter((check) => check !== 'status < 600')).toEqual(checks)
     expect(skippedOf(imported)).toEqual({})
   })
 
   it('is reported if there is no equivalent', async () => {
-    const imported = await importFlow([{ get: { url: '/', expect: [{ cdnHit: true }, { statusCode: 200 }] } }])
+    const imported = await importFlow([{ get: { url: '/', expect: [{ cdnHit: true }, { statusCode: 200 }] } }], config)
     expect(imported.spec.checks).toEqual(['status == 200'])
     expect(skippedOf(imported)).toEqual({ 'scenario 1: GET /: cdnHit': 'check' })
   })
