@@ -18,6 +18,7 @@ export interface ScriptRunOptions {
   maySend?: () => boolean
   transport?: object
   thresholds?: string[]
+  maxInFlight?: number
   /** Settings of the scenario in the options of the script. */
   scenario?: object
   /** Receives the running thread, to stop it. */
@@ -57,7 +58,7 @@ export async function runScript(
     transport: { timeout: PATIENT, ...options.transport },
   })
   const plan = { load: taskLoad(spec).load, share: [{ from: 0, to: 1 }], seed: 1 }
-  const limits = { maxConnections: 50, maxInFlight: 1000 }
+  const limits = { maxConnections: 50, maxInFlight: options.maxInFlight ?? 1000 }
   if (plan.load.model === 'closed') limits.maxConnections = limits.maxInFlight = plan.load.connections
   const [ids, logs]: [number[], string[]] = [[], []]
   const { lane, recorder } = createScriptLane(spec, {

@@ -4,7 +4,7 @@ import { parseDuration } from '../../shared/duration.ts'
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { checksOf } from '../../shared/task/check.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
-import { hasScript, hasSteps, longestIterationMs } from '../../shared/task/steps.ts'
+import { gracefulStopMs, hasScript, hasSteps, longestIterationMs } from '../../shared/task/steps.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec, StepSpec } from '../../shared/task/task.ts'
 import { Checks } from './measure/checks.ts'
@@ -63,6 +63,7 @@ async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun>
     ticker,
     vitals,
     timeoutMs: longestIterationMs(spec),
+    ...(hasScript(spec) ? { gracefulStopMs: gracefulStopMs(spec.script) } : {}),
     lastRow: lastRowOf(spec, data),
     emit: (second) => {
       send({ type: 'second', second })

@@ -55,7 +55,9 @@ export class GeneratorDelay {
   }
 
   /** Throws AppError `bad-input` for a damaged histogram, without counting any part of the sample. */
-  add({ tally, vitals, problems }: Sample): void {
+  add({ tally: all, vitals, problems, users }: Sample): void {
+    // What virtual users drop was cut off by the end of their load. It was never due, so it cannot be late.
+    const tally = users === undefined ? all : { ...all, planned: all.planned - all.dropped, dropped: 0 }
     readSentLate(tally, vitals.scheduleLagMs)
     const isSaturated = problems.some(({ kind }) => kind === 'cpu')
     // The response times of steps and scripts are those of single requests, not of iterations.

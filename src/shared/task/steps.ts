@@ -137,11 +137,16 @@ export function longestIterationMs(spec: TaskSpec): number {
 
 /** As in k6: a number of iterations must end within `maxDuration`, and after the load they have `gracefulStop`. */
 function longestScriptMs({ script, load }: TaskSpec & { script: ScriptSpec }): number {
+  const isCounted = load.requests !== undefined && isClosed(load)
+  return gracefulStopMs(script) + (isCounted ? (parseDuration(load.duration ?? LONGEST_ITERATIONS) ?? 0) : 0)
+}
+
+/** How long the iterations of a script may go on after the duration of its load, ms. */
+export function gracefulStopMs(script: ScriptSpec): number {
   const scenarios = script.options?.['scenarios'] as Record<string, { gracefulStop?: unknown }> | undefined
   const { gracefulStop } = scenarios?.[scenarioName(script)] ?? {}
   const written = typeof gracefulStop === 'number' ? gracefulStop : parseDuration(`${(gracefulStop ?? '') as string}`)
-  const isCounted = load.requests !== undefined && isClosed(load)
-  return (written ?? GRACEFUL_STOP_MS) + (isCounted ? (parseDuration(load.duration ?? LONGEST_ITERATIONS) ?? 0) : 0)
+  return written ?? GRACEFUL_STOP_MS
 }
 
 function longestPauseMs({ thinkTime }: StepSpec): number {

@@ -3,6 +3,7 @@ import type { ErrorKind } from '../../../shared/errors.ts'
 import type { FoundNames } from '../../../shared/results/found-names.ts'
 import { Histogram } from '../../../shared/results/histogram.ts'
 import { ITERATION_DURATION } from '../../../shared/results/iterations.ts'
+import type { MetricKind } from '../../../shared/results/metric-totals.ts'
 import type { ErrorSample, ScriptFailure, Tally } from '../../../shared/results/sample.ts'
 import { maskHead } from '../../../shared/task/masking.ts'
 import type { Scrub } from '../request/scrubber.ts'
@@ -26,6 +27,8 @@ export interface RecorderOptions {
   steps?: readonly number[]
   /** For a script: the names that it has used so far. `checks` is then not used. */
   names?: FoundNames
+  /** For a script: counters of dropped iterations that its thresholds name, such as `dropped_iterations{kind:api}`. */
+  droppedMetrics?: readonly MetricKind[]
   method: string
   /** As shown in error samples; secrets are already masked. */
   url: string
@@ -208,7 +211,13 @@ export class Recorder implements LaneSink {
 
   dropped(dueAt: number): void {
     this.outstanding--
-    this.tallyFor(dueAt).dropped++
+    this.#drop(this.tallyFor(dueAt), 1)
+  }
+
+  /** Counts iterations that the end of the load has cut off as planned and dropped. */
+  cutOff(count: number): void {
+    this.#main.planned += count
+    if (count > 0) this.#drop(this.#main, count)
   }
 
   connected(dnsMs: number, connectMs: number, tlsMs: number): void {
@@ -239,6 +248,12 @@ export class Recorder implements LaneSink {
   /** Returns the counters for an iteration: those of the warm-up or of the run. */
   tallyFor(dueAt: number): LiveTally {
     return this.#warmup !== null && dueAt < this.#warmupEndsAt ? this.#warmup : this.#main
+  }
+
+  #drop(tally: LiveTally, count: number): void {
+    const { droppedMetrics } = this.#options
+    tally.dropped += count
+    if (droppedMetrics !== undefined) for (const kind of droppedMetrics) tally.metrics.record(kind, count, 0)
   }
 
   #further(tally: LiveTally, bytes: number): void {

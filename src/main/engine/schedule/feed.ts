@@ -91,6 +91,7 @@ export class ClosedFeed implements Feed {
   readonly #turns: UserTurns
   #active: ActiveUsers
   #hasStarted = false
+  #isCutOff = false
   #endMs: number
   #fromMs = 0
   #share: Share
@@ -144,6 +145,18 @@ export class ClosedFeed implements Feed {
     const earlier = this.#pendingShares.filter((pending) => pending.fromMs < fromMs)
     const replaced = this.#pendingShares.slice(earlier.length).flatMap((pending) => pending.progress)
     this.#pendingShares = [...earlier, { fromMs, share, progress: [...replaced, ...progress] }]
+  }
+
+  /**
+   * For a load with a number of iterations and a duration: returns once, when the duration is over, how many iterations
+   * were not started. Those of a run that was stopped before do not count.
+   */
+  takeCutOff(nowMs: number): number {
+    const { durationMs } = this.#load
+    if (this.#isCutOff || this.#endMs !== durationMs || nowMs < durationMs || !isCounted(this.#load)) return 0
+    this.#isCutOff = true
+    this.#changeShares(durationMs)
+    return this.#fromMs < durationMs ? this.#turns.left : 0
   }
 
   /** The state of the users for the sample of a second. @param nowMs when that second is closed. */

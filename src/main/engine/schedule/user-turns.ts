@@ -33,6 +33,11 @@ export class UserTurns {
     return this.#queue.length > 0
   }
 
+  /** The iterations that the users of this thread have not started yet. */
+  get left(): number {
+    return this.#current().reduce((sum, { first, end, left }) => sum + (end - first) * left, 0)
+  }
+
   /** The progress of all users that have started, including those that have moved elsewhere. */
   get progress(): UserProgress[] {
     return mergeProgress([...this.#known, ...this.#current()]).filter(({ round }) => round > 0)

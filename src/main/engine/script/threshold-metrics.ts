@@ -7,7 +7,8 @@ import type { ScriptMetric, ScriptTags } from '../../script/host.ts'
 
 /** Metrics of k6 that are no trend of times. */
 const TYPES: Readonly<Record<string, ScriptMetric['type']>> = { checks: 'rate', http_req_failed: 'rate' }
-const COUNTER = /^(http_reqs|iterations|data_sent|data_received|ws_sessions|grpc_streams|\w+_msgs_(sent|received))$/
+const COUNTER =
+  /^(http_reqs|(dropped_)?iterations|data_sent|data_received|ws_sessions|grpc_streams|\w+_msgs_(sent|received))$/
 /** These are always measured, also without a threshold. */
 const KNOWN = new Set(['http_req_failed', ITERATION_DURATION])
 /** k6 always passes these to `handleSummary()`. Here they cost time, so they are measured only if a script names them. */
@@ -57,6 +58,13 @@ export class ThresholdMetrics {
     for (const { kind, tags: wanted } of this.#byMetric.get(metric) ?? []) {
       if (wanted.every(([name, value]) => valueOf(name, [this.#common, ...tags]) === value)) record(kind)
     }
+  }
+
+  /** The metrics that a value without tags of its own belongs to. */
+  of(metric: string): ScriptMetric[] {
+    const kinds: ScriptMetric[] = []
+    this.forEach(metric, [], (kind) => kinds.push(kind))
+    return kinds
   }
 
   #add({ name, metric, tags }: TaggedMetric): void {

@@ -39,6 +39,11 @@ export interface ThreadRunParts {
   /** Timeout of one iteration: how long to wait for responses after the end of the load. */
   timeoutMs: number
   /**
+   * Set for a script, whose load ends as in k6: after its duration, iterations are cancelled when this time is over, and
+   * those that could not start count as dropped.
+   */
+  gracefulStopMs?: number
+  /**
    * Iterations with a higher number have no row of unique data left; by default all have one. Such arrivals are dropped,
    * and virtual users stop before them.
    */
@@ -239,9 +244,15 @@ export class ThreadRun {
     const over = this.#feed.ended(nowMs)
     this.#overSinceMs = over ? Math.min(this.#overSinceMs, nowMs) : Infinity
     if (!over) return false
-    const untilMs = Math.min(this.#stopUntilMs, this.#overSinceMs + this.#parts.timeoutMs + TIMEOUT_MARGIN_MS)
-    if (this.#parts.recorder.outstanding > 0 && nowMs >= untilMs) this.#parts.lane.cancel(now)
-    else if (this.#parts.recorder.outstanding > 0) return false
+    const { lane, recorder, timeoutMs, gracefulStopMs } = this.#parts
+    if (gracefulStopMs !== undefined && this.#feed instanceof ClosedFeed) recorder.cutOff(this.#feed.takeCutOff(nowMs))
+    const untilMs = Math.min(
+      this.#stopUntilMs,
+      this.#overSinceMs + timeoutMs + TIMEOUT_MARGIN_MS,
+      this.#feed.endMs + (gracefulStopMs ?? Infinity),
+    )
+    if (recorder.outstanding > 0 && nowMs >= untilMs) lane.cancel(now)
+    else if (recorder.outstanding > 0) return false
     this.#end(now)
     return true
   }

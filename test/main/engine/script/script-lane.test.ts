@@ -62,6 +62,15 @@ describe('a script', () => {
     expect(requests).toContain('POST /pay n=39é')
   })
 
+  it('counts dropped iterations for thresholds with tags', async () => {
+    const thresholds = [
+      '"dropped_iterations{scenario:default}": count<=0',
+      '"dropped_iterations{kind:other}": count<=0',
+    ]
+    const { aggregate } = await runScript(rate(1000, 5), (host) => host.pause(50), { thresholds, maxInFlight: 1 })
+    expect(aggregate.thresholds()).toMatchObject([{ value: aggregate.ledger().dropped, ok: false }, { ok: true }])
+  })
+
   it('has one user per connection in the closed model, with iterations in order', async () => {
     const { url, sockets } = await startServer()
     const seen = new Map()

@@ -40,7 +40,7 @@ class Rig {
   readonly bounds = { maxConnections: 100, maxInFlight: 1000 }
   #calls = 0
 
-  constructor(load: LoadPlan, script: Partial<LaneScript> = {}, share: Share = [{ from: 0, to: 1 }]) {
+  constructor(load: LoadPlan, script: Partial<LaneScript> = {}, share: Share = [{ from: 0, to: 1 }], parts = {}) {
     const recorder = new Recorder({
       checks: new Checks(checksOf({ checks: [] })),
       method: 'GET',
@@ -66,6 +66,7 @@ class Rig {
       timeoutMs: 2000,
       emit: (second) => this.seconds.push(second),
       timers: this.timers,
+      ...parts,
     })
   }
 
@@ -462,5 +463,32 @@ describe('a run with virtual users', () => {
     rig.to(2000)
     expect([rig.sum('started'), rig.sum('cancelled')]).toEqual([5, 5])
     rig.expectBalance()
+  })
+})
+
+describe('the end of the load of a script', () => {
+  const load = closed({ connections: 4, requests: 30, durationMs: 1000 })
+  const rigOf = (gracefulStopMs?: number, share?: Share) =>
+    new Rig(load, { serviceMs: 400 }, share, { gracefulStopMs }).begin()
+  const counts = (rig: Rig) => (['planned', 'completed', 'cancelled', 'dropped'] as const).map((one) => rig.sum(one))
+
+  it('drops the iterations that its duration cuts off, unlike that of other tasks', () => {
+    expect(counts(rigOf(30_000).to(5000))).toEqual([30, 12, 0, 18])
+    expect(counts(rigOf().to(5000))).toEqual([12, 12, 0, 0])
+  })
+
+  it('drops each iteration in only one thread', () => {
+    const halves = [0, 0.5].map((from) => rigOf(30_000, [{ from, to: from + 0.5 }]).to(5000))
+    expect(halves.map((rig) => rig.sum('dropped'))).toEqual([10, 8])
+  })
+
+  it('drops nothing after a stop', () => {
+    const rig = rigOf(30_000).to(900)
+    rig.run.stop(950, 2000)
+    expect(counts(rig.to(5000))).toEqual([12, 12, 0, 0])
+  })
+
+  it('cancels iterations after gracefulStop', () => {
+    expect(counts(rigOf(100).to(5000))).toEqual([30, 8, 4, 18])
   })
 })
