@@ -144,13 +144,18 @@ export default function () {
     expect(verdict).toBe('passed')
   })
 
-  test('checks in setup() and teardown() count in the result, with their thresholds', async () => {
+  test('checks and metrics in setup() and teardown() count in the result, with their thresholds', async () => {
     const { run, folder } = await given({
       'a.js': `import { check, group } from 'k6'
-export const options = { iterations: 2, thresholds: { checks: ['rate>0.9'] } }
-export function setup() { group('login', () => check(1, { works: (value) => value === 2 })) }
-export default () => check(1, { 'is one': (value) => value === 1 })
-export function teardown() { check(1, { 'is clean': () => true }) }
+import { Trend } from 'k6/metrics'
+const size = new Trend('size')
+export const options = {
+  scenarios: { buy: { executor: 'shared-iterations', iterations: 2, tags: { kind: 'load' } } },
+  thresholds: { checks: ['rate>0.9'], size: ['avg>0'], 'size{kind:load}': ['max>0'], 'size{scenario:buy}': ['min>0'] },
+}
+export function setup() { size.add(1); group('login', () => check(1, { works: (value) => value === 2 })) }
+export default () => size.add(2) && check(1, { 'is one': (value) => value === 1 })
+export function teardown() { size.add(7); check(1, { 'is clean': () => true }) }
 export const handleSummary = (data) => ({ 'groups.json': JSON.stringify(data.root_group.groups.map(({ name }) => name)) })`,
     })
     const ended = await run('a.js', '--json')
@@ -160,7 +165,7 @@ export const handleSummary = (data) => ({ 'groups.json': JSON.stringify(data.roo
       { expression: 'setup: login: works', passed: 0, failed: 1 },
       { expression: 'teardown: is clean', passed: 1, failed: 0 },
     ])
-    expect(thresholds).toMatchObject([{ value: 75, ok: false }])
+    expect(thresholds).toMatchObject([{ value: 75, ok: false }, { value: 3 }, { value: 2 }, { value: 2 }])
     expect([verdict, reason, ended.code]).toEqual(['failed', expect.stringContaining('75%'), 99])
     expect(readFileSync(join(folder, 'groups.json'), 'utf8')).toBe('["setup","teardown"]')
   })

@@ -179,7 +179,7 @@ async function openContext(options: AppOptions): Promise<Context> {
   const scripts = new ScriptStages({
     entry: options.entries.process,
     allowedHosts,
-    addChecks: (runId, checks) => results.addChecks(runId, checks),
+    addResults: (runId, stages) => results.add(runId, stages),
   })
   const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text))
   return { options, hub, board, backend, tasks, background, secrets, settings, ownRuns, allowedHosts, scripts, steps }

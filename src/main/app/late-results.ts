@@ -1,14 +1,14 @@
-import { withLateChecks, type CheckResult } from '../../shared/results/late-checks.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
+import { withStageResults, type Stages } from './stage-results.ts'
 
 /** Number of runs that have just ended; older ones are read from the store. */
 const MOST_RUNS = 20
 
 /**
- * Adds results to runs that have ended: the checks of `setup()` and `teardown()`, which are executed outside of the
- * load. `live` then shows these runs with them.
+ * Adds results to runs that have ended: the checks and metrics of `setup()` and `teardown()`, which are executed
+ * outside of the load. `live` then shows these runs with them.
  */
 export class LateResults {
   readonly live: LiveRuns
@@ -37,10 +37,11 @@ export class LateResults {
     }
   }
 
-  async addChecks(runId: string, checks: readonly CheckResult[]): Promise<void> {
+  async add(runId: string, stages: Stages): Promise<void> {
     const summary = this.live.summary(runId) ?? (await this.#tasks.summary(runId))
-    if (summary === null || checks.length === 0) return
-    const complete = withLateChecks(summary, checks)
+    if (summary === null) return
+    const complete = withStageResults(summary, stages)
+    if (complete === summary) return
     this.#summaries.set(runId, complete)
     for (const id of [...this.#summaries.keys()].slice(0, -MOST_RUNS)) this.#summaries.delete(id)
     // The master reports problems of the store.

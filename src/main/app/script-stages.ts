@@ -1,11 +1,11 @@
 import { parseDuration } from '../../shared/duration.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
-import type { CheckResult } from '../../shared/results/late-checks.ts'
-import type { ScriptSpec } from '../../shared/task/script.ts'
+import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
 import { hasScript } from '../../shared/task/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
-import type { CalledScript } from '../engine/script/call-script.ts'
+import type { CalledScript, StageResults } from '../engine/script/call-script.ts'
+import { NO_RESULTS, type Stages } from './stage-results.ts'
 
 /** As in k6. */
 const STAGE_LIMIT_MS = 60_000
@@ -27,14 +27,13 @@ export interface ScriptStagesParts {
   entry: URL
   /** Public hosts that they may send requests to. */
   allowedHosts: () => Promise<readonly string[]>
-  /** Adds the checks of `setup()` and `teardown()` to the results of a run that has ended. */
-  addChecks: (runId: string, checks: readonly CheckResult[]) => Promise<void>
+  /** Adds what `setup()` and `teardown()` have measured to the results of a run that has ended. */
+  addResults: (runId: string, stages: Stages) => Promise<void>
 }
 
 interface StartedRun {
   spec: ScriptTask
-  /** Of `setup()`. */
-  checks: readonly CheckResult[]
+  setup: StageResults
   teardown: Promise<Error | null> | null
 }
 
@@ -62,7 +61,7 @@ export class ScriptStages {
     refuseFailed('setup', called)
     const setupData = JSON.stringify(called?.value)
     const ready: ScriptTask = { ...spec, script: { ...script, ...(setupData === undefined ? {} : { setupData }) } }
-    this.#runs.set(runId, { spec: ready, checks: called?.checks ?? [], teardown: null })
+    this.#runs.set(runId, { spec: ready, setup: called?.results ?? NO_RESULTS, teardown: null })
     return ready
   }
 
@@ -74,10 +73,14 @@ export class ScriptStages {
     return run.teardown
   }
 
-  async #tearDown(runId: string, { spec, checks }: StartedRun): Promise<Error | null> {
+  async #tearDown(runId: string, { spec, setup }: StartedRun): Promise<Error | null> {
     try {
       const called = await this.#execute('teardown', spec, dataOf(spec))
-      await this.#parts.addChecks(runId, [...checks, ...(called?.checks ?? [])])
+      const teardown = called?.results ?? NO_RESULTS
+      if (setup !== NO_RESULTS || teardown !== NO_RESULTS) {
+        const { thresholdsOfScenario } = await import('./script-task.ts')
+        await this.#parts.addResults(runId, { setup, teardown, ofScenario: thresholdsOfScenario(spec) })
+      }
       refuseFailed('teardown', called)
       return null
     } catch (error) {
@@ -135,11 +138,6 @@ function refuseFailed(name: Stage, end: CalledScript | null): void {
 
 function isSwitchedOff(name: Stage, { options }: ScriptSpec): boolean {
   return options?.[SWITCHED_OFF_BY[name]] === true
-}
-
-/** Spares most scripts a process. A script that exports the function contains its name. */
-function mentions({ modules }: ScriptSpec, name: string): boolean {
-  return Object.values(modules).some((text) => new RegExp(`\\b${name}\\b`).test(text))
 }
 
 function dataOf({ script: { setupData } }: ScriptTask): unknown {

@@ -1,6 +1,8 @@
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
 import { didYouMean } from '../../shared/suggest.ts'
+import { scenarioName, type ScriptSpec } from '../../shared/task/script.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
 import { ImportNotes } from '../imports/common/notes.ts'
 import {
   isSet,
@@ -115,6 +117,16 @@ function singleScenario(
     ...thresholdsOf(joinThresholds(whole, name === undefined ? {} : ofScenarios[name]), notes),
     tags: { ...k6Tags(options['tags']), ...k6Tags(tags) },
   }
+}
+
+/** The thresholds of a task with a single scenario that the script has written only with the tag of this scenario. */
+export function thresholdsOfScenario({ script, scenarios }: TaskSpec & { script: ScriptSpec }): string[] {
+  if (scenarios !== undefined) return []
+  const { options = {} } = script
+  const { whole, ofScenarios } = divideThresholds(options['thresholds'], Object.keys(scenariosOf(options)))
+  const converted = (written: unknown): string[] => k6Thresholds(written, new ImportNotes(), true).thresholds
+  const ofWhole = converted(whole)
+  return converted(ofScenarios[scenarioName(script)]).filter((threshold) => !ofWhole.includes(threshold))
 }
 
 function severalScenarios(

@@ -6,7 +6,7 @@ import type { HoldingLimits } from './reached-limits.ts'
 import type { RunTotals } from './run.ts'
 import type { ScriptFailure } from './sample.ts'
 import type { ErrorGroup, Ledger, MetricResult, StepResult, Summary, ThresholdResult } from './summary.ts'
-import type { TimeName } from './tally-total.ts'
+import type { TallyTotal, TimeName } from './tally-total.ts'
 import type { PercentileDelays } from './without-delay.ts'
 
 /** The results of a run that its summary and its live view are created from. */
@@ -47,6 +47,8 @@ export interface MeasuredRun {
   steps(): StepResult[]
   /** Metrics that a script has created, and `iteration_duration`; empty if every iteration is a single request. */
   metrics(): MetricResult[]
+  /** The values that {@link metrics} is computed from. */
+  measured(): { total: Pick<TallyTotal, 'metrics'> }
   readonly isScript: boolean
   /** Set when the script has marked the run as failed. */
   readonly scriptFailure: ScriptFailure | null

@@ -9,6 +9,9 @@ import { significant } from '../format.ts'
 import { english, type Message, type Text } from '../messages/message.ts'
 import { arrivalsBetween } from '../task/load.ts'
 import { isSingleRequest } from '../task/steps.ts'
+import { mentions } from '../task/script.ts'
+import type { TaskSpec } from '../task/task.ts'
+import { ITERATION_DURATION } from './iterations.ts'
 import { imbalanceOf } from './node-total.ts'
 import type { Ledger, Point, RunEvent, Summary } from './summary.ts'
 import { hadLastingProblems } from './doubt.ts'
@@ -102,7 +105,7 @@ export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
     checks: aggregate.checks(),
     thresholds: aggregate.thresholds(),
     ...streamOf(aggregate),
-    ...metricsOf(aggregate),
+    ...(hasScriptStages(run.spec) ? metricsWithValues(aggregate) : metricsOf(aggregate)),
     steps: isSingleRequest(run.spec)
       ? [
           {
@@ -227,6 +230,20 @@ export function streamOf(aggregate: MeasuredRun): Pick<Summary, 'stream'> {
 /** The metrics of a script, if it has any. */
 export function metricsOf(aggregate: MeasuredRun): Pick<Summary, 'metrics'> {
   const metrics = aggregate.metrics()
+  return metrics.length === 0 ? {} : { metrics }
+}
+
+function hasScriptStages({ script }: TaskSpec): boolean {
+  return script !== undefined && (mentions(script, 'setup') || mentions(script, 'teardown'))
+}
+
+/** Trends keep their histograms, so that the values of `setup()` and `teardown()` can be added later. */
+function metricsWithValues(aggregate: MeasuredRun): Pick<Summary, 'metrics'> {
+  const { metrics: totals } = aggregate.measured().total
+  const metrics = aggregate.metrics().map((metric) => {
+    const values = metric.name === ITERATION_DURATION.name ? null : totals.get(metric.name)?.values
+    return values == null ? metric : { ...metric, histogram: toBase64(values.encode()) }
+  })
   return metrics.length === 0 ? {} : { metrics }
 }
 

@@ -123,6 +123,7 @@ const metric = z.discriminatedUnion('type', [
     type: z.literal('trend'),
     unit: z.enum(['ms', '']),
     count,
+    histogram: text.optional(),
     min: value,
     mean: value,
     p50: value,

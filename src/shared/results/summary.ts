@@ -219,7 +219,11 @@ export type MetricResult = { name: string } & (
   | { type: 'gauge'; value: number; min: number; max: number }
   /** `passed`: how many values were not 0. */
   | { type: 'rate'; passed: number; total: number }
-  | ({ type: 'trend'; unit: 'ms' | ''; count: number } & Pick<
+  /**
+   * `histogram`: all values (`encode` in `value-histogram.ts`, as base64). Only for a script with `setup()` or
+   * `teardown()`, whose values are added after the run.
+   */
+  | ({ type: 'trend'; unit: 'ms' | ''; count: number; histogram?: string } & Pick<
       Distribution,
       'min' | 'mean' | 'p50' | 'p90' | 'p95' | 'p99' | 'max'
     > &

@@ -95,7 +95,7 @@ export class ThresholdWatch {
 }
 
 /** The limit for a metric that is not a time has no unit: `basket_size: p(95)<300`. */
-function withUnit(threshold: Threshold, expression: string, unit: ThresholdResult['unit']): string {
+export function withUnit(threshold: Threshold, expression: string, unit: ThresholdResult['unit']): string {
   return 'stat' in threshold && unit === '' ? formatPlainThreshold(threshold) : expression
 }
 
@@ -146,7 +146,7 @@ export function figuresOf(
 }
 
 /** The metric of k6 for the share of failed requests. The errors of a script are those of whole iterations. */
-const FAILED_REQUESTS = 'http_req_failed'
+export const FAILED_REQUESTS = 'http_req_failed'
 
 function failedRequests(requests: readonly StepTotal[]): MetricFigures | null {
   const all = requests.reduce((sum, step) => sum + step.requests, 0)

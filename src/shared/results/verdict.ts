@@ -2,7 +2,7 @@ import { count, elapsed, latency, percent, rate } from '../format.ts'
 import { OWN_FAULTS } from '../errors.ts'
 import { doubtOf, longestProblem } from './doubt.ts'
 import { fallsShort, type Evidence, type JudgedThreshold } from './evidence.ts'
-import type { Summary, ThresholdResult, Verdict } from './summary.ts'
+import type { Summary, Verdict } from './summary.ts'
 import { shownThreshold } from './threshold-value.ts'
 import { msg } from '../messages/en/results.ts'
 import { textOf, type Message } from '../messages/message.ts'
@@ -93,22 +93,28 @@ function withHiddenFailures(judged: Judged, { errors, responses, remarks = [] }:
   return sentence === judged.sentence ? judged : { ...judged, sentence, tone: 'warn' }
 }
 
-/** The verdict after the thresholds of a finished run were evaluated again. Other reasons for a verdict stay. */
+/**
+ * The verdict after the thresholds of a finished script were evaluated again. Other reasons for a verdict stay.
+ * @param thresholds those of the run in their order, then those of its scenarios.
+ */
 export function verdictAfter(
-  { verdict, reason, sentence, thresholds: before }: Pick<Summary, 'verdict' | 'reason' | 'sentence' | 'thresholds'>,
-  thresholds: readonly ThresholdResult[],
+  { verdict, reason, sentence, thresholds: before, events }: Summary,
+  thresholds: readonly JudgedThreshold[],
 ): Pick<Summary, 'verdict' | 'reason' | 'sentence'> {
+  const same = { verdict, reason, sentence }
   const failed = thresholds.filter(({ ok }) => !ok)
-  const isChanged = before.some(({ ok }, i) => ok !== thresholds[i]?.ok)
-  if (isChanged && failed.length > 0 && verdict === 'passed') {
-    const failure = crossed(failed)
-    return { verdict: 'failed', reason: failure.text, sentence: failure }
+  const isChanged = before.some(
+    ({ ok, value }, i) => ok !== thresholds[i]?.ok || (!ok && value !== thresholds[i].value),
+  )
+  if (!isChanged) return same
+  if (verdict === 'passed' || sentence.key.startsWith('verdict.failed')) {
+    const after = failed.length > 0 ? crossed(failed) : passing('verdict.passed', thresholds)
+    return { verdict: failed.length > 0 ? 'failed' : 'passed', reason: after.text, sentence: after }
   }
-  if (isChanged && failed.length === 0 && sentence.key.startsWith('verdict.failed')) {
-    const success = passing('verdict.passed', thresholds)
-    return { verdict: 'passed', reason: success.text, sentence: success }
-  }
-  return { verdict, reason, sentence }
+  // A script without responses is judged by its thresholds too, but the sentence does not name them.
+  const isUnanswered = sentence.key.startsWith('verdict.no-response')
+  const hasPassed = isUnanswered && failed.length === 0 && !events.some(({ kind }) => kind === 'error-limit')
+  return hasPassed ? { ...same, verdict: 'passed' } : same
 }
 
 /**

@@ -34,6 +34,17 @@ export function scenarioName({
   return scenario ?? (others.length === 0 ? only : 'default')
 }
 
+/** Whether a script may export a function, without executing it: if it does, it contains the name. */
+export function mentions({ modules }: ScriptSpec, name: string): boolean {
+  return Object.values(modules).some((text) => new RegExp(`\\b${name}\\b`).test(text))
+}
+
+/** The settings of the scenario that a script executes; empty if its options have none. */
+export function scenarioOptions(script: ScriptSpec): Record<string, unknown> {
+  const scenarios = script.options?.['scenarios'] as Record<string, Record<string, unknown>> | undefined
+  return scenarios?.[scenarioName(script)] ?? {}
+}
+
 /** In place of an HTTP method, where a task or result names its request: see `scriptRequest`. */
 export const SCRIPT_METHOD = 'SCRIPT'
 

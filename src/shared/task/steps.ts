@@ -3,7 +3,7 @@ import { parseDuration, formatDuration } from '../duration.ts'
 import type { RateUnit } from '../format.ts'
 import { sumOfFlow } from './flow.ts'
 import { isClosed } from './load.ts'
-import { scenarioName, type ScriptSpec } from './script.ts'
+import { scenarioOptions, type ScriptSpec } from './script.ts'
 import type { StepSpec, TaskSpec } from './task.ts'
 
 /** Longest allowed pause, ms. */
@@ -143,8 +143,7 @@ function longestScriptMs({ script, load }: TaskSpec & { script: ScriptSpec }): n
 
 /** How long the iterations of a script may go on after the duration of its load, ms. */
 export function gracefulStopMs(script: ScriptSpec): number {
-  const scenarios = script.options?.['scenarios'] as Record<string, { gracefulStop?: unknown }> | undefined
-  const { gracefulStop } = scenarios?.[scenarioName(script)] ?? {}
+  const { gracefulStop } = scenarioOptions(script)
   const written = typeof gracefulStop === 'number' ? gracefulStop : parseDuration(`${(gracefulStop ?? '') as string}`)
   return written ?? GRACEFUL_STOP_MS
 }

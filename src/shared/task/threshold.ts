@@ -146,9 +146,17 @@ export function refuseThreshold(message: Text, hint: Text): ParsedThreshold {
 
 export function judge(threshold: Threshold, figures: ThresholdFigures): Judgement {
   const metric = metricOf(threshold, figures)
-  const value = metric === null ? valueOf(threshold, figures) : valueOfMetric(threshold, metric)
-  const unit = metric !== null && 'stat' in threshold ? metric.unit : unitOf(threshold)
-  return { value, unit, ok: value !== null && holds(value, threshold.operator, threshold.limit) }
+  if (metric !== null) return judgeMetric(threshold, metric)
+  return judgement(threshold, valueOf(threshold, figures), unitOf(threshold))
+}
+
+/** Judges a threshold that names a metric of a script. */
+export function judgeMetric(threshold: Threshold, metric: MetricFigures): Judgement {
+  return judgement(threshold, valueOfMetric(threshold, metric), 'stat' in threshold ? metric.unit : unitOf(threshold))
+}
+
+function judgement({ operator, limit }: Threshold, value: number | null, unit: Judgement['unit']): Judgement {
+  return { value, unit, ok: value !== null && holds(value, operator, limit) }
 }
 
 /** The metric of a script that the threshold names. Steps come first. */

@@ -1,8 +1,9 @@
 import { parseDuration } from '../../../shared/duration.ts'
 import { mapText } from '../../../shared/messages/message.ts'
-import type { CheckResult } from '../../../shared/results/late-checks.ts'
-import type { Tally } from '../../../shared/results/sample.ts'
-import type { ScriptSpec } from '../../../shared/task/script.ts'
+import type { MetricTally, Tally } from '../../../shared/results/sample.ts'
+import type { Summary } from '../../../shared/results/summary.ts'
+import { FAILED_REQUESTS } from '../../../shared/results/threshold-watch.ts'
+import { scenarioOptions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { createProgram, type CallEnd, type ScriptExports } from '../../script/api/program.ts'
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'
@@ -12,6 +13,7 @@ import { compileSpec, programOf } from '../../script/load/script-program.ts'
 import { mayReachFor } from '../request/destination.ts'
 import { scrubberOfScript, type Scrub } from '../request/scrubber.ts'
 import { createScriptLane } from './create-script-lane.ts'
+import { never } from './script-user.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 
@@ -39,9 +41,17 @@ export interface ScriptCall {
   allowedHosts: readonly string[]
 }
 
-/** How a call ended, and the results of the checks in it. Their names begin with that of the function, as in k6. */
+/** What `setup()` or `teardown()` of a script has measured. */
+export interface StageResults {
+  /** Their names begin with that of the function, as in k6. */
+  checks: Summary['checks']
+  /** Those of the script, those that its thresholds name, and the share of failed requests. */
+  metrics: MetricTally[]
+}
+
+/** How a call ended, and what it has measured. */
 export interface CalledScript extends CallEnd {
-  checks: CheckResult[]
+  results: StageResults
 }
 
 /** Calls an exported function once. Returns null if the script does not export it. */
@@ -55,7 +65,7 @@ export async function callScript(
   const { functions } = await program.readExports(() => undefined)
   if (!functions.includes(name)) return null
   const ended = Promise.withResolvers<CallEnd>()
-  const { lane, recorder } = createScriptLane(spec, {
+  const { lane, recorder } = createScriptLane(outsideOfScenario(spec), {
     load: { model: 'closed', connections: 1, durationMs: null, requests: 1, warmupMs: 0 },
     share: [{ from: 0, to: 1 }],
     options: {
@@ -70,9 +80,9 @@ export async function callScript(
     createUser: async (_, host) => ({
       async iterate() {
         host.enter(name)
-        const call = program.call(name, host, argument)
-        ended.resolve(call)
-        return call.catch(() => ({ error: null }))
+        ended.resolve(program.call(name, host, argument))
+        // The call must not be measured as an iteration or a group, so it never ends.
+        return never()
       },
       stop: () => undefined,
     }),
@@ -81,7 +91,7 @@ export async function callScript(
   try {
     lane.send(performance.now())
     const end = await ended.promise
-    return { ...withPlainValue(name, withoutSecrets(end, scrub)), checks: checksIn(recorder.drain().tally) }
+    return { ...withPlainValue(name, withoutSecrets(end, scrub)), results: resultsIn(recorder.drain().tally) }
   } finally {
     clearInterval(timer)
     lane.close()
@@ -110,6 +120,23 @@ function withoutSecrets({ error, abort, ...end }: CallEnd, scrub: Scrub): CallEn
   }
 }
 
-function checksIn({ names, checks = [] }: Tally): CheckResult[] {
-  return checks.map((check, i) => ({ expression: names?.checks[i] ?? '', ...check }))
+/** As in k6, the values of `setup()` and `teardown()` have neither the name nor the tags of a scenario. */
+function outsideOfScenario({ script, ...spec }: ScriptCall['spec']): TaskSpec {
+  const ofScenario = Object.keys(Object(scenarioOptions(script)['tags']) as object)
+  const ofScript = Object(script.options?.['tags']) as Record<string, string | undefined>
+  const tags = Object.entries(spec.tags ?? {}).flatMap(([name, value]): [string, string][] => {
+    const own = ofScenario.includes(name) ? ofScript[name] : value
+    return own === undefined ? [] : [[name, own]]
+  })
+  return { ...spec, tags: Object.fromEntries(tags), script: { ...script, scenario: '' } }
+}
+
+function resultsIn({ names, checks = [], steps = [], metrics = [] }: Tally): StageResults {
+  const failures = steps
+    .filter((_, i) => names?.steps[i]?.transaction !== true)
+    .map(({ requests, failed }) => ({ name: FAILED_REQUESTS, type: 'rate' as const, passed: failed, total: requests }))
+  return {
+    checks: checks.map((check, i) => ({ expression: names?.checks[i] ?? '', ...check })),
+    metrics: [...metrics, ...failures],
+  }
 }

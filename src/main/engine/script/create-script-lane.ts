@@ -1,7 +1,7 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { FoundNames } from '../../../shared/results/found-names.ts'
 import type { LoadPlan } from '../../../shared/task/load.ts'
-import { scenarioName } from '../../../shared/task/script.ts'
+import { scenarioOptions } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { millisecondsOf } from '../../script/api/user/milliseconds.ts'
 import { Checks } from '../measure/checks.ts'
@@ -20,8 +20,6 @@ export interface RecordedScriptParts extends Pick<
   load: LoadPlan
   share: Share
 }
-
-type Fields = Record<string, unknown>
 
 /**
  * Connections of a virtual user to one server. k6 has no such limit; this one is high, and only protects against
@@ -68,8 +66,7 @@ export function createScriptLane(
  */
 function iterationsPerUser({ script }: TaskSpec, load: LoadPlan): number | null {
   if (script === undefined || load.model !== 'closed' || load.warmupMs > (load.users?.waitMs ?? 0)) return null
-  const scenarios = script.options?.['scenarios'] as Record<string, Fields> | undefined
-  const { executor, iterations = 1 } = scenarios?.[scenarioName(script)] ?? {}
+  const { executor, iterations = 1 } = scenarioOptions(script)
   if (executor !== 'per-vu-iterations') return null
   return load.requests === load.connections * Number(iterations) ? Number(iterations) : null
 }

@@ -216,7 +216,7 @@ export class ScenarioResults implements MeasuredRun {
   }
 
   rates(): { targetRate: number | null; achievedRate: number; requestRate: number } {
-    const { target, achieved } = meanRates(this.#measured())
+    const { target, achieved } = meanRates(this.#ofScenarios())
     const { started, requests } = this.#total.total.counts
     return {
       requestRate: roundedRate(started === 0 ? achieved : (achieved * requests) / started),
@@ -282,10 +282,14 @@ export class ScenarioResults implements MeasuredRun {
     return this.#total.total.metrics.all().map((metric) => metricResult(metric, this.#judgedMs / 1000))
   }
 
+  measured(): MergedTotal {
+    return this.#total
+  }
+
   // ── What the verdict depends on ──
 
   thresholds(): ThresholdResult[] {
-    const measured = this.#measured()
+    const measured = this.#ofScenarios()
     return this.#watch.results(this.#figures(measured), this.#figuresWithoutDelay(measured), this.ended)
   }
 
@@ -358,7 +362,7 @@ export class ScenarioResults implements MeasuredRun {
     this.#keep(merged)
     this.#next = second + 1
     const { point } = merged
-    if (!point.warmup) this.#events.push(...this.#watch.judge(this.#figures(this.#measured()), point.atMs))
+    if (!point.warmup) this.#events.push(...this.#watch.judge(this.#figures(this.#ofScenarios()), point.atMs))
     return point
   }
 
@@ -378,14 +382,14 @@ export class ScenarioResults implements MeasuredRun {
     for (const { aggregate } of this.#scenarios) aggregate.keepClosedFrom(second)
   }
 
-  #measured(): Measured[] {
+  #ofScenarios(): Measured[] {
     return this.#all((aggregate) => aggregate.measured())
   }
 
   /** The measurements of all scenarios, merged again only when there are new samples. */
   get #total(): MergedTotal {
     const of = this.#all(({ samples }) => samples).join()
-    if (this.#merged?.of !== of) this.#merged = { of, total: mergeTotals(this.#measured(), this.#named) }
+    if (this.#merged?.of !== of) this.#merged = { of, total: mergeTotals(this.#ofScenarios(), this.#named) }
     return this.#merged.total
   }
 

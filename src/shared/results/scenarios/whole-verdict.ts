@@ -3,7 +3,7 @@ import { msg } from '../../messages/en/results.ts'
 import { Message, type MessageData } from '../../messages/message.ts'
 import type { JudgedThreshold } from '../evidence.ts'
 import { toneOf } from '../run-view.ts'
-import type { Summary, ThresholdResult, Verdict } from '../summary.ts'
+import type { ScenarioSummary, Summary, ThresholdResult, Verdict } from '../summary.ts'
 import type { Tone } from '../verdict.ts'
 
 /** How a scenario, or the whole run without regard to the scenarios, was judged. */
@@ -19,7 +19,7 @@ export type JudgedScenario = Judged & { name: string; thresholds: readonly Thres
 /** Keys of the sentences that say that the target rate was not reached. */
 const SHORT_OF_TARGET = /^verdict\.(?:passed|done)\.(?:bound|connections|iterations|node-limit)$/
 
-export function judgedBy(summary: Summary): Required<Judged> {
+export function judgedBy(summary: Summary | ScenarioSummary): Required<Judged> {
   const tone = toneOf(summary)
   const isShort = SHORT_OF_TARGET.test(mainKeyOf(summary.sentence))
   return {

@@ -1,0 +1,144 @@
+import { fromBase64 } from '../../shared/base64.ts'
+import { exact } from '../../shared/quantity.ts'
+import { formatThreshold, holds, judgeMetric, type Judgement, type Threshold } from '../../shared/task/threshold.ts'
+import { parseThreshold } from '../../shared/task/threshold-parser.ts'
+import { roundedFigure } from '../../shared/results/figures.ts'
+import { metricFigures, metricResult } from '../../shared/results/metric-results.ts'
+import { MetricTotals } from '../../shared/results/metric-totals.ts'
+import { measuredMs } from '../../shared/results/run-length.ts'
+import type { MetricTally } from '../../shared/results/sample.ts'
+import { decisiveThresholds, judgedBy, judgeWhole } from '../../shared/results/scenarios/whole-verdict.ts'
+import type { MetricResult, Summary, ThresholdResult } from '../../shared/results/summary.ts'
+import { FAILED_REQUESTS, withUnit } from '../../shared/results/threshold-watch.ts'
+import { verdictAfter } from '../../shared/results/verdict.ts'
+import type { StageResults } from '../engine/script/call-script.ts'
+
+export interface Stages {
+  setup: StageResults
+  teardown: StageResults
+  /** Thresholds that limit only the scenario of the run, to which the two functions do not belong. */
+  ofScenario: readonly string[]
+}
+
+export const NO_RESULTS: StageResults = { checks: [], metrics: [] }
+
+/**
+ * Adds what `setup()` and `teardown()` have measured to the results of a run, as k6 does, and evaluates its thresholds
+ * again. Returns the same summary if there is nothing to add.
+ */
+export function withStageResults(summary: Summary, stages: Stages): Summary {
+  const checks = [...summary.checks, ...stages.setup.checks, ...stages.teardown.checks]
+  const totals = mergedMetrics(summary, stages)
+  if (checks.length === summary.checks.length && totals.all().length === 0) return summary
+  const seconds = measuredMs(summary) / 1000
+  const judge = (threshold: Threshold): Judgement | null => {
+    if (stages.ofScenario.includes(formatThreshold(threshold))) return null
+    if (threshold.metric === 'checks') return judgeChecks(threshold, checks)
+    const metric = summary.steps.some(({ name }) => name === threshold.step) ? null : totals.get(threshold.step ?? '')
+    return metric === null ? null : judgeMetric(threshold, metricFigures(metric, seconds))
+  }
+  const thresholds = summary.thresholds.map((result) => judgedAgain(result, judge, summary.run.durationMs))
+  const metrics = new Map((summary.metrics ?? []).map((metric) => [metric.name, metric]))
+  for (const metric of totals.all()) metrics.set(metric.name, metricResult(metric, seconds))
+  return {
+    ...summary,
+    checks,
+    thresholds,
+    ...(metrics.size === 0 ? {} : { metrics: [...metrics.values()] }),
+    ...verdictWith(summary, thresholds),
+  }
+}
+
+/** The metrics that one of the functions has recorded, together with their values in the run. */
+function mergedMetrics(summary: Summary, { setup, teardown }: Stages): MetricTotals {
+  const totals = new MetricTotals()
+  for (const name of new Set([...setup.metrics, ...teardown.metrics].map((metric) => metric.name))) {
+    const ofRun = talliesOf(summary, name)
+    if (ofRun === null) continue
+    const named = ({ metrics }: StageResults): MetricTally[] => metrics.filter((metric) => metric.name === name)
+    // With equal times, the last value of a gauge is the one that is added last.
+    const metrics = [...named(setup), ...ofRun, ...named(teardown)]
+    totals.addAll({ metrics: metrics.map((metric) => (metric.type === 'gauge' ? { ...metric, atMs: 0 } : metric)) })
+  }
+  return totals
+}
+
+/** The values of a metric in the run. Null if nothing is to be added to them. */
+function talliesOf(summary: Summary, name: string): MetricTally[] | null {
+  if (name === FAILED_REQUESTS) return failedRequests(summary)
+  const metric = summary.metrics?.find((one) => one.name === name)
+  return metric === undefined ? [] : asTallies(metric)
+}
+
+function asTallies(metric: MetricResult): MetricTally[] | null {
+  const { name, type } = metric
+  switch (type) {
+    case 'counter':
+      return [{ name, type, sum: metric.count }]
+    case 'gauge':
+      return [{ name, type, last: metric.value, atMs: 0, min: metric.min, max: metric.max }]
+    case 'rate':
+      return [{ name, type, passed: metric.passed, total: metric.total }]
+    case 'trend':
+      // A master of an older version does not store the histogram.
+      if (metric.histogram === undefined) return null
+      return [{ name, type, ...(metric.unit === 'ms' ? { isTime: true } : {}), values: fromBase64(metric.histogram) }]
+  }
+}
+
+/** Results do not list the requests of the two functions, so this share is shown only if a threshold needs it. */
+function failedRequests(summary: Summary): MetricTally[] | null {
+  if (!summary.thresholds.some((result) => thresholdOf(result)?.step === FAILED_REQUESTS)) return null
+  return (summary.scenarios ?? [summary])
+    .flatMap(({ steps }) => steps.filter(({ transaction }) => transaction !== true))
+    .map(({ requests, failed }) => ({ name: FAILED_REQUESTS, type: 'rate', passed: failed, total: requests }))
+}
+
+function judgeChecks({ operator, limit }: Threshold, checks: Summary['checks']): Judgement | null {
+  const passed = checks.reduce((sum, check) => sum + check.passed, 0)
+  const all = checks.reduce((sum, check) => sum + check.passed + check.failed, 0)
+  if (all === 0) return null
+  const value = exact((passed / all) * 100)
+  return { value, unit: '%', ok: holds(value, operator, limit) }
+}
+
+function thresholdOf({ expression }: ThresholdResult): Threshold | null {
+  const parsed = parseThreshold(expression)
+  return parsed.ok ? parsed.threshold : null
+}
+
+/** @param judge returns null for a threshold whose result stays. */
+function judgedAgain(
+  result: ThresholdResult,
+  judge: (threshold: Threshold) => Judgement | null,
+  atMs: number,
+): ThresholdResult {
+  const threshold = thresholdOf(result)
+  const judged = threshold === null ? null : judge(threshold)
+  if (threshold === null || judged === null) return result
+  const { value, unit, ok } = judged
+  return {
+    ...result,
+    expression: withUnit(threshold, result.expression, unit),
+    value: roundedFigure(value, unit),
+    unit,
+    ok,
+    failingSinceMs: ok ? null : (result.failingSinceMs ?? atMs),
+  }
+}
+
+/** The scenarios keep their verdicts, and still count for that of the whole. */
+function verdictWith(
+  summary: Summary,
+  thresholds: readonly ThresholdResult[],
+): Pick<Summary, 'verdict' | 'reason' | 'sentence'> {
+  const scenarios = (summary.scenarios ?? []).map((one) => ({
+    name: one.name,
+    thresholds: one.thresholds,
+    ...judgedBy(one),
+  }))
+  const own = verdictAfter(summary, [...thresholds, ...decisiveThresholds(scenarios)])
+  if (own.verdict !== 'passed' || summary.verdict === 'passed') return own
+  const { verdict, sentence } = judgeWhole({ ...judgedBy({ ...summary, ...own }), thresholds }, scenarios)
+  return { verdict, reason: sentence.text, sentence }
+}
