@@ -68,7 +68,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
   const prepared = prepareScript(script, used)
   const opened = new Map<string, Uint8Array>()
   const shared: SharedState = {
-    ...stateOf(input, script),
+    ...stateOf(input),
     files,
     readFile(path) {
       const place = resolvePath(file, path)
@@ -136,21 +136,20 @@ function usedModules({ modules }: CompiledScript): string[] {
   return readsPages && isBuiltInModule('k6/html') ? [...imported, 'k6/html'] : imported
 }
 
-function stateOf(
-  { env, options, scenario: chosen, setupData, timeoutMs }: ProgramInput,
-  { modules }: CompiledScript,
-): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'globalsOf'> {
+function stateOf({
+  env,
+  options,
+  scenario: chosen,
+  setupData,
+  timeoutMs,
+}: ProgramInput): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'globalsOf'> {
   const seen = testOptions(options)
   const scenarios = seen.scenarios as Record<string, Record<string, unknown>>
   const scenario = scenarioName({ options, scenario: chosen })
   return {
     env,
     options: seen,
-    http: httpSettings(
-      options,
-      timeoutMs,
-      modules.map(({ code }) => code),
-    ),
+    http: httpSettings(options, timeoutMs),
     keepsCookies: options.noCookiesReset === true,
     setupData,
     metrics: new Map(),

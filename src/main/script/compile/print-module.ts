@@ -2,6 +2,7 @@ import type { AnyNode, ExportDefaultDeclaration, ExportNamedDeclaration } from '
 import MagicString from 'magic-string'
 import type { CompiledModule } from './compiled-script.ts'
 import { urlOfFile } from './file-url.ts'
+import { copiedValues, printCopy } from './print-copies.ts'
 import { printCall, printFunction } from './print-waits.ts'
 import type { SourceModule } from './source-module.ts'
 import { declaredNames, exportName, lineBreaksIn, parentOf, visitAll } from './syntax-tree.ts'
@@ -21,7 +22,7 @@ export function printModule(module: SourceModule, waits: Waits, positions: Posit
     module.awaits || [...waits.functions].some((value) => value.kind === 'module' && value.module === module)
 
   if (module.text.startsWith('#!')) code.update(0, 2, '//')
-  printWaits(code, module, waits)
+  printExpressions(code, module, waits)
   printImportedNames(code, module, positions)
   const exports = module.isCommonJs ? [] : printExports(code, module, positions)
   for (const position of module.missingSemicolons) code.appendLeft(position, ';')
@@ -42,8 +43,10 @@ export function printModule(module: SourceModule, waits: Waits, positions: Posit
 }
 
 /** Edits from the outside to the inside, because several can start or end at the same place. */
-function printWaits(code: MagicString, module: SourceModule, waits: Waits): void {
+function printExpressions(code: MagicString, module: SourceModule, waits: Waits): void {
   const edits: { node: AnyNode; print: () => void }[] = []
+  // These come first, because they enclose an `await` of the same expression.
+  for (const node of copiedValues(module.program)) edits.push({ node, print: () => printCopy(code, node) })
   for (const [site, kind] of waits.calls) {
     if (site.module === module) edits.push({ node: site.node, print: () => printCall(code, site, kind) })
   }

@@ -3,6 +3,8 @@
  * variants: `list.map(visit)` becomes `await $support.awaiting(list).map(visit)`.
  */
 
+export { withOwnFields } from '../lazy-fields.ts'
+
 type Callback = (...args: unknown[]) => unknown
 type AwaitingMethod = (list: readonly unknown[], callback: Callback, self: unknown) => Promise<unknown>
 

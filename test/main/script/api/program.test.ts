@@ -32,21 +32,6 @@ describe('a program', () => {
     ])
   })
 
-  test.each([
-    'const copy = { ...res }',
-    'const copy = Object.assign({}, res)',
-    "const copy = { ...(await http.get('http://shop.test/')) }",
-    'const { body, ...copy } = res',
-    'const copy = {}; for (const name in res) copy[name] = res[name]',
-  ])('copies the fields of a response with %s', async (code) => {
-    const { host, end } = await execute(
-      `const res = await http.get('http://shop.test/'); ${code}
-      check(copy, { copied: ({ status, json }) => status === 201 && typeof json === 'function' })`,
-      new ScriptedHost(() => ({ status: 201 })),
-    )
-    expect([end, host.events.at(-1)]).toEqual([{ error: null }, 'check copied: true'])
-  })
-
   test('shows in the exported options what flags have changed', async () => {
     const code =
       'const options = (exports.options = { vus: 1 }); exports.default = () => console.log(options.vus, options.duration)'

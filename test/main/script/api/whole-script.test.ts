@@ -67,3 +67,20 @@ test('a k6 script runs as testers write it', async () => {
   ])
   expect(host.requests.at(-1)!.headers).toContainEqual(['token', 't1'])
 })
+
+test.each([
+  'const copy = { ...page }',
+  'const copy = Object.assign({}, null, page)',
+  "const copy = { ...http.get('http://shop.test/') }",
+  'const { body, ...copy } = page',
+  'let body, copy; ({ body, ...copy } = (0, page))',
+  'const copy = {}; for (const name in page) copy[name] = page[name]',
+  'const pages = [page]; Object.keys(page); const copy = Object.fromEntries(Object.entries(pages[0]))',
+])('a script copies the fields of a response with %s', async (code) => {
+  const text = `import http from 'k6/http'
+    export default () => { const page = http.get('http://shop.test/'); ${code}; return [copy.status, copy.json('a')] }`
+  const script = compileScript('test.js', { read: () => text, resolve: () => null })
+  const program = await createProgram(script, { env: {}, options: {}, readFile: () => new Uint8Array() })
+  const host = new ScriptedHost(() => ({ status: 201, body: '{"a":1}' }))
+  expect(await program.call('default', host)).toEqual({ error: null, value: [201, 1] })
+})

@@ -43,6 +43,10 @@ const BODIES = {
   'destructuring with default values': `
     const [first = http.get(BASE).status] = []; const { status, body: text = http.get(BASE + 'no') } = http.get(BASE)
     console.log(first, status, text)`,
+  'copies of responses': `
+    const copy = {...http.get(BASE)}, { status, ...rest } = http.get(BASE), none = null
+    for (const key in(0, http.get(BASE).json())) console.log(key, { ...none?.a, ...[1].map((i) => http.get(BASE + i).status) })
+    console.log(copy.status, rest.url, Object.keys(Object.assign({}, ...[{ a: 1 }], { ...http }.b)))`,
   'the comma operator and nested calls': `
     console.log((http.get(BASE), http.get(BASE + http.get(BASE).number)).url)`,
   'groups within groups': `

@@ -1,13 +1,14 @@
 import type { HtmlSelection, HttpResponse, UserContext } from '../../user-context.ts'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
+import { LazyFields, MAKE_FIELDS_OWN } from '../../lazy-fields.ts'
 import { responseCookies, type ResponseCookie } from './cookies.ts'
 import { errorCodeOf, errorTextOf } from './failures.ts'
-import type { HttpSettings, ResponseType } from '../user/http-settings.ts'
+import type { ResponseType } from '../user/http-settings.ts'
 import { encodeForm } from './request-body.ts'
 import { MISSING, selectJson } from './select-json.ts'
 
 /** What a script gets from `http.get()`. Most scripts read few fields, so each is made when it is first read. */
-export class Response implements HttpResponse {
+export class Response extends LazyFields implements HttpResponse {
   readonly #user: UserContext
   readonly #request: ScriptRequest
   readonly #reply: ScriptReply
@@ -18,19 +19,13 @@ export class Response implements HttpResponse {
   /** Address of the last request, after redirects. */
   url: string
 
-  constructor(
-    user: UserContext & { http: Pick<HttpSettings, 'copiesResponses'> },
-    request: ScriptRequest,
-    url: string,
-    reply: ScriptReply,
-    type: ResponseType,
-  ) {
+  constructor(user: UserContext, request: ScriptRequest, url: string, reply: ScriptReply, type: ResponseType) {
+    super()
     this.#user = user
     this.#request = request
     this.#reply = reply
     this.#type = type
     this.url = url
-    if (user.http.copiesResponses) this.#makeFieldsOwn()
   }
 
   get status(): number {
@@ -176,11 +171,16 @@ export class Response implements HttpResponse {
   }
 
   /** Makes all fields and methods ordinary properties, so that `{ ...response }` copies them as in k6. */
-  #makeFieldsOwn(): void {
-    const methods = (['json', 'html', 'submitForm', 'clickLink'] as const).map(
+  [MAKE_FIELDS_OWN](): void {
+    // A proxy of a response, one that is already converted, or a frozen one.
+    if (!(#reply in this) || Object.hasOwn(this, 'status') || !Object.isExtensible(this)) return
+    const { url } = this
+    // The fields get the order that they have in k6.
+    Reflect.deleteProperty(this, 'url')
+    const methods = (['clickLink', 'html', 'json', 'submitForm'] as const).map(
       (name) => [name, this[name].bind(this)] as const,
     )
-    for (const [name, value] of [...Object.entries(this.toJSON()), ...methods] as [string, unknown][])
+    for (const [name, value] of [...Object.entries({ ...this.toJSON(), url }), ...methods] as [string, unknown][])
       Object.defineProperty(this, name, { value, enumerable: true, writable: true, configurable: true })
   }
 

@@ -14,27 +14,14 @@ export interface HttpSettings {
   /** How many requests `http.batch()` sends at the same time: in total and to one host. */
   batch: number
   batchPerHost: number
-  /** The script copies or lists the fields of responses, so they must be ordinary properties. */
-  copiesResponses: boolean
 }
 
 export type ResponseType = 'text' | 'binary' | 'none'
 
 export const isExpectedByDefault: StatusTest = (status) => status >= 200 && status <= 399
 
-/** A name that responses usually have, such as `res`, `loginResponse` or `r`, or the call that returns one. */
-const RESPONSE = String.raw`\(*(?:await\s+)?(?:http\.|(?:\w*res(?:p|ponse|ult)?|r)\d*\b(?![.[(]))`
-const COPIES_RESPONSE = new RegExp(
-  String.raw`(?:\.\.\.|\bin\s|Object\.(?:keys|values|entries)\(|Object\.assign\([^()]{0,99},|\.\.\.\w+\s*\}\s*=)\s*${RESPONSE}`,
-  'i',
-)
-
 /** Reads the options with the defaults of k6. Only the default User-Agent is our own. */
-export function httpSettings(
-  options: Readonly<Record<string, unknown>>,
-  timeoutMs = 60_000,
-  sources: readonly string[] = [],
-): HttpSettings {
+export function httpSettings(options: Readonly<Record<string, unknown>>, timeoutMs = 60_000): HttpSettings {
   const { userAgent, maxRedirects, discardResponseBodies, batch, batchPerHost } = options
   return {
     headers: userAgent === '' ? [] : [['User-Agent', typeof userAgent === 'string' ? userAgent : 'stampede']],
@@ -44,7 +31,6 @@ export function httpSettings(
     responseType: discardResponseBodies === true ? 'none' : 'text',
     batch: Math.max(1, numberOr(batch, 20)),
     batchPerHost: numberOr(batchPerHost, 6) || Infinity,
-    copiesResponses: sources.some((code) => COPIES_RESPONSE.test(code)),
   }
 }
 

@@ -1,0 +1,16 @@
+/** A symbol, so that scripts do not see the method. */
+export const MAKE_FIELDS_OWN: unique symbol = Symbol('make fields own')
+
+/**
+ * An object whose fields are getters of its class, because most of them are never read. In k6 they are ordinary
+ * properties, so compiled code converts them before it lists or copies them (`compile/print-copies.ts`).
+ */
+export abstract class LazyFields {
+  abstract [MAKE_FIELDS_OWN](): void
+}
+
+/** Returns the value, with its fields as ordinary properties. */
+export function withOwnFields(value: unknown): unknown {
+  if (value instanceof LazyFields) value[MAKE_FIELDS_OWN]()
+  return value
+}
