@@ -84,11 +84,15 @@ function withoutFailure(evidence: Evidence, stopped: boolean): Judged {
   }
 }
 
-/** Names failures that make the figures look better than the target is. Requests that time out have no response time. */
-function withHiddenFailures(judged: Judged, { errors, responses, remarks = [] }: Evidence): Judged {
+/**
+ * Names failures that make the figures look better than the target is. Requests that time out have no response time,
+ * except in a script.
+ */
+function withHiddenFailures(judged: Judged, { errors, responses, isScript, remarks = [] }: Evidence): Judged {
   const timeouts = errors.reduce((sum, group) => (group.kind === 'timeout' ? sum + group.count : sum), 0)
   let { sentence } = judged
-  if (timeouts > NOTICEABLE_SHARE * responses) sentence = msg('verdict.timeouts', { sentence, n: count(timeouts) })
+  if (isScript !== true && timeouts > NOTICEABLE_SHARE * responses)
+    sentence = msg('verdict.timeouts', { sentence, n: count(timeouts) })
   for (const remark of remarks) sentence = msg('verdict.remark', { sentence, remark })
   return sentence === judged.sentence ? judged : { ...judged, sentence, tone: 'warn' }
 }

@@ -27,7 +27,7 @@ export interface RecorderOptions {
   steps?: readonly number[]
   /** For a script: the names that it has used so far. `checks` is then not used. */
   names?: FoundNames
-  /** For a script: counters of dropped iterations that its thresholds name, such as `dropped_iterations{kind:api}`. */
+  /** For a script: counters of dropped iterations that its thresholds name, such as `dropped_iterations{env:test}`. */
   droppedMetrics?: readonly MetricKind[]
   method: string
   /** As shown in error samples; secrets are already masked. */

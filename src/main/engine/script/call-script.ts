@@ -3,7 +3,7 @@ import { mapText } from '../../../shared/messages/message.ts'
 import type { MetricTally, Tally } from '../../../shared/results/sample.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { FAILED_REQUESTS } from '../../../shared/results/threshold-watch.ts'
-import { scenarioOptions, type ScriptSpec } from '../../../shared/task/script.ts'
+import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { createProgram, type CallEnd, type ScriptExports } from '../../script/api/program.ts'
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'
@@ -14,6 +14,7 @@ import { mayReachFor } from '../request/destination.ts'
 import { scrubberOfScript, type Scrub } from '../request/scrubber.ts'
 import { createScriptLane } from './create-script-lane.ts'
 import { never } from './script-user.ts'
+import { withoutScenarioTags } from './threshold-metrics.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 
@@ -121,14 +122,8 @@ function withoutSecrets({ error, abort, ...end }: CallEnd, scrub: Scrub): CallEn
 }
 
 /** As in k6, the values of `setup()` and `teardown()` have neither the name nor the tags of a scenario. */
-function outsideOfScenario({ script, ...spec }: ScriptCall['spec']): TaskSpec {
-  const ofScenario = Object.keys(Object(scenarioOptions(script)['tags']) as object)
-  const ofScript = Object(script.options?.['tags']) as Record<string, string | undefined>
-  const tags = Object.entries(spec.tags ?? {}).flatMap(([name, value]): [string, string][] => {
-    const own = ofScenario.includes(name) ? ofScript[name] : value
-    return own === undefined ? [] : [[name, own]]
-  })
-  return { ...spec, tags: Object.fromEntries(tags), script: { ...script, scenario: '' } }
+function outsideOfScenario(spec: ScriptCall['spec']): TaskSpec {
+  return { ...withoutScenarioTags(spec), script: { ...spec.script, scenario: '' } }
 }
 
 function resultsIn({ names, checks = [], steps = [], metrics = [] }: Tally): StageResults {

@@ -11,7 +11,7 @@ import { UserIds } from '../schedule/virtual-users.ts'
 import { withBlockedHosts } from './blocked-hosts.ts'
 import { ScriptLane } from './script-lane.ts'
 import type { ScriptLaneParts } from './script-lane.ts'
-import { ThresholdMetrics } from './threshold-metrics.ts'
+import { ThresholdMetrics, withoutScenarioTags } from './threshold-metrics.ts'
 
 export interface RecordedScriptParts extends Pick<
   ScriptLaneParts,
@@ -39,7 +39,7 @@ export function createScriptLane(
   const recorder = new Recorder({
     checks: new Checks([]),
     names,
-    droppedMetrics: new ThresholdMetrics(spec).of('dropped_iterations'),
+    droppedMetrics: new ThresholdMetrics(withoutScenarioTags(spec)).of('dropped_iterations'),
     method,
     url,
     warmupMs: load.warmupMs,

@@ -2,6 +2,7 @@ import { msg } from '../../../shared/messages/en/engine.ts'
 import { english, type Text } from '../../../shared/messages/message.ts'
 import type { FoundNames } from '../../../shared/results/found-names.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
+import { errorCodeOf } from '../../script/api/http/failures.ts'
 import type { IterationEnd, ScriptMetric, ScriptTags } from '../../script/host.ts'
 import { micros } from '../measure/recorder.ts'
 import type { Recorder } from '../measure/recorder.ts'
@@ -68,24 +69,21 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     head: Buffer | null = null,
     body: Buffer | null = null,
   ): void {
-    const { user, dueAt, sentAt, headAt, endedAt } = exchange
+    const { user, sentAt, headAt } = exchange
     if (!user!.isActive) return
     const { tally } = user!
-    const responseUs = micros(endedAt - dueAt)
-    const serviceUs = micros(endedAt - sentAt)
     tally.statuses[status]!++
     tally.firstByte.record(micros(headAt - sentAt))
-    tally.response.record(responseUs)
-    tally.service.record(serviceUs)
-    const place = this.#ended(exchange, status, failure !== null)
-    const step = tally.script!.step(place)
-    step.response.record(responseUs)
-    step.service.record(serviceUs)
+    const place = this.#ended(exchange, status, failure)
+    this.#recordTimes(exchange, place)
     if (failure !== null) this.#failure(exchange, place, failure, status, head, body)
   }
 
   failed(exchange: Exchange, failure: Failure): void {
-    if (exchange.user!.isActive) this.#failure(exchange, this.#ended(exchange, 0, true), failure, 0, null, null)
+    if (!exchange.user!.isActive) return
+    const place = this.#ended(exchange, 0, failure)
+    if (hasTimedOut(exchange, failure)) this.#recordTimes(exchange, place)
+    this.#failure(exchange, place, failure, 0, null, null)
   }
 
   /** Counts the bytes that a user has sent and received, over any protocol. */
@@ -180,27 +178,48 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     )
   }
 
+  #recordTimes({ user, dueAt, sentAt, endedAt }: Exchange, place: number): void {
+    const { tally } = user!
+    const step = tally.script!.step(place)
+    const responseUs = micros(endedAt - dueAt)
+    const serviceUs = micros(endedAt - sentAt)
+    tally.response.record(responseUs)
+    tally.service.record(serviceUs)
+    step.response.record(responseUs)
+    step.service.record(serviceUs)
+  }
+
   /** @param status 0 without a response. */
-  #limitRequest(exchange: Exchange, status: number, failed: boolean): void {
-    const { user, request, endedAt } = exchange
+  #limitRequest(exchange: Exchange, status: number, failure: Failure | null): void {
+    const { user, request, dueAt, endedAt } = exchange
     const { method, url, name } = request
     if (!/^https?:/i.test(url)) return
-    const measured = { method, url, name: name ?? url, status, expected_response: !failed }
-    const values = { http_reqs: 1, http_req_failed: failed ? 1 : 0, ...(status === 0 ? {} : timesOf(exchange)) }
+    const code = errorCodeOf({ status, error: status === 0 ? failure : null })
+    const measured = {
+      method,
+      url,
+      name: name ?? url,
+      status,
+      expected_response: failure === null,
+      error_code: code === 0 ? null : code,
+    }
+    const untilTimeout = hasTimedOut(exchange, failure) ? { http_req_duration: endedAt - dueAt } : {}
+    const times = status === 0 ? untilTimeout : timesOf(exchange)
+    const values = { http_reqs: 1, http_req_failed: failure === null ? 0 : 1, ...times }
     for (const [metric, value] of Object.entries(values))
       this.#limit(user!, metric, value, endedAt, [measured, request.tags])
   }
 
   /** Counts a request and returns the place of its name. */
-  #ended(exchange: Exchange, status: number, failed: boolean): number {
+  #ended(exchange: Exchange, status: number, failure: Failure | null): number {
     const { user, name, received } = exchange
     const { tally } = user!
-    if (!this.#limited.isEmpty) this.#limitRequest(exchange, status, failed)
+    if (!this.#limited.isEmpty) this.#limitRequest(exchange, status, failure)
     const place = this.#names.placeOfRequest(name)
     const step = tally.script!.step(place)
     this.transferred(user!, 0, received)
     step.requests++
-    if (failed) {
+    if (failure !== null) {
       step.failed++
       user!.fail()
     }
@@ -232,6 +251,11 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
       },
     })
   }
+}
+
+/** As in k6, such a request has a response time, so that a threshold does not pass when the slowest ones time out. */
+function hasTimedOut({ sentAt }: Exchange, failure: Failure | null): boolean {
+  return failure?.kind === 'timeout' && sentAt > 0
 }
 
 /** The groups that the script is in, as k6 writes them: `::checkout::payment`. */

@@ -1,5 +1,5 @@
 import { isK6Metric, ITERATION_DURATION } from '../../../shared/task/k6-metrics.ts'
-import { scenarioName } from '../../../shared/task/script.ts'
+import { scenarioName, scenarioOptions } from '../../../shared/task/script.ts'
 import { parseTaggedMetric, type TaggedMetric } from '../../../shared/task/tagged-metric.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
@@ -76,6 +76,18 @@ export class ThresholdMetrics {
     if (wanted.some(({ kind }) => kind.name === name)) return
     this.#byMetric.set(metric, [...wanted, { kind: { name, type, isTime: type === 'trend' }, tags }])
   }
+}
+
+/** The tags of a task include those of its scenario. k6 adds these only to what happens in an iteration. */
+export function withoutScenarioTags(spec: TaskSpec): TaskSpec {
+  if (spec.script === undefined) return spec
+  const ofScenario = Object.keys(Object(scenarioOptions(spec.script)['tags']) as object)
+  const ofScript = Object(spec.script.options?.['tags']) as Record<string, string | undefined>
+  const tags = Object.entries(spec.tags ?? {}).flatMap(([name, value]): [string, string][] => {
+    const own = ofScenario.includes(name) ? ofScript[name] : value
+    return own === undefined ? [] : [[name, own]]
+  })
+  return { ...spec, tags: Object.fromEntries(tags) }
 }
 
 function valueOf(name: string, sources: readonly (ScriptTags | null)[]): string | undefined {

@@ -192,8 +192,11 @@ export function noteThresholds(n: number, notes: ImportNotes): void {
   if (n > 0) notes.take(n === 1 ? 'threshold' : 'thresholds', { n })
 }
 
-/** Metrics of k6 that only scripts have, or that have another meaning in a task without one. */
-const OF_SCRIPT = /^(http_req_failed|group_duration\{.*|(grpc|ws)_\w+)$/
+/**
+ * Metrics of k6 that only scripts have, or that have another meaning in a task without one. So has a `name` that is a URL:
+ * k6 gives it to requests without a name, which are listed here by method and path.
+ */
+const OF_SCRIPT = /^(http_req_failed|group_duration\{.*|(grpc|ws)_\w+|\w+\s*\{\s*name\s*:\s*https?:\/\/.*)$/
 
 /**
  * Thresholds without an equivalent limit a metric by its name and tags: one that the script creates, or one of k6, which is
@@ -211,6 +214,7 @@ function scriptThresholds(written: string, expression: string): (ParsedThreshold
 }
 
 function boundsOf(expression: string): string[] {
+  if (/^(count|rate)!=0$/.test(expression)) return [expression.replace('!=', '>')]
   const [, figure = '', value = ''] = /^([^=<>!]+)={2,3}([^=<>!]+)$/.exec(expression) ?? []
   if (figure === '') return [expression]
   if (value === '0') return [`${figure}<=0`]

@@ -124,12 +124,15 @@ describe('a script', () => {
     expect(sockets.size).toBe(1)
   })
 
-  it('ends a request after what is left of its own timeout, and names that timeout', async () => {
+  it('ends a request after what is left of its own timeout, names that timeout, and counts its time', async () => {
     const { url } = await startServer((_, response) => setTimeout(() => response.end(), 20_000).unref())
-    const { aggregate } = await runScript(users(1, 1), async (host) => {
+    const thresholds = ['max<90ms', '"http_req_duration{error_code:1050}": max<90ms']
+    const iterate = async (host) => {
       await host.send(get(url, { timeoutMs: 200 }))
       await host.send(get(url, { timeoutMs: 50_000, spentMs: 49_900 }))
-    })
+    }
+    const { aggregate } = await runScript(users(1, 1), iterate, { thresholds })
+    expect(aggregate.thresholds()).toMatchObject([{ ok: false }, { ok: false }])
     expect(aggregate.errors().map(({ message }) => message)).toEqual([
       'GET /: no response within 200 ms',
       'GET /: no response within 50 s',

@@ -53,3 +53,11 @@ test('thresholds of a script limit the values with certain tags, and metrics tha
   expect(abortOnFail).toBe(true)
   expect(notes.skipped.map(({ what }) => what)).toEqual(['http_reqs{method}: count>1', 'group_duration: avg!=3'])
 })
+
+test('thresholds of a script can name a request by its URL, and demand a count other than 0', () => {
+  const written = { 'http_req_duration{name:http://a.test/cart}': ['max<100'], orders: ['count != 0'] }
+  expect(k6Thresholds(written, new ImportNotes(), true).thresholds).toEqual([
+    '"http_req_duration{name:http://a.test/cart}": max<100ms',
+    'orders: count>0',
+  ])
+})

@@ -34,7 +34,7 @@ const FAILURES: Readonly<Record<ErrorKind, [code: number, text: string | null]>>
 }
 
 /** The `error_code` of a response; 0 without an error. */
-export function errorCodeOf(reply: ScriptReply): number {
+export function errorCodeOf(reply: Pick<ScriptReply, 'status' | 'error'>): number {
   if (reply instanceof UnsentReply) return reply.code
   const { error, status } = reply
   if (error !== null) return FAILURES[error.kind][0]
