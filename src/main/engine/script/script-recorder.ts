@@ -82,7 +82,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   failed(exchange: Exchange, failure: Failure): void {
     if (!exchange.user!.isActive) return
     const place = this.#ended(exchange, 0, failure)
-    if (hasTimedOut(exchange, failure)) this.#recordTimes(exchange, place)
+    if (failedAfterSending(exchange, failure)) this.#recordTimes(exchange, place)
     this.#failure(exchange, place, failure, 0, null, null)
   }
 
@@ -191,7 +191,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
 
   /** @param status 0 without a response. */
   #limitRequest(exchange: Exchange, status: number, failure: Failure | null): void {
-    const { user, request, dueAt, endedAt } = exchange
+    const { user, request, endedAt } = exchange
     const { method, url, name } = request
     if (!/^https?:/i.test(url)) return
     const code = errorCodeOf({ status, error: status === 0 ? failure : null })
@@ -203,8 +203,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
       expected_response: failure === null,
       error_code: code === 0 ? null : code,
     }
-    const untilTimeout = hasTimedOut(exchange, failure) ? { http_req_duration: endedAt - dueAt } : {}
-    const times = status === 0 ? untilTimeout : timesOf(exchange)
+    const times = status !== 0 || failedAfterSending(exchange, failure) ? timesOf(exchange) : {}
     const values = { http_reqs: 1, http_req_failed: failure === null ? 0 : 1, ...times }
     for (const [metric, value] of Object.entries(values))
       this.#limit(user!, metric, value, endedAt, [measured, request.tags])
@@ -253,9 +252,12 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   }
 }
 
-/** As in k6, such a request has a response time, so that a threshold does not pass when the slowest ones time out. */
-function hasTimedOut({ sentAt }: Exchange, failure: Failure | null): boolean {
-  return failure?.kind === 'timeout' && sentAt > 0
+/**
+ * Whether a request was sent, and then timed out or lost its connection. As in k6, its wait is its response time, so that
+ * a threshold does not pass because the slowest requests failed.
+ */
+function failedAfterSending({ sentAt }: Exchange, failure: Failure | null): boolean {
+  return sentAt > 0 && (failure?.kind === 'timeout' || failure?.kind === 'reset' || failure?.kind === 'eof')
 }
 
 /** The groups that the script is in, as k6 writes them: `::checkout::payment`. */
@@ -266,13 +268,14 @@ function pathOf({ groups }: ScriptUser): string {
 /** The times of a request under the names of k6, ms. */
 function timesOf({ dueAt, askedAt, sentAt, headAt, endedAt, opening }: Exchange): Record<string, number> {
   const { lookingUp, connecting, tlsHandshaking } = opening
+  const waitedUntil = headAt === 0 ? endedAt : headAt
   return {
     http_req_duration: endedAt - dueAt,
     http_req_blocked: Math.max(0, sentAt - askedAt - lookingUp - connecting - tlsHandshaking),
     http_req_connecting: connecting,
     http_req_tls_handshaking: tlsHandshaking,
     http_req_sending: 0,
-    http_req_waiting: headAt - sentAt,
-    http_req_receiving: endedAt - headAt,
+    http_req_waiting: waitedUntil - sentAt,
+    http_req_receiving: endedAt - waitedUntil,
   }
 }

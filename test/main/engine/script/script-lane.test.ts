@@ -3,6 +3,7 @@ import { createSecureServer } from 'node:http2'
 import { setTimeout as delay } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, it } from 'vitest'
+import { freePort } from '../../../support/ports.ts'
 import { certificates } from '../../../support/certificates.ts'
 import { closing, portOf } from '../../../support/closing.ts'
 import { get, runScript } from '../../../support/script-run.ts'
@@ -122,6 +123,19 @@ describe('a script', () => {
       await host.send(get(url, { spentMs: ofRun / 3 }))
     })
     expect(sockets.size).toBe(1)
+  })
+
+  it('counts the time of a request whose connection is lost, but of none that cannot be sent', async () => {
+    const { url } = await startServer((request) => setTimeout(() => request.socket.destroy(), 100))
+    const refusing = `http://127.0.0.1:${await freePort()}/`
+    const thresholds = ['min>50ms', '"http_req_waiting{status:0}": min>50ms']
+    const iterate = async (host) => {
+      await host.send(get(url))
+      await host.send(get(refusing))
+    }
+    const { aggregate } = await runScript(users(1, 1), iterate, { thresholds })
+    expect(aggregate.time('response').count).toBe(1)
+    expect(aggregate.thresholds()).toMatchObject([{ ok: true }, { ok: true }])
   })
 
   it('ends a request after what is left of its own timeout, names that timeout, and counts its time', async () => {
