@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { DatabaseSync } from 'node:sqlite'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Task } from '../../src/shared/task/task.ts'
+import { connectRedis } from '../../src/main/backend/redis/connection.ts'
 import { runCli, startCli, temporaryFolder } from '../support/cli.ts'
 import { runCommand } from '../support/command.ts'
 import { nodeOf, serveOf } from '../support/node-process.ts'
@@ -23,6 +24,7 @@ const SECRETS = {
   proxy: 'proxy-Secret-5',
   token: 'token-Secret-6',
   file: 'file-Secret-7',
+  header: 'header-Secret-8',
 }
 const folder = temporaryFolder()
 const env = { HEADER_SECRET: SECRETS.env, CLIENT_SECRET: SECRETS.client, NO_COLOR: '1' }
@@ -266,13 +268,24 @@ test('the HTTP API and its events return no secret, and updating a task with mas
   expect(leaks()).toEqual([])
 })
 
-test('every node of a cluster sends the secrets and prints none', async () => {
+/** The contents of all hashes, which hold the tasks, runs and manifests. */
+async function hashesInRedis(): Promise<{ where: string; text: string }[]> {
+  const link = await connectRedis({ address: redis.url })
+  const found = []
+  for (const key of await link.commands.keys('*'))
+    if ((await link.commands.type(key)) === 'hash')
+      found.push({ where: key, text: Object.values(await link.commands.hgetall(key)).join() })
+  link.close()
+  return found
+}
+
+test('every node of a cluster sends the secrets, prints none, and leaves none in Redis', async () => {
   const cluster = { ...options, env: { ...env, STAMPEDE_REDIS_URL: redis.url, STAMPEDE_NAMESPACE: 'secrets' } }
   const worker = startCli(['worker', '--name', 'w1'], { ...cluster, dataDir: join(folder.path, 'w1') })
   await worker.waitForOutput(/joined/)
   seen.clear()
   const { stdout, stderr, code } = await runCli(
-    ['run', taskFile(), '--workers', '1', '--json', '--allow-saturated'],
+    ['run', taskFile(), '-H', `x-api-key: ${SECRETS.header}`, '--workers', '1', '--json', '--allow-saturated'],
     cluster,
   )
   const listed = await runCommand(['task', 'list', '--json'], cluster)
@@ -284,9 +297,12 @@ test('every node of a cluster sends the secrets and prints none', async () => {
     { where: 'cluster task list', text: listed.stdout },
     { where: 'cluster history', text: history.stdout },
     { where: 'worker', text: end.stdout + end.stderr },
+    ...(await hashesInRedis()),
   )
   expect(code, stderr).toBe(0)
   expect(JSON.parse(stdout)).toMatchObject({ nodes: [{}, {}] })
+  expect(JSON.parse(listed.stdout)).toEqual([])
+  expect(JSON.parse(history.stdout)).toMatchObject([{ taskName: 'guarded', status: 'finished' }])
   expect([...seen].filter((text) => text.startsWith('/cart'))).toHaveLength(1)
   expect([...seen].find((text) => text.startsWith('/cart'))).toContain(SECRETS.token)
   expect(leaks()).toEqual([])

@@ -4,6 +4,7 @@ import type { Api, Capabilities, Settings } from '../../shared/contract/contract
 import { decorated } from '../../shared/decorated.ts'
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
+import { english } from '../../shared/messages/message.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import { createApi } from '../api/api.ts'
 import { EventHub, NoticeBoard, type On } from '../api/events.ts'
@@ -31,6 +32,7 @@ import { recordingsWith, type OpenRecordedWindow } from './recordings.ts'
 import { OwnRuns } from './own-runs.ts'
 import { startOwnNode, type OwnNodeOptions } from './own-node.ts'
 import { secretsIn, storedIn, storePathOf } from './stored-data.ts'
+import { TemporaryTasks } from './temporary-tasks.ts'
 
 export interface AppOptions extends OwnNodeOptions {
   /**
@@ -59,6 +61,8 @@ export interface AppOptions extends OwnNodeOptions {
   openRecordedWindow?: OpenRecordedWindow
   /** Extra permissions for the runs that this process starts: public hosts to load, and whether scripts may run. */
   allowForOwnRuns?: { hosts: readonly string[]; scripts: boolean }
+  /** In a cluster, the tasks that this process creates are removed when it closes. Their runs stay. */
+  temporaryTasks?: boolean
 }
 
 export interface App {
@@ -125,6 +129,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       await api['record.close']({})
       await endSearches(api)
       await endRuns(backend, node.id, api)
+      for (const text of (await context.temporary?.remove()) ?? []) process.stderr.write(`warning: ${english(text)}\n`)
       await node.close(hurry)
       stopFeeds()
       await context.scripts.close()
@@ -150,6 +155,8 @@ interface Context {
   secrets: SecretKeeper
   settings: () => Promise<Settings>
   ownRuns: OwnRuns
+  /** Null if the tasks stay. */
+  temporary: TemporaryTasks | null
   /** Public hosts that a run may load from this machine. Without `runId`: those for a run that this process starts. */
   allowedHosts: (runId?: string) => Promise<string[]>
   scripts: ScriptStages
@@ -167,7 +174,10 @@ async function openContext(options: AppOptions): Promise<Context> {
   const results = new LateResults(opened.live, opened.tasks)
   const backend = decorated(opened, { live: results.live })
   const ownRuns = new OwnRuns()
-  const tasks = announcing(ownRuns.watching(backend.tasks), (id) => hub.emit('task:changed', { id }))
+  const { discardTask } = backend
+  const temporary = options.temporaryTasks === true && discardTask !== null ? new TemporaryTasks(discardTask) : null
+  const watched = ownRuns.watching(temporary?.watching(backend.tasks) ?? backend.tasks)
+  const tasks = announcing(watched, (id) => hub.emit('task:changed', { id }))
   const secrets = secretsIn(options)
   const settings = (): Promise<Settings> => readSettings({ settings: backend.local, secrets })
   const allowedHosts = async (runId?: string): Promise<string[]> => [
@@ -182,7 +192,21 @@ async function openContext(options: AppOptions): Promise<Context> {
     addResults: (runId, stages) => results.add(runId, stages),
   })
   const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text))
-  return { options, hub, board, backend, tasks, background, secrets, settings, ownRuns, allowedHosts, scripts, steps }
+  return {
+    options,
+    hub,
+    board,
+    backend,
+    tasks,
+    background,
+    secrets,
+    settings,
+    ownRuns,
+    temporary,
+    allowedHosts,
+    scripts,
+    steps,
+  }
 }
 
 function apiParts(

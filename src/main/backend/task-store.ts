@@ -93,6 +93,15 @@ export interface LocalTaskStore extends TaskStore {
   bytesOfRuns(): Promise<number>
 }
 
+/** The store that all machines of a cluster share. */
+export interface ClusterTaskStore extends TaskStore {
+  /**
+   * Removes a task for good, also one that is deleted already, and masks the secrets in its runs. Throws `conflict` while
+   * the task runs.
+   */
+  discard(id: string): Promise<void>
+}
+
 /** How long a deleted task can be restored, ms. */
 export const UNDO_MS: number = 24 * 3_600_000
 

@@ -7,7 +7,7 @@ import { parseTemplate } from './template-text.ts'
 import type { AuthSpec, DataSpec, TaskSpec, RequestSpec, ScenarioSpec, TransportSpec } from './task.ts'
 import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
 import { maskAllValues, masksIn, objectOf, ofEach, unmaskedValues, type Plain } from './masked-values.ts'
-import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl } from './masking.ts'
+import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl, type Spares } from './masking.ts'
 import { hasMasks, maskColumns, unmaskColumns } from './secret-columns.ts'
 
 /**
@@ -251,35 +251,72 @@ function shareableAuth(auth: AuthSpec): AuthSpec {
 }
 
 /** Omits the gRPC descriptor, which is long and of no use to a reader. */
-function shareableRequest({ descriptor: _, ...request }: RequestSpec): RequestSpec {
-  const headers = Object.entries(request.headers).map(([name, value]) => [
-    name,
-    Array.isArray(value) ? value.map((one) => maskHeader(name, one)) : maskHeader(name, value),
-  ])
+function shareableRequest({ descriptor: _, ...given }: RequestSpec): RequestSpec {
+  const request = maskRequest(given)
+  const multipart = request.multipart?.map((part) => (part.base64 === undefined ? part : { ...part, base64: MASK }))
+  return multipart === undefined ? request : { ...request, multipart }
+}
+
+/** Masks the values whose names suggest a secret. */
+function maskRequest(request: RequestSpec, spares?: Spares): RequestSpec {
+  const { url, headers, body, send, message, form, multipart } = request
+  const maskFields = (fields: RequestSpec['headers'], mask: typeof maskNamed): RequestSpec['headers'] =>
+    ofEach(fields, (value, name) =>
+      Array.isArray(value) ? value.map((one) => mask(name, one, spares)) : mask(name, value, spares),
+    )
   return {
     ...request,
-    url: maskUrl(request.url),
-    headers: Object.fromEntries(headers) as RequestSpec['headers'],
-    ...(request.body === undefined ? {} : { body: maskBody(request.body) }),
-    ...(request.send === undefined ? {} : { send: maskBody(request.send) }),
-    ...(request.message === undefined ? {} : { message: maskBody(request.message) }),
-    ...(request.form === undefined
+    url: maskUrl(url, spares),
+    headers: maskFields(headers, maskHeader),
+    ...(body === undefined ? {} : { body: maskBody(body, spares) }),
+    ...(send === undefined ? {} : { send: maskBody(send, spares) }),
+    ...(message === undefined ? {} : { message: maskBody(message, spares) }),
+    ...(form === undefined ? {} : { form: maskFields(form, maskNamed) }),
+    ...(multipart === undefined
       ? {}
       : {
-          form: Object.fromEntries(Object.entries(request.form).map(([name, value]) => [name, maskAll(name, value)])),
-        }),
-    ...(request.multipart === undefined
-      ? {}
-      : {
-          multipart: request.multipart.map(({ base64, ...part }) => ({
-            ...part,
-            ...(base64 === undefined ? {} : { base64: MASK }),
-            ...(part.value === undefined ? {} : { value: maskNamed(part.name, part.value) }),
-          })),
+          multipart: multipart.map((part) =>
+            part.value === undefined ? part : { ...part, value: maskNamed(part.name, part.value, spares) },
+          ),
         }),
   }
 }
 
-function maskAll(name: string, value: string | string[]): string | string[] {
-  return Array.isArray(value) ? value.map((one) => maskNamed(name, one)) : maskNamed(name, value)
+/**
+ * The task of a run that has ended, as a cluster keeps it: without the secrets that a report masks. Unlike the task of a
+ * report it is still complete, so that the run can be exported and opened elsewhere.
+ */
+export function archivedSpec(spec: TaskSpec): TaskSpec {
+  const { scenarios, ...rest } = maskSpec(spec)
+  return {
+    ...rest,
+    ...archivedWorkload(rest),
+    ...(scenarios === undefined
+      ? {}
+      : { scenarios: ofEach(scenarios, (one) => ({ ...one, ...archivedWorkload(one) })) }),
+  }
+}
+
+function archivedWorkload({ request, steps, vars, draw }: Secretive): Secretive {
+  const maskValue = (value: string, name: string): string => maskNamed(name, value, hasVariable)
+  return {
+    ...(request === undefined ? {} : { request: archivedRequest(request) }),
+    ...(steps === undefined
+      ? {}
+      : { steps: steps.map((step) => ({ ...step, request: archivedRequest(step.request) })) }),
+    ...(vars === undefined ? {} : { vars: ofEach(vars, maskValue) }),
+    ...(draw === undefined ? {} : { draw: ofEach(draw, maskValue) }),
+  }
+}
+
+/** Binary metadata of gRPC must be base64, so it is emptied instead of masked. */
+function archivedRequest(given: RequestSpec): RequestSpec {
+  const request = maskRequest(given, hasVariable)
+  const isBinary = (value: string | string[], name: string): boolean => /-bin$/i.test(name) && value.includes(MASK)
+  return { ...request, headers: ofEach(request.headers, (value, name) => (isBinary(value, name) ? '' : value)) }
+}
+
+/** Such a value stays in an archived task: it only names a secret, and the planned load depends on the data that it uses. */
+function hasVariable(value: string): boolean {
+  return value.includes('{{')
 }

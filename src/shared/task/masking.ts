@@ -19,26 +19,32 @@ export function maskHead(head: string, limit: number): string {
     .trimEnd()
 }
 
+/** Whether a value stays visible although its name suggests a secret. */
+export type Spares = (value: string) => boolean
+const NOTHING: Spares = () => false
+
 /** Masks the password and the values of secret query parameters in a URL. */
-export function maskUrl(url: string): string {
+export function maskUrl(url: string, spares = NOTHING): string {
   const variables = maskVariables(url)
   const parsed = URL.parse(variables.text)
   if (parsed === null) return url
-  if (parsed.password !== '') parsed.password = MASK
+  const isSpared = (value: string): boolean => spares(variables.restore(value))
+  if (parsed.password !== '' && !isSpared(parsed.password)) parsed.password = MASK
   for (const name of new Set(parsed.searchParams.keys())) {
-    if (SECRET_PARAMETER.test(name)) parsed.searchParams.set(name, MASK)
+    if (SECRET_PARAMETER.test(name) && !parsed.searchParams.getAll(name).every(isSpared))
+      parsed.searchParams.set(name, MASK)
   }
   return variables.restore(decodeMask(parsed.href))
 }
 
 /** Masks the value of a header whose name suggests a secret. */
-export function maskHeader(name: string, value: string): string {
-  return SECRET_HEADER.test(name) ? MASK : value
+export function maskHeader(name: string, value: string, spares = NOTHING): string {
+  return SECRET_HEADER.test(name) && !spares(value) ? MASK : value
 }
 
 /** Masks the value of a variable or form field whose name suggests a secret. */
-export function maskNamed(name: string, value: string): string {
-  return SECRET_PARAMETER.test(name) ? MASK : value
+export function maskNamed(name: string, value: string, spares = NOTHING): string {
+  return SECRET_PARAMETER.test(name) && !spares(value) ? MASK : value
 }
 
 /**
@@ -52,9 +58,9 @@ const BODY_FIELDS = [
 ]
 
 /** Masks fields such as `password` or `token` in a body that is JSON, XML or a URL-encoded form. */
-export function maskBody(body: string): string {
-  const masked = (whole: string, head: string, name: string, _value: string, end: string): string =>
-    SECRET_PARAMETER.test(name) ? head + MASK + end : whole
+export function maskBody(body: string, spares = NOTHING): string {
+  const masked = (whole: string, head: string, name: string, value: string, end: string): string =>
+    SECRET_PARAMETER.test(name) && !spares(value) ? head + MASK + end : whole
   return BODY_FIELDS.reduce((text, field) => text.replace(field, masked), body)
 }
 

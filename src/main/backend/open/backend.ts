@@ -7,12 +7,14 @@ import type { ClusterState, Notify, Patience } from '../cluster-state.ts'
 import { followLiveRuns, type LiveRuns } from '../live-runs.ts'
 import { MemoryClusterState } from '../memory/cluster-state.ts'
 import { openSqliteTaskStore } from '../sqlite/task-store.ts'
-import type { LocalTaskStore, TaskStore } from '../task-store.ts'
+import type { ClusterTaskStore, LocalTaskStore, TaskStore } from '../task-store.ts'
 
 export interface Backend {
   cluster: ClusterState
   /** Tasks of the whole cluster, which any master can read. */
   tasks: TaskStore
+  /** Null without a cluster. */
+  discardTask: ClusterTaskStore['discard'] | null
   live: LiveRuns
   /** The store of this machine. In a cluster it still has the settings, and copies of the runs. */
   local: LocalTaskStore
@@ -63,7 +65,18 @@ function aloneWith(local: LocalTaskStore, notices: Text[], clock: { now?: () => 
     await cluster.close()
     await local.close()
   }
-  return { cluster, tasks: local, live, local, mode: 'local', address: null, namespace: null, notices, close }
+  return {
+    cluster,
+    tasks: local,
+    discardTask: null,
+    live,
+    local,
+    mode: 'local',
+    address: null,
+    namespace: null,
+    notices,
+    close,
+  }
 }
 
 /** Loads the modules for Redis only here, so that a run on one machine starts faster. */
@@ -92,7 +105,18 @@ async function inCluster(
     link.close()
     await local.close()
   }
-  return { cluster, tasks, live, local, mode: 'redis', address: link.label, namespace: redis.namespace, notices, close }
+  return {
+    cluster,
+    tasks,
+    discardTask: (id) => tasks.discard(id),
+    live,
+    local,
+    mode: 'redis',
+    address: link.label,
+    namespace: redis.namespace,
+    notices,
+    close,
+  }
 }
 
 function openStore(path: string, clock: { now?: () => number }): { local: LocalTaskStore; notices: Text[] } {

@@ -1,6 +1,7 @@
 import { reasonOf } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Text } from '../../../shared/messages/message.ts'
+import { archivedSpec } from '../../../shared/task/mask-spec.ts'
 import type { LiveRuns } from '../live-runs.ts'
 import type { LocalTaskStore, TaskStore } from '../task-store.ts'
 
@@ -66,12 +67,13 @@ export class RunCopies {
   async #keep(runId: string): Promise<void> {
     if (this.#kept.has(runId)) return
     const { live, tasks, local } = this.#parts
-    const run = live.view(runId)?.run ?? (await tasks.run(runId))
+    // The stored run first: the large parts that the view names are removed with a task that is discarded.
+    const run = (await tasks.run(runId)) ?? live.view(runId)?.run ?? null
     const summary = (await tasks.summary(runId)) ?? live.summary(runId)
     if (run !== null && summary === null) return // the summary is not in the task store yet: tried again
     if (run !== null && summary !== null)
       await local
-        .keepRun({ ...run, spec: await tasks.whole(run.spec) }, summary)
+        .keepRun({ ...run, spec: archivedSpec(await tasks.whole(run.spec)) }, summary)
         .catch((error: unknown) => this.#complain(error))
     this.#kept.add(runId)
     this.#seen.delete(runId)

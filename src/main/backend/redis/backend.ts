@@ -5,7 +5,7 @@ import { isLoopback, labelOf, parseRedisAddress } from '../../../shared/cluster/
 import { formatDuration } from '../../../shared/duration.ts'
 import { AppError, explanationOf } from '../../../shared/errors.ts'
 import type { ClusterState, Notify, Patience } from '../cluster-state.ts'
-import type { TaskStore } from '../task-store.ts'
+import type { ClusterTaskStore } from '../task-store.ts'
 import { openRedisClusterState } from './cluster-state.ts'
 import { connectRedis, type RedisLink } from './connection.ts'
 import { explainRedis, failureOf, type RedisFailure } from './failures.ts'
@@ -14,7 +14,7 @@ import { openRedisTaskStore } from './task-store.ts'
 /** Cluster state and task store on one pair of connections, which they own. */
 export interface RedisParts {
   cluster: ClusterState
-  tasks: TaskStore
+  tasks: ClusterTaskStore
   link: RedisLink
 }
 

@@ -1,7 +1,8 @@
 import type { Lease, ReportBatch } from '../../../shared/cluster/cluster.ts'
-import type { RunView } from '../../../shared/results/run.ts'
+import type { Run, RunView } from '../../../shared/results/run.ts'
 import type { Sample } from '../../../shared/results/sample.ts'
 import type { Point, RunEvent, Summary } from '../../../shared/results/summary.ts'
+import { archivedSpec } from '../../../shared/task/mask-spec.ts'
 import type { AggregateCommit, Guarded, LiveRun, Poll, Snapshot } from '../cluster-state.ts'
 import type { Vault } from './envelopes.ts'
 import { script } from './script.ts'
@@ -76,6 +77,7 @@ export class RedisResults {
 
   async commit(lease: Lease, aggregate: AggregateCommit): Promise<Guarded<'done' | 'conflict'>> {
     const { runId, points, events, summary } = aggregate
+    const { state, view } = aggregate.view.run.endedAt === null ? aggregate : withoutSecrets(aggregate)
     const seal = this.#vault.seal.bind(this.#vault)
     const trimmed = positionsOf(aggregate.cursor).get(runId)
     const reply = await this.#space.run(commitAggregate, [
@@ -86,8 +88,8 @@ export class RedisResults {
       aggregate.revision,
       aggregate.cursor,
       trimmed === undefined ? '' : idAfter(trimmed),
-      seal('state', `state/${runId}`, aggregate.state),
-      seal('view', `view/${runId}`, aggregate.view),
+      seal('state', `state/${runId}`, state),
+      seal('view', `view/${runId}`, view),
       summary === null ? '' : seal('summary', `summary/${runId}`, summary),
       KEPT_POINTS,
       RUN_KEPT_MS,
@@ -188,6 +190,20 @@ export class RedisResults {
         },
       ]
     })
+  }
+}
+
+/**
+ * The last commit of a run stays until a master removes it, which can take a day, and no node needs its secrets any more.
+ * The state contains the run several times, and also the runs of its scenarios.
+ */
+function withoutSecrets({ state, view }: AggregateCommit): Pick<AggregateCommit, 'state' | 'view'> {
+  const archived = (run: Run): Run => ({ ...run, spec: archivedSpec(run.spec) })
+  const replace = (key: string, value: Partial<Run> | null): unknown =>
+    key === 'run' && value?.spec !== undefined && value.taskId !== undefined ? archived(value as Run) : value
+  return {
+    state: state.includes('"spec":') ? JSON.stringify(JSON.parse(state), replace) : state,
+    view: { ...view, run: archived(view.run) },
   }
 }
 

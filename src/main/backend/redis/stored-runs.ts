@@ -6,7 +6,7 @@ import { endedRun } from '../../../shared/results/run-view.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../../shared/results/summary.ts'
 import { hashesIn, lightSpec } from '../../../shared/task/large-texts.ts'
-import { masked } from '../../../shared/task/mask-spec.ts'
+import { archivedSpec, masked } from '../../../shared/task/mask-spec.ts'
 import { filteredRuns, unfinishedRun, unknownRun, type PointPage } from '../task-store.ts'
 import type { Vault } from './envelopes.ts'
 import type { RedisLargeTexts } from './large-texts.ts'
@@ -66,6 +66,19 @@ export class StoredRuns {
         return this.#whole(noted)
     }
     throw new AppError('conflict', msg('run.writeConflict'), { hint: msg('hint.tryAgain') })
+  }
+
+  /** Masks the secrets that are written in the requests of a run, and those in its large parts. */
+  async archive(id: string): Promise<void> {
+    const run = await this.#read(id)
+    if (run === null) return
+    const spec = await this.#texts.keep(archivedSpec(await this.#texts.whole(run.spec)), id)
+    await this.annotate(id, { spec })
+    const needed = new Set(hashesIn(spec))
+    await this.#texts.release(
+      hashesIn(run.spec).filter((hash) => !needed.has(hash)),
+      id,
+    )
   }
 
   async one(id: string): Promise<Run | null> {

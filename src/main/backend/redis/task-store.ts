@@ -5,7 +5,15 @@ import type { Run } from '../../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../../shared/results/summary.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
 import { transition } from '../../../shared/task/transition.ts'
-import { existingTask, idleTask, newTask, UNDO_MS, type PointPage, type TaskStore } from '../task-store.ts'
+import {
+  existingTask,
+  idleTask,
+  newTask,
+  UNDO_MS,
+  type ClusterTaskStore,
+  type PointPage,
+  type TaskStore,
+} from '../task-store.ts'
 import type { RedisLink } from './connection.ts'
 import { Envelopes, Vault } from './envelopes.ts'
 import { RedisLargeTexts } from './large-texts.ts'
@@ -28,11 +36,11 @@ const KEPT_NOTICES = 20
  * belong to a process: any master handles pending tasks, and the next master continues the runs of a dead one. The
  * caller owns the connection. Throws AppError `bad-input` for an invalid namespace.
  */
-export function openRedisTaskStore(link: RedisLink, options: RedisTaskStoreOptions): TaskStore {
+export function openRedisTaskStore(link: RedisLink, options: RedisTaskStoreOptions): ClusterTaskStore {
   return new RedisTaskStore(link, options)
 }
 
-class RedisTaskStore implements TaskStore {
+class RedisTaskStore implements ClusterTaskStore {
   readonly #space: RedisSpace
   readonly #vault: Vault
   readonly #texts: RedisLargeTexts
@@ -80,6 +88,14 @@ class RedisTaskStore implements TaskStore {
       deleted: { task: idle(id, standing, 'deleted'), deletedAt: now },
     }))
     await this.#tasks.purge(now - UNDO_MS)
+  }
+
+  async discard(id: string): Promise<void> {
+    await this.#tasks.change(id, ({ task }) => {
+      if (task !== null) idleTask(task, 'deleted')
+      return { task: null, deleted: null }
+    })
+    for (const run of await this.#runs.list({ taskId: id })) await this.#runs.archive(run.id)
   }
 
   async restore(id: string): Promise<Task> {

@@ -56,6 +56,7 @@ export async function withApp<T extends TaskSpec | string, R>(
       threads,
       allowSaturated: flags.allowSaturated === true,
       targetConsent: true,
+      temporaryTasks: true,
       carriesLoad: flags.localLoad !== false,
       ...(typeof task === 'string' ? {} : { allowForOwnRuns: permissionsFor(task) }),
       ...place,

@@ -62,6 +62,8 @@ export const cluster = {
   'node.reconnected': 'This node is connected to the cluster again and continues.',
   'engine.noLastSample': 'The engine ended without a last sample.',
   'engine.failed': 'The engine failed: {reason}',
+  'cluster.taskStays':
+    'The secrets of the task could not be removed from the cluster. {reason} To delete the task: stampede task delete {id}',
   'run.notOfCluster': 'This history belongs to a cluster, so a run from elsewhere cannot be added to it.',
   'run.importAlone': 'Open the file in a Stampede that is not connected to a cluster.',
   'cluster.fixed': 'This process stays in the cluster with which it was started.',

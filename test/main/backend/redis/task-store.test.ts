@@ -220,3 +220,31 @@ test('deletes the oldest runs when Redis is nearly full, but no pinned ones', as
   own.close()
   await small.stop()
 })
+
+describe('discard', () => {
+  test('removes a task with its large parts, and masks the secrets of its runs', async () => {
+    const namespace = `discard-${++spaces}`
+    const store = openRedisTaskStore(link, { namespace, secret: 'secret' })
+    const body = (password: string): string => JSON.stringify({ password, padding: 'x'.repeat(70_000) })
+    const request = { ...specOf().request, headers: { authorization: 'hidden' }, body: body('hidden') }
+    const { id, spec } = await store.create(specOf({ request }))
+    await store.openRun(openRunOf('run', id, { spec }))
+    await store.closeRun('run', summaryOf('run', id))
+    await store.delete(id)
+    await store.discard(id)
+    await expect(store.restore(id)).rejects.toMatchObject({ code: 'not-found' })
+    expect((await store.run('run'))?.spec.request).toMatchObject({
+      headers: { authorization: '•••' },
+      body: body('•••'),
+    })
+    expect(await store.summary('run')).not.toBeNull()
+    expect(await admin.commands.keys(`{stampede:${namespace}}:store:text:*`)).toHaveLength(1)
+  })
+
+  test('refuses a task that runs', async () => {
+    const store = openRedisTaskStore(link, { namespace: `discard-${++spaces}`, secret: 'secret' })
+    const { id } = await store.create(specOf())
+    await store.change(id, { type: 'start', runId: 'run' })
+    await expect(store.discard(id)).rejects.toMatchObject({ code: 'conflict' })
+  })
+})

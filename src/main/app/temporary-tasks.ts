@@ -1,0 +1,39 @@
+import { decorated } from '../../shared/decorated.ts'
+import { reasonOf } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/cluster.ts'
+import type { Text } from '../../shared/messages/message.ts'
+import type { TaskStore } from '../backend/task-store.ts'
+
+/**
+ * The tasks that a command such as `stampede run` stores in a cluster only to execute them. They contain secrets, so they
+ * must not outlive the command.
+ */
+export class TemporaryTasks {
+  readonly #ids = new Set<string>()
+  readonly #discard: (id: string) => Promise<void>
+
+  constructor(discard: (id: string) => Promise<void>) {
+    this.#discard = discard
+  }
+
+  /** Returns a store that notes each task that is created. */
+  watching(store: TaskStore): TaskStore {
+    return decorated(store, {
+      create: async (spec) => {
+        const task = await store.create(spec)
+        this.#ids.add(task.id)
+        return task
+      },
+    })
+  }
+
+  /** Removes the tasks. Resolves with a warning for each one that stays. */
+  async remove(): Promise<Text[]> {
+    const warnings: Text[] = []
+    for (const id of this.#ids)
+      await this.#discard(id).catch((error: unknown) =>
+        warnings.push(msg('cluster.taskStays', { id, reason: reasonOf(error) })),
+      )
+    return warnings
+  }
+}
