@@ -93,7 +93,11 @@ runs:
         code=0
         "$PROGRAM/node_modules/.bin/stampede" run "${flags[@]}" \
           -o "json=$FOLDER/result.json" -o "html=$FOLDER/report.html" \
-          -o "junit=$FOLDER/junit.xml" -o "md=$FOLDER/summary.md" -- "$TASK" || code=$?
+          -o "junit=$FOLDER/junit.xml" -o "md=$FOLDER/summary.md" -- "$TASK" &
+        # A cancelled job signals only this shell, and the workers of a cluster would continue the load.
+        pid=$!
+        trap 'kill -TERM "$pid"; wait "$pid"' INT TERM HUP
+        wait "$pid" || code=$?
         echo "exit-code=$code" >> "$GITHUB_OUTPUT"
         if [ -f "$FOLDER/summary.md" ]; then cat "$FOLDER/summary.md" >> "$GITHUB_STEP_SUMMARY"; fi
 

@@ -115,6 +115,23 @@ describe.concurrent('commands on a cluster', () => {
     expect((await terminal.run('stop')).stderr).toBe('Nothing is running.\n')
   })
 
+  test('run prints the command that stops its workers after it was killed as master', async ({
+    cluster,
+    nginx,
+    terminal,
+  }) => {
+    const worker = await cluster.worker('w1')
+    const run = startCli(
+      ['run', nginx.url, '-r', '20', '-d', '5m', '--workers', '1', '--name', 'cut'],
+      terminal.options,
+    )
+    await worker.waitForOutput(/run cut started/)
+    run.child.kill('SIGKILL')
+    const [, runId = ''] = /stampede stop (\w+)/.exec((await run.ended).stderr) ?? []
+    expect(await terminal.outputOf('stop', runId)).toBe('Stopping cut.\n')
+    await worker.waitForOutput(/run cut ended/)
+  })
+
   test('task start without a master says so, and the next master starts the run', async ({
     cluster,
     nginx,

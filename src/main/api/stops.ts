@@ -10,7 +10,7 @@ export type StopParts = Pick<ApiParts, 'tasks' | 'cluster' | 'newId'> & {
 }
 
 /** How long a master may take to pass on a stop before the workers are stopped without it, ms. */
-const MASTER_MAY_TAKE_MS = 1000
+export const MASTER_MAY_TAKE_MS = 1000
 /** Interval between attempts to deliver a stop while the cluster cannot be reached, ms. */
 const TRY_AGAIN_MS = 500
 

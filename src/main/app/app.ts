@@ -128,8 +128,10 @@ export async function createApp(options: AppOptions): Promise<App> {
     async close(hurry) {
       await api['record.close']({})
       await endSearches(api)
+      context.temporary?.close()
       await endRuns(backend, node.id, api)
-      for (const text of (await context.temporary?.remove()) ?? []) process.stderr.write(`warning: ${english(text)}\n`)
+      const warnings = await context.temporary?.remove((id) => api['task.stop']({ id }))
+      for (const text of warnings ?? []) process.stderr.write(`warning: ${english(text)}\n`)
       await node.close(hurry)
       stopFeeds()
       await context.scripts.close()

@@ -1,16 +1,17 @@
 import { decorated } from '../../shared/decorated.ts'
-import { reasonOf } from '../../shared/errors.ts'
+import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/cluster.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 
 /**
  * The tasks that a command such as `stampede run` stores in a cluster only to execute them. They contain secrets, so they
- * must not outlive the command.
+ * must not outlive the command, and neither may their load.
  */
 export class TemporaryTasks {
   readonly #ids = new Set<string>()
   readonly #discard: (id: string) => Promise<void>
+  #isClosed = false
 
   constructor(discard: (id: string) => Promise<void>) {
     this.#discard = discard
@@ -24,16 +25,26 @@ export class TemporaryTasks {
         this.#ids.add(task.id)
         return task
       },
+      change: async (id, event) => {
+        if (event.type === 'start' && this.#isClosed) throw new AppError('conflict', msg('run.notBegun'))
+        return store.change(id, event)
+      },
     })
   }
 
-  /** Removes the tasks. Resolves with a warning for each one that stays. */
-  async remove(): Promise<Text[]> {
+  /** Refuses further starts. A setup can end after the command was stopped, and nobody would stop that run. */
+  close(): void {
+    this.#isClosed = true
+  }
+
+  /** Removes the tasks. One that still runs is stopped instead. Resolves with a warning for each one that stays. */
+  async remove(stop: (id: string) => Promise<unknown>): Promise<Text[]> {
     const warnings: Text[] = []
     for (const id of this.#ids)
-      await this.#discard(id).catch((error: unknown) =>
-        warnings.push(msg('cluster.taskStays', { id, reason: reasonOf(error) })),
-      )
+      await this.#discard(id).catch(async (error: unknown) => {
+        if (error instanceof AppError && error.code === 'conflict') await stop(id).catch(() => undefined)
+        warnings.push(msg('cluster.taskStays', { id, reason: reasonOf(error) }))
+      })
     return warnings
   }
 }

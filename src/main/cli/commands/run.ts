@@ -1,5 +1,6 @@
 import { reasonOf } from '../../../shared/errors.ts'
 import { translate } from '../../../shared/locales/translate.ts'
+import { msg } from '../../../shared/messages/en/cluster.ts'
 import { english } from '../../../shared/messages/message.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { hasScript } from '../../../shared/task/steps.ts'
@@ -112,6 +113,7 @@ async function runOnce(
     // Stopped during the setup() of a script.
     if (started === undefined) return exitCodeOfSignal(signals.received())
     const { runId } = started
+    if (app.address !== null) process.stderr.write(`${translate(language, msg('run.outlivesCommand', { runId }))}\n`)
     const { openProgress } = await import('../output/progress.ts')
     const progress = await openProgress({
       quiet: flags.quiet === true,

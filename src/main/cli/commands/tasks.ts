@@ -1,3 +1,4 @@
+import { setTimeout } from 'node:timers/promises'
 import { AppError } from '../../../shared/errors.ts'
 import { rate as formatRate } from '../../../shared/format.ts'
 import { isClosed } from '../../../shared/task/load.ts'
@@ -8,7 +9,7 @@ import { hasScenarios, withoutRepeatedScenario } from '../../../shared/task/scen
 import { rateUnit } from '../../../shared/task/steps.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import { isLive } from '../../../shared/task/transition.ts'
-import { stopWorkers } from '../../api/stops.ts'
+import { MASTER_MAY_TAKE_MS, stopWorkers } from '../../api/stops.ts'
 import { elapsedOf } from '../../api/task-commands.ts'
 import {
   findRun,
@@ -138,7 +139,7 @@ async function taskOfRun(store: StoreAccess['store'], id: string): Promise<Task>
 }
 
 /**
- * On a cluster, the master stops all workers at the same instant. Without a master, or with `atOnce`, a stop record is
+ * On a cluster, the master stops all workers at the same instant. If no master reacts, or with `atOnce`, a stop record is
  * written as well, and each worker stops as soon as it reads it.
  */
 async function stopTask({ store, cluster, commands }: StoreAccess, task: Task, atOnce = false): Promise<number> {
@@ -151,11 +152,25 @@ async function stopTask({ store, cluster, commands }: StoreAccess, task: Task, a
         `${task.spec.name} could not be stopped, because Redis does not respond.`,
         { hint: 'Try again when Redis can be reached.' },
       )
-    if (atOnce || (await cluster.master()) === null)
+    if (atOnce || !(await isStoppedByMaster(cluster, task)))
       await stopWorkers(cluster, task, (await store.task(task.id))?.revision ?? task.revision + 1)
   }
   process.stdout.write(`Stopping ${task.spec.name}.\n`)
   return 0
+}
+
+/** Interval at which a stop is looked for in the run, ms. */
+const LOOK_EVERY_MS = 100
+
+/** Waits until the master has passed on the stop. Its lock is no proof, because it outlasts a killed master by seconds. */
+async function isStoppedByMaster(cluster: Cluster, { runId }: Task): Promise<boolean> {
+  if (runId === null || (await cluster.master()) === null) return false
+  for (let waitedMs = 0; waitedMs < MASTER_MAY_TAKE_MS; waitedMs += LOOK_EVERY_MS) {
+    await setTimeout(LOOK_EVERY_MS)
+    const status = (await cluster.live(runId, Number.MAX_SAFE_INTEGER))?.view.run.status
+    if (status !== undefined && status !== 'starting' && status !== 'running') return true
+  }
+  return false
 }
 
 async function changeRate(

@@ -64,6 +64,8 @@ export const cluster = {
   'engine.failed': 'The engine failed: {reason}',
   'cluster.taskStays':
     'The secrets of the task could not be removed from the cluster. {reason} To delete the task: stampede task delete {id}',
+  'run.outlivesCommand':
+    'If this process is killed, the other machines continue the run. To stop it then: stampede stop {runId}',
   'run.notOfCluster': 'This history belongs to a cluster, so a run from elsewhere cannot be added to it.',
   'run.importAlone': 'Open the file in a Stampede that is not connected to a cluster.',
   'cluster.fixed': 'This process stays in the cluster with which it was started.',
