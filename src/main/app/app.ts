@@ -61,6 +61,8 @@ export interface AppOptions extends OwnNodeOptions {
   openRecordedWindow?: OpenRecordedWindow
   /** Extra permissions for the runs that this process starts: public hosts to load, and whether scripts may run. */
   allowForOwnRuns?: { hosts: readonly string[]; scripts: boolean }
+  /** In a cluster, the runs that this process starts are stopped if more than this part fails, whoever is master. */
+  stopOwnRunsAtErrors?: number
   /** In a cluster, the tasks that this process creates are removed when it closes. Their runs stay. */
   temporaryTasks?: boolean
 }
@@ -175,7 +177,7 @@ async function openContext(options: AppOptions): Promise<Context> {
   })
   const results = new LateResults(opened.live, opened.tasks)
   const backend = decorated(opened, { live: results.live })
-  const ownRuns = new OwnRuns()
+  const ownRuns = new OwnRuns(options.stopOwnRunsAtErrors)
   const { discardTask } = backend
   const temporary = options.temporaryTasks === true && discardTask !== null ? new TemporaryTasks(discardTask) : null
   const watched = ownRuns.watching(temporary?.watching(backend.tasks) ?? backend.tasks)

@@ -8,13 +8,21 @@ import type { TaskStore } from '../backend/task-store.ts'
  */
 export class OwnRuns {
   readonly #ids = new Set<string>()
+  readonly #stopAtErrors: number | undefined
 
-  /** Returns a store that notes each run before it starts. */
+  /** @param stopAtErrors error limit of these runs, which every master applies. */
+  constructor(stopAtErrors?: number) {
+    this.#stopAtErrors = stopAtErrors
+  }
+
+  /** Returns a store that notes each run before it starts, and adds the error limit. */
   watching(store: TaskStore): TaskStore {
     return decorated(store, {
       change: (id, event) => {
-        if (event.type === 'start') this.#ids.add(event.runId)
-        return store.change(id, event)
+        if (event.type !== 'start') return store.change(id, event)
+        this.#ids.add(event.runId)
+        const stopAtErrors = this.#stopAtErrors
+        return store.change(id, stopAtErrors === undefined ? event : { ...event, stopAtErrors })
       },
     })
   }

@@ -403,6 +403,8 @@ export interface Task {
   wantedRate: number | null
   /** Rates requested for single scenarios during the run, with the revision of the task at that time. */
   wantedRates?: Record<string, { rate: number; revision: number }>
+  /** The current run is stopped if more than this part fails, 0–1. Only the store of a cluster keeps it. */
+  stopAtErrors?: number | null
   /** Why the run failed or was aborted, in one sentence; otherwise null. */
   reason: string | null
   /** ms since the epoch; `updatedAt` likewise. */
@@ -415,7 +417,7 @@ export interface Task {
  * others. A stop with a `runId` applies only to that run.
  */
 export type TaskEvent =
-  | { type: 'start'; runId: string }
+  | { type: 'start'; runId: string; stopAtErrors?: number }
   /** `rates`: how the rate is divided among the scenarios of the task. Those that it lacks stay as they are. */
   | { type: 'change-rate'; rate: number; rates?: Record<string, number> }
   | { type: 'stop'; runId?: string }

@@ -38,7 +38,7 @@ function changeOf(task: Task, event: TaskEvent): Partial<Task> | null {
   if (isAboutAnotherRun(task, event)) return null
   switch (event.type) {
     case 'start':
-      return start(task, event.runId)
+      return start(task, event)
     case 'change-rate':
       return changeRate(task, event)
     case 'stop':
@@ -59,14 +59,16 @@ function isAboutAnotherRun({ runId }: Task, event: TaskEvent): boolean {
   return event.type !== 'start' && 'runId' in event && event.runId !== undefined && event.runId !== runId
 }
 
-function start(task: Task, runId: string): Partial<Task> {
+function start(task: Task, { runId, stopAtErrors }: Extract<TaskEvent, { type: 'start' }>): Partial<Task> {
   if (isLive(task.status))
     throw conflict(
       task,
       'task.cannotStart',
       task.status === 'pending-stop' ? msg('task.waitForStop') : msg('task.stopOrClone'),
     )
-  return { status: 'pending-run', runId, reason: null, ...noWantedRate(task) }
+  // The limit of the previous run does not apply to this one.
+  const limit = (stopAtErrors ?? task.stopAtErrors) === undefined ? {} : { stopAtErrors: stopAtErrors ?? null }
+  return { status: 'pending-run', runId, reason: null, ...noWantedRate(task), ...limit }
 }
 
 function noWantedRate({ wantedRates }: Task): Partial<Task> {

@@ -47,8 +47,9 @@ class Place {
 
   private constructor(silent: RefusingPort) {
     this.silent = silent
-    this.#server = createServer((_request, response) => {
+    this.#server = createServer((request, response) => {
       this.served++
+      if (request.url === '/failing') response.statusCode = 500
       response.end('ok')
     })
   }
@@ -150,6 +151,17 @@ describe.concurrent('two apps in one cluster', () => {
       connected: true,
     })
     expect((await desk.api['app.capabilities']({})).cluster).toBe(true)
+  })
+
+  test('stop a run at the error limit of the app that has started it', async ({ place }) => {
+    const desk = await place.joined('desk', { allowSaturated: true }, { priority: 10, stopAtErrors: 1 })
+    await until('desk leads', async () => (await desk.api['cluster.get']({})).master?.name === 'desk')
+    const other = await place.joined('other', { stopOwnRunsAtErrors: 0.5 }, { priority: 0 })
+    const spec = { request: { url: `${place.url}failing` }, load: { rate: 20, duration: '20s' } }
+    const { runId } = await other.api['task.start']({ id: (await other.api['task.create']({ spec })).id })
+    await isOver(other, runId)
+    const { events } = await other.api['run.summary']({ id: runId })
+    expect(events.find(({ kind }) => kind === 'error-limit')?.detail).toEqual({ errorRate: 1, limit: 0.5 })
   })
 
   test('execute only their own scripts, if that is all that they allow', async ({ place }) => {

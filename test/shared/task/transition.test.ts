@@ -39,6 +39,12 @@ describe('status changes of a task', () => {
     expect(task).toMatchObject({ status: 'finished', revision: 7, runId: 'r1', wantedRate: null, updatedAt: 6 })
   })
 
+  it('keep an error limit only for the run that was started with it', () => {
+    const limited: TaskEvent = { ...start, stopAtErrors: 0.5 }
+    expect(after(limited, started).stopAtErrors).toBe(0.5)
+    expect(after(limited, finished, { type: 'start', runId: 'r2' }).stopAtErrors).toBeNull()
+  })
+
   it('lead to running only after the report of the master', () => {
     expect(after(start).status).toBe('pending-run')
     expect(after(start, started).status).toBe('running')

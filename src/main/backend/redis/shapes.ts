@@ -123,6 +123,7 @@ export const taskShape = z.looseObject({
   runId: text.nullable(),
   wantedRate: finite.nullable(),
   wantedRates: z.record(text, z.looseObject({ rate: finite, revision: whole })).optional(),
+  stopAtErrors: finite.nullable().optional(),
   reason: text.nullable(),
   createdAt: finite,
   updatedAt: finite,

@@ -18,9 +18,6 @@ export interface Entries {
   renderer: URL
 }
 
-const LIMIT_OF_MASTER =
-  '--stop-at-errors applies only while this machine is the master, and then to all runs of the cluster. For this run alone, use --threshold "errors<50%" --abort-on-fail.'
-
 /** How a program opens the app. A command uses the defaults. */
 interface Embedding extends Pick<AppOptions, 'memoryStore'> {
   /** Variables with the settings of the cluster; default: those of this process. */
@@ -65,12 +62,12 @@ export async function withApp<T extends TaskSpec | string, R>(
     })
     try {
       if (app.address !== null) {
-        if (flags.stopAtErrors !== undefined && !silent) process.stderr.write(`warning: ${LIMIT_OF_MASTER}\n`)
         if (required.wanted > 0 && !silent)
           process.stderr.write(
             `Waiting for ${required.wanted} ${required.wanted === 1 ? 'worker' : 'workers'} at ${app.address}.\n`,
           )
         await waitForNodes(app, required, signal)
+        if (flags.stopAtErrors !== undefined) await (await import('./workers.ts')).demandErrorLimit(app.api)
       }
       return await use(app, task)
     } finally {
@@ -123,7 +120,7 @@ const PRIORITY = 3
 async function clusterOptionsOf(
   flags: RunFlags,
   env: NodeJS.ProcessEnv,
-): Promise<Pick<AppOptions, 'cluster' | 'priority'>> {
+): Promise<Pick<AppOptions, 'cluster' | 'priority' | 'stopOwnRunsAtErrors'>> {
   if (flags.local === true && flags.redis !== undefined)
     throw new AppError('bad-input', '--local and --redis cannot be used together.', { hint: 'Remove one of them.' })
   const meant = (flags.local !== true && mayHaveCluster(flags, env)) || configuresNode(flags, env)
@@ -139,7 +136,14 @@ async function clusterOptionsOf(
       return cluster === null ? {} : { cluster: { ...cluster, redis: null } }
     throw new AppError('bad-input', '--workers needs a cluster.', { hint: GIVE_REDIS })
   }
-  return { cluster, priority: PRIORITY }
+  const { stopAtErrors } = cluster.node
+  // The flag is meant for this run. The environment and the configuration file also limit this node as master.
+  const node = flags.stopAtErrors === undefined ? cluster.node : { ...cluster.node, stopAtErrors: null }
+  return {
+    cluster: { ...cluster, node },
+    priority: PRIORITY,
+    ...(stopAtErrors === null ? {} : { stopOwnRunsAtErrors: stopAtErrors }),
+  }
 }
 
 function parseWorkers(value: string | undefined): number {

@@ -2,6 +2,7 @@ import { ProvenNodes } from '../../../shared/cluster/membership.ts'
 import type { Api, NodeRow } from '../../../shared/contract/contract.ts'
 import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { AppError } from '../../../shared/errors.ts'
+import { msg } from '../../../shared/messages/en/cluster.ts'
 
 /** Interval at which the nodes are read, ms. */
 export const LOOK_EVERY_MS = 250
@@ -45,6 +46,18 @@ export async function waitForOwnNode(api: List): Promise<void> {
     if (rows.some(({ isThis, info }) => isThis && info.unmeasured !== true)) return
     await new Promise((resolve) => setTimeout(resolve, OWN_LOOK_EVERY_MS))
   }
+}
+
+/** From this minor version of the protocol on, a master applies the error limit of a single run. */
+const KNOWS_LIMIT_OF_RUN = 1
+
+/** Throws `cannot-start` if the master would ignore `--stop-at-errors`. */
+export async function demandErrorLimit(api: List): Promise<void> {
+  const master = (await api['node.list']({})).find(({ isMaster }) => isMaster)?.info
+  if (master !== undefined && master.protocol.minor < KNOWS_LIMIT_OF_RUN)
+    throw new AppError('cannot-start', msg('run.errorLimitUnknown', { name: master.name }), {
+      hint: msg('run.errorLimitInstead'),
+    })
 }
 
 /** Parses the time to wait. Throws `bad-input`. */

@@ -41,7 +41,7 @@ const NODE: [flags: string, text: string][] = [
   ['--max-rate <n>', 'highest rate of this node, per second'],
   ['--max-duration <time>', 'longest run that this node accepts'],
   ['--node-max-in-flight <n>', 'most iterations of one run that wait or are in flight on this node'],
-  ['--stop-at-errors <percent>', 'as master: stop a run if more than this part failed within five seconds, e.g. 50%'],
+  ['--stop-at-errors <percent>', 'stop a run if more than this part failed within five seconds, e.g. 50%'],
   ['--rebalance <when>', 'as master: on-join gives new nodes a share of live runs (default: never)'],
   ['--strategy <name>', 'as master: divide the load by capacity (default), cores, or even'],
 ]

@@ -204,15 +204,15 @@ export class RunManager implements ScenarioRun {
 
   /**
    * Whether the run has to be stopped: a threshold failed and the task asks to stop then, its script has asked to end
-   * it, or more requests fail than this node allows.
+   * it, or more requests fail than this node or the command that started the run allows.
    */
   mustStop(): boolean {
     const { phase, run } = this.run.state
     if (phase !== 'run') return false
     const { aggregate } = this.#results
-    const limit = this.#deps.limits.stopAtErrors
-    const errorRate = limit === null ? null : aggregate.recentErrorRate()
-    if (limit === null || errorRate === null || errorRate <= limit)
+    const limit = Math.min(this.#deps.limits.stopAtErrors ?? Infinity, this.task?.stopAtErrors ?? Infinity)
+    const errorRate = limit === Infinity ? null : aggregate.recentErrorRate()
+    if (errorRate === null || errorRate <= limit)
       return aggregate.scriptFailure?.endsRun === true || (run.spec.abortOnFail === true && aggregate.isFailing)
     if (!this.#hasEvent('error-limit')) this.run.reportErrorLimit(aggregate.atMs, errorRate, limit)
     return true

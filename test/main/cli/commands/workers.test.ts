@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { waitForWorkers } from '../../../../src/main/cli/commands/workers.ts'
+import { demandErrorLimit, waitForWorkers } from '../../../../src/main/cli/commands/workers.ts'
 import type { NodeRow } from '../../../../src/shared/contract/contract.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 
@@ -57,4 +57,11 @@ test('waitForWorkers reports after the timeout which workers are not ready, and 
   })
   await vi.advanceTimersByTimeAsync(3000)
   await refused
+})
+
+test('demandErrorLimit refuses only a master of the first release', async () => {
+  const node = (minor: number, isMaster: boolean): NodeRow =>
+    row('a', { isMaster, info: nodeOf('a', { protocol: { major: 1, minor } }) })
+  await expect(demandErrorLimit(api(() => [node(0, true)]))).rejects.toMatchObject({ code: 'cannot-start' })
+  await expect(demandErrorLimit(api(() => [node(1, true), node(0, false)]))).resolves.toBeUndefined()
 })
