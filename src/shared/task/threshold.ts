@@ -72,6 +72,8 @@ export interface StepFigures {
   errorRate: number | null
   /** Sent requests, including redirects; for a step those that have ended. */
   requests: number
+  /** Only of a scenario, whose rates are taken over its own time. Those of a step are taken over the time of its run. */
+  perSecond?(count: number): number | null
 }
 
 export interface Judgement {
@@ -213,7 +215,10 @@ function valueOf(threshold: Threshold, figures: ThresholdFigures): number | null
     case 'checks':
       return percent(figures.checksRate)
     case 'requests':
-      return threshold.unit === '' ? measured.requests : figures.perSecond(measured.requests)
+      if (threshold.unit === '') return measured.requests
+      return measured.perSecond === undefined
+        ? figures.perSecond(measured.requests)
+        : measured.perSecond(measured.requests)
     case 'custom':
       return null
     case 'iterations':

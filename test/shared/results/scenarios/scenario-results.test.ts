@@ -150,6 +150,21 @@ describe('ScenarioResults', () => {
     ])
   })
 
+  it('takes the request rate of a scenario over its own time, as the scenario does', () => {
+    const run = new ScenarioRun(
+      {
+        browse: { load: { rate: 20, duration: '4s' }, each: steady(20, 10) },
+        buy: { load: { rate: 10, duration: '2s' }, each: steady(10, 10) },
+      },
+      ['buy: requests>9/s', 'requests>9/s'],
+    ).until(4)
+    run.end()
+    expect(run.results.thresholds()).toMatchObject([
+      { ok: true, value: expect.closeTo(10, 0) },
+      { ok: true, value: expect.closeTo(25, 0) },
+    ])
+  })
+
   it('continues with the same results after it was saved and restored', () => {
     const { browse, buy, results } = shop(['p99<500ms'])
     const measure = (second: number): void => {
