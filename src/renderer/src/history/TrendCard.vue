@@ -10,12 +10,13 @@ import { moment } from '../labels/time-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
 import { useNotices } from '../stores/notices.ts'
+import { useRuns } from '../stores/runs.ts'
 import { useTasks } from '../stores/tasks.ts'
 import TrendChart from './TrendChart.vue'
 
 /** A figure of a task from run to run, and the first run from which it was worse or better. */
 const props = defineProps<{ task: Pick<RunFilter, 'taskId' | 'taskName'> }>()
-const [bridge, notices, tasks] = [useBridge(), useNotices(), useTasks()]
+const [bridge, notices, runs, tasks] = [useBridge(), useNotices(), useRuns(), useTasks()]
 const { t, language } = useText()
 /** Changes that are written out; the chart marks all. */
 const MOST_SENTENCES = 3
@@ -29,8 +30,12 @@ const newest = computed(() =>
     .flatMap(({ recent }) => recent.filter(({ p99 }) => p99 !== null).map(({ runId }) => runId))
     .join(),
 )
+/** The same for a task that is no longer stored. */
+const newestListed = computed(
+  () => runs.list.find(({ taskName, endedAt }) => taskName === props.task.taskName && endedAt !== null)?.id,
+)
 watch(
-  [() => JSON.stringify(props.task), newest],
+  [() => JSON.stringify(props.task), newest, newestListed],
   async (_is, _was, onCleanup) => {
     let stale = false
     onCleanup(() => (stale = true))

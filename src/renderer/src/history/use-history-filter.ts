@@ -1,4 +1,4 @@
-import { computed, ref } from 'vue'
+import { computed, ref, shallowReactive, watchEffect } from 'vue'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
 import type { RunFilter } from '../../../shared/results/run-filter.ts'
 import type { Verdict } from '../../../shared/results/summary.ts'
@@ -14,14 +14,36 @@ const SPANS = { any: null, day: 1, week: 7, month: 30 } as const
  * Finds the runs of the tasks with this name. Each `stampede run` creates a task, so there can be several. A single task
  * is found by its id, because it may have had another name.
  */
-function filterOf(name: string, tasks: readonly TaskRow[]): Pick<RunFilter, 'taskId' | 'taskName'> {
+function filterOf(
+  name: string,
+  tasks: readonly TaskRow[],
+  removed: ReadonlySet<string>,
+): Pick<RunFilter, 'taskId' | 'taskName'> {
+  if (removed.has(name)) return { taskName: name }
   const [first, second] = tasks.filter(({ task }) => task.spec.name === name)
   return first !== undefined && second === undefined ? { taskId: first.task.id } : { taskName: name }
+}
+
+/**
+ * Names of tasks of which only the runs are left, as after `stampede run` on a cluster. They are collected from the runs
+ * that have been listed, so that a filter does not take them away again.
+ */
+function useRemovedTasks(): ReadonlySet<string> {
+  const [tasks, runs] = [useTasks(), useRuns()]
+  const names = shallowReactive(new Set<string>())
+  watchEffect(() => {
+    if (!tasks.loaded) return
+    const ids = new Set(tasks.rows.map(({ task }) => task.id))
+    for (const { taskId, taskName, tags } of runs.list)
+      if (!ids.has(taskId) && tags['capacity'] === undefined) names.add(taskName)
+  })
+  return names
 }
 
 /** The filters of the history. `all` and `any` stand for no filter, because a select cannot have an empty value. */
 export function useHistoryFilter() {
   const tasks = useTasks()
+  const removed = useRemovedTasks()
   /** `=` and the name of a task. */
   const task = ref('all')
   const verdict = ref<Verdict | 'all'>('all')
@@ -31,7 +53,7 @@ export function useHistoryFilter() {
   const filter = computed<RunFilter>(() => {
     const days = SPANS[span.value]
     return {
-      ...(task.value === 'all' ? {} : filterOf(task.value, tasks.rows)),
+      ...(task.value === 'all' ? {} : filterOf(task.value.slice(1), tasks.rows, removed)),
       ...(verdict.value === 'all' ? {} : { verdict: verdict.value }),
       ...(days === null ? {} : { from: Date.now() - days * DAY_MS }),
       ...(tag.value === 'all' ? {} : { tag: tag.value }),
@@ -42,12 +64,13 @@ export function useHistoryFilter() {
   const only = computed(() => {
     const [, first, second] = options.value.tasks
     const chosen = task.value === 'all' && second === undefined ? first?.value : task.value
-    return chosen === undefined || chosen === 'all' ? null : filterOf(chosen.slice(1), tasks.rows)
+    return chosen === undefined || chosen === 'all' ? null : filterOf(chosen.slice(1), tasks.rows, removed)
   })
   const isNarrow = computed(() => Object.keys(filter.value).length > 0)
   const options = useFilterOptions(
     () => task.value,
     () => tag.value,
+    removed,
   )
 
   function clear(): void {
@@ -62,12 +85,12 @@ export function useHistoryFilter() {
 const MOST_TASKS = 100
 
 /** The selected task and tag stay in their lists, even if none of the shown runs has them. */
-function useFilterOptions(selectedTask: () => string, selectedTag: () => string) {
+function useFilterOptions(selectedTask: () => string, selectedTag: () => string, removed: ReadonlySet<string>) {
   const [tasks, runs] = [useTasks(), useRuns()]
   const { t } = useText()
   return computed(() => {
     const tags = [...new Set([selectedTag(), ...runs.list.flatMap(tagTexts)])].filter((tag) => tag !== 'all').sort()
-    const newest = [...new Set(tasks.rows.map(({ task }) => task.spec.name))].slice(0, MOST_TASKS)
+    const newest = [...new Set([...tasks.rows.map(({ task }) => task.spec.name), ...removed])].slice(0, MOST_TASKS)
     const selected = selectedTask() === 'all' ? [] : [selectedTask().slice(1)]
     const names = [...new Set([...newest, ...selected])]
     return {
