@@ -279,13 +279,23 @@ async function hashesInRedis(): Promise<{ where: string; text: string }[]> {
   return found
 }
 
-test('every node of a cluster sends the secrets, prints none, and leaves none in Redis', async () => {
+test('every node of a cluster sends the secrets, prints none, and --remove-task leaves none in Redis', async () => {
   const cluster = { ...options, env: { ...env, STAMPEDE_REDIS_URL: redis.url, STAMPEDE_NAMESPACE: 'secrets' } }
   const worker = startCli(['worker', '--name', 'w1'], { ...cluster, dataDir: join(folder.path, 'w1') })
   await worker.waitForOutput(/joined/)
   seen.clear()
   const { stdout, stderr, code } = await runCli(
-    ['run', taskFile(), '-H', `x-api-key: ${SECRETS.header}`, '--workers', '1', '--json', '--allow-saturated'],
+    [
+      'run',
+      taskFile(),
+      '-H',
+      `x-api-key: ${SECRETS.header}`,
+      '--workers',
+      '1',
+      '--remove-task',
+      '--json',
+      '--allow-saturated',
+    ],
     cluster,
   )
   const listed = await runCommand(['task', 'list', '--json'], cluster)

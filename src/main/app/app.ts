@@ -130,7 +130,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     async close(hurry) {
       await api['record.close']({})
       await endSearches(api)
-      context.temporary?.close()
+      context.ownRuns.close()
       await endRuns(backend, node.id, api)
       const warnings = await context.temporary?.remove((id) => api['task.stop']({ id }))
       for (const text of warnings ?? []) process.stderr.write(`warning: ${english(text)}\n`)

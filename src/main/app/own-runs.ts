@@ -1,5 +1,7 @@
 import { decorated } from '../../shared/decorated.ts'
 import { wholeOf } from '../../shared/task/scenario-parts.ts'
+import { AppError } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/cluster.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 
 /**
@@ -9,6 +11,7 @@ import type { TaskStore } from '../backend/task-store.ts'
 export class OwnRuns {
   readonly #ids = new Set<string>()
   readonly #stopAtErrors: number | undefined
+  #isClosed = false
 
   /** @param stopAtErrors error limit of these runs, which every master applies. */
   constructor(stopAtErrors?: number) {
@@ -18,13 +21,19 @@ export class OwnRuns {
   /** Returns a store that notes each run before it starts, and adds the error limit. */
   watching(store: TaskStore): TaskStore {
     return decorated(store, {
-      change: (id, event) => {
+      change: async (id, event) => {
         if (event.type !== 'start') return store.change(id, event)
+        if (this.#isClosed) throw new AppError('conflict', msg('run.notBegun'))
         this.#ids.add(event.runId)
         const stopAtErrors = this.#stopAtErrors
         return store.change(id, stopAtErrors === undefined ? event : { ...event, stopAtErrors })
       },
     })
+  }
+
+  /** Refuses further starts. A setup can end after the command was stopped, and nobody would stop that run. */
+  close(): void {
+    this.#isClosed = true
   }
 
   /** @param runId of a run, or of one of its scenarios. */

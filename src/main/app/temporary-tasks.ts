@@ -4,14 +4,10 @@ import { msg } from '../../shared/messages/en/cluster.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 
-/**
- * The tasks that a command such as `stampede run` stores in a cluster only to execute them. They contain secrets, so they
- * must not outlive the command, and neither may their load.
- */
+/** The tasks that `stampede run --remove-task` stores in a cluster only to execute them. They can contain secrets. */
 export class TemporaryTasks {
   readonly #ids = new Set<string>()
   readonly #discard: (id: string) => Promise<void>
-  #isClosed = false
 
   constructor(discard: (id: string) => Promise<void>) {
     this.#discard = discard
@@ -25,16 +21,7 @@ export class TemporaryTasks {
         this.#ids.add(task.id)
         return task
       },
-      change: async (id, event) => {
-        if (event.type === 'start' && this.#isClosed) throw new AppError('conflict', msg('run.notBegun'))
-        return store.change(id, event)
-      },
     })
-  }
-
-  /** Refuses further starts. A setup can end after the command was stopped, and nobody would stop that run. */
-  close(): void {
-    this.#isClosed = true
   }
 
   /** Removes the tasks. One that still runs is stopped instead. Resolves with a warning for each one that stays. */

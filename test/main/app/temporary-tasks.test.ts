@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest'
+import { OwnRuns } from '../../../src/main/app/own-runs.ts'
 import { TemporaryTasks } from '../../../src/main/app/temporary-tasks.ts'
 import { openSqliteTaskStore } from '../../../src/main/backend/sqlite/task-store.ts'
 import { english } from '../../../src/shared/messages/message.ts'
@@ -24,8 +25,9 @@ test('removes only the tasks of this process, and stops one that still runs', as
 })
 
 test('starts no run after the command has ended', async () => {
-  const { temporary, tasks } = open()
+  const ownRuns = new OwnRuns()
+  const tasks = ownRuns.watching(open().store)
   const { id } = await tasks.create(specOf())
-  temporary.close()
+  ownRuns.close()
   await expect(tasks.change(id, { type: 'start', runId: 'run' })).rejects.toMatchObject({ code: 'conflict' })
 })

@@ -53,7 +53,7 @@ export async function withApp<T extends TaskSpec | string, R>(
       threads,
       allowSaturated: flags.allowSaturated === true,
       targetConsent: true,
-      temporaryTasks: true,
+      temporaryTasks: flags.removeTask === true,
       carriesLoad: flags.localLoad !== false,
       ...(typeof task === 'string' ? {} : { allowForOwnRuns: permissionsFor(task) }),
       ...place,
@@ -67,7 +67,7 @@ export async function withApp<T extends TaskSpec | string, R>(
             `Waiting for ${required.wanted} ${required.wanted === 1 ? 'worker' : 'workers'} at ${app.address}.\n`,
           )
         await waitForNodes(app, required, signal)
-        if (flags.stopAtErrors !== undefined) await (await import('./workers.ts')).demandErrorLimit(app.api)
+        if (flags.stopAtErrors !== undefined && !silent) await (await import('./workers.ts')).warnOfOldMaster(app.api)
       }
       return await use(app, task)
     } finally {
@@ -132,6 +132,8 @@ async function clusterOptionsOf(
         '--no-local-load needs a cluster, because other machines must generate the load.',
         { hint: GIVE_REDIS },
       )
+    if (flags.removeTask === true)
+      throw new AppError('bad-input', '--remove-task needs a cluster.', { hint: GIVE_REDIS })
     if (flags.workers === undefined || flags.local === true)
       return cluster === null ? {} : { cluster: { ...cluster, redis: null } }
     throw new AppError('bad-input', '--workers needs a cluster.', { hint: GIVE_REDIS })

@@ -113,7 +113,8 @@ async function runOnce(
     // Stopped during the setup() of a script.
     if (started === undefined) return exitCodeOfSignal(signals.received())
     const { runId } = started
-    if (app.address !== null) process.stderr.write(`${translate(language, msg('run.outlivesCommand', { runId }))}\n`)
+    if (app.address !== null && flags.quiet !== true)
+      process.stderr.write(`${translate(language, msg('run.outlivesCommand', { runId }))}\n`)
     const { openProgress } = await import('../output/progress.ts')
     const progress = await openProgress({
       quiet: flags.quiet === true,

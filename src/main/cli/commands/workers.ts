@@ -51,13 +51,11 @@ export async function waitForOwnNode(api: List): Promise<void> {
 /** From this minor version of the protocol on, a master applies the error limit of a single run. */
 const KNOWS_LIMIT_OF_RUN = 1
 
-/** Throws `cannot-start` if the master would ignore `--stop-at-errors`. */
-export async function demandErrorLimit(api: List): Promise<void> {
+/** Prints a warning if the master ignores the `--stop-at-errors` of a run. */
+export async function warnOfOldMaster(api: List): Promise<void> {
   const master = (await api['node.list']({})).find(({ isMaster }) => isMaster)?.info
   if (master !== undefined && master.protocol.minor < KNOWS_LIMIT_OF_RUN)
-    throw new AppError('cannot-start', msg('run.errorLimitUnknown', { name: master.name }), {
-      hint: msg('run.errorLimitInstead'),
-    })
+    process.stderr.write(`warning: ${msg('run.errorLimitUnknown', { name: master.name }).text}\n`)
 }
 
 /** Parses the time to wait. Throws `bad-input`. */

@@ -101,6 +101,7 @@ export interface RunFlags extends NodeFlags, DataFlags {
   workersTimeout?: string
   /** `--no-local-load` sets it to false. */
   localLoad?: boolean
+  removeTask?: boolean
 }
 
 interface FlagRow {
@@ -229,6 +230,7 @@ const ROWS: FlagRow[] = [
   { flags: '--workers <n>', text: 'cluster: start when n other load nodes are ready (default: 0)' },
   { flags: '--workers-timeout <time>', text: 'longest time to wait for --workers (default: 1m)' },
   { flags: '--no-local-load', text: 'cluster: generate no load on this machine' },
+  { flags: '--remove-task', text: 'cluster: remove the task and its secrets when the command ends' },
   { flags: '--local', text: 'ignore the cluster, run on this machine' },
   { flags: '--json', text: 'print the result as JSON' },
   { flags: '--ndjson', text: 'print one JSON line per second, then the summary' },

@@ -25,8 +25,8 @@ function filterOf(
 }
 
 /**
- * Names of tasks of which only the runs are left, as after `stampede run` on a cluster. They are collected from the runs
- * that have been listed, so that a filter does not take them away again.
+ * Names of tasks of which only the runs are left, as after `stampede run --remove-task`. They are collected from the
+ * runs that have been listed, so that a filter does not take them away again.
  */
 function useRemovedTasks(): ReadonlySet<string> {
   const [tasks, runs] = [useTasks(), useRuns()]

@@ -67,8 +67,7 @@ export const cluster = {
   'run.outlivesCommand':
     'If this process is killed, the other machines continue the run. To stop it then: stampede stop {runId}',
   'run.errorLimitUnknown':
-    'The master {name} has an older version, which cannot apply --stop-at-errors to a single run.',
-  'run.errorLimitInstead': 'Upgrade it, or use --threshold "errors<50%" --abort-on-fail instead.',
+    'The master {name} has an older version, which cannot apply --stop-at-errors to a single run. Upgrade it, or use --threshold "errors<50%" --abort-on-fail instead.',
   'run.notOfCluster': 'This history belongs to a cluster, so a run from elsewhere cannot be added to it.',
   'run.importAlone': 'Open the file in a Stampede that is not connected to a cluster.',
   'cluster.fixed': 'This process stays in the cluster with which it was started.',

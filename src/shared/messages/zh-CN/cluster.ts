@@ -60,8 +60,8 @@ export const cluster: Record<keyof typeof english, string> = {
   'engine.failed': '引擎失效：{reason}',
   'cluster.taskStays': '未能从集群中清除任务的机密信息。{reason}删除该任务：stampede task delete {id}',
   'run.outlivesCommand': '如果本进程被强制终止，其他机器会继续此运行。届时可这样停止：stampede stop {runId}',
-  'run.errorLimitUnknown': '主节点 {name} 的版本较旧，无法对单次运行应用 --stop-at-errors。',
-  'run.errorLimitInstead': '请升级该节点，或改用 --threshold "errors<50%" --abort-on-fail。',
+  'run.errorLimitUnknown':
+    '主节点 {name} 的版本较旧，无法对单次运行应用 --stop-at-errors。请升级该节点，或改用 --threshold "errors<50%" --abort-on-fail。',
   'run.notOfCluster': '此历史记录属于集群，无法添加来自其他地方的运行。',
   'run.importAlone': '请在未连接集群的 Stampede 中打开该文件。',
   'cluster.fixed': '此进程会留在启动时所用的集群中。',

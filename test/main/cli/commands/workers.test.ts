@@ -1,5 +1,5 @@
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { demandErrorLimit, waitForWorkers } from '../../../../src/main/cli/commands/workers.ts'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
+import { waitForWorkers, warnOfOldMaster } from '../../../../src/main/cli/commands/workers.ts'
 import type { NodeRow } from '../../../../src/shared/contract/contract.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 
@@ -59,9 +59,13 @@ test('waitForWorkers reports after the timeout which workers are not ready, and 
   await refused
 })
 
-test('demandErrorLimit refuses only a master of the first release', async () => {
+test('warnOfOldMaster names only a master of the first release', async () => {
   const node = (minor: number, isMaster: boolean): NodeRow =>
     row('a', { isMaster, info: nodeOf('a', { protocol: { major: 1, minor } }) })
-  await expect(demandErrorLimit(api(() => [node(0, true)]))).rejects.toMatchObject({ code: 'cannot-start' })
-  await expect(demandErrorLimit(api(() => [node(1, true), node(0, false)]))).resolves.toBeUndefined()
+  const written = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
+  onTestFinished(() => written.mockRestore())
+  await warnOfOldMaster(api(() => [node(1, true), node(0, false)]))
+  expect(written).not.toHaveBeenCalled()
+  await warnOfOldMaster(api(() => [node(0, true)]))
+  expect(written).toHaveBeenCalledExactlyOnceWith(expect.stringMatching(/^warning: The master a has an older version/))
 })
