@@ -12,6 +12,7 @@ import {
   type MetricFigures,
   type ThresholdFigures,
 } from '../task/threshold.ts'
+import { FAILED_REQUESTS } from '../task/k6-metrics.ts'
 import { parseThreshold } from '../task/threshold-parser.ts'
 import { ITERATION_DURATION } from './iterations.ts'
 import { metricFigures } from './metric-results.ts'
@@ -144,9 +145,6 @@ export function figuresOf(
     },
   }
 }
-
-/** The metric of k6 for the share of failed requests. The errors of a script are those of whole iterations. */
-export const FAILED_REQUESTS = 'http_req_failed'
 
 function failedRequests(requests: readonly StepTotal[]): MetricFigures | null {
   const all = requests.reduce((sum, step) => sum + step.requests, 0)

@@ -37,3 +37,6 @@ export const ITERATION_DURATION = 'iteration_duration'
 export function isK6Metric(name: string): boolean {
   return name !== ITERATION_DURATION && (K6_METRICS as readonly string[]).includes(name)
 }
+
+/** The share of failed requests. The errors of a script are those of whole iterations. */
+export const FAILED_REQUESTS = 'http_req_failed'

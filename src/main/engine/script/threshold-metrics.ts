@@ -1,4 +1,4 @@
-import { isK6Metric, ITERATION_DURATION } from '../../../shared/task/k6-metrics.ts'
+import { FAILED_REQUESTS, isK6Metric, ITERATION_DURATION } from '../../../shared/task/k6-metrics.ts'
 import { scenarioName, scenarioOptions } from '../../../shared/task/script.ts'
 import { parseTaggedMetric, type TaggedMetric } from '../../../shared/task/tagged-metric.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -10,7 +10,7 @@ const TYPES: Readonly<Record<string, ScriptMetric['type']>> = { checks: 'rate', 
 const COUNTER =
   /^(http_reqs|(dropped_)?iterations|data_sent|data_received|ws_sessions|grpc_streams|\w+_msgs_(sent|received))$/
 /** These are always measured, also without a threshold. */
-const KNOWN = new Set(['http_req_failed', ITERATION_DURATION])
+const KNOWN = new Set([FAILED_REQUESTS, ITERATION_DURATION])
 /** k6 always passes these to `handleSummary()`. Here they cost time, so they are measured only if a script names them. */
 const FOR_SUMMARY = [
   'http_req_blocked',
