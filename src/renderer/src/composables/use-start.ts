@@ -1,7 +1,9 @@
 import { useRouter } from 'vue-router'
 import type { AppError } from '../../../shared/errors.ts'
+import { useText } from '../locales/use-text.ts'
 import { asAppError } from '../stores/bridge.ts'
-import { useNotices } from '../stores/notices.ts'
+import { hasDraft } from '../stores/draft-key.ts'
+import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { refusedHost, useAllowHost } from './use-allow-host.ts'
 
@@ -10,17 +12,26 @@ interface Startable {
   url: string
 }
 
-/** Starts tasks. If a public host is not allowed yet, a notification asks once and offers to allow it. */
+/**
+ * Starts tasks. A notification asks first if a task has changes that are not saved, or if a public host is not allowed
+ * yet.
+ */
 export function useStart() {
   const [tasks, notices, router] = [useTasks(), useNotices(), useRouter()]
   const askToAllow = useAllowHost()
+  const askAboutDraft = useDraftQuestion()
 
   /** Starts a task and opens its run. */
   async function start(taskId: string, url: string): Promise<void> {
+    if (hasDraft(taskId)) askAboutDraft(taskId, () => startSaved(taskId, url))
+    else await startSaved(taskId, url)
+  }
+
+  async function startSaved(taskId: string, url: string): Promise<void> {
     try {
       await router.push({ name: 'run', params: { id: await tasks.start(taskId) } })
     } catch (error) {
-      reportFailures([{ url, refusal: asAppError(error), again: () => start(taskId, url) }])
+      reportFailures([{ url, refusal: asAppError(error), again: () => startSaved(taskId, url) }])
     }
   }
 
@@ -29,12 +40,18 @@ export function useStart() {
    * the others.
    */
   async function startTogether(wanted: readonly Startable[]): Promise<void> {
+    const edited = wanted.filter(({ id }) => hasDraft(id))
+    for (const one of edited) askAboutDraft(one.id, () => startAllSaved([one]))
+    await startAllSaved(wanted.filter((one) => !edited.includes(one)))
+  }
+
+  async function startAllSaved(wanted: readonly Startable[]): Promise<void> {
     const outcomes = await Promise.allSettled(wanted.map(({ id }) => tasks.start(id)))
     reportFailures(
       wanted.flatMap((one, i) => {
         const outcome = outcomes[i]
         return outcome?.status === 'rejected'
-          ? [{ url: one.url, refusal: asAppError(outcome.reason), again: () => startTogether([one]) }]
+          ? [{ url: one.url, refusal: asAppError(outcome.reason), again: () => startAllSaved([one]) }]
           : []
       }),
     )
@@ -52,4 +69,15 @@ export function useStart() {
   }
 
   return { start, startTogether }
+}
+
+/** Returns a function that says why a task was not started, and offers to run it as it was last saved. */
+function useDraftQuestion(): (taskId: string, startSaved: () => Promise<void>) => void {
+  const [tasks, notices] = [useTasks(), useNotices()]
+  const { t } = useText()
+  return (taskId, startSaved) => {
+    const name = tasks.rows.find(({ task }) => task.id === taskId)?.task.spec.name ?? taskId
+    const action = { label: t('tasks.runSaved'), run: () => void startSaved() }
+    notices.show({ level: 'warn', text: t('tasks.hasDraft', { name }), action }, UNDO_MS)
+  }
 }

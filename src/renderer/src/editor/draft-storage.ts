@@ -1,10 +1,10 @@
 import type { TransportSpec } from '../../../shared/task/task.ts'
+import { draftKey as keyOf } from '../stores/draft-key.ts'
 import { withAuthSecrets, withoutAuthSecrets } from './connection/auth-form.ts'
 import { emptyForm, type TaskForm } from './task-form.ts'
 
 /** Larger data files are left out. */
 const MAX_CONTENT = 200_000
-const keyOf = (id: string | null): string => `stampede.draft.3.${id ?? 'new'}`
 
 /** The id under which an unfinished new task is kept while an import uses the editor. */
 const asideId = (n: number): string => `aside-${n}`

@@ -27,6 +27,12 @@ export const listText = {
   'tasks.none': { en: 'No task matches “{text}”', 'zh-CN': '没有与“{text}”匹配的任务' },
   'tasks.clearFilter': { en: 'Clear the filter', 'zh-CN': '清除筛选' },
   'tasks.run': { en: 'Run', 'zh-CN': '运行' },
+  'tasks.hasDraft': {
+    en: '{name} was not started: it has changes that are not saved. Open the task to complete them.',
+    'zh-CN': '{name} 未启动：它有尚未保存的更改。请打开任务并填写完整。',
+  },
+  'tasks.runSaved': { en: 'Run without the changes', 'zh-CN': '不含这些更改运行' },
+  'tasks.gone': { en: 'The task of this run is not stored here.', 'zh-CN': '此处未保存这次运行的任务。' },
   'tasks.open': { en: 'Open', 'zh-CN': '打开' },
   'tasks.lastRun': { en: 'Open the last run', 'zh-CN': '打开最近一次运行' },
   'tasks.try': { en: 'Try once', 'zh-CN': '试发一次' },

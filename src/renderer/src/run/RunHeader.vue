@@ -9,6 +9,7 @@ import { viewState } from '../labels/run-state.ts'
 import { useJustEnded } from '../composables/use-just-ended.ts'
 import { keys, useShortcuts } from '../composables/use-keys.ts'
 import { useRunCommands } from '../composables/use-run-commands.ts'
+import { useStart } from '../composables/use-start.ts'
 import { useText } from '../locales/use-text.ts'
 import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
@@ -24,6 +25,7 @@ const props = defineProps<{ view: RunView }>()
 const [tasks, runs] = [useTasks(), useRuns()]
 const notices = useNotices()
 const router = useRouter()
+const { start } = useStart()
 const { t } = useText()
 
 const run = computed(() => props.view.run)
@@ -34,15 +36,14 @@ const justEnded = useJustEnded(() => live.value)
 const { toggleBaseline } = useRunCommands(() => run.value)
 /** The names of the scenarios. */
 const scenarios = computed(() => run.value.spec.scenarios && Object.keys(run.value.spec.scenarios))
+/** As for an imported run, or for one of a capacity search. */
+const isTaskGone = computed(() => tasks.loaded && !tasks.rows.some(({ task }) => task.id === run.value.taskId))
+const forTask = computed(() => (isTaskGone.value ? { disabled: true, title: t('tasks.gone') } : {}))
 const sharing = ref(false)
 const open = computed(() => ratePlan(props.view).length > 0)
 
 async function rerun(): Promise<void> {
-  try {
-    await router.push({ name: 'run', params: { id: await tasks.start(run.value.taskId) } })
-  } catch (error) {
-    notices.showError(error)
-  }
+  if (!isTaskGone.value) await start(run.value.taskId, run.value.spec.request.url)
 }
 async function compare(): Promise<void> {
   try {
@@ -93,8 +94,10 @@ useShortcuts({ 'mod+Enter': () => void (live.value ? undefined : rerun()) })
       >
         {{ run.baseline ? `★ ${t('history.baseline')}` : t('history.setBaseline') }}
       </AppButton>
-      <AppButton @click="router.push({ name: 'task', params: { id: run.taskId } })">{{ t('run.edit') }}</AppButton>
-      <AppButton kind="go" :keys="keys('Enter')" data-testid="rerun-button" @click="rerun">
+      <AppButton v-bind="forTask" @click="router.push({ name: 'task', params: { id: run.taskId } })">
+        {{ t('run.edit') }}
+      </AppButton>
+      <AppButton v-bind="forTask" kind="go" :keys="keys('Enter')" data-testid="rerun-button" @click="rerun">
         {{ t('run.rerun') }}
       </AppButton>
     </template>

@@ -1,0 +1,13 @@
+/** Where the browser keeps the changes to a task that the editor has not saved. Null: a new task. */
+export function draftKey(id: string | null): string {
+  return `stampede.draft.3.${id ?? 'new'}`
+}
+
+/** Whether the editor shows something else than the stored task. */
+export function hasDraft(id: string): boolean {
+  try {
+    return localStorage.getItem(draftKey(id)) !== null
+  } catch {
+    return false // Without storage, the editor keeps no drafts.
+  }
+}
