@@ -102,7 +102,8 @@ async function storedView({ tasks }: Parts, id: string): Promise<RunView | null>
  */
 async function requestedView({ tasks }: Parts, id: string): Promise<RunView | null> {
   const task = (await tasks.tasks()).find(({ runId }) => runId === id)
-  if (task === undefined) return null
+  // A task that has finished did have a run, which has been deleted since.
+  if (task === undefined || task.status === 'finished') return null
   if (!isLive(task.status)) return viewOfNotStarted(task, id)
   return { ...viewWithoutResults(newRun(task, id, task.updatedAt)), pending: { order: 'start', waitingFor: [], of: 1 } }
 }

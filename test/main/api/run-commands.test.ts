@@ -149,6 +149,16 @@ test('a run that was stopped before any node had begun with it has ended', async
   })
 })
 
+test('the last run of a task is unknown after it has been deleted', async () => {
+  const task = { id: 't', spec: specOf(), status: 'finished', runId: 'r', reason: null, updatedAt: 5000 }
+  const none = async (): Promise<null> => null
+  const parts = {
+    tasks: { run: none, tasks: async () => [task], whole: async (spec: object) => spec },
+    live: { view: () => null, summary: () => null },
+  } as unknown as Parameters<typeof runCommands>[0]
+  await expect(runCommands(parts, {} as never)['run.get']({ id: 'r' })).rejects.toMatchObject({ code: 'not-found' })
+})
+
 test('the oldest of many runs can be opened', async () => {
   const tasks = openSqliteTaskStore(':memory:')
   onTestFinished(() => tasks.close())

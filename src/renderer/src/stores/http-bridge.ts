@@ -40,6 +40,8 @@ async function post(fetcher: typeof fetch, url: string, input: unknown): Promise
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(input),
       credentials: 'same-origin',
+      // A deletion that was waiting for an undo is sent while the page closes.
+      keepalive: url.endsWith('/run.delete'),
     })
   } catch (cause) {
     throw new AppError('internal', msg('client.noResponse'), { cause })

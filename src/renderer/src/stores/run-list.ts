@@ -6,6 +6,8 @@ import { UNDO_MS } from './notices.ts'
 
 /** Rows that are loaded at a time. */
 const PAGE = 100
+/** Most rows that are loaded again at once. The API lists at most 1000. */
+const MOST_RELOADED = 9 * PAGE
 
 /**
  * The stored runs that match a filter, newest first.
@@ -19,25 +21,30 @@ export function createRunList(bridge: ScreenBridge, onDelete: (id: string) => vo
   /** Runs that were deleted but can still be restored. */
   const deleting = new Set<string>()
   let filter: RunFilter = {}
+  /** Number of rows that the user has asked for. */
+  let size = PAGE
 
-  /** Loads the first page that matches the filter, or that matches the last filter if none is given. */
+  /** Loads the first page that matches the filter, or, if none is given, the same pages again. */
   async function loadList(wanted: RunFilter = filter): Promise<void> {
+    size = wanted === filter ? Math.min(size, MOST_RELOADED) : PAGE
     filter = wanted
-    const page = await bridge.invoke('run.list', { ...wanted, limit: PAGE + 1 })
+    const count = size
+    const page = await bridge.invoke('run.list', { ...wanted, limit: count + 1 })
     if (filter !== wanted) return // The filter has changed in the meantime.
-    show([], page)
+    show([], page, count)
     listed.value = true
   }
 
   async function loadMore(): Promise<void> {
     const last = list.value.at(-1)
     if (last === undefined) return
-    show(list.value, await bridge.invoke('run.list', { ...filter, before: last.startedAt, limit: PAGE + 1 }))
+    show(list.value, await bridge.invoke('run.list', { ...filter, before: last.startedAt, limit: PAGE + 1 }), PAGE)
+    size += PAGE
   }
 
-  function show(before: readonly Run[], page: readonly Run[]): void {
-    list.value = [...before, ...page.slice(0, PAGE)].filter(({ id }) => !deleting.has(id))
-    more.value = page.length > PAGE
+  function show(before: readonly Run[], page: readonly Run[], count: number): void {
+    list.value = [...before, ...page.slice(0, count)].filter(({ id }) => !deleting.has(id))
+    more.value = page.length > count
   }
 
   /**
@@ -45,22 +52,36 @@ export function createRunList(bridge: ScreenBridge, onDelete: (id: string) => vo
    * undoes it.
    */
   function remove(ids: readonly string[], onError: (error: unknown) => void): () => void {
-    const before = list.value
     for (const id of ids) deleting.add(id)
-    list.value = before.filter(({ id }) => !deleting.has(id))
-    const timer = setTimeout(() => {
+    list.value = list.value.filter(({ id }) => !deleting.has(id))
+    const cancel = afterUndoTime(() => {
       for (const id of ids)
         void bridge
           .invoke('run.delete', { id })
           .then(() => onDelete(id), onError)
           .finally(() => deleting.delete(id))
-    }, UNDO_MS)
+    })
     return () => {
-      clearTimeout(timer)
+      cancel()
       for (const id of ids) deleting.delete(id)
-      list.value = before.filter(({ id }) => !deleting.has(id))
+      void loadList().catch(onError)
     }
   }
 
   return { list, listed, more, loadList, loadMore, remove }
+}
+
+/** Acts when the time to undo is over, or earlier if the page is closed or reloaded. Returns a function that cancels it. */
+function afterUndoTime(action: () => void): () => void {
+  const timer = setTimeout(act, UNDO_MS)
+  window.addEventListener('pagehide', act)
+  function cancel(): void {
+    clearTimeout(timer)
+    window.removeEventListener('pagehide', act)
+  }
+  function act(): void {
+    cancel()
+    action()
+  }
+  return cancel
 }

@@ -10,6 +10,7 @@ import { counterpartOf } from './comparable-run.ts'
 import { reuseEqual } from './reuse-equal.ts'
 import { PointSeries } from './point-series.ts'
 import { createRunList } from './run-list.ts'
+import { useTasks } from './tasks.ts'
 
 /** A run that is open on a screen. */
 export interface LiveRun {
@@ -32,7 +33,16 @@ const KEPT_RUNS = 4
 export const useRuns = defineStore('runs', () => {
   const bridge = useBridge()
   const { open, views, watchRun, refresh, remember, addPoint } = createOpenRuns(bridge)
-  const runList = createRunList(bridge, (id) => open.delete(id))
+  const tasks = useTasks()
+  const runList = createRunList(bridge, forget)
+
+  /** The row of a task shows its last runs, and no event says that one was deleted. */
+  function forget(id: string): void {
+    open.delete(id)
+    views.delete(id)
+    if (tasks.rows.some(({ recent }) => recent.some(({ runId }) => runId === id)))
+      void tasks.load().catch(() => undefined)
+  }
 
   function listen(): () => void {
     const stops = [bridge.on('run:point', addPoint), bridge.on('run:changed', onChanged)]
