@@ -26,7 +26,7 @@ export function createApi(parts: ApiParts): Api {
     ...tasks,
     ...runs,
     ...resultCommands(parts),
-    ...shareCommands(parts),
+    ...shareCommands(parts, runs['run.delete']),
     ...capacityCommands(parts, { ...tasks, ...runs }),
     ...clusterCommands(parts, new ClusterWatch(parts.cluster, parts.thisNode), stops),
     ...settingsCommands(parts),

@@ -3,14 +3,18 @@ import type { Api, Share } from '../../shared/contract/contract.ts'
 import type { ApiParts } from './parts.ts'
 import { resultOf } from './result-commands.ts'
 
+type ShareCommand = (`share.${string}` & keyof Api) | 'run.delete'
 type Parts = Pick<ApiParts, 'tasks' | 'live' | 'settings'>
 
 const KEY = 'shares'
 /** Below this path, the server of the console shows shared results to everybody. */
 export const SHARED_PATH = '/shared/'
 
-/** Links to results. They are stored with the settings of this machine, so they still work after a restart. */
-export function shareCommands(parts: Parts): Pick<Api, `share.${string}` & keyof Api> {
+/**
+ * Links to results. They are stored with the settings of this machine, so they still work after a restart.
+ * @param deleteRun the command is returned in a form that also deletes the links to the run.
+ */
+export function shareCommands(parts: Parts, deleteRun: Api['run.delete']): Pick<Api, ShareCommand> {
   const { settings } = parts
   const read = async (): Promise<Share[]> => JSON.parse((await settings.setting(KEY)) ?? '[]') as Share[]
   let last: Promise<unknown> = Promise.resolve()
@@ -39,6 +43,16 @@ export function shareCommands(parts: Parts): Pick<Api, `share.${string}` & keyof
         await write(shares.filter((share) => !isOf(share, ids)))
         return {}
       }),
+
+    // The cluster still knows a run that has just ended, so its links would work for a while.
+    'run.delete': async ({ id }) => {
+      await deleteRun({ id })
+      return change(async (shares) => {
+        const others = shares.filter(({ ids }) => !ids.includes(id))
+        if (others.length < shares.length) await write(others)
+        return {}
+      })
+    },
   }
 }
 

@@ -16,11 +16,14 @@ beforeEach(async () => {
 afterEach(() => tasks.close())
 
 const commands = () =>
-  shareCommands({
-    tasks,
-    settings: tasks,
-    live: { view: () => null, views: () => [], summary: () => null, points: async () => null },
-  })
+  shareCommands(
+    {
+      tasks,
+      settings: tasks,
+      live: { view: () => null, views: () => [], summary: () => null, points: async () => null },
+    },
+    ({ id }) => tasks.deleteRun(id).then(() => ({})),
+  )
 
 test('a result has one link, which cannot be guessed and is the same after a restart', async () => {
   const { path } = await commands()['share.create']({ ids: ['one'] })
@@ -46,4 +49,11 @@ test('only finished runs can be shared, and links to deleted runs are removed', 
   await tasks.deleteRun('one')
   await create({ ids: ['two'] })
   expect((await list({})).map(({ ids }) => ids)).toEqual([['two']])
+})
+
+test('the links to a run and to its comparisons are deleted with it', async () => {
+  const api = commands()
+  for (const ids of [['one'], ['two', 'one'], ['two']]) await api['share.create']({ ids })
+  await api['run.delete']({ id: 'one' })
+  expect([await tasks.run('one'), await api['share.list']({})]).toMatchObject([null, [{ ids: ['two'] }]])
 })
