@@ -6,6 +6,7 @@ import { tagTexts } from '../labels/task-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useRuns } from '../stores/runs.ts'
+import { parseTags } from './parse-tags.ts'
 
 /** The note and the tags of a run, edited in its row. */
 const props = defineProps<{ run: Run }>()
@@ -17,21 +18,9 @@ const tags = ref(tagTexts(props.run).join(', '))
 const first = useTemplateRef<HTMLInputElement>('first')
 onMounted(() => first.value?.focus())
 
-function parsed(text: string): Record<string, string> {
-  const pairs = text
-    .split(',')
-    .map((pair) => pair.trim())
-    .filter(Boolean)
-  return Object.fromEntries(
-    pairs.map((pair) => [
-      pair.split('=')[0]?.trim() ?? '',
-      pair.includes('=') ? pair.slice(pair.indexOf('=') + 1).trim() : 'true',
-    ]),
-  )
-}
 async function save(): Promise<void> {
   try {
-    await runs.annotate(props.run.id, { note: note.value.trim(), tags: parsed(tags.value) })
+    await runs.annotate(props.run.id, { note: note.value.trim(), tags: parseTags(tags.value, props.run.tags) })
     emit('done')
   } catch (error) {
     notices.showError(error)
