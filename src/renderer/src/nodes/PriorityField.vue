@@ -26,7 +26,7 @@ watch(
 )
 
 async function apply(): Promise<void> {
-  const priority = Number(text.value)
+  const priority = text.value.trim() === '' ? NaN : Number(text.value)
   field.value?.blur()
   if (!Number.isInteger(priority) || priority < 0 || priority > MAX || priority === props.row.info.priority) return
   sent.value = priority

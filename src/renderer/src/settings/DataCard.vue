@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { bytes } from '../../../shared/format.ts'
 import { AppError } from '../../../shared/errors.ts'
+import { parseDecimal } from '../../../shared/quantity.ts'
 import AppButton from '../components/AppButton.vue'
 import CardBox from '../components/CardBox.vue'
 import { useCopy } from '../composables/export-text.ts'
@@ -21,7 +22,7 @@ const shown = (value: number | null): string => (value === null ? '' : String(va
 const desktop = window.stampede
 
 async function save(part: keyof typeof kept.value, text: string): Promise<void> {
-  const value = text.trim() === '' ? null : Number(text.replaceAll(',', ''))
+  const value = text.trim() === '' ? null : (parseDecimal(text) ?? NaN)
   if (value !== null && !(Number.isInteger(value) && value >= 1)) throw new AppError('bad-input', t('retention.wrong'))
   return store.change({ retention: { [part]: value } })
 }

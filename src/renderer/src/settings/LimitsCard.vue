@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import type { Settings } from '../../../shared/contract/contract.ts'
 import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { AppError, inputError } from '../../../shared/errors.ts'
-import { count, percent } from '../../../shared/format.ts'
+import { count, percent, plainNumber } from '../../../shared/format.ts'
 import { parseDecimal, parsePercent } from '../../../shared/quantity.ts'
 import { parseRate } from '../../../shared/task/load-schema.ts'
 import CardBox from '../components/CardBox.vue'
@@ -15,7 +15,7 @@ import TextSetting from './TextSetting.vue'
 const store = useSettings()
 const { t } = useText()
 const limits = computed(() => store.settings.limits)
-const maxRate = computed(() => (limits.value.maxRate === null ? '' : count(limits.value.maxRate)))
+const maxRate = computed(() => (limits.value.maxRate === null ? '' : plainNumber(limits.value.maxRate)))
 const maxInFlight = computed(() => (limits.value.maxInFlight === null ? '' : count(limits.value.maxInFlight)))
 const stopAtErrors = computed(() => (limits.value.stopAtErrors === null ? '' : percent(limits.value.stopAtErrors)))
 const maxDuration = computed(() =>

@@ -23,16 +23,19 @@ const { messageText } = useText()
 const id = useId()
 const text = ref('')
 const problem = ref('')
+/** A refused text stays in the field, so that it can be corrected. */
+let isSaving = false
 watch(
   () => props.value,
   (value) => {
-    if (problem.value === '') text.value = value
+    if (problem.value === '' && !isSaving) text.value = value
   },
   { immediate: true },
 )
 
 /** Shows the error of an action below the field. */
 async function attempt(action: () => Promise<unknown>): Promise<void> {
+  isSaving = true
   try {
     await action()
     revert()
@@ -40,6 +43,7 @@ async function attempt(action: () => Promise<unknown>): Promise<void> {
     const refusal = asAppError(error)
     problem.value = messageText(refusal.problems[0] ?? refusal)
   }
+  isSaving = false
 }
 async function commit(): Promise<void> {
   if (text.value !== props.value || problem.value !== '') await attempt(() => props.save(text.value))

@@ -31,6 +31,8 @@ const DEFAULTS: Settings = {
 export const useSettings = defineStore('settings', () => {
   const bridge = useBridge()
   const settings = ref<Settings>(DEFAULTS)
+  /** The settings as the core has last confirmed them. */
+  let saved = DEFAULTS
   const capabilities = ref<Capabilities | null>(null)
   /** A cluster that a link asks to join. Nothing changes until the user agrees. */
   const offer = ref<{ address: string; namespace: string } | null>(null)
@@ -48,11 +50,11 @@ export const useSettings = defineStore('settings', () => {
 
   async function load(): Promise<void> {
     const [loaded, able] = await Promise.all([bridge.invoke('settings.get', {}), bridge.invoke('app.capabilities', {})])
-    settings.value = loaded
+    settings.value = saved = loaded
     capabilities.value = able
   }
 
-  /** Shows the new value at once, then saves it. */
+  /** Shows the new value at once, then saves it. If it is refused, the saved one is shown again. */
   async function change(wanted: SettingsChange): Promise<void> {
     const { password: _, secret: __, ...cluster } = wanted.cluster ?? {}
     settings.value = {
@@ -62,7 +64,11 @@ export const useSettings = defineStore('settings', () => {
       retention: { ...settings.value.retention, ...wanted.retention },
       cluster: { ...settings.value.cluster, ...cluster },
     }
-    settings.value = await bridge.invoke('settings.set', wanted)
+    try {
+      saved = await bridge.invoke('settings.set', wanted)
+    } finally {
+      settings.value = saved
+    }
   }
 
   /** Loads the capabilities again, because the highest measured rate can rise with every run. */

@@ -1,0 +1,17 @@
+import { createPinia, setActivePinia } from 'pinia'
+import { expect, test, vi } from 'vitest'
+import { createApp } from 'vue'
+import { BRIDGE } from '../../../src/renderer/src/stores/bridge.ts'
+import { useSettings } from '../../../src/renderer/src/stores/settings.ts'
+import { createScriptedBridge, emptyScript } from '../scripted-bridge.ts'
+
+test('a value that was refused is not shown as the setting', async () => {
+  const bridge = createScriptedBridge(emptyScript(0))
+  const app = createApp({}).provide(BRIDGE, bridge).use(createPinia())
+  setActivePinia(app.config.globalProperties.$pinia)
+  const store = useSettings()
+  await store.change({ limits: { maxDurationMs: 60_000 } })
+  vi.spyOn(bridge, 'invoke').mockRejectedValue(new Error('too small'))
+  await expect(store.change({ limits: { maxDurationMs: 1 } })).rejects.toThrow('too small')
+  expect(store.settings.limits.maxDurationMs).toBe(60_000)
+})
