@@ -64,10 +64,10 @@ function stopAll(): void {
 function openSheet(): void {
   isSheetOpen.value = true
 }
-/** The run list is loaded when the palette first needs it. */
+/** The palette shares the run list with the history, whose filter must not outlast its screen. */
 function openPalette(): void {
   isPaletteOpen.value = true
-  if (!runs.listed) void runs.loadList().catch(notices.showError)
+  if (router.currentRoute.value.name !== 'history') void runs.loadList({}).catch(notices.showError)
 }
 
 // Shows the running task in the window title: `● 12.0k/s checkout-api`.

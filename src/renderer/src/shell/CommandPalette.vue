@@ -12,7 +12,7 @@ import {
   ListboxItem,
   ListboxRoot,
 } from 'reka-ui'
-import { computed, ref, watch } from 'vue'
+import { computed, ref, useTemplateRef, watch } from 'vue'
 import { GROUPS, matching, type PaletteEntry } from './palette.ts'
 import { useText } from '../locales/use-text.ts'
 
@@ -21,6 +21,7 @@ const props = defineProps<{ entries: readonly PaletteEntry[] }>()
 const open = defineModel<boolean>('open', { required: true })
 const { t } = useText()
 const typed = ref('')
+const list = useTemplateRef<{ highlightFirstItem: () => void }>('list')
 const found = computed(() => matching(props.entries, typed.value))
 const groups = computed(() =>
   GROUPS.map(([group, key]) => ({ group, key, entries: found.value.filter((entry) => entry.group === group) })).filter(
@@ -41,7 +42,8 @@ function choose(entry: PaletteEntry): void {
       <DialogOverlay class="palette-veil" />
       <DialogContent class="palette" :aria-describedby="undefined">
         <DialogTitle class="sr-only">{{ t('palette.title') }}</DialogTitle>
-        <ListboxRoot highlight-on-hover>
+        <!-- A list that shrinks from under the mouse loses its highlight, and Enter would do nothing. -->
+        <ListboxRoot ref="list" highlight-on-hover @leave="list?.highlightFirstItem()">
           <ListboxFilter
             v-model="typed"
             class="filter"
