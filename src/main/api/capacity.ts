@@ -12,11 +12,12 @@ import {
   capacityThresholds,
   failed,
   holding,
+  loadAtRate,
   stopped,
 } from '../../shared/results/capacity.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import type { RunEvent, Summary } from '../../shared/results/summary.ts'
-import { isClosed, rateStages } from '../../shared/task/load.ts'
+import { rateStages } from '../../shared/task/load.ts'
 import { hasScenarios } from '../../shared/task/scenarios.ts'
 import { rateUnit } from '../../shared/task/steps.ts'
 import type { LoadSpec, Task, TaskSpec } from '../../shared/task/task.ts'
@@ -266,15 +267,9 @@ const outOfReach = nullIf('store-unavailable')
 const withoutSummary = nullIf('conflict')
 
 function loadOf(load: LoadSpec, perSecond: number, holdMs: number): LoadSpec {
-  const { connections, arrivals, maxInFlight } = load
-  const cap = isClosed(load) ? undefined : connections
   return {
-    rate: perSecond,
-    duration: formatDuration(holdMs),
+    ...loadAtRate(load, perSecond, formatDuration(holdMs)),
     warmup: formatDuration(Math.min(SETTLE_MS, holdMs / 2)),
-    ...(cap === undefined ? {} : { connections: cap }),
-    ...(arrivals === undefined ? {} : { arrivals }),
-    ...(maxInFlight === undefined ? {} : { maxInFlight }),
   }
 }
 

@@ -1,6 +1,8 @@
 import { significant, rate, type RateUnit } from '../format.ts'
 import type { MessageData, Message, Text } from '../messages/message.ts'
 import { msg } from '../messages/en/results.ts'
+import { isClosed } from '../task/load.ts'
+import type { LoadSpec } from '../task/task.ts'
 import { formatThreshold } from '../task/threshold.ts'
 import { parseThreshold } from '../task/threshold-parser.ts'
 
@@ -195,4 +197,17 @@ function generatorFirst(holds: number | null, tried: readonly CapacityHold[], un
   return holds === null
     ? msg('capacity.generator.none', { rate: gave })
     : msg('capacity.generator', { holds: rate(holds, unit), rate: gave })
+}
+
+/** A constant rate with the limits and the spacing of the given load, because the capacity depends on them. */
+export function loadAtRate(load: LoadSpec, perSecond: number, duration: string): LoadSpec {
+  const { connections, arrivals, maxInFlight } = load
+  const cap = isClosed(load) ? undefined : connections
+  return {
+    rate: perSecond,
+    duration,
+    ...(cap === undefined ? {} : { connections: cap }),
+    ...(arrivals === undefined ? {} : { arrivals }),
+    ...(maxInFlight === undefined ? {} : { maxInFlight }),
+  }
 }

@@ -1,6 +1,11 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { CapacitySearch, type CapacityOptions, type HoldOutcome } from '../../../src/shared/results/capacity.ts'
+import {
+  CapacitySearch,
+  loadAtRate,
+  type CapacityOptions,
+  type HoldOutcome,
+} from '../../../src/shared/results/capacity.ts'
 
 /** Runs a search in which the outcome at each rate is known, and returns the tested rates. */
 function search(
@@ -87,4 +92,10 @@ describe('CapacitySearch', () => {
       ),
     )
   })
+})
+
+test('a load at another rate keeps its limits and its spacing, but not its virtual users', () => {
+  const kept = { connections: 7, arrivals: 'poisson', maxInFlight: 50 } as const
+  expect(loadAtRate({ rate: 40, duration: '1m', ...kept }, 32, '5m')).toEqual({ rate: 32, duration: '5m', ...kept })
+  expect(loadAtRate({ connections: 7, duration: '1m' }, 32, '5m')).toEqual({ rate: 32, duration: '5m' })
 })

@@ -2,7 +2,7 @@
 import { computed, ref, watch } from 'vue'
 import { parseDuration } from '../../../shared/duration.ts'
 import { AppError, inputError } from '../../../shared/errors.ts'
-import { count } from '../../../shared/format.ts'
+import { plainNumber } from '../../../shared/format.ts'
 import { capacityThresholds } from '../../../shared/results/capacity.ts'
 import { parseRate } from '../../../shared/task/load-schema.ts'
 import { hasScenarios } from '../../../shared/task/scenarios.ts'
@@ -39,7 +39,7 @@ const entered = capacity.entered?.taskId === taskId.value ? capacity.entered : n
 const [from, ceiling, hold] = [ref(''), ref(entered?.ceiling ?? ''), ref(entered?.hold ?? '20s')]
 watch(
   () => spec.value?.load.rate ?? 100,
-  (rate) => (from.value = count(rate)),
+  (rate) => (from.value = plainNumber(rate)),
   { immediate: true },
 )
 if (entered !== null) from.value = entered.from
