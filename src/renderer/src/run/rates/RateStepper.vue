@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { computed, ref, useTemplateRef } from 'vue'
-import { count } from '../../../../shared/format.ts'
+import { rateNumber } from '../../../../shared/format.ts'
 import type { RunView } from '../../../../shared/results/run.ts'
 import { rateUnit } from '../../../../shared/task/steps.ts'
 import { useShortcuts } from '../../composables/use-keys.ts'
 import { useText } from '../../locales/use-text.ts'
 import RateField from './RateField.vue'
-import { useRate } from './use-rate.ts'
+import { steppedRate, useRate } from './use-rate.ts'
 
 /**
  * The target rate, which can be changed during the run: type a value and press Enter, or use the buttons for ±10 % (±1
@@ -23,11 +23,11 @@ const note = computed(() => {
     pending.value !== null && pending.value.of > 1
       ? t('run.ofNodes', { ready: pending.value.of - pending.value.waitingFor.length, of: pending.value.of })
       : ''
-  return `${count(current.value)} → ${count(wanted.value)}${nodes}`
+  return `${rateNumber(current.value)} → ${rateNumber(wanted.value)}${nodes}`
 })
 
 const step = (sign: number, event: MouseEvent): void =>
-  void change((wanted.value ?? current.value) * (1 + sign * (event.shiftKey ? 0.01 : 0.1)))
+  void change(steppedRate(wanted.value ?? current.value, sign * (event.shiftKey ? 0.01 : 0.1)))
 useShortcuts({ r: () => field.value?.focus() })
 </script>
 

@@ -49,6 +49,12 @@ export function useRate(run: () => RunView, scenario: () => ScenarioView | undef
   return { current, wanted: computed(() => pending.value?.toRate ?? sent.value), pending, disabled, change }
 }
 
+/** Changes a rate by a share of it, such as -0.1, and at least by the last digit that is left after rounding. */
+export function steppedRate(rate: number, share: number): number {
+  const digit = Math.min(10 ** (Math.floor(Math.log10(rate)) - 1), 1)
+  return rate + Math.sign(share) * Math.max(rate * Math.abs(share), digit)
+}
+
 type Planned = Pick<RunView, 'plan' | 'scenarios'>
 
 /** The planned rate. In a run in which only some scenarios have one, that of these together. */
