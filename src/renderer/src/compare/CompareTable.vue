@@ -64,6 +64,8 @@ const { t, language } = useText()
 th small {
   display: block;
   color: var(--text-3);
+  /* Long tags must not push the changes out of sight. */
+  white-space: normal;
 }
 i {
   display: inline-block;
