@@ -47,6 +47,7 @@ describe('simulated cluster', () => {
   test.each([
     ['shows a stop that the nodes have received, but the master has not', 'rate', 950_019_660],
     ['gives no epoch twice when Redis loses its data after its clock was set back', 'rate', 970_050_893],
+    ['moves the share of a drained master that dies after Redis has lost its data', 'rate', 980_030_713],
     ['gives load to a node that slept while it was joining', 'rate', 950_013_466],
     ['repeats no iteration number if the master is lost right after a worker', 'iterations', 960_007_448],
     ['counts the iterations as lost that no node takes over from a drained one', 'iterations', 960_004_878],

@@ -177,6 +177,8 @@ function isQuiet({ freed, deficit, parts }: ActiveRunState): boolean {
   return (
     freed.length === 0 &&
     deficit === 0 &&
+    // `freed` is only the list for events. It lacks a share whose release a new master knows only from the manifests.
+    parts.reduce((sum, part) => sum + fractionOf(part), 0) >= 1 &&
     parts.every(
       ({ standing, shareAssignments }) =>
         standing === 'out' ||
