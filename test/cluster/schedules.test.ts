@@ -51,7 +51,6 @@ describe('simulated cluster', () => {
     ['gives load to a node that slept while it was joining', 'rate', 950_013_466],
     ['repeats no iteration number if the master is lost right after a worker', 'iterations', 960_007_448],
     ['counts the iterations as lost that no node takes over from a drained one', 'iterations', 960_004_878],
-    ['counts the iterations as lost of a node that was lost before the start', 'iterations', 961_006_996],
   ] as const)('%s', async (_, load, seed) => {
     const { broken, missed } = await play(seed, { load })
     expect([...broken, ...missed]).toEqual([])

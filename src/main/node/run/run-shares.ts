@@ -177,7 +177,7 @@ function isQuiet({ freed, deficit, parts }: ActiveRunState): boolean {
   return (
     freed.length === 0 &&
     deficit === 0 &&
-    // `freed` is only the list for events. It lacks a share whose release a new master knows only from the manifests.
+    // A share can be free without being in `freed`, for example if a new master knows of it only from the manifests.
     parts.reduce((sum, part) => sum + fractionOf(part), 0) >= 1 &&
     parts.every(
       ({ standing, shareAssignments }) =>
