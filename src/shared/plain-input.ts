@@ -89,3 +89,17 @@ function refusal(path: string, message: Text, hint: Text): Refusal {
 function shorten(path: string): string {
   return path.length > 80 ? `${path.slice(0, 79)}…` : path
 }
+
+/** Compares two values as JSON, regardless of the order of keys. They may contain what JSON lacks. */
+export function isSame(one: unknown, other: unknown): boolean {
+  return sorted(one) === sorted(other)
+}
+
+function sorted(value: unknown): string {
+  return JSON.stringify(value, (_, item: unknown) => {
+    if (typeof item === 'bigint') return String(item)
+    return typeof item === 'object' && item !== null && !Array.isArray(item)
+      ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : item
+  })
+}

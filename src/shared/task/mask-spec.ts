@@ -9,6 +9,7 @@ import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
 import { maskAllValues, masksIn, objectOf, ofEach, unmaskedValues, type Plain } from './masked-values.ts'
 import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl, type Spares } from './masking.ts'
 import { hasMasks, maskColumns, unmaskColumns } from './secret-columns.ts'
+import { secretsOfScenario, secretsOfTask, type Secrets } from './stored-scenario.ts'
 
 /**
  * Masks the secrets of a task before it is displayed or exported: values from the environment, secrets of its auth, its
@@ -88,23 +89,22 @@ export function unmasked(input: unknown, stored: TaskSpec | null): unknown {
   const spec = objectOf(input)
   if (spec === null || stored === null) return input
   const [env, scenarios, data] = [objectOf(spec['env']), objectOf(spec['scenarios']), objectOf(spec['data'])]
-  const storedScenarios = new Map(Object.entries(stored.scenarios ?? {}))
   return {
-    ...unmaskedWorkload(spec, stored),
+    ...unmaskedWorkload(spec, secretsOfTask(spec, stored)),
     ...(env === null ? {} : { env: unmaskedValues(env, stored.env) }),
     ...(data === null ? {} : { data: unmaskedData(data, Object.values(stored.data ?? {})) }),
     ...(scenarios === null
       ? {}
       : {
           scenarios: ofEach(scenarios, (value, name) => {
-            const [scenario, known] = [objectOf(value), storedScenarios.get(name)]
-            return scenario === null || known === undefined ? value : unmaskedWorkload(scenario, known)
+            const scenario = objectOf(value)
+            return scenario === null ? value : unmaskedWorkload(scenario, secretsOfScenario(name, scenarios, stored))
           }),
         }),
   }
 }
 
-function unmaskedWorkload(given: Plain, stored: ScenarioSpec): Plain {
+function unmaskedWorkload(given: Plain, stored: Secrets): Plain {
   const [auth, transport, script] = [objectOf(given['auth']), objectOf(given['transport']), objectOf(given['script'])]
   return {
     ...given,

@@ -1,7 +1,7 @@
 import { z } from 'zod'
 import { problem, type Problem } from '../errors.ts'
 import { msg } from '../messages/en/task.ts'
-import { joinPath } from '../plain-input.ts'
+import { isSame, joinPath } from '../plain-input.ts'
 import { show } from '../suggest.ts'
 import { scenarioLoadObject } from './load-schema.ts'
 import { scriptPartObject } from './script-schema.ts'
@@ -182,20 +182,6 @@ export function withoutFirstScenario(task: unknown): unknown {
     ...rest,
     load: isSame(load, first['load']) ? undefined : load,
     request: isRepeated ? undefined : request,
-  })
-}
-
-/** Compares two values as JSON, regardless of the order of keys. They may contain what JSON lacks. */
-export function isSame(one: unknown, other: unknown): boolean {
-  return sorted(one) === sorted(other)
-}
-
-function sorted(value: unknown): string {
-  return JSON.stringify(value, (_, item: unknown) => {
-    if (typeof item === 'bigint') return String(item)
-    return typeof item === 'object' && item !== null && !Array.isArray(item)
-      ? Object.fromEntries(Object.entries(item).sort(([a], [b]) => (a < b ? -1 : 1)))
-      : item
   })
 }
 

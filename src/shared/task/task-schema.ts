@@ -8,13 +8,12 @@ import { loadConflicts, loadInconsistencies, loadShape, stageKeys } from './load
 import { canonicalData, dataObject, dataRecord } from './data-schema.ts'
 import { namedValues } from './names-schema.ts'
 import { flowProblems } from './flow-problems.ts'
-import { plainInput } from '../plain-input.ts'
+import { isSame, plainInput } from '../plain-input.ts'
 import { protocolOf } from './protocol.ts'
 import { protocolProblems } from './protocol-rules.ts'
 import { canonicalRequest, requestObject } from './request-schema.ts'
 import { uniqueDataProblems } from './scenario-data.ts'
 import {
-  isSame,
   placedInScenario,
   scenarioIssue,
   scenarioListProblems,
