@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { reactive } from 'vue'
 import { attachFiles, canReread, reread, rewrite } from '../../../../src/renderer/src/editor/data/attached-files.ts'
 import {
   dataInput,
@@ -111,4 +112,13 @@ test('a chosen file completes the data of an imported plan, and keeps its column
   const text = { t: String, messageText: String } as never
   expect(await attachFiles(rows, [new File(['Ada,1\nBo,2\n'], 'users.csv')], text)).toEqual([])
   expect(rows).toMatchObject([{ name: 'users', columns: ['name', 'pin'], rows: 2, content: 'name,pin\nAda,1\nBo,2\n' }])
+})
+
+test('does not read the file that was attached to another task under the same name', async () => {
+  const rows = reactive<DataRow[]>([])
+  await attachFiles(rows, [new File(['name\nAda\n'], 'people.csv')], texts)
+  expect(canReread(rows[0]!)).toBe(true)
+  expect(reread(rowOf('people.csv', 'name\nBo\n'), { delimiter: ';' })).toMatchObject({
+    row: { content: 'name\nBo\n' },
+  })
 })

@@ -13,7 +13,7 @@ import { useText } from '../../locales/use-text.ts'
 import FieldProblem from '../fields/FieldProblem.vue'
 import TextField from '../fields/TextField.vue'
 import VariableName from '../fields/VariableName.vue'
-import { canReread, renameBytes, reread, rewrite } from './attached-files.ts'
+import { canReread, reread, rewrite } from './attached-files.ts'
 import { MODES, previewRows, type Chosen, type DataRow } from './data-form.ts'
 
 /** One data file: its name, which row each iteration uses, how it is parsed, and its first rows. */
@@ -36,13 +36,6 @@ const size = computed(() =>
     bytes: bytes(props.row.bytes ?? props.row.content?.length ?? null),
   }),
 )
-const name = computed({
-  get: () => props.row.name,
-  set: (text) => {
-    renameBytes(props.row.name, text)
-    props.row.name = text
-  },
-})
 const modes = computed(() => MODES.map((value) => ({ value, label: t(`data.mode.${value}`) })))
 
 // How the file is parsed. Each change reads it again.
@@ -109,7 +102,7 @@ const BRACES = '{{'
       <IconButton icon="close" :label="t('data.remove', { name: row.name })" @click="$emit('remove')" />
     </header>
     <div class="fields">
-      <TextField v-model="name" mono :path="path" :label="t('data.name')" />
+      <TextField v-model="row.name" mono :path="path" :label="t('data.name')" />
       <LabelledControl :label="t('data.mode')">
         <ChoiceSelect v-model="row.mode" :options="modes" :label="t('data.mode')" data-testid="data-mode" />
       </LabelledControl>

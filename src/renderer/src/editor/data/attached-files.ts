@@ -1,13 +1,12 @@
+import { toRaw } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
 import { fileNamed } from '../../../../shared/imports/data-files.ts'
 import { MAX_CONTENT_CHARACTERS } from '../../../../shared/task/data-schema.ts'
 import type { Text } from '../../locales/use-text.ts'
 import { readFileRow, type Chosen, type DataRow } from './data-form.ts'
 
-/**
- * The bytes of the files chosen in this window, by the name of their row. They can be read again in another encoding.
- */
-const attached = new Map<string, Uint8Array>()
+/** The bytes of the files chosen in this window, by their row. They can be read again in another encoding. */
+const attached = new WeakMap<DataRow, Uint8Array>()
 
 /** A file that cannot be used, and why. */
 export interface Refusal {
@@ -54,7 +53,7 @@ async function attachFile(
   if (size > MAX_CONTENT_CHARACTERS) return t('data.tooLarge')
   if (former === undefined) rows.push(read.row)
   else Object.assign(former, { ...read.row, name: former.name, mode: former.mode, secret: former.secret })
-  attached.set(former?.name ?? read.row.name, bytes)
+  attached.set(toRaw(former ?? read.row), bytes)
   return null
 }
 
@@ -67,16 +66,9 @@ function settingsOf({ columns, header, delimiter, encoding }: DataRow): Chosen {
   }
 }
 
-export function renameBytes(from: string, to: string): void {
-  const bytes = attached.get(from)
-  if (bytes === undefined) return
-  attached.delete(from)
-  attached.set(to, bytes)
-}
-
 /** Returns true if the file can be read in another encoding. A text from a stored task has already been decoded. */
 export function canReread(row: DataRow): boolean {
-  return attached.has(row.name) && row.content !== null
+  return attached.has(toRaw(row)) && row.content !== null
 }
 
 /**
@@ -89,7 +81,7 @@ export function rewrite(row: DataRow, text: string): Problem | null {
     encoding: 'utf-8',
   })
   if (!read.ok) return read.problem
-  attached.delete(row.name)
+  attached.delete(toRaw(row))
   const { name, mode, secret, encoding } = row
   Object.assign(row, { ...read.row, name, mode, secret, encoding, hash: null })
   return null
@@ -97,8 +89,8 @@ export function rewrite(row: DataRow, text: string): Problem | null {
 
 /** Reads the file again with other options. If that fails, it returns the problem and the row stays as it is. */
 export function reread(row: DataRow, chosen: Chosen): { row: DataRow } | { problem: Problem } {
-  const bytes = attached.get(row.name) ?? new TextEncoder().encode(row.content ?? '')
-  const encoding = chosen.encoding ?? (attached.has(row.name) ? (row.encoding ?? 'utf-8') : 'utf-8')
+  const bytes = attached.get(toRaw(row)) ?? new TextEncoder().encode(row.content ?? '')
+  const encoding = chosen.encoding ?? (attached.has(toRaw(row)) ? (row.encoding ?? 'utf-8') : 'utf-8')
   const read = readFileRow(row.file, bytes, [], {
     ...(row.isHeadless ? { columns: row.columns, header: false } : {}),
     ...(row.delimiter === null ? {} : { delimiter: row.delimiter }),
