@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest'
 import { importText } from '../../../../src/main/imports/import-text.ts'
-import { AS_WRITTEN, ELSEWHERE, inputOf } from '../../../../src/renderer/src/editor/import/import-choice.ts'
+import {
+  AS_WRITTEN,
+  ELSEWHERE,
+  NO_ENVIRONMENT,
+  inputOf,
+} from '../../../../src/renderer/src/editor/import/import-choice.ts'
 import type { ImportInput } from '../../../../src/shared/contract/contract.ts'
 
 const shop = JSON.stringify({
@@ -67,6 +72,9 @@ test('imports a file again with the settings of one of its environments', async 
   const imported = { ...(await importText({ format: 'auto', text })), text }
   expect(imported.namedEnvironments).toEqual(['staging'])
   const choice = { server: AS_WRITTEN, address: '', environment: 'staging' }
+  // The names of the requests are those in the former environment.
+  const back = { ...choice, chosen: new Set(['GET /a']), environment: NO_ENVIRONMENT }
+  expect(inputOf({ text, requests: ['GET /a'] }, back)).toEqual({ format: 'auto', text })
   const all = new Set(imported.requests)
   expect(await urlsOf(inputOf(imported, { ...choice, chosen: all }))).toEqual([
     'http://staging.test/orders',

@@ -8,7 +8,7 @@ import DialogBox from '../../components/DialogBox.vue'
 import SearchField from '../../components/SearchField.vue'
 import { useText } from '../../locales/use-text.ts'
 import type { Pasted } from '../../stores/tasks.ts'
-import { AS_WRITTEN, ELSEWHERE, MAX_TAKEN, inputOf } from './import-choice.ts'
+import { AS_WRITTEN, ELSEWHERE, MAX_TAKEN, NO_ENVIRONMENT, inputOf } from './import-choice.ts'
 
 /**
  * Selects the requests of an imported file and the server to send them to. Nothing changes until the user confirms.
@@ -21,7 +21,7 @@ const bridge = useBridge()
 const { t, messageText } = useText()
 
 const [server, address, typed, problem, reading] = [ref(AS_WRITTEN), ref(''), ref(''), ref(''), ref(false)]
-const environment = ref('')
+const environment = ref<string>()
 const chosen = ref<ReadonlySet<string>>(new Set())
 const requests = computed(() => props.imported.requests ?? [])
 const shown = computed(() =>
@@ -33,7 +33,7 @@ const servers = computed(() => [
   { value: ELSEWHERE, label: t('import.elsewhere') },
 ])
 const environments = computed(() => [
-  { value: '', label: t('import.noEnvironment') },
+  { value: NO_ENVIRONMENT, label: t('import.noEnvironment') },
   ...(props.imported.namedEnvironments ?? []).map((name) => ({ value: name, label: name })),
 ])
 const tooMany = computed(() => chosen.value.size > MAX_TAKEN)
@@ -110,11 +110,12 @@ async function confirm(): Promise<void> {
     <div v-if="environments.length > 1" class="server">
       <span aria-hidden="true">{{ t('import.environment') }}</span>
       <ChoiceSelect
-        v-model="environment"
+        :model-value="environment ?? NO_ENVIRONMENT"
         class="select"
         :options="environments"
         :label="t('import.environment')"
         data-testid="import-environment"
+        @update:model-value="environment = $event"
       />
     </div>
     <div class="tools">

@@ -6,6 +6,8 @@ export const MAX_TAKEN = 100
 /** Keeps the server of each request. */
 export const AS_WRITTEN = 'as-written'
 export const ELSEWHERE = 'elsewhere'
+/** No file has an environment of this name. An option of a list cannot have an empty value. */
+export const NO_ENVIRONMENT = '\n'
 
 /** Which requests of a file to import, and where to send them. */
 export interface Choice {
@@ -13,8 +15,8 @@ export interface Choice {
   /** A server of the file, {@link AS_WRITTEN} or {@link ELSEWHERE}. */
   server: string
   address: string
-  /** An environment in the file; empty: none. */
-  environment?: string
+  /** An environment in the file, or {@link NO_ENVIRONMENT}. Undefined until the user chooses. */
+  environment?: string | undefined
 }
 
 /**
@@ -23,16 +25,16 @@ export interface Choice {
  */
 export function inputOf(
   { format, text = '', requests = [], environments }: Pick<Pasted, 'format' | 'text' | 'requests' | 'environments'>,
-  { chosen, server, address, environment = '' }: Choice,
+  { chosen, server, address, environment }: Choice,
 ): ImportInput {
   const to = server === ELSEWHERE ? address.trim() : server === AS_WRITTEN ? '' : server
   // Another environment can change the server in the names of the requests.
-  const isAll = environment !== '' && requests.every((request) => chosen.has(request))
+  const isAll = environment !== undefined && requests.every((request) => chosen.has(request))
   return {
     format: format ?? 'auto',
     text,
     ...(isAll ? {} : { select: requests.filter((request) => chosen.has(request)) }),
-    ...(environment === '' ? {} : { environment }),
+    ...(environment === undefined || environment === NO_ENVIRONMENT ? {} : { environment }),
     ...(to === '' ? {} : { server: to }),
     ...(environments === undefined ? {} : { environments }),
   }
