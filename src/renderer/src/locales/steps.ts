@@ -135,6 +135,7 @@ export const stepText = {
   'extract.add': { en: 'Extract a value', 'zh-CN': '提取一个值' },
   'extract.source': { en: 'From', 'zh-CN': '来源' },
   'extract.where': { en: 'Path or name', 'zh-CN': '路径或名称' },
+  'extract.pattern': { en: 'Regex (optional)', 'zh-CN': '正则（可选）' },
   'extract.json': { en: 'JSON value', 'zh-CN': 'JSON 值' },
   'extract.header': { en: 'Header', 'zh-CN': '响应头' },
   'extract.cookie': { en: 'Cookie', 'zh-CN': 'Cookie' },

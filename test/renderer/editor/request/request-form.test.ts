@@ -9,6 +9,7 @@ import {
   calledMethod,
   requestForm,
   requestInput,
+  setBodyKind,
   withMethod,
   withProtocol,
 } from '../../../../src/renderer/src/editor/request/request-form.ts'
@@ -81,4 +82,15 @@ test('keeps unchanged what ends an iteration', () => {
         }).ok,
       ).toBe(true)
     }
+})
+
+test('a form is not sent with the content type of the JSON text before it', () => {
+  const form = requestForm({
+    method: 'POST',
+    url: 'http://h/',
+    headers: { 'Content-Type': 'application/json', accept: 'application/json' },
+    body: '{}',
+  })
+  setBodyKind(form, 'form')
+  expect(requestInput(form)['headers']).toEqual({ accept: 'application/json' })
 })

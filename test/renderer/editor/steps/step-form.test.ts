@@ -8,6 +8,7 @@ import {
   nameFor,
   removeStep,
   renameStep,
+  setOnce,
   setStepOrder,
   soleStep,
   type StepsForm,
@@ -131,3 +132,26 @@ test('does not merge two steps in the flow while their names are the same', () =
   renameStep(form, 0, 'abc')
   expect(JSON.parse(form.flow)).toEqual(['a', 'ab'])
 })
+
+test('steps that are executed once are no part of the flow', () => {
+  const form = flow('create', 'order', 'delete')
+  setOnce(form, form.steps[0]!, 'setup')
+  setStepOrder(form, 'flow')
+  setOnce(form, form.steps[2]!, 'teardown')
+  duplicateStep(form, 2)
+  expect(JSON.parse(form.flow)).toEqual(['order'])
+  setOnce(form, form.steps[2]!, 'iterations')
+  expect(JSON.parse(form.flow)).toEqual(['order', 'delete'])
+})
+
+test.each([{ thinkTime: '1s' }, { rest: { embedded: true } }])(
+  'a step with %j stays a step until it is removed itself',
+  (settings) => {
+    const form = flow('page', 'other')
+    Object.assign(form.steps[0]!, settings)
+    removeStep(form, 1, 0)
+    expect(form.stepwise).toBe(true)
+    removeStep(form, 0, 0)
+    expect(form.stepwise).toBe(false)
+  },
+)

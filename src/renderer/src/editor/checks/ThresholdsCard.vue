@@ -50,7 +50,8 @@ function metricLabel(written: string): string {
 }
 
 function labelOf(metric: string): string {
-  if (['errors', 'rate', 'checks', 'requests', 'iterations', 'dropped', 'max', 'mean', 'min'].includes(metric))
+  if (metric === 'max' || metric === 'mean' || metric === 'min') return t(`metric.latency.${metric}`)
+  if (['errors', 'rate', 'checks', 'requests', 'iterations', 'dropped'].includes(metric))
     return t(`metric.${metric}` as TextKey)
   const [, group, stat = metric] = /^(?:(service|firstByte|lag)\.)?(p[\d.]+|min|mean|max)$/.exec(metric) ?? []
   if (group !== undefined) return t(`metric.of.${group}` as TextKey, { stat })

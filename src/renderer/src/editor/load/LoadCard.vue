@@ -35,7 +35,8 @@ const plan = computed(() =>
 const automaticLimit = computed(() =>
   plan.value?.model === 'open' ? t('editor.autoOf', { count: count(plan.value.maxInFlight) }) : t('editor.auto'),
 )
-const isByCount = computed(() => props.load.requests !== '' && props.load.duration === '')
+/** A rate that rises needs a duration. */
+const canCount = computed(() => props.load.model === 'closed' || props.load.shape === 'constant')
 </script>
 
 <template>
@@ -73,8 +74,13 @@ const isByCount = computed(() => props.load.requests !== '' && props.load.durati
           :label="t('editor.connections')"
         />
         <TextField v-else v-model="load.rate" path="load.rate" :label="t('editor.rate')" :unit="unit" />
-        <TextField v-if="isByCount" v-model="load.requests" path="load.requests" :label="t('editor.requests')" />
-        <TextField v-else v-model="load.duration" path="load.duration" :label="t('editor.duration')" />
+        <TextField
+          v-if="load.requests !== null && canCount"
+          v-model="load.requests"
+          path="load.requests"
+          :label="t('editor.requests')"
+        />
+        <TextField v-model="load.duration" path="load.duration" :label="t('editor.duration')" />
         <TextField
           v-if="(load.model === 'open' ? load.shape : load.userShape) === 'ramp'"
           v-model="load.ramp"

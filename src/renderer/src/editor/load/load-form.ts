@@ -20,8 +20,8 @@ export interface LoadForm {
   users: string
   /** Limit of open connections for a rate. Empty: automatic. */
   connections: string
-  /** Total number of iterations. If it is set, it replaces the duration. */
-  requests: string
+  /** Total number of iterations. Null: the load has none, and the editor has no field for it. */
+  requests: string | null
   steps: { target: string; hold: string }[]
   spike: { base: string; peak: string; before: string; length: string; after: string }
   stages: { duration: string; target: string }[]
@@ -45,7 +45,7 @@ export function loadForm(load: LoadSpec): LoadForm {
     ramp: load.ramp ?? '10s',
     users: String(mostUsers(load)),
     connections: isClosed(load) || load.connections === undefined ? '' : String(load.connections),
-    requests: load.requests === undefined ? '' : String(load.requests),
+    requests: load.requests === undefined ? null : String(load.requests),
     steps: stepsOf(stages) ?? [1, 2, 3].map((n) => ({ target: String((peak * n) / 2), hold: '10s' })),
     spike: spikeOf(stages) ?? { base: String(peak), peak: String(peak * 4), before: '10s', length: '5s', after: '15s' },
     stages:
@@ -97,7 +97,7 @@ function usersInput(form: LoadForm): Record<string, unknown> {
 }
 
 function ending({ duration, requests }: LoadForm): Record<string, unknown> {
-  return requests === '' ? { duration } : filled({ duration, requests })
+  return requests === null || requests.trim() === '' ? { duration } : filled({ duration, requests })
 }
 
 function spikeStages({ base, peak, before, length, after }: LoadForm['spike']): { duration: string; target: string }[] {

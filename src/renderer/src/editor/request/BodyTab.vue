@@ -11,11 +11,12 @@ import { formatJson, jsonFault, looksLikeJson, textTokens, withoutComma } from '
 import PairTable from '../fields/PairTable.vue'
 import { base64Of, bytesIn } from '../fields/file-base64.ts'
 import MultipartRows from './MultipartRows.vue'
-import type { RequestForm } from './request-form.ts'
+import { setBodyKind, type RequestForm } from './request-form.ts'
 
 /** The body in one of four types. Switching keeps what was entered for the others. */
 const props = defineProps<{ request: RequestForm }>()
 const { t } = useText()
+const kind = computed({ get: () => props.request.bodyKind, set: (chosen) => setBodyKind(props.request, chosen) })
 const kinds = computed(() =>
   (['text', 'form', 'multipart', 'file'] as const).map((value) => ({ value, label: t(`body.${value}`) })),
 )
@@ -36,7 +37,7 @@ const lacksType = computed(
 
 // JSON that is being typed gets its header, as users of other tools expect. They can remove it.
 watch(
-  () => [props.request, json.value] as const,
+  () => [props.request, kind.value === 'text' && json.value] as const,
   ([request, isJson], [before, wasJson]) => {
     if (request === before && isJson && !wasJson && lacksType.value) addType()
   },
@@ -53,6 +54,10 @@ function addType(): void {
 const picker = useTemplateRef<{ open: () => void }>('picker')
 const fileName = ref('')
 const tooLarge = ref(false)
+watch(
+  () => props.request,
+  () => ([fileName.value, tooLarge.value] = ['', false]),
+)
 
 async function read([file]: File[]): Promise<void> {
   if (file === undefined) return
@@ -65,7 +70,7 @@ async function read([file]: File[]): Promise<void> {
 
 <template>
   <div class="kind">
-    <SegmentedControl v-model="request.bodyKind" :options="kinds" :label="t('body.kind')" />
+    <SegmentedControl v-model="kind" :options="kinds" :label="t('body.kind')" />
     <span class="dim">{{ request.bodyKind === 'text' ? '' : t(`body.note.${request.bodyKind}`) }}</span>
   </div>
   <template v-if="request.bodyKind === 'text'">

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, ref } from 'vue'
 import type { ResponseSource } from '../../../../shared/task/expect.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import LabelledControl from '../../components/LabelledControl.vue'
@@ -19,9 +19,15 @@ const answer = computed<Answer>({
   get: () => fields.value.answer,
   set: (chosen) => (props.request.expect = newExpectation(chosen)),
 })
+/** Shown as long as it stands for the expression. Otherwise the backslash of an unfinished `\r` would be doubled. */
+const typed = ref('')
+const textOf = (value: string): string => expectText({ answer: fields.value.answer, value })
 const value = computed({
-  get: () => fields.value.value,
-  set: (text) => (props.request.expect = expectText({ answer: fields.value.answer, value: text })),
+  get: () => (textOf(typed.value) === props.request.expect ? typed.value : fields.value.value),
+  set: (text) => {
+    typed.value = text
+    props.request.expect = textOf(text)
+  },
 })
 const note = computed(() => {
   const isStream = props.source === 'sse' || props.source === 'chunks'

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref, useTemplateRef } from 'vue'
+import { computed, ref, useTemplateRef, watch } from 'vue'
 import { asAppError, useBridge } from '../../stores/bridge.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import FilePicker from '../../components/FilePicker.vue'
@@ -24,6 +24,10 @@ const hasDefinition = computed(() => props.request.descriptor !== '')
 const methods = ref<string[]>([])
 /** Why the chosen files cannot be used. */
 const problem = ref('')
+watch(
+  () => props.request,
+  () => ([methods.value, problem.value] = [[], '']),
+)
 const method = computed({
   get: () => calledMethod(props.request.url),
   set: (chosen) => (props.request.url = withMethod(props.request.url, chosen)),

@@ -16,6 +16,8 @@ export interface RequestForm {
   parts: PartRow[]
   /** For WebSocket and TCP. */
   send: string
+  /** The task sends an empty message. Otherwise an iteration without `send` only opens a connection. */
+  sendsEmpty?: boolean
   sendAs: SendAs
   /** Text areas only produce LF, but many TCP protocols need CRLF. */
   lineEnds: 'lf' | 'crlf'
@@ -37,6 +39,8 @@ export interface PartRow {
   value: string
   base64: string | null
   filename: string
+  /** The part has `filename=""`, as browsers send it if no file is chosen. */
+  hasEmptyFilename?: boolean
   contentType: string
 }
 
@@ -51,14 +55,16 @@ export function requestForm(spec: RequestSpec): RequestForm {
     body: spec.body ?? '',
     bodyBase64: spec.bodyBase64 ?? null,
     form: pairsOf(spec.form),
-    parts: (spec.multipart ?? []).map(({ name, value = '', base64 = null, filename = '', contentType = '' }) => ({
+    parts: (spec.multipart ?? []).map(({ name, value = '', base64 = null, filename, contentType = '' }) => ({
       name,
       value,
       base64,
-      filename,
+      filename: filename ?? '',
+      hasEmptyFilename: filename === '',
       contentType,
     })),
     ...sentForm(spec),
+    sendsEmpty: (spec.send ?? spec.sendHex ?? spec.sendBase64) === '',
     expect: spec.expect ?? '',
     stream: spec.stream ?? '',
     message: spec.message ?? '',
@@ -76,7 +82,7 @@ function bodyKindOf(spec: RequestSpec): BodyKind {
 /** Returns the input for the parser: only the fields of the URL's protocol. */
 export function requestInput(form: RequestForm): Record<string, unknown> {
   const { url, method } = form
-  const headers = headersOf(form.headers)
+  const headers = valuesByName(form.headers.map(({ name, value }) => ({ name: name.trim(), value })))
   const expect = form.expect === '' ? {} : { expect: form.expect }
   const protocol = protocolOf(url)
   switch (protocol) {
@@ -121,7 +127,7 @@ export function sentText({ send, lineEnds }: Pick<RequestForm, 'send' | 'lineEnd
 }
 
 function sentOf(form: RequestForm): { send?: string; sendHex?: string; sendBase64?: string } {
-  if (form.send === '') return {}
+  if (form.send === '' && form.sendsEmpty !== true) return {}
   switch (form.sendAs) {
     case 'text':
       return { send: sentText(form) }
@@ -132,16 +138,15 @@ function sentOf(form: RequestForm): { send?: string; sendHex?: string; sendBase6
   }
 }
 
-/** Collects repeated names into a list, so that the header is sent several times. */
-function headersOf(rows: readonly Pair[]): Record<string, string | string[]> {
-  const headers: Record<string, string | string[]> = {}
+/** Collects repeated names into a list, so that the header or field is sent several times. */
+function valuesByName(rows: readonly Pair[]): Record<string, string | string[]> {
+  const values = new Map<string, string | string[]>()
   for (const { name, value } of rows) {
     if (name.trim() === '' && value.trim() === '') continue
-    const key = name.trim()
-    const former = headers[key]
-    headers[key] = former === undefined ? value : [former, value].flat()
+    const former = values.get(name)
+    values.set(name, former === undefined ? value : [former, value].flat())
   }
-  return headers
+  return Object.fromEntries(values)
 }
 
 function bodyOf({ bodyKind, body, bodyBase64, form, parts }: RequestForm): Record<string, unknown> {
@@ -151,14 +156,28 @@ function bodyOf({ bodyKind, body, bodyBase64, form, parts }: RequestForm): Recor
     case 'file':
       return bodyBase64 === null ? {} : { bodyBase64 }
     case 'form':
-      return form.length === 0 ? {} : { form: headersOf(form) }
+      return form.length === 0 ? {} : { form: valuesByName(form) }
     case 'multipart':
       return parts.length === 0 ? {} : { multipart: parts.map(partOf) }
   }
 }
 
-function partOf({ name, value, base64, filename, contentType }: PartRow): Record<string, string> {
-  return { name, ...(base64 === null ? { value } : { base64 }), ...filled({ filename, contentType }) }
+function partOf({ name, value, base64, filename, hasEmptyFilename, contentType }: PartRow): Record<string, string> {
+  return {
+    name,
+    ...(base64 === null ? { value } : { base64 }),
+    ...(hasEmptyFilename === true ? { filename } : {}),
+    ...filled({ filename, contentType }),
+  }
+}
+
+/** Selects a type of body. A form sets its own content type, so that of a JSON text is removed. */
+export function setBodyKind(form: RequestForm, kind: BodyKind): void {
+  form.bodyKind = kind
+  if (kind === 'form' || kind === 'multipart')
+    form.headers = form.headers.filter(
+      ({ name, value }) => !(/^\s*content-type\s*$/i.test(name) && /json/i.test(value)),
+    )
 }
 
 /** Changes the scheme of a URL and keeps the host and TLS. Parts that the new protocol does not support are removed. */

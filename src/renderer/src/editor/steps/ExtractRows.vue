@@ -59,6 +59,17 @@ function add(): void {
       <span v-else />
       <span class="use"><VariableName :name="`step.${row.name}`" /></span>
       <IconButton icon="close" :label="t('editor.remove')" @click="rows.splice(i, 1)" />
+      <div v-if="row.source === 'header'" class="pattern">
+        <TextField
+          v-model="row.pattern"
+          hide-label
+          mono
+          bare
+          :path="pathOf(row.name)"
+          :label="t('extract.pattern')"
+          :placeholder="t('extract.pattern')"
+        />
+      </div>
     </div>
     <button type="button" class="link" data-testid="add-extract" @click="add">{{ t('extract.add') }}</button>
   </section>
@@ -86,9 +97,12 @@ section {
   }
   .use {
     grid-column: 1 / -1;
-    grid-row: 2;
+    order: 1;
     padding: 0 0 4px;
   }
+}
+.pattern {
+  grid-column: 3;
 }
 .use {
   min-width: 0;

@@ -4,7 +4,7 @@ import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import LabelledControl from '../../components/LabelledControl.vue'
 import { useText } from '../../locales/use-text.ts'
 import TextField from '../fields/TextField.vue'
-import { renameStep, type StepsForm } from './step-form.ts'
+import { renameStep, setOnce, type StepsForm } from './step-form.ts'
 
 /** Name of a step, and when it is executed. */
 const props = defineProps<{ form: StepsForm; index: number }>()
@@ -29,7 +29,12 @@ const times = computed(() =>
       @update:model-value="renameStep(form, index, $event)"
     />
     <LabelledControl :label="t('steps.once')">
-      <ChoiceSelect v-model="step.once" :options="times" :label="t('steps.once')" />
+      <ChoiceSelect
+        :model-value="step.once"
+        :options="times"
+        :label="t('steps.once')"
+        @update:model-value="setOnce(form, step, $event)"
+      />
     </LabelledControl>
     <LabelledControl :label="t('steps.onFailure')">
       <ChoiceSelect v-model="step.onFailure" :options="failures" :label="t('steps.onFailure')" />

@@ -199,8 +199,21 @@ export function nameFor(path: string, steps: readonly StepForm[]): string {
 
 /** Changes the order. A new flow begins with all steps in sequence. */
 export function setStepOrder(form: StepsForm, order: StepOrder): void {
-  if (order === 'flow' && form.flow.trim() === '') form.flow = flowText(form.steps.map(({ name }) => name))
+  if (order === 'flow' && form.flow.trim() === '')
+    form.flow = flowText(form.steps.filter(isInFlow).map(({ name }) => name))
   form.stepOrder = order
+}
+
+/** Sets when a step is executed, and adds it to the flow or removes it from there. */
+export function setOnce(form: StepsForm, step: StepForm, once: StepForm['once']): void {
+  const wasInFlow = isInFlow(step)
+  step.once = once
+  if (isInFlow(step) !== wasInFlow) form.flow = (wasInFlow ? removeFromFlow : addToFlow)(form.flow, step.name)
+}
+
+/** Steps that are executed once are no part of a flow. */
+function isInFlow({ once }: StepForm): boolean {
+  return once === 'iterations'
 }
 
 /** Renames a step, also in the flow and in thresholds. These stay as they are while two steps have the same name. */
@@ -231,25 +244,30 @@ export function addStep(form: StepsForm): number {
 export function duplicateStep(form: StepsForm, index: number): number {
   const copy = JSON.parse(JSON.stringify(form.steps[index])) as StepForm
   const name = freeStepName(form.steps, `${copy.name} 2`)
-  form.flow = addToFlow(form.flow, name)
+  if (isInFlow(copy)) form.flow = addToFlow(form.flow, name)
   form.steps.splice(index + 1, 0, { ...copy, name })
   return index + 1
 }
 
 /**
- * Removes a step. If one or none would be left, the task becomes a single request without steps.
+ * Removes a step. If one or none would be left, the task becomes a single request without steps. The step that is left
+ * stays a step if it has settings that a single request lacks, such as a think time.
  * @param selected index of the selected step. Returns its new index.
  */
 export function removeStep(form: StepsForm, index: number, selected: number): number {
-  if (form.steps.length > 1)
-    for (const { name } of form.steps.splice(index, 1)) form.flow = removeFromFlow(form.flow, name)
+  const isOnly = form.steps.length === 1
+  if (!isOnly) for (const { name } of form.steps.splice(index, 1)) form.flow = removeFromFlow(form.flow, name)
   const [first] = form.steps
-  if (form.steps.length === 1 && first !== undefined) {
+  if (form.steps.length === 1 && first !== undefined && (isOnly || !needsStep(first))) {
     form.stepwise = false
     form.checks.unshift(...first.checks)
     first.checks = []
   }
   return Math.min(selected > index ? selected - 1 : selected, form.steps.length - 1)
+}
+
+function needsStep({ thinkTime, rest }: StepForm): boolean {
+  return thinkTime.trim() !== '' || Object.keys(rest).length > 0
 }
 
 /**
