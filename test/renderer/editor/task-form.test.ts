@@ -253,3 +253,40 @@ test('keeps a script with its modules, files and secrets unchanged', () => {
   const spec = requireTaskSpec({ ...SPEC, request: undefined, checks: [], script, thresholds: ['login: p95<300ms'] })
   expect(requireTaskSpec(specInput(taskForm(spec)))).toEqual(spec)
 })
+
+test.each([
+  { request: { url: 'ws://h/', send: '' } },
+  { request: { url: 'http://h/', form: { 'name ': 'a' } } },
+  { request: { url: 'http://h/', multipart: [{ name: 'photo', base64: '', filename: '' }] } },
+  { request: { url: 'http://h/' }, data: { users: { csv: '/data/users.csv', columns: ['id'] } } },
+  {
+    steps: [
+      {
+        request: { url: 'http://h/' },
+        checks: ['$.id is number', '$.items length > 0', '$.tags includes "new"'],
+        extract: { a: '$.a as json', b: '$.b as string', c: '$.c joined' },
+        onFailure: 'fail-at-end',
+      },
+    ],
+  },
+])('keeps %j unchanged', (task) => {
+  const spec = requireTaskSpec({ load: { rate: 1, duration: '1s' }, ...task })
+  expect(requireTaskSpec(specInput(taskForm(spec)))).toEqual(spec)
+})
+
+test('imports abortOnFail with the thresholds', () => {
+  const form = emptyForm()
+  const spec = requireTaskSpec({ ...SPEC, thresholds: ['errors<=0%'], abortOnFail: true })
+  importInto(form, { spec, format: 'jmeter', taken: [], skipped: [] }, true)
+  expect(form.abortOnFail).toBe(true)
+})
+
+test.each([
+  { request: { url: 'http://h/' }, transport: { proxy: 'http://ada:s3cret@proxy:3128' } },
+  { request: { url: 'http://h/' }, data: { users: { csv: 'u.csv', content: 'pin\ns3cret\n', secret: ['pin'] } } },
+  { script: { file: 'a.js', modules: { 'a.js': '' }, env: { TOKEN: 's3cret' } } },
+])('leaves the secret of %j out of a draft, and restores it', (task) => {
+  const form = taskForm(requireTaskSpec({ load: { rate: 1, duration: '1s' }, ...task }))
+  expect(JSON.stringify(withoutSecrets(form))).not.toContain('s3cret')
+  expect(withSecrets(withoutSecrets(form), form)).toEqual(form)
+})

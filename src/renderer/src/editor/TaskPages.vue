@@ -38,7 +38,7 @@ const page = computed({
 })
 /** Settings that a scenario does not have itself apply to all scenarios. */
 const isShared = computed(() => ({
-  auth: props.draft.scenario?.auth === null,
+  auth: props.draft.scenario !== undefined && props.draft.auth === props.draft.form.auth,
   transport: props.draft.scenario?.transport === null,
 }))
 

@@ -1,3 +1,6 @@
+import { maskScript, unmaskedScript } from '../../../shared/task/mask-script.ts'
+import { maskProxy } from '../../../shared/task/mask-spec.ts'
+import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TransportSpec } from '../../../shared/task/task.ts'
 import { draftKey as keyOf } from '../stores/draft-key.ts'
 import { withAuthSecrets, withoutAuthSecrets } from './connection/auth-form.ts'
@@ -68,6 +71,7 @@ export function removeDraft(id: string | null): void {
 export function withoutSecrets(form: TaskForm): TaskForm {
   return {
     ...form,
+    script: form.script && maskScript(form.script),
     transport: withoutKeys(form.transport),
     auth: withoutAuthSecrets(form.auth),
     scenarios: form.scenarios.map((scenario) => ({
@@ -76,7 +80,9 @@ export function withoutSecrets(form: TaskForm): TaskForm {
       auth: scenario.auth && withoutAuthSecrets(scenario.auth),
     })),
     env: form.env.map(({ name }) => ({ name, value: '' })),
-    data: form.data.map((row) => ((row.content?.length ?? 0) > MAX_CONTENT ? { ...row, content: null } : row)),
+    data: form.data.map((row) =>
+      row.secret.length > 0 || (row.content?.length ?? 0) > MAX_CONTENT ? { ...row, content: null } : row,
+    ),
   }
 }
 
@@ -87,13 +93,17 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
     ...draft,
     // Drafts of earlier versions have no drawn values.
     draw: (draft as Partial<TaskForm>).draw ?? [],
-    transport: { ...draft.transport, ...keysOf(stored?.transport) },
+    script: draft.script && {
+      ...draft.script,
+      ...(unmaskedScript({ ...draft.script }, stored?.script ?? {}) as Partial<ScriptSpec>),
+    },
+    transport: withKeys(draft.transport, stored?.transport),
     auth: withAuthSecrets(draft.auth, stored?.auth),
     scenarios: draft.scenarios.map((scenario) => {
       const former = stored?.scenarios.find(({ name }) => name === scenario.name)
       return {
         ...scenario,
-        transport: scenario.transport && { ...scenario.transport, ...keysOf(former?.transport) },
+        transport: scenario.transport && withKeys(scenario.transport, former?.transport),
         auth: scenario.auth && withAuthSecrets(scenario.auth, former?.auth ?? undefined),
       }
     }),
@@ -103,12 +113,14 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
 }
 
 function withoutKeys({ key: _, pfx: __, passphrase: ___, ...transport }: TransportSpec): TransportSpec {
-  return transport
+  return transport.proxy === undefined ? transport : { ...transport, proxy: maskProxy(transport.proxy) }
 }
 
-function keysOf(stored: TransportSpec | null | undefined): Pick<TransportSpec, 'key' | 'pfx' | 'passphrase'> {
-  const { key, pfx, passphrase } = stored ?? {}
+function withKeys(draft: TransportSpec, stored: TransportSpec | null | undefined): TransportSpec {
+  const { key, pfx, passphrase, proxy } = stored ?? {}
   return {
+    ...draft,
+    ...(proxy !== undefined && maskProxy(proxy) === draft.proxy ? { proxy } : {}),
     ...(key === undefined ? {} : { key }),
     ...(pfx === undefined ? {} : { pfx }),
     ...(passphrase === undefined ? {} : { passphrase }),

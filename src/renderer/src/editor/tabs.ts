@@ -89,7 +89,12 @@ export function createSelection(form: TaskForm) {
   const scenario = computed(() => form.scenarios[place.value] ?? form.scenarios[0])
   /** The requests and the load to edit: those of the selected scenario, or of the task. */
   const workload = computed(() => scenario.value ?? form)
-  const auth = computed(() => scenario.value?.auth ?? form.auth)
+  /** Null if the scenario uses the authentication of the task. It does so whenever it has none itself. */
+  const ownAuth = computed(() => {
+    const own = scenario.value?.auth ?? null
+    return own?.type === 'none' && form.auth.type !== 'none' ? null : own
+  })
+  const auth = computed(() => ownAuth.value ?? form.auth)
   const transport = computed(() => scenario.value?.transport ?? form.transport)
   /** Index of the selected step. */
   const selected = ref(0)
@@ -120,10 +125,10 @@ export function createSelection(form: TaskForm) {
     const inWorkload =
       workload.value.stepwise && /^request\b/.test(path) ? `steps[${String(selected.value)}].${path}` : path
     if (scenario.value === undefined) return inWorkload
-    const { name, auth: ownAuth, transport: ownTransport } = scenario.value
+    const { name, transport: ownTransport } = scenario.value
     const isOwn =
       OF_SCENARIO.test(path) ||
-      (ownAuth !== null && /^auth\b/.test(path)) ||
+      (ownAuth.value !== null && /^auth\b/.test(path)) ||
       (ownTransport !== null && /^transport\b/.test(path))
     return isOwn ? `${joinPath('scenarios', name.trim())}.${inWorkload}` : path
   }

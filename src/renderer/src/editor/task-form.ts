@@ -43,7 +43,7 @@ export function taskForm(spec: TaskSpec): TaskForm {
     name: spec.name,
     script: spec.script ?? null,
     ...workloadForm(spec),
-    scenarios: Object.entries(spec.scenarios ?? {}).map(([name, scenario]) => scenarioForm(name, scenario)),
+    scenarios: Object.entries(spec.scenarios ?? {}).map(([name, scenario]) => scenarioForm(name, scenario, spec)),
     auth: authForm(spec.auth),
     transport: { ...spec.transport },
     tags: { ...spec.tags },
@@ -69,11 +69,12 @@ function workloadForm(spec: Pick<TaskSpec, 'load'> & Partial<Omit<TaskSpec, 'scr
   }
 }
 
-function scenarioForm(name: string, spec: ScenarioSpec): ScenarioForm {
+function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): ScenarioForm {
   const { auth, transport, vars, draw, tags, script } = spec
   return {
     name,
     ...workloadForm(spec),
+    abortOnFail: spec.abortOnFail ?? task.abortOnFail ?? false,
     startAfter: spec.load.startAfter ?? '',
     auth: auth === undefined ? null : authForm(auth),
     transport: transport === undefined ? null : { ...transport },
@@ -102,21 +103,37 @@ export function importInto(
     })
     return
   }
-  const { script, steps, stepwise, stepOrder, flow, cookies, auth, transport } = imported
-  const { vars, env, draw, data, load, checks, thresholds, scenarios } = imported
-  const requests = { steps, stepwise, stepOrder, flow, cookies }
-  if (scenario !== undefined && script === null && scenarios.length === 0)
-    Object.assign(scenario, { ...requests, ...(auth.type === 'none' ? {} : { auth }) })
-  else Object.assign(form, { script, ...requests, auth, transport, scenarios })
+  if (scenario !== undefined && imported.script === null && imported.scenarios.length === 0)
+    return importIntoScenario(form, scenario, imported)
+  const { script, steps, stepwise, stepOrder, flow, cookies, auth, transport, scenarios } = imported
+  const { vars, env, draw, data, load, checks, thresholds, abortOnFail } = imported
+  Object.assign(form, { script, steps, stepwise, stepOrder, flow, cookies, auth, transport, scenarios })
   if (form.name.trim() === '') form.name = imported.name
   if (format === 'k6' || (format !== 'curl' && isNew)) {
     Object.assign(form, { load, checks })
-    if (thresholds.length > 0) form.thresholds = thresholds
+    if (thresholds.length > 0) Object.assign(form, { thresholds, abortOnFail })
   }
   if (vars.length > 0) form.vars = vars
   if (env.length > 0) form.env = env
   if (draw.length > 0) form.draw = draw
   if (data.length > 0) form.data = data
+}
+
+/** The other scenarios keep the settings, variables and data that they use. */
+function importIntoScenario(form: TaskForm, scenario: ScenarioForm, imported: TaskForm): void {
+  const { steps, stepwise, stepOrder, flow, cookies, auth, transport } = imported
+  Object.assign(scenario, { steps, stepwise, stepOrder, flow, cookies, ...(auth.type === 'none' ? {} : { auth }) })
+  const defaults = new Map(Object.entries(emptyForm().transport))
+  const settings = Object.entries(transport).filter(([name, value]) => value !== defaults.get(name))
+  if (settings.length > 0)
+    scenario.transport = { ...(scenario.transport ?? form.transport), ...Object.fromEntries(settings) }
+  for (const key of ['vars', 'env', 'draw'] as const) form[key] = withRows(form[key], imported[key])
+  form.data = withRows(form.data, imported.data)
+}
+
+/** Adds rows. They replace those of the same name. */
+function withRows<Row extends { name: string }>(rows: readonly Row[], added: readonly Row[]): Row[] {
+  return [...new Map([...rows, ...added].map((row) => [row.name, row])).values()]
 }
 
 /** Returns the names that variables can refer to. They are also known while the task is incomplete. */
@@ -179,13 +196,23 @@ function scenariosInput(form: TaskForm): unknown {
     cookies: ______,
     ...shared
   } = specInput({ ...form, scenarios: [] }) as Record<string, unknown>
+  const isShared = !form.scenarios.some(
+    ({ transport }) => transport !== null && lacksSetting(transport, form.transport),
+  )
+  const scenarios = isShared
+    ? form.scenarios
+    : form.scenarios.map((scenario) => ({ ...scenario, transport: scenario.transport ?? form.transport }))
   return {
     ...shared,
-    transport: sharedTransport(form),
-    scenarios: Object.fromEntries(
-      form.scenarios.map((scenario) => [scenario.name.trim(), scenarioInput(scenario, form.script !== null)]),
-    ),
+    transport: isShared ? sharedTransport(form) : {},
+    scenarios: Object.fromEntries(scenarios.map((scenario) => [scenario.name.trim(), scenarioInput(scenario, form)])),
   }
+}
+
+/** A scenario cannot remove a setting of the task, such as its proxy. If it lacks one, the task must not have it. */
+function lacksSetting(own: TransportSpec, shared: TransportSpec): boolean {
+  const given = transportInput(own, 'http')
+  return Object.keys(transportInput(shared, 'http')).some((name) => !Object.hasOwn(given, name))
 }
 
 /** The settings for HTTP are left out if other protocols share them, unless they were changed. */
@@ -199,17 +226,20 @@ function sharedTransport({ scenarios, script, transport }: TaskForm): Record<str
   return Object.fromEntries(unchanged)
 }
 
-function scenarioInput(scenario: ScenarioForm, isScript: boolean): Record<string, unknown> {
+/** Without these, a scenario of another protocol would inherit the HTTP settings of the task. */
+const NO_HTTP = { protocol: 'auto', follow: false }
+
+function scenarioInput(scenario: ScenarioForm, task: TaskForm): Record<string, unknown> {
   const { load, startAfter, checks, thresholds, abortOnFail, auth, transport, rest } = scenario
   const protocol = protocolOf(scenario.steps[0]?.request.url ?? '')
   return {
     load: { ...loadInput(load), ...filled({ startAfter }) },
-    ...(isScript ? {} : requestsInput(scenario)),
+    ...(task.script === null ? requestsInput(scenario) : {}),
     ...(checks.length === 0 ? {} : { checks: checks.map(checkText) }),
     ...(thresholds.length === 0 ? {} : { thresholds: thresholds.map(thresholdText) }),
-    ...(abortOnFail ? { abortOnFail } : {}),
+    ...(abortOnFail === task.abortOnFail ? {} : { abortOnFail }),
     ...(auth === null ? {} : authInput(auth)),
-    ...(transport === null ? {} : { transport: transportInput(transport, protocol) }),
+    ...(transport === null ? {} : { transport: { ...NO_HTTP, ...transportInput(transport, protocol) } }),
     ...rest,
   }
 }

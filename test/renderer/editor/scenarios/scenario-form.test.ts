@@ -7,7 +7,8 @@ import {
   renameScenario,
 } from '../../../../src/renderer/src/editor/scenarios/scenario-form.ts'
 import { createSelection } from '../../../../src/renderer/src/editor/tabs.ts'
-import { specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
+import { importInto, specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
+import { scenarioTasks } from '../../../../src/shared/task/scenarios.ts'
 import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
 
 const ORDINARY = requireTaskSpec({
@@ -106,4 +107,61 @@ test('stores no secrets of scenarios in drafts', () => {
   const draft = withoutSecrets(form)
   expect(JSON.stringify(draft)).not.toMatch(/s3cret|shared/)
   expect(withSecrets(draft, form)).toEqual(form)
+})
+
+const workload = (fields = {}) => ({ load: { rate: 1, duration: '1s' }, request: { url: 'http://h/' }, ...fields })
+
+test('keeps the settings that a scenario turns off', () => {
+  const spec = requireTaskSpec({
+    abortOnFail: true,
+    thresholds: ['errors<1%'],
+    transport: { follow: true, protocol: 'http1' },
+    scenarios: {
+      web: workload({ thresholds: ['p99<1s'] }),
+      chat: workload({
+        request: { url: 'ws://h/' },
+        transport: { follow: false, protocol: 'auto' },
+        thresholds: ['p99<1s'],
+        abortOnFail: false,
+      }),
+    },
+  })
+  const form = taskForm(spec)
+  expect(form.scenarios.map(({ abortOnFail }) => abortOnFail)).toEqual([true, false])
+  expect(requireTaskSpec(specInput(form))).toEqual(spec)
+})
+
+test('a proxy that is removed from a scenario stays only for the others', () => {
+  const proxy = 'http://proxy:3128'
+  const form = taskForm(
+    requireTaskSpec({
+      transport: { proxy },
+      scenarios: { a: workload({ transport: { timeout: '3s' } }), b: workload() },
+    }),
+  )
+  form.scenarios[0]!.transport!.proxy = ''
+  expect(scenarioTasks(requireTaskSpec(specInput(form))).map(({ spec }) => spec.transport.proxy)).toEqual([
+    undefined,
+    proxy,
+  ])
+})
+
+test('a scenario without authentication shows that of the task, which it sends', () => {
+  const form = taskForm(
+    requireTaskSpec({ auth: ORDINARY.auth, scenarios: { a: workload({ auth: { type: 'bearer', token: 'own' } }) } }),
+  )
+  form.scenarios[0]!.auth!.type = 'none'
+  expect(createSelection(form).auth.value).toBe(form.auth)
+})
+
+test('an import into a scenario brings its transport, and keeps the secrets of the others', () => {
+  const form = taskForm(
+    requireTaskSpec({ env: { OLD: 'o' }, transport: { timeout: '3s' }, scenarios: { a: workload(), b: workload() } }),
+  )
+  const spec = requireTaskSpec(workload({ env: { NEW: 'n' }, transport: { follow: true } }))
+  importInto(form, { spec, format: 'curl', taken: [], skipped: [] }, false, form.scenarios[0])
+  expect(scenarioTasks(requireTaskSpec(specInput(form))).map(({ spec }) => spec)).toMatchObject([
+    { transport: { follow: true, timeout: '3s' } },
+    { transport: { follow: false }, env: { OLD: 'o', NEW: 'n' } },
+  ])
 })

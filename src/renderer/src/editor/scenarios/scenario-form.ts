@@ -59,7 +59,7 @@ export function addScenario(form: ScenariosForm): number {
       checks: [],
       thresholds: [],
       load: copy(last.load),
-      abortOnFail: false,
+      abortOnFail: form.abortOnFail,
       ...sharedSettings(freeName(form.scenarios, `scenario ${String(form.scenarios.length + 1)}`)),
       // Only a script knows what its scenarios execute.
       rest: last.rest.script === undefined ? {} : { script: copy(last.rest.script) },
