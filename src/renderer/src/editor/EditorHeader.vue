@@ -27,8 +27,11 @@ const runLabel = computed(() => {
   const durationMs = spec === null ? null : joinedLoad(spec).durationMs
   return durationMs === null ? t('tasks.run') : t('editor.run', { duration: durationText(durationMs) })
 })
-/** After an attempt to run the task: what prevents it. The field of the problem can be on another tab. */
-const obstacle = computed(() => (props.draft.showAll ? props.draft.problems[0] : props.draft.problemAt('name')))
+/** What prevents saving the task, or running it after an attempt. The field of the problem can be on another tab. */
+const obstacle = computed(() => {
+  const { showAll, problems, problemAt, saveError } = props.draft
+  return (showAll ? problems[0] : problemAt('name')) ?? saveError?.problems[0]
+})
 const saved = computed(() => {
   const { saveError, problems, state } = props.draft
   if (saveError !== null) return t('editor.notSaved')

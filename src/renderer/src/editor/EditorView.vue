@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { nextTick, onBeforeUnmount, ref, useTemplateRef, watch } from 'vue'
+import { nextTick, onBeforeUnmount, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
 import { joinPath } from '../../../shared/plain-input.ts'
 import { asAppError } from '../stores/bridge.ts'
@@ -22,6 +22,7 @@ import { useImport } from './import/use-import.ts'
 import LoadSettings from './LoadSettings.vue'
 import RequestPage from './RequestPage.vue'
 import { extractedBefore } from './steps/step-form.ts'
+import type { ScenarioForm } from './scenarios/scenario-form.ts'
 import ScenarioStrip from './scenarios/ScenarioStrip.vue'
 import ScriptCard from './script/ScriptCard.vue'
 import ScriptVariablesCard from './script/ScriptVariablesCard.vue'
@@ -50,6 +51,8 @@ const imports = useImport(
   },
 )
 const { attempt, trying, tryOnce } = useAttempt()
+/** The scenario of the last attempt. The others do not show its responses. */
+const tried = shallowRef<ScenarioForm>()
 const readRecording = useReadRecording()
 const starting = ref(false)
 /** Why the task cannot be opened. */
@@ -63,11 +66,12 @@ watch(
   },
   { immediate: true },
 )
-// A new task gets its id when it is saved for the first time.
+// A new task gets its id when it is saved for the first time. That can be while another one is being opened.
 watch(
   () => draft.id,
-  (id) => {
-    if (id !== null && id !== props.id) void router.replace({ name: 'task', params: { id } })
+  (id, former) => {
+    const isLeft = former === null && props.id !== null
+    if (id !== null && id !== props.id && !isLeft) void router.replace({ name: 'task', params: { id } })
   },
 )
 // Another new task was asked for: this one is saved first. An incomplete one stays open.
@@ -148,6 +152,8 @@ async function run(): Promise<void> {
 async function sendOnce(): Promise<void> {
   if (trying.value || draft.form.script !== null || !isComplete() || draft.spec === null) return
   draft.page = 'request'
+  if (tried.value !== draft.scenario) attempt.value = null
+  tried.value = draft.scenario
   await tryOnce(draft.spec, draft.id, draft.scenario?.name)
 }
 
@@ -230,7 +236,7 @@ async function drop(event: DragEvent): Promise<void> {
       <TaskPages :draft="draft">
         <RequestPage
           :draft="draft"
-          :attempt="attempt"
+          :attempt="tried === draft.scenario ? attempt : null"
           :trying="trying"
           @import="imports.paste"
           @try="sendOnce"

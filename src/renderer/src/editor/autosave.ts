@@ -51,6 +51,8 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
    * @param isForImport whether a new task is about to be filled by an import, which must not mix with a draft.
    */
   async function open(taskId: string | null, isForImport = false): Promise<void> {
+    // What cannot be saved stays a draft.
+    if (state.value === 'edited' || state.value === 'saving') await flush().catch(() => null)
     clearTimeout(timer)
     if (taskId === null && isForImport) {
       setDraftAside()
@@ -63,6 +65,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
   function show(task: Task | null, draft: TaskForm | null): void {
     id.value = task?.id ?? null
     known = JSON.stringify(task?.spec ?? null)
+    saveError.value = null
     isOpening = true
     Object.assign(form, draft ?? (task === null ? emptyForm() : taskForm(task.spec)))
     onOpen()

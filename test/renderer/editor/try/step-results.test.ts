@@ -23,3 +23,7 @@ test('the list of steps shows the first failure', () => {
   expect(stepStates(result).get('browse')).toEqual({ ok: false, status: 500 })
   expect(stepStates(null).size).toBe(0)
 })
+
+test('a step that the flow has left out does not show the response of another', () => {
+  expect(resultsOf(result, steps, 2)).toEqual([])
+})

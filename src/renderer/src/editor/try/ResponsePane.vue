@@ -116,7 +116,7 @@ const shownValue = computed(() =>
       <p>{{ t('try.ask', { host: attempt.ask.host }) }}</p>
       <AppButton small data-testid="try-allow" @click="attempt.ask.send">{{ t('try.send') }}</AppButton>
     </div>
-    <p v-else-if="attempt.error" class="hint bad">{{ messageText(attempt.error) }}</p>
+    <p v-else-if="attempt.error" class="hint bad">{{ messageText(attempt.error.problems[0] ?? attempt.error) }}</p>
     <div v-else-if="!response" class="hint ask">
       <p>{{ t('try.notExecuted') }}</p>
       <AppButton v-if="failed !== -1" small @click="selected = failed">

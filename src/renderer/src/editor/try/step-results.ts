@@ -12,8 +12,8 @@ export function resultsOf(result: TryResult, steps: readonly StepForm[], index: 
   if (result.steps === undefined) return index === 0 ? [result] : []
   const name = steps[index]?.name
   const found = result.steps.filter((step) => step.name === name)
-  const isRenamed = found.length === 0 && result.steps.length === steps.length
-  return isRenamed ? result.steps.slice(index, index + 1) : found
+  if (found.length > 0 || result.steps.length !== steps.length) return found
+  return result.steps.slice(index, index + 1).filter((former) => !steps.some((step) => step.name === former.name))
 }
 
 /** Returns the index of the first step that failed; -1 if there is none. */
