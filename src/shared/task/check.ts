@@ -33,7 +33,8 @@ export type Check =
 
 /** Compares one value: of a JSON body, or extracted by a step (see `condition.ts`). */
 export type ValueComparison =
-  | { operator: Comparison; value: string | number | boolean | null }
+  /** `digits`: of an integer that is too long for `value` to hold it exactly. */
+  | { operator: Comparison; value: string | number | boolean | null; digits?: string }
   | { operator: 'contains' | 'not contains' | 'matches' | 'not matches'; text: string }
   | { operator: 'exists' | 'not exists' }
 
@@ -108,8 +109,8 @@ export function formatCheck(check: Check): string {
 }
 
 export function formatComparison(comparison: ValueComparison): string {
-  const operand = 'text' in comparison ? comparison.text : 'value' in comparison ? comparison.value : undefined
-  return operand === undefined ? comparison.operator : `${comparison.operator} ${JSON.stringify(operand)}`
+  if ('value' in comparison) return `${comparison.operator} ${comparison.digits ?? JSON.stringify(comparison.value)}`
+  return 'text' in comparison ? `${comparison.operator} ${JSON.stringify(comparison.text)}` : comparison.operator
 }
 
 /**
@@ -255,7 +256,8 @@ export function parseComparison(
   if (value === undefined) return refuse(msg('check.quotesOpen', { value: show(match[2]) }), example)
   if (operator !== '==' && operator !== '!=' && typeof value !== 'number')
     return refuse(msg('check.numberInvalid', { value: show(match[2]) }), numberExample)
-  return accept({ operator, value })
+  const isLong = /^-?[1-9]\d*$/.test(match[2]!) && typeof value === 'number' && !Number.isSafeInteger(value)
+  return accept({ operator, value, ...(isLong ? { digits: match[2]! } : {}) })
 }
 
 /** Parses a number, true, false, null, quoted text or bare text. Undefined if the quotes are not closed. */

@@ -173,6 +173,14 @@ function jsonPredicate(check: Extract<Check, { subject: 'json' }>, json: JsonRea
     return ({ body }) => json.values(body, place)?.some(passes) === wanted
   }
   if (!('text' in check) && !('value' in check)) return ({ body }) => isPresent(json.count(body, place), wanted)
+  if ('digits' in check) {
+    const fits = valueFits(check)
+    return ({ body, grpc }) =>
+      json.values(body, place)?.some((value, index) => {
+        const isNumber = typeof (grpc == null ? value : asNumber(value)) === 'number'
+        return isNumber && fits(json.textOf(body!, place, value, index) ?? '')
+      }) === wanted
+  }
   const fits = jsonFits(check)
   // The JSON of gRPC has 64-bit numbers as text.
   const fitsInGrpc =
@@ -218,10 +226,13 @@ function jsonFits(check: Exclude<ValueComparison, { operator: 'exists' | 'not ex
 export function valueFits(comparison: ValueComparison): (value: string) => boolean {
   if ('text' in comparison) return textFits(comparison.operator, comparison.text)
   if (!('value' in comparison)) return () => true
-  const { operator, value: bound } = comparison
+  const { operator, value: bound, digits } = comparison
   if (typeof bound !== 'number') return (value) => value === String(bound)
   const positive = operator === '!=' ? '==' : operator
-  return (value) => value.trim() !== '' && compares(Number(value), positive, bound)
+  return (value) =>
+    digits !== undefined && /^-?\d{1,400}$/.test(value)
+      ? compares(Number(BigInt(value) - BigInt(digits)), positive, 0)
+      : value.trim() !== '' && compares(Number(value), positive, bound)
 }
 
 /** Compiles the positive form of a comparison; the caller inverts it for `!=` and `not …`. */

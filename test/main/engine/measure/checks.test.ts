@@ -62,6 +62,18 @@ describe('Checks', () => {
     expect([passed[0], failed[0]]).toEqual(holds ? [1, 0] : [0, 1])
   })
 
+  it.each([
+    ['$.id == 9007199254740993', true],
+    ['$.id == 9007199254740992', false],
+    ['$.id != 9007199254740992', true],
+    ['$.id > 9007199254740992', true],
+    ['$..id == 9007199254740993', true],
+    ['$.text == 9007199254740993', false],
+  ])('compares all digits of a long integer: %s is %s', (expression, passes) => {
+    const body = Buffer.from('{"id":9007199254740993,"text":"9007199254740993"}')
+    expect(judge([expression], { body }).passed[0]).toBe(passes ? 1 : 0)
+  })
+
   it('reports the first failed check, but a refused status before all others', () => {
     expect(judge(['body contains "no"', 'duration < 1ms']).failure).toEqual({
       status: 0,

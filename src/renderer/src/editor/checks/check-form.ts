@@ -139,7 +139,7 @@ function rowOf(check: Check): CheckRow {
       return {
         ...row,
         name: formatJsonPath(check.path),
-        value: 'text' in check ? check.text : 'value' in check ? JSON.stringify(check.value) : '',
+        value: 'text' in check ? check.text : 'value' in check ? (check.digits ?? JSON.stringify(check.value)) : '',
       }
     case 'body':
       return { ...row, value: check.text }
