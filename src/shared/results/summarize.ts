@@ -105,7 +105,7 @@ export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
     checks: aggregate.checks(),
     thresholds: aggregate.thresholds(),
     ...streamOf(aggregate),
-    ...(hasScriptStages(run.spec) ? metricsWithValues(aggregate) : metricsOf(aggregate)),
+    ...(mayHaveScriptStages(run.spec) ? metricsWithValues(aggregate) : metricsOf(aggregate)),
     steps: isSingleRequest(run.spec)
       ? [
           {
@@ -233,8 +233,10 @@ export function metricsOf(aggregate: MeasuredRun): Pick<Summary, 'metrics'> {
   return metrics.length === 0 ? {} : { metrics }
 }
 
-function hasScriptStages({ script }: TaskSpec): boolean {
-  return script !== undefined && (mentions(script, 'setup') || mentions(script, 'teardown'))
+/** The task of a run lacks the source of a large script (`large-texts.ts`), which may have these functions. */
+function mayHaveScriptStages({ script }: TaskSpec): boolean {
+  if (script === undefined) return false
+  return !Object.hasOwn(script, 'modules') || mentions(script, 'setup') || mentions(script, 'teardown')
 }
 
 /** Trends keep their histograms, so that the values of `setup()` and `teardown()` can be added later. */

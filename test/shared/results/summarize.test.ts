@@ -3,6 +3,7 @@ import { RunAggregate } from '../../../src/shared/results/aggregate.ts'
 import { compileLoad } from '../../../src/shared/task/load.ts'
 import { judgeLive, summarize, type SummaryMeta } from '../../../src/shared/results/summarize.ts'
 import type { Point, Summary } from '../../../src/shared/results/summary.ts'
+import { lightSpec } from '../../../src/shared/task/large-texts.ts'
 import type { LoadSpec } from '../../../src/shared/task/task.ts'
 import { cpu, sample, spec, tally, times, type Counts } from '../samples.ts'
 
@@ -53,6 +54,13 @@ const summaryOf = ({
 const good = (): Counts => ({ response: times(100, 4210) })
 
 describe('summarize', () => {
+  it('does not need the source of a script, which the run of a large one lacks', () => {
+    const script = { file: 'a.js', exec: 'default', modules: { 'a.js': ' '.repeat(70_000) }, files: {} }
+    const light = lightSpec({ ...spec({ rate: 100, duration: '10s' }), script }, () => 'hash')
+    const run = { id: 'R1', taskId: 'T1', taskName: 'shop', spec: light, startedAt: 1_700_000_000_000 }
+    expect(summaryOf({ each: good, meta: { run } }).ledger.completed).toBe(1000)
+  })
+
   it('counts repeated requests, also after a change of the master and with nodes that do not report them', () => {
     const task = spec({ rate: 1, duration: '3s' })
     const resending = (second: number, resent?: number) => {
