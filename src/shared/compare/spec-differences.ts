@@ -1,3 +1,4 @@
+import { archivedSpec } from '../task/mask-spec.ts'
 import type { TaskSpec } from '../task/task.ts'
 
 /** A field that differs between the tasks of compared runs. */
@@ -12,10 +13,13 @@ export interface SpecDifference {
 const IRRELEVANT = new Set(['schema', 'name', 'tags'])
 const SHOWN = 120
 
-/** Lists the settings that differ between the tasks. Empty if any of them is unknown. */
+/**
+ * Lists the settings that differ between the tasks. Empty if any of them is unknown. Secrets are not compared, because
+ * some runs are stored without them.
+ */
 export function specDifferences(specs: readonly (TaskSpec | null)[]): SpecDifference[] {
-  if (specs.some((spec) => spec === null)) return []
-  const flat = specs.map((spec) => flatten(spec))
+  if (!specs.every((spec) => spec !== null)) return []
+  const flat = specs.map((spec) => flatten(archivedSpec(spec)))
   const paths = [...new Set(flat.flatMap((one) => [...one.keys()]))].filter(
     (path) => !IRRELEVANT.has(path.split('.')[0] ?? ''),
   )

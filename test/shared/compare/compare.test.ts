@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest'
 import { compareRuns } from '../../../src/shared/compare/compare.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
+import { archivedSpec } from '../../../src/shared/task/mask-spec.ts'
 import { specOf } from '../../contract/fixtures.ts'
 import { syntheticSummary } from '../../main/report/report-run.ts'
 
@@ -90,4 +91,11 @@ test('different settings are listed by their path', () => {
     { path: 'request.headers.a', values: ['1', '2'] },
     { path: 'request.body', values: [null, 'x'] },
   ])
+})
+
+test('a secret is no difference from a run that was stored without it', () => {
+  const spec = specOf({
+    request: { method: 'GET', url: 'http://h?token=abc', headers: { Authorization: 'Bearer abc' } },
+  })
+  expect(compareRuns([spec, archivedSpec(spec)].map((one) => ({ summary: run, spec: one }))).differences).toEqual([])
 })
