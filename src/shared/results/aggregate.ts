@@ -9,7 +9,7 @@ import { roundedRate } from '../format.ts'
 import { GeneratorDelay, type SavedDelay } from './generator-delay.ts'
 import { HealthRanges, type HealthRange } from './health-ranges.ts'
 import { readCells, type Histogram } from './histogram.ts'
-import { ITERATION_DURATION } from './iterations.ts'
+import { ITERATION_DURATION, requestsPerSecond } from './iterations.ts'
 import { profileDuration, type LoadPlan } from '../task/load.ts'
 import { LoadComparison, type SavedComparison } from './load-comparison.ts'
 import type { MeasuredRun } from './measured-run.ts'
@@ -295,11 +295,11 @@ export class RunAggregate implements MeasuredRun {
   rates(): { targetRate: number | null; achievedRate: number; requestRate: number } {
     const target = targetRate(this.#basis())
     const achieved = achievedRate(this.#basis())
-    const { started, requests } = this.#total.counts
+    const { counts } = this.#total
     return {
       targetRate: target === null ? null : roundedRate(target),
       achievedRate: roundedRate(achieved),
-      requestRate: roundedRate(started === 0 ? achieved : (achieved * requests) / started),
+      requestRate: roundedRate(requestsPerSecond({ target, achieved }, counts.requests, counts)),
     }
   }
 

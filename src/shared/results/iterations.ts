@@ -21,5 +21,18 @@ interface RateFacts extends Pick<Summary, 'steps' | 'metrics'> {
 
 /** Requests per second. Summaries of older versions contain the rate of iterations in `requests.perSecond`. */
 export function requestRateOf({ rate, requests, ledger }: Pick<Summary, 'rate' | 'requests' | 'ledger'>): number {
-  return ledger.started === 0 ? rate.achieved : (rate.achieved * requests.sent) / ledger.started
+  return requestsPerSecond(rate, requests.sent, ledger)
+}
+
+/**
+ * Converts the achieved rate of iterations to a rate of requests. The rate of virtual users, which has no target, leaves
+ * out the iterations that were cancelled.
+ */
+export function requestsPerSecond(
+  { target, achieved }: { target: number | null; achieved: number },
+  requests: number,
+  { started, cancelled }: { started: number; cancelled: number },
+): number {
+  const iterations = target === null ? started - cancelled : started
+  return iterations <= 0 ? achieved : (achieved * requests) / iterations
 }

@@ -48,19 +48,21 @@ export function targetRate({ load, stopAtMs, atMs }: RateBasis): number | null {
  *
  * Iterations that complete after sending has ended do not count, so a target that falls behind gains nothing from the
  * extra time at the end. But even with a fast target, the last iterations end after that, because of their pauses. If
- * they are a tenth of all, the others are therefore divided by nine tenths of the time.
+ * they are a tenth of all, the others are therefore divided by nine tenths of the time. That also holds if they
+ * are cancelled, after a stop or by the `gracefulStop` of a script.
  */
 export function achievedRate(basis: RateBasis): number {
-  const { load, stopAtMs, atMs, ended, completed, cancelled, late, leastMs } = basis
+  const { load, atMs, ended, completed, cancelled, late, leastMs } = basis
   if (load.model === 'closed') return atMs > load.warmupMs ? (completed * 1000) / (atMs - load.warmupMs) : 0
   const sendingMs = sendingMsOf(basis)
   if (sendingMs <= 0 || completed === 0) return 0
   const drainMs = atMs - load.warmupMs - sendingMs
   const usableMs = sendingMs * finishableShare(load, sendingMs, leastMs)
-  if (drainMs <= 0) return (completed * 1000) / (ended ? sendingMs : Math.max(usableMs, sendingMs / 2))
+  if (drainMs <= 0 && !(ended && cancelled > 0))
+    return (completed * 1000) / (ended ? sendingMs : Math.max(usableMs, sendingMs / 2))
   const whileSending = usableMs > 0 ? (completed - late) / usableMs : Infinity
   const lowest = completed / (sendingMs + Math.max(0, drainMs - leastMs))
-  const highest = (completed + (stopAtMs === null ? 0 : cancelled)) / sendingMs
+  const highest = (completed + cancelled) / sendingMs
   return 1000 * Math.min(highest, Math.max(lowest, whileSending))
 }
 

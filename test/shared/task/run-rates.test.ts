@@ -44,6 +44,12 @@ describe('rates of a run', () => {
     expect(achievedRate(basis({ ...rising, atMs: 60_000, completed: 2083, ended: false }))).toBeCloseTo(50, 1)
   })
 
+  it.each([10_000, 10_025])('are not reduced by iterations that a gracefulStop of 0 cancels at %d ms', (atMs) => {
+    const cut = { atMs, late: 0, leastMs: 3000 }
+    expect(achievedRate(basis({ ...cut, completed: 7000, cancelled: 3000 }))).toBeCloseTo(1000, 0)
+    expect(achievedRate(basis({ ...cut, completed: 3500, cancelled: 6500 }))).toBeCloseTo(500, 0)
+  })
+
   it('are hardly reduced by a single late response', () => {
     expect(achievedRate(basis({ atMs: 15_000, late: 1 }))).toBeGreaterThan(999)
   })

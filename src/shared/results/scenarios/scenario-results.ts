@@ -10,6 +10,7 @@ import type { Measured, RunAggregate } from '../aggregate.ts'
 import { ErrorGroups } from '../error-groups.ts'
 import { distributionOf } from '../figures.ts'
 import type { HealthRange } from '../health-ranges.ts'
+import { requestsPerSecond } from '../iterations.ts'
 import type { Histogram } from '../histogram.ts'
 import type { HoldingLimits } from '../reached-limits.ts'
 import type { MeasuredRun } from '../measured-run.ts'
@@ -217,9 +218,10 @@ export class ScenarioResults implements MeasuredRun {
 
   rates(): { targetRate: number | null; achievedRate: number; requestRate: number } {
     const { target, achieved } = meanRates(this.#ofScenarios())
-    const { started, requests } = this.#total.total.counts
+    const { counts } = this.#total.total
+    const rate = { target: this.#hasTarget ? target : null, achieved }
     return {
-      requestRate: roundedRate(started === 0 ? achieved : (achieved * requests) / started),
+      requestRate: roundedRate(requestsPerSecond(rate, counts.requests, counts)),
       targetRate: this.#hasTarget ? roundedRate(target) : null,
       achievedRate: roundedRate(achieved),
     }
