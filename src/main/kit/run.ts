@@ -108,6 +108,8 @@ async function follow(
     if (reasons.length > 0) throw reasons[0]
     if (summary.status === 'failed') throw new AppError('cannot-start', summary.reason)
     return summary
+  } catch (error) {
+    throw reasons.length > 0 ? reasons[0] : error
   } finally {
     watch.close()
     stopped.removeEventListener('abort', stop)

@@ -1,6 +1,6 @@
 import { AppError } from '../../../shared/errors.ts'
 import type { Events, Notice } from '../../../shared/contract/contract.ts'
-import type { Language } from '../../../shared/messages/message.ts'
+import { textOf, type Language, type Text } from '../../../shared/messages/message.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type { App } from '../../app/app.ts'
 
@@ -30,6 +30,7 @@ export class RunWatch {
   readonly #stops: (() => void)[]
   readonly #opened = Promise.withResolvers<void>()
   readonly #ended = Promise.withResolvers<void>()
+  #hasSeenRun = false
   #receive: (update: Update) => void = (update) => void this.#early.push(update)
 
   constructor(app: App, taskId: string) {
@@ -47,7 +48,7 @@ export class RunWatch {
 
   /**
    * Resolves when the run has ended and the listener has received all of its events. Throws AppError `store-unavailable`
-   * if Redis stays unavailable.
+   * if Redis stays unavailable, and `cannot-start` if the task ends before a master has opened its run.
    */
   async follow(runId: string, language: Language, listener: RunListener): Promise<void> {
     this.#receive = (update) => this.#deliver(update, runId, listener)
@@ -87,6 +88,7 @@ export class RunWatch {
       return
     }
     if (update.view.run.id !== runId) return
+    this.#hasSeenRun = true
     listener.view(update.view)
     if (update.view.run.endedAt !== null) this.#ended.resolve()
   }
@@ -97,6 +99,7 @@ export class RunWatch {
    */
   async #endedInStore(id: string): Promise<void> {
     let goneSince: number | null = null
+    let endReason: Text | undefined
     for (let known = false; ;) {
       await new Promise((resolve) => setTimeout(resolve, POLL_EVERY_MS).unref())
       if (known) return
@@ -104,10 +107,22 @@ export class RunWatch {
         await this.#app.api['run.summary']({ id })
         known = true
       } catch (error) {
-        const isGone = error instanceof AppError && error.code === 'store-unavailable'
+        const code = error instanceof AppError ? error.code : null
+        if (!this.#hasSeenRun && (code === 'conflict' || code === 'not-found')) {
+          // A run that still has no summary one interval after the end of its task was never opened.
+          if (endReason !== undefined) throw new AppError('cannot-start', endReason)
+          endReason = await this.#endReason()
+        }
+        const isGone = code === 'store-unavailable'
         goneSince = isGone ? (goneSince ?? performance.now()) : null
         if (goneSince !== null && performance.now() - goneSince > REDIS_BACK_WITHIN_MS) throw error
       }
     }
+  }
+
+  /** Why the task has failed or was aborted; undefined if it has not. */
+  async #endReason(): Promise<Text | undefined> {
+    const task = await this.#app.api['task.get']({ id: this.#taskId }).catch(() => null)
+    return task === null ? undefined : textOf(task, 'reason')
   }
 }

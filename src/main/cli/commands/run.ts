@@ -1,4 +1,4 @@
-import { reasonOf } from '../../../shared/errors.ts'
+import { AppError, reasonOf } from '../../../shared/errors.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { english } from '../../../shared/messages/message.ts'
@@ -141,6 +141,11 @@ async function runOnce(
     const signal = signals.received()
     const exitCode = problem === null || signal !== null ? exitCodeOf(summary, signal) : exitCodeOfError(problem)
     return { runId, summary, exitCode }
+  } catch (error) {
+    // Stopped before a master had opened the run.
+    if (signals.received() === null || !(error instanceof AppError) || error.code !== 'cannot-start') throw error
+    process.stderr.write(`${english(reasonOf(error))}\n`)
+    return exitCodeOfSignal(signals.received())
   } finally {
     watch.close()
     signals.close()

@@ -12,12 +12,15 @@ beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
 /** Follows a run on a cluster, whose summary can be read as `summary` says after each number of minutes. */
-function follow(summary: (minutes: number) => Promise<unknown>): { ended: Promise<string> } {
+function follow(
+  summary: (minutes: number) => Promise<unknown>,
+  task: { reason: string | null } = { reason: null },
+): { ended: Promise<string> } {
   const from = performance.now()
   const app = {
     address: 'redis://10.0.0.5',
     on: () => () => undefined,
-    api: { 'run.summary': () => summary((performance.now() - from) / 60_000) },
+    api: { 'run.summary': () => summary((performance.now() - from) / 60_000), 'task.get': async () => task },
   } as unknown as App
   const listener = { view: vi.fn(), point: vi.fn(), notice: vi.fn() }
   const ended = new RunWatch(app, 'task').follow('run', 'en', listener).then(
@@ -40,4 +43,15 @@ test('a command waits for the end of a run although Redis is away again and agai
   })
   await vi.advanceTimersByTimeAsync(21 * 60_000)
   expect(await ended).toBe('ended')
+})
+
+test('a command ends with the reason of a task that has ended before its run was opened', async () => {
+  const task = { reason: null as string | null }
+  const onEnd = vi.fn()
+  void follow(async () => Promise.reject(running), task).ended.then(onEnd)
+  await vi.advanceTimersByTimeAsync(60_000)
+  expect(onEnd).not.toHaveBeenCalled()
+  task.reason = 'The run was stopped before it began.'
+  await vi.advanceTimersByTimeAsync(5000)
+  expect(onEnd).toHaveBeenCalledWith(task.reason)
 })
