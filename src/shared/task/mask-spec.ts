@@ -316,7 +316,10 @@ function archivedRequest(given: RequestSpec): RequestSpec {
   return { ...request, headers: ofEach(request.headers, (value, name) => (isBinary(value, name) ? '' : value)) }
 }
 
-/** Such a value stays in an archived task: it only names a secret, and the planned load depends on the data that it uses. */
+/**
+ * A value with a variable is not masked in an archived task. It usually only names a secret, and its variables show which
+ * data files the run used.
+ */
 function hasVariable(value: string): boolean {
   return value.includes('{{')
 }

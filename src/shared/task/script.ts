@@ -34,7 +34,7 @@ export function scenarioName({
   return scenario ?? (others.length === 0 ? only : 'default')
 }
 
-/** Whether a script may export a function, without executing it: if it does, it contains the name. */
+/** Whether the source of a script contains a word. That tells cheaply whether it may export a function of this name. */
 export function mentions({ modules }: ScriptSpec, name: string): boolean {
   return Object.values(modules).some((text) => new RegExp(`\\b${name}\\b`).test(text))
 }

@@ -67,7 +67,7 @@ export class RunCopies {
   async #keep(runId: string): Promise<void> {
     if (this.#kept.has(runId)) return
     const { live, tasks, local } = this.#parts
-    // The stored run first: the large parts that the view names are removed with a task that is discarded.
+    // Prefer the stored run: after `--remove-task`, the view refers to large parts that no longer exist.
     const run = (await tasks.run(runId)) ?? live.view(runId)?.run ?? null
     const summary = (await tasks.summary(runId)) ?? live.summary(runId)
     if (run !== null && summary === null) return // the summary is not in the task store yet: tried again

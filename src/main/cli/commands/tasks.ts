@@ -162,7 +162,7 @@ async function stopTask({ store, cluster, commands }: StoreAccess, task: Task, a
 /** Interval at which a stop is looked for in the run, ms. */
 const LOOK_EVERY_MS = 100
 
-/** Waits until the master has passed on the stop. Its lock is no proof, because it outlasts a killed master by seconds. */
+/** Waits until the master has passed on the stop. A master can be dead although its lock still exists for some seconds. */
 async function isStoppedByMaster(cluster: Cluster, { runId }: Task): Promise<boolean> {
   if (runId === null || (await cluster.master()) === null) return false
   for (let waitedMs = 0; waitedMs < MASTER_MAY_TAKE_MS; waitedMs += LOOK_EVERY_MS) {

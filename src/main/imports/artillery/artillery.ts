@@ -232,7 +232,11 @@ function extractionOf({ name, expression, isStrict, isJson }: Captured, compared
   return isStrict || compared.has(name) ? expression! : `${expression} or ${JSON.stringify(isJson ? '""' : '')}`
 }
 
-/** Leaves out the form of a value that is not used, if its other form is. @param uses the requests and the flow. */
+/**
+ * A value can be extracted twice, as text and as JSON. Removes the extraction that is not needed.
+ * @param uses the requests and the flow.
+ * @param pairs the two names of each such value.
+ */
 function withUsedForms(steps: readonly StepSpec[], uses: unknown, pairs: readonly (readonly string[])[]): StepSpec[] {
   const used = new Set([...JSON.stringify(uses).matchAll(/\bstep\.([\w-]+)/g)].map(([, name]) => name))
   const unused = new Set(pairs.flatMap(([plain, json]) => (!used.has(json) ? [json] : used.has(plain) ? [] : [plain])))

@@ -193,8 +193,8 @@ export function noteThresholds(n: number, notes: ImportNotes): void {
 }
 
 /**
- * Metrics of k6 that only scripts have, or that have another meaning in a task without one. So has a `name` that is a URL:
- * k6 gives it to requests without a name, which are listed here by method and path.
+ * Metrics of k6 that only scripts have, or that have another meaning in a task without one. This includes metrics
+ * whose tag `name` is a URL: k6 names requests by their URL, while a task lists them by method and path.
  */
 const OF_SCRIPT = /^(http_req_failed|group_duration\{.*|(grpc|ws)_\w+|\w+\s*\{\s*name\s*:\s*https?:\/\/.*)$/
 
