@@ -174,7 +174,7 @@ thresholds: [errors < 1%]
 steps: [{ name: a, request: { url: URL/refuse }, onFailure: continue }, { name: b, request: { url: URL/b } }]`)
     expect(summaryOf(ended)).toMatchObject({
       verdict: 'passed',
-      reason: expect.stringMatching(/onFailure: continue \(1\).* add a: errors<1% /),
+      reason: expect.stringMatching(/onFailure: continue \(1\).* threshold “a: errors<1%”/),
     })
   })
 })

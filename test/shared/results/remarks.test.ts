@@ -43,7 +43,7 @@ describe('a step with onFailure: continue', () => {
 
   test('is named with a threshold that fails the run', () => {
     const { verdict, reason } = judged(50, ['errors<1%'])
-    expect([verdict, reason]).toEqual(['passed', expect.stringMatching(/\(50\).* add "Log in": errors<1% to/)])
+    expect([verdict, reason]).toEqual(['passed', expect.stringMatching(/\(50\).* threshold “"Log in": errors<1%”/)])
     expect(judged(50, ['"Log in": errors<1%']).verdict).toBe('failed')
   })
 

@@ -32,7 +32,7 @@ export const results = {
   'verdict.timeouts': '{sentence} Timeouts ({n}) are not part of the response times.',
   'verdict.remark': '{sentence} {remark}',
   'remark.continued':
-    'Failed steps with onFailure: continue ({n}) do not count as errors. To fail the run, add {threshold} to the thresholds of their task or scenario.',
+    'Failed steps with onFailure: continue ({n}) do not count as errors. To fail the run, add the threshold “{threshold}” to their task or scenario.',
   'remark.empty.sse': 'No response contained an event. To count this as an error, set expect to "events 1".',
   'remark.empty.chunks': 'No response contained a chunk. To count this as an error, set expect to "chunks 1".',
   'remark.empty.grpc': 'No response contained a message. To count this as an error, add the check "size > 0b".',

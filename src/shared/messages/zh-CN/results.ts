@@ -25,7 +25,7 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.timeouts': '{sentence}超时的请求（{n} 个）未计入响应时间。',
   'verdict.remark': '{sentence}{remark}',
   'remark.continued':
-    '设置了 onFailure: continue 的步骤失败（{n} 次）不计为错误。要让运行失败，请在其任务或场景的通过标准中添加 {threshold}。',
+    '设置了 onFailure: continue 的步骤失败（{n} 次）不计为错误。要让运行失败，请在其任务或场景的通过标准中添加“{threshold}”。',
   'remark.empty.sse': '所有响应都不含事件。要将其计为错误，请把 expect 设为“events 1”。',
   'remark.empty.chunks': '所有响应都不含数据块。要将其计为错误，请把 expect 设为“chunks 1”。',
   'remark.empty.grpc': '所有响应都不含消息。要将其计为错误，请添加检查“size > 0b”。',
