@@ -19,6 +19,10 @@ export class FakeTimers implements Timers {
     this.#timers = this.#timers.filter((timer) => timer !== handle)
   }
 
+  nextTurn(callback: () => void): void {
+    this.set(callback, 0)
+  }
+
   soon(callback: () => void): void {
     this.set(callback, 0)
   }

@@ -26,6 +26,7 @@ interface Busy extends Waiting {
 export class ScriptedLane implements Lane {
   inFlight = 0
   readonly dueAts: number[] = []
+  readonly sentAts: number[] = []
   /** Numbers of the iterations. */
   readonly numbers: number[] = []
   readonly #busy = new Set<Busy>()
@@ -84,6 +85,7 @@ export class ScriptedLane implements Lane {
   #start({ dueAt, n }: Waiting): void {
     const sentAt = this.#timers.now()
     const exchange: Busy = { dueAt, n, sentAt, timer: undefined }
+    this.sentAts.push(sentAt)
     this.#busy.add(exchange)
     this.inFlight++
     this.#sink.sent(dueAt, sentAt, 100, n)

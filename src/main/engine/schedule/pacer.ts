@@ -16,6 +16,8 @@ export interface Timers {
   now(): number
   set(callback: () => void, ms: number): unknown
   clear(handle: unknown): void
+  /** Calls back after what has already arrived has been read. */
+  nextTurn(callback: () => void): void
   /** Calls back after everything that is arriving now has been read. */
   soon(callback: () => void): void
 }
@@ -24,6 +26,7 @@ export const SYSTEM_TIMERS: Timers = {
   now: () => performance.now(),
   set: (callback, ms) => setTimeout(callback, ms),
   clear: (handle) => clearTimeout(handle as NodeJS.Timeout),
+  nextTurn: (callback) => void setImmediate(callback),
   // A server may close a connection just after its last response; a second turn of the event loop usually notices that.
   soon: (callback) => void setImmediate(() => setImmediate(callback)),
 }
@@ -38,7 +41,7 @@ const LONGEST_TIMER_MS = 60_000
  *
  * Measured: 1-ms timers are late by 0.5 ms on average; the ticker by 30–70 µs, but each of its wake-ups costs about
  * 30 µs of both threads. Therefore the time between wake-ups has a minimum that grows with the arrival rate, and timers
- * replace the ticker when the thread is short of CPU. ADR 16 has the costs of the alternatives.
+ * replace the ticker when the thread is short of CPU or sends batches (`batches.ts`).
  */
 export class Pacer {
   readonly #work: (now: number) => number
@@ -63,8 +66,8 @@ export class Pacer {
   }
 
   /** Adapts the pacing to the arrivals per second of this thread and to its CPU use in % of a core. */
-  tune(rate: number, cpuPercent: number): void {
-    this.#wakeUp = wakeUpFor(cpuPercent, this.#wakeUp)
+  tune(rate: number, cpuPercent: number, sendsBatches = false): void {
+    this.#wakeUp = sendsBatches ? 'timer' : wakeUpFor(cpuPercent, this.#wakeUp)
     this.#quantumMs = quantumFor(rate)
   }
 

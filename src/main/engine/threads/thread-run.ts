@@ -6,6 +6,7 @@ import { rateAt } from '../../../shared/task/load.ts'
 import type { LoadProfile } from '../../../shared/task/load.ts'
 import type { ThreadVitals } from '../measure/health.ts'
 import type { Recorder } from '../measure/recorder.ts'
+import { Batches, BATCH_MS, batchSize } from '../schedule/batches.ts'
 import { ClosedFeed, OpenFeed } from '../schedule/feed.ts'
 import type { Feed } from '../schedule/feed.ts'
 import { Pacer, SYSTEM_TIMERS } from '../schedule/pacer.ts'
@@ -63,9 +64,12 @@ export class ThreadRun {
   readonly #timers: Timers
   readonly #feed: Feed
   readonly #pacer: Pacer
+  readonly #batches: Batches
   readonly #lease: Lease
   readonly #limits: ShareLimits
   #share: Share
+  /** 0 in a second without batches. */
+  #batchSize = 0
   /** Limits that will apply later, ordered by their instants. */
   #pendingLimits: { fromMs: number; limits: Limits; share: Share }[] = []
   /** 0 ms of the run on the thread's clock; Infinity before {@link begin}. */
@@ -91,6 +95,7 @@ export class ThreadRun {
     this.#share = parts.plan.share
     this.#feed = this.#feedOf(parts.plan)
     this.#pacer = new Pacer((now) => this.#work(now), parts.ticker, this.#timers)
+    this.#batches = new Batches(this.#feed, this.#timers, () => this.#mayContinueBatch())
     parts.recorder.onIdle = this.#feed instanceof ClosedFeed ? () => this.#whenUserIdle() : (now) => this.#whenIdle(now)
     this.#housekeep()
   }
@@ -146,8 +151,10 @@ export class ThreadRun {
 
   #startIteration(dueMs: number, n: number): void {
     const { lane, recorder, lastRow = Infinity } = this.#parts
-    const dueAt = this.#startedAt + dueMs
-    recorder.planned(dueAt, Math.max(this.#passAt, recorder.lastSentAt))
+    const now = Math.max(this.#passAt, recorder.lastSentAt)
+    // An arrival that is started early, in a batch, counts as due now.
+    const dueAt = this.#batchSize > 0 ? Math.min(this.#startedAt + dueMs, now) : this.#startedAt + dueMs
+    recorder.planned(dueAt, now)
     if (n <= lastRow && lane.send(dueAt, n)) this.#limits.countStarted()
     else recorder.dropped(dueAt)
   }
@@ -163,11 +170,38 @@ export class ThreadRun {
     }
     this.#startDue(now)
     if (this.#endIfOver(now)) return Infinity
+    const batchEndMs =
+      this.#mayStartEarly(now) && this.#hasRoomFor(this.#batchSize) ? this.#startBatch(nowMs) : -Infinity
     const { next, endMs } = this.#feed
-    return (
-      this.#startedAt +
-      Math.min(next === -Infinity ? Infinity : next, this.#secondEndMs(), endMs > nowMs ? endMs : Infinity)
-    )
+    const nextMs = next === -Infinity ? Infinity : Math.max(next, batchEndMs)
+    return this.#startedAt + Math.min(nextMs, this.#secondEndMs(), endMs > nowMs ? endMs : Infinity)
+  }
+
+  #mayStartEarly(now: number): boolean {
+    return this.#batchSize > 0 && !this.#ended && now >= this.#startedAt && this.#lease.holds(now + BATCH_MS)
+  }
+
+  /** Near the limits, early iterations would wait for a connection or be dropped, although the target keeps up. */
+  #hasRoomFor(iterations: number): boolean {
+    const { recorder, limits } = this.#parts
+    return recorder.outstanding + iterations <= Math.min(limits.maxConnections, limits.maxInFlight)
+  }
+
+  /** Returns the end of the batch. It does not reach into the next second or share, or past the warm-up. */
+  #startBatch(nowMs: number): number {
+    const { warmupMs } = this.#parts.plan.load
+    const nextShareMs = this.#pendingLimits[0]?.fromMs ?? Infinity
+    const endMs = Math.min(nowMs + BATCH_MS, this.#secondEndMs(), nextShareMs, nowMs < warmupMs ? warmupMs : Infinity)
+    this.#batches.startBefore(endMs)
+    return endMs
+  }
+
+  /** Time has passed since the last group, so the lease may have expired, and arrivals may be due. */
+  #mayContinueBatch(): boolean {
+    const now = this.#timers.now()
+    if (!this.#mayStartEarly(now)) return false
+    this.#startDue(now)
+    return true
   }
 
   /** Discards measurements from before the start, so that the first second only covers itself. */
@@ -282,12 +316,13 @@ export class ThreadRun {
   }
 
   #tune(nowMs: number, cpuPercent: number): void {
-    if (!(this.#feed instanceof OpenFeed)) return
+    const { load } = this.#parts.plan
+    if (load.model === 'closed' || !(this.#feed instanceof OpenFeed)) return
     const { profile } = this.#feed.schedule
-    this.#pacer.tune(
-      Math.max(rateAt(profile, nowMs), rateAt(profile, nowMs + SECOND_MS)) * measure(this.#share),
-      cpuPercent,
-    )
+    const rate = Math.max(rateAt(profile, nowMs), rateAt(profile, nowMs + SECOND_MS)) * measure(this.#share)
+    const size = batchSize(rate, load.arrivals)
+    this.#batchSize = this.#hasRoomFor(size) ? size : 0
+    this.#pacer.tune(rate, cpuPercent, this.#batchSize > 0)
   }
 
   readonly #housekeep = (): void => {

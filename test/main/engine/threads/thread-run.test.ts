@@ -270,6 +270,78 @@ describe('a run with a target rate', () => {
   })
 })
 
+describe('a run with more than 10,000 arrivals per second', () => {
+  const FAST = { serviceMs: 0.1 }
+  /** How long before its planned instant each iteration was sent, ms. */
+  const earliness = ({ lane }: Rig, rate: number): number[] =>
+    lane.sentAts.map((sentAt, index) => START + ((index + 0.5) * 1000) / rate - sentAt)
+
+  it('sends a batch every 2 ms, up to 2.5 ms early, and exactly the rate in every second', () => {
+    const rig = new Rig(open(20_000, 2000), FAST).begin().to(3000)
+    expect(rig.planned.slice(0, 2)).toEqual([20_000, 20_000])
+    expect(new Set(rig.lane.sentAts).size).toBeLessThan(1100)
+    expect(Math.min(...earliness(rig, 20_000))).toBeGreaterThanOrEqual(0)
+    expect(Math.max(...earliness(rig, 20_000))).toBeLessThanOrEqual(2.5)
+    expect(rig.lane.sentAts[0]).toBe(START)
+    expect(rig.lane.sentAts[20_000]).toBe(START + 1000)
+    rig.expectBalance()
+  })
+
+  it('counts the response time of an early iteration from its start', () => {
+    const { lane } = new Rig(open(20_000, 100), FAST).begin().to(200)
+    expect(lane.dueAts).toHaveLength(2000)
+    expect(lane.dueAts).toEqual(lane.sentAts)
+  })
+
+  it('counts the response time of a late iteration from its planned instant', () => {
+    const rig = new Rig(open(20_000, 100), FAST).begin().to(50)
+    const first = rig.lane.dueAts.length
+    rig.timers.stall(20)
+    rig.to(200)
+    expect(rig.lane.sentAts[first]).toBe(START + 70)
+    expect(rig.lane.dueAts[first]).toBeCloseTo(START + (first + 0.5) / 20)
+  })
+
+  it('reads responses after every 8 iterations, and ends the batch if the lease expires meanwhile', () => {
+    const rig = new Rig(open(20_000, 100), FAST).leaseUntil(50)
+    rig.timers.advanceTo(START)
+    rig.begin()
+    expect(rig.lane.sentAts).toHaveLength(8)
+    rig.timers.stall(60)
+    expect(rig.to(200).lane.sentAts).toHaveLength(8)
+  })
+
+  it('sends nothing that is due after its lease, its share or a stop', () => {
+    const leased = new Rig(open(20_000, 200), FAST).leaseUntil(101).begin()
+    const moved = new Rig(open(20_000, 200), FAST).begin().to(50)
+    moved.run.setShare([], 101, { maxConnections: 1, maxInFlight: 1 })
+    const stopped = new Rig(open(20_000, 200), FAST).begin().to(50)
+    stopped.run.stop(101, 1000)
+    expect(leased.to(2000).sum('started')).toBeLessThanOrEqual(2020)
+    expect([moved, stopped].map((rig) => rig.to(2000).sum('started'))).toEqual([2020, 2020])
+  })
+
+  it('counts no early iteration as part of the warm-up', () => {
+    const rig = new Rig({ ...open(20_000, 200), warmupMs: 101 }, FAST).begin().to(2000)
+    expect([rig.seconds[0]!.warmup?.planned, rig.seconds[0]!.tally.planned]).toEqual([2020, 1980])
+  })
+
+  it.each([
+    ['at 10,000 per second', open(10_000, 100), {}],
+    ['if arrivals are random', { ...open(20_000, 100), arrivals: 'poisson' }, {}],
+    ['if a batch would wait for connections', open(20_000, 100), { maxConnections: 40 }],
+    ['if a batch would be dropped in part', open(20_000, 100), { maxInFlight: 40 }],
+  ] as const)('sends nothing early %s', (_, load, limits) => {
+    const { lane } = new Rig(load, { ...FAST, ...limits }).begin().to(200)
+    expect(new Set(lane.dueAts).size).toBe(load.profile.pieces[0]!.target / 10)
+  })
+
+  it('drops nothing while a slow target keeps it just below its limit', () => {
+    const rig = new Rig(open(20_000, 200), { serviceMs: 4, maxInFlight: 100 }).begin().to(2000)
+    expect([rig.sum('started'), rig.sum('dropped')]).toEqual([4000, 0])
+  })
+})
+
 describe('a stop', () => {
   it('starts nothing more, and waits for responses within the grace period', () => {
     const rig = new Rig(open(100, 60_000), { serviceMs: 300 }).begin().to(2503)

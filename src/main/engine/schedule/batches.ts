@@ -1,0 +1,53 @@
+import type { OpenLoad } from '../../../shared/task/load.ts'
+import type { Feed } from './feed.ts'
+import type { Timers } from './pacer.ts'
+
+/** Arrivals per second of one thread. */
+const BATCHES_ABOVE_RATE = 10_000
+/** How far a batch reaches into the future. The next one follows after a timer of 2 ms, which can be late. */
+export const BATCH_MS = 2.5
+/** Responses are read after this many arrivals, so that they do not wait for the end of the batch. */
+const GROUP_SIZE = 8
+
+/** Number of arrivals in a batch at the rate of a thread; 0: no batches. Random arrivals keep their own instants. */
+export function batchSize(rate: number, arrivals: OpenLoad['arrivals']): number {
+  return arrivals === 'uniform' && rate > BATCHES_ABOVE_RATE ? Math.ceil((rate * BATCH_MS) / 1000) : 0
+}
+
+/**
+ * Starts the arrivals of the next milliseconds together. At high rates, a thread that wakes up for each arrival uses
+ * much of its CPU time for waking up. The arrivals are started early, so that none waits for its batch (ADR 16).
+ */
+export class Batches {
+  readonly #feed: Feed
+  readonly #timers: Timers
+  readonly #mayContinue: () => boolean
+  /** Arrivals due before this instant of the run belong to the current batch, ms. */
+  #endMs = 0
+  #isUnderway = false
+
+  /** @param mayContinue called before each further group of a batch. */
+  constructor(feed: Feed, timers: Timers, mayContinue: () => boolean) {
+    this.#feed = feed
+    this.#timers = timers
+    this.#mayContinue = mayContinue
+  }
+
+  /** Starts the arrivals that are due before `endMs`: one group now, and one in each further turn of the event loop. */
+  startBefore(endMs: number): void {
+    this.#endMs = endMs
+    if (!this.#isUnderway) this.#startGroup()
+  }
+
+  #startGroup(): void {
+    const feed = this.#feed
+    for (let i = 0; i < GROUP_SIZE && feed.next < this.#endMs; i++) feed.startDue(feed.next, this.#endMs)
+    this.#isUnderway = feed.next < this.#endMs
+    if (this.#isUnderway) this.#timers.nextTurn(this.#continue)
+  }
+
+  readonly #continue = (): void => {
+    if (this.#mayContinue()) this.#startGroup()
+    else this.#isUnderway = false
+  }
+}
