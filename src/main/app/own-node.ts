@@ -56,6 +56,8 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
   const boot = newBoot()
   const nodeId = await idOf(parts, boot)
   const vitals = createVitals(options.stays === true ? {} : { detailAfterMs: Infinity })
+  // Nobody sees the event-loop delay of a single run on one machine, so it is sampled as rarely as on an idle node.
+  const isListed = options.stays === true || backend.mode !== 'local'
   const node = startNode({
     cluster: backend.cluster,
     tasks,
@@ -70,7 +72,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
       runtime: process.versions.node,
     },
     engine: createEngine(options.entries, options.ahead, allowedHosts),
-    vitals: vitals.read,
+    vitals: (isBusy) => vitals.read(isBusy && isListed),
     threads: options.threads ?? 0,
     allowSaturated: options.allowSaturated === true,
     rebalance: config?.rebalance ?? 'never',
