@@ -10,9 +10,9 @@ import { rowOf, type Row } from '../row.ts'
 const RATE = 20_000
 
 /**
- * Client CPU per request at a constant rate, compared with the closed model. A constant rate costs more, because each
- * request is sent at its own instant, so that few responses are read at once. wrk2 shows how much more that is in C; it
- * is measured if the environment variable WRK2 names it.
+ * Client CPU per request at a constant rate, compared with the closed model. A constant rate costs more, because
+ * client and server sleep between requests and have to be woken. wrk2 shows how much more that is in C; it is measured
+ * if the environment variable WRK2 names it.
  */
 export async function open(bench: Bench): Promise<Row[]> {
   const { nginx, options, say } = bench
