@@ -4,8 +4,8 @@ import type { Timers } from './pacer.ts'
 
 /** Arrivals per second of one thread. */
 const BATCHES_ABOVE_RATE = 10_000
-/** How far a batch reaches into the future. The next one follows after a timer of 2 ms, which can be late. */
-export const BATCH_MS = 2.5
+/** How far a batch reaches into the future. The next one follows after a timer of 1 ms, which can be late. */
+export const BATCH_MS = 1.5
 /** Responses are read after this many arrivals, so that they do not wait for the end of the batch. */
 const GROUP_SIZE = 8
 
@@ -15,7 +15,7 @@ export function batchSize(rate: number, arrivals: OpenLoad['arrivals']): number 
 }
 
 /**
- * Starts the arrivals of the next milliseconds together. At high rates, a thread that wakes up for each arrival uses
+ * Starts the arrivals of the next millisecond together. At high rates, a thread that wakes up for each arrival uses
  * much of its CPU time for waking up. The arrivals are started early, so that none waits for its batch (ADR 16).
  */
 export class Batches {

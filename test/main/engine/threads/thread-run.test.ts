@@ -276,12 +276,12 @@ describe('a run with more than 10,000 arrivals per second', () => {
   const earliness = ({ lane }: Rig, rate: number): number[] =>
     lane.sentAts.map((sentAt, index) => START + ((index + 0.5) * 1000) / rate - sentAt)
 
-  it('sends a batch every 2 ms, up to 2.5 ms early, and exactly the rate in every second', () => {
+  it('sends a batch every millisecond, up to 1.5 ms early, and exactly the rate in every second', () => {
     const rig = new Rig(open(20_000, 2000), FAST).begin().to(3000)
     expect(rig.planned.slice(0, 2)).toEqual([20_000, 20_000])
-    expect(new Set(rig.lane.sentAts).size).toBeLessThan(1100)
+    expect(new Set(rig.lane.sentAts).size).toBeLessThan(2100)
     expect(Math.min(...earliness(rig, 20_000))).toBeGreaterThanOrEqual(0)
-    expect(Math.max(...earliness(rig, 20_000))).toBeLessThanOrEqual(2.5)
+    expect(Math.max(...earliness(rig, 20_000))).toBeLessThanOrEqual(1.5)
     expect(rig.lane.sentAts[0]).toBe(START)
     expect(rig.lane.sentAts[20_000]).toBe(START + 1000)
     rig.expectBalance()
@@ -329,15 +329,15 @@ describe('a run with more than 10,000 arrivals per second', () => {
   it.each([
     ['at 10,000 per second', open(10_000, 100), {}],
     ['if arrivals are random', { ...open(20_000, 100), arrivals: 'poisson' }, {}],
-    ['if a batch would wait for connections', open(20_000, 100), { maxConnections: 40 }],
-    ['if a batch would be dropped in part', open(20_000, 100), { maxInFlight: 40 }],
+    ['if a batch would wait for connections', open(20_000, 100), { maxConnections: 25 }],
+    ['if a batch would be dropped in part', open(20_000, 100), { maxInFlight: 25 }],
   ] as const)('sends nothing early %s', (_, load, limits) => {
     const { lane } = new Rig(load, { ...FAST, ...limits }).begin().to(200)
     expect(new Set(lane.dueAts).size).toBe(load.profile.pieces[0]!.target / 10)
   })
 
   it('drops nothing while a slow target keeps it just below its limit', () => {
-    const rig = new Rig(open(20_000, 200), { serviceMs: 4, maxInFlight: 100 }).begin().to(2000)
+    const rig = new Rig(open(20_000, 200), { serviceMs: 4.5, maxInFlight: 100 }).begin().to(2000)
     expect([rig.sum('started'), rig.sum('dropped')]).toEqual([4000, 0])
   })
 })
