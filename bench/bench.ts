@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { inRepository, type Bench } from './bench-context.ts'
 import { cpu } from './groups/cpu.ts'
@@ -19,7 +19,7 @@ import { chooseCores, describeMachine, idleNoise } from './machine.ts'
 import { formatNoise } from './noise.ts'
 import { HELP, isComplete, parseOptions, type GroupName, type Options } from './options.ts'
 import { haveNeeded } from './peers/programs.ts'
-import { markdownOf, rowLine, type GroupResult } from './report.ts'
+import { markdownOf, rowLine, updatedMarkdown, type GroupResult } from './report.ts'
 import { emptyRow, outcomeOf, type Outcome, type Row } from './row.ts'
 import { endAllAtExit } from './started.ts'
 import { startNginx } from './targets/nginx.ts'
@@ -86,15 +86,16 @@ async function measureGroup(bench: Bench, group: GroupName): Promise<GroupResult
 }
 
 function write(options: Options, results: GroupResult[]): void {
-  const path = options.out ?? inRepository(...(isComplete(options) ? ['docs'] : ['.bench']), 'benchmarks.md')
+  const path = options.out ?? inRepository(isComplete(options) || options.update ? 'docs' : '.bench', 'benchmarks.md')
+  const measured = results.filter(({ rows }) => rows.length > 0)
+  const machine = describeMachine(chooseCores())
+  const command = ['npm run bench --', ...process.argv.slice(2)].join(' ').replace(/ --$/, '')
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(
     path,
-    markdownOf(
-      results.filter(({ rows }) => rows.length > 0),
-      describeMachine(chooseCores()),
-      ['npm run bench --', ...process.argv.slice(2)].join(' ').replace(/ --$/, ''),
-    ),
+    options.update && existsSync(path)
+      ? updatedMarkdown(readFileSync(path, 'utf8'), measured, machine, command)
+      : markdownOf(measured, machine, command),
   )
   const outcomes = results.flatMap(({ rows }) => rows.map(outcomeOf))
   const count = (outcome: Outcome): number => outcomes.filter((found) => found === outcome).length

@@ -31,6 +31,8 @@ export interface Options {
   against: string | null
   /** File for the table. Null: docs/benchmarks.md for a complete run, otherwise .bench/benchmarks.md. */
   out: string | null
+  /** Replaces only the tables of the measured groups in docs/benchmarks.md, or in `out`. */
+  update: boolean
 }
 
 export const HELP = `npm run bench -- [groups] [flags]
@@ -40,6 +42,7 @@ export const HELP = `npm run bench -- [groups] [flags]
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
   --against DIR  the group release compares this build with that of another checkout
   --out F   where the table goes
+  --update  replace only the tables of these groups in docs/benchmarks.md
 Environment: K6, VEGETA, BOMBARDIER, GST (go-stress-testing), WRK2 name programs that are not on PATH;
 SERVER_CORE, CLIENT_CORE (default 0 and 1) name the cores.`
 
@@ -54,6 +57,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
       peers: { type: 'boolean' },
       against: { type: 'string' },
       out: { type: 'string' },
+      update: { type: 'boolean' },
       help: { type: 'boolean', short: 'h' },
     },
   })
@@ -61,6 +65,8 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
   if (unknown !== undefined) throw new Error(`There is no group "${unknown}". Known: ${GROUPS.join(', ')}.`)
   if (positionals.includes('release') && values.against === undefined)
     throw new Error('The group "release" needs --against with the folder of another checkout.')
+  if (values.update === true && values.quick === true)
+    throw new Error('--update cannot be used with --quick, whose figures are not reliable.')
   const groups = positionals.length === 0 ? [...GROUPS] : GROUPS.filter((name) => positionals.includes(name))
   return {
     groups,
@@ -69,11 +75,12 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     peers: values.peers === true,
     against: values.against ?? null,
     out: values.out ?? null,
+    update: values.update === true,
     help: values.help === true,
   }
 }
 
-/** Only a complete run may be written to docs/benchmarks.md. */
+/** Only a complete run may replace all of docs/benchmarks.md. */
 export function isComplete({ groups, quick }: Options): boolean {
   return groups.length === GROUPS.length && !quick
 }

@@ -67,6 +67,25 @@ export function markdownOf(
   ].join('\n')
 }
 
+/** Replaces the tables of these groups in a page of {@link markdownOf}, and notes above each how it was measured. */
+export function updatedMarkdown(
+  page: string,
+  results: readonly GroupResult[],
+  machine: readonly [string, string][],
+  command: string,
+): string {
+  const sections = page.trimEnd().split(/\n\n(?=## )/)
+  const top = new Set(sections[0]!.split('\n'))
+  const differences = machine.map(([name, value]) => `- ${name}: ${value}`).filter((line) => !top.has(line))
+  for (const { group, rows } of results) {
+    const heading = `## ${TITLES[group]}`
+    const index = sections.findIndex((section) => section.startsWith(`${heading}\n`))
+    const lines = [heading, '', `Measured later, by \`${command}\`:`, '', ...differences, '', ...markdownTable(rows)]
+    sections[index === -1 ? sections.length : index] = lines.join('\n')
+  }
+  return `${sections.join('\n\n')}\n`
+}
+
 /** The lines of a table. */
 export function markdownTable(rows: readonly Row[]): string[] {
   return [

@@ -19,6 +19,11 @@ describe('parseOptions', () => {
     expect(() => parseOptions(['release'])).toThrow('needs --against')
   })
 
+  test('does not update the page with quick rounds', () => {
+    expect(parseOptions(['open', '--update']).update).toBe(true)
+    expect(() => parseOptions(['open', '--update', '--quick'])).toThrow('cannot be used with --quick')
+  })
+
   test('refuses unknown groups and flags by name', () => {
     expect(() => parseOptions(['cpus'])).toThrow('no group "cpus"')
     expect(() => parseOptions(['--fast'])).toThrow('--fast')

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { formatFigure, markdownOf, rowLine } from '../../bench/report.ts'
+import { formatFigure, markdownOf, rowLine, updatedMarkdown } from '../../bench/report.ts'
 import { emptyRow, outcomeOf, plainRow, type Row } from '../../bench/row.ts'
 
 const row = (goal: number | null, ...values: number[]): Row => plainRow('stampede / wrk', '×', goal, values)
@@ -13,6 +13,36 @@ describe('outcomeOf', () => {
   test('is "not measured" without values', () => {
     expect(outcomeOf(row(1.1))).toBe('not measured')
     expect(outcomeOf(row(null, 1))).toBe('')
+  })
+})
+
+describe('updatedMarkdown', () => {
+  const machine = (date: string): [string, string][] => [
+    ['Node', '24'],
+    ['date', date],
+  ]
+  const page = markdownOf(
+    [
+      { group: 'cpu', rows: [row(1, 11)] },
+      { group: 'open', rows: [row(1, 22)] },
+      { group: 'pace', rows: [row(1, 33)] },
+    ],
+    machine('Monday'),
+    'first',
+  )
+  const medians = (text: string) => [...text.matchAll(/≤ 1 × \| (\d+)/g)].map(([, median]) => Number(median))
+
+  test('replaces only the measured tables, and names what differs from the top of the page', () => {
+    const once = updatedMarkdown(page, [{ group: 'open', rows: [row(1, 44)] }], machine('Tuesday'), 'second')
+    const twice = updatedMarkdown(once, [{ group: 'open', rows: [row(1, 55)] }], machine('Friday'), 'third')
+    expect(medians(twice)).toEqual([11, 55, 33])
+    expect(twice).toContain('Measured later, by `third`:\n\n- date: Friday\n\n| what')
+    expect(twice).not.toContain('Tuesday')
+  })
+
+  test('adds a table that the page does not have', () => {
+    const updated = updatedMarkdown(page, [{ group: 'idle', rows: [row(1, 44)] }], machine('Tuesday'), 'second')
+    expect(medians(updated)).toEqual([11, 22, 33, 44])
   })
 })
 
