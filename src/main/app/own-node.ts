@@ -56,7 +56,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
   const boot = newBoot()
   const nodeId = await idOf(parts, boot)
   const vitals = createVitals(options.stays === true ? {} : { detailAfterMs: Infinity })
-  // Nobody sees the event-loop delay of a single run on one machine, so it is sampled as rarely as on an idle node.
+  // The event-loop delay is shown in lists of nodes. A node that is in none samples it rarely, to save CPU time.
   const isListed = options.stays === true || backend.mode !== 'local'
   const node = startNode({
     cluster: backend.cluster,

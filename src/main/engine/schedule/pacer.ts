@@ -16,9 +16,9 @@ export interface Timers {
   now(): number
   set(callback: () => void, ms: number): unknown
   clear(handle: unknown): void
-  /** Calls back after what has already arrived has been read. */
+  /** Calls back after the event loop has looked for responses once. */
   nextTurn(callback: () => void): void
-  /** Calls back after everything that is arriving now has been read. */
+  /** Like `nextTurn`, but also waits for what arrives right behind those responses. */
   soon(callback: () => void): void
 }
 
