@@ -18,7 +18,7 @@ export function describeMachine(cores: { server: number; client: number }): [str
     ['nginx', firstLine('nginx', ['-v']).replace(/^.*nginx\//, '')],
     ['wrk', firstLine('wrk', ['-v']).replace(/^wrk (\S+).*$/, '$1')],
     ['autocannon', autocannonVersion()],
-    ['load average', `${loadavg()[2]?.toFixed(1)} over the last 15 minutes; what was measured alone makes 1 to 3`],
+    ['load average', `${loadavg()[2]?.toFixed(1)} over the last 15 minutes; the benchmark itself causes 1 to 3`],
     ['date', new Date().toISOString().slice(0, 16).replace('T', ' ') + ' UTC'],
   ]
 }

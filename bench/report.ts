@@ -59,7 +59,7 @@ export function markdownOf(
     '',
     `Written by \`${command}\`. Do not edit: run it again.`,
     '',
-    ...machine.map(([name, value]) => `- ${name}: ${value}`),
+    ...machineLines(machine),
     '',
     ...METHOD,
     ...results.flatMap(({ group, rows }) => ['', `## ${TITLES[group]}`, '', ...markdownTable(rows)]),
@@ -67,7 +67,7 @@ export function markdownOf(
   ].join('\n')
 }
 
-/** Replaces the tables of these groups in a page of {@link markdownOf}, and notes above each how it was measured. */
+/** Replaces the tables of these groups in an existing page. Above each, it notes the command, commit and date. */
 export function updatedMarkdown(
   page: string,
   results: readonly GroupResult[],
@@ -76,7 +76,7 @@ export function updatedMarkdown(
 ): string {
   const sections = page.trimEnd().split(/\n\n(?=## )/)
   const top = new Set(sections[0]!.split('\n'))
-  const differences = machine.map(([name, value]) => `- ${name}: ${value}`).filter((line) => !top.has(line))
+  const differences = machineLines(machine).filter((line) => !top.has(line))
   for (const { group, rows } of results) {
     const heading = `## ${TITLES[group]}`
     const index = sections.findIndex((section) => section.startsWith(`${heading}\n`))
@@ -84,6 +84,10 @@ export function updatedMarkdown(
     sections[index === -1 ? sections.length : index] = lines.join('\n')
   }
   return `${sections.join('\n\n')}\n`
+}
+
+function machineLines(machine: readonly [string, string][]): string[] {
+  return machine.map(([name, value]) => `- ${name}: ${value}`)
 }
 
 /** The lines of a table. */
@@ -114,5 +118,6 @@ const METHOD = [
   'the number of requests that the *server* counted. Rounds are discarded and repeated if other programs used more than',
   `${LOUD.foreignPercent} % of a core, or the hypervisor more than ${LOUD.stealPercent} %; rows without enough quiet rounds are marked "busy machine". "Start-up`,
   'excluded" is the difference between two instants of the same run. A goal is met if the median meets it. Lanes alone',
-  'are measured for two seconds, after a warm-up of two seconds; of h2load, the whole run counts.',
+  'are measured for two seconds, after a warm-up of two seconds; of h2load, the whole run counts. "A / B" is A divided',
+  'by B; a commit such as 00ce4e26 stands for the same figure of that build. "n" is the number of rounds.',
 ]

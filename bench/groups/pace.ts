@@ -32,21 +32,27 @@ async function atRate(bench: Bench, target: RecordingTarget, rate: number): Prom
   })
   const name = `${rate.toLocaleString('en')}/s`
   const rows = [
-    rowOf(`${name}: total off the target`, '%', 0.1, rounds, ([run]) => run?.totalOff ?? NaN),
-    rowOf(`${name}: worst second off, the first included`, '%', 0.3, rounds, ([run]) => run?.worstSecondOff ?? NaN),
+    rowOf(`${name}: deviation from the planned total`, '%', 0.1, rounds, ([run]) => run?.totalOff ?? NaN),
+    rowOf(
+      `${name}: largest deviation from the rate in any second`,
+      '%',
+      0.3,
+      rounds,
+      ([run]) => run?.worstSecondOff ?? NaN,
+    ),
   ]
   if (rate !== 1000) return rows
   return [
     ...rows,
     rowOf(
-      `${name}: variation of arrivals per 10 ms (standard deviation / mean)`,
+      `${name}: variation of the requests per 10 ms (standard deviation / mean)`,
       '',
       0.06,
       rounds,
       ([run]) => run?.cv ?? NaN,
     ),
     rowOf(
-      `${name}: the same, averaged over different starts of the 10 ms intervals`,
+      `${name}: that variation, averaged over ten offsets of the 10 ms intervals`,
       '',
       0.06,
       rounds,

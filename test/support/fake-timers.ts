@@ -23,10 +23,6 @@ export class FakeTimers implements Timers {
     this.set(callback, 0)
   }
 
-  soon(callback: () => void): void {
-    this.set(callback, 0)
-  }
-
   /** Times at which timers will run. */
   get pending(): number[] {
     return this.#timers.map(({ at }) => at).sort((a, b) => a - b)

@@ -56,7 +56,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
   const boot = newBoot()
   const nodeId = await idOf(parts, boot)
   const vitals = createVitals(options.stays === true ? {} : { detailAfterMs: Infinity })
-  // The event-loop delay is shown in lists of nodes. A node that is in none samples it rarely, to save CPU time.
+  // Only lists of nodes show the event-loop delay. A local `stampede run` has none, so it measures it less often.
   const isListed = options.stays === true || backend.mode !== 'local'
   const node = startNode({
     cluster: backend.cluster,

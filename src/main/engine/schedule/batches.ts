@@ -2,9 +2,9 @@ import type { OpenLoad } from '../../../shared/task/load.ts'
 import type { Feed } from './feed.ts'
 import type { Timers } from './pacer.ts'
 
-/** Arrivals per second of one thread. */
+/** A thread sends batches if it has more arrivals per second than this. */
 const BATCHES_ABOVE_RATE = 10_000
-/** How far a batch reaches into the future. The next one follows after a timer of 1 ms, which can be late. */
+/** A batch contains the arrivals of this many ms. That is more than the 1 ms between batches, because timers are late. */
 export const BATCH_MS = 1.5
 /** Responses are read after this many arrivals, so that they do not wait for the end of the batch. */
 const GROUP_SIZE = 8
@@ -15,8 +15,8 @@ export function batchSize(rate: number, arrivals: OpenLoad['arrivals']): number 
 }
 
 /**
- * Starts the arrivals of the next millisecond together. At high rates, a thread that wakes up for each arrival uses
- * much of its CPU time for waking up. The arrivals are started early, so that none waits for its batch (ADR 16).
+ * Saves CPU time at high rates: the thread wakes up once per millisecond instead of once per arrival, and starts a batch
+ * of arrivals. They are started before they are due, because a delay would add to their response times (ADR 16).
  */
 export class Batches {
   readonly #feed: Feed

@@ -16,10 +16,8 @@ export interface Timers {
   now(): number
   set(callback: () => void, ms: number): unknown
   clear(handle: unknown): void
-  /** Calls back after the event loop has looked for responses once. */
+  /** Calls back in the next turn of the event loop, after the responses that have arrived are read. */
   nextTurn(callback: () => void): void
-  /** Like `nextTurn`, but also waits for what arrives right behind those responses. */
-  soon(callback: () => void): void
 }
 
 export const SYSTEM_TIMERS: Timers = {
@@ -27,8 +25,6 @@ export const SYSTEM_TIMERS: Timers = {
   set: (callback, ms) => setTimeout(callback, ms),
   clear: (handle) => clearTimeout(handle as NodeJS.Timeout),
   nextTurn: (callback) => void setImmediate(callback),
-  // A server may close a connection just after its last response; a second turn of the event loop usually notices that.
-  soon: (callback) => void setImmediate(() => setImmediate(callback)),
 }
 
 /** setTimeout accepts at most 2^31 ms. */

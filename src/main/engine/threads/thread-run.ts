@@ -68,7 +68,7 @@ export class ThreadRun {
   readonly #lease: Lease
   readonly #limits: ShareLimits
   #share: Share
-  /** 0 in a second without batches. */
+  /** Number of arrivals in a batch; 0 if the current second is sent without batches. */
   #batchSize = 0
   /** Limits that will apply later, ordered by their instants. */
   #pendingLimits: { fromMs: number; limits: Limits; share: Share }[] = []
@@ -153,7 +153,7 @@ export class ThreadRun {
     const { lane, recorder, lastRow = Infinity } = this.#parts
     const now = Math.max(this.#passAt, recorder.lastSentAt)
     // An arrival that is started early, in a batch, counts as due now.
-    const dueAt = this.#batchSize > 0 ? Math.min(this.#startedAt + dueMs, now) : this.#startedAt + dueMs
+    const dueAt = Math.min(this.#startedAt + dueMs, now)
     recorder.planned(dueAt, now)
     if (n <= lastRow && lane.send(dueAt, n)) this.#limits.countStarted()
     else recorder.dropped(dueAt)
@@ -181,13 +181,13 @@ export class ThreadRun {
     return this.#batchSize > 0 && !this.#ended && now >= this.#startedAt && this.#lease.holds(now + BATCH_MS)
   }
 
-  /** Near the limits, early iterations would wait for a connection or be dropped, although the target keeps up. */
+  /** Without room within the limits, a batch would wait for connections or be dropped, although the target keeps up. */
   #hasRoomFor(iterations: number): boolean {
     const { recorder, limits } = this.#parts
     return recorder.outstanding + iterations <= Math.min(limits.maxConnections, limits.maxInFlight)
   }
 
-  /** Returns the end of the batch. It does not reach into the next second or share, or past the warm-up. */
+  /** Returns the instant at which the batch ends: at the latest with the second, the share or the warm-up. */
   #startBatch(nowMs: number): number {
     const { warmupMs } = this.#parts.plan.load
     const nextShareMs = this.#pendingLimits[0]?.fromMs ?? Infinity
@@ -196,7 +196,7 @@ export class ThreadRun {
     return endMs
   }
 
-  /** Time has passed since the last group, so the lease may have expired, and arrivals may be due. */
+  /** Called between the groups of a batch. Checks the lease again, and starts the arrivals that are due by now. */
   #mayContinueBatch(): boolean {
     const now = this.#timers.now()
     if (!this.#mayStartEarly(now)) return false
@@ -227,7 +227,8 @@ export class ThreadRun {
   #whenUserIdle(): void {
     if (this.#usersPending) return
     this.#usersPending = true
-    this.#timers.soon(this.#sendUsersOn)
+    // A server may close a connection just after its last response; a second turn of the event loop usually notices that.
+    this.#timers.nextTurn(() => this.#timers.nextTurn(this.#sendUsersOn))
   }
 
   readonly #sendUsersOn = (): void => {

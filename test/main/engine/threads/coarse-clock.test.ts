@@ -20,7 +20,6 @@ const TICK_MS = 15.625
 const coarse = (timers: FakeTimers): Timers => ({
   now: () => timers.now(),
   nextTurn: (callback) => timers.nextTurn(callback),
-  soon: (callback) => timers.soon(callback),
   clear: (handle) => timers.clear(handle),
   set: (callback, ms) => {
     const now = timers.now()

@@ -61,7 +61,6 @@ function play(
   const coarse: Timers = {
     now: () => timers.now(),
     nextTurn: (callback) => timers.nextTurn(callback),
-    soon: (callback) => timers.soon(callback),
     clear: (handle) => timers.clear(handle),
     set: (callback, ms) => timers.set(callback, gridWait(timers.now(), ms, tickMs)),
   }
