@@ -56,7 +56,10 @@ function withValidInput<C extends CommandName>(name: C, command: Api[C]): Api[C]
  */
 export type Orders = Pick<Api, 'task.start' | 'task.stop' | 'task.setRate' | 'node.list' | 'node.drain' | 'node.resume'>
 
-type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'tryOnce' | 'startProblems' | 'setUp' | 'newId' | 'thisNode'> & {
+type Parts = Pick<
+  ApiParts,
+  'tasks' | 'cluster' | 'tryOnce' | 'startProblems' | 'startAfterSetup' | 'newId' | 'thisNode'
+> & {
   live: StopParts['live']
   /** Throws unless the user may send load to the target. */
   admit: (spec: TaskSpec) => Promise<void>

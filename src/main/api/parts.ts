@@ -14,7 +14,7 @@ import type { RecordingView, ValueChoice } from '../../shared/contract/recording
 import type { Run } from '../../shared/results/run.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
-import type { TaskSpec } from '../../shared/task/task.ts'
+import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { ProbeOptions } from '../backend/redis/probe.ts'
@@ -70,8 +70,8 @@ export interface ApiParts {
   exportComparison: (runs: readonly ComparableRun[], language: 'en' | 'zh-CN') => Promise<string>
   /** Called before a run starts. Finds the mistakes in a task that its schema cannot. */
   startProblems: (spec: TaskSpec) => Promise<Problem[]>
-  /** Called before a run starts. Returns the task with what the script's `setup()` returned. */
-  setUp: (spec: TaskSpec, runId: string) => Promise<TaskSpec>
+  /** Executes the setup of a task, then calls `start` with a spec that contains its values. */
+  startAfterSetup: (task: Task, runId: string, start: (spec: TaskSpec) => Promise<void>) => Promise<void>
   /** Publishes the progress of a search for capacity. */
   publishCapacity: (view: CapacityView) => void
   recordings: Recordings

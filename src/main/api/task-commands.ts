@@ -18,7 +18,7 @@ import { withWriter } from './written-json.ts'
 const RECENT_RUNS = 8
 
 type TaskCommand = Extract<keyof Api, `task.${string}`>
-type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'tryOnce' | 'startProblems' | 'setUp' | 'newId'> & {
+type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'tryOnce' | 'startProblems' | 'startAfterSetup' | 'newId'> & {
   live: Pick<ApiParts['live'], 'view'>
 }
 
@@ -28,7 +28,7 @@ type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'tryOnce' | 'startProblems' | 
  * @param admit throws unless the user may send load to the target. `allowedNow`: further hosts that are allowed this time.
  */
 export function taskCommands(
-  { tasks, cluster, live, tryOnce, startProblems, setUp, newId }: Parts,
+  { tasks, cluster, live, tryOnce, startProblems, startAfterSetup, newId }: Parts,
   stops: Stops,
   admit: (spec: TaskSpec, allowedNow?: readonly string[]) => Promise<void>,
 ): Pick<Api, TaskCommand> {
@@ -68,9 +68,11 @@ export function taskCommands(
       if (hasStages(task.spec)) {
         // Refuses a task that is running before its setup is executed.
         transition(task, { type: 'start', runId }, 0)
-        await tasks.update(id, await setUp(task.spec, runId))
-      }
-      await tasks.change(id, { type: 'start', runId })
+        await startAfterSetup(task, runId, async (spec) => {
+          await tasks.update(id, spec)
+          await tasks.change(id, { type: 'start', runId })
+        })
+      } else await tasks.change(id, { type: 'start', runId })
       await notifyMaster()
       return { runId }
     },

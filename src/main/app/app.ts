@@ -25,6 +25,7 @@ import { VERSION } from '../version.ts'
 import { BackgroundWork, endRuns, endSearches } from './ending.ts'
 import { Limits } from './limits.ts'
 import { LateResults } from './late-results.ts'
+import { RunStages } from './run-stages.ts'
 import { ScriptStages } from './script-stages.ts'
 import { startProblems } from './start-problems.ts'
 import { StepStages } from './step-stages.ts'
@@ -136,8 +137,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       for (const text of warnings ?? []) process.stderr.write(`warning: ${english(text)}\n`)
       await node.close(hurry)
       stopFeeds()
-      await context.scripts.close()
-      await context.steps.close()
+      await context.stages.close()
       await background.ended()
       await demo.close()
       if (options.stays !== true) await closeOrphanedRuns(backend, board)
@@ -164,7 +164,7 @@ interface Context {
   /** Public hosts that a run may load from this machine. Without `runId`: those for a run that this process starts. */
   allowedHosts: (runId?: string) => Promise<string[]>
   scripts: ScriptStages
-  steps: StepStages
+  stages: RunStages
 }
 
 async function openContext(options: AppOptions): Promise<Context> {
@@ -196,6 +196,13 @@ async function openContext(options: AppOptions): Promise<Context> {
     addResults: (runId, stages) => results.add(runId, stages),
   })
   const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text))
+  const stages = new RunStages({
+    scripts,
+    steps,
+    tasks,
+    live: backend.live,
+    watchTask: (id, listener) => hub.on('task:changed', (task) => task.id === id && listener()),
+  })
   return {
     options,
     hub,
@@ -209,12 +216,12 @@ async function openContext(options: AppOptions): Promise<Context> {
     temporary,
     allowedHosts,
     scripts,
-    steps,
+    stages,
   }
 }
 
 function apiParts(
-  { options, hub, backend, tasks, background, secrets, allowedHosts, scripts, steps }: Context,
+  { options, hub, backend, tasks, background, secrets, allowedHosts, stages }: Context,
   nodeId: string,
   demo: DemoTargetOnce,
 ): ApiParts {
@@ -252,7 +259,7 @@ function apiParts(
     exportComparison: async (runs, language) =>
       (await import('../report/exports.ts')).exportComparison(runs, { language }),
     startProblems,
-    setUp: async (spec, runId) => scripts.setUp(await steps.setUp(spec, runId), runId),
+    startAfterSetup: (...args) => stages.startAfterSetup(...args),
     publishCapacity: (view) => hub.emit('capacity:changed', view),
     recordings: recordingsWith(options.openRecordedWindow),
     publishRecording: (view) => hub.emit('record:changed', view),
@@ -261,10 +268,7 @@ function apiParts(
 }
 
 /** Starts everything that happens when something changes. Returns the function that stops it. */
-function startFeeds(
-  { hub, board, backend, tasks, background, settings, scripts, steps }: Context,
-  api: Api,
-): () => void {
+function startFeeds({ hub, board, backend, tasks, background, settings, stages }: Context, api: Api): () => void {
   const { cluster, live, local, mode } = backend
   const reportStoreNotices = (): void =>
     new Set([...backend.notices, ...tasks.notices(), ...local.notices()]).forEach((text) => board.notify('bad', text))
@@ -286,8 +290,7 @@ function startFeeds(
     feedCluster(cluster, api, hub, isAtRest),
     hub.on('run:changed', reportStoreNotices),
     hub.on('run:changed', deleteOldRuns),
-    hub.on('run:changed', ({ run }) => run.endedAt !== null && void scripts.tearDown(run.id)),
-    hub.on('run:changed', ({ run }) => run.endedAt !== null && void steps.tearDown(run.id)),
+    hub.on('run:changed', ({ run }) => run.endedAt !== null && void stages.tearDown(run.id)),
     ...(mode === 'redis' ? [feedTasks(tasks, cluster, hub)] : []),
   ]
   return () => stops.forEach((stop) => stop())

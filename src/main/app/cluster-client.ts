@@ -48,7 +48,7 @@ export async function connectToCluster(
     admit: async (spec) => guardTargets()(spec, await allowedHosts()),
     tryOnce: async (spec) => (await import('../engine/try/try-once.ts')).tryOnce(spec),
     startProblems,
-    setUp: withoutStages,
+    startAfterSetup: async ({ spec }, _runId, start) => start(withoutStages(spec)),
     newId: ulid,
   })
   const close = async (): Promise<void> => {
@@ -59,7 +59,7 @@ export async function connectToCluster(
 }
 
 /** A short command ends before the run does, so it cannot execute a teardown. */
-async function withoutStages(spec: TaskSpec): Promise<TaskSpec> {
+function withoutStages(spec: TaskSpec): TaskSpec {
   if (hasStageSteps(spec))
     throw new AppError('conflict', taskMsg('step.stagesNeedNode'), { hint: taskMsg('step.startElsewhere') })
   const texts = Object.values(spec.script?.modules ?? {})

@@ -100,9 +100,13 @@ export class ScriptStages {
     return called === null ? null : ((called.value ?? {}) as Record<string, unknown>)
   }
 
-  /** Ends a `setup()` under way. Resolves when every `teardown()` that has begun has ended. */
-  async close(): Promise<void> {
+  /** Ends a `setup()` under way, and refuses further ones. */
+  cancelSetup(): void {
     this.#closing.abort()
+  }
+
+  /** Resolves when every `teardown()` that has begun has ended. */
+  async close(): Promise<void> {
     await Promise.all([...this.#runs.values()].flatMap(({ teardown }) => teardown ?? []))
   }
 

@@ -3,7 +3,6 @@ import { createOrders } from '../../../src/main/api/api.ts'
 import { MemoryClusterState } from '../../../src/main/backend/memory/cluster-state.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
-import type { TaskSpec } from '../../../src/shared/task/task.ts'
 import { specOf } from '../../contract/fixtures.ts'
 import { MemoryTaskStore } from '../../cluster/memory-task-store.ts'
 
@@ -21,9 +20,9 @@ function createCommands(isAllowed: boolean) {
     },
     tryOnce: () => Promise.reject(new Error('not used')),
     startProblems: async () => [],
-    setUp: async (spec: TaskSpec) => {
+    startAfterSetup: async ({ spec }, _runId, start) => {
       setups.push(spec.script?.file ?? '')
-      return { ...spec, script: { ...spec.script!, setupData: '{"token":"abc"}' } }
+      await start({ ...spec, script: { ...spec.script!, setupData: '{"token":"abc"}' } })
     },
     newId: () => 'run-1',
   })

@@ -2,20 +2,26 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
-import { expect, onTestFinished, test } from 'vitest'
+import { setImmediate } from 'node:timers/promises'
+import { describe, expect, onTestFinished, test } from 'vitest'
 import { parse } from 'yaml'
 import { createApp, type App } from '../../../src/main/app/app.ts'
+import { RunStages } from '../../../src/main/app/run-stages.ts'
+import { ScriptStages } from '../../../src/main/app/script-stages.ts'
+import { StepStages } from '../../../src/main/app/step-stages.ts'
 import { tryOnce } from '../../../src/main/engine/try/try-once.ts'
 import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { MemoryTaskStore } from '../../cluster/memory-task-store.ts'
 import { entries } from '../../support/entries.ts'
 
 /** A shop that creates and deletes accounts. `refuses`: the path that it answers with 503. */
-async function shop(refuses = '') {
+async function shop(refuses = '', beforeAnswer = async (): Promise<unknown> => null) {
   const seen: { request: string; authorization: string | undefined }[] = []
   const server = createServer((request, response) => {
-    void text(request).then(() => {
+    void text(request).then(async () => {
       const { method = '', url = '', headers } = request
       seen.push({ request: `${method} ${url}`, authorization: headers.authorization })
+      await beforeAnswer()
       if (url === '/login') return response.writeHead(302, { 'set-cookie': 'sid=s%3A12345678', location: '/' }).end()
       if (url === '/me') return response.writeHead(headers.cookie === 'sid=s%3A12345678' ? 200 : 401).end()
       response.statusCode = refuses !== '' && url.startsWith(refuses) ? 503 : 200
@@ -117,4 +123,57 @@ test('nothing is sent after a failed setup, and the message names the step', asy
     message: 'The setup failed in step create account: status < 400 (503)',
   })
   expect(seen).toHaveLength(1)
+})
+
+describe('the teardown follows a setup whose run never begins', () => {
+  const SETUP_AND_TEARDOWN = ['POST /accounts', 'DELETE /accounts/a7']
+
+  /** Starts the task, and calls `interrupt` while the shop handles the request of the setup. */
+  async function interruptedBy(interrupt: (app: App, id: string) => Promise<unknown>) {
+    const [asked, answer] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()]
+    const { seen, url } = await shop('', () => (asked.resolve(), answer.promise))
+    const app = await open()
+    const { id } = await app.api['task.create']({ spec: { ...documented(url), load } })
+    const refusal = app.api['task.start']({ id }).catch((error: unknown) => error)
+    await asked.promise
+    const interrupted = interrupt(app, id)
+    await setImmediate()
+    answer.resolve()
+    await interrupted
+    return { app, refusal, requests: () => seen.map(({ request }) => request) }
+  }
+
+  test('because the app is closed, as after Ctrl-C', async () => {
+    const { refusal, requests } = await interruptedBy((app) => app.close())
+    expect(requests()).toEqual(SETUP_AND_TEARDOWN)
+    expect(await refusal).toMatchObject({ code: 'conflict' })
+  })
+
+  test('because the task is deleted', async () => {
+    const { app, refusal, requests } = await interruptedBy((app, id) => app.api['task.delete']({ id }))
+    onTestFinished(() => app.close())
+    expect(await refusal).toMatchObject({ code: 'not-found' })
+    expect(requests()).toEqual(SETUP_AND_TEARDOWN)
+  })
+})
+
+test('a task that is stopped while it waits for a master gets its teardown then, and not before', async () => {
+  const { seen, url } = await shop()
+  const tasks = new MemoryTaskStore(() => 0)
+  const listeners = new Set<() => void>()
+  const stages = new RunStages({
+    scripts: new ScriptStages({ entry: entries.process, allowedHosts: async () => [], addResults: async () => {} }),
+    steps: new StepStages(async () => [], expect.unreachable),
+    tasks,
+    live: { view: () => null },
+    watchTask: (_id, listener) => (listeners.add(listener), () => listeners.delete(listener)),
+  })
+  const task = await tasks.create(requireTaskSpec({ ...documented(url), load }))
+  await stages.startAfterSetup(task, 'r', async () => void (await tasks.change(task.id, { type: 'start', runId: 'r' })))
+  expect(seen).toHaveLength(1)
+
+  await tasks.change(task.id, { type: 'aborted', reason: 'Stopped before it began.' })
+  for (const listener of listeners) listener()
+  await expect.poll(() => seen.at(-1)?.request, { timeout: 60_000 }).toBe('DELETE /accounts/a7')
+  expect(listeners.size).toBe(0)
 })
