@@ -67,7 +67,10 @@ export function markdownOf(
   ].join('\n')
 }
 
-/** Replaces the tables of these groups in an existing page. Above each, it notes the command, commit and date. */
+/**
+ * Replaces the tables of these groups in an existing page. Above each, it notes the command, commit and date. A group
+ * without any figure keeps its table.
+ */
 export function updatedMarkdown(
   page: string,
   results: readonly GroupResult[],
@@ -78,6 +81,7 @@ export function updatedMarkdown(
   const top = new Set(sections[0]!.split('\n'))
   const differences = machineLines(machine).filter((line) => !top.has(line))
   for (const { group, rows } of results) {
+    if (rows.every((row) => outcomeOf(row) === 'not measured')) continue
     const heading = `## ${TITLES[group]}`
     const index = sections.findIndex((section) => section.startsWith(`${heading}\n`))
     const lines = [heading, '', `Measured later, by \`${command}\`:`, '', ...differences, '', ...markdownTable(rows)]

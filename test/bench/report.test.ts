@@ -40,6 +40,11 @@ describe('updatedMarkdown', () => {
     expect(twice).not.toContain('Tuesday')
   })
 
+  test('keeps the table of a group that has failed', () => {
+    const failed = { group: 'open' as const, rows: [emptyRow('open', '', null, 'nginx did not start')] }
+    expect(updatedMarkdown(page, [failed], machine('Tuesday'), 'second')).toBe(page)
+  })
+
   test('adds a table that the page does not have', () => {
     const updated = updatedMarkdown(page, [{ group: 'idle', rows: [row(1, 44)] }], machine('Tuesday'), 'second')
     expect(medians(updated)).toEqual([11, 22, 33, 44])
