@@ -35,7 +35,7 @@ interface Target {
   goal: number
 }
 
-const TARGETS: Target[] = [
+export const TARGETS: Target[] = [
   { name: '100 B body', url: ({ nginx }) => `${nginx.url}/`, post: false, goal: 1.1 },
   { name: '10 KB body', url: ({ nginx }) => `${nginx.url}/10k`, post: false, goal: 1.1 },
   { name: '1 KB POST', url: ({ nginx }) => `${nginx.url}/`, post: true, goal: 1.1 },

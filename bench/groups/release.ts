@@ -1,11 +1,13 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { CONNECTIONS, type Bench } from '../bench-context.ts'
+import type { Bench } from '../bench-context.ts'
 import { commitOf } from '../machine.ts'
 import { noProbe } from '../measure.ts'
 import { CLI, cliOf, runProgram, type OurRun } from '../our-cli.ts'
+import { ourFlags } from '../peers/contestants.ts'
 import { interleave, type Rounds } from '../rounds.ts'
 import { rowOf, type Row } from '../row.ts'
+import { TARGETS } from './cpu.ts'
 
 type Run = OurRun<null>
 
@@ -42,20 +44,20 @@ export async function release(bench: Bench): Promise<Row[]> {
   return rows
 }
 
-function casesOf({ nginx, options }: Bench): Case[] {
-  const url = `${nginx.url}/`
-  const common = ['-d', options.quick ? '2s' : '5s', '--threads', '1', '-k']
-  const closed = (name: string, url: string, ...flags: string[]): Case => ({
-    name,
-    url,
-    flags: ['-c', String(CONNECTIONS), ...common, ...flags],
+function casesOf(bench: Bench): Case[] {
+  const url = `${bench.nginx.url}/`
+  const seconds = bench.options.quick ? 2 : 5
+  const closed = TARGETS.map((target): Case => ({
+    name: target.name,
+    url: target.url(bench),
+    flags: ourFlags(bench, { seconds, post: target.post }),
     rounds: 5,
     figures: { 'CPU per request': cpuPerRequest },
-  })
+  }))
   const open = (rate: number): Case => ({
     name: `${rate.toLocaleString('en')}/s`,
     url,
-    flags: ['-r', String(rate), ...common],
+    flags: ['-r', String(rate), '-d', `${seconds}s`, '--threads', '1', '-k'],
     rounds: 5,
     figures: { 'CPU per request': cpuPerRequest, 'schedule lag p50': lag, 'peak RSS': memory },
   })
@@ -67,10 +69,7 @@ function casesOf({ nginx, options }: Bench): Case[] {
       rounds: 15,
       figures: { CPU: cpuPerRequest, 'peak RSS': memory },
     },
-    closed('100 B body', url),
-    closed('10 KB body', `${nginx.url}/10k`),
-    closed('1 KB POST', url, '-X', 'POST', '--data', 'x'.repeat(1024)),
-    closed('TLS', `${nginx.tlsUrl}/`),
+    ...closed,
     open(1000),
     open(20_000),
   ]

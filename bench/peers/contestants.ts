@@ -28,22 +28,25 @@ export interface ReportedRequests {
 export function ours(bench: Bench): Contestant {
   return {
     name: 'stampede',
-    argv: ({ url, seconds, post }) =>
-      ourCommand(bench, url, [
-        '-c',
-        String(CONNECTIONS),
-        '-d',
-        `${seconds}s`,
-        '--threads',
-        '1',
-        '-k',
-        ...(post ? ['-X', 'POST', '--data-file', bodyFile(bench), '-H', 'content-type: text/plain'] : []),
-      ]),
+    argv: (loop) => ourCommand(bench, loop.url, ourFlags(bench, loop)),
     parse: (stdout) => {
       const { ledger } = JSON.parse(stdout) as { ledger: { completed: number; failed: number } }
       return { done: ledger.completed, failed: ledger.failed }
     },
   }
+}
+
+export function ourFlags(bench: Bench, { seconds, post }: Omit<ClosedLoop, 'url'>): string[] {
+  return [
+    '-c',
+    String(CONNECTIONS),
+    '-d',
+    `${seconds}s`,
+    '--threads',
+    '1',
+    '-k',
+    ...(post ? ['-X', 'POST', '--data-file', bodyFile(bench), '-H', 'content-type: text/plain'] : []),
+  ]
 }
 
 export function wrk(bench: Bench): Contestant {
