@@ -41,13 +41,11 @@ export async function startDemoTarget(cli: URL): Promise<DemoTarget> {
  * The built-in demo target: an HTTP server on the loopback address with a known latency. It runs in a separate process.
  * Returns its port.
  */
-export async function serveDemoTarget(options: { random?: () => number; now?: () => number } = {}): Promise<number> {
-  const random = options.random ?? Math.random
-  const now = options.now ?? (() => performance.now())
-  const bornAt = now()
+export async function serveDemoTarget(): Promise<number> {
+  const bornAt = performance.now()
   const server = createServer((_request, response) => {
-    const fails = demoFails(random)
-    setTimeout(answer, demoLatencyMs(now() - bornAt, random), response, fails)
+    const fails = demoFails(Math.random)
+    setTimeout(answer, demoLatencyMs(performance.now() - bornAt, Math.random), response, fails)
   })
   server.keepAliveTimeout = 60_000
   await new Promise<void>((resolve, reject) => server.once('error', reject).listen(0, '127.0.0.1', resolve))

@@ -38,8 +38,6 @@ export interface PlayOptions {
   scenarios?: number
   /** Default: `rate`. */
   load?: LoadKind
-  /** Receives the cluster before the schedule starts. */
-  onFleet?: (fleet: Fleet) => void
 }
 
 const SENTINELS = [0, 0, 1, 3, 3, 5]
@@ -72,19 +70,11 @@ const PLAN_MS = 100_000
 
 export async function play(
   seed: number,
-  {
-    defects,
-    faults = FAULTS,
-    scenarios = 0,
-    load = 'rate',
-    log = () => undefined,
-    onFleet = () => undefined,
-  }: PlayOptions = {},
+  { defects, faults = FAULTS, scenarios = 0, load = 'rate', log = () => undefined }: PlayOptions = {},
 ): Promise<Outcome> {
   const time = new VirtualTime()
   const random = randomOf(seed)
   const fleet = new Fleet(time, random, defects)
-  onFleet(fleet)
   time.install()
   try {
     const user = new SimulatedUser(fleet, 10 + Math.floor(random() * 30), PLAN_MS, random() < 0.3, scenarios, load)
