@@ -8,11 +8,11 @@ export interface Leaf {
 
 /** All values of a JSON text in order; none if the text is not JSON. */
 export function leavesOf(text: string): Leaf[] {
-  return leavesIn(parsed(text))
+  return leavesIn(jsonOf(text))
 }
 
 /** Undefined if the text is not JSON. */
-function parsed(text: string): unknown {
+export function jsonOf(text: string): unknown {
   try {
     return JSON.parse(text)
   } catch {
@@ -42,7 +42,7 @@ export class JsonValues {
   readonly #root: unknown
 
   constructor(text: string) {
-    this.#root = /^\s*[{[]/.test(text) ? parsed(text) : undefined
+    this.#root = /^\s*[{[]/.test(text) ? jsonOf(text) : undefined
   }
 
   /** False if the text is not JSON. */

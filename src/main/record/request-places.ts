@@ -4,7 +4,7 @@ import { maskVariables } from '../../shared/task/masking.ts'
 import { decoded, encodeFormText, fieldsOf, formOf, urlEncodedForm } from '../imports/common/bodies.ts'
 import { list, percentEncoded, record } from '../imports/common/foreign.ts'
 import type { Encoding } from '../imports/common/template-parts.ts'
-import { keyOf, leavesIn, rewritten, type JsonKey, type Leaf } from './json-leaves.ts'
+import { jsonOf, keyOf, leavesIn, rewritten, type JsonKey, type Leaf } from './json-leaves.ts'
 import type { RecordedBody, RecordedRequest } from './recorded-request.ts'
 import { written, type Piece } from './text.ts'
 
@@ -297,12 +297,4 @@ function namesIn(leaves: readonly Leaf[]): Map<string, Place> {
 function isCallId(path: readonly JsonKey[], json: unknown): boolean {
   const call = record(path.length === 2 ? list(json)[Number(path[0])] : json)
   return path.length <= 2 && path.at(-1) === 'id' && typeof call['method'] === 'string' && 'params' in call
-}
-
-function jsonOf(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
 }

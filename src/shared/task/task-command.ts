@@ -1,6 +1,7 @@
 import { fieldsOf, partText } from './form-text.ts'
 import { rateStages, userStages } from './load.ts'
 import type { RequestSpec, TaskSpec } from './task.ts'
+import { quote } from './to-curl.ts'
 
 /** Boolean transport fields and their command line flags. */
 const SWITCHES = [
@@ -71,8 +72,8 @@ export function taskCommand(spec: TaskSpec): string | null {
     ['--name', name],
   ]
   return [
-    `stampede run ${quoted(request.url)}`,
-    ...flags.map(([flag, value]) => (value === undefined ? flag : `${flag} ${quoted(value)}`)),
+    `stampede run ${quote(request.url)}`,
+    ...flags.map(([flag, value]) => (value === undefined ? flag : `${flag} ${quote(value)}`)),
   ].join(' \\\n  ')
 }
 
@@ -84,9 +85,4 @@ function headerFlags({ headers }: RequestSpec): (readonly [string, string])[] {
 
 function valued(flag: string, value: string | number | undefined): (readonly [string, string])[] {
   return value === undefined ? [] : [[flag, String(value)]]
-}
-
-/** Quotes a word for the shell. Single quotes protect everything except a single quote; plain words need none. */
-function quoted(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`
 }
