@@ -2,6 +2,7 @@ import tls from 'node:tls'
 import type { Socket } from 'node:net'
 import type { Certificate } from '../support/certificates.ts'
 import { PeerServer } from './peer-server.ts'
+import { requestEnd } from '../support/raw-server.ts'
 
 /** Steps of the server after it has read a request. Afterwards, the connection stays open. */
 export type Step =
@@ -119,14 +120,6 @@ async function drip(socket: Socket, text: string, everyMs: number): Promise<void
     socket.write(text[at]!)
     await new Promise((resolve) => setTimeout(resolve, everyMs))
   }
-}
-
-/** Returns the offset after the first complete request, or -1. */
-function requestEnd(received: string): number {
-  const head = received.indexOf('\r\n\r\n')
-  if (head < 0) return -1
-  const length = Number(/\r\ncontent-length: *(\d+)/i.exec(received.slice(0, head))?.[1] ?? 0)
-  return received.length >= head + 4 + length ? head + 4 + length : -1
 }
 
 function toBuffer(bytes: string | Buffer): Buffer {

@@ -89,8 +89,12 @@ export const times = (n: number, us: number): number[] => new Array<number>(n).f
 
 export const cpu: HealthProblem = { kind: 'cpu', detail: 'engine thread at 99 % of a core' }
 
-function encoded(values: number[]): Uint8Array {
+export function histogramOf(values: readonly number[]): Histogram {
   const histogram = new Histogram()
   for (const value of values) histogram.record(value)
-  return histogram.encode()
+  return histogram
+}
+
+function encoded(values: number[]): Uint8Array {
+  return histogramOf(values).encode()
 }

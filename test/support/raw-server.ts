@@ -20,7 +20,7 @@ export async function startRawServer(
     socket.on('close', () => sockets.delete(socket)).on('error', () => {})
     socket.on('data', (bytes) => {
       received += bytes.toString('latin1')
-      for (let end = endOf(received); end >= 0; end = endOf(received)) {
+      for (let end = requestEnd(received); end >= 0; end = requestEnd(received)) {
         const request = received.slice(0, end)
         received = received.slice(end)
         requests.push(request)
@@ -57,7 +57,7 @@ export function responseOf(body: string | Buffer, fields: readonly string[] = []
   ])
 }
 
-function endOf(received: string): number {
+export function requestEnd(received: string): number {
   const head = received.indexOf('\r\n\r\n')
   if (head < 0) return -1
   const length = Number(/\r\ncontent-length: *(\d+)/i.exec(received.slice(0, head))?.[1] ?? 0)

@@ -6,7 +6,7 @@ import { NO_LIMITS } from '../../../src/main/node/node.ts'
 import type { NodeOptions } from '../../../src/main/node/node.ts'
 import type { ScriptedEngine } from './scripted-engine.ts'
 import { test } from './world-test.ts'
-import { until, type World } from './world.ts'
+import { isIn, ended, until, type World } from './world.ts'
 
 /** Short timings, because these tests wait in real time. */
 const QUICK: NonNullable<NodeOptions['timings']> = {
@@ -19,10 +19,6 @@ const QUICK: NonNullable<NodeOptions['timings']> = {
   goneAfterMs: 200,
   leaveMs: 200,
 }
-
-const ended = (world: World, runId: string) => until(() => world.live.view(runId)?.run.endedAt)
-const isIn = (world: World, taskId: string, status: string) =>
-  until(async () => (await world.store.task(taskId))?.status === status)
 const eventsOf = async (world: World, runId: string): Promise<RunEvent[]> =>
   (await world.live.points(runId, 0))?.events ?? []
 const event = (world: World, runId: string, kind: RunEvent['kind']) =>

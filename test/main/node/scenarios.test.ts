@@ -5,17 +5,13 @@ import { AppError } from '../../../src/shared/errors.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 import { test } from './world-test.ts'
 import type { ScriptedEngine, ScriptedRun } from './scripted-engine.ts'
-import { until, type World } from './world.ts'
+import { isIn, ended, until, type World } from './world.ts'
 import { specOf, tallyOf } from '../../contract/fixtures.ts'
 
 const SCENARIOS: NonNullable<TaskSpec['scenarios']> = {
   browse: { load: { rate: 100, duration: '10s' } },
   buy: { load: { rate: 10, duration: '10s' } },
 }
-
-const isIn = (world: World, taskId: string, status: string) =>
-  until(async () => (await world.store.task(taskId))?.status === status)
-const ended = (world: World, runId: string) => until(() => world.live.view(runId)?.run.endedAt)
 
 const stages = (...all: [seconds: number, target: number][]) =>
   all.map(([seconds, target]) => ({ duration: `${seconds}s`, target }))

@@ -1,11 +1,7 @@
 import { describe, expect, vi } from 'vitest'
 import { AppError } from '../../../src/shared/errors.ts'
 import { test } from './world-test.ts'
-import { until, type World } from './world.ts'
-
-const ended = (world: World, runId: string) => until(() => world.live.view(runId)?.run.endedAt)
-const isIn = (world: World, taskId: string, status: string) =>
-  until(async () => (await world.store.task(taskId))?.status === status)
+import { isIn, ended, until } from './world.ts'
 
 describe.concurrent('after the cluster state returned to an older copy', () => {
   test('the master begins a new term with the remaining data, and the run continues', async ({ world }) => {

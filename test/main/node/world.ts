@@ -140,3 +140,8 @@ export async function until<T>(condition: () => T | Promise<T>): Promise<NonNull
     await new Promise((resolve) => setTimeout(resolve, 2))
   }
 }
+
+export const ended = (world: World, runId: string) => until(() => world.live.view(runId)?.run.endedAt)
+
+export const isIn = (world: World, taskId: string, status: string) =>
+  until(async () => (await world.store.task(taskId))?.status === status)

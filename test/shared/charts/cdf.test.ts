@@ -2,12 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { cdfOf } from '../../../src/shared/charts/cdf.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'
-
-function histogramOf(times: readonly number[]): Histogram {
-  const histogram = new Histogram()
-  for (const us of times) histogram.record(us)
-  return histogram
-}
+import { histogramOf } from '../samples.ts'
 
 test('shares rise from the shortest response time of all runs to the longest, and end at 1', () => {
   const times = fc.array(fc.integer({ min: 1, max: 5_000_000 }), { minLength: 1, maxLength: 60 })

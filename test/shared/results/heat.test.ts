@@ -1,13 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { BINS, binHighMs, binLowMs, heatOf } from '../../../src/shared/results/heat.ts'
-import { Histogram } from '../../../src/shared/results/histogram.ts'
-
-const histogramOf = (values: number[]): Histogram => {
-  const histogram = new Histogram()
-  for (const value of values) histogram.record(value)
-  return histogram
-}
+import { histogramOf } from '../samples.ts'
 
 describe('heat bins', () => {
   it('cover 10 µs to 100 s without gaps', () => {

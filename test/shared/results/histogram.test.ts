@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { AppError } from '../../../src/shared/errors.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'
 import { ByteWriter } from '../../../src/shared/varint.ts'
+import { histogramOf } from '../samples.ts'
 
 const durations = fc.array(
   fc.oneof(
@@ -12,12 +13,6 @@ const durations = fc.array(
   ),
   { maxLength: 300 },
 )
-
-const histogramOf = (values: number[]): Histogram => {
-  const histogram = new Histogram()
-  for (const value of values) histogram.record(value)
-  return histogram
-}
 const bytesOf = (...histograms: Histogram[]): string => {
   const all = new Histogram()
   for (const histogram of histograms) all.merge(histogram)

@@ -4,16 +4,11 @@ import { heatOf } from '../../../src/shared/results/heat.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'
 import { stretchOf } from '../../../src/shared/results/stretch.ts'
 import type { ChartPoint } from '../../../src/shared/results/summary.ts'
+import { histogramOf } from '../samples.ts'
 
 const QUANTILES = { p50: 0.5, p90: 0.9, p95: 0.95, p99: 0.99 } as const
 /** The width of a heat map bin: each bin ends at 1.33 times its start. */
 const BIN_WIDTH = 10 ** (1 / 8)
-
-function histogramOf(times: readonly number[]): Histogram {
-  const histogram = new Histogram()
-  for (const us of times) histogram.record(us)
-  return histogram
-}
 
 const msOf = (histogram: Histogram, quantile: number): number | null => {
   const us = histogram.percentile(quantile * 100)

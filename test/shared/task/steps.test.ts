@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { checkLabels, longestIterationMs, longestThinkMs, stepTasks } from '../../../src/shared/task/steps.ts'
 import { parseTaskSpec } from '../../../src/shared/task/task-schema.ts'
 import { taskLoad } from '../../../src/shared/task/task-load.ts'
-import type { TaskSpec } from '../../../src/shared/task/task.ts'
+import { accepted, problemsOf } from './parse-spec.ts'
 
 const load = { rate: 10, duration: '10s' }
 const login = {
@@ -22,19 +22,6 @@ const order = {
 }
 const data = {
   users: { csv: 'users.csv', columns: ['name'], rows: 5, content: 'name\na\nb\nc\nd\ne\n', mode: 'unique' },
-}
-
-function accepted(input: unknown): TaskSpec {
-  const parsed = parseTaskSpec(input)
-  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems))
-  return parsed.value
-}
-
-function problemsOf(input: unknown): Record<string, string> {
-  const parsed = parseTaskSpec(input)
-  if (parsed.ok) throw new Error('accepted')
-  for (const problem of parsed.problems) expect(problem.hint, problem.path).toBeTruthy()
-  return Object.fromEntries(parsed.problems.map(({ path, message, hint }) => [path, `${message} ${hint}`]))
 }
 
 describe('a task with steps', () => {

@@ -2,23 +2,10 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { defaultTaskSpec, parseTaskSpec, requireTaskSpec, taskSchema } from '../../../src/shared/task/task-schema.ts'
 import { AppError } from '../../../src/shared/errors.ts'
-import type { TaskSpec } from '../../../src/shared/task/task.ts'
+import { accepted, problemsOf } from './parse-spec.ts'
 
 const load = { rate: 500, duration: '30s' }
 const request = { url: 'https://api.example.com/orders' }
-
-function accepted(input: unknown): TaskSpec {
-  const parsed = parseTaskSpec(input)
-  if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems))
-  return parsed.value
-}
-
-function problemsOf(input: unknown): Record<string, string> {
-  const parsed = parseTaskSpec(input)
-  if (parsed.ok) throw new Error('accepted')
-  for (const problem of parsed.problems) expect(problem.hint, problem.path).toBeTruthy()
-  return Object.fromEntries(parsed.problems.map(({ path, message, hint }) => [path, `${message} ${hint}`]))
-}
 
 function warningsOf(input: unknown): Record<string, string> {
   return Object.fromEntries(
