@@ -91,7 +91,6 @@ export const reportText = {
   'report.heatAlt': { en: 'Heat map of response times over time', 'zh-CN': '响应时间热力图' },
   'report.errorsAlt': { en: 'Errors per second by type', 'zh-CN': '每秒错误数，按类型' },
   'report.distributionAlt': { en: 'Distribution of response times', 'zh-CN': '响应时间分布' },
-  'report.cdfAlt': { en: 'Share of responses by response time', 'zh-CN': '响应时间累积分布' },
 
   'report.distribution': { en: 'Latency distribution', 'zh-CN': '延迟分布' },
   'report.responses': { en: 'responses', 'zh-CN': '响应数' },
