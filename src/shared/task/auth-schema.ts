@@ -9,6 +9,7 @@ import { readTargetUrl } from './target-url.ts'
 import type { Problem } from '../errors.ts'
 import type { Refuse } from './task-fields.ts'
 import type { AuthSpec, TaskSpec } from './task.ts'
+import { isRecord } from '../records.ts'
 
 /** Reads the `auth` of a task: how its requests authenticate. */
 
@@ -109,10 +110,8 @@ export function authConflicts({ auth, request, steps }: Pick<TaskSpec, 'auth' | 
     : [problem(joinPath('request.headers', own), msg('auth.headerTwice', { header: own }), msg('hint.removeOne'))]
 }
 
-function readAuth(value: unknown, refuse: Refuse): AuthSpec | undefined {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return refuse(msg('auth.notObject', { value: show(value) }), EXAMPLE)
-  const written = value as Record<string, unknown>
+function readAuth(written: unknown, refuse: Refuse): AuthSpec | undefined {
+  if (!isRecord(written)) return refuse(msg('auth.notObject', { value: show(written) }), EXAMPLE)
   const type = readType(written['type'], refuse)
   if (type === undefined) return undefined
   const rules = FIELDS[type]

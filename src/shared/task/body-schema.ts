@@ -7,6 +7,7 @@ import { field } from './task-fields.ts'
 import type { Problem } from '../errors.ts'
 import type { Refuse } from './task-fields.ts'
 import type { PartSpec, RequestSpec } from './task.ts'
+import { isRecord } from '../records.ts'
 
 /** Reads request bodies other than plain text: forms, multipart forms and files. */
 
@@ -76,9 +77,8 @@ function readUnread(_: unknown, refuse: Refuse): undefined {
 }
 
 function readForm(value: unknown, refuse: Refuse): Record<string, string | string[]> | undefined {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return refuse(msg('form.notObject', { value: show(value) }), FORM_EXAMPLE)
-  const entries = Object.entries(value as Record<string, unknown>)
+  if (!isRecord(value)) return refuse(msg('form.notObject', { value: show(value) }), FORM_EXAMPLE)
+  const entries = Object.entries(value)
   if (entries.length > MAX_FIELDS)
     return refuse(msg('form.tooManyFields', { most: MAX_FIELDS.toLocaleString('en') }), msg('hint.removeSome'))
   const form: Record<string, string | string[]> = {}
@@ -120,10 +120,8 @@ function readMultipart(value: unknown, refuse: Refuse): PartSpec[] | undefined {
   return withinBounds(bytes) ? (parts as PartSpec[]) : refuse(msg('multipart.tooLarge'), TOO_LARGE)
 }
 
-function readPart(value: unknown, refuse: Refuse): PartSpec | undefined {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return refuse(msg('multipart.partNotObject', { value: show(value) }), PART_EXAMPLE)
-  const part = value as Record<string, unknown>
+function readPart(part: unknown, refuse: Refuse): PartSpec | undefined {
+  if (!isRecord(part)) return refuse(msg('multipart.partNotObject', { value: show(part) }), PART_EXAMPLE)
   const strange = Object.keys(part).find((key) => !PART_KEYS.includes(key))
   if (strange !== undefined)
     return refuse(msg('multipart.keyUnknown', { key: strange }), msg('hint.known', { known: PART_KEYS.join(', ') }), [

@@ -6,6 +6,7 @@ import { didYouMean, show } from '../suggest.ts'
 import { readWeight } from './step-schema.ts'
 import { field, readLine, refuseAs, type Refuse } from './task-fields.ts'
 import type { FlowBlock, FlowChoice, FlowPart } from './task.ts'
+import { isRecord } from '../records.ts'
 
 /**
  * Reads the flow of a task: names of steps, and blocks that repeat, choose, depend on a condition, are measured as one or
@@ -66,11 +67,10 @@ function readParts(value: unknown, path: Path, refuse: Refuse, mayBeEmpty = fals
 function readPart(part: unknown, path: Path, refuse: Refuse): FlowPart | undefined {
   if (typeof part === 'string') return part.trim()
   if (typeof part === 'number') return String(part)
-  if (typeof part !== 'object' || part === null || Array.isArray(part))
-    return refuse(msg('flow.notPart', { value: show(part) }), msg('flow.example'), path)
+  if (!isRecord(part)) return refuse(msg('flow.notPart', { value: show(part) }), msg('flow.example'), path)
   const level = path.filter((key) => key === 'do' || key === 'else').length + 1
   if (level > MOST_LEVELS) return refuse(msg('flow.tooDeep', { most: MOST_LEVELS }), msg('flow.nestLess'), path)
-  return readBlock(part as Record<string, unknown>, path, refuse)
+  return readBlock(part, path, refuse)
 }
 
 function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): FlowBlock | undefined {
@@ -157,10 +157,9 @@ function readChoices(value: unknown, path: Path, refuse: Refuse): FlowChoice[] |
     : choices
 }
 
-function readChoice(value: unknown, path: Path, refuse: Refuse): FlowChoice | undefined {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return refuse(msg('flow.choiceInvalid', { value: show(value) }), msg('flow.chooseExample'), path)
-  const choice = value as Record<string, unknown>
+function readChoice(choice: unknown, path: Path, refuse: Refuse): FlowChoice | undefined {
+  if (!isRecord(choice))
+    return refuse(msg('flow.choiceInvalid', { value: show(choice) }), msg('flow.chooseExample'), path)
   refuseUnknown(choice, ['weight', 'do'], 'choose', path, refuse)
   const weight =
     choice['weight'] === undefined

@@ -1,3 +1,5 @@
+import { isRecord } from '../records.ts'
+
 type Fields = Readonly<Record<string, unknown>>
 
 /** The options of k6, except those for its cloud and its outputs. */
@@ -49,8 +51,4 @@ function renamed(fields: Fields, names: readonly string[]): Record<string, unkno
       return [Object.hasOwn(fields, known) ? name : known, isNumber ? Number(value) : value]
     }),
   )
-}
-
-function isRecord(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

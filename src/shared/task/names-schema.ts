@@ -1,6 +1,7 @@
 import { msg } from '../messages/en/task.ts'
 import { valuesMeta, field, type Refuse } from './task-fields.ts'
 import { show } from '../suggest.ts'
+import { isRecord } from '../records.ts'
 
 /** Reads the named values of a task: `vars`, `env` and `draw`. */
 
@@ -32,7 +33,7 @@ export function namedValues(what: 'vars' | 'env' | 'draw') {
 }
 
 function readValues(what: string, value: unknown, refuse: Refuse): Record<string, string> | undefined {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
+  if (!isRecord(value))
     return refuse(msg('values.notObject', { name: what, value: show(value) }), msg('values.example', { name: what }))
   const entries = Object.entries(value)
   if (entries.length > MAX_VALUES)
@@ -41,7 +42,7 @@ function readValues(what: string, value: unknown, refuse: Refuse): Record<string
       msg('values.useDataFile'),
     )
   const values: Record<string, string> = {}
-  for (const [name, written] of entries as [string, unknown][]) {
+  for (const [name, written] of entries) {
     const text = typeof written === 'number' || typeof written === 'boolean' ? String(written) : written
     if (!isVariableName(name))
       refuse(

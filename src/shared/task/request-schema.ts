@@ -11,6 +11,7 @@ import { field, refuseAs, type Refuse } from './task-fields.ts'
 import { maskVariables, replaceVariables } from './masking.ts'
 import { hasVariables, parseTemplate } from './template-text.ts'
 import type { RequestSpec } from './task.ts'
+import { isRecord } from '../records.ts'
 
 /**
  * Reads the request of a task: method, URL, headers and body. The checks prevent injection: no value can end its header
@@ -165,9 +166,8 @@ function readUrl(value: unknown, refuse: Refuse): string | undefined {
 }
 
 function readHeaders(value: unknown, refuse: Refuse): Headers | undefined {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return refuse(msg('header.notObject', { value: show(value) }), HEADER_EXAMPLE)
-  const entries = Object.entries(value as Record<string, unknown>)
+  if (!isRecord(value)) return refuse(msg('header.notObject', { value: show(value) }), HEADER_EXAMPLE)
+  const entries = Object.entries(value)
   if (entries.length > MAX_HEADERS)
     return refuse(msg('header.tooMany', { most: MAX_HEADERS }), msg('header.removeSome'))
   const headers: Headers = {}

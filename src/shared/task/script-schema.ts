@@ -6,6 +6,7 @@ import { show } from '../suggest.ts'
 import { MAX_FILE_BYTES, SCRIPT_METHOD, type ScriptSpec } from './script.ts'
 import type { RequestSpec } from './task.ts'
 import { field, type Refuse } from './task-fields.ts'
+import { isRecord } from '../records.ts'
 
 /** Reads the `script` of a task: a script in the language of k6, with its modules and files. */
 
@@ -74,11 +75,10 @@ function readFunctionName(exec: unknown, refuse: Refuse): string | undefined {
     : refuse(msg('script.execInvalid', { value: show(exec) }), msg('script.execExample'))
 }
 
-function readScript(value: unknown, refuse: Refuse): ScriptSpec | undefined {
-  if (typeof value === 'string') return refuse(msg('script.notRead', { file: show(value) }), msg('script.runFromFile'))
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return refuse(msg('field.invalid', { name: 'script', value: show(value) }), EXAMPLE)
-  const script = value as Record<string, unknown>
+function readScript(script: unknown, refuse: Refuse): ScriptSpec | undefined {
+  if (typeof script === 'string')
+    return refuse(msg('script.notRead', { file: show(script) }), msg('script.runFromFile'))
+  if (!isRecord(script)) return refuse(msg('field.invalid', { name: 'script', value: show(script) }), EXAMPLE)
   const strange = Object.keys(script).find((key) => !KEYS.includes(key))
   if (strange !== undefined)
     return refuse(
@@ -93,7 +93,7 @@ function readScript(value: unknown, refuse: Refuse): ScriptSpec | undefined {
   if (modules === undefined || files === undefined || env === undefined) return undefined
   if (typeof file !== 'string' || !Object.hasOwn(modules, file))
     return refuse(msg('script.fileMissing', { file: show(file) }), EXAMPLE, ['file'])
-  if (typeof options !== 'object' || options === null || Array.isArray(options))
+  if (!isRecord(options))
     return refuse(msg('field.invalid', { name: 'options', value: show(options) }), msg('hint.remove'), ['options'])
   if (scenario !== undefined && typeof scenario !== 'string')
     return refuse(msg('field.notText', { name: 'scenario', value: show(scenario) }), msg('hint.remove'), ['scenario'])
@@ -108,7 +108,7 @@ function readScript(value: unknown, refuse: Refuse): ScriptSpec | undefined {
     modules,
     ...(Object.keys(files).length === 0 ? {} : { files }),
     ...(Object.keys(env).length === 0 ? {} : { env }),
-    ...(Object.keys(options).length === 0 ? {} : { options: options as Record<string, unknown> }),
+    ...(Object.keys(options).length === 0 ? {} : { options }),
     ...(scenario === undefined ? {} : { scenario }),
     ...(functionName === 'default' ? {} : { exec: functionName }),
     ...(setupData === undefined ? {} : { setupData: setupData as string }),
@@ -116,9 +116,8 @@ function readScript(value: unknown, refuse: Refuse): ScriptSpec | undefined {
 }
 
 function readTexts(value: unknown, name: string, refuse: Refuse): Record<string, string> | undefined {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return refuse(msg('field.invalid', { name, value: show(value) }), EXAMPLE, [name])
-  const entries = Object.entries(value) as [string, unknown][]
+  if (!isRecord(value)) return refuse(msg('field.invalid', { name, value: show(value) }), EXAMPLE, [name])
+  const entries = Object.entries(value)
   if (entries.length > MAX_ENTRIES)
     return refuse(msg('script.tooMany', { name, most: MAX_ENTRIES }), msg('script.importLess'), [name])
   const wrong = entries.find(([, text]) => typeof text !== 'string' || !text.isWellFormed())

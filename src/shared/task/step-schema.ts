@@ -11,6 +11,7 @@ import { MAX_STEPS, MAX_THINK_MS, formatThinkTime, parseThinkTime } from './step
 import { show } from '../suggest.ts'
 import { field, readCount, readLine, refuseAs, type Refuse } from './task-fields.ts'
 import type { StepSpec, TaskSpec } from './task.ts'
+import { isRecord } from '../records.ts'
 
 /** Reads the steps of a task: several requests that make up one iteration. */
 
@@ -152,9 +153,8 @@ export function stepProblems({ steps, stepOrder, flow, cookies, load }: TaskSpec
 }
 
 function readExtract(value: unknown, refuse: Refuse): Record<string, string> | undefined {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    return refuse(msg('extract.notObject', { value: show(value) }), EXTRACT_EXAMPLE)
-  const entries = Object.entries(value) as [string, unknown][]
+  if (!isRecord(value)) return refuse(msg('extract.notObject', { value: show(value) }), EXTRACT_EXAMPLE)
+  const entries = Object.entries(value)
   if (entries.length > MAX_EXTRACTS)
     return refuse(msg('extract.tooMany', { most: MAX_EXTRACTS }), msg('extract.onlyUsed'))
   return Object.fromEntries(entries.map(([name, expression]) => [name, readExtraction(name, expression, refuse) ?? '']))

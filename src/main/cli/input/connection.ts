@@ -2,9 +2,10 @@ import type { Problem } from '../../../shared/errors.ts'
 import { isExempt } from '../../../shared/task/allowed-hosts.ts'
 import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios.ts'
 import type { TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
+import { isRecord } from '../../../shared/records.ts'
 import { certificatesOf } from './credentials.ts'
 import type { RunFlags } from './run-flags.ts'
-import { assignDefined, isRecord, type Fields, type RawTask } from './task-source.ts'
+import { assignDefined, type Fields, type RawTask } from './task-source.ts'
 
 /** Flags override the connection settings of the task file. Returns the fields that they have set. */
 export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<string[]> {

@@ -1,10 +1,11 @@
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { K6_OPTION_NAMES, withUsualNames } from '../../../shared/task/k6-option-names.ts'
+import { isRecord } from '../../../shared/records.ts'
 import type { ReadScript } from '../../app/read-script.ts'
 import { lineFinder, optionProblems } from '../../app/script-options.ts'
 import { K6_SETTINGS, longFlag, type K6Flags, type K6Setting } from './k6-flags.ts'
 import { readBytes } from './named-files.ts'
-import { isRecord, readYaml, savedText, type Fields } from './task-source.ts'
+import { readYaml, savedText, type Fields } from './task-source.ts'
 
 /**
  * Combines the settings of a script in the order of k6. From highest to lowest priority: flags, environment variables,

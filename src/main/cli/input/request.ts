@@ -5,10 +5,11 @@ import { MAX_BODY_BYTES } from '../../../shared/task/body-schema.ts'
 import { mimeTypeOf } from '../../../shared/task/file-type.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
+import { isRecord } from '../../../shared/records.ts'
 import { readFormPart } from '../../imports/curl/form-part.ts'
 import type { RunFlags } from './run-flags.ts'
 import { reasonOf } from './named-files.ts'
-import { assignDefined, isRecord, mapParts, type Fields, type RawTask } from './task-source.ts'
+import { assignDefined, mapParts, type Fields, type RawTask } from './task-source.ts'
 
 /** Flags override the request of the task file. */
 export async function applyRequestFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<void> {

@@ -5,8 +5,9 @@ import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios.ts'
 import type { LoadSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { formatThreshold } from '../../../shared/task/threshold.ts'
 import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
+import { isRecord } from '../../../shared/records.ts'
 import type { RunFlags } from './run-flags.ts'
-import { isRecord, parsePairs, type Fields, type RawTask } from './task-source.ts'
+import { parsePairs, type Fields, type RawTask } from './task-source.ts'
 
 /**
  * The scenario that the user has chosen, as a task that begins at once; without a choice the whole task. Throws AppError

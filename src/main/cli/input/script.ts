@@ -1,5 +1,6 @@
 import { basename, resolve } from 'node:path'
 import { AppError, type Problem } from '../../../shared/errors.ts'
+import { isRecord } from '../../../shared/records.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
 import { readScript } from '../../app/read-script.ts'
@@ -13,7 +14,6 @@ import { parseTarget, serverText } from './target.ts'
 import {
   assignDefined,
   envOf,
-  isRecord,
   mapParts,
   parsePairs,
   SCRIPT_TEXT,

@@ -3,7 +3,8 @@ import { english } from '../../../shared/messages/message.ts'
 import { protocolOf, SCHEMES } from '../../../shared/task/protocol.ts'
 import { isStage } from '../../../shared/task/steps.ts'
 import { readTargetUrl } from '../../../shared/task/target-url.ts'
-import { isRecord, mapParts, type Fields, type RawTask } from './task-source.ts'
+import { isRecord } from '../../../shared/records.ts'
+import { mapParts, type Fields, type RawTask } from './task-source.ts'
 
 /**
  * `--target URL`: the same task on another server. Requests to the host of the task are sent there; those to other hosts,

@@ -14,6 +14,7 @@ import { TASK_SCHEMA } from '../../../shared/task/task.ts'
 import { keepDigitsOfTask } from '../../imports/common/yaml-numbers.ts'
 import { MOST_OF_RECORDING, readBytes, readNamed } from './named-files.ts'
 import type { RunFlags } from './run-flags.ts'
+import { isRecord } from '../../../shared/records.ts'
 
 /** Part of a task before it is validated. */
 export type Fields = Record<string, unknown>
@@ -34,10 +35,6 @@ export interface RawTask extends Fields {
 /** The built process that executes the init code of a script. */
 export interface ScriptEntries {
   process: URL
-}
-
-export function isRecord(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
 
 /** What `run` executes: a URL, the path of a task file, `-` for standard input, or the fields of a task. */
@@ -192,12 +189,12 @@ async function taskIn(bytes: Uint8Array, source: string, flags: RunFlags, notes:
 
 async function parseText(content: string, source: string): Promise<RawTask> {
   const value = await readYaml(content, source)
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+  if (!isRecord(value)) {
     throw new AppError('bad-input', `${source} does not contain a task.`, {
       hint: 'A task file starts with `schema: stampede.task/1`. To create one, run `stampede init`.',
     })
   }
-  return value as RawTask
+  return value
 }
 
 /** The name of a task that is only a URL. */

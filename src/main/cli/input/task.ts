@@ -1,4 +1,5 @@
 import { protocolOf } from '../../../shared/task/protocol.ts'
+import { isRecord } from '../../../shared/records.ts'
 import { AppError, explanationOf, type Problem } from '../../../shared/errors.ts'
 import { english } from '../../../shared/messages/message.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
@@ -19,7 +20,6 @@ import { fillHosts, moveTask, namesTarget, parseTarget, serverText } from './tar
 import {
   assignDefined,
   folderOf,
-  isRecord,
   parsePairs,
   readTarget,
   type Fields,

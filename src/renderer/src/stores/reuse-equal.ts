@@ -1,3 +1,5 @@
+import { isRecord } from '../../../shared/records.ts'
+
 /**
  * Returns `after`, but reuses the parts of `before` that are equal. A bridge delivers new objects every second; reusing
  * the old ones keeps Vue from updating what did not change. For plain data only.
@@ -30,8 +32,4 @@ function reuseValues(before: Record<string, unknown>, after: Record<string, unkn
   }
   // Not assigned one by one, because a key may be called `__proto__`.
   return isSame ? before : Object.fromEntries(items)
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }

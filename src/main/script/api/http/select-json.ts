@@ -1,3 +1,5 @@
+import { isRecord } from '../../../../shared/records.ts'
+
 /**
  * Selects a part of a JSON value by a path in the syntax of GJSON, as `response.json(selector)` of k6 does:
  *
@@ -66,8 +68,8 @@ function stepOf(part: string): Step {
 const MODIFIERS: Readonly<Record<string, (value: unknown) => unknown>> = {
   '@this': (value) => value,
   '@reverse': (value) => (Array.isArray(value) ? value.toReversed() : value),
-  '@keys': (value) => (isObject(value) ? Object.keys(value) : MISSING),
-  '@values': (value) => (isObject(value) ? Object.values(value) : MISSING),
+  '@keys': (value) => (isRecord(value) ? Object.keys(value) : MISSING),
+  '@values': (value) => (isRecord(value) ? Object.values(value) : MISSING),
   '@flatten': (value) => (Array.isArray(value) ? value.flat() : value),
 }
 
@@ -78,7 +80,7 @@ function fieldStep(part: string): Step {
     if (Array.isArray(value)) {
       return /^\d+$/.test(name) && Number(name) < value.length ? follow(value[Number(name)], steps, next) : MISSING
     }
-    if (!isObject(value)) return MISSING
+    if (!isRecord(value)) return MISSING
     if (pattern === null) return Object.hasOwn(value, name) ? follow(value[name], steps, next) : MISSING
     for (const [key, field] of Object.entries(value)) {
       const found = pattern.test(key) ? follow(field, steps, next) : MISSING
@@ -120,7 +122,7 @@ function conditionOf(query: string): (element: unknown) => boolean {
   const compare = comparisonWith(operator, wanted)
   return (element) => {
     if (path === '') return compare(element)
-    return isObject(element) || Array.isArray(element) ? compare(selectJson(element, path)) : false
+    return isRecord(element) || Array.isArray(element) ? compare(selectJson(element, path)) : false
   }
 }
 
@@ -168,8 +170,4 @@ function patternOf(text: string): RegExp {
     part === '*' ? '.*' : part === '?' ? '.' : (escaped ?? part).replace(/[$()*+./?[\\\]^{|}-]/g, '\\$&'),
   )
   return new RegExp(`^${source}$`, 's')
-}
-
-function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
 }
