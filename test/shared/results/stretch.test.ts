@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { heatOf } from '../../../src/shared/results/heat.ts'
-import { Histogram } from '../../../src/shared/results/histogram.ts'
+import type { Histogram } from '../../../src/shared/results/histogram.ts'
 import { stretchOf } from '../../../src/shared/results/stretch.ts'
 import type { ChartPoint } from '../../../src/shared/results/summary.ts'
 import { histogramOf } from '../samples.ts'
