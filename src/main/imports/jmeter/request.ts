@@ -142,8 +142,9 @@ function cookiesOf(scope: readonly PlanElement[], values: PlanValues, place: Pla
       const domain = (values.fixed(cookie.text('Cookie.domain')) ?? '').trim().replace(/^\./, '')
       return domain === '' || `.${host}`.endsWith(`.${domain}`)
     })
-    .map(
-      (cookie) => `${values.fixed(cookie.name) ?? cookie.name}=${values.template(cookie.text('Cookie.value'), place)}`,
-    )
+    .map((cookie) => {
+      const name = cookie.text('TestElement.name') || cookie.name
+      return `${values.fixed(name) ?? name}=${values.template(cookie.text('Cookie.value'), place)}`
+    })
     .join('; ')
 }

@@ -4,7 +4,7 @@ import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
 import { OPPOSITE, type Comparison } from '../common/comparisons.ts'
 import { list, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { listOf, millisecondsOf, writtenOf } from './values.ts'
+import { flagOf, listOf, millisecondsOf, writtenOf } from './values.ts'
 
 /** Pass/fail criteria. Each says when a test fails, a threshold says what must be true. */
 
@@ -36,12 +36,12 @@ export function thresholdsOf(criteria: readonly unknown[], steps: readonly strin
     const rule = ruleOf(one)
     const shown =
       text(one) ?? [rule['label'], rule['subject'], rule['condition'], rule['threshold']].map(writtenOf).join(' ')
-    const written = rule['fail'] === false ? null : thresholdOf(rule, steps)
+    const written = flagOf(rule['fail']) === false ? null : thresholdOf(rule, steps)
     const parsed = written === null ? null : parseThreshold(written)
     if (parsed?.ok !== true) notes.skip(shown, 'metric')
     else if (text(rule['timeframe'])) notes.skip(shown, 'whole-run')
     return parsed?.ok === true
-      ? [{ written: written!, stops: rule['stop'] !== false && Boolean(text(rule['timeframe'])) }]
+      ? [{ written: written!, stops: flagOf(rule['stop']) !== false && Boolean(text(rule['timeframe'])) }]
       : []
   })
   const thresholds = [...new Set(read.map(({ written }) => written))]

@@ -2,7 +2,7 @@ import { OPPOSITE, type Comparison } from '../common/comparisons.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
 import { argumentsOf, element, type Settings } from './elements.ts'
 import { assertionsOf, extractorsOf, headersOf, scriptsOf } from './responses.ts'
-import { entriesOf, fullForm, listOf, millisecondsOf, writtenOf } from './values.ts'
+import { entriesOf, flagOf, fullForm, listOf, millisecondsOf, writtenOf } from './values.ts'
 
 /** The requests of a scenario and the blocks around them, as elements of a JMeter plan. */
 
@@ -74,8 +74,8 @@ function samplerOf(request: Foreign, scenario: Scenario): string {
     {
       ...addressOf(url, scenario),
       'HTTPSampler.method': method,
-      'HTTPSampler.follow_redirects': option('follow-redirects') !== false,
-      'HTTPSampler.use_keepalive': option('keepalive') !== false,
+      'HTTPSampler.follow_redirects': flagOf(option('follow-redirects')) !== false,
+      'HTTPSampler.use_keepalive': flagOf(option('keepalive')) !== false,
       ...(request['timeout'] === undefined ? {} : timeoutOf(request['timeout'])),
       ...bodyOf(request, settings, method),
     },

@@ -1,6 +1,6 @@
 import { record, text, type Foreign } from '../common/foreign.ts'
 import { element } from './elements.ts'
-import { entriesOf, fullForm, listOf, writtenOf } from './values.ts'
+import { entriesOf, flagOf, fullForm, listOf, writtenOf } from './values.ts'
 
 /** Extractors and assertions of a request, as elements of a JMeter plan. Taurus itself converts them in the same way. */
 
@@ -70,8 +70,9 @@ export function assertionsOf(request: Foreign): string[] {
     const patterns = listOf(rule['contains']).map(writtenOf)
     return element('ResponseAssertion', `assert ${patterns.join(', ')}`, {
       'Assertion.test_field': `Assertion.${FIELDS[text(rule['subject'])?.toLowerCase() ?? ''] ?? 'response_data'}`,
-      'Assertion.test_type': (rule['regexp'] === false ? SUBSTRING : CONTAINS) + (rule['not'] === true ? NOT : 0),
-      'Assertion.assume_success': rule['assume-success'] === true,
+      'Assertion.test_type':
+        (flagOf(rule['regexp']) === false ? SUBSTRING : CONTAINS) + (flagOf(rule['not']) === true ? NOT : 0),
+      'Assertion.assume_success': flagOf(rule['assume-success']) === true,
       'Asserion.test_strings': patterns,
     })
   })
@@ -80,10 +81,10 @@ export function assertionsOf(request: Foreign): string[] {
     return element('JSONPathAssertion', `assert-jsonpath ${writtenOf(rule['jsonpath'])}`, {
       JSON_PATH: writtenOf(rule['jsonpath']),
       EXPECTED_VALUE: writtenOf(rule['expected-value']),
-      JSONVALIDATION: rule['validate'] === true || rule['expected-value'] !== undefined,
-      EXPECT_NULL: rule['expect-null'] === true,
-      INVERT: rule['invert'] === true,
-      ISREGEX: rule['regexp'] !== false,
+      JSONVALIDATION: flagOf(rule['validate']) === true || rule['expected-value'] !== undefined,
+      EXPECT_NULL: flagOf(rule['expect-null']) === true,
+      INVERT: flagOf(rule['invert']) === true,
+      ISREGEX: flagOf(rule['regexp']) !== false,
     })
   })
   const xpaths = listOf(request['assert-xpath']).map((one) =>

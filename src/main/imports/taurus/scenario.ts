@@ -3,7 +3,7 @@ import { member, record, text, type Foreign } from '../common/foreign.ts'
 import { argumentsOf, element, type Settings } from './elements.ts'
 import { addressOf, requestElements, timeoutOf } from './requests.ts'
 import { headersOf, scriptsOf } from './responses.ts'
-import { entriesOf, fullForm, listOf, writtenOf } from './values.ts'
+import { entriesOf, flagOf, fullForm, listOf, writtenOf } from './values.ts'
 
 /** The elements of a JMeter plan for a scenario: its settings, data and requests. */
 export class ScenarioReader {
@@ -38,8 +38,8 @@ export class ScenarioReader {
       ...(all.length === 0 ? [] : [element('Arguments', 'variables', argumentsOf(all))]),
       element('ConfigTestElement', 'default-address', defaults),
       ...headersOf(settings),
-      ...(settings['store-cache'] === false ? [] : [cacheOf(settings)]),
-      ...(settings['store-cookie'] === false ? [] : [element('CookieManager', 'store-cookie')]),
+      ...(flagOf(settings['store-cache']) === false ? [] : [cacheOf(settings)]),
+      ...(flagOf(settings['store-cookie']) === false ? [] : [cookiesOf(settings)]),
       ...authorizationOf(settings['authorization']),
       ...listOf(settings['data-sources']).map((one) => dataSource(fullForm(one, 'path'), this.#files)),
       ...requests,
@@ -67,7 +67,7 @@ export class ScenarioReader {
 
 /** By default, Taurus loads the files of pages, four at the same time. */
 function embeddedOf(settings: Foreign): Settings {
-  if (settings['retrieve-resources'] === false) return {}
+  if (flagOf(settings['retrieve-resources']) === false) return {}
   return {
     'HTTPSampler.image_parser': true,
     'HTTPSampler.concurrentDwn': true,
@@ -79,6 +79,17 @@ function embeddedOf(settings: Foreign): Settings {
 function cacheOf(settings: Foreign): string {
   const isDefault = settings['store-cache'] === undefined
   return element('CacheManager', 'store-cache', { clearEachIteration: true, useExpires: true, isDefault })
+}
+
+function cookiesOf(settings: Foreign): string {
+  const cookies = listOf(settings['cookies'])
+    .map(record)
+    .map(({ name, value, domain }) => ({
+      'TestElement.name': writtenOf(name),
+      'Cookie.value': writtenOf(value),
+      'Cookie.domain': writtenOf(domain),
+    }))
+  return element('CookieManager', 'store-cookie', { 'CookieManager.cookies': cookies })
 }
 
 function withScheme(address: string): string {
@@ -103,17 +114,17 @@ function authorizationOf(value: unknown): string[] {
 }
 
 function dataSource(source: Foreign, files: FilesBeside): string {
-  const isEndless = source['loop'] !== false
+  const isEndless = flagOf(source['loop']) !== false
   const path = writtenOf(source['path'])
   const [line = ''] = files.startOf(path).split('\n')
   // Taurus recognizes the delimiter as well.
   const found = [';', '\t', '|'].find((sign) => line.split(sign).length > line.split(',').length) ?? ','
-  return element(source['random-order'] === true ? 'RandomCSVDataSetConfig' : 'CSVDataSet', path, {
+  return element(flagOf(source['random-order']) === true ? 'RandomCSVDataSetConfig' : 'CSVDataSet', path, {
     filename: path,
     variableNames: listOf(source['variable-names']).map(writtenOf).join(','),
     delimiter: source['delimiter'] === 'tab' ? '\t' : writtenOf(source['delimiter'] ?? found),
     recycle: isEndless,
     stopThread: !isEndless,
-    randomOrder: source['random-order'] === true,
+    randomOrder: flagOf(source['random-order']) === true,
   })
 }

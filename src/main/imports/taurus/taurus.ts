@@ -13,7 +13,7 @@ import { groupElement, loadOf } from './load.ts'
 import { planGroups } from './plan-file.ts'
 import { withProperties } from './properties.ts'
 import { ScenarioReader } from './scenario.ts'
-import { fullForm, listOf } from './values.ts'
+import { flagOf, fullForm, listOf } from './values.ts'
 
 /**
  * Converts a configuration of Taurus. Taurus makes a JMeter plan of it, and so does this import: the plan then becomes a
@@ -40,7 +40,7 @@ export function parseTaurus(document: unknown, options: ImportOptions): Found {
   const read = executions.map((one) => readExecution(fullForm(one, 'scenario'), config, names, options, notes))
   const groups = read.flatMap((one) => one.groups)
   if (groups.length === 0) throw nothingLeft(notes)
-  const isSerial = member(member(config['modules'], 'local'), 'sequential') === true
+  const isSerial = flagOf(member(member(config['modules'], 'local'), 'sequential')) === true
   const plan = planText(
     names.length === 1 ? names[0]! : 'Taurus',
     { 'TestPlan.serialize_threadgroups': isSerial },

@@ -11,6 +11,12 @@ export function millisecondsOf(value: unknown): number | null {
   return ms === null ? null : ms + Number(days ?? 0) * 86_400_000
 }
 
+/** A switch; undefined if it is not set. Taurus reads YAML 1.1, in which `yes`, `no`, `on` and `off` are booleans. */
+export function flagOf(value: unknown): boolean | undefined {
+  const written = text(value) ?? ''
+  return /^(?:true|yes|on)$/i.test(written) ? true : /^(?:false|no|off)$/i.test(written) ? false : undefined
+}
+
 /** A list, a single value, or nothing. */
 export function listOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? list(value) : value === undefined || value === null ? [] : [value]
