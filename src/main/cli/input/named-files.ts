@@ -1,4 +1,4 @@
-import { readFileSync, statSync } from 'node:fs'
+import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { AppError } from '../../../shared/errors.ts'
 import { MAX_BODY_BYTES } from '../../../shared/task/body-schema.ts'
@@ -21,14 +21,26 @@ export async function readBytes(path: string, flag: string): Promise<Buffer> {
 /**
  * Reads a file that an imported request refers to, relative to the current folder. The message of the error is the
  * reason.
+ * @param most read only so many bytes, of a file of any size.
  */
-export function readNamed(path: string): Uint8Array {
+export function readNamed(path: string, most?: number): Uint8Array {
   try {
+    if (most !== undefined) return readStart(path, most)
     if (statSync(path).size <= MAX_BODY_BYTES) return readFileSync(path)
   } catch (cause) {
     throw new Error(reasonOf(cause), { cause })
   }
   throw new Error('it is larger than 4 MiB')
+}
+
+function readStart(path: string, most: number): Uint8Array {
+  const file = openSync(path, 'r')
+  try {
+    const bytes = Buffer.alloc(most)
+    return bytes.subarray(0, readSync(file, bytes))
+  } finally {
+    closeSync(file)
+  }
 }
 
 /** Returns why a file could not be read, as the end of a sentence. */

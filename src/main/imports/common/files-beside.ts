@@ -1,8 +1,11 @@
 import { fileNamed, type FileBeside } from '../../../shared/imports/data-files.ts'
+import { decode, detectEncoding } from '../../../shared/task/encoding.ts'
+import type { DataEncoding } from '../../../shared/task/task.ts'
 import type { ImportNotes, ImportOptions, ReadFile } from './notes.ts'
 
 /** The most names of a path that are tried together. */
 const MOST_FOLDERS = 5
+const MOST_BYTES_PER_CHARACTER = 4
 
 /** Finds the files that an imported file refers to: beside it and below its folder. */
 export class FilesBeside {
@@ -27,17 +30,19 @@ export class FilesBeside {
       this.#notes.skip(written || place, 'choose-data')
       return usual
     }
-    const found = candidates.find((one) => this.#read(one) !== null)
+    const found = candidates.find((one) => this.#read(one, 1) !== null)
     if (found === undefined) this.#notes.skip(written || place, 'data-file')
     return found ?? usual
   }
 
-  /** The beginning of a data file; empty if it cannot be read. */
-  startOf(written: string, most = 65_536): string {
+  /** The first `most` characters of a data file; empty if it cannot be read. @param encoding by default, detected. */
+  startOf(written: string, most = 65_536, encoding?: DataEncoding): string {
     const opened = fileNamed(written, this.#opened)
     if (opened !== undefined) return opened.text.slice(0, most).replace(/^\ufeff/, '')
-    const [bytes] = candidatesFor(written).flatMap((path) => this.#read(path) ?? [])
-    return bytes?.toString('utf8', 0, most).replace(/^\ufeff/, '') ?? ''
+    const length = most * MOST_BYTES_PER_CHARACTER
+    const [bytes] = candidatesFor(written).flatMap((path) => this.#read(path, length) ?? [])
+    if (bytes === undefined) return ''
+    return decode(bytes, encoding ?? detectEncoding(bytes, bytes.length < length) ?? 'utf-8').slice(0, most)
   }
 
   /** The content of a file that is sent; null if it is not available, which is reported. */
@@ -57,10 +62,10 @@ export class FilesBeside {
     return null
   }
 
-  /** Null if there is no such file. One that is too large to be part of a task counts as empty. */
-  #read(path: string): Buffer | null {
+  /** Null if there is no such file. One that the reader refuses counts as empty. */
+  #read(path: string, most: number): Buffer | null {
     try {
-      return Buffer.from(this.#readFile?.(path) ?? [])
+      return Buffer.from(this.#readFile?.(path, most) ?? [])
     } catch (error) {
       return (error as Error).cause === undefined ? Buffer.alloc(0) : null
     }

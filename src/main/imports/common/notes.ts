@@ -37,7 +37,8 @@ export interface ImportOptions {
   location?: string | undefined
 }
 
-export type ReadFile = (path: string) => Uint8Array
+/** @param most bytes that are needed: a file may then have any size, and only its beginning is read. */
+export type ReadFile = (path: string, most?: number) => Uint8Array
 export type ReadPart = (path: string) => Promise<string>
 
 /** The result of a parser. */

@@ -14,6 +14,11 @@ const ENCODINGS: Readonly<Record<string, NonNullable<DataSpec['encoding']>>> = {
   utf8: 'utf-8',
   'utf-16': 'utf-16le',
   'iso-8859-1': 'windows-1252',
+  cp1250: 'windows-1250',
+  cp1251: 'windows-1251',
+  cp1252: 'windows-1252',
+  ms932: 'shift_jis',
+  'windows-31j': 'shift_jis',
   'windows-1252': 'windows-1252',
   'windows-1250': 'windows-1250',
   'windows-1251': 'windows-1251',
@@ -26,9 +31,9 @@ const ENCODINGS: Readonly<Record<string, NonNullable<DataSpec['encoding']>>> = {
 /** More virtual users than this have no row each. */
 const MOST_NUMBERS = 1000
 /** Enough of a file to see what its values are like. */
-const EXAMPLE_BYTES = 10_000
+const EXAMPLE_CHARACTERS = 10_000
 /** Rows of larger files are not changed. */
-const MOST_BYTES = 1_048_576
+const MOST_CHARACTERS = 1_048_576
 
 /** How much a thread group executes. */
 export interface GroupSize {
@@ -92,7 +97,8 @@ export class PlanData {
             ? null
             : this.#columnOf(element, `${this.#fileOf(element, columns)}.${columnsOf(columns)[at]}`, at)
         const place = this.#headerOf(element).indexOf(name)
-        return place === -1 ? null : this.#columnOf(element, `${this.#fileOf(element, [])}.${name}`, place)
+        const column = columnsOf(this.#headerOf(element))[place]
+        return place === -1 ? null : this.#columnOf(element, `${this.#fileOf(element, [])}.${column}`, place)
       }
       case 'RandomVariableConfig': {
         if (properties.text('variableName').trim() !== name) return null
@@ -123,8 +129,7 @@ export class PlanData {
 
   #columnOf(element: PlanElement, variable: string, place: number): string {
     if (!this.examples.has(variable)) {
-      const text = this.#files.startOf(this.#writtenPath(element), EXAMPLE_BYTES)
-      const { rows } = parseCsv(text, this.#delimiterOf(element))
+      const rows = this.#rowsIn(element, this.#textOf(element, EXAMPLE_CHARACTERS))
       if (rows.length > 0) this.examples.set(variable, rows.map((row) => row[place] ?? '').join('\n'))
     }
     return variable
@@ -191,25 +196,24 @@ export class PlanData {
     const { properties } = element
     const path = this.#files.dataPath(this.#writtenPath(element), element.place)
     const name = dataName(path, this.data)
-    const encoding = ENCODINGS[properties.text('fileEncoding').trim().toLowerCase()]
+    const encoding = encodingOf(element)
     const isUnique = !properties.flag('recycle', true) && properties.flag('stopThread')
-    const isPlain = encoding === undefined || encoding === 'utf-8'
     const mode = properties.flag('randomOrder')
       ? { mode: 'random' as const }
       : isUnique
         ? { mode: 'unique' as const }
         : {}
-    const evened = isPlain && columns.length > 0 ? this.#evenedRows(element, columns) : null
+    const evened = this.#evenedRows(element, columns)
     this.data[name] =
       evened === null
         ? {
             csv: path,
             ...mode,
             delimiter: this.#delimiterOf(element),
-            ...(isPlain ? {} : { encoding }),
+            ...(encoding === undefined ? {} : { encoding }),
             ...this.#columnsFor(element, columns),
           }
-        : { csv: path, ...mode, content: writeCsv([columnsOf(columns), ...evened], ',') }
+        : { csv: path, ...mode, content: writeCsv(evened, ',') }
     this.#known.set(element, name)
     return name
   }
@@ -225,13 +229,29 @@ export class PlanData {
     return { columns: columnsOf(all), header: element.properties.flag('ignoreFirstLine') }
   }
 
-  /** Rows with a value for each name, if the file has rows of different lengths. JMeter accepts these; a task does not. */
-  #evenedRows(element: PlanElement, names: readonly string[]): string[][] | null {
-    const { properties } = element
-    const text = this.#files.startOf(this.#writtenPath(element), MOST_BYTES)
-    const { rows } = parseCsv(text, this.#delimiterOf(element))
-    if (text.length >= MOST_BYTES || rows.every((row) => row.length === rows[0]!.length)) return null
-    return rows.slice(properties.flag('ignoreFirstLine') ? 1 : 0).map((row) => names.map((_, i) => row[i] ?? ''))
+  /**
+   * The names, and rows with a value for each, if the file has rows of different lengths or an unusual delimiter. JMeter
+   * accepts these; a task does not.
+   */
+  #evenedRows(element: PlanElement, given: readonly string[]): string[][] | null {
+    const text = this.#textOf(element, MOST_CHARACTERS)
+    if (text.length >= MOST_CHARACTERS) return null
+    const rows = this.#rowsIn(element, text)
+    const width = unusualDelimiter(element) === null ? rows[0]?.length : 1
+    if (rows.every((row) => row.length === width)) return null
+    const names = given.length > 0 ? given : this.#headerOf(element)
+    const values = rows.slice(given.length === 0 || element.properties.flag('ignoreFirstLine') ? 1 : 0)
+    return [columnsOf(names), ...values.map((row) => names.map((_, i) => row[i] ?? ''))]
+  }
+
+  #textOf(element: PlanElement, most?: number): string {
+    return this.#files.startOf(this.#writtenPath(element), most, encodingOf(element))
+  }
+
+  #rowsIn(element: PlanElement, text: string): string[][] {
+    const delimiter = unusualDelimiter(element)
+    if (delimiter === null) return parseCsv(text, this.#delimiterOf(element)).rows
+    return text.split(/[\r\n]+/).flatMap((line) => (line.trim() === '' ? [] : [line.split(delimiter)]))
   }
 
   /** The format is a text with a zero for each digit that a number has at least. */
@@ -243,7 +263,7 @@ export class PlanData {
     return `${prefix}{{int ${least < 0 ? least : String(least).padStart(zeros?.length ?? 0, '0')} ${most}}}`
   }
 
-  /** With a line end or another unusual delimiter, each row is a single value. */
+  /** For an unusual delimiter, one that leaves each row a single value. */
   #delimiterOf(element: PlanElement): Delimiter {
     const known = DELIMITERS[element.properties.text('delimiter') || ',']
     if (known !== undefined) return known
@@ -259,7 +279,8 @@ export class PlanData {
   #headerOf(element: PlanElement): readonly string[] {
     const known = this.#headers.get(element)
     if (known !== undefined) return known
-    const header = headerIn(this.#files.startOf(this.#writtenPath(element)), this.#delimiterOf(element))
+    const [first = ['']] = this.#rowsIn(element, this.#textOf(element))
+    const header = first.map((one) => one.trim())
     this.#headers.set(element, header)
     return header
   }
@@ -290,6 +311,18 @@ export class PlanData {
 function isInLoop({ parent }: PlanElement): boolean {
   if (parent === null) return false
   return (/^(?:Loop|While|Foreach)Controller$/.test(parent.type) && !isOnlyStep(parent)) || isInLoop(parent)
+}
+
+/** Undefined for UTF-8 and for unknown names: the encoding is then detected. */
+function encodingOf({ properties }: PlanElement): DataSpec['encoding'] {
+  const encoding = ENCODINGS[properties.text('fileEncoding').trim().toLowerCase()]
+  return encoding === 'utf-8' ? undefined : encoding
+}
+
+/** The delimiter of a data set, if a task cannot use it. */
+function unusualDelimiter({ properties }: PlanElement): string | null {
+  const delimiter = properties.text('delimiter') || ','
+  return Object.hasOwn(DELIMITERS, delimiter) ? null : delimiter
 }
 
 function namesIn(written: string): string[] {
