@@ -157,7 +157,8 @@ function addCookies(
 
 type Sent = Pick<RequestSpec, 'body' | 'bodyBase64' | 'form' | 'multipart'>
 
-function bodyOf({ method, path, post, bodySize }: HarEntry, headers: ImportHeaders, notes: ImportNotes): Sent {
+function bodyOf(entry: HarEntry, headers: ImportHeaders, notes: ImportNotes): Sent {
+  const { method, path, post, bodySize } = entry
   if (post === null) {
     if (bodySize > 0) notes.skip(`${method} ${path}`, 'no-body')
     return {}
@@ -172,11 +173,21 @@ function bodyOf({ method, path, post, bodySize }: HarEntry, headers: ImportHeade
   }
   if (type !== '') headers.addDefault('Content-Type', type)
   if (isBase64) return { bodyBase64: written }
+  if (isBytes(written, entry)) return { bodyBase64: Buffer.from(written, 'latin1').toString('base64') }
   return (
     (/^application\/x-www-form-urlencoded\b/i.test(headers.get('content-type'))
       ? encodedForm(written, headers)
       : null) ?? { body: literally(written) }
   )
+}
+
+/**
+ * Whether a body that is not UTF-8 was recorded with one character for each byte. As UTF-8, it would be longer than its
+ * `Content-Length`.
+ */
+function isBytes(written: string, { headers }: HarEntry): boolean {
+  const length = headers.find(([name]) => name.toLowerCase() === 'content-length')?.[1]
+  return Number(length) === written.length && /[\x80-\xff]/.test(written) && !/[^\0-\xff]/.test(written)
 }
 
 /** Null if the body is not a form, or if the conversion would lose something. */
