@@ -150,6 +150,8 @@ const HEAD_CHARACTERS = 65_536
 /** The line `sep=;` that Excel writes first. In a parsed row the delimiter itself is already removed. */
 const SEPARATOR_LINE = /^\s*"?sep=(.)"?\s*(?:[\r\n]|$)/i
 const SEPARATOR_ROW = /^sep=.?$/i
+/** The line that `Export-Csv` of Windows PowerShell writes first. */
+const TYPE_ROW = /^#TYPE \w+\.\S+$/
 
 /**
  * Returns the delimiter declared in the file, otherwise the one with which most rows have the same number of values.
@@ -173,7 +175,7 @@ export function detectDelimiter(text: string): Delimiter {
 
 /** Finds the column names among the first rows. */
 export function readHeader(rows: readonly string[][], { columns, header }: CsvOptions): CsvHeader {
-  const first = SEPARATOR_ROW.test(rows[0]?.join('') ?? '') ? 1 : 0
+  const first = [SEPARATOR_ROW, TYPE_ROW].some((line) => line.test(rows[0]?.join('') ?? '')) ? 1 : 0
   if (columns !== undefined) {
     const named =
       header === undefined ? rows.slice(0, MOST_ABOVE).findIndex((row) => isSame(namesIn(row), columns)) : -1
@@ -192,12 +194,12 @@ export function readHeader(rows: readonly string[][], { columns, header }: CsvOp
 
 /**
  * Converts names so that variables can use them: `First Name` becomes `First_Name`. Trailing columns without name and
- * values are dropped.
+ * values are dropped. A first column without a name, in which pandas and R number the rows, becomes `column_1`.
  */
 function namesIn(row: readonly string[], values: readonly string[][] = []): string[] {
   const width = values.reduce((widest, cells) => Math.max(widest, filledWidth(cells)), filledWidth(row))
-  return row.slice(0, width).map((name) =>
-    name
+  return row.slice(0, width).map((name, i) =>
+    (i === 0 && name === '' ? 'column_1' : name)
       .replace(/[\s\u200b\ufeff{}'"]+/g, ' ')
       .trim()
       .replaceAll(' ', '_'),

@@ -13,8 +13,10 @@ import {
 import { AppError, type Problem, problem } from '../../shared/errors.ts'
 import {
   columnProblems,
+  containerProblem,
   emptyProblem,
   encodingNotes,
+  isContainer,
   isRagged,
   lineProblem,
   MOST_NAMED,
@@ -80,6 +82,7 @@ export async function scanFile(path: string, options: ScanOptions): Promise<Scan
     await readFully(file, first, 0)
     const whole = size <= options.mostContent ? readWhole(first, options) : null
     if (whole !== null) return { ...whole, changedAt: mtimeMs }
+    if (isContainer(first)) throw refused([containerProblem(options.at)])
     const encoding = options.encoding ?? detectEncoding(first, first.length === size)
     if (encoding === null) throw refused([unknownEncodingProblem(options.at)])
     const scan = new Scan(first, encoding, options)

@@ -34,6 +34,8 @@ export const data = {
   'data.rowExample': 'Write one object per line, for example {"id":1,"name":"Ada"}.',
   'data.quotesOpen': 'The quotes opened in row {row} are not closed.',
   'data.closeQuotes': 'Close them; write quotes within quotes twice.',
+  'data.notText': 'The file is a workbook or an archive, not text.',
+  'data.saveAsCsv': 'Save the sheet as CSV, or unpack the file.',
   'data.encodingUnknown': 'The encoding of the file cannot be detected.',
   'data.giveEncoding': 'Save it as UTF-8, or set the encoding, for example encoding: windows-1251.',
   'data.encodingGuessed': 'The file is not UTF-8 and was read as {encoding}.',

@@ -32,6 +32,8 @@ export const data: Record<keyof typeof english, string> = {
   'data.rowExample': '每行写一个对象，例如 {"id":1,"name":"Ada"}。',
   'data.quotesOpen': '第{row}行的引号未闭合。',
   'data.closeQuotes': '请闭合引号；引号内的引号须写两次。',
+  'data.notText': '该文件是工作簿或压缩包，不是文本。',
+  'data.saveAsCsv': '请将工作表另存为 CSV，或先解压文件。',
   'data.encodingUnknown': '无法从字节判断其编码。',
   'data.giveEncoding': '请另存为 UTF-8，或指明编码，例如 encoding: windows-1251。',
   'data.encodingGuessed': '并非 UTF-8，已按{encoding}读取。',
