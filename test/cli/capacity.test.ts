@@ -27,7 +27,18 @@ describe.concurrent('stampede capacity', () => {
   test('exits with 0 and the highest rate tried when the target held every rate up to the ceiling', async () => {
     const options = newOptions()
     const ended = await runCommand(
-      ['capacity', nginx.url, '-r', '100', '--ceiling', '150', '--json', ...BRIEF],
+      [
+        'capacity',
+        `${nginx.url}?token=hunter2`,
+        '-r',
+        '100',
+        '--ceiling',
+        '150',
+        '--json',
+        '--baseline',
+        'last',
+        ...BRIEF,
+      ],
       options,
     )
     const view = JSON.parse(ended.stdout) as CapacityView
@@ -36,7 +47,8 @@ describe.concurrent('stampede capacity', () => {
       [100, 'held'],
       [150, 'held'],
     ])
-    expect(ended.stderr).toMatch(/✓ 100 req\/s/)
+    expect(ended.stdout).not.toContain('hunter2')
+    expect(ended.stderr).toMatch(/capacity does not use --baseline[^]*✓ 100 req\/s/)
     expect(ended.code).toBe(0)
     const history = JSON.parse((await runCommand(['history', '--json'], options)).stdout) as { id: string }[]
     expect(history.map(({ id }) => id).sort()).toEqual(view.holds.map(({ runId }) => runId).sort())

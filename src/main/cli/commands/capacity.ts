@@ -5,6 +5,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { latency, percent, rate, type RateUnit } from '../../../shared/format.ts'
 import { parseDecimal } from '../../../shared/quantity.ts'
 import type { CapacityHold, CapacityView } from '../../../shared/results/capacity.ts'
+import { maskUrl } from '../../../shared/task/masking.ts'
 import type { App } from '../../app/app.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { taskOf } from '../input/task.ts'
@@ -21,6 +22,7 @@ export interface CapacityFlags extends RunFlags {
 /** `stampede capacity`: prints one line per rate on stderr and the result on stdout. Resolves with the exit code. */
 export async function capacity(target: string | undefined, flags: CapacityFlags, entries: Entries): Promise<number> {
   const bounds = boundsOf(flags)
+  warnOfUnusedFlags(flags)
   return withApp(
     flags,
     entries,
@@ -32,11 +34,28 @@ export async function capacity(target: string | undefined, flags: CapacityFlags,
         if (flags.quiet !== true) process.stderr.write(`${holdLine(hold, unit, language, flags.color)}\n`)
       })
       process.stdout.write(
-        flags.json === true ? `${JSON.stringify(view)}\n` : `${translate(language, view.sentence)}\n`,
+        flags.json === true
+          ? `${JSON.stringify({ ...view, target: maskUrl(view.target) })}\n`
+          : `${translate(language, view.sentence)}\n`,
       )
       return exitCodeOf(view)
     },
   )
+}
+
+/** These flags are for the result of a single run. */
+function warnOfUnusedFlags({ out = [], ndjson, summaryExport, baseline, failOn }: CapacityFlags): void {
+  const unused = Object.entries({
+    '--out': out[0],
+    '--ndjson': ndjson,
+    '--summary-export': summaryExport,
+    '--baseline': baseline,
+    '--fail-on': failOn,
+  }).flatMap(([name, value]) => (value === undefined || value === false ? [] : [name]))
+  if (unused.length > 0)
+    process.stderr.write(
+      `capacity does not use ${unused.join(', ')}. Use --json for its result, and stampede report for the run of a rate.\n`,
+    )
 }
 
 /** Runs a search to its end. The first Ctrl-C stops it cleanly. */
