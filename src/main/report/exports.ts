@@ -13,6 +13,8 @@ export interface ExportSource {
   spec: TaskSpec | null
   /** The run to compare with; null for none. */
   baseline: ComparableRun | null
+  /** With `--fail-on worse`: how the run is worse than the baseline. */
+  worse?: string | null
   note?: string
   tags?: Record<string, string>
 }
@@ -35,7 +37,7 @@ export async function exportRun(format: ExportFormat, source: ExportSource, opti
     case 'md':
       return (await import('./markdown.ts')).markdownOf(summary, await comparisonOf(source), options.language)
     case 'junit':
-      return (await import('./tool-formats.ts')).junitOf(summary)
+      return (await import('./tool-formats.ts')).junitOf(summary, source.worse)
     case 'csv':
       return (await import('./tool-formats.ts')).csvOf(summary)
     case 'json':

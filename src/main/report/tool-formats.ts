@@ -11,13 +11,19 @@ import { wasStopped } from '../../shared/results/run-length.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { html, type Markup } from './page/markup.ts'
 
-/** The run as tests for CI systems: one per threshold, and one for whether the result can be trusted. */
-export function junitOf(summary: Summary): string {
+/**
+ * The run as tests for CI systems: one per threshold, and one for whether the result can be trusted.
+ * @param worse how the run is worse than its baseline, if that fails it.
+ */
+export function junitOf(summary: Summary, worse: string | null = null): string {
   const { run, reason } = summary
   const thresholds = allThresholds(summary)
   const seconds = (run.durationMs / 1000).toFixed(3)
   const trouble = troubleOf(summary)
-  const limits = limitCases(summary)
+  const limits = [
+    ...limitCases(summary),
+    ...(worse === null ? [] : [failedCase(run.name, 'not worse than the baseline', 'baseline', worse)]),
+  ]
   const skipped = stopCases(summary)
   const cases = [
     trustCase(summary, trouble),
@@ -64,13 +70,18 @@ function trustCase({ run, reason }: Summary, trouble: string | null): Markup {
 `
 }
 
-/** A run can fail without a threshold, if it was stopped because of too many errors. */
-function limitCases({ run, events, reason }: Summary): Markup[] {
-  if (!events.some(({ kind }) => kind === 'error-limit')) return []
-  return [
-    html`    <testcase classname="${run.name}" name="few enough errors to go on" time="0"><failure type="error limit" message="${reason}"/></testcase>
-`,
-  ]
+/** A run can fail without a threshold: because of too many errors, by its script, or without any response. */
+function limitCases(summary: Summary): Markup[] {
+  const { run, events, reason, verdict } = summary
+  if (events.some(({ kind }) => kind === 'error-limit'))
+    return [failedCase(run.name, 'few enough errors to go on', 'error limit', reason)]
+  const isUnexplained = verdict === 'failed' && allThresholds(summary).every(({ ok }) => ok)
+  return isUnexplained ? [failedCase(run.name, 'the run passed', 'run', reason)] : []
+}
+
+function failedCase(suite: string, name: string, type: string, message: string): Markup {
+  return html`    <testcase classname="${suite}" name="${name}" time="0"><failure type="${type}" message="${message}"/></testcase>
+`
 }
 
 function thresholdCase(name: string, result: JudgedThreshold): Markup {

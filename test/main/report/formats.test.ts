@@ -36,6 +36,13 @@ test('JUnit reports a run that was stopped by the error limit as failed, even wi
   expect(text).toContain('<failure type="error limit" message="62% of the requests in the last five seconds failed"/>')
 })
 
+test('JUnit reports a run as failed although its thresholds are met, for example if its script failed it', async () => {
+  const thresholds = summary.thresholds.filter(({ ok }) => ok)
+  const text = await exportAs('junit', { thresholds, verdict: 'failed', reason: 'test aborted' })
+  expect(text).toContain('failures="1" errors="0"')
+  expect(text).toContain('<failure type="run" message="test aborted"/>')
+})
+
 test('Markdown is short enough for a comment, and escapes markup in names', async () => {
   const text = await exportAs('md', { run: { ...summary.run, name: 'a | b @team <img src=x> [x](javascript:1)' } })
   expect(text).toContain('❌')

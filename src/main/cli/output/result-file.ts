@@ -62,6 +62,8 @@ export class ResultFile {
   constructor(path: string) {
     const target = targetOf(path)
     const former = statSync(target, { throwIfNoEntry: false })
+    if (former?.isDirectory() === true)
+      throw new AppError('bad-input', `${path} is a folder.`, { hint: 'Write the name of a file.' })
     this.#target = target
     this.#beside = isPlain(target, former) ? openBeside(target, former) : null
     // The reader of a named pipe waits until it is opened for writing.
@@ -115,7 +117,7 @@ export class ResultFile {
 }
 
 /** The file that a symbolic link points to, so that the link itself stays. */
-function targetOf(path: string): string {
+export function targetOf(path: string): string {
   const full = resolve(path)
   if (isDevice(full)) return full
   try {
@@ -137,6 +139,10 @@ function isPlain(target: string, former: Stats | undefined): boolean {
 /** Null if the folder is read-only but the file itself can be written. */
 function openBeside(target: string, former: Stats | undefined): { fd: number; path: string } | null {
   const path = join(dirname(target), `.${basename(target).slice(0, 200)}.${process.pid}.tmp`)
+  if (unfinished.has(path))
+    throw new AppError('bad-input', `Two outputs cannot both be written to ${target}.`, {
+      hint: 'Give each output its own file.',
+    })
   try {
     if (former !== undefined) accessSync(target, constants.W_OK)
     addUnfinished(path)
