@@ -140,7 +140,7 @@ function table(heads: readonly string[], rows: readonly (readonly string[])[]): 
 function plain(text: string): string {
   return text
     .replace(/[\r\n]+/g, ' ')
-    .replace(/[\\`*_{}[\]<>#|~]/g, '\\$&')
+    .replace(/[\\`*_{}[\]<>#|~&]/g, '\\$&')
     .replace(/@/g, '@\u200b')
     .slice(0, 500)
 }

@@ -238,7 +238,8 @@ export function parseSummary(json: string, name: string): Summary {
 
 function parsed(json: string, name: string): unknown {
   try {
-    return JSON.parse(json)
+    // Windows tools put a byte order mark before the text.
+    return JSON.parse(json.replace(/^\uFEFF/, ''))
   } catch {
     throw new AppError('bad-input', msg('summary.notJson', { name }), { hint: msg('summary.fileHint') })
   }

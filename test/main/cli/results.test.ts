@@ -7,7 +7,7 @@ import type { Comparison } from '../../../src/shared/compare/compare.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
 import { openRunOf } from '../../contract/fixtures.ts'
 import { CALM, simulatedRun } from '../../shared/compare/simulated-run.ts'
-import { temporaryFolder } from '../../support/cli.ts'
+import { startCli, temporaryFolder } from '../../support/cli.ts'
 import { runCommand } from '../../support/command.ts'
 import { syntheticSummary } from '../report/report-run.ts'
 
@@ -44,6 +44,17 @@ test('compare reports changes beyond noise; --fail-on worse exits with 99 for th
   expect([other.code, other.stdout.includes('The targets differ')]).toEqual([2, true])
   const json = JSON.parse((await compared('same.json', '--json')).stdout) as Comparison
   expect(json).toMatchObject({ schema: 'stampede.comparison/1', verdict: 'within-noise' })
+})
+
+test('compare reads a file with a byte order mark, and shows local times as history does', async () => {
+  const base = syntheticSummary(60)
+  const run = { ...base.run, startedAt: '2026-01-31T12:00:00.000Z' }
+  writeFileSync(file('bom.json'), `\uFEFF${JSON.stringify({ ...base, run })}`)
+  const { ended } = startCli(['compare', file('bom.json'), file('base.json')], {
+    dataDir,
+    env: { TZ: 'Asia/Shanghai' },
+  })
+  expect((await ended).stdout).toContain('2026-01-31 20:00:00')
 })
 
 test('compare writes the comparison to a file', async () => {

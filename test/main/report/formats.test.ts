@@ -44,7 +44,8 @@ test('JUnit reports a run as failed although its thresholds are met, for example
 })
 
 test('Markdown is short enough for a comment, and escapes markup in names', async () => {
-  const text = await exportAs('md', { run: { ...summary.run, name: 'a | b @team <img src=x> [x](javascript:1)' } })
+  const text = await exportAs('md', { run: { ...summary.run, name: 'a | b @team <img src=x> [x](javascript:1) &lt;' } })
+  expect(text).toContain('\\&lt;')
   expect(text).toContain('❌')
   expect(text).toContain('| ❌ | p99 \\< 100 ms | 112 ms |')
   expect(text).not.toMatch(/[^\\]<img|@team/)

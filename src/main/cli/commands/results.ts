@@ -29,7 +29,7 @@ import { findRun, readRuns, shortId, withStore, type StoreFlags } from '../input
 import { EXIT } from '../output/exit-codes.ts'
 import { ResultFile } from '../output/result-file.ts'
 import { renderSummary } from '../output/summary.ts'
-import { fit, languageOf, pad, painter } from '../output/terminal.ts'
+import { fit, languageOf, localTime, pad, painter } from '../output/terminal.ts'
 import { requireFailOn } from './baseline-gate.ts'
 
 const VERDICT_MARKS = { passed: '✓', failed: '✕', 'no-thresholds': '■', 'not-trustworthy': '▲' } as const
@@ -61,7 +61,7 @@ function runLine(run: Run): string {
     run.headline === null
       ? run.status
       : `${rate(run.headline.achievedRate, rateUnit(run.spec)).padStart(14)}  p99 ${latency(run.headline.p99).padStart(8)}  err ${percent(run.headline.errorRate).padStart(6)}`
-  return `${mark} ${shortId(run.id)}  ${new Date(run.startedAt).toLocaleString('sv-SE')}  ${figures}  ${run.taskName}${notesOf(run)}`
+  return `${mark} ${shortId(run.id)}  ${localTime(run.startedAt)}  ${figures}  ${run.taskName}${notesOf(run)}`
 }
 
 /** Baseline mark, pin, tags and note, which users add to a run afterwards. */
@@ -217,7 +217,7 @@ function compareView(comparison: Comparison, language: Language, color: boolean)
     '',
     ...comparison.runs.map(
       (run, i) =>
-        ` ${paint('bold', LETTERS[i] ?? '')}  ${shortId(run.id)}  ${run.startedAt.slice(0, 19).replace('T', ' ')}  ${fit(visible(run.name), 24)}  ${run.targetRate === null ? '' : `${targetRateText(comparison, run)}  `}${elapsed(run.durationMs)}  ${visible(run.method)} ${fit(visible(run.target), 60)}`,
+        ` ${paint('bold', LETTERS[i] ?? '')}  ${shortId(run.id)}  ${localTime(run.startedAt)}  ${fit(visible(run.name), 24)}  ${run.targetRate === null ? '' : `${targetRateText(comparison, run)}  `}${elapsed(run.durationMs)}  ${visible(run.method)} ${fit(visible(run.target), 60)}`,
     ),
     '',
     ...comparison.warnings.map((warning) => ` ${paint('yellow', '▲')} ${visible(translate(language, warning))}`),

@@ -7,7 +7,7 @@ import { wordsIn } from '../../../shared/locales/words.ts'
 import { readTrend } from '../../api/run-trend.ts'
 import { findTask, shortId, withStore, type StoreFlags } from '../input/stored.ts'
 import { EXIT } from '../output/exit-codes.ts'
-import { fit, languageOf, pad, painter } from '../output/terminal.ts'
+import { fit, languageOf, localTime, pad, painter } from '../output/terminal.ts'
 
 export interface TrendFlags extends StoreFlags {
   limit: string
@@ -54,7 +54,7 @@ function view(found: Trend, task: string, { lang, color = true }: TrendFlags): s
     ` ${pad('', 33)}${pad('', 14)}${TREND_METRICS.map((metric) => metricName(metric, words).padStart(WIDTHS[metric])).join('')}`,
     ...found.runs.map(
       (run) =>
-        ` ${run.series === newest ? ' ' : OTHER} ${shortId(run.id)}  ${run.startedAt.slice(0, 19).replace('T', ' ')}  ${pad(fit(visible(run.release ?? ''), 13), 14)}${TREND_METRICS.map((metric) => cell(run, metric)).join('')}`,
+        ` ${run.series === newest ? ' ' : OTHER} ${shortId(run.id)}  ${localTime(run.startedAt)}  ${pad(fit(visible(run.release ?? ''), 13), 14)}${TREND_METRICS.map((metric) => cell(run, metric)).join('')}`,
     ),
     '',
     ...found.changes.map((change) => {

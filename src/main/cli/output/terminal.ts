@@ -56,3 +56,8 @@ export function fit(text: string, width: number): string {
   }
   return `${cut}…`
 }
+
+/** `2026-01-31 12:00:00`, in the time zone of this machine. */
+export function localTime(time: number | string): string {
+  return new Date(time).toLocaleString('sv-SE')
+}
