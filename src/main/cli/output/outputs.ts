@@ -6,8 +6,7 @@ import type { Point } from '../../../shared/results/summary.ts'
 import { comparisonOf, exportRun, type ExportSource } from '../../report/exports.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import type { MetricsSender } from './otlp.ts'
-import { EXIT, exitCodeOf } from './exit-codes.ts'
-import { ResultFile, targetOf } from './result-file.ts'
+import { ResultFile } from './result-file.ts'
 
 const FORMATS = ['ndjson', ...EXPORT_FORMATS] as const
 /** Not a file: `otlp=http://collector:4318` sends metrics during the run. */
@@ -65,8 +64,7 @@ export function openOutputs(flags: RunFlags): Outputs {
               ))
           : await textOf(printed, source, language),
       )
-      const written = withoutKeptBaseline(files, flags, source)
-      await Promise.all([...written.map((output) => finish(output, source, language)), metrics.close()])
+      await Promise.all([...files.map((output) => finish(output, source, language)), metrics.close()])
     },
     close() {
       for (const { file } of files) file.discard()
@@ -84,15 +82,6 @@ async function howWorse(source: ExportSource): Promise<string | null> {
     import('../../../shared/locales/words.ts'),
   ])
   return comparisonText(comparison, wordsIn('en', texts))
-}
-
-/** A run that has failed does not replace its own baseline: the next run would be compared with it, and pass. */
-function withoutKeptBaseline(files: FileOutput[], { baseline }: RunFlags, source: ExportSource): FileOutput[] {
-  const hasPassed = exitCodeOf(source.summary, null) === EXIT.passed && (source.worse ?? null) === null
-  if (hasPassed || baseline === undefined || source.baseline === null) return files
-  const kept = files.find(({ path }) => targetOf(path) === targetOf(baseline))
-  if (kept !== undefined) process.stderr.write(`${kept.path} stays the baseline, because this run has not passed.\n`)
-  return files.filter((output) => output !== kept)
 }
 
 /** The format on stdout; null for the readable summary. */

@@ -117,7 +117,7 @@ export class ResultFile {
 }
 
 /** The file that a symbolic link points to, so that the link itself stays. */
-export function targetOf(path: string): string {
+function targetOf(path: string): string {
   const full = resolve(path)
   if (isDevice(full)) return full
   try {

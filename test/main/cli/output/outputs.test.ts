@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { RunFlags } from '../../../../src/main/cli/input/run-flags.ts'
@@ -25,16 +25,13 @@ test.each<[string, Partial<Summary>, boolean]>([
   ['has passed', {}, false],
   ['is worse', { responseTime: { ...base.responseTime, p50: 60, p99: 1120 } }, true],
   ['has failed', { verdict: 'failed' }, true],
-])('with --fail-on worse, the baseline file and JUnit show that a run %s', async (_, changes, fails) => {
-  const [baseline, junit] = [file('base.json'), file('junit.xml')]
-  writeFileSync(baseline, 'old')
-  const outputs = open({ baseline, failOn: 'worse', out: [`json=${baseline}`, `junit=${junit}`] })
+])('with --fail-on worse, JUnit shows that a run %s', async (_, changes, fails) => {
+  const junit = file('junit.xml')
+  const outputs = open({ baseline: 'last', failOn: 'worse', out: [`junit=${junit}`] })
   const summary = { ...base, ...changes }
   await outputs.summary({ summary, spec: null, baseline: { summary: base, spec: null } }, 'en', false)
   outputs.close()
-  expect(readFileSync(baseline, 'utf8') === 'old').toBe(fails)
   expect(readFileSync(junit, 'utf8').includes('<failure')).toBe(fails)
-  expect(readdirSync(folder.path).sort()).toEqual(['base.json', 'junit.xml'])
 })
 
 test('a folder, and the same file for two outputs, are refused', () => {
