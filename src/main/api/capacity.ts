@@ -17,6 +17,7 @@ import {
 } from '../../shared/results/capacity.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import type { RunEvent, Summary } from '../../shared/results/summary.ts'
+import { maskUrl } from '../../shared/task/masking.ts'
 import { rateStages } from '../../shared/task/load.ts'
 import { hasScenarios } from '../../shared/task/scenarios.ts'
 import { rateUnit } from '../../shared/task/steps.ts'
@@ -99,7 +100,7 @@ function firstView(
     id,
     taskId,
     taskName: spec.name,
-    target: spec.request.url,
+    target: maskUrl(spec.request.url),
     unit: rateUnit(spec),
     thresholds: capacityThresholds(spec.thresholds),
     holdMs,

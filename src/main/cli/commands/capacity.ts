@@ -5,7 +5,6 @@ import { AppError } from '../../../shared/errors.ts'
 import { latency, percent, rate, type RateUnit } from '../../../shared/format.ts'
 import { parseDecimal } from '../../../shared/quantity.ts'
 import type { CapacityHold, CapacityView } from '../../../shared/results/capacity.ts'
-import { maskUrl } from '../../../shared/task/masking.ts'
 import type { App } from '../../app/app.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { taskOf } from '../input/task.ts'
@@ -34,9 +33,7 @@ export async function capacity(target: string | undefined, flags: CapacityFlags,
         if (flags.quiet !== true) process.stderr.write(`${holdLine(hold, unit, language, flags.color)}\n`)
       })
       process.stdout.write(
-        flags.json === true
-          ? `${JSON.stringify({ ...view, target: maskUrl(view.target) })}\n`
-          : `${translate(language, view.sentence)}\n`,
+        flags.json === true ? `${JSON.stringify(view)}\n` : `${translate(language, view.sentence)}\n`,
       )
       return exitCodeOf(view)
     },
