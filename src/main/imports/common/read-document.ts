@@ -3,7 +3,7 @@ import { msg } from '../../../shared/messages/en/imports.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { member } from './foreign.ts'
 import { refusal } from './notes.ts'
-import { keepDigitsOfOpenApi, keepDigitsOfTask } from './yaml-numbers.ts'
+import { keepDigitsOfOpenApi, keepDigitsOfTask, keepDigitsOfTaurus } from './yaml-numbers.ts'
 
 const MAX_DEPTH = 200
 const MAX_VALUES = 5_000_000
@@ -27,7 +27,8 @@ function readJson(text: string, what: Text, isPart: boolean): unknown {
   try {
     const value: unknown = JSON.parse(text)
     const isOpenApi = isPart || KEYS_OF_OPENAPI.some((key) => member(value, key) !== undefined)
-    return isOpenApi && hasLongNumber(text) ? parseExactly(text) : value
+    const isTaurus = member(value, 'execution') !== undefined
+    return (isOpenApi || isTaurus) && hasLongNumber(text) ? parseExactly(text) : value
   } catch (error) {
     throw refusal(msg('import.jsonBroken', { format: what, reason: firstLine(error) }), msg('import.exportAgain'))
   }
@@ -43,6 +44,7 @@ async function readYaml(text: string, what: Text, isPart: boolean): Promise<unkn
     if (isPart || KEYS_OF_OPENAPI.some((key) => document.has(key))) keepDigitsOfOpenApi(document, visit)
     else if (document.has('load') || String(document.get('schema')).startsWith('stampede.'))
       keepDigitsOfTask(document, visit)
+    else if (document.has('execution')) keepDigitsOfTaurus(document, visit)
     return document.toJS({ maxAliasCount: MAX_ALIASES })
   } catch (error) {
     throw refusal(

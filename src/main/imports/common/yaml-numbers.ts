@@ -28,6 +28,13 @@ export function keepDigitsOfOpenApi(document: Document, walk: typeof visit): voi
   })
 }
 
+/** Keeps long integers exact, as Taurus does. */
+export function keepDigitsOfTaurus(document: Document, walk: typeof visit): void {
+  eachChanged(document, walk, (scalar, written) => {
+    if (LONG_INTEGER.test(written)) scalar.value = parseExactly(written)
+  })
+}
+
 /** The map around a value. */
 interface Holder {
   get?(key: string): unknown

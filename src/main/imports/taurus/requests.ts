@@ -1,3 +1,4 @@
+import { isLongNumber } from '../../../shared/long-numbers.ts'
 import { OPPOSITE, type Comparison } from '../common/comparisons.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
 import { argumentsOf, element, type Settings } from './elements.ts'
@@ -133,7 +134,8 @@ function bodyOf(request: Foreign, settings: Foreign, method: string): Settings {
     files.length + alone.length === 0 ? {} : { 'HTTPsampler.Files': { 'HTTPFileArgs.files': [...files, ...alone] } }
   if (body === undefined || body === null || body === '') return attached
   const isFields = typeof body === 'object' && !Array.isArray(body) && !/json/i.test(type ?? '')
-  const isFlat = isFields && Object.values(body).every((one) => typeof one !== 'object' || one === null)
+  const isFlat =
+    isFields && Object.values(body).every((one) => typeof one !== 'object' || one === null || isLongNumber(one))
   return isFlat
     ? { ...attached, 'HTTPsampler.Arguments': argumentsOf(entriesOf(body)) }
     : { ...attached, 'HTTPSampler.postBodyRaw': true, 'HTTPsampler.Arguments': argumentsOf([['', writtenOf(body)]]) }
