@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { storePathOf } from '../../../src/main/app/stored-data.ts'
@@ -55,6 +55,14 @@ test('compare reads a file with a byte order mark, and shows local times as hist
     env: { TZ: 'Asia/Shanghai' },
   })
   expect((await ended).stdout).toContain('2026-01-31 20:00:00')
+})
+
+test('report reads a result that Windows PowerShell has saved as UTF-16, and refuses a folder', async () => {
+  writeFileSync(file('utf16.json'), `\uFEFF${readFileSync(file('base.json'), 'utf8')}`, 'utf16le')
+  mkdirSync(file('folder.json'))
+  const report = (name: string) => runCommand(['report', file(name), '--format', 'csv'], { dataDir })
+  expect(await report('utf16.json')).toMatchObject({ code: 0, stdout: (await report('base.json')).stdout })
+  expect(await report('folder.json')).toMatchObject({ code: 2, stderr: expect.stringContaining('folder') })
 })
 
 test('compare writes the comparison to a file', async () => {

@@ -1,15 +1,17 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import type { ComparableRun } from '../../../shared/compare/compare.ts'
 import type { Api } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
 import type { RunFilter } from '../../../shared/results/run-filter.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { parseSummary } from '../../../shared/results/summary-schema.ts'
+import { decodeText } from '../../../shared/task/encoding.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../app/app.ts'
 import type { ClusterClient } from '../../app/cluster-client.ts'
 import type { ClusterFlags } from './cluster-flags.ts'
 import { clusterOf, warn } from './cluster.ts'
+import { readBytes } from './named-files.ts'
 
 export interface StoreFlags extends ClusterFlags {
   json?: boolean
@@ -151,7 +153,7 @@ interface RunSource extends ComparableRun {
  * Reads each argument as a results file written by `--json`, or as a stored run. Opens the store only for stored runs.
  */
 export async function readRuns(wanted: readonly string[], flags: StoreFlags): Promise<RunSource[]> {
-  if (wanted.every(isFile)) return wanted.map(runInFile)
+  if (wanted.every(isFile)) return Promise.all(wanted.map(runInFile))
   return withStore(flags, (store) => Promise.all(wanted.map((one) => readRun(one, store))))
 }
 
@@ -171,9 +173,10 @@ function isFile(wanted: string): boolean {
   return /\.json$/i.test(wanted) || (/[./\\]/.test(wanted) && existsSync(wanted))
 }
 
-function runInFile(path: string): RunSource {
+async function runInFile(path: string): Promise<RunSource> {
   if (!existsSync(path)) throw new AppError('not-found', `There is no file ${path}.`, { hint: 'Check the path.' })
-  return { run: null, spec: null, summary: parseSummary(readFileSync(path, 'utf8'), path) }
+  // Windows PowerShell writes `--json > result.json` as UTF-16.
+  return { run: null, spec: null, summary: parseSummary(decodeText(await readBytes(path, 'result file')), path) }
 }
 
 /** The newest run of the same task is looked for among this many runs. */
