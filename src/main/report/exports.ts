@@ -6,15 +6,14 @@ import type { Language } from '../../shared/messages/message.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { ReportInput } from './page/data.ts'
+import type { OtherFailures } from './tool-formats.ts'
 
-export interface ExportSource {
+export interface ExportSource extends OtherFailures {
   summary: Summary
   /** Null if only the results are known. */
   spec: TaskSpec | null
   /** The run to compare with; null for none. */
   baseline: ComparableRun | null
-  /** With `--fail-on worse`: how the run is worse than the baseline. */
-  worse?: string | null
   note?: string
   tags?: Record<string, string>
 }
@@ -37,7 +36,7 @@ export async function exportRun(format: ExportFormat, source: ExportSource, opti
     case 'md':
       return (await import('./markdown.ts')).markdownOf(summary, await comparisonOf(source), options.language)
     case 'junit':
-      return (await import('./tool-formats.ts')).junitOf(summary, source.worse)
+      return (await import('./tool-formats.ts')).junitOf(summary, source)
     case 'csv':
       return (await import('./tool-formats.ts')).csvOf(summary)
     case 'json':

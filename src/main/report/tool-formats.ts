@@ -11,11 +11,16 @@ import { wasStopped } from '../../shared/results/run-length.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { html, type Markup } from './page/markup.ts'
 
-/**
- * The run as tests for CI systems: one per threshold, and one for whether the result can be trusted.
- * @param worse how the run is worse than its baseline, if that fails it.
- */
-export function junitOf(summary: Summary, worse: string | null = null): string {
+/** Reasons for a failure that are not part of the summary. */
+export interface OtherFailures {
+  /** With `--fail-on worse`: how the run is worse than its baseline. */
+  worse?: string | null
+  /** The error of the script's `teardown()`. */
+  teardownError?: string | null
+}
+
+/** The run as tests for CI systems: one per threshold, and one for whether the result can be trusted. */
+export function junitOf(summary: Summary, { worse = null, teardownError = null }: OtherFailures = {}): string {
   const { run, reason } = summary
   const thresholds = allThresholds(summary)
   const seconds = (run.durationMs / 1000).toFixed(3)
@@ -23,6 +28,7 @@ export function junitOf(summary: Summary, worse: string | null = null): string {
   const limits = [
     ...limitCases(summary),
     ...(worse === null ? [] : [failedCase(run.name, 'not worse than the baseline', 'baseline', worse)]),
+    ...(teardownError === null ? [] : [failedCase(run.name, 'teardown() succeeded', 'script', teardownError)]),
   ]
   const skipped = stopCases(summary)
   const cases = [

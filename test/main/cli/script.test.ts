@@ -116,8 +116,11 @@ describe('stampede run script.js', () => {
     ],
   ])('has the exit code of k6 if %s', async (_, text, code) => {
     const imports = "import exec from 'k6/execution'\nimport http from 'k6/http'\nimport { sleep } from 'k6'\n"
-    const ended = await run(`${imports}${text}\nexport default () => ${/ run /.test(text) ? 'run()' : 0}\n`)
+    const script = `${imports}${text}\nexport default () => ${/ run /.test(text) ? 'run()' : 0}\n`
+    const ended = await run(script, ['-o', 'junit=-'])
     expect(ended.code, ended.stderr).toBe(code)
+    // A script that fails before its run has no result.
+    if (code !== 0 && ended.stdout !== '') expect(ended.stdout).toMatch(/<failure|<error/)
   })
 
   test.each([

@@ -68,14 +68,14 @@ async function follow(app: App, taskId: string, flags: RunFlags, outputs: Output
   for (;;) {
     const ended = await runOnce(app, taskId, spec, flags, outputs)
     if (typeof ended === 'number') return ended
-    const { runId, summary, exitCode } = ended
+    const { runId, summary, exitCode, teardownError } = ended
     const decision = gate?.decide({ summary, spec }, exitCode) ?? exitCode
     if (decision === 'repeat') continue
     // The run is over, so a single Ctrl-C or SIGTERM has nothing to stop and must not cost its result.
     const signals = stopOnSignal(async () => undefined)
     try {
       const printed = hasScript(spec) ? await summaryOfScript(app, runId, summary) : null
-      await outputs.summary({ summary, spec, baseline }, language, flags.color, printed)
+      await outputs.summary({ summary, spec, baseline, teardownError }, language, flags.color, printed)
       // The script's own summary does not say why the run has failed.
       if (printed !== null && exitCodeOf(summary, null) !== EXIT.passed)
         process.stderr.write(`${translate(language, summary.sentence)}\n`)
@@ -91,6 +91,7 @@ interface EndedRun {
   runId: string
   summary: Summary
   exitCode: number
+  teardownError: string | null
 }
 
 /**
@@ -140,7 +141,7 @@ async function runOnce(
     const summary = await app.api['run.summary']({ id: runId })
     const signal = signals.received()
     const exitCode = problem === null || signal !== null ? exitCodeOf(summary, signal) : exitCodeOfError(problem)
-    return { runId, summary, exitCode }
+    return { runId, summary, exitCode, teardownError: problem?.message ?? null }
   } catch (error) {
     // Stopped before a master had opened the run.
     if (signals.received() === null || !(error instanceof AppError) || error.code !== 'cannot-start') throw error
