@@ -1,7 +1,7 @@
 import { writeCsv } from '../../../shared/csv.ts'
 import { columnsOf, dataName, DELIMITERS, headerIn, type DataSets } from '../common/data-sets.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
-import { list, record, text, type Foreign } from '../common/foreign.ts'
+import { list, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 
 /** Data files (`payload`), and lists from which each virtual user gets one element. */
 export class ScriptData {
@@ -36,7 +36,7 @@ export class ScriptData {
     let data = this.#known.get(elements)
     if (data === undefined) {
       data = dataName(name, this.data)
-      const cells = rows.map((row) => columns.map((one) => cellOf(row[one])))
+      const cells = rows.map((row) => columns.map((one) => writtenOf(row[one])))
       this.data[data] = { csv: `${data}.csv`, mode: 'random', content: writeCsv([names, ...cells], ',') }
       this.#known.set(elements, data)
     }
@@ -85,8 +85,4 @@ export class ScriptData {
     this.#known.set(payload, name)
     return name
   }
-}
-
-function cellOf(value: unknown): string {
-  return value === undefined || value === null ? '' : (text(value) ?? JSON.stringify(value))
 }

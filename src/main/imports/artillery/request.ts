@@ -2,7 +2,7 @@ import { mimeTypeOf } from '../../../shared/task/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { formOf, partsOf, type TextPart } from '../common/bodies.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
-import { literally, member, moveUrl, percentEncoded, record, text, type Foreign } from '../common/foreign.ts'
+import { literally, member, moveUrl, percentEncoded, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { inUrl, type Part } from '../common/template-parts.ts'
@@ -136,7 +136,7 @@ function bodyOf(source: RequestSource, headers: ImportHeaders): Sent {
   if (formData !== undefined) return multipartOf(source, headers)
   if (form !== undefined) {
     const fields = Object.entries(record(form)).flatMap(([name, value]) =>
-      [value].flat().map((one): [string, string] => [name, values.template(textOf(one), isKnown)]),
+      [value].flat().map((one): [string, string] => [name, values.template(writtenOf(one), isKnown)]),
     )
     const read = formOf(fields)
     if (read === null) source.notes.skip(`${call.place}: form`, 'unsupported')
@@ -144,7 +144,7 @@ function bodyOf(source: RequestSource, headers: ImportHeaders): Sent {
     return read === null ? {} : { form: read }
   }
   if (body === undefined || body === null || body === '') return {}
-  return { body: typeof body === 'object' ? values.json(body, isKnown) : values.template(textOf(body), isKnown) }
+  return { body: typeof body === 'object' ? values.json(body, isKnown) : values.template(writtenOf(body), isKnown) }
 }
 
 function multipartOf({ call, values, isKnown, files, notes }: RequestSource, headers: ImportHeaders): Sent {
@@ -155,7 +155,7 @@ function multipartOf({ call, values, isKnown, files, notes }: RequestSource, hea
       if (fromFile === undefined)
         return {
           name,
-          value: values.template(textOf(typeof one === 'object' && inner !== undefined ? inner : one), isKnown),
+          value: values.template(writtenOf(typeof one === 'object' && inner !== undefined ? inner : one), isKnown),
           ...(type === undefined ? {} : { contentType: type }),
         }
       const written = text(fromFile) ?? ''
@@ -175,8 +175,4 @@ function multipartOf({ call, values, isKnown, files, notes }: RequestSource, hea
   const multipart = partsOf(parts)
   if (multipart === null) notes.skip(`${call.place}: formData`, 'unsupported')
   return multipart === null ? {} : { multipart }
-}
-
-function textOf(value: unknown): string {
-  return value === undefined || value === null ? '' : (text(value) ?? JSON.stringify(value))
 }

@@ -21,8 +21,6 @@ type Value = Exclude<Part, string> & { kind: Kind }
 /** Whether an earlier request has extracted a value, by its name in the task. */
 export type IsKnown = (name: string) => boolean
 
-export const NOTHING_KNOWN: IsKnown = () => false
-
 interface Sources {
   config: Foreign
   environment: string | undefined

@@ -21,6 +21,11 @@ export function text(value: unknown): string | undefined {
   return typeof value === 'number' || typeof value === 'boolean' ? String(value) : undefined
 }
 
+/** Any value as text: objects and lists as JSON, a missing one as empty. */
+export function writtenOf(value: unknown): string {
+  return text(value) ?? (value === undefined || value === null ? '' : JSON.stringify(value))
+}
+
 /** An own property, never an inherited one. */
 export function member(value: unknown, name: string): unknown {
   const object = record(value)

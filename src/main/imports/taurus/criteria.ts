@@ -2,9 +2,9 @@ import { formatDuration } from '../../../shared/duration.ts'
 import { formatStepName } from '../../../shared/task/threshold.ts'
 import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
 import { OPPOSITE, type Comparison } from '../common/comparisons.ts'
-import { list, record, text, type Foreign } from '../common/foreign.ts'
+import { list, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { flagOf, listOf, millisecondsOf, writtenOf } from './values.ts'
+import { flagOf, listOf, millisecondsOf } from './values.ts'
 
 /** Pass/fail criteria. Each says when a test fails, a threshold says what must be true. */
 

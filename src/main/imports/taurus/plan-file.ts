@@ -1,10 +1,10 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
-import { text, type Foreign } from '../common/foreign.ts'
+import { text, writtenOf, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes, ImportOptions } from '../common/notes.ts'
 import { readXml, type XmlNode } from '../jmeter/xml.ts'
 import { argumentsOf, element, nodeText } from './elements.ts'
 import { groupElement, isGiven, type ExecutionLoad } from './load.ts'
-import { entriesOf, listOf, writtenOf } from './values.ts'
+import { entriesOf, listOf } from './values.ts'
 
 /**
  * The thread groups of a JMeter plan that an execution refers to, with the load of the execution. Each contains the

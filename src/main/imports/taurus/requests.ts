@@ -1,9 +1,9 @@
 import { isLongNumber } from '../../../shared/long-numbers.ts'
 import { OPPOSITE, type Comparison } from '../common/comparisons.ts'
-import { record, text, type Foreign } from '../common/foreign.ts'
+import { record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import { argumentsOf, element, type Settings } from './elements.ts'
 import { assertionsOf, extractorsOf, headersOf, scriptsOf } from './responses.ts'
-import { entriesOf, flagOf, fullForm, listOf, millisecondsOf, writtenOf } from './values.ts'
+import { entriesOf, flagOf, fullForm, listOf, millisecondsOf } from './values.ts'
 
 /** The requests of a scenario and the blocks around them, as elements of a JMeter plan. */
 

@@ -1,6 +1,6 @@
-import { record, text, type Foreign } from '../common/foreign.ts'
+import { record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import { element } from './elements.ts'
-import { entriesOf, flagOf, fullForm, listOf, writtenOf } from './values.ts'
+import { entriesOf, flagOf, fullForm, listOf } from './values.ts'
 
 /** Extractors and assertions of a request, as elements of a JMeter plan. Taurus itself converts them in the same way. */
 

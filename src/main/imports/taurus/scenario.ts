@@ -1,9 +1,9 @@
 import type { FilesBeside } from '../common/files-beside.ts'
-import { member, record, text, type Foreign } from '../common/foreign.ts'
+import { member, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import { argumentsOf, element, type Settings } from './elements.ts'
 import { addressOf, requestElements, timeoutOf } from './requests.ts'
 import { headersOf, scriptsOf } from './responses.ts'
-import { entriesOf, flagOf, fullForm, listOf, writtenOf } from './values.ts'
+import { entriesOf, flagOf, fullForm, listOf } from './values.ts'
 
 /** The elements of a JMeter plan for a scenario: its settings, data and requests. */
 export class ScenarioReader {

@@ -1,5 +1,5 @@
 import { parseDuration } from '../../../shared/duration.ts'
-import { list, record, text, type Foreign } from '../common/foreign.ts'
+import { list, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 
 /** Reads settings of Taurus, many of which have a short and a full form. */
 
@@ -30,10 +30,6 @@ export function fullForm(value: unknown, key: string): Foreign {
 /** The fields of an object as texts. */
 export function entriesOf(value: unknown): [name: string, value: string][] {
   return Object.entries(record(value)).map(([name, one]) => [name, writtenOf(one)])
-}
-
-export function writtenOf(value: unknown): string {
-  return text(value) ?? (value === undefined || value === null ? '' : JSON.stringify(value))
 }
 
 export function isTaurus({ execution, scenarios }: Foreign): boolean {
