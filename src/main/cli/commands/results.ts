@@ -29,7 +29,7 @@ import { findRun, readRuns, shortId, withStore, type StoreFlags } from '../input
 import { EXIT } from '../output/exit-codes.ts'
 import { ResultFile } from '../output/result-file.ts'
 import { renderSummary } from '../output/summary.ts'
-import { fit, languageOf, localTime, pad, painter } from '../output/terminal.ts'
+import { fit, languageOf, localTime, pad, painter, visible } from '../output/terminal.ts'
 import { requireFailOn } from './baseline-gate.ts'
 
 const VERDICT_MARKS = { passed: '✓', failed: '✕', 'no-thresholds': '■', 'not-trustworthy': '▲' } as const
@@ -232,9 +232,4 @@ function compareView(comparison: Comparison, language: Language, color: boolean)
     ` ${verdict(comparison.verdict === 'worse' || comparison.verdict === 'better' ? comparison.verdict : 'not-judged', comparisonText(comparison, words))}`,
     '',
   ].join('\n')}\n`
-}
-
-/** A results file may come from anyone, so control characters that could move the cursor are replaced. */
-function visible(text: string): string {
-  return text.replace(/\p{Cc}/gu, '\ufffd')
 }

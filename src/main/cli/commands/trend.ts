@@ -7,7 +7,7 @@ import { wordsIn } from '../../../shared/locales/words.ts'
 import { readTrend } from '../../api/run-trend.ts'
 import { findTask, shortId, withStore, type StoreFlags } from '../input/stored.ts'
 import { EXIT } from '../output/exit-codes.ts'
-import { fit, languageOf, localTime, pad, painter } from '../output/terminal.ts'
+import { fit, languageOf, localTime, pad, painter, visible } from '../output/terminal.ts'
 
 export interface TrendFlags extends StoreFlags {
   limit: string
@@ -65,9 +65,4 @@ function view(found: Trend, task: string, { lang, color = true }: TrendFlags): s
     ...(others.length === 0 ? [] : [` ${OTHER} ${words('trend.other')}`]),
     '',
   ].join('\n')}\n`
-}
-
-/** Tags may come from anyone, so control characters that could move the cursor are replaced. */
-function visible(text: string): string {
-  return text.replace(/\p{Cc}/gu, '\ufffd')
 }

@@ -2,7 +2,7 @@ import { count, latency, percent, rate, type RateUnit } from '../../../shared/fo
 import { rateUnitOf } from '../../../shared/results/iterations.ts'
 import type { ScenarioView } from '../../../shared/results/run.ts'
 import type { ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
-import { fit, pad, type painter } from './terminal.ts'
+import { fit, nameWidth, pad, type painter } from './terminal.ts'
 import type { Word } from './words.ts'
 
 type Row = (label: Word | '', ...cells: string[]) => string
@@ -77,8 +77,4 @@ export function liveScenarioLines(scenarios: readonly ScenarioView[], label: str
 export function rateOfTarget(achieved: number, target: number | null, unit: RateUnit): string {
   const figure = rate(achieved, unit)
   return target === null ? figure : `${figure.replace(/ .*$/, '')}/${rate(target, unit)}`
-}
-
-function nameWidth(scenarios: readonly { name: string }[]): number {
-  return Math.min(32, Math.max(10, ...scenarios.map(({ name }) => name.length)))
 }

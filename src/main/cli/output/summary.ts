@@ -8,7 +8,7 @@ import { comparisonText, type ComparisonTextKey } from '../../../shared/locales/
 import { runText } from '../../../shared/locales/run.ts'
 import { wordsIn, type Words } from '../../../shared/locales/words.ts'
 import type { Distribution, Summary } from '../../../shared/results/summary.ts'
-import { fit, pad, painter } from './terminal.ts'
+import { fit, nameWidth, pad, painter } from './terminal.ts'
 import { eventLine, isPrinted, words, type Word } from './words.ts'
 import { busyUsers } from '../../../shared/results/busy-users.ts'
 import { rateUnitOf, requestRateOf } from '../../../shared/results/iterations.ts'
@@ -193,7 +193,7 @@ type Row = (label: Word | '', ...cells: string[]) => string
 /** One row per step, if there are several, and below them one per transaction. */
 function stepRows(steps: Summary['steps'], row: Row, word: (word: Word) => string, paint: Paint): string[] {
   if (steps.length < 2) return []
-  const width = Math.min(32, Math.max(10, ...steps.map(({ name }) => name.length)))
+  const width = nameWidth(steps)
   const cells = (name: string, requests: string, failed: string, p50: string, p99: string, service: string): string =>
     `${pad(fit(name, width), width + 2)}${pad(requests, 12)}${pad(failed, 10)}${pad(p50, 12)}${pad(p99, 12)}${service}`
   const head = (first: Word): string =>
@@ -240,7 +240,7 @@ function mostImportant<T>(all: T[], compare: (one: T, other: T) => number): T[] 
 /** The metrics of a script. */
 function metricRows({ metrics = [] }: Summary, row: Row): string[] {
   if (metrics.length === 0) return []
-  const width = Math.min(32, Math.max(10, ...metrics.map(({ name }) => name.length)))
+  const width = nameWidth(metrics)
   const rows = metrics.map((metric, index) =>
     row(index === 0 ? 'metrics' : '', pad(fit(metric.name, width), width + 2), metricText(metric)),
   )

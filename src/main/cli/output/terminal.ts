@@ -57,6 +57,16 @@ export function fit(text: string, width: number): string {
   return `${cut}…`
 }
 
+/** Width of a column with these names, from 10 to 32. */
+export function nameWidth(rows: readonly { name: string }[]): number {
+  return Math.min(32, Math.max(10, ...rows.map(({ name }) => displayWidth(name))))
+}
+
+/** Replaces control characters, which could move the cursor. Result files and tags may come from anyone. */
+export function visible(text: string): string {
+  return text.replace(/\p{Cc}/gu, '\ufffd')
+}
+
 /** `2026-01-31 12:00:00`, in the time zone of this machine. */
 export function localTime(time: number | string): string {
   return new Date(time).toLocaleString('sv-SE')

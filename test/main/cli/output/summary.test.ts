@@ -62,3 +62,8 @@ test('the summary names each kind of problem of the generator once, with the fig
   const row = rowsOf({ health: { ok: false, problems } } as never).find((one) => one.includes('sender'))!
   expect(row.split('; ').slice(1)).toEqual(['sent late by 8.5 ms (p99)', 'event loop late by 23 ms (p99)'])
 })
+
+test('Chinese names are not cut, although each character needs two columns', () => {
+  const name = '从点击下单到收到确认'
+  expect(rowsOf({ metrics: [{ name, type: 'gauge', value: 1, min: 1, max: 1 }] }).join('\n')).toContain(name)
+})
