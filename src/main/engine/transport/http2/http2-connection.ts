@@ -245,7 +245,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
     this.goaway = code
     this.owner.closing(this)
     for (const stream of [...this.streams.values()]) {
-      if (stream.id > lastStream) this.returnStream(stream, code)
+      if (stream.id > lastStream) this.returnStream(stream, code, lastStream)
       // After an error the server closes the connection (RFC 9113 §5.4.1): no response will come.
       else if (code !== NO_ERROR) this.failGivenUp(stream, code)
     }
@@ -391,9 +391,12 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
     if (stream.unsent > 0) this.sender.forget(stream)
   }
 
-  private returnStream(stream: ActiveStream, code: number): void {
+  private returnStream(stream: ActiveStream, code: number, lastStream: number): void {
+    // A server that limits the requests per connection accepts some on each, so resending them cannot go on for ever.
+    const progresses = code === NO_ERROR && lastStream > 0
+    if (stream.returned > 0 && !progresses) return this.failGivenUp(stream, code)
     // An error on the first request would most likely hit the next one, too.
-    if (stream.returned > 0 || (code !== NO_ERROR && !this.wasIdle)) return this.failGivenUp(stream, code)
+    if (code !== NO_ERROR && !this.wasIdle) return this.failGivenUp(stream, code)
     this.forget(stream)
     this.owner.returned(stream)
   }
