@@ -84,7 +84,15 @@ export function updatedMarkdown(
     if (rows.every((row) => outcomeOf(row) === 'not measured')) continue
     const heading = `## ${TITLES[group]}`
     const index = sections.findIndex((section) => section.startsWith(`${heading}\n`))
-    const lines = [heading, '', `Measured later, by \`${command}\`:`, '', ...differences, '', ...markdownTable(rows)]
+    const lines = [
+      heading,
+      '',
+      `This table was measured separately, by \`${command}\`:`,
+      '',
+      ...differences,
+      '',
+      ...markdownTable(rows),
+    ]
     sections[index === -1 ? sections.length : index] = lines.join('\n')
   }
   return `${sections.join('\n\n')}\n`

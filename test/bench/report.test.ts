@@ -36,7 +36,7 @@ describe('updatedMarkdown', () => {
     const once = updatedMarkdown(page, [{ group: 'open', rows: [row(1, 44)] }], machine('Tuesday'), 'second')
     const twice = updatedMarkdown(once, [{ group: 'open', rows: [row(1, 55)] }], machine('Friday'), 'third')
     expect(medians(twice)).toEqual([11, 55, 33])
-    expect(twice).toContain('Measured later, by `third`:\n\n- date: Friday\n\n| what')
+    expect(twice).toContain('This table was measured separately, by `third`:\n\n- date: Friday\n\n| what')
     expect(twice).not.toContain('Tuesday')
   })
 

@@ -55,7 +55,7 @@ export class RunStages {
     try {
       await start(await scripts.setUp(await steps.setUp(spec, runId), runId))
     } finally {
-      // Also after an error: the store may have saved the start before its connection broke.
+      // An error does not prove that the run is cancelled: the store may have saved the start before its connection broke.
       const stopWatching = watchTask(taskId, () => void this.#tearDownIfCancelled(taskId, runId))
       this.#waiting.set(runId, { taskId, stopWatching })
       await this.#tearDownIfCancelled(taskId, runId)
@@ -66,13 +66,13 @@ export class RunStages {
   async #tearDownIfCancelled(taskId: string, runId: string): Promise<void> {
     const { tasks, live } = this.#parts
     try {
-      // The task is read first, because its run could begin and end between the two reads.
+      // Read the task before the run. In the other order, a run that begins and ends in between would look cancelled.
       const task = await tasks.task(taskId)
       const hasBegun = live.view(runId) !== null || (await tasks.run(runId)) !== null
       if (hasBegun) this.#stopWaiting(runId)
       else if (task?.runId !== runId || !isLive(task.status)) await this.tearDown(runId)
     } catch {
-      // The store is not available. The next change of the task, or the end of the app, leads here again.
+      // The store is not available. This check is repeated when the task changes, and when the app is closed.
     }
   }
 

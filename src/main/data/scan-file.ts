@@ -11,15 +11,15 @@ import {
   type Delimiter,
 } from '../../shared/csv.ts'
 import { AppError, type Problem, problem } from '../../shared/errors.ts'
+import { isWorkbookOrArchive } from '../../shared/file-signatures.ts'
 import {
   columnProblems,
-  containerProblem,
   emptyProblem,
   encodingNotes,
-  isContainer,
   isRagged,
   lineProblem,
   MOST_NAMED,
+  notTextProblem,
   objectOf,
   raggedProblems,
   readDataBytes,
@@ -82,7 +82,7 @@ export async function scanFile(path: string, options: ScanOptions): Promise<Scan
     await readFully(file, first, 0)
     const whole = size <= options.mostContent ? readWhole(first, options) : null
     if (whole !== null) return { ...whole, changedAt: mtimeMs }
-    if (isContainer(first)) throw refused([containerProblem(options.at)])
+    if (isWorkbookOrArchive(first)) throw refused([notTextProblem(options.at)])
     const encoding = options.encoding ?? detectEncoding(first, first.length === size)
     if (encoding === null) throw refused([unknownEncodingProblem(options.at)])
     const scan = new Scan(first, encoding, options)

@@ -6,14 +6,17 @@ import type { Language } from '../../shared/messages/message.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { ReportInput } from './page/data.ts'
-import type { OtherFailures } from './tool-formats.ts'
 
-export interface ExportSource extends OtherFailures {
+export interface ExportSource {
   summary: Summary
   /** Null if only the results are known. */
   spec: TaskSpec | null
   /** The run to compare with; null for none. */
   baseline: ComparableRun | null
+  /** True with `--fail-on worse`. */
+  failsIfWorse?: boolean
+  /** The message of the error that the script's `teardown()` has thrown. It is not part of the summary. */
+  teardownError?: string | null
   note?: string
   tags?: Record<string, string>
 }
@@ -35,8 +38,10 @@ export async function exportRun(format: ExportFormat, source: ExportSource, opti
       return (await import('./document.ts')).renderReport(await inputOf(source, options))
     case 'md':
       return (await import('./markdown.ts')).markdownOf(summary, await comparisonOf(source), options.language)
-    case 'junit':
-      return (await import('./tool-formats.ts')).junitOf(summary, source)
+    case 'junit': {
+      const comparison = source.failsIfWorse === true ? await comparisonOf(source) : null
+      return (await import('./tool-formats.ts')).junitOf(summary, comparison, source.teardownError ?? null)
+    }
     case 'csv':
       return (await import('./tool-formats.ts')).csvOf(summary)
     case 'json':

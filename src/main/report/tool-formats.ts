@@ -8,23 +8,27 @@ import { thresholdValue } from '../../shared/results/labels.ts'
 import { allThresholds } from '../../shared/results/scenarios/all-thresholds.ts'
 import { shownThreshold } from '../../shared/results/threshold-value.ts'
 import { wasStopped } from '../../shared/results/run-length.ts'
+import { comparisonText } from '../../shared/compare/change-text.ts'
+import type { Comparison } from '../../shared/compare/compare.ts'
+import { comparisonText as comparisonWords } from '../../shared/locales/comparison.ts'
+import { wordsIn } from '../../shared/locales/words.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { html, type Markup } from './page/markup.ts'
 
-/** Reasons for a failure that are not part of the summary. */
-export interface OtherFailures {
-  /** With `--fail-on worse`: how the run is worse than its baseline. */
-  worse?: string | null
-  /** The error of the script's `teardown()`. */
-  teardownError?: string | null
-}
-
-/** The run as tests for CI systems: one per threshold, and one for whether the result can be trusted. */
-export function junitOf(summary: Summary, { worse = null, teardownError = null }: OtherFailures = {}): string {
+/**
+ * The run as tests for CI systems: one per threshold, and one for whether the result can be trusted. A failed test is
+ * added if `comparison` shows that the run is worse than its baseline, and another for `teardownError`.
+ */
+export function junitOf(
+  summary: Summary,
+  comparison: Comparison | null = null,
+  teardownError: string | null = null,
+): string {
   const { run, reason } = summary
   const thresholds = allThresholds(summary)
   const seconds = (run.durationMs / 1000).toFixed(3)
   const trouble = troubleOf(summary)
+  const worse = comparison?.verdict === 'worse' ? comparisonText(comparison, wordsIn('en', comparisonWords)) : null
   const limits = [
     ...limitCases(summary),
     ...(worse === null ? [] : [failedCase(run.name, 'not worse than the baseline', 'baseline', worse)]),

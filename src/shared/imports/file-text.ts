@@ -1,6 +1,7 @@
 import { msg } from '../messages/en/imports.ts'
 import type { Text } from '../messages/message.ts'
 import { AppError, problem } from '../errors.ts'
+import { isGzip, isZip } from '../file-signatures.ts'
 import { detectEncoding } from '../task/encoding.ts'
 import { RecordingFilter } from './recording-filter.ts'
 import { filesInZip } from './zip-file.ts'
@@ -40,19 +41,6 @@ export async function textOfFile(
     if (cause instanceof AppError) throw cause
     throw new AppError('bad-input', msg('file.readIncomplete', { name }), { hint: msg('file.saveAgain'), cause })
   }
-}
-
-/** Whether a file is compressed with gzip or zip, by its first bytes. */
-export function isPacked(bytes: Uint8Array): boolean {
-  return isGzip(bytes) || isZip(bytes)
-}
-
-function isGzip([first, second]: Uint8Array): boolean {
-  return first === 0x1f && second === 0x8b
-}
-
-function isZip([first, second, third]: Uint8Array): boolean {
-  return first === 0x50 && second === 0x4b && third === 3
 }
 
 async function unpacked(file: Blob, name: string): Promise<Open> {

@@ -238,8 +238,7 @@ export function parseSummary(json: string, name: string): Summary {
 
 function parsed(json: string, name: string): unknown {
   try {
-    // Windows tools put a byte order mark before the text.
-    return JSON.parse(json.replace(/^\uFEFF/, ''))
+    return JSON.parse(json)
   } catch {
     throw new AppError('bad-input', msg('summary.notJson', { name }), { hint: msg('summary.fileHint') })
   }

@@ -2,6 +2,7 @@ import { parseExactly } from '../long-numbers.ts'
 import { msg } from '../messages/en/data.ts'
 import type { Text } from '../messages/message.ts'
 import { problem, type Problem } from '../errors.ts'
+import { isWorkbookOrArchive } from '../file-signatures.ts'
 import {
   filledWidth,
   lineAt,
@@ -34,12 +35,6 @@ export interface DataRows {
 const MOST_COLUMNS = 1000
 /** At most so many rows are named in problems. */
 export const MOST_NAMED = 5
-/** The first bytes of zip (also .xlsx and .ods), .xls and gzip. */
-const CONTAINERS = [
-  [0x50, 0x4b, 3, 4],
-  [0xd0, 0xcf, 0x11, 0xe0],
-  [0x1f, 0x8b],
-]
 
 /**
  * Reads a data file from its bytes and detects its encoding. All code that reads a data file as a whole uses this
@@ -51,7 +46,7 @@ export function readDataBytes(
   path: string,
   options: CsvOptions & { encoding?: DataEncoding | undefined } = {},
 ): DataText & { encoding: DataEncoding } {
-  if (isContainer(bytes)) return { ok: false, problems: [containerProblem(path)], encoding: 'utf-8' }
+  if (isWorkbookOrArchive(bytes)) return { ok: false, problems: [notTextProblem(path)], encoding: 'utf-8' }
   const encoding = options.encoding ?? detectEncoding(bytes, true)
   if (encoding === null) return { ok: false, problems: [unknownEncodingProblem(path)], encoding: 'utf-8' }
   const read = readDataText(format, decode(bytes, encoding), path, options)
@@ -145,12 +140,7 @@ export function unclosedProblem(path: string, line: number): Problem {
   return problem(path, msg('data.quotesOpen', { row: line.toLocaleString('en') }), msg('data.closeQuotes'))
 }
 
-/** Whether a file is a workbook or an archive. */
-export function isContainer(bytes: Uint8Array): boolean {
-  return CONTAINERS.some((start) => start.every((byte, i) => bytes[i] === byte))
-}
-
-export function containerProblem(path: string): Problem {
+export function notTextProblem(path: string): Problem {
   return problem(path, msg('data.notText'), msg('data.saveAsCsv'))
 }
 

@@ -21,7 +21,7 @@ export async function readBytes(path: string, flag: string): Promise<Buffer> {
 /**
  * Reads a file that an imported request refers to, relative to the current folder. The message of the error is the
  * reason.
- * @param most read only so many bytes, of a file of any size.
+ * @param most if given, only the first `most` bytes are read, and the file may have any size.
  */
 export function readNamed(path: string, most?: number): Uint8Array {
   try {

@@ -51,7 +51,7 @@ export function openOutputs(flags: RunFlags): Outputs {
       for (const { file } of lines) file.write(line)
     },
     async summary(result, language, color, own = null) {
-      const source = flags.failOn === undefined ? result : { ...result, worse: await howWorse(result) }
+      const source = { ...result, failsIfWorse: flags.failOn !== undefined }
       process.stdout.write(
         printed === null
           ? (own ??
@@ -70,18 +70,6 @@ export function openOutputs(flags: RunFlags): Outputs {
       for (const { file } of files) file.discard()
     },
   }
-}
-
-/** Null if the run is not worse than its baseline. */
-async function howWorse(source: ExportSource): Promise<string | null> {
-  const comparison = await comparisonOf(source)
-  if (comparison?.verdict !== 'worse') return null
-  const [{ comparisonText }, { comparisonText: texts }, { wordsIn }] = await Promise.all([
-    import('../../../shared/compare/change-text.ts'),
-    import('../../../shared/locales/comparison.ts'),
-    import('../../../shared/locales/words.ts'),
-  ])
-  return comparisonText(comparison, wordsIn('en', texts))
 }
 
 /** The format on stdout; null for the readable summary. */

@@ -35,7 +35,7 @@ export class FilesBeside {
     return found ?? usual
   }
 
-  /** The first `most` characters of a data file; empty if it cannot be read. @param encoding by default, detected. */
+  /** The first `most` characters of a data file; empty if it cannot be read. Without `encoding`, it is detected. */
   startOf(written: string, most = 65_536, encoding?: DataEncoding): string {
     const opened = fileNamed(written, this.#opened)
     if (opened !== undefined) return opened.text.slice(0, most).replace(/^\ufeff/, '')

@@ -37,7 +37,7 @@ export interface ImportOptions {
   location?: string | undefined
 }
 
-/** @param most bytes that are needed: a file may then have any size, and only its beginning is read. */
+/** With `most`, only the first `most` bytes are read, and the file may have any size. */
 export type ReadFile = (path: string, most?: number) => Uint8Array
 export type ReadPart = (path: string) => Promise<string>
 

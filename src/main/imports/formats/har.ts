@@ -182,8 +182,8 @@ function bodyOf(entry: HarEntry, headers: ImportHeaders, notes: ImportNotes): Se
 }
 
 /**
- * Whether a body that is not UTF-8 was recorded with one character for each byte. As UTF-8, it would be longer than its
- * `Content-Length`.
+ * Some recorders store a binary body as text, with one character for each byte. Such a text has non-ASCII characters, and
+ * yet exactly as many characters as `Content-Length` has bytes.
  */
 function isBytes(written: string, { headers }: HarEntry): boolean {
   const length = headers.find(([name]) => name.toLowerCase() === 'content-length')?.[1]

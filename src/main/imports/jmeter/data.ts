@@ -230,8 +230,8 @@ export class PlanData {
   }
 
   /**
-   * The names, and rows with a value for each, if the file has rows of different lengths or an unusual delimiter. JMeter
-   * accepts these; a task does not.
+   * JMeter reads CSV files with any delimiter and with rows of different lengths, but a task cannot. For such a file, this
+   * returns a header and rows of equal length. It returns null if the file needs no change or is too large.
    */
   #evenedRows(element: PlanElement, given: readonly string[]): string[][] | null {
     const text = this.#textOf(element, MOST_CHARACTERS)
@@ -263,7 +263,7 @@ export class PlanData {
     return `${prefix}{{int ${least < 0 ? least : String(least).padStart(zeros?.length ?? 0, '0')} ${most}}}`
   }
 
-  /** For an unusual delimiter, one that leaves each row a single value. */
+  /** If a task cannot use the delimiter of the plan, this returns one that does not split the rows. */
   #delimiterOf(element: PlanElement): Delimiter {
     const known = DELIMITERS[element.properties.text('delimiter') || ',']
     if (known !== undefined) return known

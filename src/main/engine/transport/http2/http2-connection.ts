@@ -392,7 +392,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
   }
 
   private returnStream(stream: ActiveStream, code: number, lastStream: number): void {
-    // A server that limits the requests per connection accepts some on each, so resending them cannot go on for ever.
+    // A request is resent repeatedly only if the server has accepted others, as with a limit of requests per connection.
     const progresses = code === NO_ERROR && lastStream > 0
     if (stream.returned > 0 && !progresses) return this.failGivenUp(stream, code)
     // An error on the first request would most likely hit the next one, too.
