@@ -12,7 +12,7 @@ import { certificates } from '../support/certificates.ts'
 import { runCli, summaryOf, temporaryFolder } from '../support/cli.ts'
 import { runCommand } from '../support/command.ts'
 import type { Ended } from '../support/cli.ts'
-import { OVER_UNDICI } from '../support/undici-transport.ts'
+import { useProxy } from '../support/http-proxy.ts'
 
 /**
  * Runs the real command line with the kinds of certificates that companies use: keys with a passphrase, .p12 files,
@@ -35,8 +35,7 @@ const key = file('client.key', encrypted)
 const plainKey = file('plain.key', made.client.key)
 const passphrase = file('passphrase', `${PASSPHRASE}\n`)
 
-const overUndici = (url: string): string =>
-  file('undici.json', JSON.stringify({ request: { url }, transport: OVER_UNDICI }))
+const proxy = useProxy()
 
 function pfx(name: string, ...flags: string[]): string {
   const path = join(folder.path, name)
@@ -108,7 +107,7 @@ describe('client certificate', () => {
     const p12 = pfx('client.p12')
     expectGood(await run([...trusting(), '--cert', p12, '--key-pass-file', passphrase, '--http1']))
     expectGood(await run([...trusting(), '--cert', p12, '--key-pass-file', passphrase, '--http2']))
-    expectGood(await run([overUndici(strict.url), '--cacert', ca, '--cert', p12, '--key-pass-file', passphrase]))
+    expectGood(await run([...trusting(), '--proxy', proxy.url, '--cert', p12, '--key-pass-file', passphrase]))
   })
 
   test('explains what is wrong when the key cannot be opened', async () => {
@@ -147,9 +146,9 @@ describe('client certificate', () => {
 describe('certificate authority that only the system store trusts', () => {
   const env = { SSL_CERT_FILE: ca }
 
-  test('is trusted over HTTP/1.1, HTTP/2 and undici', async () => {
+  test('is trusted over HTTP/1.1, HTTP/2 and a proxy', async () => {
     for (const flags of [['--http1'], ['--http2'], []]) expectGood(await run([open.url, ...flags], env, runCli))
-    expectGood(await run([overUndici(open.url)], env, runCli))
+    expectGood(await run([open.url, '--proxy', proxy.url], env, runCli))
     expectGood(await run([open.url], { NODE_EXTRA_CA_CERTS: ca }, runCli))
   })
 

@@ -1,12 +1,14 @@
+import { once } from 'node:events'
+import net from 'node:net'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { GOOD } from './responses.ts'
 import type { Result } from './responses.ts'
 import { BlackHole } from './black-hole.ts'
 import { FaultyServer } from './faulty-server.ts'
 import type { Greeting, Step } from './faulty-server.ts'
+import { closing, portOf } from '../support/closing.ts'
 import '../support/unknown-hosts.mjs'
-import { LANES, LaneDriver } from './lane-driver.ts'
-import type { Http1LaneName } from './lane-driver.ts'
+import { LaneDriver } from './lane-driver.ts'
 
 const OK = 'HTTP/1.1 200 OK\r\n'
 /** For cases that must time out. */
@@ -16,7 +18,7 @@ interface Misbehaviour {
   name: string
   greeting?: Greeting
   steps?: Step[]
-  expected: Result | Result[] | { http1: Result; undici: Result; why: string }
+  expected: Result | Result[]
   options?: { timeoutMs: number }
 }
 
@@ -42,11 +44,7 @@ const MISBEHAVIOURS: Misbehaviour[] = [
   {
     name: 'resets the connection within a body without a length',
     steps: [{ write: `${OK}\r\nhalf` }, 'reset'],
-    expected: {
-      http1: 'reset',
-      undici: 200,
-      why: 'macOS resets after complete responses, so undici treats a reset as the end of such a body.',
-    },
+    expected: 'reset',
   },
   { name: 'never responds', steps: [], expected: 'timeout', options: BRIEF },
   {
@@ -98,23 +96,9 @@ const MISBEHAVIOURS: Misbehaviour[] = [
   {
     name: 'sends an endless reason phrase',
     steps: [{ write: 'HTTP/1.1 200 ' }, { flood: 'x'.repeat(4096) }],
-    expected: {
-      http1: 'protocol',
-      undici: 'timeout',
-      why: 'llhttp does not limit the reason phrase and keeps only its last part.',
-    },
-    options: { timeoutMs: 300 },
+    expected: 'protocol',
   },
-  {
-    name: 'sends endless empty lines',
-    steps: [{ flood: '\r\n'.repeat(1000) }],
-    expected: {
-      http1: 'protocol',
-      undici: 'timeout',
-      why: 'llhttp skips empty lines before a response without a limit.',
-    },
-    options: { timeoutMs: 300 },
-  },
+  { name: 'sends endless empty lines', steps: [{ flood: '\r\n'.repeat(1000) }], expected: 'protocol' },
   {
     name: 'sends 100 Continue endlessly',
     steps: [{ flood: 'HTTP/1.1 100 Continue\r\n\r\n'.repeat(10) }],
@@ -123,22 +107,12 @@ const MISBEHAVIOURS: Misbehaviour[] = [
   {
     name: 'sends 103 Early Hints endlessly',
     steps: [{ flood: 'HTTP/1.1 103 Early Hints\r\n\r\n'.repeat(10) }],
-    expected: {
-      http1: 'protocol',
-      undici: 'timeout',
-      why: 'undici does not limit interim responses; the timeout holds.',
-    },
-    options: { timeoutMs: 300 },
+    expected: 'protocol',
   },
   {
     name: 'sends an endless chunk extension',
     steps: [{ write: `${OK}Transfer-Encoding: chunked\r\n\r\n4;x=` }, { flood: 'x'.repeat(4096) }],
-    expected: {
-      http1: 'protocol',
-      undici: 'timeout',
-      why: 'llhttp skips extensions of any length without storing them.',
-    },
-    options: { timeoutMs: 300 },
+    expected: 'protocol',
   },
   {
     name: 'sends endless trailers',
@@ -151,11 +125,8 @@ let server: FaultyServer
 beforeEach(async () => void (server = await new FaultyServer().listen()))
 afterEach(() => server.close())
 
-function drive(
-  name: Http1LaneName,
-  ...[options, target]: [ConstructorParameters<typeof LaneDriver>[2]?, object?]
-): LaneDriver {
-  return new LaneDriver(name, { url: `http://127.0.0.1:${server.port}/`, ...target }, options)
+function drive(...[options, target]: [ConstructorParameters<typeof LaneDriver>[2]?, object?]): LaneDriver {
+  return new LaneDriver('http1', { url: `http://127.0.0.1:${server.port}/`, ...target }, options)
 }
 
 async function expectRecovery(driver: LaneDriver): Promise<void> {
@@ -173,16 +144,15 @@ function until(condition: () => boolean): Promise<void> {
   return vi.waitFor(() => expect(condition()).toBe(true), { timeout: 15_000, interval: 1 })
 }
 
-describe.each(LANES)('%s lane', (name) => {
+describe('HTTP/1.1 lane', () => {
   it.each(MISBEHAVIOURS)(
     'reports the error of a server that $name, and recovers',
     async ({ greeting, steps, expected, options }) => {
-      const driver = drive(name, options)
+      const driver = drive(options)
       server.greeting = greeting ?? 'plain'
       server.behave(steps ?? [])
       const outcome = await driver.send()
-      const allowed = Array.isArray(expected) ? expected : [typeof expected === 'object' ? expected[name] : expected]
-      expect(allowed, outcome.message).toContain(outcome.result)
+      expect([expected].flat(), outcome.message).toContain(outcome.result)
       await expectRecovery(driver)
       driver.close()
       await until(() => server.open === 0)
@@ -190,7 +160,7 @@ describe.each(LANES)('%s lane', (name) => {
   )
 
   it('ends a request with a shortened timeout before an earlier one', async () => {
-    const driver = drive(name, { timeoutMs: 20_000 })
+    const driver = drive({ timeoutMs: 20_000 })
     server.behave([])
     void driver.send()
     expect(await driver.send(19_900)).toMatchObject({ result: expect.stringContaining('timeout') })
@@ -198,7 +168,7 @@ describe.each(LANES)('%s lane', (name) => {
   })
 
   it('fails all requests while the target refuses connections, and recovers when it listens again', async () => {
-    const driver = drive(name)
+    const driver = drive()
     await server.close()
     const outcomes = await Promise.all(Array.from({ length: 20 }, () => driver.send()))
     expect(new Set(outcomes.map(({ result }) => result))).toEqual(new Set(['refused']))
@@ -210,7 +180,7 @@ describe.each(LANES)('%s lane', (name) => {
 
   it('reports a timeout when connection attempts get no response, and recovers when they do', async () => {
     const hole = await BlackHole.create()
-    const driver = new LaneDriver(name, { url: `http://127.0.0.1:${hole.port}/` }, BRIEF)
+    const driver = new LaneDriver('http1', { url: `http://127.0.0.1:${hole.port}/` }, BRIEF)
     const outcomes = await Promise.all([driver.send(), driver.send(), driver.send()])
     expect(outcomes.map(({ result }) => result)).toEqual(['connect-timeout', 'connect-timeout', 'connect-timeout'])
     hole.open()
@@ -221,15 +191,34 @@ describe.each(LANES)('%s lane', (name) => {
     await hole.close()
   })
 
+  it.each([
+    ['HTTP/2', '000000040000000000', 'HTTP/2 response; use --http2'],
+    ['TLS', '15030100020246', 'TLS response; use https://'],
+  ])('names the protocol of a server that responds in %s', async (_, hex, message) => {
+    server.behave([{ write: Buffer.from(hex, 'hex') }])
+    expect(await drive().send()).toMatchObject({ result: 'protocol', message })
+  })
+
+  it('reads the response to a large upload that the server resets before it is sent', async () => {
+    const refusing = closing(net.createServer())
+    const url = `http://127.0.0.1:${await portOf(refusing)}/`
+    const driver = new LaneDriver('http1', { url, request: { method: 'POST', body: 'x'.repeat(1_000_000) } })
+    const [[socket]] = await Promise.all([once(refusing, 'connection'), driver.lane.warm(1)])
+    // Both reach the client before it writes, and before it can read.
+    socket.write('HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n')
+    socket.resetAndDestroy()
+    expect(await driver.send()).toMatchObject({ result: 413 })
+  })
+
   it('reports a DNS error for an unknown host', async () => {
-    const driver = new LaneDriver(name, { url: 'http://nowhere.invalid/' })
+    const driver = new LaneDriver('http1', { url: 'http://nowhere.invalid/' })
     const outcomes = await Promise.all([driver.send(), driver.send()])
     expect(outcomes.map(({ result }) => result)).toEqual(['dns', 'dns'])
     expect(driver.imbalance).toBe(0)
   })
 
   it('cancel() reports sent requests as cancelled and waiting ones as dropped, and closes their connections', async () => {
-    const driver = drive(name, { maxConnections: 1 })
+    const driver = drive({ maxConnections: 1 })
     server.behave([{ write: `${OK}\r\n` }, { flood: 'endless' }])
     const first = driver.send()
     const second = driver.send()
@@ -241,7 +230,7 @@ describe.each(LANES)('%s lane', (name) => {
   })
 
   it('removes an idle connection that the server has closed', async () => {
-    const driver = drive(name)
+    const driver = drive()
     server.behave([...GOOD, 'end'])
     await driver.send()
     await until(() => driver.lane.connections === 0)
@@ -249,7 +238,7 @@ describe.each(LANES)('%s lane', (name) => {
   })
 
   it('does not use unrequested bytes as the next response', async () => {
-    const driver = drive(name)
+    const driver = drive()
     server.behave([...GOOD, { write: '' }, { write: '' }, { write: `${OK}Content-Length: 3\r\n\r\nbad` }])
     expect(await driver.send()).toMatchObject({ result: 200, body: 'good' })
     await until(() => driver.lane.connections === 0)
@@ -257,7 +246,7 @@ describe.each(LANES)('%s lane', (name) => {
   })
 
   it('returns at most maxBodyBytes of a large body', async () => {
-    const driver = drive(name)
+    const driver = drive()
     const size = 8 * 1024 * 1024
     server.behave([
       { write: Buffer.concat([Buffer.from(`${OK}Content-Length: ${size}\r\n\r\n`), Buffer.alloc(size, 'x')]) },
@@ -270,7 +259,7 @@ describe.each(LANES)('%s lane', (name) => {
   })
 
   it('without keep-alive, sends "Connection: close" and uses a new connection for each request', async () => {
-    const driver = drive(name, {}, { transport: { keepAlive: false } })
+    const driver = drive({}, { transport: { keepAlive: false } })
     server.behave(GOOD)
     for (let n = 0; n < 5; n++) expect(await driver.send()).toMatchObject({ result: 200 })
     expect(driver.connected).toHaveLength(5)
@@ -278,7 +267,7 @@ describe.each(LANES)('%s lane', (name) => {
   })
 
   it('reuses one connection', async () => {
-    const driver = drive(name)
+    const driver = drive()
     server.behave(GOOD)
     for (let n = 0; n < 20; n++) expect(await driver.send()).toMatchObject({ result: 200 })
     expect(driver.connected).toHaveLength(1)
@@ -286,7 +275,7 @@ describe.each(LANES)('%s lane', (name) => {
   })
 
   it('opens at most maxConnections connections and sends waiting requests in order', async () => {
-    const driver = drive(name, { maxConnections: 2 })
+    const driver = drive({ maxConnections: 2 })
     server.behave(GOOD)
     const order: number[] = []
     await Promise.all(Array.from({ length: 20 }, (_, n) => driver.send().then(() => order.push(n))))
@@ -296,7 +285,7 @@ describe.each(LANES)('%s lane', (name) => {
   })
 
   it('refuses requests beyond maxInFlight', async () => {
-    const driver = drive(name, { maxInFlight: 3, timeoutMs: 150 })
+    const driver = drive({ maxInFlight: 3, timeoutMs: 150 })
     server.behave([])
     const accepted = [driver.send(), driver.send(), driver.send()]
     await expect(driver.send()).rejects.toThrow('refused')
@@ -305,7 +294,7 @@ describe.each(LANES)('%s lane', (name) => {
   })
 
   it('applies the timeout to requests that wait for a connection', async () => {
-    const driver = drive(name, { maxConnections: 1, timeoutMs: 150 })
+    const driver = drive({ maxConnections: 1, timeoutMs: 150 })
     server.behave([])
     const [first, second] = await Promise.all([driver.send(), driver.send()])
     expect(first.result).toBe('timeout')
@@ -315,7 +304,7 @@ describe.each(LANES)('%s lane', (name) => {
   })
 
   it('warm() opens connections in advance, and does not fail when the target refuses them', async () => {
-    const driver = drive(name)
+    const driver = drive()
     await driver.lane.warm(3)
     expect(driver.lane.connections).toBe(3)
     await server.close()

@@ -3,13 +3,15 @@ import { describe, expect, it } from 'vitest'
 import type { TransportSpec } from '../../src/shared/task/task.ts'
 import { certificates } from '../support/certificates.ts'
 import { closing, portOf } from '../support/closing.ts'
+import { useProxy } from '../support/http-proxy.ts'
 import { FaultyServer } from './faulty-server.ts'
 import { LaneDriver } from './lane-driver.ts'
 
-/** Runs both lanes with HTTP/2 against Node's own server, with and without TLS. */
-const HTTP2_LANES = ['http2', 'undici'] as const
-type Http2LaneName = (typeof HTTP2_LANES)[number]
+/** Runs the HTTP/2 lane against Node's own server, with and without TLS. */
+const WAYS = ['directly', 'through a proxy'] as const
+type Way = (typeof WAYS)[number]
 
+const proxy = useProxy()
 const made = certificates()
 
 type Stream = http2.ServerHttp2Stream
@@ -32,16 +34,20 @@ async function http2Server(
   return { port, sessions }
 }
 
+function transportOf(way: Way): Partial<TransportSpec> {
+  return { cacert: made.ca, protocol: 'http2', ...(way === 'directly' ? {} : { proxy: proxy.url }) }
+}
+
 function drive(
-  name: Http2LaneName,
+  way: Way,
   url: string,
   options: ConstructorParameters<typeof LaneDriver>[2] = {},
   transport: Partial<TransportSpec> = {},
 ): LaneDriver {
-  return new LaneDriver(name, { url, transport: { cacert: made.ca, protocol: 'http2', ...transport } }, options)
+  return new LaneDriver('http2', { url, transport: { ...transportOf(way), ...transport } }, options)
 }
 
-describe.each(HTTP2_LANES)('%s lane over HTTP/2', (name) => {
+describe.each(WAYS)('HTTP/2 lane, connected %s', (way) => {
   it('sends many concurrent requests over one connection', async () => {
     const seen: string[] = []
     const { port, sessions } = await http2Server((stream, headers) => {
@@ -49,7 +55,7 @@ describe.each(HTTP2_LANES)('%s lane over HTTP/2', (name) => {
       stream.respond({ ':status': 201, 'x-two': 'yes' })
       stream.end('two')
     })
-    const driver = drive(name, `https://127.0.0.1:${port}/h2`, { maxConnections: 20 })
+    const driver = drive(way, `https://127.0.0.1:${port}/h2`, { maxConnections: 20 })
     const outcomes = await Promise.all(Array.from({ length: 60 }, () => driver.send()))
     expect(new Set(outcomes.map(({ result }) => result))).toEqual(new Set([201]))
     expect(outcomes[0]).toMatchObject({
@@ -64,14 +70,14 @@ describe.each(HTTP2_LANES)('%s lane over HTTP/2', (name) => {
   it('reports a server that only supports HTTP/1.1', async () => {
     const server = closing(await new FaultyServer().listen())
     server.greeting = { certificate: made.good, alpn: 'http/1.1' }
-    const outcome = await drive(name, `https://127.0.0.1:${server.port}/`).send()
+    const outcome = await drive(way, `https://127.0.0.1:${server.port}/`).send()
     expect(['protocol', 'tls'], outcome.message).toContain(outcome.result)
   })
 
   it('reports a server without ALPN', async () => {
     const server = closing(await new FaultyServer().listen())
     server.greeting = { certificate: made.good }
-    expect(await drive(name, `https://127.0.0.1:${server.port}/`).send()).toMatchObject({
+    expect(await drive(way, `https://127.0.0.1:${server.port}/`).send()).toMatchObject({
       result: 'protocol',
       message: 'the server does not support HTTP/2 (ALPN)',
     })
@@ -83,7 +89,7 @@ describe.each(HTTP2_LANES)('%s lane over HTTP/2', (name) => {
     server.on('session', (session) => sessions.add(session))
     const port = await portOf(server)
     closing({ close: () => (sessions.forEach((session) => session.destroy()), server.close()) })
-    expect(await drive(name, `http://127.0.0.1:${port}/`).send()).toMatchObject({ result: 200, body: 'clear' })
+    expect(await drive(way, `http://127.0.0.1:${port}/`).send()).toMatchObject({ result: 200, body: 'clear' })
   })
 
   it('reports a stream that the server resets, and keeps the connection', async () => {
@@ -93,7 +99,7 @@ describe.each(HTTP2_LANES)('%s lane over HTTP/2', (name) => {
       stream.respond({ ':status': 200 })
       stream.end('good')
     })
-    const driver = drive(name, `https://127.0.0.1:${port}/`)
+    const driver = drive(way, `https://127.0.0.1:${port}/`)
     expect(await driver.send()).toMatchObject({
       result: 'reset',
       message: 'stream reset by the server (INTERNAL_ERROR)',
@@ -111,7 +117,7 @@ describe.each(HTTP2_LANES)('%s lane over HTTP/2', (name) => {
       stream.end('good')
       if (served % 10 === 0) stream.session!.close()
     })
-    const driver = drive(name, `https://127.0.0.1:${port}/`)
+    const driver = drive(way, `https://127.0.0.1:${port}/`)
     for (let n = 0; n < 50; n++) expect(await driver.send()).toMatchObject({ result: 200 })
     expect(driver.imbalance).toBe(0)
     expect(driver.connected.length).toBeGreaterThanOrEqual(5)
@@ -125,7 +131,7 @@ describe.each(HTTP2_LANES)('%s lane over HTTP/2', (name) => {
       stream.end('good')
       if (served % 25 === 0) stream.session!.close()
     })
-    const driver = drive(name, `https://127.0.0.1:${port}/`, { maxConnections: 10, maxInFlight: 400 })
+    const driver = drive(way, `https://127.0.0.1:${port}/`, { maxConnections: 10, maxInFlight: 400 })
     const outcomes = await Promise.all(Array.from({ length: 300 }, () => driver.send()))
     expect(outcomes.filter(({ result }) => result !== 200).map(({ message }) => message)).toEqual([])
     expect(driver.imbalance).toBe(0)
@@ -139,14 +145,14 @@ describe.each(HTTP2_LANES)('%s lane over HTTP/2', (name) => {
       stream.end('good')
     })
     let asked = 0
-    const driver = drive(name, `https://127.0.0.1:${port}/`, { timeoutMs: 300 })
+    const driver = drive(way, `https://127.0.0.1:${port}/`, { timeoutMs: 300 })
     const outcomes = await Promise.all([driver.send(), driver.send(), driver.send()])
     expect(outcomes.map(({ result }) => result).sort()).toEqual([200, 200, 'timeout'])
   })
 
   it('ends a stream with a shortened timeout before an earlier one', async () => {
     const { port } = await http2Server(() => {})
-    const driver = drive(name, `https://127.0.0.1:${port}/`, { timeoutMs: 20_000 })
+    const driver = drive(way, `https://127.0.0.1:${port}/`, { timeoutMs: 20_000 })
     void driver.send()
     expect(await driver.send(19_900)).toMatchObject({ result: expect.stringContaining('timeout') })
     expect(driver.ledger).toMatchObject({ accepted: 2, failed: 1 })
@@ -159,7 +165,7 @@ describe.each(HTTP2_LANES)('%s lane over HTTP/2', (name) => {
       stream.respond({ ':status': 200 })
       stream.end('good')
     })
-    const driver = drive(name, `https://127.0.0.1:${port}/`)
+    const driver = drive(way, `https://127.0.0.1:${port}/`)
     const outcome = await driver.send()
     expect(['eof', 'reset', 'protocol'], outcome.message).toContain(outcome.result)
     bad = false
@@ -168,7 +174,7 @@ describe.each(HTTP2_LANES)('%s lane over HTTP/2', (name) => {
   })
 })
 
-describe.each(HTTP2_LANES)('TLS handshake of the %s lane over HTTP/2', (name) => {
+describe.each(WAYS)('TLS handshake of the HTTP/2 lane, connected %s', (way) => {
   it.each<[string, keyof typeof made & ('expired' | 'wrongHost' | 'selfSigned'), string]>([
     ['an expired certificate', 'expired', 'CERT_HAS_EXPIRED'],
     ['a certificate for another host', 'wrongHost', 'ERR_TLS_CERT_ALTNAME_INVALID'],
@@ -178,16 +184,14 @@ describe.each(HTTP2_LANES)('TLS handshake of the %s lane over HTTP/2', (name) =>
       (stream) => stream.respond({ ':status': 204 }, { endStream: true }),
       made[certificate],
     )
-    const outcome = await drive(name, `https://127.0.0.1:${port}/`).send()
+    const outcome = await drive(way, `https://127.0.0.1:${port}/`).send()
     expect(outcome).toMatchObject({ result: 'tls', message: expect.stringContaining(errorText) })
-    expect(await drive(name, `https://127.0.0.1:${port}/`, {}, { insecure: true }).send()).toMatchObject({
-      result: 204,
-    })
+    expect(await drive(way, `https://127.0.0.1:${port}/`, {}, { insecure: true }).send()).toMatchObject({ result: 204 })
   })
 
   it('reports its duration', async () => {
     const { port } = await http2Server((stream) => stream.respond({ ':status': 204 }, { endStream: true }))
-    const driver = drive(name, `https://127.0.0.1:${port}/`)
+    const driver = drive(way, `https://127.0.0.1:${port}/`)
     await driver.send()
     expect(driver.connected).toMatchObject([{ connectMs: expect.any(Number), tlsMs: expect.any(Number) }])
     expect(driver.connected[0]!.tlsMs).toBeGreaterThan(0)
@@ -199,15 +203,15 @@ describe.each(HTTP2_LANES)('TLS handshake of the %s lane over HTTP/2', (name) =>
       requestCert: true,
       rejectUnauthorized: true,
     })
-    const stranger = await drive(name, `https://127.0.0.1:${port}/`).send()
+    const stranger = await drive(way, `https://127.0.0.1:${port}/`).send()
     expect(['tls', 'reset', 'eof', 'protocol'], stranger.message).toContain(stranger.result)
     expect(
-      await drive(name, `https://127.0.0.1:${port}/`, {}, { cert: made.client.cert, key: made.client.key }).send(),
+      await drive(way, `https://127.0.0.1:${port}/`, {}, { cert: made.client.cert, key: made.client.key }).send(),
     ).toMatchObject({ result: 204 })
   })
 })
 
-describe.each(HTTP2_LANES)('request of the %s lane over HTTP/2', (name) => {
+describe.each(WAYS)('request of the HTTP/2 lane, connected %s', (way) => {
   it('has its headers in lower case, without those of connections', async () => {
     const seen: http2.IncomingHttpHeaders[] = []
     const bodies: string[] = []
@@ -221,10 +225,10 @@ describe.each(HTTP2_LANES)('request of the %s lane over HTTP/2', (name) => {
       body: 'hällo',
       headers: { 'X-Own': 'wörld', Cookie: 'a=1', 'X-List': ['1', '2'], 'Content-Type': 'text/plain' },
     }
-    const driver = new LaneDriver(name, {
+    const driver = new LaneDriver('http2', {
       url: `https://127.0.0.1:${port}/a%20b?c=d&e=%C3%A4`,
       request,
-      transport: { cacert: made.ca, protocol: 'http2' },
+      transport: transportOf(way),
     })
     expect(await driver.send()).toMatchObject({ result: 204 })
     expect(seen[0]).toMatchObject({
@@ -248,10 +252,10 @@ describe.each(HTTP2_LANES)('request of the %s lane over HTTP/2', (name) => {
       stream.on('data', (chunk: Buffer) => (received += chunk.length))
       stream.on('end', () => (stream.respond({ ':status': 200 }), stream.end(String(received))))
     })
-    const driver = new LaneDriver(name, {
+    const driver = new LaneDriver('http2', {
       url: `https://127.0.0.1:${port}/`,
       request: { method: 'POST', body: 'x'.repeat(size) },
-      transport: { cacert: made.ca, protocol: 'http2' },
+      transport: transportOf(way),
     })
     const outcomes = await Promise.all(Array.from({ length: 4 }, () => driver.send()))
     expect(outcomes.map(({ result, body }) => `${result} ${body}`)).toEqual(Array(4).fill(`200 ${size}`))
@@ -265,10 +269,10 @@ describe.each(HTTP2_LANES)('request of the %s lane over HTTP/2', (name) => {
       },
       { settings: { maxHeaderListSize: 100_000 } },
     )
-    const driver = new LaneDriver(name, {
+    const driver = new LaneDriver('http2', {
       url: `https://127.0.0.1:${port}/`,
       request: { headers: { 'X-Large': '\u{1F40E}'.repeat(5000) } },
-      transport: { cacert: made.ca, protocol: 'http2' },
+      transport: transportOf(way),
     })
     expect(await driver.send()).toMatchObject({ result: 200, body: '20000' })
   })

@@ -7,23 +7,17 @@ import { createGrpcLane } from '../../src/main/engine/transport/grpc-lane.ts'
 import { createHttp1Lane } from '../../src/main/engine/transport/http1/http1-lane.ts'
 import { createHttp2Lane } from '../../src/main/engine/transport/http2/http2-lane.ts'
 import { createTcpLane } from '../../src/main/engine/transport/tcp-lane.ts'
-import { createUndiciLane } from '../../src/main/engine/transport/undici/undici-lane.ts'
 import { createWebSocketLane } from '../../src/main/engine/transport/websocket/websocket-lane.ts'
 import type { LaneName } from '../../src/main/engine/transport/common/lane-choice.ts'
 import type { Lane, LaneOptions, LaneSink } from '../../src/main/engine/transport/common/lane.ts'
 import type { ErrorKind } from '../../src/shared/errors.ts'
 import type { RequestSpec, TaskSpec, TransportSpec } from '../../src/shared/task/task.ts'
 
-/** Lanes that support HTTP/1.1. */
-export const LANES = ['http1', 'undici'] as const
-export type Http1LaneName = (typeof LANES)[number]
-
 export type LaneMaker = (request: CompiledRequest, options: LaneOptions, sink: LaneSink) => Lane
 
 export const MAKERS: Record<LaneName, LaneMaker> = {
   http1: createHttp1Lane,
   http2: createHttp2Lane,
-  undici: createUndiciLane,
   websocket: createWebSocketLane,
   tcp: createTcpLane,
   grpc: createGrpcLane,

@@ -3,7 +3,6 @@ import { GOOD } from './responses.ts'
 import { FaultyServer } from './faulty-server.ts'
 import { withRedirects } from '../../src/main/engine/iteration/create-iteration-lane.ts'
 import { createHttp1Lane } from '../../src/main/engine/transport/http1/http1-lane.ts'
-import { createUndiciLane } from '../../src/main/engine/transport/undici/undici-lane.ts'
 import type { LaneOptions } from '../../src/main/engine/transport/common/lane.ts'
 import { LaneDriver } from './lane-driver.ts'
 import type { LaneMaker } from './lane-driver.ts'
@@ -26,9 +25,7 @@ function to(location: string, status = 302) {
 /** Redirects are followed by a layer above the lanes. A lane itself reports the redirect. */
 const LANES: Record<string, LaneMaker> = {
   http1: createHttp1Lane,
-  undici: createUndiciLane,
-  'following http1': withRedirects(createHttp1Lane, createUndiciLane),
-  'following undici': withRedirects(createUndiciLane, createUndiciLane),
+  'following http1': withRedirects(createHttp1Lane, createHttp1Lane),
 }
 
 function drive(name: string, method = 'GET', options: Partial<LaneOptions> = {}): LaneDriver {
@@ -114,17 +111,9 @@ describe.each(Object.keys(LANES))('%s lane given a redirect', (name) => {
   })
 })
 
-it('does not pass a header on to another host that undici would refuse', async () => {
-  const request = { headers: { Expect: '100-continue' } }
-  const url = `http://127.0.0.1:${near.port}/start`
-  const driver = new LaneDriver(LANES['following http1']!, { url, request, transport: { follow: true } })
-  near.behave([to(`http://127.0.0.1:${far.port}/landed`)])
-  far.behave(GOOD)
-  expect(await driver.send()).toMatchObject({ result: 200 })
-  expect([near.requests[0], far.requests[0]].map((text) => /expect:/i.test(text!))).toEqual([true, false])
-})
+describe('lane that follows redirects', () => {
+  const name = 'following http1'
 
-describe.each(['following http1', 'following undici'])('%s lane', (name) => {
   it('sends cookies set by a redirect, and forgets them after the iteration', async () => {
     const driver = drive(name)
     near.respondTo = (request) =>
@@ -162,15 +151,22 @@ describe.each(['following http1', 'following undici'])('%s lane', (name) => {
     expect(near.requests[1]).toBe(near.requests[0]!.replace('/start', '/next'))
   })
 
-  it('asks for permission before it connects to another host', async () => {
+  it('reads the responses of other servers like those of the first', async () => {
+    const driver = drive(name)
+    near.behave([to(`http://127.0.0.1:${far.port}/landed`)])
+    far.behave([{ write: 'HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nX: a\r\n b\r\nContent-Length: 2\r\n\r\nok' }])
+    expect(await driver.send()).toMatchObject({ result: 200, body: 'ok' })
+  })
+
+  it.each(['localhost', '127.0.0.1'])('asks for permission before it connects to %s', async (host) => {
     const asked: string[] = []
-    const driver = drive(name, 'GET', { mayReach: async (host) => asked.push(host) === 0 })
-    near.behave([to(`http://localhost:${far.port}/landed`)])
+    const driver = drive(name, 'GET', { mayReach: async (wanted) => asked.push(wanted) === 0 })
+    near.behave([to(`http://${host}:${far.port}/landed`)])
     expect(await driver.send()).toMatchObject({
       result: 'other',
-      message: expect.stringContaining('redirect to localhost, a public host that is not allowed'),
+      message: expect.stringContaining(`redirect to ${host}, a public host that is not allowed`),
     })
-    expect([asked, far.requests]).toEqual([['localhost'], []])
+    expect([asked, far.requests]).toEqual([[host], []])
     near.behave(GOOD)
     expect(await driver.send()).toMatchObject({ result: 200 })
     expect(driver.imbalance).toBe(0)

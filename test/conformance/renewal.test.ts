@@ -60,7 +60,7 @@ afterEach(async () => {
   servers = []
 })
 
-describe.each(['http1', 'http2', 'undici'] as const)('%s lane when the address of the target changes', (name) => {
+describe.each(['http1', 'http2'] as const)('%s lane when the address of the target changes', (name) => {
   function drive(connectionAgeMs?: number): LaneDriver {
     const transport = name === 'http2' ? { protocol: 'http2' as const } : {}
     return new LaneDriver(

@@ -5,7 +5,7 @@ import { FaultyServer } from './faulty-server.ts'
 import type { Step } from './faulty-server.ts'
 import { GOOD as GOOD_STREAM } from './http2-responses.ts'
 import { Http2Peer, frames, raw } from './http2-peer.ts'
-import { LANES, LaneDriver, MAKERS } from './lane-driver.ts'
+import { LaneDriver, MAKERS } from './lane-driver.ts'
 import type { Target } from './lane-driver.ts'
 
 /**
@@ -19,13 +19,13 @@ function until(condition: () => boolean): Promise<void> {
   return vi.waitFor(() => expect(condition()).toBe(true), { timeout: 15_000, interval: 1 })
 }
 
-describe.each(LANES)('%s lane when the server closes a reused connection instead of responding', (name) => {
+describe('HTTP/1.1 lane when the server closes a reused connection instead of responding', () => {
   let server: FaultyServer
   beforeEach(async () => void (server = await new FaultyServer().listen()))
   afterEach(() => server.close())
 
   function drive(request: Target['request'] = {}, options = {}): LaneDriver {
-    return new LaneDriver(name, { url: `http://127.0.0.1:${server.port}/`, request }, options)
+    return new LaneDriver('http1', { url: `http://127.0.0.1:${server.port}/`, request }, options)
   }
 
   /** Uses a connection once. The server then closes it at the next request. */
@@ -98,7 +98,7 @@ describe.each(LANES)('%s lane when the server closes a reused connection instead
 
   it('also sends a request again when more connections are open than allowed', async () => {
     let bounds = { maxConnections: 0 }
-    const driver = new LaneDriver((request, options, sink) => MAKERS[name](request, (bounds = options), sink), {
+    const driver = new LaneDriver((request, options, sink) => MAKERS.http1(request, (bounds = options), sink), {
       url: `http://127.0.0.1:${server.port}/`,
     })
     server.behave(GOOD)

@@ -5,14 +5,13 @@ import type { Step } from './faulty-server.ts'
 
 export type Result = number | ErrorKind
 
-/** An unusual response, and the outcome on each lane. */
+/** An unusual response, and its outcome. */
 export interface ResponseCase {
   name: string
   steps: Step[]
-  /** One outcome for both lanes, or two and the reason for the difference. */
-  expected: Result | { http1: Result; undici: Result; why: string }
+  expected: Result
   /** The content that the lane returns after a success. */
-  body?: string | { http1: string; undici: string }
+  body?: string
   /** The response can be complete after this number of bytes, so that a later cut may succeed. Default: all bytes. */
   completeAt?: number
   request?: Partial<RequestSpec>
@@ -25,22 +24,12 @@ const HEAD: Partial<RequestSpec> = { method: 'HEAD' }
 const gzipped = gzipSync('zipped')
 
 /** A response with this text. */
-function text(
-  name: string,
-  written: string,
-  expected: ResponseCase['expected'],
-  more: Partial<ResponseCase> = {},
-): ResponseCase {
+function text(name: string, written: string, expected: Result, more: Partial<ResponseCase> = {}): ResponseCase {
   return { name, steps: [{ write: written }], expected, ...more }
 }
 
 /** Like {@link text}, but the server then closes the connection. */
-function closed(
-  name: string,
-  written: string,
-  expected: ResponseCase['expected'],
-  more: Partial<ResponseCase> = {},
-): ResponseCase {
+function closed(name: string, written: string, expected: Result, more: Partial<ResponseCase> = {}): ResponseCase {
   return { name, steps: [{ write: written }, 'end'], expected, ...more }
 }
 
@@ -54,14 +43,6 @@ function encoded(coding: string, body: Buffer): ResponseCase {
   }
 }
 
-const VERSIONS = 'RFC 9112 §2.3 requires the major version 1; llhttp accepts 0.9 and 2.0 as well.'
-
-const FOLDED: ResponseCase['expected'] = {
-  http1: 200,
-  undici: 'protocol',
-  why: 'RFC 9112 §5.2 requires folded lines to be joined; undici refuses them and has no option for it.',
-}
-
 /** Responses that consist only of bytes, so that each can also be cut at every byte. */
 export const RESPONSES: ResponseCase[] = [
   // Status line
@@ -71,16 +52,8 @@ export const RESPONSES: ResponseCase[] = [
   text('a very high status', 'HTTP/1.1 999 What\r\nContent-Length: 0\r\n\r\n', 999),
   text('a server error', 'HTTP/1.1 503 Busy\r\nContent-Length: 4\r\n\r\nbusy', 503, { body: 'busy' }),
   closed('a status line of another protocol', 'SSH-2.0-OpenSSH_9.2\r\n', 'protocol'),
-  closed('the version HTTP/2.0', 'HTTP/2.0 200 OK\r\nContent-Length: 0\r\n\r\n', {
-    http1: 'protocol',
-    undici: 200,
-    why: VERSIONS,
-  }),
-  closed('the version HTTP/0.9', 'HTTP/0.9 200 OK\r\nContent-Length: 0\r\n\r\n', {
-    http1: 'protocol',
-    undici: 200,
-    why: VERSIONS,
-  }),
+  closed('the version HTTP/2.0', 'HTTP/2.0 200 OK\r\nContent-Length: 0\r\n\r\n', 'protocol'),
+  closed('the version HTTP/0.9', 'HTTP/0.9 200 OK\r\nContent-Length: 0\r\n\r\n', 'protocol'),
   closed('the version HTTP/1.7', 'HTTP/1.7 200 OK\r\nContent-Length: 0\r\n\r\n', 'protocol'),
   closed('a status of two digits', 'HTTP/1.1 20 OK\r\nContent-Length: 0\r\n\r\n', 'protocol'),
   closed('a status of four digits', 'HTTP/1.1 2000 OK\r\nContent-Length: 0\r\n\r\n', 'protocol'),
@@ -91,16 +64,7 @@ export const RESPONSES: ResponseCase[] = [
   // Header fields
   text('lower-case names and no space', 'HTTP/1.1 200 OK\r\ncontent-length:2\r\n\r\nok', 200, { body: 'ok' }),
   text('upper-case names and tabs', 'HTTP/1.1 200 OK\r\nCONTENT-LENGTH:\t2\r\n\r\nok', 200, { body: 'ok' }),
-  text(
-    'blanks after a length',
-    `${OK}Content-Length: 2 \t \r\n\r\nok`,
-    {
-      http1: 200,
-      undici: 'protocol',
-      why: 'Blanks around a value have no meaning (RFC 9112 §5); undici reads them as digits.',
-    },
-    { body: 'ok' },
-  ),
+  text('blanks after a length', `${OK}Content-Length: 2 \t \r\n\r\nok`, 200, { body: 'ok' }),
   text('an empty header value', `${OK}X-Empty:\r\nContent-Length: 0\r\n\r\n`, 200),
   text('bytes beyond ASCII in a value', `${OK}X-City: K\xf6ln\r\nContent-Length: 0\r\n\r\n`, 200),
   closed('a header without a colon', `${OK}Nonsense\r\nContent-Length: 0\r\n\r\n`, 'protocol'),
@@ -108,9 +72,9 @@ export const RESPONSES: ResponseCase[] = [
   closed('a space before the colon', `${OK}Content-Length : 2\r\n\r\nok`, 'protocol'),
   closed('a NUL in a header value', `${OK}X: a\0b\r\nContent-Length: 0\r\n\r\n`, 'protocol'),
   closed('a bare CR in a header value', `${OK}X: a\rb\r\nContent-Length: 0\r\n\r\n`, 'protocol'),
-  closed('a folded header line', `${OK}X: a\r\n b\r\nContent-Length: 2\r\n\r\nok`, FOLDED, { body: 'ok' }),
-  closed('a length in a folded line', `${OK}Content-Length:\r\n\t2\r\n\r\nok`, FOLDED, { body: 'ok' }),
-  closed('a coding in a folded line', `${OK}Transfer-Encoding:\r\n chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n`, FOLDED, {
+  closed('a folded header line', `${OK}X: a\r\n b\r\nContent-Length: 2\r\n\r\nok`, 200, { body: 'ok' }),
+  closed('a length in a folded line', `${OK}Content-Length:\r\n\t2\r\n\r\nok`, 200, { body: 'ok' }),
+  closed('a coding in a folded line', `${OK}Transfer-Encoding:\r\n chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n`, 200, {
     body: 'ok',
   }),
   closed('an empty length before another header', `${OK}Content-Length:\r\nX: 2\r\n\r\nok`, 'protocol'),
@@ -118,11 +82,8 @@ export const RESPONSES: ResponseCase[] = [
   closed('a folded line before any header', `${OK} X: a\r\nContent-Length: 0\r\n\r\n`, 'protocol'),
 
   // Lengths
-  text('two equal lengths', `${OK}Content-Length: 2\r\nContent-Length: 2\r\n\r\nok`, {
-    http1: 200,
-    undici: 'protocol',
-    why: 'RFC 9112 §6.3 allows either; llhttp refuses any second length.',
-  }),
+  // RFC 9112 §6.3 also allows to refuse this.
+  text('two equal lengths', `${OK}Content-Length: 2\r\nContent-Length: 2\r\n\r\nok`, 200),
   closed('two different lengths', `${OK}Content-Length: 2\r\nContent-Length: 3\r\n\r\nokk`, 'protocol'),
   closed('a list of lengths', `${OK}Content-Length: 2, 2\r\n\r\nok`, 'protocol'),
   closed('a negative length', `${OK}Content-Length: -2\r\n\r\nok`, 'protocol'),
@@ -170,11 +131,12 @@ export const RESPONSES: ResponseCase[] = [
   closed('a close within a chunk', `${OK}Transfer-Encoding: chunked\r\n\r\nff\r\nok`, 'eof'),
   closed('a close before the last chunk', `${OK}Transfer-Encoding: chunked\r\n\r\n2\r\nok\r\n`, 'eof'),
   closed('a close within the trailers', `${OK}Transfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\nX: 1\r\n`, 'eof'),
-  closed('chunks and a length', `${OK}Content-Length: 3\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n`, {
-    http1: 200,
-    undici: 'protocol',
-    why: 'RFC 9112 §6.3 allows to use the chunks and close the connection, or to refuse; llhttp refuses.',
-  }),
+  // RFC 9112 §6.3 also allows to refuse this.
+  closed(
+    'chunks and a length',
+    `${OK}Content-Length: 3\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n`,
+    200,
+  ),
 
   // Ends in the head
   closed('a close without a byte', '', 'eof'),
@@ -194,11 +156,7 @@ export const RESPONSES: ResponseCase[] = [
     200,
     { body: 'ok' },
   ),
-  text('100 before the response', `HTTP/1.1 100 Continue\r\n\r\n${OK}Content-Length: 2\r\n\r\nok`, {
-    http1: 200,
-    undici: 'protocol',
-    why: 'RFC 9110 §15.2 requires 1xx to be skipped; undici treats an unrequested 100 as a bad response.',
-  }),
+  text('100 before the response', `HTTP/1.1 100 Continue\r\n\r\n${OK}Content-Length: 2\r\n\r\nok`, 200),
   closed(
     '101 without a request to upgrade',
     'HTTP/1.1 101 Switching Protocols\r\nUpgrade: x\r\nConnection: upgrade\r\n\r\n',

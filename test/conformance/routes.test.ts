@@ -52,7 +52,6 @@ async function secureServer(lane: LaneName): Promise<Seen> {
 const LANES: { lane: LaneName; scheme: string; request?: Partial<RequestSpec>; result: number }[] = [
   { lane: 'http1', scheme: 'https', result: 200 },
   { lane: 'http2', scheme: 'https', result: 200 },
-  { lane: 'undici', scheme: 'https', result: 200 },
   { lane: 'websocket', scheme: 'wss', request: { send: 'x', expect: 'any' }, result: 101 },
   { lane: 'tcp', scheme: 'tls', request: { send: 'x', expect: 'any' }, result: 0 },
 ]
@@ -147,12 +146,10 @@ describe('target with several addresses', () => {
     const server = http.createServer((_, response) => void response.end('good'))
     const port = await portOf(closing(server))
     // The server listens only at 127.0.0.1, not at 127.0.0.2.
-    for (const lane of ['http1', 'undici'] as const) {
-      const driver = new LaneDriver(lane, {
-        url: `http://shop.invalid:${port}/`,
-        transport: { resolve: [`shop.invalid:${port}:127.0.0.2,127.0.0.1`] },
-      })
-      expect(await driver.send()).toMatchObject({ result: 200 })
-    }
+    const driver = new LaneDriver('http1', {
+      url: `http://shop.invalid:${port}/`,
+      transport: { resolve: [`shop.invalid:${port}:127.0.0.2,127.0.0.1`] },
+    })
+    expect(await driver.send()).toMatchObject({ result: 200 })
   })
 })

@@ -7,8 +7,8 @@ import { RESPONSES, GOOD } from './responses.ts'
 import type { Result } from './responses.ts'
 import { FaultyServer, bytesOf } from './faulty-server.ts'
 import type { Greeting } from './faulty-server.ts'
-import { LANES, LaneDriver } from './lane-driver.ts'
-import type { Http1LaneName } from './lane-driver.ts'
+import { useProxy } from '../support/http-proxy.ts'
+import { LaneDriver } from './lane-driver.ts'
 import type { TransportSpec } from '../../src/shared/task/task.ts'
 
 const made = certificates()
@@ -81,23 +81,28 @@ let server: FaultyServer
 beforeEach(async () => void (server = await new FaultyServer().listen()))
 afterEach(() => server.close())
 
-function drive(name: Http1LaneName, transport: Partial<TransportSpec> = {}, timeoutMs = 5_000): LaneDriver {
-  return new LaneDriver(
-    name,
-    { url: `https://127.0.0.1:${server.port}/`, transport: { ...trusted, ...transport } },
-    { timeoutMs },
-  )
-}
+const proxy = useProxy()
 
-describe.each(LANES)('%s lane over TLS', (name) => {
+describe.each(['directly', 'through a proxy'])('HTTP/1.1 lane over TLS, connected %s', (way) => {
+  function driverTo(url: string, transport: Partial<TransportSpec> = {}, timeoutMs = 5_000): LaneDriver {
+    const route = way === 'directly' ? {} : { proxy: proxy.url }
+    return new LaneDriver('http1', { url, transport: { ...transport, ...route } }, { timeoutMs })
+  }
+
+  function drive(transport: Partial<TransportSpec> = {}, timeoutMs?: number): LaneDriver {
+    return driverTo(`https://127.0.0.1:${server.port}/`, { ...trusted, ...transport }, timeoutMs)
+  }
+
   it.each(HANDSHAKES)(
     'has the expected outcome for $name, and recovers',
     async ({ greeting, expected, errorText, transport, timeoutMs }) => {
-      const driver = drive(name, transport, timeoutMs)
+      const driver = drive(transport, timeoutMs)
       server.greeting = greeting
       server.behave(GOOD)
       const outcome = await driver.send()
-      expect([expected].flat(), outcome.message).toContain(outcome.result)
+      // A proxy closes the connection if the target resets it.
+      const allowed = expected === 'reset' && way !== 'directly' ? ['reset', 'eof'] : [expected].flat()
+      expect(allowed, outcome.message).toContain(outcome.result)
       expect(outcome.message).toContain(errorText ?? '')
       server.greeting = { certificate: transport?.sni === undefined ? made.good : made.wrongHost }
       expect(await driver.send()).toMatchObject({ result: 200, body: 'good' })
@@ -106,13 +111,13 @@ describe.each(LANES)('%s lane over TLS', (name) => {
   )
 
   it('fails when the certificate authority is unknown', async () => {
-    const driver = new LaneDriver(name, { url: `https://127.0.0.1:${server.port}/` })
+    const driver = driverTo(`https://127.0.0.1:${server.port}/`)
     server.greeting = { certificate: made.good }
     expect(await driver.send()).toMatchObject({ result: 'tls' })
   })
 
   it('reports the duration of the handshake', async () => {
-    const driver = drive(name)
+    const driver = drive()
     server.greeting = { certificate: made.good }
     server.behave(GOOD)
     await driver.send()
@@ -123,7 +128,7 @@ describe.each(LANES)('%s lane over TLS', (name) => {
   })
 
   it('reports an error for plain HTTP to a TLS port, and recovers', async () => {
-    const driver = new LaneDriver(name, { url: `http://127.0.0.1:${server.port}/` })
+    const driver = new LaneDriver('http1', { url: `http://127.0.0.1:${server.port}/` })
     server.greeting = { certificate: made.good }
     const outcome = await driver.send()
     expect(['protocol', 'eof', 'reset'], outcome.message).toContain(outcome.result)
@@ -143,22 +148,22 @@ describe.each(LANES)('%s lane over TLS', (name) => {
     strict.listen(0, '127.0.0.1')
     await once(strict, 'listening')
     const url = `https://127.0.0.1:${(strict.address() as AddressInfo).port}/`
-    const stranger = new LaneDriver(name, { url, transport: trusted })
+    const stranger = driverTo(url, trusted)
     const refused = await stranger.send()
     expect(['tls', 'reset', 'eof'], refused.message).toContain(refused.result)
-    const known = new LaneDriver(name, { url, transport: { ...trusted, cert: made.client.cert, key: made.client.key } })
+    const known = driverTo(url, { ...trusted, cert: made.client.cert, key: made.client.key })
     expect(await known.send()).toMatchObject({ result: 200 })
     strict.close()
   })
 
   it('refuses an invalid client certificate before sending anything', () => {
-    expect(() => drive(name, { cert: 'no PEM', key: 'no PEM' })).toThrow(/certificate or key/)
+    expect(() => drive({ cert: 'no PEM', key: 'no PEM' })).toThrow(/certificate or key/)
   })
 
   it.each(RESPONSES.filter((response) => CUT.includes(response.name)))(
     'given $name, cut at any byte, has the same outcome as without TLS',
     async (response) => {
-      const driver = drive(name)
+      const driver = drive()
       server.greeting = { certificate: made.good }
       const length = bytesOf(response.steps).length
       for (let at = 1; at < length; at++) {

@@ -114,7 +114,7 @@ const RESPONSES: ResponseCase[] = [
     name: 'a close frame instead',
     script: () => closed(1011, 'sorry'),
     expected: 'eof',
-    errorText: 'closed by the server (1011 internal error)',
+    errorText: 'closed by the server (1011 internal error): sorry',
   },
   { name: 'a close frame without a code', script: () => message(CLOSE), expected: 'eof', errorText: '1005 no status' },
   { name: 'a close frame with a private code', script: () => closed(4321), expected: 'eof', errorText: '(4321)' },
@@ -195,7 +195,9 @@ const WELCOMES: { name: string; welcome: Welcome; errorText: string; expected?: 
 const peer = new WebSocketPeer()
 beforeAll(() => peer.listen())
 afterAll(() => peer.close())
-beforeEach(() => {
+beforeEach(async () => {
+  // The connections of the previous test still send their close frames.
+  await until(() => peer.open === 0)
   peer.welcome = WELCOME
   peer.welcomeCut = 0
   peer.greeting = Buffer.alloc(0)
@@ -233,7 +235,7 @@ async function expectRecovery(driver: LaneDriver, request: Partial<RequestSpec> 
   expect(driver.lane.inFlight + driver.lane.queued).toBe(0)
 }
 
-/** Returns messages of one kind. A connection of an earlier test may still send its close frame. */
+/** Returns messages of one kind. */
 function messagesOf(kind: number): ReadMessage[] {
   return peer.messages.filter(({ opcode }) => opcode === kind)
 }
@@ -409,6 +411,19 @@ describe('websocket lane', () => {
     await until(() => messagesOf(CLOSE).length === 5)
     expect(messagesOf(CLOSE).every(({ payload }) => payload.equals(closePayload(1000)))).toBe(true)
     expect(messagesOf(TEXT)).toEqual([])
+  })
+
+  it('sends a close frame when the lane is closed or cancelled', async () => {
+    const [idle, busy] = [drive(), drive()]
+    peer.behave(ECHO)
+    await exchange(idle)
+    peer.behave(() => Buffer.alloc(0))
+    void busy.send()
+    await until(() => messagesOf(TEXT).length === 2)
+    idle.close()
+    busy.lane.cancel(performance.now())
+    await until(() => messagesOf(CLOSE).length === 2)
+    expect(messagesOf(CLOSE).map(({ payload }) => payload)).toEqual([closePayload(1000), closePayload(1000)])
   })
 
   it('without data to send, waits for the expected message of the server', async () => {

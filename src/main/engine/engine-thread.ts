@@ -21,7 +21,7 @@ import { ThreadRun, HOUSEKEEPING_MS } from './threads/thread-run.ts'
 import { LinkedTicker } from './threads/ticker.ts'
 import { VitalsMeter } from './threads/vitals.ts'
 import { WARM_LIMIT_MS, type LaneOptions, type Lane } from './transport/common/lane.ts'
-import { loadLane } from './transport/load-lane.ts'
+import { loadHttpLanes, loadLane } from './transport/load-lane.ts'
 
 /** Entry point of an engine thread: builds its parts, then executes the commands of the engine. */
 
@@ -106,8 +106,8 @@ async function laneForRequest(
   const options: LaneOptions = Object.assign(common, { maxBodyBytes: checks.maxBodyBytes })
   const createLane = await loadLane(lane)
   if (!spec.transport.follow) return { lane: createLane(request, options, recorder), recorder }
-  const { GUARDED_LANE, withRedirects } = await import('./iteration/create-iteration-lane.ts')
-  return { lane: withRedirects(createLane, await loadLane(GUARDED_LANE))(request, options, recorder), recorder }
+  const { withRedirects } = await import('./iteration/create-iteration-lane.ts')
+  return { lane: withRedirects(createLane, await loadHttpLanes())(request, options, recorder), recorder }
 }
 
 async function laneForSteps(

@@ -83,7 +83,6 @@ function streamProblems({ request, transport }: TaskSpec, stream: 'sse' | 'chunk
         msg('hint.known', { known: supportedExpectations(stream) }),
       ),
     transport.follow && problem('transport.follow', msg('stream.redirects'), msg('hint.remove')),
-    transport.proxy !== undefined && problem('transport.proxy', msg('stream.proxy'), msg('hint.remove')),
     encoding !== undefined && problem(`request.headers.${encoding}`, msg('stream.compression'), msg('hint.remove')),
     request.method === 'HEAD' && problem('request.method', msg('stream.head'), msg('hint.use', { name: 'GET' })),
   ]
@@ -257,8 +256,6 @@ function transportProblems(protocol: Protocol, { transport }: TaskSpec, written:
       ),
     transport.follow &&
       problem('transport.follow', msg('protocol.noRedirects', { protocol: NAMES[protocol] }), msg('hint.remove')),
-    transport.proxy !== undefined &&
-      problem('transport.proxy', msg('protocol.noProxy', { protocol: NAMES[protocol] }), msg('hint.remove')),
   ]
   return unsupported.filter((found) => found !== false)
 }

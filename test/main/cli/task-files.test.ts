@@ -202,8 +202,14 @@ describe('a warning tells', () => {
     [
       'that a WebSocket cannot use the proxy of the environment',
       "request: { url: 'ws://127.0.0.1:1', send: a }",
-      /Only HTTP requests can use a proxy/,
+      /The proxy of the environment applies only to HTTP requests/,
       ['--proxy', 'env', '--explain'],
+    ],
+    [
+      'that --data does not read a file',
+      "request: { method: POST, url: 'URL/' }",
+      /--data: "@order\.json" is sent as text[^]*--data-file order\.json/,
+      ['--data', '@order.json', '--explain'],
     ],
     [
       'that JSON has no content type',

@@ -12,9 +12,10 @@ import { startCountingTarget } from '../../support/counting-target.ts'
 import type { CountingTarget } from '../../support/counting-target.ts'
 import { entries, PATIENT } from '../../support/entries.ts'
 import { holdRefusingPort } from '../../support/refusing-port.ts'
-import { OVER_UNDICI } from '../../support/undici-transport.ts'
+import { useProxy } from '../../support/http-proxy.ts'
 
 const engine = createEngine(entries)
+const proxy = useProxy()
 
 let target: CountingTarget
 beforeAll(async () => {
@@ -142,10 +143,10 @@ describe.concurrent('a run counts every request that the server received', () =>
     expect([sum('completed'), sum('failed'), await arrived(run)]).toEqual([100, 0, 100])
   })
 
-  it('over the undici lane', async () => {
-    const run = await start(planOf({ rate: 100, duration: '1s' }, { transport: OVER_UNDICI }))
-    expect(run.lane.lane).toBe('undici')
+  it('through a proxy', async () => {
+    const run = await start(planOf({ rate: 100, duration: '1s' }, { transport: { proxy: proxy.url } }))
     const { sum } = await finish(run)
+    expect(proxy.seen).toHaveLength(100)
     expect([sum('completed'), sum('failed'), await arrived(run)]).toEqual([100, 0, 100])
   })
 

@@ -147,7 +147,7 @@ describe.concurrent('WebSocket lane with the ws package', () => {
     expect(counts).toMatchObject({
       completed: 200,
       failed: 20,
-      errors: ['eof: closed by the server (1013 try again later)'],
+      errors: ['eof: closed by the server (1013 try again later): busy'],
     })
     expect(server.messages).toBe(200)
   })

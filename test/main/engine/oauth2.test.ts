@@ -12,9 +12,10 @@ import { certificates } from '../../support/certificates.ts'
 import { closing, portOf } from '../../support/closing.ts'
 import { runTask } from '../../support/engine-run.ts'
 import { holdRefusingPort } from '../../support/refusing-port.ts'
-import { OVER_UNDICI } from '../../support/undici-transport.ts'
+import { useProxy } from '../../support/http-proxy.ts'
 
 const made = certificates()
+const proxy = useProxy()
 const SECRET = 'gehe&im:1'
 
 interface Server {
@@ -172,17 +173,18 @@ describe('a run with OAuth 2.0', () => {
     expect(tokens.size).toBeGreaterThanOrEqual(2)
   })
 
-  it('sends the token over the undici lane and over WebSocket', async () => {
+  it('gets and sends the token through a proxy, and sends it over WebSocket', async () => {
     const server = await authorizationServer()
     const { url, tokens } = await target(server)
     expect(
       await runTask(url, {
         load: { connections: 2, requests: 20 },
-        transport: OVER_UNDICI,
+        transport: { proxy: proxy.url },
         auth: authOf(server.url),
         env: { SECRET },
       }),
-    ).toMatchObject({ lane: { lane: 'undici' }, statuses: { 200: 20 } })
+    ).toMatchObject({ statuses: { 200: 20 } })
+    expect([proxy.seen.length, proxy.seen[0].line]).toEqual([21, `POST ${server.url}`])
     expect([...tokens]).toEqual(['token-1'])
     const sockets = new WebSocketServer({
       port: 0,

@@ -1,10 +1,11 @@
 import http from 'node:http'
 import https from 'node:https'
-import net from 'node:net'
-import { expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { certificates } from '../../support/certificates.ts'
 import { closing, portOf } from '../../support/closing.ts'
 import { runTask } from '../../support/engine-run.ts'
+import { startGrpcServer } from '../../support/grpc-server.ts'
+import { PROXY_CREDENTIALS, useProxy } from '../../support/http-proxy.ts'
 import { startNginxProxy } from '../../support/nginx-proxy.ts'
 
 /** Runs the engine through proxies: every request uses the proxy, and only the proxy receives its credentials. */
@@ -21,7 +22,7 @@ it('HTTP requests through nginx as a proxy, over TCP and over TLS, are counted t
   for (const way of [proxy.url, proxy.secureUrl]) {
     const counts = await runTask(url, { ...job, transport: { proxy: withCredentials(way), cacert: certificates().ca } })
     expect(counts).toMatchObject({
-      lane: { lane: 'undici', reason: 'a proxy is used' },
+      lane: { lane: 'http1', reason: 'a proxy is used' },
       completed: 100,
       failed: 0,
       statuses: { 200: 100 },
@@ -36,27 +37,25 @@ it('HTTP requests through nginx as a proxy, over TCP and over TLS, are counted t
   expect(heads).toHaveLength(200)
 })
 
-it('a TLS target is reached through a tunnel, with an HTTP or an HTTPS proxy', async () => {
-  const asked: (string | undefined)[] = []
-  const made = certificates()
-  const target = https.createServer(made.good, (_, response) => void response.end('ok'))
-  const url = `https://localhost:${await portOf(closing(target))}/`
-  for (const proxy of [http.createServer(), https.createServer(made.good)]) {
-    proxy.on('connect', (request: http.IncomingMessage, socket: net.Socket) => {
-      asked.push(request.headers['proxy-authorization'])
-      const [, port] = request.url!.split(':')
-      const through = net.connect(Number(port), '127.0.0.1', () => {
-        socket.write('HTTP/1.1 200 Connected\r\n\r\n')
-        through.pipe(socket).pipe(through)
-      })
-      through.on('error', () => socket.destroy())
-      socket.on('error', () => through.destroy())
+describe.each(['http', 'https'] as const)('through an %s proxy', (scheme) => {
+  const proxy = useProxy(scheme)
+
+  it('a TLS target is reached through tunnels', async () => {
+    const target = https.createServer(certificates().good, (_, response) => void response.end('ok'))
+    const url = `https://localhost:${await portOf(closing(target))}/`
+    const counts = await runTask(url, { load: { connections: 2, requests: 50 }, transport: { proxy: proxy.url } })
+    expect(counts).toMatchObject({ completed: 50, failed: 0, statuses: { 200: 50 } })
+    expect(new Set(proxy.seen.map(({ credentials }) => credentials))).toEqual(new Set([PROXY_CREDENTIALS]))
+  })
+
+  it('gRPC calls and their reflection use tunnels', async () => {
+    const server = await startGrpcServer({ reflection: true })
+    onTestFinished(() => server.stop())
+    const counts = await runTask(`grpc://shop.invalid:${server.port}/shop.v1.Cart/Add`, {
+      load: { connections: 2, requests: 50 },
+      request: { message: '{"sku":"a"}' },
+      transport: { proxy: proxy.url, cacert: certificates().ca },
     })
-    const way = `${proxy instanceof https.Server ? 'https' : 'http'}://localhost:${await portOf(proxy)}`
-    onTestFinished(() => (proxy.closeAllConnections(), void proxy.close()))
-    expect(
-      await runTask(url, { load: { connections: 2, requests: 50 }, transport: { proxy: withCredentials(way) } }),
-    ).toMatchObject({ completed: 50, failed: 0, statuses: { 200: 50 } })
-  }
-  expect(new Set(asked)).toEqual(new Set([`Basic ${Buffer.from('me:secret').toString('base64')}`]))
+    expect([counts.completed, counts.failed, server.items.length]).toEqual([50, 0, 50])
+  })
 })

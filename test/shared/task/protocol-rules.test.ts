@@ -36,12 +36,6 @@ describe('a task that reads a stream', () => {
     ],
     [{ url: 'http://a.example', stream: 'sse', method: 'HEAD' }, {}, 'request.method', 'Use GET.'],
     [{ url: 'http://a.example', stream: 'sse' }, { transport: { follow: true } }, 'transport.follow', 'Remove it.'],
-    [
-      { url: 'http://a.example', stream: 'sse' },
-      { transport: { proxy: 'http://127.0.0.1:3128' } },
-      'transport.proxy',
-      'Remove it.',
-    ],
     [{ url: 'ws://a.example', stream: 'sse' }, {}, 'request.stream', 'Remove it.'],
     [{ url: 'ws://a.example', send: 'x', expect: 'events 3' }, {}, 'request.expect', 'contains "id"'],
   ])('is refused with path and hint: %j %j', (request, more, path, hint) => {
@@ -179,12 +173,6 @@ describe('a WebSocket or TCP task', () => {
       'scheme of the URL',
     ],
     [{ url: 'ws://a.example', send: 'x' }, { transport: { follow: true } }, 'transport.follow', 'Remove it.'],
-    [
-      { url: 'ws://a.example', send: 'x' },
-      { transport: { proxy: 'http://127.0.0.1:3128' } },
-      'transport.proxy',
-      'Remove it.',
-    ],
     [{ url: 'ws://a.example/{{seq}}', send: 'x' }, {}, 'request.url', 'Use them in send.'],
     [
       { url: 'ws://a.example/', headers: { 'x-n': '{{seq}}' }, send: 'x' },

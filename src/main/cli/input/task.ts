@@ -87,17 +87,24 @@ function misplacedK6Flags({ script }: RawTask, { k6 = {} }: RunFlags): Problem[]
   )
 }
 
-/** Warns of flags that have no effect on this kind of task. */
+/** Warns of flags that have no effect on this kind of task, or another one than users of curl expect. */
 function unusedFlags({ script, scenarios, request }: TaskSpec, flags: RunFlags): Problem[] {
   const warnings: Problem[] = []
   if (flags.var !== undefined && script !== undefined)
     warnings.push({ path: '--var', message: 'A script cannot read this variable.', hint: 'Use --env instead.' })
   if (flags.scenario !== undefined && script === undefined && scenarios === undefined)
     warnings.push({ path: '--scenario', message: 'The task has no scenarios, so all of it is executed.' })
+  if (flags.data !== undefined && /^@\S+$/.test(flags.data))
+    warnings.push({
+      path: '--data',
+      message: `"${flags.data}" is sent as text.`,
+      hint: `To send the content of a file, use --data-file ${flags.data.slice(1)}.`,
+    })
   if (flags.proxy === 'env' && script === undefined && protocolOf(request.url) !== 'http')
     warnings.push({
       path: '--proxy',
-      message: 'Only HTTP requests can use a proxy, so the target is reached directly.',
+      message: 'The proxy of the environment applies only to HTTP requests, so the target is reached directly.',
+      hint: 'To use a proxy, name it, e.g. --proxy http://proxy.example:3128.',
     })
   return warnings
 }

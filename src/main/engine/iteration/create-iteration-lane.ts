@@ -5,7 +5,7 @@ import { keyOf } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import type { LaneOptions, LaneSink } from '../transport/common/lane.ts'
-import { loadLane } from '../transport/load-lane.ts'
+import { loadHttpLanes, loadLane } from '../transport/load-lane.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
 import { inSequence, WHOLE_HEAD_BYTES, compileSteps } from './compile-steps.ts'
 import type { CompiledSteps, StepSources } from './compile-steps.ts'
@@ -14,12 +14,6 @@ import type { IterationOptions } from './iteration-lane.ts'
 import type { Iteration, IterationSink } from './iteration.ts'
 import { MOST_AT_ONCE } from './parallel-steps.ts'
 import { StepRequests } from './step-requests.ts'
-
-/**
- * Redirects and the files of a page can lead to servers that the task does not name. Requests to them use this lane,
- * because it checks before each connection that the host is allowed.
- */
-export const GUARDED_LANE: LaneName = 'undici'
 
 /** The compiled steps of a task, and what builds their requests. */
 export interface PreparedSteps {
@@ -73,7 +67,7 @@ export async function createIterationLane(
   const toRedirects = withGuard(toSteps, options)
   const creators = await Promise.all(lanes.map(loadLane))
   const toFiles = withGuard(toSteps, { mayReach: options.mayLoadFrom ?? (async () => false) })
-  const createGuarded = files > 0 || compiled.follow ? await loadLane(GUARDED_LANE) : null
+  const createGuarded = files > 0 || compiled.follow ? await loadHttpLanes() : null
   return new IterationLane({
     compiled,
     iterations,
@@ -141,7 +135,7 @@ function withGuard(options: LaneOptions, { mayReach }: Pick<LaneOptions, 'mayRea
 /**
  * Makes a lane follow redirects, with the cookies set on the way. Each request is an iteration of one step, reported to
  * the sink as one exchange.
- * @param createGuarded creates a {@link GUARDED_LANE}, for redirects to other servers.
+ * @param createGuarded creates the lanes for redirects to other servers, which ask `options.mayReach` first.
  */
 export function withRedirects(create: CreateLane, createGuarded: CreateLane): CreateLane {
   return (request, options, sink) => {

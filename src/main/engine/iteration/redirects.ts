@@ -1,6 +1,5 @@
 import { msg } from '../../../shared/messages/en/lanes.ts'
 import { proxyTo } from '../../../shared/task/allowed-hosts.ts'
-import { NOT_IN_UNDICI } from '../request/compile-request.ts'
 import { serverNameOf } from '../request/destination.ts'
 import { endpointOf, keyOf, wireOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import { LaneFailure } from '../transport/common/failure.ts'
@@ -11,11 +10,8 @@ const MAX_REDIRECTS = 10
 const REDIRECTS = new Set([301, 302, 303, 307, 308])
 /** Headers that describe a body; they are removed with it. */
 const OF_BODY = new Set(['content-length', 'content-type', 'content-encoding', 'content-language', 'content-location'])
-/**
- * Headers that are removed if a redirect leads to another server: credentials, the name of the first host, and those that
- * undici refuses to send.
- */
-const OF_ORIGIN = new Set(['authorization', 'cookie', 'proxy-authorization', 'host', ...NOT_IN_UNDICI])
+/** Headers that are removed if a redirect leads to another server: credentials, and the name of the first host. */
+const OF_ORIGIN = new Set(['authorization', 'cookie', 'proxy-authorization', 'host'])
 
 export function isRedirect(status: number): boolean {
   return REDIRECTS.has(status)

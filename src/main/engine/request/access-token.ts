@@ -1,12 +1,10 @@
-import { mapText, textOf, type Text } from '../../../shared/messages/message.ts'
+import { mapText, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { parseDuration } from '../../../shared/duration.ts'
-import { AppError } from '../../../shared/errors.ts'
+import { AppError, reasonOf } from '../../../shared/errors.ts'
 import type { TaskSpec, OAuth2Spec } from '../../../shared/task/task.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { Timers } from '../schedule/pacer.ts'
-import { exchangeOnce } from '../transport/exchange-once.ts'
-import { loadLane } from '../transport/load-lane.ts'
 import { compileRequest } from './compile-request.ts'
 import { scrubberOf } from './scrubber.ts'
 import { constantText } from './variables.ts'
@@ -18,8 +16,6 @@ export interface AccessToken {
   lifetimeMs: number | null
 }
 
-/** Limit of a token response, bytes; real ones are small (RFC 6749 §5). */
-const MAX_RESPONSE_BYTES = 65_536
 const MAX_REASON = 200
 /** The start of a run waits for the token, so this is limited. */
 const MOST_TIMEOUT_MS = 10_000
@@ -31,21 +27,19 @@ const HINT = msg('token.check')
  */
 export async function fetchToken(spec: TaskSpec, auth: OAuth2Spec): Promise<AccessToken> {
   const timeoutMs = Math.min(MOST_TIMEOUT_MS, parseDuration(spec.transport.timeout) ?? MOST_TIMEOUT_MS)
-  const outcome = await exchangeOnce(await loadLane('undici'), compileRequest(tokenTask(spec, auth)), {
-    timeoutMs,
-    keepAlive: false,
-    maxBodyBytes: MAX_RESPONSE_BYTES,
-  })
+  const request = compileRequest(tokenTask(spec, auth))
   const refuse = (reason: Text): AppError =>
     new AppError(
       'cannot-start',
       mapText(msg('token.missing', { host: new URL(auth.tokenUrl).origin, reason }), scrubberOf(spec)),
       { hint: HINT },
     )
-  if (!outcome.ok) throw refuse(textOf(outcome.error, 'message'))
-  const { status, body } = outcome.response
-  const fields = objectOf(body?.toString('utf8') ?? '')
-  if (status < 200 || status > 299) throw refuse(`${status}${reasonOf(fields)}`)
+  const { requestOnce } = await import('../transport/request-once.ts')
+  const { status, body } = await requestOnce(request, timeoutMs).catch((error: unknown) => {
+    throw error instanceof AppError ? error : refuse(reasonOf(error))
+  })
+  const fields = objectOf(body)
+  if (status < 200 || status > 299) throw refuse(`${status}${errorIn(fields)}`)
   const { access_token: text, token_type: type = 'Bearer', expires_in: seconds } = fields
   if (typeof text !== 'string' || text === '' || /[^\u0021-\u007e]/.test(text)) throw refuse(msg('token.notInResponse'))
   if (String(type).toLowerCase() !== 'bearer')
@@ -102,7 +96,7 @@ function objectOf(body: string): Record<string, unknown> {
 }
 
 /** The error in a response (RFC 6749 §5.2). */
-function reasonOf({ error, error_description: description }: Record<string, unknown>): string {
+function errorIn({ error, error_description: description }: Record<string, unknown>): string {
   const texts = [error, description]
     .filter((text) => typeof text === 'string')
     .map((text) => text.replace(/[^\x20-\x7e]+/g, ' ').replace(/\.$/, ''))

@@ -2,7 +2,6 @@ import { msg } from '../../../shared/messages/en/engine.ts'
 import { AppError, problem, inputError, type Problem } from '../../../shared/errors.ts'
 import { parseExpectation } from '../../../shared/task/expect.ts'
 import { protocolOf, isSecureUrl } from '../../../shared/task/protocol.ts'
-import { proxyTo } from '../../../shared/task/allowed-hosts.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
 import {
   wireOf,
@@ -12,7 +11,7 @@ import {
   type CompiledMessage,
 } from '../transport/common/compiled-request.ts'
 import { compilePattern } from '../transport/common/pattern.ts'
-import { tlsOf, routesOf } from './destination.ts'
+import { connectionOf } from './destination.ts'
 import { withDrawn } from './drawn-values.ts'
 import { compileGrpc } from './grpc-call.ts'
 import { bodyOf, type RequestBody } from './request-body.ts'
@@ -27,8 +26,6 @@ const TOKEN = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/
 const FORBIDDEN_IN_VALUE = /[\0-\x08\x0a-\x1f\x7f]/
 /** Methods that normally have a body; without one they need `Content-Length: 0` (RFC 9110 §8.6). */
 const BODY_EXPECTED = new Set(['POST', 'PUT', 'PATCH'])
-/** Headers that undici refuses to send. */
-export const NOT_IN_UNDICI = new Set(['expect', 'upgrade'])
 
 /**
  * Compiles the request that a run sends repeatedly, with a template if variables differ between iterations. The spec
@@ -80,7 +77,6 @@ function compileHttp(spec: TaskSpec, seed: number): CompiledRequest {
   const secure = isSecureUrl(url.href)
   const host = hostOf(url)
   const port = url.port === '' ? (secure ? 443 : 80) : Number(url.port)
-  const { proxy, noProxy } = spec.transport
   return {
     secure,
     host,
@@ -90,11 +86,7 @@ function compileHttp(spec: TaskSpec, seed: number): CompiledRequest {
     headers,
     body,
     wire: wireOf(method, path, headers, body),
-    tls: secure ? tlsOf(spec, host) : null,
-    trust: { rejectUnauthorized: !spec.transport.insecure, ca: spec.transport.cacert },
-    proxy: proxyTo(spec.transport, host, port),
-    ...(noProxy === undefined || proxy === undefined ? {} : { proxies: { proxy, noProxy } }),
-    ...routesOf(spec.transport),
+    ...connectionOf(spec, secure, host, port),
     ...(spec.auth?.type === 'api-key' && spec.auth.in === 'header'
       ? { credentialHeader: spec.auth.name.toLowerCase() }
       : {}),
@@ -158,7 +150,7 @@ function problemsOf(spec: TaskSpec, headers: Header[], body: Buffer | null): Pro
     if (headers.filter(([name]) => name.toLowerCase() === field.toLowerCase()).length < 2) continue
     problems.push(problem(`request.headers["${field}"]`, msg('template.sentOnce', { field }), msg('hint.keepOne')))
   }
-  return spec.transport.proxy === undefined ? problems : [...problems, ...proxyHeaderProblems(headers)]
+  return problems
 }
 
 function headerProblems([name, value]: Header, body: Buffer | null): Problem[] {
@@ -183,19 +175,6 @@ function headerProblems([name, value]: Header, body: Buffer | null): Problem[] {
   return []
 }
 
-/** Requests through a proxy are sent by undici, which refuses some headers. */
-function proxyHeaderProblems(headers: Header[]): Problem[] {
-  return headers
-    .filter(([name]) => NOT_IN_UNDICI.has(name.toLowerCase()))
-    .map(([name]) =>
-      problem(
-        `request.headers[${JSON.stringify(name)}]`,
-        msg('template.headerRefused', { name, reason: msg('lane.proxy') }),
-        msg('template.removeHeader', { name }),
-      ),
-    )
-}
-
 function proxyProblems(proxy: string | undefined): Problem[] {
   if (proxy === undefined) return []
   const protocol = URL.parse(proxy)?.protocol
@@ -210,19 +189,18 @@ function compileTcp(spec: TaskSpec): CompiledRequest {
   const url = new URL(spec.request.url)
   const secure = isSecureUrl(url.href)
   const host = hostOf(url)
+  const port = Number(url.port)
   const message = messageOf(spec)
   return {
     secure,
     host,
-    port: Number(url.port),
+    port,
     method: 'TCP',
     path: '',
     headers: [],
     body: null,
     wire: message.payload ?? Buffer.alloc(0),
-    tls: secure ? tlsOf(spec, host) : null,
-    proxy: null,
-    ...routesOf(spec.transport),
+    ...connectionOf(spec, secure, host, port),
     http2: false,
     message,
   }

@@ -1,13 +1,31 @@
 import { isIP } from 'node:net'
-import { isAllowed, isFree } from '../../../shared/task/allowed-hosts.ts'
+import { isAllowed, isFree, proxyTo } from '../../../shared/task/allowed-hosts.ts'
 import { reachedHosts } from '../../../shared/task/route.ts'
 import type { TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
-import { secureContextOf } from '../transport/common/dial.ts'
+import { secureContextOf } from '../transport/common/tls-context.ts'
 import type { MayReach } from '../transport/common/lane.ts'
 import { constantText } from './variables.ts'
 
-export function tlsOf({ transport, vars = {}, env = {} }: TaskSpec, host: string): NonNullable<CompiledRequest['tls']> {
+/** How connections reach a target of the task. */
+export function connectionOf(
+  spec: TaskSpec,
+  secure: boolean,
+  host: string,
+  port: number,
+): Pick<CompiledRequest, 'tls' | 'trust' | 'proxy' | 'proxies' | 'routes'> {
+  const { transport } = spec
+  const { proxy, noProxy } = transport
+  return {
+    tls: secure ? tlsOf(spec, host) : null,
+    trust: { rejectUnauthorized: !transport.insecure, ca: transport.cacert },
+    proxy: proxyTo(transport, host, port),
+    ...(noProxy === undefined || proxy === undefined ? {} : { proxies: { proxy, noProxy } }),
+    ...routesOf(transport),
+  }
+}
+
+function tlsOf({ transport, vars = {}, env = {} }: TaskSpec, host: string): NonNullable<CompiledRequest['tls']> {
   return {
     servername: transport.sni ?? serverNameOf(host),
     rejectUnauthorized: !transport.insecure,
@@ -39,7 +57,7 @@ export function serverNameOf(host: string): string | undefined {
 }
 
 /** Rules that send connections to other addresses, if there are any. */
-export function routesOf({ resolve, connectTo }: TransportSpec): Pick<CompiledRequest, 'routes'> {
+function routesOf({ resolve, connectTo }: TransportSpec): Pick<CompiledRequest, 'routes'> {
   return resolve === undefined && connectTo === undefined
     ? {}
     : { routes: { ...(resolve === undefined ? {} : { resolve }), ...(connectTo === undefined ? {} : { connectTo }) } }

@@ -17,7 +17,7 @@ import { WireError } from '../../proto/wire.ts'
 import type { CompiledRequest, GrpcCall, RequestSource } from '../transport/common/compiled-request.ts'
 import { LaneFailure } from '../transport/common/failure.ts'
 import { hostOf } from '../transport/common/compiled-request.ts'
-import { tlsOf, routesOf } from './destination.ts'
+import { connectionOf } from './destination.ts'
 import { markVariables, RequestTemplate } from './request-template.ts'
 import type { ValueSources } from './variables.ts'
 
@@ -158,17 +158,16 @@ export function frameOf(spec: TaskSpec, metadata: TaskSpec['request']['headers']
   const url = new URL(spec.request.url)
   const secure = isSecureUrl(url.href)
   const host = hostOf(url)
+  const port = url.port === '' ? 443 : Number(url.port)
   return {
     secure,
     host,
-    port: url.port === '' ? 443 : Number(url.port),
+    port,
     method: 'POST',
     path: url.pathname,
     headers: headersOf(spec, metadata, url),
     wire: Buffer.alloc(0),
-    tls: secure ? tlsOf(spec, host) : null,
-    proxy: null,
-    ...routesOf(spec.transport),
+    ...connectionOf(spec, secure, host, port),
     http2: true,
     message: null,
   }

@@ -1,14 +1,12 @@
 import { isIP } from 'node:net'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { english } from '../../../shared/messages/message.ts'
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { reasonOf } from '../../../shared/errors.ts'
 import { grpcStatusText } from '../../../shared/task/protocol.ts'
 import type { ChannelTarget, GrpcCall, GrpcChannel, GrpcEnd, GrpcEvents, GrpcRequest } from '../../script/host.ts'
 import { compileRequest } from '../request/compile-request.ts'
-import { secureContextOf } from '../transport/common/dial.ts'
-import { describeSocketError, LaneFailure } from '../transport/common/failure.ts'
 import { hostForbidden } from '../transport/common/permission.ts'
-import { cachedLookup, SocketOpener } from '../transport/undici/undici-socket.ts'
+import { SocketOpener } from '../transport/socket-opener.ts'
 import { EngineChannel } from './engine-channel.ts'
 import { shortName } from './request-name.ts'
 import type { ScriptRecorder } from './script-recorder.ts'
@@ -36,7 +34,6 @@ interface KnownServer {
 /** The connections for gRPC calls of all virtual users of a thread. Each call is counted as a request. */
 export class ScriptChannels {
   readonly #parts: ScriptChannelsParts
-  readonly #lookup = cachedLookup()
   readonly #servers = new Map<string, KnownServer>()
   readonly #channels = new Set<EngineChannel>()
 
@@ -59,7 +56,7 @@ export class ScriptChannels {
       timeoutMs: target.timeoutMs,
       dial: () =>
         opener.open().catch((error: unknown) => {
-          throw new Error(reasonFor(error), { cause: error })
+          throw new Error(english(reasonOf(error)), { cause: error })
         }),
       transferred: (sent, received) => this.#parts.recorder.transferred(user, sent, received),
     })
@@ -92,7 +89,7 @@ export class ScriptChannels {
   }
 
   close(): void {
-    for (const { opener } of this.#servers.values()) opener.abortAll()
+    for (const { opener } of this.#servers.values()) opener.close()
     for (const channel of this.#channels) channel.destroy()
   }
 
@@ -141,16 +138,9 @@ export class ScriptChannels {
           : { ...request.tls, ...tls, ...(name === null || isIP(name) !== 0 ? {} : { servername: name }) },
     }
     const opener = new SocketOpener(
-      {
-        // A proxy has to open a tunnel without TLS too; `secure` asks for it.
-        origin: { ...origin, secure: true, http2: true },
-        lookup: this.#lookup,
-        mayReach,
-        forbidden: hostForbidden,
-        secureContext: origin.tls === null ? null : secureContextOf(origin),
-      },
-      timeoutMs,
-      ({ dnsMs, connectMs, tlsMs }) => recorder.connected(dnsMs, connectMs, tlsMs),
+      { ...origin, alpn: ['h2'] },
+      { timeoutMs, mayReach, forbidden: hostForbidden },
+      (dnsMs, connectMs, tlsMs) => recorder.connected(dnsMs, connectMs, tlsMs),
     )
     const server = { opener, authority: authority ?? address }
     this.#servers.set(key, server)
@@ -189,10 +179,4 @@ function exchangeOf(
 
 function statusOf({ code, message }: GrpcEnd): string {
   return message === '' ? grpcStatusText(code) : `${grpcStatusText(code)}: ${message}`
-}
-
-function reasonFor(error: unknown): string {
-  if (error instanceof LaneFailure) return english(error.failure.message)
-  if (error instanceof AppError) return english(reasonOf(error))
-  return english(describeSocketError(error as NodeJS.ErrnoException, true).message)
 }

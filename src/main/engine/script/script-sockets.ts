@@ -1,13 +1,12 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { AppError, reasonOf } from '../../../shared/errors.ts'
-import { isSecureUrl, protocolOf } from '../../../shared/task/protocol.ts'
+import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { ScriptRequest, SocketEvents, SocketReply, SocketRequest } from '../../script/host.ts'
 import { compileRequest } from '../request/compile-request.ts'
-import { secureContextOf } from '../transport/common/dial.ts'
 import { describeSocketError, LaneFailure } from '../transport/common/failure.ts'
 import type { Failure } from '../transport/common/failure.ts'
 import { hostForbidden } from '../transport/common/permission.ts'
-import { cachedLookup, SocketOpener } from '../transport/undici/undici-socket.ts'
+import { SocketOpener } from '../transport/socket-opener.ts'
 import { nameOfRequest, shortName } from './request-name.ts'
 import type { ScriptRecorder } from './script-recorder.ts'
 import { ScriptExchange } from './script-requests.ts'
@@ -26,7 +25,6 @@ export interface ScriptSocketsParts extends Pick<ScriptTargetsParts, 'spec' | 'm
 /** Opens the WebSockets of all virtual users of a thread. The request that opens one is counted like any other. */
 export class ScriptSockets {
   readonly #parts: ScriptSocketsParts
-  readonly #lookup = cachedLookup()
   /** By scheme, host, port and timeout. */
   readonly #openers = new Map<string, SocketOpener>()
   readonly #open = new Set<EngineSocket>()
@@ -75,7 +73,7 @@ export class ScriptSockets {
   }
 
   close(): void {
-    for (const opener of this.#openers.values()) opener.abortAll()
+    for (const opener of this.#openers.values()) opener.close()
     for (const socket of this.#open) socket.destroy()
   }
 
@@ -96,16 +94,9 @@ export class ScriptSockets {
     const { spec, mayReach, recorder } = this.#parts
     const target = compileRequest(specOfTarget(spec, url.origin))
     const opener = new SocketOpener(
-      {
-        // A proxy has to open a tunnel for WebSockets without TLS too; `secure` asks for it.
-        origin: { ...target, secure: true, http2: false },
-        lookup: this.#lookup,
-        mayReach,
-        forbidden: hostForbidden,
-        secureContext: isSecureUrl(address) ? secureContextOf(target) : null,
-      },
-      timeoutMs,
-      ({ dnsMs, connectMs, tlsMs }) => recorder.connected(dnsMs, connectMs, tlsMs),
+      { ...target, alpn: ['http/1.1'] },
+      { timeoutMs, mayReach, forbidden: hostForbidden },
+      (dnsMs, connectMs, tlsMs) => recorder.connected(dnsMs, connectMs, tlsMs),
     )
     this.#openers.set(key, opener)
     return opener

@@ -7,8 +7,7 @@ import type { CompiledRequest, RequestSource } from '../transport/common/compile
 import { LaneFailure } from '../transport/common/failure.ts'
 import type { Failure } from '../transport/common/failure.ts'
 import type { Lane, LaneOptions, LaneSink, MayReach } from '../transport/common/lane.ts'
-import { forbiddenHost, hostForbidden } from '../transport/common/permission.ts'
-import { systemLookup } from '../transport/common/resolver.ts'
+import { checkPermission, hostForbidden } from '../transport/common/permission.ts'
 import { loadLane } from '../transport/load-lane.ts'
 import type { RequestTarget } from './request-text.ts'
 import type { Origin, ResponseHead } from './script-reply.ts'
@@ -122,11 +121,11 @@ export class ScriptTargets {
   }
 
   async #open(target: ScriptTarget, origin: string): Promise<void> {
-    const { source, sinkFor, opened } = this.#parts
+    const { mayReach, source, sinkFor, opened } = this.#parts
     try {
       const spec = specOfTarget(this.#parts.spec, origin)
       const request = compileRequest(spec)
-      await this.#permit(request)
+      await checkPermission(request, { mayReach, forbidden: hostForbidden })
       const createLane = await loadLane((await decideLane(spec, request)).lane)
       target.request = request
       target.lane = createLane({ ...request, source }, this.#optionsFor(target.timeoutMs), sinkFor(target))
@@ -136,11 +135,6 @@ export class ScriptTargets {
       target.failure = error instanceof LaneFailure ? error.failure : { kind: 'other', message: reasonOf(error) }
     }
     opened(target)
-  }
-
-  async #permit(request: CompiledRequest): Promise<void> {
-    const host = await forbiddenHost(request, this.#parts.mayReach, addressesOf)
-    if (host !== null) throw hostForbidden(host)
   }
 
   #optionsFor(timeoutMs: number): LaneOptions {
@@ -160,6 +154,7 @@ export class ScriptTargets {
       maxBodyBytes: MOST_BODY_BYTES,
       maxHeadBytes: MOST_HEAD_BYTES,
       mayReach,
+      forbidden: hostForbidden,
       ...(connectionAgeMs === undefined ? {} : { connectionAgeMs }),
       ...(maySend === undefined ? {} : { maySend }),
     }
@@ -187,10 +182,4 @@ export function specOfTarget({ schema, name, load, tags, transport }: TaskSpec, 
     request: { method: 'GET', url: `${origin}/`, headers: {} },
     transport: { ...transport, follow: false },
   }
-}
-
-function addressesOf(host: string): Promise<string[]> {
-  return new Promise((resolve, reject) =>
-    systemLookup(host, (error, addresses) => (error === null ? resolve(addresses) : reject(error))),
-  )
 }

@@ -1,14 +1,11 @@
 import { texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
-import { once } from 'node:events'
 import type { TLSSocket } from 'node:tls'
 import { parseDuration } from '../../../shared/duration.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
-import { routeTo } from '../../../shared/task/route.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { CompiledRequest } from './common/compiled-request.ts'
-import { createDial } from './common/dial.ts'
-import { describeSocketError } from './common/failure.ts'
+import { createDial, firstHopOf } from './common/dial.ts'
 import type { LaneChoice, LaneName } from './common/lane-choice.ts'
 
 /** The protocol that a server chose with ALPN, or why it could not be asked. */
@@ -17,18 +14,16 @@ export type ProbedProtocol = { protocol: 'h2' | 'http/1.1' } | { failure: Text }
 const SPOKEN = { tcp: 'TCP', websocket: 'WebSocket', grpc: 'gRPC' }
 
 /**
- * Chooses the lane of a task, once per task. The raw lanes are as cheap as wrk and h2load; the undici lane costs
- * several times as much per request and is used only for what the others do not support. The reason is shown to the
- * user.
+ * Chooses the lane of a task, once per task. The reason is shown to the user.
  * @param spoken the protocol chosen by the server, for a task that {@link needsProbe}.
  */
 export function chooseLane(spec: TaskSpec, spoken: ProbedProtocol | null = null): LaneChoice {
   const { transport } = spec
   const protocol = protocolOf(spec.request.url)
   if (protocol !== 'http') return choice(protocol, msg('lane.scheme', { schemes: SPOKEN[protocol] }))
-  if (transport.proxy !== undefined) return choice('undici', msg('lane.proxy'))
   if (transport.protocol === 'http2') return choice('http2', msg('lane.http2Wanted'))
   if (transport.protocol === 'http1') return choice('http1', msg('lane.http1Wanted'))
+  if (transport.proxy !== undefined) return choice('http1', msg('lane.proxy'))
   if (transport.follow) return choice('http1', msg('lane.http1Redirects'))
   if (spoken === null) return choice('http1', msg('lane.plain'))
   if ('failure' in spoken) return choice('http1', msg('lane.http1Unknown', { reason: spoken.failure }))
@@ -40,10 +35,10 @@ function choice(lane: LaneName, reason: Text): LaneChoice {
   return { lane, ...texts({ reason }) }
 }
 
-/** True when the server decides which raw lane is used. This requires ALPN, hence TLS. */
+/** True when the server decides which lane is used. This requires ALPN, hence TLS. */
 export function needsProbe(spec: TaskSpec): boolean {
-  const { protocol, follow } = spec.transport
-  return protocol === 'auto' && !follow && /^https:/i.test(spec.request.url) && chooseLane(spec).lane === 'http1'
+  const { protocol, follow, proxy } = spec.transport
+  return protocol === 'auto' && !follow && proxy === undefined && /^https:/i.test(spec.request.url)
 }
 
 /** A target that does not respond must not delay the start; the result will show it. */
@@ -57,18 +52,16 @@ export async function decideLane(spec: TaskSpec, request: CompiledRequest): Prom
 }
 
 async function probe(request: CompiledRequest, limitMs: number): Promise<ProbedProtocol> {
-  const route = routeTo(request.routes ?? {}, request.host, request.port)
-  const socket = createDial(request, ['h2', 'http/1.1'], route.port)(route.addresses?.[0] ?? route.host, () => true)
-  socket.on('error', () => {})
-  const limit = AbortSignal.timeout(limitMs)
-  try {
-    await once(socket, 'secureConnect', { signal: limit })
-    return { protocol: (socket as TLSSocket).alpnProtocol === 'h2' ? 'h2' : 'http/1.1' }
-  } catch (error) {
-    return {
-      failure: limit.aborted ? msg('lane.noAnswer') : describeSocketError(error as NodeJS.ErrnoException, true).message,
-    }
-  } finally {
-    socket.destroy()
-  }
+  const destination = { ...request, alpn: ['h2', 'http/1.1'] }
+  const { host, addresses } = firstHopOf(destination)
+  const { promise, resolve } = Promise.withResolvers<ProbedProtocol>()
+  const attempt = createDial(destination)(addresses?.[0] ?? host, {
+    opened: ({ socket }) => resolve({ protocol: (socket as TLSSocket).alpnProtocol === 'h2' ? 'h2' : 'http/1.1' }),
+    failed: ({ message }) => resolve({ failure: message }),
+  })
+  const timer = setTimeout(() => resolve({ failure: msg('lane.noAnswer') }), limitMs)
+  const probed = await promise
+  clearTimeout(timer)
+  attempt.destroy()
+  return probed
 }

@@ -8,15 +8,13 @@ import type { Lane, LaneOptions, LaneSink } from './common/lane.ts'
  */
 export type CreateLane = (request: CompiledRequest, options: LaneOptions, sink: LaneSink) => Lane
 
-/** Loads a lane by the name that `chooseLane` returned. Each is loaded on demand, because undici is large. */
+/** Loads a lane by the name that `chooseLane` returned. Each is loaded on demand, to keep the start short. */
 export async function loadLane(name: LaneName): Promise<CreateLane> {
   switch (name) {
     case 'http1':
       return (await import('./http1/http1-lane.ts')).createHttp1Lane
     case 'http2':
       return (await import('./http2/http2-lane.ts')).createHttp2Lane
-    case 'undici':
-      return (await import('./undici/undici-lane.ts')).createUndiciLane
     case 'websocket':
       return (await import('./websocket/websocket-lane.ts')).createWebSocketLane
     case 'tcp':
@@ -26,4 +24,13 @@ export async function loadLane(name: LaneName): Promise<CreateLane> {
     default:
       return name satisfies never
   }
+}
+
+/**
+ * Like {@link loadLane}, for servers that become known during the run, for example by a redirect. They get HTTP/2 only
+ * if the request demands it.
+ */
+export async function loadHttpLanes(load = loadLane): Promise<CreateLane> {
+  const [http1, http2] = await Promise.all([load('http1'), load('http2')])
+  return (request, options, sink) => (request.http2 ? http2 : http1)(request, options, sink)
 }

@@ -19,7 +19,7 @@ export function createTcpLane(request: CompiledRequest, options: LaneOptions, si
   if (message === null) throw new TypeError('not a TCP exchange')
   const traits = { message, source: request.source ?? null, server: { acceptsSilently: false } }
   return new SerialLane(
-    (owner, dial, address, now, deadline) => new TcpConnection(owner, dial, address, traits, now, deadline),
+    (owner, dial, address, deadline) => new TcpConnection(owner, dial, address, traits, deadline),
     { ...request, alpn: [] },
     options,
     sink,
@@ -56,10 +56,9 @@ class TcpConnection extends SerialSocket {
     dial: Dial,
     address: Address,
     { message, source, server }: TcpTraits,
-    now: number,
     deadline: number,
   ) {
-    super(owner, dial, address, now, deadline)
+    super(owner, dial, address, deadline)
     this.message = message
     this.source = source
     this.server = server

@@ -4,7 +4,7 @@ import { maskUrl } from '../../../shared/task/masking.ts'
 import { partsOf } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest, Origin, RequestParts, RequestSource } from '../transport/common/compiled-request.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
-import { sentPartsOf } from '../transport/common/proxy.ts'
+import { forwardingOf } from '../transport/common/proxy.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
 import { SHOWN_BODY_BYTES } from './try-report.ts'
 
@@ -38,9 +38,9 @@ export function withReports(create: CreateLane, report: (request: CompiledReques
 }
 
 /** Describes a request as the lane has sent it. Secrets in the URL are masked if their names suggest them. */
-export function describeSent(request: CompiledRequest, lane: LaneName, keepAlive: boolean): SentRequest {
+export function describeSent(request: CompiledRequest, lane: LaneName): SentRequest {
   const { method, path, body } = request
-  return { method, url: urlOf(request, path), headers: headersOf(request, lane, keepAlive), ...textOf(body) }
+  return { method, url: urlOf(request, path), headers: headersOf(request, lane), ...textOf(body) }
 }
 
 export function urlOf({ secure, host, port }: Origin, path: string): string {
@@ -48,17 +48,15 @@ export function urlOf({ secure, host, port }: Origin, path: string): string {
   return maskUrl(`${secure ? 'https' : 'http'}://${authority}${path}`)
 }
 
-/** Headers about the connection, which HTTP/2 does not have (RFC 9113 §8.2.2) and undici writes itself. */
+/** Headers about the connection, which HTTP/2 does not have (RFC 9113 §8.2.2). */
 const OF_CONNECTION = new Set(['connection', 'keep-alive', 'proxy-connection', 'upgrade', 'http2-settings'])
 
-function headersOf(request: CompiledRequest, lane: LaneName, keepAlive: boolean): CompiledRequest['headers'] {
-  if (lane === 'http1') return request.headers
-  const { headers } = sentPartsOf(request)
+function headersOf(request: CompiledRequest, lane: LaneName): CompiledRequest['headers'] {
+  if (lane === 'http1') return [...request.headers, ...(forwardingOf(request)?.headers ?? [])]
+  const { headers } = request
   const host = headers.find(([name]) => name.toLowerCase() === 'host')?.[1] ?? request.host
   const own = headers.filter(([name]) => name.toLowerCase() !== 'host' && !OF_CONNECTION.has(name.toLowerCase()))
-  return lane === 'undici' && !request.http2
-    ? [['Host', host], ['Connection', keepAlive ? 'keep-alive' : 'close'], ...own]
-    : [[':authority', host], ...own.map(([name, value]): [string, string] => [name.toLowerCase(), value])]
+  return [[':authority', host], ...own.map(([name, value]): [string, string] => [name.toLowerCase(), value])]
 }
 
 function textOf(body: Buffer | null): Pick<SentRequest, 'body' | 'truncated' | 'binaryBytes'> {

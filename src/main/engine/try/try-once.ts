@@ -16,12 +16,12 @@ import { withDrawn } from '../request/drawn-values.ts'
 import { withDescriptor } from '../request/reflection.ts'
 import { withoutSecrets, scrubberOf } from '../request/scrubber.ts'
 import { cursorsOf, type ValueSources } from '../request/variables.ts'
-import { GUARDED_LANE, withRedirects } from '../iteration/create-iteration-lane.ts'
+import { withRedirects } from '../iteration/create-iteration-lane.ts'
 import { decideLane } from '../transport/choose-lane.ts'
 import type { LaneOptions } from '../transport/common/lane.ts'
 import { exchangeOnce } from '../transport/exchange-once.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
-import { loadLane, type CreateLane } from '../transport/load-lane.ts'
+import { loadHttpLanes, loadLane, type CreateLane } from '../transport/load-lane.ts'
 import type { SingleOutcome } from '../transport/exchange-once.ts'
 import { describeSent, withReports } from './sent-request.ts'
 import { added, judge, bodyOf, SHOWN_BODY_BYTES } from './try-report.ts'
@@ -105,12 +105,12 @@ async function attempt(given: TaskSpec, { token, data }: Values, allowedHosts: r
   let sent: TryResult['sent']
   const loadReporting = async (lane: LaneName): Promise<CreateLane> =>
     withReports(await loadLane(lane), (last) => {
-      if (last.message === null) sent = describeSent(last, lane, options.keepAlive)
+      if (last.message === null) sent = describeSent(last, lane)
     })
   const createLane = await loadReporting(choice.lane)
   const { exchange, error, firstByteMs, totalMs } = reportOf(
     await exchangeOnce(
-      spec.transport.follow ? withRedirects(createLane, await loadReporting(GUARDED_LANE)) : createLane,
+      spec.transport.follow ? withRedirects(createLane, await loadHttpLanes(loadReporting)) : createLane,
       request,
       spec.transport.follow ? { ...options, mayReach } : options,
       (dnsMs, connectMs, tlsMs) => {

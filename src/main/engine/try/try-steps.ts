@@ -84,7 +84,7 @@ export async function trySteps(
     lane.close()
   }
   const steps = seen.map((one) => {
-    const sent = one.sent && describeSent(one.sent, lanes.steps[one.step]!, spec.transport.keepAlive)
+    const sent = one.sent && describeSent(one.sent, lanes.steps[one.step]!)
     return { ...stepResultOf(spec, one), ...(sent === undefined ? {} : { sent }) }
   })
   const {

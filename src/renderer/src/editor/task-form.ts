@@ -264,7 +264,7 @@ function transportInput(transport: TransportSpec, protocol: Protocol): Record<st
       .filter(([, value]) => value !== '' && !(Array.isArray(value) && value.length === 0)),
   ) as Record<string, unknown>
   if (protocol === 'http') return given
-  const { protocol: _, follow: __, proxy: ___, ...common } = given
+  const { protocol: _, follow: __, ...common } = given
   return common
 }
 

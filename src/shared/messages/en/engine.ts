@@ -81,8 +81,6 @@ export const engine = {
   'template.transferEncoding': 'Transfer-Encoding cannot be set: the body is sent with its length',
   'template.contentLength': 'Content-Length is {length}, but the body has {count} bytes',
   'template.removeLength': 'Remove it: it is set from the body.',
-  'template.headerRefused': '{name} cannot be sent here: {reason}',
-  'template.removeHeader': 'Remove {name}.',
   'template.proxyInvalid': '"{proxy}" is not the URL of an HTTP proxy',
   'template.proxyExample': 'Example: http://proxy.example:3128',
   'step.failure': '{step}: {problem}',

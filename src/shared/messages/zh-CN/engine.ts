@@ -76,8 +76,6 @@ export const engine: Record<keyof typeof english, string> = {
   'template.transferEncoding': '不能设置 Transfer-Encoding：请求体带长度发送',
   'template.contentLength': 'Content-Length 为 {length}，而请求体有{count}字节',
   'template.removeLength': '请将其删除：它由请求体自动设置。',
-  'template.headerRefused': '{name}不能在此发送：{reason}',
-  'template.removeHeader': '请删除{name}。',
   'template.proxyInvalid': '“{proxy}”不是 HTTP 代理的 URL',
   'template.proxyExample': '例如：http://proxy.example:3128',
   'step.failure': '{step}: {problem}',

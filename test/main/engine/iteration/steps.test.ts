@@ -3,11 +3,19 @@ import { imbalanceOf } from '../../../../src/shared/results/node-total.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 import { holdRefusingPort } from '../../../support/refusing-port.ts'
 import { startShop } from '../../../support/shop.ts'
-import { OVER_UNDICI } from '../../../support/undici-transport.ts'
+import { useProxy } from '../../../support/http-proxy.ts'
 
 /** Runs tasks with several steps through the whole engine, against servers of node:http and node:http2. */
 
 type Protocol = Parameters<typeof startShop>[0]
+
+const proxy = useProxy()
+/** With a getter, because the address is only known when the tests begin. */
+const THROUGH_PROXY = {
+  get proxy() {
+    return proxy.url
+  },
+}
 
 /** The tests run at the same time, so their servers stop after the last one. */
 const stops: (() => Promise<void>)[] = []
@@ -80,7 +88,7 @@ describe.concurrent('a task with the steps login, list and order', () => {
     ['HTTP/1.1', 'http1', {}, 'http1'],
     ['HTTP/2 without TLS', 'h2c', { protocol: 'http2' }, 'http2'],
     ['HTTP/2 detected by a handshake', 'h2', {}, 'http2'],
-    ['the undici lane', 'http1', OVER_UNDICI, 'undici'],
+    ['a proxy', 'http1', THROUGH_PROXY, 'http1'],
   ])(
     'uses each data row once, never mixes extracted values and counts every request, over %s',
     async (_, protocol, transport, lane) => {
@@ -241,7 +249,7 @@ describe.concurrent('steps', () => {
     for (const [protocol, transport] of [
       ['http1', {}],
       ['h2c', { protocol: 'http2' }],
-      ['http1', OVER_UNDICI],
+      ['http1', THROUGH_PROXY],
     ] as const) {
       const { url } = await shop(protocol)
       const steps = [
@@ -257,7 +265,7 @@ describe.concurrent('steps', () => {
   it.each<[string, Protocol, object]>([
     ['http1', 'http1', {}],
     ['http2', 'h2c', { protocol: 'http2' }],
-    ['undici', 'http1', OVER_UNDICI],
+    ['http1', 'http1', THROUGH_PROXY],
   ])('send a cookie from a redirect to its target and with later steps, over %s', async (name, protocol, transport) => {
     const { url, counts } = await shop(protocol)
     const steps = [

@@ -91,14 +91,9 @@ describe('compileRequest', () => {
     expect(problemsOf(() => compile({}, { proxy: 'socks5://p.example' }))).toEqual(['transport.proxy'])
   })
 
-  it('refuses headers that undici cannot send only when undici is used', () => {
-    expect(problemsOf(() => compile({ headers: { Expect: '100-continue' } }, { proxy: 'http://p.example' }))).toEqual([
-      'request.headers["Expect"]',
-    ])
-    expect(compile({ headers: { Expect: '100-continue' } }, { follow: true }).headers).toContainEqual([
-      'Expect',
-      '100-continue',
-    ])
+  it('keeps the header Expect, also with a proxy', () => {
+    const { headers } = compile({ headers: { Expect: '100-continue' } }, { proxy: 'http://p.example' })
+    expect(headers).toContainEqual(['Expect', '100-continue'])
   })
 
   it('writes exactly one head for any header value', () => {

@@ -25,14 +25,14 @@ describe('chooseLane', () => {
   it.each<[string, Partial<TransportSpec>, RegExp]>([
     ['redirects through a proxy', { follow: true, proxy: 'http://p.example:3128' }, /proxy/],
     ['a proxy', { proxy: 'http://p.example:3128' }, /proxy/],
-  ])('uses the undici lane for %s, and gives the reason', (_, transport, reason) => {
-    expect(choose(transport)).toMatchObject({ lane: 'undici', reason: expect.stringMatching(reason) })
+  ])('uses HTTP/1.1 for %s, and gives the reason', (_, transport, reason) => {
+    expect(choose(transport)).toMatchObject({ lane: 'http1', reason: expect.stringMatching(reason) })
   })
 
-  it('uses the HTTP/2 lane for HTTP/2, but undici for proxies', () => {
+  it('uses the HTTP/2 lane for HTTP/2, also with redirects or a proxy', () => {
     expect(choose({ protocol: 'http2' })).toMatchObject({ lane: 'http2', reason: 'HTTP/2 was requested' })
     expect(choose({ protocol: 'http2', follow: true }).lane).toBe('http2')
-    expect(choose({ protocol: 'http2', proxy: 'http://p.example:3128' }).lane).toBe('undici')
+    expect(choose({ protocol: 'http2', proxy: 'http://p.example:3128' }).lane).toBe('http2')
   })
 
   it('uses the protocol of the server when the task does not choose one', () => {
@@ -54,6 +54,7 @@ describe('chooseLane', () => {
     [false, 'https://a.example/', { protocol: 'http1' }],
     [false, 'https://a.example/', { protocol: 'http2' }],
     [false, 'https://a.example/', { follow: true }],
+    [false, 'https://a.example/', { proxy: 'http://p.example:3128' }],
   ])('needs a handshake to choose the protocol: %s for %s with %j', (open, url, transport) => {
     expect(needsProbe(specOf({ url, transport }))).toBe(open)
   })

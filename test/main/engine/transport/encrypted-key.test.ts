@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { secureContextOf } from '../../../../src/main/engine/transport/common/dial.ts'
+import { secureContextOf } from '../../../../src/main/engine/transport/common/tls-context.ts'
 
 /**
  * Keys of tests. With a wrong passphrase, the first one seems to open, and with none the second. This is so for one of

@@ -1,4 +1,3 @@
-import type { Socket } from 'node:net'
 import { PassThrough } from 'node:stream'
 import { expect, it, vi } from 'vitest'
 import type { CompiledRequest } from '../../../../src/main/engine/transport/common/compiled-request.ts'
@@ -13,8 +12,8 @@ it.each([
   { server: 'accepted none', lastStream: 0, resent: 0, failed: 1 },
 ])('a request that gets its second GOAWAY from a server that $server', ({ lastStream, resent, failed }) => {
   const owner = { returned: vi.fn(), failed: vi.fn(), closing: vi.fn(), changed: vi.fn(), notOpened: vi.fn() }
-  const dial = (): Socket => new PassThrough() as unknown as Socket
-  const connection = new Http2Connection(owner as unknown as Http2Owner, dial, {} as Address, { firstStream: 3 }, 0, 0)
+  const dial = () => ({ socket: new PassThrough(), destroy: () => {} })
+  const connection = new Http2Connection(owner as unknown as Http2Owner, dial, {} as Address, { firstStream: 3 }, 0)
   const request = { method: 'POST', host: 'localhost', path: '/', headers: [] } as unknown as CompiledRequest
   const stream: ActiveStream = new Http2Stream(new Http2RequestEncoder().encode(request))
   stream.returned = 1

@@ -2,8 +2,7 @@ import http from 'node:http'
 import { describe, it, expect } from 'vitest'
 import type { LaneOptions } from '../../../../src/main/engine/transport/common/lane.ts'
 import { createHttp1Lane } from '../../../../src/main/engine/transport/http1/http1-lane.ts'
-import { createUndiciLane } from '../../../../src/main/engine/transport/undici/undici-lane.ts'
-import { LANES, LaneDriver } from '../../../conformance/lane-driver.ts'
+import { LaneDriver } from '../../../conformance/lane-driver.ts'
 import { portOf, closing } from '../../../support/closing.ts'
 
 /** Starts a server that keeps its responses open until the test ends them. */
@@ -19,11 +18,11 @@ async function until(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise((resolve) => setImmediate(resolve))
 }
 
-describe.each(LANES)('requests that wait in the %s lane', (name) => {
+describe('requests that wait in a lane', () => {
   it('are dropped when sending is no longer allowed, while sent ones are completed', async () => {
     const { url, held } = await holding()
     const state = { open: true }
-    const driver = new LaneDriver(name, { url }, { maxConnections: 1, maySend: () => state.open })
+    const driver = new LaneDriver('http1', { url }, { maxConnections: 1, maySend: () => state.open })
     const outcomes = [driver.send(), driver.send(), driver.send()]
     await until(() => held.length === 1)
     state.open = false
@@ -43,7 +42,7 @@ describe.each(LANES)('requests that wait in the %s lane', (name) => {
     const driver = new LaneDriver(
       (request, options, sink) => {
         bounds = options
-        return (name === 'http1' ? createHttp1Lane : createUndiciLane)(request, options, sink)
+        return createHttp1Lane(request, options, sink)
       },
       { url },
       { maxConnections: 1 },

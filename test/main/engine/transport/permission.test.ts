@@ -1,30 +1,39 @@
-import { hostname } from 'node:os'
 import { expect, it } from 'vitest'
-import { forbiddenHost, guardedLookup } from '../../../../src/main/engine/transport/common/permission.ts'
+import { checkPermission, hostForbidden } from '../../../../src/main/engine/transport/common/permission.ts'
+import { Resolver } from '../../../../src/main/engine/transport/common/resolver.ts'
 
-/** Only looks names up; nothing is connected. */
-const lookUp = (mayReach) =>
-  new Promise((resolve) => guardedLookup(mayReach)(hostname(), (error, addresses) => resolve({ error, addresses })))
+const TARGET = { host: 'Shop.test', port: 80, proxy: null }
 
-it('a guarded lookup gives the addresses to the guard, and returns them only if it agrees', async () => {
+/** Looks the target up with a guard. Each lookup returns another address; nothing is connected. */
+async function lookUp(mayReach, host = TARGET.host) {
+  let lookups = 0
+  const { promise, resolve } = Promise.withResolvers()
+  const resolver = new Resolver(host, resolve, {
+    lookup: (_, done) => done(null, [`127.0.0.${++lookups}`]),
+    guard: (find) => checkPermission({ ...TARGET, host }, { mayReach, forbidden: hostForbidden }, find),
+  })
+  expect(resolver.next()).toBeNull()
+  return { error: await promise, address: resolver.next()?.address, lookups }
+}
+
+it('connections use the addresses that the guard has seen', async () => {
   const asked = []
   const allowed = await lookUp(async (host, resolve) => asked.push([host, await resolve(host)]) > 0)
-  expect(allowed.error).toBeNull()
-  expect(allowed.addresses.length).toBeGreaterThan(0)
-  expect(asked).toEqual([[hostname().toLowerCase(), allowed.addresses]])
-  const refused = await lookUp(async () => false)
-  expect(refused).toMatchObject({ error: { failure: { kind: 'other' } }, addresses: [] })
-  expect(refused.error.message).toContain(`request to ${hostname()}, a public host that is not allowed`)
+  expect(allowed).toEqual({ error: null, address: '127.0.0.1', lookups: 1 })
+  expect(asked).toEqual([['shop.test', ['127.0.0.1']]])
+})
+
+it.each(['Shop.test', 'localhost', '127.0.0.7'])('there is no address for %s if the guard refuses it', async (host) => {
+  const refused = await lookUp(async () => false, host)
+  expect(refused).toMatchObject({ error: { failure: { kind: 'other' } }, address: undefined, lookups: 0 })
+  expect(refused.error.message).toContain(`request to ${host}, a public host that is not allowed`)
 })
 
 it('the guard checks where connections really go: other addresses of a host, or the host behind a proxy', async () => {
   const asked = []
-  const mayReach = async (host) => asked.push(host) < 2
-  const target = { host: 'Shop.test', port: 80, proxy: null }
-  const resolve = ['*:80:127.0.0.1,127.0.0.2']
-  expect(await forbiddenHost({ ...target, routes: { resolve } }, mayReach, async () => [])).toBe('127.0.0.2')
-  expect(await forbiddenHost({ ...target, routes: { resolve }, proxy: 'http://p' }, mayReach, async () => [])).toBe(
-    'Shop.test',
-  )
+  const guard = { mayReach: async (host) => asked.push(host) < 2 }
+  const routes = { resolve: ['*:80:127.0.0.1,127.0.0.2'] }
+  await expect(checkPermission({ ...TARGET, routes }, guard)).rejects.toThrow('redirect to 127.0.0.2,')
+  await expect(checkPermission({ ...TARGET, routes, proxy: 'http://p' }, guard)).rejects.toThrow('to Shop.test,')
   expect(asked).toEqual(['127.0.0.1', '127.0.0.2', 'shop.test'])
 })

@@ -147,7 +147,8 @@ export function keyOf(origin: Origin): string {
   return `${origin.secure ? 'https' : 'http'}://${authorityOf(origin)}`
 }
 
-function authorityOf({ host, port }: Origin): string {
+/** Host and port, with brackets around an IPv6 address. */
+export function authorityOf({ host, port }: Pick<Origin, 'host' | 'port'>): string {
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 

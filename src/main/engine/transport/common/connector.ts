@@ -1,27 +1,26 @@
-import { routeTo } from '../../../../shared/task/route.ts'
-import type { CompiledRequest } from './compiled-request.ts'
-import { createDial } from './dial.ts'
-import type { Dial } from './dial.ts'
+import { createDial, firstHopOf } from './dial.ts'
+import type { Destination, Dial } from './dial.ts'
 import { isAboutAddress, describeSocketError, LaneFailure } from './failure.ts'
 import type { Failure } from './failure.ts'
 import type { LaneOptions } from './lane.ts'
-import { guardedLookup } from './permission.ts'
+import { checkPermission } from './permission.ts'
+import { proxyFailure } from './proxy.ts'
 import { Resolver } from './resolver.ts'
 import type { Address } from './resolver.ts'
 
 export interface ConnectorOwner {
   /** An attempt begins; it must succeed before `deadline`. */
   connect(dial: Dial, address: Address, now: number, deadline: number): void
-  /** The name of the target could not be resolved. */
+  /** The name of the target could not be resolved, or the target is not allowed. */
   unreachable(failure: Failure): void
   /** More connections may be opened: addresses are known, or a new turn has begun. */
   mayOpen(): void
 }
 
-/** The target of the connections, and the protocols to offer with ALPN (none for protocols without an ALPN name). */
-export interface Destination extends Pick<CompiledRequest, 'secure' | 'host' | 'port' | 'tls' | 'routes'> {
-  alpn: readonly string[]
-}
+type ConnectorOptions = Pick<
+  LaneOptions,
+  'timeoutMs' | 'connectsPerTurn' | 'connectionAgeMs' | 'mayReach' | 'forbidden'
+>
 
 /**
  * Limit for one attempt while other addresses are left, so that one unreachable address does not use up the timeout of a
@@ -41,27 +40,34 @@ export class Connector {
 
   private readonly owner: ConnectorOwner
   private readonly dial: Dial
+  private readonly hasProxy: boolean
   private readonly timeoutMs: number
   private readonly resolver: Resolver
   private readonly budget: ConnectBudget
   private turn: NodeJS.Immediate | null = null
   private closed = false
 
-  constructor(owner: ConnectorOwner, destination: Destination, options: LaneOptions) {
+  constructor(owner: ConnectorOwner, destination: Destination, options: ConnectorOptions) {
     this.owner = owner
-    const route = routeTo(destination.routes ?? {}, destination.host, destination.port)
-    this.dial = createDial(destination, destination.alpn, route.port)
+    const route = firstHopOf(destination)
+    this.dial = createDial(destination)
+    this.hasProxy = destination.proxy !== null
     this.timeoutMs = options.timeoutMs
     this.budget = new ConnectBudget(options.connectsPerTurn)
     this.resolver = new Resolver(route.addresses ?? route.host, (error) => this.resolved(error), {
       ...(options.connectionAgeMs === undefined ? {} : { freshMs: RENEWED_NAME_MS }),
-      ...(options.mayReach === undefined ? {} : { lookup: guardedLookup(options.mayReach) }),
+      ...(options.mayReach === undefined ? {} : { guard: (find) => checkPermission(destination, options, find) }),
     })
   }
 
   /** True while no address of the target is known because its name is being looked up. */
   get resolving(): boolean {
     return this.resolver.waiting
+  }
+
+  /** Why the last lookup failed, until the next one begins. No attempt can be made in this time. */
+  get lookupFailure(): Failure | null {
+    return this.resolver.hasFailed ? this.lastFailure : null
   }
 
   /** Starts attempts until `wanted` are in progress or a limit is reached. */
@@ -124,8 +130,13 @@ export class Connector {
 
   private resolved(error: NodeJS.ErrnoException | null): void {
     if (error === null) return this.owner.mayOpen()
-    this.lastFailure = error instanceof LaneFailure ? error.failure : describeSocketError(error, true)
+    this.lastFailure = error instanceof LaneFailure ? error.failure : this.describeLookupError(error)
     this.owner.unreachable(this.lastFailure)
+  }
+
+  private describeLookupError(error: NodeJS.ErrnoException): Failure {
+    const failure = describeSocketError(error, true)
+    return this.hasProxy ? proxyFailure(failure) : failure
   }
 }
 
@@ -190,4 +201,4 @@ export function renewalAt({ connectionAgeMs }: Pick<LaneOptions, 'connectionAgeM
 }
 
 /** How long addresses are cached when connections are replaced in order to find new addresses, ms. */
-export const RENEWED_NAME_MS = 1_000
+const RENEWED_NAME_MS = 1_000

@@ -1,18 +1,49 @@
-import type { Text } from '../../../../shared/messages/message.ts'
 import { msg } from '../../../../shared/messages/en/lanes.ts'
-import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import net from 'node:net'
 import type { Socket } from 'node:net'
-import type Tls from 'node:tls'
-import { AppError } from '../../../../shared/errors.ts'
+import type { ConnectionOptions, PeerCertificate, TLSSocket } from 'node:tls'
+import { routeTo } from '../../../../shared/task/route.ts'
+import type { Route } from '../../../../shared/task/route.ts'
+import { CertificateAnswer } from './certificate-answer.ts'
+import { endpointOf } from './compiled-request.ts'
 import type { CompiledRequest } from './compiled-request.ts'
+import { describeSocketError } from './failure.ts'
+import type { Failure } from './failure.ts'
+import { openTunnel, proxyFailure, tunnelRequest } from './proxy.ts'
+import { loadTls, secureContextOf } from './tls-context.ts'
 
-/** Receives the bytes of one read. They are only valid during the call. */
-export type OnRead = (count: number, bytes: Uint8Array) => boolean
+/** The target of connections, and how they reach it. */
+export interface Destination extends Pick<CompiledRequest, 'host' | 'port' | 'tls' | 'trust' | 'proxy' | 'routes'> {
+  /** Protocols to offer over TLS; empty for protocols without an ALPN name. */
+  alpn: readonly string[]
+  /** The proxy forwards the requests itself. Otherwise it is asked for a tunnel. */
+  isForwarded?: boolean
+}
 
-/** Starts connecting to one address of the target. */
-export type Dial = (address: string, onRead: OnRead) => Socket
+/** A connection that is ready for its protocol. */
+export interface OpenSocket {
+  socket: Socket
+  /** Time for TCP and, with a proxy, for everything until the tunnel was open, ms. */
+  connectMs: number
+  /** NaN without TLS to the target. */
+  tlsMs: number
+  /** When it became ready, `performance.now()` ms. */
+  at: number
+  /** Set if the server answers to the client certificate after the handshake. */
+  answer: CertificateAnswer | null
+}
+
+/** Receives the outcome of an attempt: either `opened` or `failed`, once, and never during the call that starts it. */
+export interface DialEvents {
+  /** From here on, the receiver handles the events of the socket. */
+  opened(open: OpenSocket): void
+  failed(failure: Failure, error: NodeJS.ErrnoException): void
+  /** Receives the bytes of each read, which are only valid during the call. Without it, the socket is a normal stream. */
+  read?: (count: number, bytes: Uint8Array) => boolean
+}
+
+/** Starts connecting to one address of the {@link firstHopOf first hop}. */
+export type Dial = (address: string, events: DialEvents) => Attempt
 
 /**
  * One read buffer for all sockets of a thread, so that reads allocate nothing. This is safe because libuv fills the
@@ -20,147 +51,148 @@ export type Dial = (address: string, onRead: OnRead) => Socket
  */
 export const readBuffer = Buffer.allocUnsafeSlow(65_536)
 
-/**
- * Throws AppError `bad-input` when a certificate or key cannot be read.
- * @param alpn protocols to offer over TLS; none: send no ALPN extension. @param port where to connect, if not to the
- * port of the target.
- */
-export function createDial(
-  to: Pick<CompiledRequest, 'secure' | 'host' | 'port' | 'tls'>,
-  alpn: readonly string[],
-  port = to.port,
-): Dial {
-  return to.secure ? secureDial(to, alpn, port) : plainDial(port)
+/** Where TCP connections go: to the proxy, or to the target with its rules for addresses. */
+export function firstHopOf({ host, port, proxy, routes = {} }: Destination): Route {
+  return proxy === null ? routeTo(routes, host, port) : { ...endpointOf(new URL(proxy)), addresses: null }
 }
 
-/** True when the connection is usable only after the `secureConnect` event. */
-export function isSecure(socket: Socket): boolean {
-  return 'encrypted' in socket
+/** The stages of opening a connection, in order; null for those that are not needed. */
+interface Stages {
+  port: number
+  hasProxy: boolean
+  /** TLS with the first hop. */
+  firstTls: ConnectionOptions | null
+  /** The CONNECT request. */
+  tunnel: string | null
+  /** TLS with the target, inside the tunnel. */
+  tunnelTls: ConnectionOptions | null
+  needsHttp2: boolean
 }
 
-function plainDial(port: number): Dial {
-  return (host, onRead) => net.connect({ host, port, noDelay: true, onread: { buffer: readBuffer, callback: onRead } })
+/** Throws AppError `bad-input` when a certificate or key cannot be read. */
+export function createDial(to: Destination): Dial {
+  const proxy = to.proxy === null ? null : new URL(to.proxy)
+  const targetTls = to.tls === null ? null : tlsOptions(to.tls.servername ?? to.host, to.tls, to.alpn)
+  const stages: Stages = {
+    port: firstHopOf(to).port,
+    hasProxy: proxy !== null,
+    firstTls: proxy === null ? targetTls : proxyTls(to, proxy),
+    tunnel: proxy === null || to.isForwarded === true ? null : tunnelRequest(to, proxy),
+    tunnelTls: proxy === null ? null : targetTls,
+    needsHttp2: to.alpn.length === 1 && to.alpn[0] === 'h2',
+  }
+  return (address, events) => new Attempt(stages, address, events)
 }
 
-function secureDial(request: Pick<CompiledRequest, 'host' | 'tls'>, alpn: readonly string[], port: number): Dial {
-  const tls = loadTls()
-  const secureContext = secureContextOf(request)
-  const rejectUnauthorized = request.tls?.rejectUnauthorized ?? true
-  const name = request.tls?.servername ?? request.host
-  // SNI allows only names. For an IP address the certificate is checked against that address, even if the connection
-  // goes to another one.
-  const servername =
-    net.isIP(name) === 0
-      ? { servername: name }
-      : {
-          checkServerIdentity: (_: string, certificate: Tls.PeerCertificate) =>
-            tls.checkServerIdentity(name, certificate),
-        }
-  return (host, onRead) => {
+/** The certificate of a proxy is always checked, and the proxy does not get the client certificate. */
+function proxyTls({ tls, trust }: Destination, proxy: URL): ConnectionOptions | null {
+  if (proxy.protocol !== 'https:') return null
+  const { host } = endpointOf(proxy)
+  const settings = { servername: host, rejectUnauthorized: true, ca: (tls ?? trust)?.ca }
+  return tlsOptions(host, { ...settings, cert: undefined, key: undefined }, [])
+}
+
+/** @param name the certificate must be for this name or address, even if the connection goes to another one. */
+function tlsOptions(name: string, tls: NonNullable<Destination['tls']>, alpn: readonly string[]): ConnectionOptions {
+  const checkServerIdentity = (_: string, certificate: PeerCertificate): Error | undefined =>
+    loadTls().checkServerIdentity(name, certificate)
+  return {
+    secureContext: secureContextOf({ tls }),
+    rejectUnauthorized: tls.rejectUnauthorized,
+    // SNI allows only names.
+    ...(net.isIP(name) === 0 ? { servername: name } : { checkServerIdentity }),
+    ...(alpn.length === 0 ? {} : { ALPNProtocols: [...alpn] }),
+  }
+}
+
+/** Opens one connection: TCP, then TLS and a tunnel as far as they are needed. */
+export class Attempt {
+  /** The socket that carries the protocol. With TLS inside a tunnel, it is replaced before the connection is open. */
+  socket: Socket
+  private readonly stages: Stages
+  private readonly events: DialEvents
+  private readonly startedAt = performance.now()
+  private connectedAt = NaN
+  private isAtProxy: boolean
+  private isOver = false
+
+  constructor(stages: Stages, address: string, events: DialEvents) {
+    this.stages = stages
+    this.events = events
+    this.isAtProxy = stages.hasProxy
+    const { port, firstTls, tunnel } = stages
+    const callback = tunnel === null ? events.read : undefined
     const options = {
-      host,
+      host: address,
       port,
       noDelay: true,
-      secureContext,
-      rejectUnauthorized,
-      ...servername,
-      ...(alpn.length === 0 ? {} : { ALPNProtocols: [...alpn] }),
+      ...(callback === undefined ? {} : { onread: { buffer: readBuffer, callback } }),
     }
-    // `onread` is passed on to net.Socket, but @types/node declares it for net only.
-    const withRead = { ...options, onread: { buffer: readBuffer, callback: onRead } }
-    return tls.connect(withRead)
+    this.socket = firstTls === null ? net.connect(options) : loadTls().connect({ ...options, ...firstTls })
+    this.socket.once('connect', () => (this.connectedAt = performance.now()))
+    this.waitFor(firstTls === null ? 'connect' : 'secureConnect', () => this.firstHopReady())
   }
-}
 
-const loadModule = createRequire(import.meta.url)
-/**
- * Loads node:tls on first use; this saves 19 ms at the start of a test over plain TCP. `process.getBuiltinModule()` does
- * not exist where scripts are executed.
- */
-const loadTls = (): typeof Tls => loadModule('node:tls') as typeof Tls
-
-/**
- * Trusted authorities of this thread for tasks that name none. Undefined: not read yet; null: Node's own list is
- * complete.
- */
-let known: string[] | null | undefined
-/** The context that was created last, with its settings as JSON. All targets of a task have the same settings. */
-let last: { settings: string; context: Tls.SecureContext } | undefined
-
-/**
- * The authorities of Node (with NODE_EXTRA_CA_CERTS) and of the system's store, where companies add their own; on Linux
- * SSL_CERT_FILE and SSL_CERT_DIR say where that is. Reading them takes about 40 ms, so it happens on first use.
- */
-export function authorities(): { ca?: string[] } {
-  if (known === undefined) {
-    const { getCACertificates } = loadTls()
-    const trusted = new Set(getCACertificates('default'))
-    const before = trusted.size
-    for (const certificate of [...getCACertificates('system'), ...fromFile()]) trusted.add(certificate)
-    known = trusted.size === before ? null : [...trusted]
+  /** Closes the socket, whether it is open or not. The attempt reports nothing afterwards. */
+  destroy(): void {
+    this.isOver = true
+    this.socket.destroy()
   }
-  return known === null ? {} : { ca: known }
-}
 
-/** Reads SSL_CERT_FILE on systems other than Linux, where Node ignores it. */
-function fromFile(): string[] {
-  const path = process.env['SSL_CERT_FILE'] ?? ''
-  if (path === '' || process.platform === 'linux') return []
-  try {
-    return readFileSync(path, 'latin1').match(/-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/g) ?? []
-  } catch {
-    return []
-  }
-}
-
-/**
- * Creates the context that all connections share, because creating one costs more than a handshake. Throws AppError
- * `bad-input`.
- */
-export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): Tls.SecureContext {
-  const { ca, cert, key, pfx, passphrase, rejectUnauthorized = true } = trust ?? {}
-  const own = {
-    ...(cert === undefined ? {} : { cert }),
-    ...(key === undefined ? {} : { key }),
-    ...(pfx === undefined ? {} : { pfx: Buffer.from(pfx, 'base64') }),
-  }
-  const trusted = ca !== undefined ? { ca } : rejectUnauthorized ? authorities() : {}
-  const settings = JSON.stringify([ca, cert, key, pfx, passphrase, rejectUnauthorized])
-  if (last?.settings === settings) return last.context
-  try {
-    const context = loadTls().createSecureContext({
-      ...trusted,
-      ...own,
-      ...(passphrase === undefined ? {} : { passphrase }),
+  private waitFor(event: 'connect' | 'secureConnect', then: () => void): void {
+    this.socket.once(event, then)
+    // Stays for the life of the socket, because an `error` event without a listener would end the process.
+    this.socket.on('error', (error) => this.socketFailed(error))
+    this.socket.once('close', () => {
+      if (!this.isOver) this.socketFailed(Object.assign(new Error('closed'), { code: 'ECONNRESET' }))
     })
-    last = { settings, context }
-    return context
-  } catch (cause) {
-    throw refusal(cause, trust ?? {})
   }
-}
 
-const WAYS = msg('tls.passphraseWays')
-/**
- * What OpenSSL says about a wrong passphrase. In about one of 250 cases the key seems to open with it, and OpenSSL complains
- * about the content instead (`unsupported`, `asn1`).
- */
-const WRONG_PASSPHRASE = /decrypt|mac verify|password|passphrase|interrupted or cancelled|bad pass|unsupported|asn1/i
-
-/** Replaces errors of OpenSSL, which say little about the file at fault, by clear ones. */
-function refusal(
-  cause: unknown,
-  { key = '', pfx, passphrase = '' }: Partial<NonNullable<CompiledRequest['tls']>>,
-): AppError {
-  const reason = cause instanceof Error ? cause.message : String(cause)
-  const say = (message: Text, hint: Text): AppError => new AppError('bad-input', message, { hint, cause })
-  if (/unsupported/i.test(reason) && pfx !== undefined) return say(msg('tls.pfxOld'), msg('tls.pfxConvert'))
-  const isEncrypted = pfx !== undefined || /ENCRYPTED/.test(key)
-  if (isEncrypted && WRONG_PASSPHRASE.test(reason)) {
-    return passphrase === ''
-      ? say(msg('tls.keyEncrypted'), msg('tls.givePassphrase', { ways: WAYS }))
-      : say(msg('tls.passphraseWrong'), msg('tls.checkPassphrase', { ways: WAYS }))
+  private firstHopReady(): void {
+    const { hasProxy, firstTls, tunnel } = this.stages
+    if (tunnel === null) return this.open(!hasProxy && firstTls !== null)
+    openTunnel(this.socket, tunnel, (failure) => (failure === null ? this.tunnelReady() : this.fail(failure)))
   }
-  if (/key values mismatch/i.test(reason)) return say(msg('tls.keyWrong'), msg('tls.giveMatchingKey'))
-  return say(msg('tls.unusable', { reason }), msg('tls.pemExpected'))
+
+  private tunnelReady(): void {
+    if (this.isOver) return
+    const { tunnelTls } = this.stages
+    this.isAtProxy = false
+    if (tunnelTls === null) return this.open(false)
+    this.connectedAt = performance.now()
+    this.socket = loadTls().connect({ ...tunnelTls, socket: this.socket })
+    this.waitFor('secureConnect', () => this.open(true))
+  }
+
+  /** @param isSecure a TLS handshake with the target has just ended. */
+  private open(isSecure: boolean): void {
+    if (this.isOver) return
+    const { socket, startedAt, stages, events } = this
+    if (isSecure && stages.needsHttp2 && (socket as TLSSocket).alpnProtocol !== 'h2')
+      return this.fail({ kind: 'protocol', message: msg('http2Failure.alpn') })
+    this.isOver = true
+    const { read } = events
+    // Node offers the shared read buffer only for sockets that are not inside others.
+    if (stages.tunnel !== null && read !== undefined) socket.on('data', (bytes: Buffer) => read(bytes.length, bytes))
+    const at = performance.now()
+    events.opened({
+      socket,
+      connectMs: (isSecure ? this.connectedAt : at) - startedAt,
+      tlsMs: isSecure ? at - this.connectedAt : NaN,
+      at,
+      answer: isSecure ? CertificateAnswer.after(socket, startedAt, at) : null,
+    })
+  }
+
+  private socketFailed(error: NodeJS.ErrnoException): void {
+    if (this.isOver) return
+    const failure = describeSocketError(error, true)
+    this.fail(this.isAtProxy ? proxyFailure(failure) : failure, error)
+  }
+
+  private fail(failure: Failure, error: NodeJS.ErrnoException = new Error('not opened')): void {
+    if (this.isOver) return
+    this.destroy()
+    this.events.failed(failure, error)
+  }
 }

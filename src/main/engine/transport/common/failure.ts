@@ -80,7 +80,7 @@ export function isAboutAddress(error: NodeJS.ErrnoException | null): boolean {
   return error === null || ABOUT_ADDRESS.has(error.code ?? '')
 }
 
-/** A failed request detected by a lane itself; errors of sockets and of undici are converted to a kind instead. */
+/** A failed request detected by a lane itself; errors of sockets are converted to a kind instead. */
 export class LaneFailure extends TranslatableError {
   readonly kind: ErrorKind
 

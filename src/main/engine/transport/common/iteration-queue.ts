@@ -1,7 +1,7 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import { Connector } from './connector.ts'
-import type { ConnectorOwner, Destination } from './connector.ts'
-import type { Dial } from './dial.ts'
+import type { ConnectorOwner } from './connector.ts'
+import type { Destination, Dial } from './dial.ts'
 import { timeoutsOf } from './failure.ts'
 import type { Failure, Timeouts } from './failure.ts'
 import type { LaneSink, LaneOptions } from './lane.ts'
@@ -96,6 +96,8 @@ export class IterationQueue implements ConnectorOwner {
   tick(now: number): void {
     while (this.ring.since + this.options.timeoutMs <= now) this.failOldest(now, this.whyWaiting())
     this.mayOpen()
+    const { lookupFailure } = this.connector
+    if (lookupFailure !== null && this.owner.open + this.connector.connecting === 0) this.unreachable(lookupFailure)
   }
 
   connect(dial: Dial, address: Address, now: number, deadline: number): void {

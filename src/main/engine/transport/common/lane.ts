@@ -2,6 +2,7 @@ import type { Share } from '../../../../shared/cluster/cluster.ts'
 import type { Text } from '../../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../../shared/errors.ts'
 import type { Resolve } from '../../../../shared/task/allowed-hosts.ts'
+import type { LaneFailure } from './failure.ts'
 import type { GrpcOutcome } from './response-reader.ts'
 
 /**
@@ -138,10 +139,12 @@ export interface LaneOptions {
    */
   maySend?: (now: number) => boolean
   /**
-   * Called with the host before a connection is opened (by the HTTP/1.1 and HTTP/2 lanes when they look up its name), on
-   * lanes to targets that became known during the run. By default every host is allowed.
+   * For targets that became known during the run: called before the first connection is opened, and again whenever the
+   * name is looked up. By default every host is allowed.
    */
   mayReach?: MayReach
+  /** Returns the failure for a host that is not allowed. By default it says that a redirect leads there. */
+  forbidden?: (host: string) => LaneFailure
   /** Limit of connections opened per turn of the event loop, so that a stall does not cause a burst of connects. */
   connectsPerTurn: number
 }

@@ -1,7 +1,6 @@
 import { ConnectionPool } from './connection-pool.ts'
 import type { Pooled } from './connection-pool.ts'
-import type { Destination } from './connector.ts'
-import type { Dial } from './dial.ts'
+import type { Destination, Dial } from './dial.ts'
 import type { Failure } from './failure.ts'
 import { IterationQueue } from './iteration-queue.ts'
 import type { IterationQueueOwner } from './iteration-queue.ts'

@@ -1,53 +1,80 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
-import { once } from 'node:events'
-import net from 'node:net'
 import type { Socket } from 'node:net'
-import { basicOf, keyOf } from './compiled-request.ts'
-import type { CompiledRequest, Origin } from './compiled-request.ts'
-import { LaneFailure } from './failure.ts'
+import { authorityOf, basicOf, keyOf } from './compiled-request.ts'
+import type { CompiledRequest } from './compiled-request.ts'
+import type { Failure } from './failure.ts'
 
 /** Limit of the head in the proxy's response to CONNECT, bytes. */
 const MAX_HEAD_BYTES = 16_384
 
-/** True when connections go through a tunnel. Plain HTTP/1.1 requests are sent to the proxy itself. */
-export function isTunnelled(origin: Origin): boolean {
-  return origin.proxy !== null && (origin.secure || origin.http2)
+/** What a request gets in addition if a proxy forwards it (RFC 9112 §3.2.2). */
+export interface Forwarding {
+  /** Scheme, host and port, to be put before the path. */
+  origin: string
+  headers: CompiledRequest['headers']
+}
+
+/** Proxies forward HTTP/1.1 requests without TLS. Returns null for all others, which use a tunnel or no proxy. */
+export function forwardingOf(request: CompiledRequest): Forwarding | null {
+  if (request.proxy === null || request.secure || request.http2) return null
+  return { origin: new URL(keyOf(request)).origin, headers: credentialsOf(new URL(request.proxy)) }
+}
+
+/** Returns a function that converts a whole HTTP/1.1 message, as binary text, to the form that the proxy expects. */
+export function forwarder({ origin, headers }: Forwarding): (message: string) => string {
+  const lines = linesOf(headers)
+  return (message) => {
+    const pathAt = message.indexOf(' ') + 1
+    const emptyLineAt = message.indexOf('\r\n\r\n') + 2
+    return message.slice(0, pathAt) + origin + message.slice(pathAt, emptyLineAt) + lines + message.slice(emptyLineAt)
+  }
+}
+
+/** The request for a tunnel to a target (RFC 9110 §9.3.6). */
+export function tunnelRequest(target: Pick<CompiledRequest, 'host' | 'port'>, proxy: URL): string {
+  const authority = authorityOf(target)
+  return `CONNECT ${authority} HTTP/1.1\r\n${linesOf([['Host', authority], ...credentialsOf(proxy)])}\r\n`
 }
 
 /**
- * Path and headers as they are sent. A proxy without a tunnel gets the whole URL (RFC 9112 §3.2.2) and its own
- * credentials.
+ * Sends a {@link tunnelRequest} and reads the response. Bytes behind its head are from the target, and stay in the
+ * socket. Errors of the socket are left to the caller.
+ * @param done gets null when the tunnel is open.
  */
-export function sentPartsOf(request: CompiledRequest): Pick<CompiledRequest, 'path' | 'headers'> {
-  if (request.proxy === null || isTunnelled(request)) return request
-  const proxy = new URL(request.proxy)
-  const credentials: CompiledRequest['headers'] = proxy.username === '' ? [] : [['Proxy-Authorization', basicOf(proxy)]]
-  return { path: `${new URL(keyOf(request)).origin}${request.path}`, headers: [...request.headers, ...credentials] }
-}
-
-/** Opens a tunnel with CONNECT (RFC 9110 §9.3.6). Any status other than 2xx is a refusal by the proxy. */
-export async function openTunnel(socket: Socket, origin: Origin, proxy: URL, signal: AbortSignal): Promise<void> {
-  const authority = `${net.isIPv6(origin.host) ? `[${origin.host}]` : origin.host}:${origin.port}`
-  const credentials = proxy.username === '' ? '' : `Proxy-Authorization: ${basicOf(proxy)}\r\n`
-  socket.write(`CONNECT ${authority} HTTP/1.1\r\nHost: ${authority}\r\n${credentials}\r\n`)
-  const head = await readHead(socket, signal)
-  const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1]
-  if (status === undefined) throw new LaneFailure('protocol', msg('proxyFailure.notHttp'))
-  if (!status.startsWith('2')) throw new LaneFailure('other', msg('proxyFailure.refused', { status }))
-}
-
-async function readHead(socket: Socket, signal: AbortSignal): Promise<string> {
-  let read = Buffer.alloc(0)
-  while (read.length < MAX_HEAD_BYTES) {
-    const chunk = socket.read() as Buffer | null
-    if (chunk !== null) read = Buffer.concat([read, chunk])
-    const end = read.indexOf('\r\n\r\n')
-    if (end >= 0) {
-      if (end + 4 < read.length) socket.unshift(read.subarray(end + 4))
-      return read.toString('latin1', 0, end)
-    }
-    if (socket.readableEnded || socket.destroyed) throw new LaneFailure('eof', msg('proxyFailure.closed'))
-    if (chunk === null) await Promise.race([once(socket, 'readable', { signal }), once(socket, 'close', { signal })])
+export function openTunnel(socket: Socket, request: string, done: (failure: Failure | null) => void): void {
+  let received = Buffer.alloc(0)
+  const finish = (failure: Failure | null): void => {
+    socket.off('readable', read).off('end', ended)
+    done(failure)
   }
-  throw new LaneFailure('protocol', msg('proxyFailure.notHttp'))
+  const ended = (): void => finish({ kind: 'eof', message: msg('proxyFailure.closed') })
+  const read = (): void => {
+    const chunk = socket.read() as Buffer | null
+    if (chunk === null) return
+    received = Buffer.concat([received, chunk])
+    const end = received.indexOf('\r\n\r\n')
+    if (end < 0 && received.length < MAX_HEAD_BYTES) return read()
+    if (end >= 0) socket.unshift(received.subarray(end + 4))
+    finish(refusalIn(end < 0 ? '' : received.toString('latin1', 0, end)))
+  }
+  socket.on('readable', read).on('end', ended).write(request)
+}
+
+/** Says that a failure concerns the proxy, not the target. */
+export function proxyFailure({ kind, message }: Failure): Failure {
+  return { kind, message: msg('proxyFailure.unreachable', { problem: message }) }
+}
+
+function refusalIn(head: string): Failure | null {
+  const status = /^HTTP\/1\.[01] (\d{3})/.exec(head)?.[1]
+  if (status === undefined) return { kind: 'protocol', message: msg('proxyFailure.notHttp') }
+  return status.startsWith('2') ? null : { kind: 'other', message: msg('proxyFailure.refused', { status }) }
+}
+
+function credentialsOf(proxy: URL): CompiledRequest['headers'] {
+  return proxy.username === '' ? [] : [['Proxy-Authorization', basicOf(proxy)]]
+}
+
+function linesOf(headers: CompiledRequest['headers']): string {
+  return headers.map(([name, value]) => `${name}: ${value}\r\n`).join('')
 }

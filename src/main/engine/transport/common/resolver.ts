@@ -10,6 +10,11 @@ export interface Address {
 
 export interface ResolverOptions {
   lookup?: Lookup
+  /**
+   * Called before each lookup, also for addresses that need none. If it rejects, the lookup fails with this error.
+   * `find` returns the addresses that will be used.
+   */
+  guard?: (find: () => Promise<readonly string[]>) => Promise<void>
   now?: () => number
   /**
    * If set, addresses expire after this time, and new connections wait for the next lookup. By default old addresses
@@ -27,14 +32,21 @@ const LOCAL_NAME = /^(.+\.)?localhost\.?$/i
 const LOOPBACKS = ['127.0.0.1', '::1']
 
 /** How long addresses are cached, and how long one that failed is avoided, ms. */
-export const FRESH_MS = 30_000
+const FRESH_MS = 30_000
 /** How long a failed lookup is cached, ms. */
-export const FAILURE_MS = 1_000
+const FAILURE_MS = 1_000
 
 /** Looks a name up like the system does (with the hosts file), in the order the system prefers. */
 export const systemLookup: Lookup = (host, done) => {
   dns.lookup(host, { all: true, order: 'verbatim' }, (error, found) =>
     done(error, error === null ? found.map((one) => one.address) : []),
+  )
+}
+
+/** A lookup as a promise. */
+export function addressesOf(host: string, lookup = systemLookup): Promise<string[]> {
+  return new Promise((resolve, reject) =>
+    lookup(host, (error, addresses) => (error === null ? resolve(addresses) : reject(error))),
   )
 }
 
@@ -53,7 +65,10 @@ export class Resolver {
   private freshUntil = 0
   private readonly host: string
   private readonly ready: (failure: NodeJS.ErrnoException | null) => void
+  /** Empty for a name that must be looked up. */
+  private readonly known: readonly string[]
   private readonly lookup: Lookup
+  private readonly guard: ResolverOptions['guard']
   private readonly now: () => number
   private readonly freshMs: number
   private readonly waitsForNews: boolean
@@ -65,23 +80,29 @@ export class Resolver {
   constructor(
     host: string | readonly string[],
     ready: (failure: NodeJS.ErrnoException | null) => void,
-    { lookup = systemLookup, now = () => performance.now(), freshMs }: ResolverOptions = {},
+    { lookup = systemLookup, guard, now = () => performance.now(), freshMs }: ResolverOptions = {},
   ) {
     this.host = typeof host === 'string' ? host : ''
     this.ready = ready
     this.lookup = lookup
+    this.guard = guard
     this.now = now
     this.freshMs = freshMs ?? FRESH_MS
     this.waitsForNews = freshMs !== undefined
-    const known = typeof host !== 'string' ? host : isIP(host) !== 0 ? [host] : LOCAL_NAME.test(host) ? LOOPBACKS : []
-    if (known.length === 0) return
-    this.addresses = known.map((address) => ({ address, asideUntil: 0 }))
+    this.known = typeof host !== 'string' ? host : isIP(host) !== 0 ? [host] : LOCAL_NAME.test(host) ? LOOPBACKS : []
+    if (this.known.length === 0 || guard !== undefined) return
+    this.addresses = this.known.map((address) => ({ address, asideUntil: 0 }))
     this.freshUntil = Infinity
   }
 
   /** True while the first lookup is running. */
   get waiting(): boolean {
     return this.pending && this.addresses.length === 0
+  }
+
+  /** True from a failed lookup until the next one begins. */
+  get hasFailed(): boolean {
+    return !this.pending && this.addresses.length === 0 && this.freshUntil > 0
   }
 
   /**
@@ -126,16 +147,30 @@ export class Resolver {
 
   private begin(startedAt: number): void {
     this.pending = true
-    this.lookup(this.host, (problem, found) => {
+    this.find((problem, found) => {
       const now = this.now()
       const error = problem ?? (found.length === 0 ? Object.assign(new Error('no address'), { code: 'ENODATA' }) : null)
       this.pending = false
-      this.lookupMs = this.addresses.length === 0 || this.waitsForNews ? now - startedAt : NaN
+      const hasWaited = this.known.length === 0 && (this.addresses.length === 0 || this.waitsForNews)
+      this.lookupMs = hasWaited ? now - startedAt : NaN
       this.freshUntil = now + (error === null ? this.freshMs : FAILURE_MS)
       this.addresses = found.map(
         (address) => this.addresses.find((old) => old.address === address) ?? { address, asideUntil: 0 },
       )
       this.ready(error)
     })
+  }
+
+  private find(done: (error: NodeJS.ErrnoException | null, addresses: readonly string[]) => void): void {
+    const { host, known, lookup, guard } = this
+    if (guard === undefined) return lookup(host, done)
+    let found = known.length > 0 ? Promise.resolve(known) : null
+    const findOnce = (): Promise<readonly string[]> => (found ??= addressesOf(host, lookup))
+    guard(findOnce)
+      .then(findOnce)
+      .then(
+        (addresses) => done(null, addresses),
+        (error: Error) => done(error, []),
+      )
   }
 }

@@ -1,7 +1,6 @@
 import type { Pooled } from './connection-pool.ts'
 import { renewalAt } from './connector.ts'
-import type { Destination } from './connector.ts'
-import type { Dial } from './dial.ts'
+import type { Destination, Dial } from './dial.ts'
 import { isClosing } from './failure.ts'
 import type { Failure } from './failure.ts'
 import { NOT_RESENT } from './iteration-queue.ts'
@@ -63,13 +62,7 @@ export interface SerialOwner {
 type LinkedConnection = SerialConnection & { above: SerialConnection | null; below: SerialConnection | null }
 
 /** Starts opening a connection, which must be established before `deadline`. */
-export type MakeConnection = (
-  owner: SerialOwner,
-  dial: Dial,
-  address: Address,
-  now: number,
-  deadline: number,
-) => SerialConnection
+export type MakeConnection = (owner: SerialOwner, dial: Dial, address: Address, deadline: number) => SerialConnection
 
 /**
  * The lane of every protocol in which a connection carries one exchange at a time. Throws AppError `bad-input` for an
@@ -129,7 +122,7 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
   }
 
   connect(dial: Dial, address: Address, now: number, deadline: number): void {
-    this.pool.watch(this.make(this, dial, address, now, deadline), now)
+    this.pool.watch(this.make(this, dial, address, deadline), now)
   }
 
   opened(connection: SerialConnection, connectMs: number, tlsMs: number): void {

@@ -1,9 +1,8 @@
 import { english } from '../../../../shared/messages/message.ts'
 import type { Socket } from 'node:net'
-import { CertificateAnswer } from './certificate-answer.ts'
+import type { CertificateAnswer } from './certificate-answer.ts'
 import type { Phase } from './connection-pool.ts'
-import { isSecure } from './dial.ts'
-import type { Dial } from './dial.ts'
+import type { Attempt, Dial, OpenSocket } from './dial.ts'
 import { describeSocketError, isClosing } from './failure.ts'
 import type { Failure } from './failure.ts'
 import type { Address } from './resolver.ts'
@@ -34,27 +33,26 @@ export abstract class SerialSocket implements SerialConnection {
 
   readonly address: Address
   protected readonly owner: SerialOwner
-  protected readonly socket: Socket
+  /** Set before {@link ready} is called. */
+  protected socket!: Socket
   /** When bytes were last read; this time holds for everything they complete. */
   protected readAt = 0
   /** Set if the server answers to the client certificate after the handshake. */
   protected answer: CertificateAnswer | null = null
-  private readonly startedAt: number
-  private tcpAt = NaN
-  private secureAt = NaN
+  private readonly attempt: Attempt
+  private connectMs = NaN
+  private tlsMs = NaN
+  private readyAt = NaN
 
-  constructor(owner: SerialOwner, dial: Dial, address: Address, now: number, deadline: number) {
+  constructor(owner: SerialOwner, dial: Dial, address: Address, deadline: number) {
     this.owner = owner
     this.address = address
-    this.startedAt = now
     this.deadline = deadline
-    this.socket = dial(address.address, (count, bytes) => this.read(count, bytes))
-    const secure = isSecure(this.socket)
-    this.socket.once('connect', () => this.reached(secure))
-    if (secure) this.socket.once('secureConnect', () => this.secured())
-    this.socket.on('end', () => this.end())
-    this.socket.on('close', () => this.end())
-    this.socket.on('error', (error) => this.fail(error))
+    this.attempt = dial(address.address, {
+      opened: (open) => this.reached(open),
+      failed: (failure, error) => owner.notOpened(this, failure, error),
+      read: (count, bytes) => this.read(count, bytes),
+    })
   }
 
   /** The beginning of the response has been read. */
@@ -88,7 +86,7 @@ export abstract class SerialSocket implements SerialConnection {
 
   destroy(): void {
     this.phase = 'closed'
-    this.socket.destroy()
+    this.attempt.destroy()
   }
 
   /** Writes the request of an iteration; returns its size in bytes. */
@@ -121,10 +119,10 @@ export abstract class SerialSocket implements SerialConnection {
 
   /** The connection can carry exchanges. */
   protected established(): void {
-    const over = Number.isNaN(this.secureAt) ? this.tcpAt : this.secureAt
-    const further = this.readAt > over ? this.readAt - over : 0
+    // The upgrade of a WebSocket is part of connecting.
+    const further = Math.max(0, this.readAt - this.readyAt)
     this.rest()
-    this.owner.opened(this, this.tcpAt - this.startedAt + further, this.secureAt - this.tcpAt)
+    this.owner.opened(this, this.connectMs + further, this.tlsMs)
   }
 
   protected read(count: number, bytes: Uint8Array): boolean {
@@ -151,15 +149,15 @@ export abstract class SerialSocket implements SerialConnection {
     else if (this.phase !== 'closed') this.owner.lost(this)
   }
 
-  private reached(secure: boolean): void {
-    this.tcpAt = performance.now()
-    if (!secure && this.phase === 'connecting') this.ready()
-  }
-
-  private secured(): void {
-    this.secureAt = performance.now()
-    if (this.phase !== 'connecting') return
-    this.answer = CertificateAnswer.after(this.socket, this.startedAt, this.secureAt)
+  private reached({ socket, connectMs, tlsMs, at, answer }: OpenSocket): void {
+    this.socket = socket
+    this.connectMs = connectMs
+    this.tlsMs = tlsMs
+    this.readyAt = at
+    this.answer = answer
+    socket.on('end', () => this.end())
+    socket.on('close', () => this.end())
+    socket.on('error', (error) => this.fail(error))
     this.ready()
   }
 

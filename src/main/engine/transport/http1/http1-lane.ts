@@ -1,10 +1,13 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
+import type { Socket } from 'node:net'
+import type { Text } from '../../../../shared/messages/message.ts'
 import { isRepeatableMessage } from '../common/compiled-request.ts'
 import type { CompiledRequest, RequestSource } from '../common/compiled-request.ts'
 import { readBuffer } from '../common/dial.ts'
 import type { Dial } from '../common/dial.ts'
 import type { Failure } from '../common/failure.ts'
 import type { LaneOptions, LaneSink, Lane } from '../common/lane.ts'
+import { forwarder, forwardingOf } from '../common/proxy.ts'
 import type { Address } from '../common/resolver.ts'
 import { createStreamReader } from '../common/response-reader.ts'
 import type { ResponseReader } from '../common/response-reader.ts'
@@ -20,20 +23,30 @@ import type { ParserHandler } from './http1-parser.ts'
  * certificate.
  */
 export function createHttp1Lane(request: CompiledRequest, options: LaneOptions, sink: LaneSink): Lane {
+  const forwarding = forwardingOf(request)
   const traits = {
-    wire: request.wire,
-    source: request.source ?? null,
+    ...messagesOf(request, forwarding === null ? null : forwarder(forwarding)),
     headOnly: request.method === 'HEAD',
     memo: new HeadMemo(readBuffer),
     reader: readerOf(request, sink),
   }
-  const destination = { ...request, alpn: ['http/1.1'] }
+  const destination = { ...request, alpn: ['http/1.1'], isForwarded: forwarding !== null }
   return new SerialLane(
-    (owner, dial, address, now, deadline) => new Http1Connection(owner, dial, address, traits, now, deadline),
+    (owner, dial, address, deadline) => new Http1Connection(owner, dial, address, traits, deadline),
     destination,
     options,
     sink,
   )
+}
+
+/** @param forward converts a message for the proxy that forwards it; null: there is none. */
+function messagesOf(
+  { wire, source }: CompiledRequest,
+  forward: ((message: string) => string) | null,
+): Pick<Http1Traits, 'wire' | 'source'> {
+  if (forward === null) return { wire, source: source ?? null }
+  if (source === undefined) return { wire: Buffer.from(forward(wire.toString('latin1')), 'latin1'), source: null }
+  return { wire, source: { textFor: (n) => forward(source.textFor(n)), isHead: (n) => source.isHead(n) } }
 }
 
 function readerOf({ stream }: CompiledRequest, sink: LaneSink): (() => ResponseReader) | null {
@@ -46,7 +59,7 @@ function readerOf({ stream }: CompiledRequest, sink: LaneSink): (() => ResponseR
 interface Http1Traits {
   wire: Buffer
   /** Set when requests differ between iterations. */
-  source: RequestSource | null
+  source: Pick<RequestSource, 'textFor' | 'isHead'> | null
   headOnly: boolean
   memo: HeadMemo
   /** Null when a response only has to be complete. */
@@ -58,7 +71,7 @@ const LARGE_WIRE_BYTES = 16_384
 
 class Http1Connection extends SerialSocket implements ParserHandler {
   private readonly wire: Buffer
-  private readonly source: RequestSource | null
+  private readonly source: Http1Traits['source']
   /** Size of the last request. */
   private length: number
   private readonly parser: Http1Parser
@@ -67,16 +80,16 @@ class Http1Connection extends SerialSocket implements ParserHandler {
   private stopped = false
   /** The request in flight, where requests differ. */
   private text = ''
+  private delaysWriteErrors = false
 
   constructor(
     owner: SerialOwner,
     dial: Dial,
     address: Address,
     { wire, source, headOnly, memo, reader }: Http1Traits,
-    now: number,
     deadline: number,
   ) {
-    super(owner, dial, address, now, deadline)
+    super(owner, dial, address, deadline)
     this.wire = wire
     this.source = source
     this.length = wire.length
@@ -125,6 +138,7 @@ class Http1Connection extends SerialSocket implements ParserHandler {
   protected send(): number {
     this.reader?.start(this.dueAt, this.sentAt)
     if (this.source === null) {
+      if (this.length >= LARGE_WIRE_BYTES) this.expectEarlyResponse()
       this.socket.write(this.wire)
       return this.wire.length
     }
@@ -132,9 +146,15 @@ class Http1Connection extends SerialSocket implements ParserHandler {
     const text = this.text === '' ? this.source.textFor(this.n) : this.text
     this.text = text
     this.parser.headOnly = this.source.isHead(this.n)
-    this.socket.write(text, 'latin1')
     this.length = text.length
+    if (this.length >= LARGE_WIRE_BYTES) this.expectEarlyResponse()
+    this.socket.write(text, 'latin1')
     return text.length
+  }
+
+  private expectEarlyResponse(): void {
+    if (!this.delaysWriteErrors) delayWriteErrors(this.socket)
+    this.delaysWriteErrors = true
   }
 
   /** The system accepts a small request as a whole or not at all. */
@@ -150,7 +170,9 @@ class Http1Connection extends SerialSocket implements ParserHandler {
   }
 
   protected receive(bytes: Uint8Array, count: number): void {
-    if (!this.parser.push(bytes, 0, count)) this.broken({ kind: 'protocol', message: this.parser.error ?? 'not HTTP' })
+    if (this.parser.push(bytes, 0, count)) return
+    const other = this.responses === 0 && this.received === count ? otherProtocolIn(bytes.subarray(0, count)) : null
+    this.broken({ kind: 'protocol', message: other ?? this.parser.error ?? 'not HTTP' })
   }
 
   protected ending(): Failure | null {
@@ -163,4 +185,20 @@ class Http1Connection extends SerialSocket implements ParserHandler {
       ? null
       : { kind: 'eof', message: msg(this.parser.inHead ? 'connection.closedInHead' : 'connection.closedInBody') }
   }
+}
+
+/** Recognises the first bytes of an HTTP/2 server (a SETTINGS or GOAWAY frame) and of a TLS server (an alert). */
+function otherProtocolIn([first, second, , fourth]: Uint8Array): Text | null {
+  if (first === 0 && second === 0 && (fourth === 4 || fourth === 7)) return msg('httpFailure.http2')
+  return first === 21 && second === 3 ? msg('httpFailure.tls') : null
+}
+
+/**
+ * A server that refuses an upload may respond and close at once. Node closes a socket as soon as a write fails, which
+ * would discard this response. So the error waits until the event loop has read the socket once more.
+ */
+function delayWriteErrors(socket: Socket): void {
+  const write = socket._write.bind(socket)
+  socket._write = (chunk, encoding, done) =>
+    write(chunk, encoding, (error) => (error ? setImmediate(() => setImmediate(done, error)) : done()))
 }

@@ -117,15 +117,8 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
   private gaveUp = false
   private strayBytes = 0
 
-  constructor(
-    owner: Http2Owner,
-    dial: Dial,
-    address: Address,
-    { firstStream }: Http2Traits,
-    now: number,
-    deadline: number,
-  ) {
-    super(dial, address, now, deadline)
+  constructor(owner: Http2Owner, dial: Dial, address: Address, { firstStream }: Http2Traits, deadline: number) {
+    super(dial, address, deadline)
     this.owner = owner
     this.nextId = firstStream
   }
@@ -173,7 +166,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
   destroy(): void {
     this.phase = 'closed'
     this.outbox.flush()
-    this.socket.destroy()
+    this.attempt.destroy()
     this.parser.refuse('closed', NO_ERROR)
   }
 
@@ -271,7 +264,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
     this.readAt = performance.now()
     this.outbox.expectFlush()
     const good = this.parser.push(bytes, 0, count)
-    if (this.socket.destroyed) return true
+    if (this.attempt.socket.destroyed) return true
     if (!good) this.breakOff({ kind: 'protocol', message: this.parser.error! }, this.parser.errorCode)
     else if (this.outbox.backlog > MOST_BACKLOG)
       this.breakOff({ kind: 'protocol', message: msg('connection.serverDoesNotRead') }, ENHANCE_YOUR_CALM)

@@ -114,7 +114,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   }
 
   connect(dial: Dial, address: Address, now: number, deadline: number): void {
-    this.pool.watch(new Http2Connection(this, dial, address, this.traits, now, deadline), now)
+    this.pool.watch(new Http2Connection(this, dial, address, this.traits, deadline), now)
   }
 
   opened(connection: Http2Connection, connectMs: number, tlsMs: number): void {

@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net'
+import type { Attempt } from '../common/dial.ts'
 import {
   FIRST_WINDOW,
   MAX_FRAME_BYTES,
@@ -142,7 +142,7 @@ const MOST_BYTES = 65_536
  * record). The buffer is allocated per turn, a little larger than the last one used: an idle connection holds none.
  */
 export class Outbox {
-  private readonly socket: Socket
+  private readonly attempt: Attempt
   private chunk: Buffer | null = null
   private length = 0
   private expected = LEAST_BYTES
@@ -154,13 +154,13 @@ export class Outbox {
     this.flush()
   }
 
-  constructor(socket: Socket) {
-    this.socket = socket
+  constructor(attempt: Attempt) {
+    this.attempt = attempt
   }
 
   /** Bytes that the kernel has not accepted yet. */
   get backlog(): number {
-    return this.length + this.socket.writableLength
+    return this.length + this.attempt.socket.writableLength
   }
 
   /** Announces a call of {@link flush}, so that none has to be scheduled. */
@@ -194,7 +194,8 @@ export class Outbox {
   }
 
   private write(): void {
-    const { chunk, length, socket } = this
+    const { chunk, length } = this
+    const { socket } = this.attempt
     this.chunk = null
     this.length = 0
     this.expected = Math.max(LEAST_BYTES, Math.min(MOST_BYTES, length + (length >> 1)))

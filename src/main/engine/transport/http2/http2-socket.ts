@@ -1,10 +1,7 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
-import type { Socket } from 'node:net'
-import type { TLSSocket } from 'node:tls'
-import { CertificateAnswer } from '../common/certificate-answer.ts'
+import type { CertificateAnswer } from '../common/certificate-answer.ts'
 import type { Phase, Pooled } from '../common/connection-pool.ts'
-import { isSecure } from '../common/dial.ts'
-import type { Dial } from '../common/dial.ts'
+import type { Attempt, Dial, OpenSocket } from '../common/dial.ts'
 import { describeSocketError } from '../common/failure.ts'
 import type { Failure } from '../common/failure.ts'
 import type { Address } from '../common/resolver.ts'
@@ -26,39 +23,26 @@ export abstract class Http2Socket implements Pooled {
   readAt = 0
   readonly address: Address
 
-  protected readonly socket: Socket
+  protected readonly attempt: Attempt
   protected readonly outbox: Outbox
-  private readonly startedAt: number
-  private tcpAt = NaN
-  private secureAt = NaN
+  /** Durations of opening the connection, ms; `tlsMs` is NaN over plain TCP. */
+  protected connectMs = NaN
+  protected tlsMs = NaN
   private answer: CertificateAnswer | null = null
 
-  constructor(dial: Dial, address: Address, now: number, deadline: number) {
+  constructor(dial: Dial, address: Address, deadline: number) {
     this.address = address
-    this.startedAt = now
     this.deadline = deadline
-    this.socket = dial(address.address, (count, bytes) => this.read(count, bytes))
-    this.outbox = new Outbox(this.socket)
-    const secure = isSecure(this.socket)
-    this.socket.once('connect', () => this.reached(secure))
-    if (secure) this.socket.once('secureConnect', () => this.secured())
-    this.socket.on('drain', () => this.drained())
-    this.socket.on('end', () => this.end())
-    this.socket.on('close', () => this.end())
-    this.socket.on('error', (error) => this.fail(error))
+    this.attempt = dial(address.address, {
+      opened: (open) => this.sendPreface(open),
+      failed: (failure, error) => this.notOpened(failure, error),
+      read: (count, bytes) => this.read(count, bytes),
+    })
+    this.outbox = new Outbox(this.attempt)
   }
 
   abstract linger(until: number): void
   abstract destroy(): void
-
-  /** Durations of opening the connection, ms; `tlsMs` is NaN over plain TCP. */
-  protected get connectMs(): number {
-    return this.tcpAt - this.startedAt
-  }
-
-  protected get tlsMs(): number {
-    return this.secureAt - this.tcpAt
-  }
 
   /** Handles bytes, which are only valid during the call. */
   protected abstract read(count: number, bytes: Uint8Array): boolean
@@ -68,20 +52,14 @@ export abstract class Http2Socket implements Pooled {
   /** An open connection has ended. @param failure null: the server closed it. */
   protected abstract closed(failure: Failure | null): void
 
-  private reached(secure: boolean): void {
-    this.tcpAt = performance.now()
-    if (!secure) this.sendPreface()
-  }
-
-  private secured(): void {
-    this.secureAt = performance.now()
-    this.answer = CertificateAnswer.after(this.socket, this.startedAt, this.secureAt)
-    if ((this.socket as TLSSocket).alpnProtocol === 'h2') this.sendPreface()
-    else if (this.phase === 'connecting')
-      this.notOpened({ kind: 'protocol', message: msg('http2Failure.alpn') }, new Error('no h2'))
-  }
-
-  private sendPreface(): void {
+  private sendPreface({ socket, connectMs, tlsMs, answer }: OpenSocket): void {
+    this.connectMs = connectMs
+    this.tlsMs = tlsMs
+    this.answer = answer
+    socket.on('drain', () => this.drained())
+    socket.on('end', () => this.end())
+    socket.on('close', () => this.end())
+    socket.on('error', (error) => this.fail(error))
     this.outbox.add(PREFACE)
     this.outbox.flush()
   }
@@ -89,17 +67,12 @@ export abstract class Http2Socket implements Pooled {
   private end(): void {
     this.ended = true
     if (this.phase === 'closed') return
-    if (this.phase === 'connecting') return this.refusedToOpen()
+    if (this.phase === 'connecting') {
+      const failure: Failure = { kind: 'eof', message: msg('http2Failure.closedBeforeSettings') }
+      return this.notOpened(this.explained(failure), new Error('closed'))
+    }
     this.readAt = performance.now()
     this.closed(null)
-  }
-
-  private refusedToOpen(): void {
-    const failure: Failure =
-      Number.isNaN(this.tcpAt) || (isSecure(this.socket) && Number.isNaN(this.secureAt))
-        ? describeSocketError(Object.assign(new Error('closed'), { code: 'ECONNRESET' }), true)
-        : { kind: 'eof', message: msg('http2Failure.closedBeforeSettings') }
-    this.notOpened(this.explained(failure), new Error('closed'))
   }
 
   private fail(error: NodeJS.ErrnoException): void {

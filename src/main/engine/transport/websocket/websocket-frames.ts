@@ -128,7 +128,7 @@ export interface MessageHandler {
   onPing(payload: Buffer): void
   onPong(payload: Buffer): void
   /** @param code 1005 when the server sent none. */
-  onClose(code: number): void
+  onClose(code: number, reason: string): void
 }
 
 const CONTINUATION = 0
@@ -274,7 +274,7 @@ export class WebSocketParser {
     const code = payload.length === 0 ? NO_STATUS : payload.length === 1 ? -1 : payload.readUInt16BE(0)
     if (payload.length > 0 && !isCloseCode(code)) return this.refuse(msg('webSocketFailure.closeCode'))
     if (!isUtf8(payload.subarray(2))) return this.refuse(msg('webSocketFailure.closeReason'))
-    this.handler.onClose(code)
+    this.handler.onClose(code, payload.toString('utf8', 2))
   }
 }
 

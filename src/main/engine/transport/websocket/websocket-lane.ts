@@ -34,7 +34,7 @@ export function createWebSocketLane(request: CompiledRequest, options: LaneOptio
   const traits = { message, source: request.source ?? null, upgrade: new UpgradeTemplate(request) }
   const destination = { ...request, alpn: ['http/1.1'] }
   return new SerialLane(
-    (owner, dial, address, now, deadline) => new WebSocketConnection(owner, dial, address, traits, now, deadline),
+    (owner, dial, address, deadline) => new WebSocketConnection(owner, dial, address, traits, deadline),
     destination,
     options,
     sink,
@@ -77,6 +77,7 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
   private lastPayload: Buffer = NOTHING
   /** The message being received may be the response. */
   private listening = false
+  private hasSentClose = false
   private readonly whenSent = (): void => this.sent()
 
   constructor(
@@ -84,10 +85,9 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
     dial: Dial,
     address: Address,
     { message, source, upgrade }: WebSocketTraits,
-    now: number,
     deadline: number,
   ) {
-    super(owner, dial, address, now, deadline)
+    super(owner, dial, address, deadline)
     this.message = message
     this.source = source
     this.matcher = messageMatcher(message)
@@ -96,10 +96,12 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
 
   override linger(until: number): void {
     super.linger(until)
-    this.socket.write(encodeFrame(CLOSE, closePayload(NORMAL)))
+    this.sendClose(NORMAL)
   }
 
   override destroy(): void {
+    // Without a close frame, the server would log that the connection has failed.
+    if (this.upgrade === null) this.sendClose(NORMAL)
     super.destroy()
     this.parser.refuse('closed')
   }
@@ -140,11 +142,13 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
     this.responseComplete()
   }
 
-  onClose(code: number): void {
+  onClose(code: number, reason: string): void {
     this.parser.refuse('closed')
     if (this.phase === 'lingering') return
-    this.socket.write(encodeFrame(CLOSE, code === NO_STATUS ? Buffer.alloc(0) : closePayload(code)))
-    this.broken({ kind: 'eof', message: msg('webSocketFailure.closed', { reason: closeName(code) }) })
+    this.sendClose(code)
+    const closed = msg('webSocketFailure.closed', { reason: closeName(code) })
+    const words = reason.replace(/[\s\p{Cc}]+/gu, ' ').trim()
+    this.broken({ kind: 'eof', message: words === '' ? closed : msg('webSocketFailure.withReason', { closed, words }) })
   }
 
   protected override ready(): void {
@@ -173,7 +177,7 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
   protected receive(bytes: Uint8Array, count: number, from = 0): void {
     this.received += count - from
     if (this.parser.push(bytes, from, count) || this.socket.destroyed || this.parser.error === 'closed') return
-    this.socket.write(encodeFrame(CLOSE, closePayload(PROTOCOL_ERROR)))
+    this.sendClose(PROTOCOL_ERROR)
     this.broken({ kind: 'protocol', message: this.parser.error! })
   }
 
@@ -184,6 +188,12 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
         ? msg('webSocketFailure.closedInMessage')
         : msg('webSocketFailure.closedWithoutFrame'),
     }
+  }
+
+  private sendClose(code: number): void {
+    if (this.hasSentClose || !this.socket.writable) return
+    this.hasSentClose = true
+    this.socket.write(encodeFrame(CLOSE, code === NO_STATUS ? NOTHING : closePayload(code)))
   }
 
   private readHead(bytes: Uint8Array, count: number): void {

@@ -38,18 +38,16 @@ function optional(name: 'proxy' | 'connectionAge' | 'passphrase' | 'sni') {
   <div class="transport">
     <section class="general">
       <TextField v-model="transport.timeout" path="transport.timeout" :label="t('editor.timeout')" />
-      <template v-if="isHttp">
-        <TextField
-          v-model="proxy"
-          mono
-          path="transport.proxy"
-          :label="t('transport.proxy')"
-          placeholder="http://127.0.0.1:3128"
-        />
-        <LabelledControl class="version" :label="t('editor.version')">
-          <SegmentedControl v-model="transport.protocol" wide :options="versions" :label="t('editor.version')" />
-        </LabelledControl>
-      </template>
+      <TextField
+        v-model="proxy"
+        mono
+        path="transport.proxy"
+        :label="t('transport.proxy')"
+        placeholder="http://127.0.0.1:3128"
+      />
+      <LabelledControl v-if="isHttp" class="version" :label="t('editor.version')">
+        <SegmentedControl v-model="transport.protocol" wide :options="versions" :label="t('editor.version')" />
+      </LabelledControl>
     </section>
     <section class="switches">
       <SwitchField v-model="transport.keepAlive" :label="t('editor.keepAlive')" :note="t('editor.keepAliveNote')" />

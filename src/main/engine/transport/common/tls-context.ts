@@ -1,0 +1,100 @@
+import type { Text } from '../../../../shared/messages/message.ts'
+import { msg } from '../../../../shared/messages/en/lanes.ts'
+import { readFileSync } from 'node:fs'
+import { createRequire } from 'node:module'
+import type Tls from 'node:tls'
+import { AppError } from '../../../../shared/errors.ts'
+import type { CompiledRequest } from './compiled-request.ts'
+
+const loadModule = createRequire(import.meta.url)
+/**
+ * Loads node:tls on first use; this saves 19 ms at the start of a test over plain TCP. `process.getBuiltinModule()` does
+ * not exist where scripts are executed.
+ */
+export const loadTls = (): typeof Tls => loadModule('node:tls') as typeof Tls
+
+/**
+ * Trusted authorities of this thread for tasks that name none. Undefined: not read yet; null: Node's own list is
+ * complete.
+ */
+let known: string[] | null | undefined
+/** The context that was created last, with its settings as JSON. All targets of a task have the same settings. */
+let last: { settings: string; context: Tls.SecureContext } | undefined
+
+/**
+ * The authorities of Node (with NODE_EXTRA_CA_CERTS) and of the system's store, where companies add their own; on Linux
+ * SSL_CERT_FILE and SSL_CERT_DIR say where that is. Reading them takes about 40 ms, so it happens on first use.
+ */
+function authorities(): { ca?: string[] } {
+  if (known === undefined) {
+    const { getCACertificates } = loadTls()
+    const trusted = new Set(getCACertificates('default'))
+    const before = trusted.size
+    for (const certificate of [...getCACertificates('system'), ...fromFile()]) trusted.add(certificate)
+    known = trusted.size === before ? null : [...trusted]
+  }
+  return known === null ? {} : { ca: known }
+}
+
+/** Reads SSL_CERT_FILE on systems other than Linux, where Node ignores it. */
+function fromFile(): string[] {
+  const path = process.env['SSL_CERT_FILE'] ?? ''
+  if (path === '' || process.platform === 'linux') return []
+  try {
+    return readFileSync(path, 'latin1').match(/-----BEGIN CERTIFICATE-----[^]*?-----END CERTIFICATE-----/g) ?? []
+  } catch {
+    return []
+  }
+}
+
+/**
+ * Creates the context that all connections share, because creating one costs more than a handshake. Throws AppError
+ * `bad-input`.
+ */
+export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): Tls.SecureContext {
+  const { ca, cert, key, pfx, passphrase, rejectUnauthorized = true } = trust ?? {}
+  const own = {
+    ...(cert === undefined ? {} : { cert }),
+    ...(key === undefined ? {} : { key }),
+    ...(pfx === undefined ? {} : { pfx: Buffer.from(pfx, 'base64') }),
+  }
+  const trusted = ca !== undefined ? { ca } : rejectUnauthorized ? authorities() : {}
+  const settings = JSON.stringify([ca, cert, key, pfx, passphrase, rejectUnauthorized])
+  if (last?.settings === settings) return last.context
+  try {
+    const context = loadTls().createSecureContext({
+      ...trusted,
+      ...own,
+      ...(passphrase === undefined ? {} : { passphrase }),
+    })
+    last = { settings, context }
+    return context
+  } catch (cause) {
+    throw refusal(cause, trust ?? {})
+  }
+}
+
+const WAYS = msg('tls.passphraseWays')
+/**
+ * What OpenSSL says about a wrong passphrase. In about one of 250 cases the key seems to open with it, and OpenSSL complains
+ * about the content instead (`unsupported`, `asn1`).
+ */
+const WRONG_PASSPHRASE = /decrypt|mac verify|password|passphrase|interrupted or cancelled|bad pass|unsupported|asn1/i
+
+/** Replaces errors of OpenSSL, which say little about the file at fault, by clear ones. */
+function refusal(
+  cause: unknown,
+  { key = '', pfx, passphrase = '' }: Partial<NonNullable<CompiledRequest['tls']>>,
+): AppError {
+  const reason = cause instanceof Error ? cause.message : String(cause)
+  const say = (message: Text, hint: Text): AppError => new AppError('bad-input', message, { hint, cause })
+  if (/unsupported/i.test(reason) && pfx !== undefined) return say(msg('tls.pfxOld'), msg('tls.pfxConvert'))
+  const isEncrypted = pfx !== undefined || /ENCRYPTED/.test(key)
+  if (isEncrypted && WRONG_PASSPHRASE.test(reason)) {
+    return passphrase === ''
+      ? say(msg('tls.keyEncrypted'), msg('tls.givePassphrase', { ways: WAYS }))
+      : say(msg('tls.passphraseWrong'), msg('tls.checkPassphrase', { ways: WAYS }))
+  }
+  if (/key values mismatch/i.test(reason)) return say(msg('tls.keyWrong'), msg('tls.giveMatchingKey'))
+  return say(msg('tls.unusable', { reason }), msg('tls.pemExpected'))
+}

@@ -1,0 +1,116 @@
+import { msg } from '../../../shared/messages/en/lanes.ts'
+import type { Socket } from 'node:net'
+import { Connector } from './common/connector.ts'
+import type { ConnectorOwner } from './common/connector.ts'
+import type { Attempt, Destination, Dial } from './common/dial.ts'
+import { LaneFailure } from './common/failure.ts'
+import type { Failure } from './common/failure.ts'
+import type { LaneOptions, LaneSink } from './common/lane.ts'
+import type { Address } from './common/resolver.ts'
+
+const TOO_LATE: Failure = { kind: 'connect-timeout', message: msg('connection.notInTime') }
+
+/** A call of {@link SocketOpener.open} that has no socket yet. */
+interface Caller {
+  resolve: (socket: Socket) => void
+  reject: (failure: LaneFailure) => void
+  timer: NodeJS.Timeout
+}
+
+/**
+ * Opens sockets to one target in the same way as the lanes do, for protocols that a library handles. Throws AppError
+ * `bad-input` for an unusable certificate.
+ */
+export class SocketOpener implements ConnectorOwner {
+  readonly #connector: Connector
+  readonly #timeoutMs: number
+  readonly #connected: LaneSink['connected']
+  /** In order; the first gets the next socket. */
+  readonly #callers = new Set<Caller>()
+  /** Attempts in progress, with the timers that limit them. */
+  readonly #attempts = new Map<Attempt, NodeJS.Timeout>()
+
+  constructor(
+    destination: Destination,
+    options: Pick<LaneOptions, 'timeoutMs' | 'mayReach' | 'forbidden'>,
+    connected: LaneSink['connected'] = () => {},
+  ) {
+    this.#connector = new Connector(this, destination, { ...options, connectsPerTurn: Infinity })
+    this.#timeoutMs = options.timeoutMs
+    this.#connected = connected
+  }
+
+  /** Rejects with a LaneFailure. */
+  open(): Promise<Socket> {
+    return new Promise((resolve, reject) => {
+      const caller: Caller = { resolve, reject, timer: setTimeout(() => this.#fail(caller, TOO_LATE), this.#timeoutMs) }
+      this.#callers.add(caller)
+      this.mayOpen()
+      const { lookupFailure } = this.#connector
+      if (lookupFailure !== null) setImmediate(() => this.#fail(caller, lookupFailure))
+    })
+  }
+
+  /** Cancels all attempts. Sockets that are open stay open. */
+  close(): void {
+    this.#connector.close()
+    for (const attempt of this.#attempts.keys()) {
+      this.#forget(attempt)
+      attempt.destroy()
+    }
+    this.unreachable({ kind: 'aborted', message: msg('failure.cancelled') })
+  }
+
+  mayOpen(): void {
+    this.#connector.open(this.#callers.size)
+  }
+
+  connect(dial: Dial, address: Address, now: number, deadline: number): void {
+    const failed = (failure: Failure, error: NodeJS.ErrnoException | null): void => {
+      this.#forget(attempt)
+      attempt.destroy()
+      const [first] = this.#callers
+      // After a timeout the callers wait on, because each has its own.
+      if (this.#connector.failed(address, failure, error) && error !== null && first) this.#fail(first, failure)
+      this.mayOpen()
+    }
+    const attempt = dial(address.address, {
+      failed,
+      opened: ({ socket, connectMs, tlsMs }) => {
+        this.#forget(attempt)
+        this.#connected(this.#connector.succeeded(address), connectMs, tlsMs)
+        this.#handOver(socket)
+      },
+    })
+    this.#attempts.set(
+      attempt,
+      setTimeout(() => failed(TOO_LATE, null), deadline - now),
+    )
+  }
+
+  unreachable(failure: Failure): void {
+    for (const caller of this.#callers) this.#fail(caller, failure)
+  }
+
+  #handOver(socket: Socket): void {
+    const [first] = this.#callers
+    if (first === undefined) return void socket.destroy()
+    this.#remove(first)
+    first.resolve(socket)
+  }
+
+  #fail(caller: Caller, { kind, message }: Failure): void {
+    this.#remove(caller)
+    caller.reject(new LaneFailure(kind, message))
+  }
+
+  #remove(caller: Caller): void {
+    clearTimeout(caller.timer)
+    this.#callers.delete(caller)
+  }
+
+  #forget(attempt: Attempt): void {
+    clearTimeout(this.#attempts.get(attempt))
+    this.#attempts.delete(attempt)
+  }
+}
