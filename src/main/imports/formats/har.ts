@@ -173,6 +173,7 @@ function bodyOf(entry: HarEntry, headers: ImportHeaders, notes: ImportNotes): Se
   }
   if (type !== '') headers.addDefault('Content-Type', type)
   if (isBase64) return { bodyBase64: written }
+  if (/^multipart\//i.test(type)) for (const name of omittedFiles(written)) notes.skip(name, 'no-body')
   if (isBytes(written, entry)) return { bodyBase64: Buffer.from(written, 'latin1').toString('base64') }
   return (
     (/^application\/x-www-form-urlencoded\b/i.test(headers.get('content-type'))
@@ -188,6 +189,12 @@ function bodyOf(entry: HarEntry, headers: ImportHeaders, notes: ImportNotes): Se
 function isBytes(written: string, { headers }: HarEntry): boolean {
   const length = headers.find(([name]) => name.toLowerCase() === 'content-length')?.[1]
   return Number(length) === written.length && /[\x80-\xff]/.test(written) && !/[^\0-\xff]/.test(written)
+}
+
+/** Names of the files that a multipart body has without content. Chrome records uploads in this way. */
+function omittedFiles(body: string): string[] {
+  const empty = /; filename="([^"\r\n]{1,255})"\r\n(?:[^\r\n]+\r\n){0,8}\r\n\r\n--/g
+  return Array.from(body.matchAll(empty), ([, name]) => name!)
 }
 
 /** Null if the body is not a form, or if the conversion would lose something. */
@@ -212,7 +219,7 @@ function recordedForm(type: string, post: Foreign, headers: ImportHeaders, notes
   }
   const params = list(post['params']).map(record)
   for (const { fileName, value } of params)
-    if (fileName !== undefined && text(value) === undefined) notes.skip(text(fileName) ?? '', 'no-body')
+    if (text(fileName) && ['', '(binary)'].includes(text(value) ?? '')) notes.skip(text(fileName) ?? '', 'no-body')
   const parts = params.map(({ name, value, fileName, contentType }) => ({
     name: text(name) ?? '',
     value: text(value) ?? '',

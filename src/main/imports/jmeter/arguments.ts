@@ -1,6 +1,5 @@
-import { encodeFormText } from '../common/bodies.ts'
-import { literally } from '../common/foreign.ts'
 import type { Part } from '../common/template-parts.ts'
+import { charsetNamed, type Charset } from './charset.ts'
 import type { RequestSource } from './request-source.ts'
 
 /** The parameters of an HTTP sampler. Those without a name are its body. */
@@ -37,13 +36,39 @@ export function isRawBody(source: RequestSource): boolean {
   )
 }
 
-/** Encodes a name or value as Java does. */
-export function encodedParts(parts: readonly Part[]): string {
-  return parts
-    .map((part) =>
-      typeof part === 'string'
-        ? literally(encodeFormText(part).replaceAll('%2A', '*').replaceAll('~', '%7E'))
-        : `{{${part.variable}}}`,
-    )
-    .join('')
+/** The *Content encoding* of the sampler, or else of the nearest defaults; null for UTF-8. */
+export function charsetOf({ settings, values }: Pick<RequestSource, 'settings' | 'values'>): Charset | null {
+  const written = settings.map((one) => one.text('HTTPSampler.contentEncoding').trim()).find((text) => text !== '')
+  return charsetNamed(values.fixed(written ?? '')?.trim() ?? '')
+}
+
+/** Reports that some of these texts are sent in UTF-8 instead of the character set of the sampler. */
+export function noteUtf8(source: RequestSource, charset: Charset | null, parts: readonly Part[]): void {
+  if (charset !== null && parts.some((part) => typeof part !== 'string' || !isAscii(part)))
+    source.notes.skip(charset.name, 'charset')
+}
+
+export function isAscii(text: string): boolean {
+  return !/[^\0-\x7f]/.test(text)
+}
+
+/** Percent-encodes a name or value as Java does. */
+export function encodedParts(parts: readonly Part[], source: RequestSource, charset: Charset | null): string {
+  const encode = charset?.encode ?? null
+  noteUtf8(source, charset, encode === null ? parts : parts.filter((part) => typeof part !== 'string'))
+  const encoded = (text: string): string => percentEncoded(encode?.(text) ?? Buffer.from(text))
+  return parts.map((part) => (typeof part === 'string' ? encoded(part) : `{{${part.variable}}}`)).join('')
+}
+
+/** Like {@link encodedParts}, for a text that is encoded already: its bytes in percent signs stay as they are. */
+export function reencodedParts(parts: readonly Part[], source: RequestSource, charset: Charset | null): string {
+  const pieces = parts.flatMap((part): Part[] => (typeof part === 'string' ? part.split(/(%[\da-f]{2}|\+)/i) : [part]))
+  const isEncoded = (piece: Part): piece is string => typeof piece === 'string' && /^(?:%[\da-f]{2}|\+)$/i.test(piece)
+  return pieces.map((piece) => (isEncoded(piece) ? piece : encodedParts([piece], source, charset))).join('')
+}
+
+function percentEncoded(bytes: Buffer): string {
+  const written = (byte: string): string =>
+    byte === ' ' ? '+' : `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`
+  return bytes.toString('latin1').replace(/[^\w.*-]/g, written)
 }

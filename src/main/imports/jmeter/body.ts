@@ -1,17 +1,19 @@
 import { mimeTypeOf } from '../../../shared/task/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
-import {
-  bodyOfBytes,
-  decoded,
-  encodeFormText,
-  formOf,
-  partsOf,
-  urlEncodedForm,
-  type TextPart,
-} from '../common/bodies.ts'
+import { bodyOfBytes, decoded, formOf, partsOf, type Form, type TextPart } from '../common/bodies.ts'
 import { literally } from '../common/foreign.ts'
 import type { ImportHeaders } from '../common/headers.ts'
-import { argumentsOf, encodedParts, isRawBody, type Argument } from './arguments.ts'
+import { templateOf } from '../common/template-parts.ts'
+import {
+  argumentsOf,
+  charsetOf,
+  encodedParts,
+  isAscii,
+  isRawBody,
+  noteUtf8,
+  reencodedParts,
+  type Argument,
+} from './arguments.ts'
 import type { RequestSource } from './request-source.ts'
 
 /** The body of an HTTP sampler: a file, a text, a form, or a form with files. */
@@ -43,7 +45,7 @@ function isAlone(files: readonly SentFile[]): boolean {
 }
 
 export function bodyOf(source: RequestSource, headers: ImportHeaders): Sent {
-  const { settings, values, place, fileOf } = source
+  const { settings, fileOf } = source
   const files = filesOf(source)
   const given = argumentsOf(source)
   const areParts = files.length > 0 && files.every(({ path }) => path !== '') && !isAlone(files)
@@ -56,21 +58,48 @@ export function bodyOf(source: RequestSource, headers: ImportHeaders): Sent {
     if (type) headers.addDefault('Content-Type', type)
     return bytes === null ? {} : bodyOfBytes(bytes, literally)
   }
-  if (!isRawBody(source)) return formBody(given, source, headers)
-  const body = given
-    .map(({ value, isPlain }) => (isPlain ? encodedParts(values.parts(value, place)) : values.template(value, place)))
+  return isRawBody(source) ? rawBody(given, files, source, headers) : formBody(given, source, headers)
+}
+
+function rawBody(
+  given: readonly Argument[],
+  files: readonly SentFile[],
+  source: RequestSource,
+  headers: ImportHeaders,
+): Sent {
+  const charset = charsetOf(source)
+  const texts = given.map(({ value, isPlain }) => ({ parts: source.values.parts(value, source.place), isPlain }))
+  const body = texts
+    .map(({ parts, isPlain }) => (isPlain ? encodedParts(parts, source, charset) : templateOf(parts)))
     .join('')
-  if (body !== '') headers.addDefault('Content-Type', files[0]?.contentType || 'text/plain; charset=UTF-8')
+  if (body === '') return {}
+  const parts = texts.flatMap((text) => text.parts)
+  const isFixed = texts.every(({ isPlain }) => !isPlain) && parts.every((part) => typeof part === 'string')
+  const bytes = isFixed && !isAscii(body) ? charset?.encode?.(parts.join('')) : undefined
+  const sentIn = bytes === undefined ? 'UTF-8' : charset!.name
+  headers.addDefault('Content-Type', files[0]?.contentType || `text/plain; charset=${sentIn}`)
+  if (bytes !== undefined) return { bodyBase64: bytes.toString('base64') }
+  noteUtf8(
+    source,
+    charset,
+    texts.flatMap((text) => (text.isPlain ? [] : text.parts)),
+  )
   // Line ends of Windows mean nothing in JSON, and would hide its structure in a task file.
-  return body === '' ? {} : { body: /^\s*[{[]/.test(body) ? body.replaceAll('\r\n', '\n') : body }
+  return { body: /^\s*[{[]/.test(body) ? body.replaceAll('\r\n', '\n') : body }
 }
 
 function multipartBody(
   given: readonly Argument[],
   files: readonly SentFile[],
-  { settings, values, place, fileOf }: RequestSource,
+  source: RequestSource,
   headers: ImportHeaders,
 ): Sent {
+  const { settings, values, place, fileOf } = source
+  noteUtf8(
+    source,
+    charsetOf(source),
+    given.flatMap(({ value }) => values.parts(value, place)),
+  )
   // Like a browser, JMeter then writes no types of texts.
   const isLikeBrowser = settings[0]?.flag('HTTPSampler.BROWSER_COMPATIBLE_MULTIPART') === true
   const parts = [
@@ -96,31 +125,41 @@ function multipartBody(
   return multipart === null ? {} : { multipart }
 }
 
-function formBody(given: readonly Argument[], { values, place }: RequestSource, headers: ImportHeaders): Sent {
+function formBody(given: readonly Argument[], source: RequestSource, headers: ImportHeaders): Sent {
+  const { values, place } = source
+  const charset = charsetOf(source)
   const fields = given
     .filter(({ name }) => name !== '')
-    .map(({ name, value, isPlain }): [string, string] => [
-      values.fixed(name) ?? name,
-      values
-        .parts(value, place)
-        .map((part) =>
-          typeof part === 'string' ? literally(isPlain ? part : (decoded(part) ?? part)) : `{{${part.variable}}}`,
-        )
-        .join(''),
-    ])
+    .map(({ name, value, isPlain }): [string, string] => {
+      const encode = isPlain ? encodedParts : reencodedParts
+      return [
+        encode([values.fixed(name) ?? name], source, charset),
+        encode(values.parts(value, place), source, charset),
+      ]
+    })
   if (fields.length === 0) return {}
-  const form = formOf(fields)
+  const form = readableForm(fields)
   if (form !== null) {
     if (/^application\/x-www-form-urlencoded\s*$/i.test(headers.get('Content-Type'))) headers.drop('Content-Type')
     return { form }
   }
   headers.addDefault('Content-Type', 'application/x-www-form-urlencoded')
-  return {
-    body: urlEncodedForm(fields, (text) =>
-      text
-        .split(/(\{\{[^{}]*\}\})/)
-        .map((one, i) => (i % 2 === 1 ? one : encodeFormText(one)))
-        .join(''),
-    ),
+  return { body: fields.map(([name, value]) => `${name}=${value}`).join('&') }
+}
+
+/** Decodes the fields, around their variables. Null if they are not in UTF-8, or a task cannot have them as `form`. */
+function readableForm(fields: readonly [name: string, value: string][]): Form | null {
+  const readable: [string, string][] = []
+  for (const [name, value] of fields) {
+    const pieces = value.split(/(\{\{[^{}]*\}\})/).map((piece, i) => (i % 2 === 1 ? piece : literalOf(piece)))
+    const key = decoded(name)
+    if (key === null || pieces.includes(null)) return null
+    readable.push([key, pieces.join('')])
   }
+  return formOf(readable)
+}
+
+function literalOf(encoded: string): string | null {
+  const text = decoded(encoded)
+  return text === null ? null : literally(text)
 }

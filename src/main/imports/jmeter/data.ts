@@ -1,33 +1,16 @@
+import { isDeepStrictEqual } from 'node:util'
 import { parseCsv, writeCsv, type Delimiter } from '../../../shared/csv.ts'
 import type { DataSpec } from '../../../shared/task/task.ts'
 import { columnsOf, dataName, DELIMITERS, headerIn, type DataSets } from '../common/data-sets.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
 import type { ImportNotes } from '../common/notes.ts'
+import { encodingNamed } from './charset.ts'
 import { isOnlyStep } from './element-kinds.ts'
 import { elementWith, type PlanElement } from './plan.ts'
 import type { PlanValues } from './values.ts'
 
 /** Data files, and other elements that set variables once per iteration. */
 
-const ENCODINGS: Readonly<Record<string, NonNullable<DataSpec['encoding']>>> = {
-  'utf-8': 'utf-8',
-  utf8: 'utf-8',
-  'utf-16': 'utf-16le',
-  'iso-8859-1': 'windows-1252',
-  cp1250: 'windows-1250',
-  cp1251: 'windows-1251',
-  cp1252: 'windows-1252',
-  ms932: 'shift_jis',
-  'windows-31j': 'shift_jis',
-  'windows-1252': 'windows-1252',
-  'windows-1250': 'windows-1250',
-  'windows-1251': 'windows-1251',
-  gbk: 'gbk',
-  gb2312: 'gbk',
-  big5: 'big5',
-  shift_jis: 'shift_jis',
-  'euc-kr': 'euc-kr',
-}
 /** More virtual users than this have no row each. */
 const MOST_NUMBERS = 1000
 /** Enough of a file to see what its values are like. */
@@ -230,17 +213,24 @@ export class PlanData {
   }
 
   /**
-   * JMeter reads CSV files with any delimiter and with rows of different lengths, but a task cannot. For such a file, this
-   * returns a header and rows of equal length. It returns null if the file needs no change or is too large.
+   * JMeter reads CSV files with any delimiter and with rows of different lengths, and can take quotes as part of the
+   * values. A task cannot. For such a file, this returns a header and the rows as JMeter reads them. It returns null if
+   * the file needs no change or is too large.
    */
   #evenedRows(element: PlanElement, given: readonly string[]): string[][] | null {
     const text = this.#textOf(element, MOST_CHARACTERS)
-    if (text.length >= MOST_CHARACTERS) return null
     const rows = this.#rowsIn(element, text)
-    const width = unusualDelimiter(element) === null ? rows[0]?.length : 1
-    if (rows.every((row) => row.length === width)) return null
+    const asTask = parseCsv(text, this.#delimiterOf(element)).rows
+    // The names in the first row are read with their quotes in any case.
+    const skipped = given.length === 0 || element.properties.flag('ignoreFirstLine') ? 1 : 0
+    const isLarge = text.length >= MOST_CHARACTERS
+    const values = rows.slice(skipped, isLarge ? -1 : undefined)
+    const isAlike = values.every(
+      (row, i) => row.length === asTask[0]?.length && isDeepStrictEqual(row, asTask[skipped + i]),
+    )
+    if (isLarge && !isAlike) this.#notes.skip(element.place, 'large-data')
+    if (isLarge || isAlike) return null
     const names = given.length > 0 ? given : this.#headerOf(element)
-    const values = rows.slice(given.length === 0 || element.properties.flag('ignoreFirstLine') ? 1 : 0)
     return [columnsOf(names), ...values.map((row) => names.map((_, i) => row[i] ?? ''))]
   }
 
@@ -248,10 +238,13 @@ export class PlanData {
     return this.#files.startOf(this.#writtenPath(element), most, encodingOf(element))
   }
 
-  #rowsIn(element: PlanElement, text: string): string[][] {
-    const delimiter = unusualDelimiter(element)
-    if (delimiter === null) return parseCsv(text, this.#delimiterOf(element)).rows
-    return text.split(/[\r\n]+/).flatMap((line) => (line.trim() === '' ? [] : [line.split(delimiter)]))
+  /** Without *Allow quoted data*, JMeter splits the lines at each delimiter and keeps quotes and spaces. */
+  #rowsIn(element: PlanElement, text: string, hasQuotes = allowsQuotes(element)): string[][] {
+    const unusual = unusualDelimiter(element)
+    if (unusual === null && hasQuotes) return parseCsv(text, this.#delimiterOf(element)).rows
+    const delimiter = unusual ?? this.#delimiterOf(element)
+    const rows = text.split(/[\r\n]+/).map((line) => line.split(delimiter))
+    return rows.filter((row) => row.some((cell) => cell.trim() !== ''))
   }
 
   /** The format is a text with a zero for each digit that a number has at least. */
@@ -279,7 +272,8 @@ export class PlanData {
   #headerOf(element: PlanElement): readonly string[] {
     const known = this.#headers.get(element)
     if (known !== undefined) return known
-    const [first = ['']] = this.#rowsIn(element, this.#textOf(element))
+    const hasNames = namesIn(element.properties.text('variableNames')).length === 0
+    const [first = ['']] = this.#rowsIn(element, this.#textOf(element), hasNames || allowsQuotes(element))
     const header = first.map((one) => one.trim())
     this.#headers.set(element, header)
     return header
@@ -315,8 +309,12 @@ function isInLoop({ parent }: PlanElement): boolean {
 
 /** Undefined for UTF-8 and for unknown names: the encoding is then detected. */
 function encodingOf({ properties }: PlanElement): DataSpec['encoding'] {
-  const encoding = ENCODINGS[properties.text('fileEncoding').trim().toLowerCase()]
+  const encoding = encodingNamed(properties.text('fileEncoding'))
   return encoding === 'utf-8' ? undefined : encoding
+}
+
+function allowsQuotes({ type, properties }: PlanElement): boolean {
+  return type !== 'CSVDataSet' || properties.flag('quotedData')
 }
 
 /** The delimiter of a data set, if a task cannot use it. */

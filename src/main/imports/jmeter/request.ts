@@ -4,7 +4,7 @@ import { encodeUrlText, literally, moveUrl } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { inUrl, type Part } from '../common/template-parts.ts'
-import { argumentsOf, encodedParts, isRawBody } from './arguments.ts'
+import { argumentsOf, charsetOf, encodedParts, isRawBody } from './arguments.ts'
 import { bodyOf, isFileBody } from './body.ts'
 import { isTcp } from './element-kinds.ts'
 import { loginInHeader } from './logins.ts'
@@ -106,7 +106,9 @@ function queryOf(source: RequestSource, hasQuery: boolean): string {
     .map(({ name, value, isPlain, sign }) => {
       const [first, last] = [values.parts(name, place), values.parts(value, place)]
       const between = value === '' ? sign : '='
-      return isPlain ? `${encodedParts(first)}${between}${encodedParts(last)}` : inUrl([...first, between, ...last])
+      if (!isPlain) return inUrl([...first, between, ...last])
+      // In a URL, JMeter encodes the names in UTF-8 in any case.
+      return `${encodedParts(first, source, null)}${between}${encodedParts(last, source, charsetOf(source))}`
     })
   return pairs.length === 0 ? '' : `${hasQuery ? '&' : '?'}${pairs.join('&')}`
 }

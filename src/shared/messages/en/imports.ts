@@ -180,6 +180,9 @@ export const imports = {
   'imports.skipped.extraction': 'This value cannot be extracted; add it to the step.',
   'imports.skipped.check': 'This condition cannot be checked, or only in part.',
   'imports.skipped.expect-ignored': 'Artillery checks it only in scenarios, and only with expect in config.plugins.',
+  'imports.skipped.charset': 'Variables, and some texts of these requests, are sent in UTF-8 instead.',
+  'imports.skipped.large-data':
+    'The file is too large to be converted, and is read as standard CSV. JMeter gets other values from some rows.',
   'imports.skipped.number-format': 'Its format is not used.',
   'imports.skipped.counter': 'The number of the iteration is used, from 1.',
   'imports.skipped.choose-data': 'This file is needed and cannot be read from here: choose it in the Data tab.',

@@ -256,6 +256,16 @@ describe('a HAR file', () => {
     expect(skippedOf(result)).toEqual({ 'a.png': 'no-body' })
   })
 
+  it('from Chrome reports the files of an upload that were recorded without content', async () => {
+    const part = (name, content) =>
+      `--x\r\nContent-Disposition: form-data; name="f"; filename="${name}"\r\nContent-Type: text/plain\r\n\r\n${content}\r\n`
+    const text = `${part('left.png', '')}${part('kept.txt', '--\r\n')}${part('', '')}--x--\r\n`
+    const post = { mimeType: 'multipart/form-data; boundary=x', text }
+    expect(skippedOf(await imported(recording({ url: 'http://a/1', method: 'POST', post })))).toEqual({
+      'left.png': 'no-body',
+    })
+  })
+
   it('is imported without a request that cannot be sent', async () => {
     const result = await imported(
       recording({ url: 'http://a/one' }, { url: 'http://a/two', method: 'CON NECT' }, { url: 'http://a/three' }),

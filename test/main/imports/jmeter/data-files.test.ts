@@ -37,6 +37,19 @@ it.each([
   expect(data?.['rows']?.content).toBe('id,name\n1,Zürich\n2,Köln\n')
 })
 
+it.each([
+  ['keeps quotes and spaces', false, 'id,name\n1,"""Ada"""\n2," Bob"\n'],
+  ['removes them with "Allow quoted data"', true, undefined],
+])('%s', async (_, quotedData, content) => {
+  const { data } = await imported('"id","name"\n1,"Ada"\n2, Bob\n', { quotedData })
+  expect(data?.['rows']?.content).toBe(content)
+})
+
+it('does not copy a file that only has quotes in its header or inside values', async () => {
+  const { data } = await imported('"id","name"\n1,{"a":1}\n')
+  expect(data?.['rows']?.content).toBeUndefined()
+})
+
 it('does not take the beginning of a large file for all of it', async () => {
   const { data } = await imported(`${'名'.repeat(1000)},a\n`.repeat(400), { variableNames: 'id,name' })
   expect(data?.['rows']?.content).toBeUndefined()

@@ -235,3 +235,48 @@ describe('a WebSocket sampler of a JMeter plan', () => {
     })
   })
 })
+
+describe('the content encoding of a sampler', () => {
+  const encoding = (name: string) => ({ 'HTTPSampler.contentEncoding': name })
+
+  it.each([
+    ['ISO-8859-1', 'Köln 名', 'K%F6ln+%3F'],
+    ['windows-1251', 'Мир', '%CC%E8%F0'],
+    ['GBK', '北京', '%B1%B1%BE%A9'],
+    ['Shift_JIS', '東京', '%93%8C%8B%9E'],
+  ])('%s applies to parameters', async (name, city, sent) => {
+    const settings = { ...fields({ city }), ...encoding(name) }
+    const result = await importGroup(http('Query', 'GET /s', settings), http('Form', 'POST /s', settings))
+    expect(requestsOf(result)).toMatchObject({
+      Query: { url: `${SHOP}/s?city=${sent}` },
+      Form: { body: `city=${sent}`, headers: { 'Content-Type': 'application/x-www-form-urlencoded' } },
+    })
+    expect(skippedOf(result)).toEqual({})
+  })
+
+  it('applies to a body', async () => {
+    const { spec } = await importGroup(http('Body', 'POST /s', { ...rawBody('<a>ö</a>'), ...encoding('ISO-8859-1') }))
+    expect(Buffer.from(spec.request.bodyBase64!, 'base64').toString('latin1')).toBe('<a>ö</a>')
+    expect(spec.request.headers).toEqual({ 'Content-Type': 'text/plain; charset=ISO-8859-1' })
+  })
+
+  it.each([
+    ['GBK', rawBody('北京 ${__UUID()}')],
+    ['GBK', { ...fields({ city: '北京' }), 'HTTPSampler.DO_MULTIPART_POST': true }],
+    ['KOI8-R', fields({ city: 'Мир' })],
+  ])('%s is reported where it cannot be used: %j', async (name, settings) => {
+    const result = await importGroup(http('Form', 'POST /s', { ...settings, ...encoding(name) }))
+    expect(skippedOf(result)).toEqual({ [name]: 'charset' })
+  })
+})
+
+it('the fields of a form that are encoded already are not encoded again', async () => {
+  const result = await importGroup(
+    http('Names', 'POST /s', fields({ 'user%5Bname%5D': 'Ada+L%C3%B6w', rate: '5%' }, false)),
+    http('Bytes', 'POST /s', fields({ city: 'K%F6ln' }, false)),
+  )
+  expect(requestsOf(result)).toMatchObject({
+    Names: { form: { 'user[name]': 'Ada Löw', rate: '5%' } },
+    Bytes: { body: 'city=K%F6ln' },
+  })
+})
