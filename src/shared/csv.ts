@@ -16,10 +16,12 @@ export interface ParsedCsv {
    * text on a later line. −1 if there is none.
    */
   unclosed: number
+  /** A quoted value seems to end at `\"` and then goes on, so the backslash is meant to escape the quote. */
+  hasEscapes: boolean
 }
 
 export function parseCsv(text: string, delimiter: Delimiter): ParsedCsv {
-  const parsed: ParsedCsv = { rows: [], starts: [], unclosed: -1 }
+  const parsed: ParsedCsv = { rows: [], starts: [], unclosed: -1, hasEscapes: false }
   let at = 0
   while (at < text.length) {
     if (isBreak(text.charCodeAt(at))) {
@@ -34,6 +36,7 @@ export function parseCsv(text: string, delimiter: Delimiter): ParsedCsv {
       row.push(cell.text)
       holds ||= cell.quoted || cell.text !== ''
       if ((cell.end < 0 || cell.torn) && parsed.unclosed < 0) parsed.unclosed = text.indexOf('"', at)
+      parsed.hasEscapes ||= cell.escaped === true
       more = cell.end >= 0 && text[cell.end] === delimiter
       at = cell.end < 0 ? text.length : cell.end + 1
     }
@@ -70,6 +73,8 @@ interface Cell {
   quoted: boolean
   /** The closing quote is on a later line and followed by more text. */
   torn: boolean
+  /** The closing quote has a backslash before it and more text behind it. */
+  escaped?: boolean
   /** Position of the next delimiter, line break or end of the text; −1 if the quotes are not closed. */
   end: number
 }
@@ -89,7 +94,14 @@ function readCell(text: string, from: number, delimiter: Delimiter): Cell {
     if (text[quote + 1] !== '"') {
       const end = endOfPlain(text, quote + 1, delimiter)
       const rest = trimEnd(text.slice(quote + 1, end))
-      return { text: cell + rest, quoted: true, torn: rest !== '' && /[\r\n]/.test(cell), end }
+      const goesOn = rest !== ''
+      return {
+        text: cell + rest,
+        quoted: true,
+        torn: goesOn && /[\r\n]/.test(cell),
+        escaped: goesOn && cell.endsWith('\\'),
+        end,
+      }
     }
     cell += '"'
     at = quote + 2

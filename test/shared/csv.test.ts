@@ -40,7 +40,11 @@ describe('CSV', () => {
   })
 
   it('reports the position of unclosed quotes', () => {
-    expect(parseCsv('a,b\n"1,2\n3,4', ',')).toEqual({ rows: [['a', 'b'], ['1,2\n3,4']], starts: [0, 4], unclosed: 4 })
+    expect(parseCsv('a,b\n"1,2\n3,4', ',')).toMatchObject({
+      rows: [['a', 'b'], ['1,2\n3,4']],
+      starts: [0, 4],
+      unclosed: 4,
+    })
     expect(parseCsv('a,b\n1,"2\n3,"4"\n', ',').unclosed).toBe(6)
   })
 

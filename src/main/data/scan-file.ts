@@ -1,6 +1,6 @@
 import { msg } from '../../shared/messages/en/data.ts'
 import { createHash } from 'node:crypto'
-import { open } from 'node:fs/promises'
+import { open, type FileHandle } from 'node:fs/promises'
 import {
   detectDelimiter,
   readHeader,
@@ -13,6 +13,7 @@ import {
 import { AppError, type Problem, problem } from '../../shared/errors.ts'
 import { isWorkbookOrArchive } from '../../shared/file-signatures.ts'
 import {
+  addColumns,
   columnProblems,
   emptyProblem,
   encodingNotes,
@@ -77,9 +78,11 @@ const MOST_ROW_BYTES = 4 * 1_048_576
 export async function scanFile(path: string, options: ScanOptions): Promise<ScannedFile> {
   const file = await open(path, 'r')
   try {
-    const { size, mtimeMs } = await file.stat()
+    const stats = await file.stat()
+    const { size, mtimeMs } = stats
+    if (stats.isFIFO() || stats.isSocket()) return { ...(await readPipe(file, options)), changedAt: mtimeMs }
     const first = Buffer.alloc(Math.min(size, Math.max(CHUNK_BYTES, options.mostContent)))
-    await readFully(file, first, 0)
+    await readFully(file, first)
     const whole = size <= options.mostContent ? readWhole(first, options) : null
     if (whole !== null) return { ...whole, changedAt: mtimeMs }
     if (isWorkbookOrArchive(first)) throw refused([notTextProblem(options.at)])
@@ -99,16 +102,24 @@ export async function scanFile(path: string, options: ScanOptions): Promise<Scan
   }
 }
 
-async function readFully(
-  file: { read(into: Buffer, offset: number, length: number, position: number): Promise<{ bytesRead: number }> },
-  into: Buffer,
-  position: number,
-): Promise<void> {
-  for (let done = 0; done < into.length;) {
-    const { bytesRead } = await file.read(into, done, into.length - done, position + done)
-    if (bytesRead === 0) return
+/** A pipe, such as `<(command)` in a shell, can be read only once. So its rows must fit into the task. */
+async function readPipe(file: FileHandle, options: ScanOptions): Promise<Omit<ScannedFile, 'changedAt'>> {
+  const bytes = Buffer.alloc(options.mostContent + 1)
+  const length = await readFully(file, bytes)
+  const whole = length < bytes.length ? readWhole(bytes.subarray(0, length), options) : null
+  if (whole === null) throw refused([problem(options.at, msg('data.pipeTooLarge'), msg('data.saveToFile'))])
+  return whole
+}
+
+/** Reads from the start until the buffer is full or the file ends. Returns the number of bytes. */
+async function readFully(file: FileHandle, into: Buffer): Promise<number> {
+  let done = 0
+  while (done < into.length) {
+    const { bytesRead } = await file.read(into, done, into.length - done, null)
+    if (bytesRead === 0) break
     done += bytesRead
   }
+  return done
 }
 
 /** Returns null when the decoded text is too large after all. */
@@ -137,6 +148,8 @@ class Scan {
   readonly #encoding: DataEncoding
   readonly #delimiter: Delimiter | null
   readonly #header: CsvHeader
+  /** Those of the header, and further keys of JSON lines. */
+  readonly #keys: Set<string>
   readonly #hash = createHash('sha256')
   readonly #index = new RowIndex()
   readonly #scanner: RowScanner
@@ -163,6 +176,7 @@ class Scan {
       this.#delimiter === null
         ? { columns: keysOf(head), lead: 0, left: [], header: undefined }
         : readHeader(parseCsv(head, this.#delimiter).rows, options)
+    this.#keys = new Set(this.#header.columns)
     this.#scanner = new RowScanner((row) => this.#row(row), { delimiter: this.#delimiter, from: this.#mark, encoding })
     this.#decoder = new TextDecoder(encoding)
     if (this.#delimiter === null && head.trimStart().startsWith('['))
@@ -187,7 +201,8 @@ class Scan {
     const unclosed = this.#scanner.end()
     if (unclosed > 0) throw refused([unclosedProblem(at, unclosed)])
     if (this.#delimiter === null && this.#problems.length === 0) this.#readLines('\n')
-    const { columns, header } = this.#header
+    const { header } = this.#header
+    const columns = this.#delimiter === null ? [...this.#keys] : this.#header.columns
     const rows = this.#index.rows
     if (rows === 0) this.#problems.push(emptyProblem(at, 'rows'))
     if (this.#unreadable.isMost)
@@ -235,9 +250,9 @@ class Scan {
   #readLines(text: string): void {
     const lines = (this.#line + text).split(/[\r\n]+/)
     this.#line = lines.pop() ?? ''
-    const wrong = lines
-      .filter((line) => line.trim() !== '')
-      .flatMap((line, i) => (objectOf(line) === null ? [this.#lineNumbers[i] ?? 1] : []))
+    const objects = lines.filter((line) => line.trim() !== '').map(objectOf)
+    for (const object of objects) if (object !== null) addColumns(this.#keys, object)
+    const wrong = objects.flatMap((object, i) => (object === null ? [this.#lineNumbers[i] ?? 1] : []))
     this.#problems.push(...wrong.slice(0, MOST_NAMED).map((line) => lineProblem(this.#options.at, line)))
     this.#lineNumbers = []
   }

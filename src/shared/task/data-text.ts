@@ -6,7 +6,6 @@ import { isWorkbookOrArchive } from '../file-signatures.ts'
 import {
   filledWidth,
   lineAt,
-  parseCsv,
   writeCsv,
   detectDelimiter,
   readHeader,
@@ -15,6 +14,7 @@ import {
   type CsvOptions,
 } from '../csv.ts'
 import { joinPath } from '../plain-input.ts'
+import { asOneColumn, parseTable, rowsOfValues } from './csv-repairs.ts'
 import { decode, detectEncoding, unreadableIn } from './encoding.ts'
 import type { DataEncoding } from './task.ts'
 
@@ -56,7 +56,8 @@ export function readDataBytes(
 }
 
 export function readDataText(format: 'csv' | 'jsonl', text: string, path: string, options: CsvOptions = {}): DataText {
-  const content = text.startsWith('\ufeff') ? text.slice(1) : text
+  // `copy` of Windows ends a file with Ctrl-Z.
+  const content = text.slice(text.startsWith('\ufeff') ? 1 : 0, text.endsWith('\x1a') ? -1 : undefined)
   const read = format === 'csv' ? readCsvText(content, path, options) : readLinesText(content, path)
   return read.ok
     ? {
@@ -81,10 +82,19 @@ export function columnProblems(columns: readonly string[], path: string): Proble
   if (blank >= 0) return refused(msg('data.columnUnnamed', { column: blank + 1 }), msg('data.columnsFromHeader'))
   const twin = columns.find((name, i) => columns.indexOf(name) !== i)
   if (twin !== undefined) return refused(msg('data.columnTwice', { column: twin }), msg('data.renameColumn'))
-  const odd = columns.find((name) => /[\s{}'"]/.test(name) || ['__proto__', 'constructor', 'prototype'].includes(name))
+  const odd = columns.find((name) => !isColumnName(name))
   return odd === undefined
     ? []
     : refused(msg('data.columnInvalid', { column: JSON.stringify(odd) }), msg('data.columnExample'))
+}
+
+function isColumnName(name: string): boolean {
+  return /^[^\s{}'"]+$/.test(name) && !['__proto__', 'constructor', 'prototype'].includes(name)
+}
+
+/** Adds the keys of a later JSON line to the columns. Keys that no variable can name are left out. */
+export function addColumns(columns: Set<string>, object: Record<string, unknown>): void {
+  for (const key in object) if (!columns.has(key) && columns.size < MOST_COLUMNS && isColumnName(key)) columns.add(key)
 }
 
 /** Reports the first rows that have more or fewer values than there are columns. `line` is the line in the file. */
@@ -179,30 +189,37 @@ export function dataPath(name: string): string {
 
 function readCsvText(text: string, path: string, options: CsvOptions): DataText {
   const delimiter = options.delimiter ?? detectDelimiter(text)
-  const { rows, starts, unclosed } = parseCsv(text, delimiter)
+  const read = readTable(text, delimiter, path, options)
+  const mayGuess = !read.ok && options.delimiter === undefined && options.columns === undefined
+  const single = mayGuess ? asOneColumn(text, delimiter, path) : null
+  if (single === null) return read
+  const again = readTable(text, single.delimiter, path, options)
+  return again.ok ? { ...again, notes: [single.note, ...again.notes] } : read
+}
+
+function readTable(written: string, delimiter: Delimiter, path: string, options: CsvOptions): DataText {
+  const { text, rows, starts, unclosed, notes } = parseTable(written, delimiter, path)
   const lineOf = (row: number): number => lineAt(text, starts[row] ?? 0)
   if (rows.length === 0) return { ok: false, problems: [emptyProblem(path, 'file')] }
   if (unclosed >= 0) return { ok: false, problems: [unclosedProblem(path, lineAt(text, unclosed))] }
   const header = readHeader(rows, options)
-  const { columns, lead } = header
-  const values = rows.slice(lead)
-  if (values.length === 0) return { ok: false, problems: [emptyProblem(path, 'rows')] }
-  const ragged = values
-    .flatMap((row, i) =>
-      isRagged(row.length, filledWidth(row), columns.length) ? [{ row: lead + i, cells: row.length }] : [],
-    )
+  const { columns } = header
+  const values = rowsOfValues(rows, header, (row) => lineOf(row).toLocaleString('en'), path)
+  if (values.numbers.length === 0) return { ok: false, problems: [emptyProblem(path, 'rows')] }
+  const ragged = values.numbers
+    .filter((row) => isRagged(rows[row]!.length, filledWidth(rows[row]!), columns.length))
     .slice(0, MOST_NAMED)
-  const problems = [
-    ...columnProblems(columns, path),
-    ...raggedProblems(
-      ragged.map(({ row, cells }) => ({ line: lineOf(row), cells })),
-      header,
-      path,
-    ),
-  ]
+    .map((row) => ({ line: lineOf(row), cells: rows[row]!.length }))
+  const problems = [...columnProblems(columns, path), ...raggedProblems(ragged, header, path)]
   if (problems.length > 0) return { ok: false, problems }
-  const content = writeCsv([columns, ...values.map((row) => row.slice(0, columns.length))], delimiter)
-  return { ok: true, columns, rows: values.length, delimiter, content, notes: titleNotes(header, lineOf, path) }
+  return {
+    ok: true,
+    columns,
+    rows: values.numbers.length,
+    delimiter,
+    content: writeCsv([columns, ...values.numbers.map((row) => rows[row]!.slice(0, columns.length))], delimiter),
+    notes: [...notes, ...titleNotes(header, lineOf, path), ...values.notes],
+  }
 }
 
 function readLinesText(text: string, path: string): DataText {
@@ -210,20 +227,42 @@ function readLinesText(text: string, path: string): DataText {
   const lines = content.split(/\r\n?|\n/)
   const objects = lines.flatMap((line, i) => (line.trim() === '' ? [] : [{ line: i + 1, object: objectOf(line) }]))
   if (objects.length === 0) return { ok: false, problems: [emptyProblem(path, 'file')] }
-  const problems = objects
-    .flatMap(({ line, object }) => (object === null ? [lineProblem(path, line)] : []))
-    .slice(0, MOST_NAMED)
-  const columns = Object.keys(objects[0]?.object ?? {})
-  const all = problems.length > 0 ? problems : columnProblems(columns, path)
-  return all.length > 0
-    ? { ok: false, problems: all }
-    : { ok: true, columns, rows: objects.length, delimiter: null, content, notes: [] }
+  const problems = objects.flatMap(({ line, object }) => (object === null ? [lineProblem(path, line)] : []))
+  if (problems.length > 0) return { ok: false, problems: problems.slice(0, MOST_NAMED) }
+  const written = objects.map(({ object }) => object!)
+  const hasSpaces = written.some((object) => Object.keys(object).some((key) => key.includes(' ')))
+  const rows = hasSpaces ? written.map(withoutSpacesInKeys) : written
+  const first = Object.keys(rows[0]!)
+  const unusable = columnProblems(first, path)
+  if (unusable.length > 0) return { ok: false, problems: unusable }
+  const columns = new Set(first)
+  for (const row of rows) addColumns(columns, row)
+  return {
+    ok: true,
+    columns: [...columns],
+    rows: rows.length,
+    delimiter: null,
+    content: hasSpaces ? textOfLines(rows) : content,
+    notes: [],
+  }
+}
+
+/** As in CSV files, `First Name` becomes `First_Name`, unless the object has this key too. */
+function withoutSpacesInKeys(object: Record<string, unknown>): Record<string, unknown> {
+  const renamed = Object.entries(object).map(([key, value]) => [key.trim().replace(/ +/g, '_'), key, value] as const)
+  return Object.fromEntries(
+    renamed.flatMap(([name, key, value]) => (name !== key && Object.hasOwn(object, name) ? [] : [[name, value]])),
+  )
+}
+
+function textOfLines(values: readonly unknown[]): string {
+  return values.map((value) => `${JSON.stringify(value)}\n`).join('')
 }
 
 /** Converts a JSON array of objects, a common export format, to one object per line. */
 function linesOf(text: string): string {
   const value = text.trimStart().startsWith('[') ? valueOf(text) : undefined
-  return Array.isArray(value) ? value.map((item) => `${JSON.stringify(item)}\n`).join('') : text
+  return Array.isArray(value) ? textOfLines(value) : text
 }
 
 function valueOf(text: string): unknown {

@@ -1,4 +1,6 @@
+import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it, test } from 'vitest'
@@ -53,6 +55,34 @@ describe('a CSV file', () => {
       [ADA, BOB],
       [],
     ],
+    ['that ends with Ctrl-Z', 'id,name\r\n1,Ada\r\n2,Bob\r\n\x1a', [ADA, BOB], []],
+    [
+      'that was joined from two files',
+      '\ufeff"id","name"\n1,Ada\n\ufeff"id","name"\n2,Bob\nid,name\n',
+      [ADA, BOB],
+      ['Row 3 repeats the header.'],
+    ],
+    ['with one column and a value like its name', 'user\nadmin\nuser\n', [{ user: 'admin' }, { user: 'user' }], []],
+    [
+      'with a row of totals',
+      'id,name\n1,Ada\nTotal,1\n',
+      [ADA, { id: 'Total', name: '1' }],
+      ['Row 3 looks like a total, but is used like any other row.'],
+    ],
+    [
+      'with backslashes before quotes',
+      'id,name\n1,"{\\"a\\":1,\\"b\\":\\"c\\\\\\"}"\n',
+      [{ id: '1', name: '{"a":1,"b":"c\\"}' }],
+      ['The file writes quotes as \\", and was read in this way.'],
+    ],
+    ['with a Windows folder in quotes', 'id,name\n1,"C:\\\\a\\"\n', [{ id: '1', name: 'C:\\\\a\\' }], []],
+    [
+      'with one column whose values contain delimiters',
+      'agent\nMozilla/5.0 (X11; Linux) (KHTML, like Gecko)\nMozilla/5.0 (iPad; CPU OS)\n',
+      [{ agent: 'Mozilla/5.0 (X11; Linux) (KHTML, like Gecko)' }, { agent: 'Mozilla/5.0 (iPad; CPU OS)' }],
+      ['Each row was read as one value, because the header names only the column agent.'],
+    ],
+    ['with a title of one word', 'Users\nid,name\n1,Ada\n2,Bob\n', [ADA, BOB], ['Row 1 was skipped as a title.']],
     ['with an empty last column', 'id,name,\n1,Ada,\n2,Bob,\n', [ADA, BOB], []],
     ['with empty rows at the end', 'id,name\n1,Ada\n2,Bob\n,\n,\n', [ADA, BOB], []],
     [
@@ -211,4 +241,31 @@ describe('a file that is too large for the task', () => {
       await openData({ data: { d: { ...spec, csv: elsewhere } } }, ({ message }) => notes.push(message))
     expect(notes).toEqual(['Line 50,003 has bytes that are not text; � stands for them.'])
   })
+})
+
+describe('JSON lines', () => {
+  it.each([1, 60_000])('have the keys of all their rows, after %i others', async (count) => {
+    const text = `${`{"id":"${'1'.repeat(80)}"}\n`.repeat(count)}{"id":2,"name":"Bob","not {valid}":1}\n`
+    const { spec, rows } = await read(text, {}, 'd.jsonl')
+    expect([spec.content === undefined, rows[0].name, rows.at(-1)]).toEqual([count > 1, '', BOB])
+  })
+
+  it('can have spaces in their keys', async () => {
+    const { rows } = await read('{"First Name":"Ada","id":12345678901234567891}\n', {}, 'd.jsonl')
+    expect(rows).toEqual([{ First_Name: 'Ada', id: '12345678901234567891' }])
+  })
+})
+
+it.skipIf(process.platform === 'win32').each([
+  ['is read', 1, []],
+  ['of more than 4 MiB is refused', 800_000, ['Data from a pipe can have at most 4 MiB.']],
+])('a pipe %s', async (_, count, messages) => {
+  const path = join(folder, `pipe-${count}`)
+  execFileSync('mkfifo', [path])
+  const written = writeFile(path, `id,name\n${'1,Ada\n'.repeat(count)}`).catch(() => {})
+  const problems = []
+  const { d } = await readData({ d: { csv: path } }, folder, problems)
+  await written
+  expect(problems.map(({ message }) => message)).toEqual(messages)
+  expect(d.content).toBe(count === 1 ? 'id,name\n1,Ada\n' : undefined)
 })

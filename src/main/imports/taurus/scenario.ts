@@ -123,7 +123,7 @@ function dataSource(source: Foreign, files: FilesBeside): string {
     filename: path,
     variableNames: listOf(source['variable-names']).map(writtenOf).join(','),
     delimiter: source['delimiter'] === 'tab' ? '\t' : writtenOf(source['delimiter'] ?? found),
-    quotedData: flagOf(source['quoted']) !== false,
+    quotedData: flagOf(source['quoted']) === true,
     recycle: isEndless,
     stopThread: !isEndless,
     randomOrder: flagOf(source['random-order']) === true,
