@@ -85,11 +85,17 @@ export class SimulatedRun implements EngineRun {
     this.runId = runId
     this.share = share
     this.#world = world
-    const start = (dueMs: number, n: number): void => this.#send(n, this.#timeOf(dueMs), false)
+    const start = (dueMs: number, n: number): boolean => {
+      this.#send(n, this.#timeOf(dueMs), false)
+      return true
+    }
     this.#feed =
       load.model === 'closed'
         ? new ClosedFeed(load, share, () => 0, start)
-        : new OpenFeed(new Schedule({ profile: load.profile, arrivals: load.arrivals, share, seed }), start)
+        : new OpenFeed(new Schedule({ profile: load.profile, arrivals: load.arrivals, share, seed }), start, {
+            warmupMs: 0,
+            dropped: () => {},
+          })
   }
 
   /** True while the run is prepared but has no start time. */

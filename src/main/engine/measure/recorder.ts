@@ -42,6 +42,9 @@ export interface RecorderOptions {
   scrubMessage?: Scrub
 }
 
+/** The delays of iterations that are dropped together are recorded as this many different values. */
+const LATENESS_PARTS = 32
+
 /**
  * Records all results of one thread. Every iteration is planned once, then started or dropped; every started one is
  * completed or cancelled. All times are `performance.now()` of the thread.
@@ -100,6 +103,19 @@ export class Recorder implements LaneSink {
     this.outstanding++
     this.lateness.record(late)
     if (late >= NOTICEABLE_US) tally.late.record(late)
+  }
+
+  /** Like {@link planned} and {@link dropped}, for many iterations that were due evenly from `firstAt` to `lastAt`. */
+  plannedAndDropped(count: number, firstAt: number, lastAt: number, now: number): void {
+    const tally = this.tallyFor(firstAt)
+    tally.planned += count
+    this.#drop(tally, count)
+    for (let part = 0; part < LATENESS_PARTS; part++) {
+      const late = micros(now - firstAt - ((lastAt - firstAt) * (part + 0.5)) / LATENESS_PARTS)
+      const inPart = Math.floor((count + part) / LATENESS_PARTS)
+      this.lateness.recordMany(late, inPart)
+      if (late >= NOTICEABLE_US) tally.late.recordMany(late, inPart)
+    }
   }
 
   wantsContent(status: number): boolean {

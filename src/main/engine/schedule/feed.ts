@@ -7,8 +7,8 @@ import type { Schedule } from './schedule.ts'
 import { UserTurns } from './user-turns.ts'
 import { ActiveUsers, userCount } from './virtual-users.ts'
 
-/** Starts an iteration. @param n its number, counted over all nodes from 1. */
-export type StartIteration = (dueMs: number, n: number) => void
+/** Starts an iteration. Returns false if it was dropped. @param n its number, counted over all nodes from 1. */
+export type StartIteration = (dueMs: number, n: number) => boolean
 
 /** Decides when iterations start. All times are ms of the run. */
 export interface Feed {
@@ -28,14 +28,31 @@ export interface Feed {
   setShare(share: Share, fromMs: number, progress?: readonly UserProgress[]): void
 }
 
+/** Receives the arrivals that an {@link OpenFeed} drops together. */
+export interface Overflow {
+  /** Arrivals of the warm-up and of the run are reported separately. */
+  warmupMs: number
+  /** The arrivals were due from `fromMs` to `toMs`. */
+  dropped(count: number, fromMs: number, toMs: number): void
+}
+
+/**
+ * After this many arrivals in a row are dropped in one call, the others that are due are only counted. No iteration can end in
+ * between, so they would be dropped as well. At millions per second, doing that one by one takes longer than they take to
+ * arrive, and the thread would no longer read responses or commands.
+ */
+const MOST_SINGLE_DROPS = 256
+
 /** Open model: iterations start at their instants, however slowly the target responds. */
 export class OpenFeed implements Feed {
   readonly schedule: Schedule
   readonly #startIteration: StartIteration
+  readonly #overflow: Overflow
 
-  constructor(schedule: Schedule, start: StartIteration) {
+  constructor(schedule: Schedule, start: StartIteration, overflow: Overflow) {
     this.schedule = schedule
     this.#startIteration = start
+    this.#overflow = overflow
   }
 
   get next(): number {
@@ -48,11 +65,13 @@ export class OpenFeed implements Feed {
 
   startDue(nowMs: number, beforeMs: number): void {
     const { schedule } = this
+    let drops = 0
     while (schedule.next <= nowMs && schedule.next < beforeMs) {
       const due = schedule.next
       const { n } = schedule
       schedule.markStarted()
-      this.#startIteration(due, n)
+      if (this.#startIteration(due, n)) drops = 0
+      else if (++drops % MOST_SINGLE_DROPS === 0) this.#dropBefore(Math.min(nowMs, beforeMs))
     }
   }
 
@@ -70,6 +89,15 @@ export class OpenFeed implements Feed {
 
   setShare(share: Share, fromMs: number): void {
     this.schedule.setShare(share, fromMs)
+  }
+
+  #dropBefore(ms: number): void {
+    const { schedule } = this
+    const { warmupMs } = this.#overflow
+    const fromMs = schedule.next
+    const untilMs = fromMs < warmupMs ? Math.min(ms, warmupMs) : ms
+    const count = schedule.markStartedBefore(untilMs)
+    if (count > 0) this.#overflow.dropped(count, fromMs, Math.min(untilMs, schedule.next))
   }
 }
 

@@ -83,6 +83,29 @@ export class Schedule {
     this.#advance()
   }
 
+  /**
+   * Like {@link markStarted} for many arrivals that are due before `ms`, without computing their instants. Returns how
+   * many. It leaves out the last few, and those of a later share.
+   */
+  markStartedBefore(ms: number): number {
+    const stream = this.#stream
+    const untilMs = Math.min(ms, this.#limitMs)
+    const x = Math.min(positionAt(this.profile, untilMs) - 1, this.#assignmentEndsAtX)
+    if (this.#late.length > 0 || this.next === Infinity || x <= stream.x || this.#course.instantOf(x) >= untilMs)
+      return 0
+    const { share } = this.#assignment
+    const first = stream.n
+    stream.seekBefore(x)
+    let count = 0
+    for (let n = first, last = stream.n; n <= last; n++) {
+      if (!owns(share, n)) continue
+      count++
+      this.#lastStarted = n
+    }
+    this.#advance()
+    return count
+  }
+
   /** Changes the profile: numbers continue, instants follow the new profile. */
   setProfile(profile: LoadProfile): void {
     const before = this.profile

@@ -79,6 +79,8 @@ export class ThreadRun {
   #passAt = 0
   #underway = false
   #isStarting = false
+  /** Most arrivals had to be dropped when they were last started. */
+  #isOverloaded = false
   #overSinceMs = Infinity
   #stopUntilMs = Infinity
   #vitals: { at: number; measured: ThreadVitals } | null = null
@@ -137,7 +139,7 @@ export class ThreadRun {
   }
 
   #feedOf({ load, share, seed }: ThreadRunParts['plan']): Feed {
-    const start = (dueMs: number, n: number): void => this.#startIteration(dueMs, n)
+    const start = (dueMs: number, n: number): boolean => this.#startIteration(dueMs, n)
     if (load.model === 'closed')
       return new ClosedFeed(
         load,
@@ -146,17 +148,25 @@ export class ThreadRun {
         start,
         this.#parts.lastRow,
       )
-    return new OpenFeed(new Schedule({ profile: load.profile, arrivals: load.arrivals, share, seed }), start)
+    return new OpenFeed(new Schedule({ profile: load.profile, arrivals: load.arrivals, share, seed }), start, {
+      warmupMs: load.warmupMs,
+      dropped: (count, fromMs, toMs) => {
+        this.#isOverloaded = true
+        this.#parts.recorder.plannedAndDropped(count, this.#startedAt + fromMs, this.#startedAt + toMs, this.#passAt)
+      },
+    })
   }
 
-  #startIteration(dueMs: number, n: number): void {
+  #startIteration(dueMs: number, n: number): boolean {
     const { lane, recorder, lastRow = Infinity } = this.#parts
     const now = Math.max(this.#passAt, recorder.lastSentAt)
     // An arrival that is started early, in a batch, counts as due now.
     const dueAt = Math.min(this.#startedAt + dueMs, now)
     recorder.planned(dueAt, now)
-    if (n <= lastRow && lane.send(dueAt, n)) this.#limits.countStarted()
+    const isAccepted = n <= lastRow && lane.send(dueAt, n)
+    if (isAccepted) this.#limits.countStarted()
     else recorder.dropped(dueAt)
+    return isAccepted
   }
 
   /** Called by the pacer: starts what is due, closes seconds, and returns when to be called again. */
@@ -212,10 +222,11 @@ export class ThreadRun {
 
   /**
    * Called from the lane's read callbacks. The clock has just been read, so checking for due arrivals costs nothing.
+   * Under overload they are left to the pacer, because dropping some after each response would delay the next response.
    */
   #whenIdle(now: number): void {
     const nowMs = now - this.#startedAt
-    if (nowMs >= this.#feed.next) this.#startDue(now)
+    if (nowMs >= this.#feed.next && !this.#isOverloaded) this.#startDue(now)
     if (this.#parts.recorder.outstanding === 0 && nowMs < this.#secondEndMs()) this.#endIfOver(now)
   }
 
@@ -239,6 +250,7 @@ export class ThreadRun {
   #startDue(now: number): void {
     if (this.#isStarting) return
     this.#isStarting = true
+    this.#isOverloaded = false
     const nowMs = now - this.#startedAt
     const mayStart = this.#lease.holds(now)
     if (!mayStart || (now - this.#passAt > STOOD_STILL_MS && this.#lease.isLimited)) this.#feed.skip(nowMs)

@@ -17,7 +17,8 @@ describe('OpenFeed', () => {
     const started: number[] = []
     const feed = new OpenFeed(
       new Schedule({ profile: constant(100, 2000), share: [{ from: 0, to: 1 }], arrivals: 'uniform', seed: 1 }),
-      (ms) => started.push(ms),
+      (ms) => started.push(ms) > 0,
+      { warmupMs: 0, dropped: () => {} },
     )
     feed.startDue(1500, 1000)
     expect(started).toHaveLength(100)
@@ -25,6 +26,23 @@ describe('OpenFeed', () => {
     feed.startDue(2000, 3000)
     expect(started).toHaveLength(200)
     expect([feed.ended(1999), feed.ended(2000)]).toEqual([false, true])
+  })
+
+  it.each(['uniform', 'poisson'] as const)('only counts most %s arrivals that cannot be started', (arrivals) => {
+    let single = 0
+    const counted = { warmup: 0, run: 0 }
+    const schedule = new Schedule({ profile: constant(1e7, 2000), share: [{ from: 0, to: 1 }], arrivals, seed: 1 })
+    const feed = new OpenFeed(schedule, () => ++single <= 10, {
+      warmupMs: 500,
+      dropped: (count, fromMs, toMs) => {
+        expect(fromMs < 500).toBe(toMs <= 500)
+        counted[fromMs < 500 ? 'warmup' : 'run'] += count
+      },
+    })
+    feed.startDue(2000, 3000)
+    expect(single).toBeLessThan(1000)
+    expect(single + counted.warmup + counted.run).toBe(2e7)
+    expect(counted.warmup / 5e6).toBeCloseTo(1, 2)
   })
 })
 

@@ -38,6 +38,29 @@ describe('Schedule', () => {
     )
   })
 
+  it('continues in the same way, whether it has marked arrivals together or one by one', () => {
+    const share = fc
+      .tuple(fc.integer({ min: 1, max: 4 }), fc.nat(3))
+      .map(([parts, i]) => subdivide(WHOLE, parts)[i % parts]!)
+    const ms = fc.double({ min: 0, max: 9000, noNaN: true })
+    const changes = fc.array(fc.record({ untilMs: ms, fromMs: ms, share, rate: fc.option(rate()) }), { maxLength: 4 })
+    fc.assert(
+      fc.property(profiles, kinds, share, changes, ms, (profile, kind, first, steps, limitMs) => {
+        const both = [create(profile, first, kind), create(profile, first, kind)] as const
+        const [together, single] = both
+        for (const one of both) one.limit(limitMs + 2000)
+        for (const { untilMs, fromMs, share, rate } of steps) {
+          const count = together.markStartedBefore(untilMs) + takeUntil(together, untilMs).length
+          expect(count).toBe(takeUntil(single, untilMs).length)
+          for (const one of both)
+            if (rate === null) one.setShare(share, fromMs)
+            else one.setProfile(withRate(one.profile, fromMs, rate))
+        }
+        expect(takeUntil(together, Infinity)).toEqual(takeUntil(single, Infinity))
+      }),
+    )
+  })
+
   it('plans exactly the target rate in each second, including the first', () => {
     const schedule = create(constant(1000, 5000))
     for (let second = 1; second <= 5; second++) expect(takeUntil(schedule, second * 1000)).toHaveLength(1000)

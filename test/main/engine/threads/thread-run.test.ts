@@ -120,6 +120,14 @@ describe('a run with a target rate', () => {
     rig.expectBalance()
   })
 
+  it('counts each arrival of ten million per second in its second, although it can start only a few', () => {
+    const rig = new Rig({ ...open(10_000_000, 2000), warmupMs: 500 }, { serviceMs: 50 }).begin().to(5000)
+    expect(rig.planned.slice(0, 2)).toEqual([10_000_000, 10_000_000])
+    expect(rig.seconds[0].warmup.planned).toBe(5_000_000)
+    expect(rig.sum('completed')).toBeGreaterThanOrEqual(4000)
+    rig.expectBalance()
+  })
+
   it('waits for responses after the end of the load', () => {
     const rig = new Rig(open(100, 1000), { serviceMs: 1500 }).begin().to(5000)
     expect(rig.seconds.map(({ tally }) => tally.completed)).toEqual([0, 50, 50])
