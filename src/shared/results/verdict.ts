@@ -202,17 +202,23 @@ function isFailed({ thresholds, errorLimit, isScript = false }: Evidence): boole
 /** Explains why there was no response. Null if there was at least one. */
 function noResponse({ totals, responses, errors, endedInWarmup }: Evidence): Message | null {
   if (responses > 0) return null
-  const n = totals.planned
+  // Dropped iterations could not get a response.
+  const n = totals.started > 0 ? totals.started : totals.planned
   if (n === 0 && endedInWarmup !== null) {
     const { data } = endedInWarmup
     return data === null ? msg('verdict.only-warmup') : msg('verdict.only-warmup.rows', { data })
   }
   if (n === 0) return msg('verdict.nothing-sent')
-  const [error] = errors
+  const error = errors.find((one) => !isRemainder(one)) ?? errors[0]
   if (error === undefined) return msg('verdict.no-response.silent', { n: count(n) })
   const isUnreachable = ['refused', 'dns', 'connect-timeout'].includes(error.kind)
   const figures = { n: count(n), message: textOf(error, 'message') }
   return msg(isUnreachable ? 'verdict.no-response' : 'verdict.no-response.reason', figures)
+}
+
+/** Whether a group counts the errors that were too many to be listed one by one. */
+function isRemainder({ message, messages }: Evidence['errors'][number]): boolean {
+  return message === 'other' || messages?.['message']?.key === 'failure.others'
 }
 
 /**

@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest'
+import { msg as engineMessage } from '../../../src/shared/messages/en/engine.ts'
+import { texts } from '../../../src/shared/messages/message.ts'
 import { RunAggregate } from '../../../src/shared/results/aggregate.ts'
 import { compileLoad } from '../../../src/shared/task/load.ts'
 import { judgeLive, summarize, type SummaryMeta } from '../../../src/shared/results/summarize.ts'
@@ -268,6 +270,13 @@ describe('summarize', () => {
       reason:
         'The thresholds are met, but the target handled only 70 req/s of 100 req/s; the generator was fast enough.',
     })
+  })
+
+  it('names a real error, and counts only started requests, if the target never responds', () => {
+    const others = { kind: 'eof', status: 0, ...texts({ message: engineMessage('failure.others') }), count: 9 }
+    const errors = [others, { kind: 'eof', status: 0, message: 'closed: session 7', count: 1 }]
+    const each = (): Counts => ({ response: times(10, 200), dropped: 90, errors, statuses: {} })
+    expect(summaryOf({ each }).reason).toBe('None of the 100 requests got a usable response: closed: session 7.')
   })
 
   it('gives a separate reason if the target never responds', () => {

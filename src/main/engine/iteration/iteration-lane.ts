@@ -5,6 +5,7 @@ import type { ContentDecoder } from '../measure/content-decoder.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { Timers } from '../schedule/pacer.ts'
 import type { LaneOptions, Lane, LaneSink, MayReach } from '../transport/common/lane.ts'
+import { closeSurplus } from '../transport/common/surplus-lanes.ts'
 import { keyOf } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { CompiledSteps, CompiledStep } from './compile-steps.ts'
@@ -121,6 +122,7 @@ export class IterationLane implements Lane {
 
   tick(now: number): void {
     for (const lane of this.#lanes.values()) lane.tick(now)
+    closeSurplus(this.#lanes, this.#stepLanes)
     this.#thinking.sweep(now)
   }
 

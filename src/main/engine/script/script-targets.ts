@@ -8,12 +8,15 @@ import { LaneFailure } from '../transport/common/failure.ts'
 import type { Failure } from '../transport/common/failure.ts'
 import type { Lane, LaneOptions, LaneSink, MayReach } from '../transport/common/lane.ts'
 import { checkPermission, hostForbidden } from '../transport/common/permission.ts'
+import { closeSurplus } from '../transport/common/surplus-lanes.ts'
 import { loadLane } from '../transport/load-lane.ts'
 import type { RequestTarget } from './request-text.ts'
 import type { Origin, ResponseHead } from './script-reply.ts'
 
 /** A server to which the script sends requests with similar timeouts. */
 export interface ScriptTarget extends RequestTarget, Origin {
+  /** Scheme, host and port. */
+  origin: string
   /** Timeout of the lane. Single requests can have a shorter one. */
   timeoutMs: number
   /** Describes the connections; null until they are allowed. */
@@ -63,14 +66,18 @@ const MOST_HEAD_BYTES = 65_536
 
 /** One lane for each target of a script, created when the script first sends to it. */
 export class ScriptTargets {
-  readonly lanes: Lane[] = []
   readonly #parts: ScriptTargetsParts
   readonly #urls = new Map<string, KnownUrl>()
   readonly #targets = new Map<string, Map<number, ScriptTarget>>()
+  readonly #lanes = new Map<ScriptTarget, Lane>()
   #isClosed = false
 
   constructor(parts: ScriptTargetsParts) {
     this.#parts = parts
+  }
+
+  get lanes(): Lane[] {
+    return [...this.#lanes.values()]
   }
 
   /** Null for a text that is not an http or https URL. */
@@ -104,6 +111,7 @@ export class ScriptTargets {
     const { host, hostname, port, protocol } = new URL(origin)
     const address = hostname.replace(/^\[|\]$/g, '')
     const target: ScriptTarget = {
+      origin,
       timeoutMs,
       authority: host,
       keepAlive: this.#parts.options.keepAlive,
@@ -116,20 +124,21 @@ export class ScriptTargets {
       waiting: [],
     }
     targets.set(timeoutMs, target)
-    void this.#open(target, origin)
+    void this.#open(target)
     return target
   }
 
-  async #open(target: ScriptTarget, origin: string): Promise<void> {
+  async #open(target: ScriptTarget): Promise<void> {
     const { mayReach, source, sinkFor, opened } = this.#parts
     try {
-      const spec = specOfTarget(this.#parts.spec, origin)
+      const spec = specOfTarget(this.#parts.spec, target.origin)
       const request = compileRequest(spec)
       await checkPermission(request, { mayReach, forbidden: hostForbidden })
       const createLane = await loadLane((await decideLane(spec, request)).lane)
       target.request = request
       target.lane = createLane({ ...request, source }, this.#optionsFor(target.timeoutMs), sinkFor(target))
-      this.lanes.push(target.lane)
+      this.#lanes.set(target, target.lane)
+      for (const unused of closeSurplus(this.#lanes, [target.lane])) this.#forget(unused)
       if (this.#isClosed) target.lane.close()
     } catch (error) {
       target.failure = error instanceof LaneFailure ? error.failure : { kind: 'other', message: reasonOf(error) }
@@ -137,14 +146,19 @@ export class ScriptTargets {
     opened(target)
   }
 
+  /** The next request to this server creates a new target. */
+  #forget({ origin, timeoutMs }: ScriptTarget): void {
+    this.#targets.get(origin)!.delete(timeoutMs)
+  }
+
   #optionsFor(timeoutMs: number): LaneOptions {
     const { spec, options, mayReach, perUser } = this.#parts
-    const { lanes } = this
+    const lanes = this.#lanes
     const { keepAlive, connectionAgeMs, connectsPerTurn, maySend } = options
     return {
       get maxConnections() {
         if (perUser !== null) return options.maxConnections * perUser
-        const targets = spec.load.connections === undefined ? 1 : Math.max(1, lanes.length)
+        const targets = spec.load.connections === undefined ? 1 : Math.max(1, lanes.size)
         return Math.max(1, Math.floor(options.maxConnections / targets))
       },
       maxInFlight: Infinity,

@@ -2,7 +2,8 @@ import { createServer } from 'node:http'
 import { createSecureServer } from 'node:http2'
 import { setTimeout as delay } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
+import { MOST_LANES } from '../../../../src/main/engine/transport/common/surplus-lanes.ts'
 import { freePort } from '../../../support/ports.ts'
 import { certificates } from '../../../support/certificates.ts'
 import { closing, portOf } from '../../../support/closing.ts'
@@ -32,6 +33,19 @@ const rate = (perSecond, requests) => ({ rate: perSecond, requests })
 const users = (connections, requests) => ({ connections, requests })
 
 describe('a script', () => {
+  it('keeps connections to a limited number of hosts, and can return to the others', async () => {
+    const { url, sockets, server } = await startServer()
+    server.keepAliveTimeout = 0
+    const to = (host) => get(url.replace('127.0.0.1', `h${host}.localhost`))
+    const { aggregate } = await runScript(users(1, 1), async (host) => {
+      for (let n = 0; n < MOST_LANES + 50; n++) await host.send(to(n))
+      await host.send(to(0))
+      await vi.waitFor(() => expect([...sockets].filter((one) => !one.destroyed)).toHaveLength(MOST_LANES), 20_000)
+    })
+    expect(aggregate.errors()).toEqual([])
+    expect(sockets.size).toBe(MOST_LANES + 51)
+  })
+
   it('executes every iteration once, counts its requests by name and its checks by group', async () => {
     const { url, requests } = await startServer()
     const { aggregate } = await runScript(rate(200, 40), async (host, { ofRun }) => {

@@ -1,0 +1,21 @@
+import type { Lane } from './lane.ts'
+
+/** Limit of targets per thread whose connections stay open while they are unused. */
+export const MOST_LANES = 1000
+
+/**
+ * Closes and removes the oldest unused lanes while there are more than {@link MOST_LANES}. Redirects and scripts can lead
+ * to ever new hosts, whose connections would otherwise use up the file descriptors. Returns the keys of these lanes.
+ * @param kept lanes that stay in any case.
+ */
+export function closeSurplus<Key>(lanes: Map<Key, Lane>, kept: readonly Lane[] = []): Key[] {
+  const closed: Key[] = []
+  for (const [key, lane] of lanes) {
+    if (lanes.size <= MOST_LANES) break
+    if (lane.inFlight > 0 || lane.queued > 0 || kept.includes(lane)) continue
+    lane.close()
+    lanes.delete(key)
+    closed.push(key)
+  }
+  return closed
+}
