@@ -1,6 +1,6 @@
 /** A thread reports each second. After a longer silence than this, its script is considered to be in an endless loop. */
 const LONGEST_SILENCE_MS = 30_000
-/** After the end of the grace period, a thread must have sent its last second within this time. */
+/** The limit after the end of the grace period. An overloaded thread can end later than this, but still reports. */
 const LAST_SECOND_MS = 2_000
 
 /** Finds threads that have stopped to report because their script does not return. All times are ms of one clock. */
@@ -30,9 +30,8 @@ export class SilenceWatch {
 
   /** Returns a thread that is silent for too long, or null. */
   silentThread(now: number): number | null {
-    const thread = this.#reportedAt.findIndex(
-      (at) => at !== Infinity && (now > this.#endedBy || now - at > LONGEST_SILENCE_MS),
-    )
+    const limitMs = now > this.#endedBy ? LAST_SECOND_MS : LONGEST_SILENCE_MS
+    const thread = this.#reportedAt.findIndex((at) => now - at > limitMs)
     return thread < 0 ? null : thread
   }
 }

@@ -20,6 +20,13 @@ it('finds a thread that has not ended 2 s after the grace period', () => {
   expect([watch.silentThread(6000), watch.silentThread(6001)]).toEqual([null, 0])
 })
 
+it('waits for a thread that still reports after the grace period', () => {
+  const watch = new SilenceWatch(1, 1000)
+  watch.endBy(4000)
+  watch.reported(0, 5500, false)
+  expect([watch.silentThread(7500), watch.silentThread(7501)]).toEqual([null, 0])
+})
+
 it('finds the line of an endless loop in another thread', async () => {
   const code = `const { compileFunction } = require('node:vm')
     const { parentPort } = require('node:worker_threads')
