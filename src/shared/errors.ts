@@ -65,6 +65,11 @@ export function problem(path: string, message: Text, hint?: Text, value?: string
   return { path, ...texts({ message, hint }), ...(value === undefined ? {} : { value }) }
 }
 
+/** The result of a parser that refuses its text. The caller knows the path of the problem. */
+export function refuse(message: Text, hint: Text): { ok: false; problem: Problem } {
+  return { ok: false, problem: problem('', message, hint) }
+}
+
 /** An error in the form in which it is sent to another process. */
 export interface WireError extends Translatable {
   code: AppErrorCode

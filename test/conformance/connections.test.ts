@@ -1,6 +1,6 @@
 import { once } from 'node:events'
 import net from 'node:net'
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { GOOD } from './responses.ts'
 import type { Result } from './responses.ts'
 import { BlackHole } from './black-hole.ts'
@@ -8,7 +8,7 @@ import { FaultyServer } from './faulty-server.ts'
 import type { Greeting, Step } from './faulty-server.ts'
 import { closing, portOf } from '../support/closing.ts'
 import '../support/unknown-hosts.mjs'
-import { LaneDriver } from './lane-driver.ts'
+import { LaneDriver, until } from './lane-driver.ts'
 
 const OK = 'HTTP/1.1 200 OK\r\n'
 /** For cases that must time out. */
@@ -138,10 +138,6 @@ async function expectRecovery(driver: LaneDriver): Promise<void> {
   expect(outcome).toMatchObject({ result: 200, body: 'good' })
   expect(driver.imbalance).toBe(0)
   expect(driver.lane.inFlight + driver.lane.queued).toBe(0)
-}
-
-function until(condition: () => boolean): Promise<void> {
-  return vi.waitFor(() => expect(condition()).toBe(true), { timeout: 15_000, interval: 1 })
 }
 
 describe('HTTP/1.1 lane', () => {

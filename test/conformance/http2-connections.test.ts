@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import {
   ACK,
   CANCEL,
@@ -23,7 +23,7 @@ import { GOOD } from './http2-responses.ts'
 import { Http2Peer, frames, raw } from './http2-peer.ts'
 import type { Script } from './http2-peer.ts'
 import type { Afterwards } from './peer-server.ts'
-import { LaneDriver } from './lane-driver.ts'
+import { LaneDriver, until } from './lane-driver.ts'
 import type { Target } from './lane-driver.ts'
 
 /** For cases that must time out. */
@@ -154,10 +154,6 @@ async function expectRecovery(driver: LaneDriver): Promise<void> {
   expect(outcome).toMatchObject({ result: 200, body: 'good' })
   expect(driver.imbalance).toBe(0)
   expect(driver.lane.inFlight + driver.lane.queued).toBe(0)
-}
-
-function until(condition: () => boolean): Promise<void> {
-  return vi.waitFor(() => expect(condition()).toBe(true), { timeout: 15_000, interval: 1 })
 }
 
 function sentOf(type: number): typeof peer.frames {

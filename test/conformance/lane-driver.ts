@@ -1,5 +1,5 @@
 import { english, type Text } from '../../src/shared/messages/message.ts'
-import { onTestFinished } from 'vitest'
+import { expect, onTestFinished, vi } from 'vitest'
 import type { GrpcOutcome } from '../../src/main/engine/transport/common/response-reader.ts'
 import { compileRequest } from '../../src/main/engine/request/compile-request.ts'
 import type { CompiledRequest } from '../../src/main/engine/transport/common/compiled-request.ts'
@@ -53,6 +53,10 @@ const OPTIONS: LaneOptions = {
   connectsPerTurn: 4,
 }
 const TICK_MS = 5
+
+export function until(condition: () => boolean): Promise<void> {
+  return vi.waitFor(() => expect(condition()).toBe(true), { timeout: 15_000, interval: 1 })
+}
 
 export function specOf({ url, request, transport }: Target): TaskSpec {
   return {

@@ -1,11 +1,11 @@
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { GOAWAY, HEADERS, RST_STREAM, uint32 } from '../../src/main/engine/transport/http2/http2-frames.ts'
 import { GOOD } from './responses.ts'
 import { FaultyServer } from './faulty-server.ts'
 import type { Step } from './faulty-server.ts'
 import { GOOD as GOOD_STREAM } from './http2-responses.ts'
 import { Http2Peer, frames, raw } from './http2-peer.ts'
-import { LaneDriver, MAKERS } from './lane-driver.ts'
+import { LaneDriver, MAKERS, until } from './lane-driver.ts'
 import type { Target } from './lane-driver.ts'
 
 /**
@@ -14,10 +14,6 @@ import type { Target } from './lane-driver.ts'
  */
 
 const UUID = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/
-
-function until(condition: () => boolean): Promise<void> {
-  return vi.waitFor(() => expect(condition()).toBe(true), { timeout: 15_000, interval: 1 })
-}
 
 describe('HTTP/1.1 lane when the server closes a reused connection instead of responding', () => {
   let server: FaultyServer

@@ -1,5 +1,5 @@
 import tls from 'node:tls'
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import type { LaneOptions } from '../../src/main/engine/transport/common/lane.ts'
 import type { ErrorKind } from '../../src/shared/errors.ts'
 import type { RequestSpec } from '../../src/shared/task/task.ts'
@@ -7,7 +7,7 @@ import { certificates } from '../support/certificates.ts'
 import { closing, portOf } from '../support/closing.ts'
 import { holdRefusingPort } from '../support/refusing-port.ts'
 import { BlackHole } from './black-hole.ts'
-import { LaneDriver } from './lane-driver.ts'
+import { LaneDriver, until } from './lane-driver.ts'
 import type { Outcome } from './lane-driver.ts'
 import type { Afterwards } from './peer-server.ts'
 import { TcpPeer } from './tcp-peer.ts'
@@ -157,10 +157,6 @@ async function expectRecovery(driver: LaneDriver, { expect: expectation }: Parti
   expect(outcome).toMatchObject({ result: 0, body: response })
   expect(driver.imbalance).toBe(0)
   expect(driver.lane.inFlight + driver.lane.queued).toBe(0)
-}
-
-function until(condition: () => boolean): Promise<void> {
-  return vi.waitFor(() => expect(condition()).toBe(true), { timeout: 15_000, interval: 1 })
 }
 
 describe.each(RESPONSES)(

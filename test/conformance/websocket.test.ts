@@ -1,10 +1,10 @@
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { closePayload } from '../../src/main/engine/transport/websocket/websocket-frames.ts'
 import type { LaneOptions } from '../../src/main/engine/transport/common/lane.ts'
 import type { ErrorKind } from '../../src/shared/errors.ts'
 import type { RequestSpec } from '../../src/shared/task/task.ts'
 import type { Afterwards } from './peer-server.ts'
-import { LaneDriver } from './lane-driver.ts'
+import { LaneDriver, until } from './lane-driver.ts'
 import type { Outcome } from './lane-driver.ts'
 import { WELCOME, WebSocketPeer, message } from './websocket-peer.ts'
 import type { ReadMessage, Welcome } from './websocket-peer.ts'
@@ -238,10 +238,6 @@ async function expectRecovery(driver: LaneDriver, request: Partial<RequestSpec> 
 /** Returns messages of one kind. */
 function messagesOf(kind: number): ReadMessage[] {
   return peer.messages.filter(({ opcode }) => opcode === kind)
-}
-
-function until(condition: () => boolean): Promise<void> {
-  return vi.waitFor(() => expect(condition()).toBe(true), { timeout: 15_000, interval: 1 })
 }
 
 describe.each(RESPONSES)(

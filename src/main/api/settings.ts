@@ -5,6 +5,7 @@ import type {
   RedisTest,
   Settings,
 } from '../../shared/contract/contract.ts'
+import { DEFAULT_SETTINGS } from '../../shared/contract/default-settings.ts'
 import { AppError } from '../../shared/errors.ts'
 import type { Run } from '../../shared/results/run.ts'
 import type { ProbeOptions } from '../backend/redis/probe.ts'
@@ -15,26 +16,8 @@ const KEY = 'settings'
 type StoredCluster = Omit<ClusterSettings, 'hasPassword' | 'hasSecret' | 'keptIn'>
 type Stored = Omit<Settings, 'cluster'> & { cluster: StoredCluster }
 
-const CLUSTER: StoredCluster = {
-  mode: 'local',
-  address: '',
-  namespace: 'default',
-  username: '',
-  nodeName: '',
-  priority: 5,
-  ca: '',
-}
-const DEFAULTS: Stored = {
-  theme: 'system',
-  language: 'system',
-  notifications: true,
-  keepAwake: true,
-  dismissedHints: [],
-  allowedHosts: [],
-  limits: { maxRate: null, maxDurationMs: null, maxInFlight: null, stopAtErrors: null },
-  retention: { runs: null, days: null, megabytes: 5000 },
-  cluster: CLUSTER,
-}
+const { hasPassword: _password, hasSecret: _secret, keptIn: _keptIn, ...CLUSTER } = DEFAULT_SETTINGS.cluster
+const DEFAULTS: Stored = { ...DEFAULT_SETTINGS, cluster: CLUSTER }
 
 type Parts = Pick<ApiParts, 'settings' | 'secrets' | 'testRedis'>
 

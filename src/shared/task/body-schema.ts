@@ -7,7 +7,7 @@ import { field } from './task-fields.ts'
 import type { Problem } from '../errors.ts'
 import type { Refuse } from './task-fields.ts'
 import type { PartSpec, RequestSpec } from './task.ts'
-import { isRecord } from '../records.ts'
+import { defined, isRecord } from '../records.ts'
 
 /** Reads request bodies other than plain text: forms, multipart forms and files. */
 
@@ -150,9 +150,7 @@ function readPart(part: unknown, refuse: Refuse): PartSpec | undefined {
           : { message: msg('field.notText', { name: key, value: show(line) }), hint: msg('hint.quote') }
     if (wrong !== null) return refuse(wrong.message, wrong.hint, [key])
   }
-  return Object.fromEntries(
-    Object.entries({ name, value: text, base64, filename, contentType }).filter(([, one]) => one !== undefined),
-  ) as unknown as PartSpec
+  return defined<object>({ name, value: text, base64, filename, contentType }) as PartSpec
 }
 
 function isBase64(value: unknown): boolean {

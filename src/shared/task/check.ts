@@ -1,6 +1,6 @@
 import { msg } from '../messages/en/expressions.ts'
 import type { Text } from '../messages/message.ts'
-import { problem, type Problem } from '../errors.ts'
+import { refuse, type Problem } from '../errors.ts'
 import { formatBytes, formatTime, parseBytes, parseTime } from '../quantity.ts'
 import { formatJsonPath, parseJsonPath, type JsonPath } from './json-path.ts'
 import { formatJsonTest, isJsonTest, JSON_KINDS, type JsonTest } from './json-test.ts'
@@ -345,8 +345,4 @@ function formatRange([from, to]: StatusRange): string {
 
 function accept<T>(check: T): Parsed<T> {
   return { ok: true, check }
-}
-
-function refuse(message: Text, hint: Text): Extract<ParsedCheck, { ok: false }> {
-  return { ok: false, problem: problem('', message, hint) }
 }

@@ -10,6 +10,7 @@ import { field } from './task-fields.ts'
 import type { Problem } from '../errors.ts'
 import type { Refuse } from './task-fields.ts'
 import type { DataSpec } from './task.ts'
+import { defined } from '../records.ts'
 
 /** Reads the `data` of a task: files of rows, of which each iteration uses one. */
 
@@ -113,10 +114,7 @@ export function canonicalData(data: z.output<typeof dataRecord> | undefined): {
 
 function complete(name: string, written: z.output<typeof dataObject>, problems: Problem[], notes: Problem[]): DataSpec {
   const { mode = 'sequential', content, columns, rows, header } = written
-  const spec = {
-    ...Object.fromEntries(Object.entries(written).filter(([, value]) => value !== undefined)),
-    mode,
-  } as DataSpec
+  const spec = defined<DataSpec>({ ...written, mode })
   if (content === undefined || (columns !== undefined && rows !== undefined)) return spec
   const read = readDataText(written.jsonl === undefined ? 'csv' : 'jsonl', content, dataPath(name), {
     delimiter: spec.delimiter,

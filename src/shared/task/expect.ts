@@ -1,6 +1,5 @@
 import { msg } from '../messages/en/expressions.ts'
-import type { Text } from '../messages/message.ts'
-import { problem } from '../errors.ts'
+import { refuse } from '../errors.ts'
 import { didYouMean, show } from '../suggest.ts'
 import type { Problem } from '../errors.ts'
 import type { Protocol } from './protocol.ts'
@@ -145,8 +144,4 @@ function unquote(text: string): string | null {
   } catch {
     return null
   }
-}
-
-function refuse(message: Text, hint: Text): ParsedExpectation {
-  return { ok: false, problem: problem('', message, hint) }
 }

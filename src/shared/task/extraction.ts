@@ -1,6 +1,5 @@
 import { msg } from '../messages/en/expressions.ts'
-import type { Text } from '../messages/message.ts'
-import { problem } from '../errors.ts'
+import { refuse } from '../errors.ts'
 import { expressionProblem, unquoteExpression } from './check.ts'
 import { formatJsonPath, parseJsonPath } from './json-path.ts'
 import { didYouMean, show } from '../suggest.ts'
@@ -250,8 +249,4 @@ function parsePattern(
 
 function accept(extraction: Extraction): ParsedExtraction {
   return { ok: true, extraction }
-}
-
-function refuse(message: Text, hint: Text): Extract<ParsedExtraction, { ok: false }> {
-  return { ok: false, problem: problem('', message, hint) }
 }

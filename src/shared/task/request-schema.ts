@@ -11,7 +11,7 @@ import { field, refuseAs, type Refuse } from './task-fields.ts'
 import { maskVariables, replaceVariables } from './masking.ts'
 import { hasVariables, parseTemplate } from './template-text.ts'
 import type { RequestSpec } from './task.ts'
-import { isRecord } from '../records.ts'
+import { defined, isRecord } from '../records.ts'
 
 /**
  * Reads the request of a task: method, URL, headers and body. The checks prevent injection: no value can end its header
@@ -127,10 +127,7 @@ export function canonicalRequest({
   protoPath: _searched,
   ...rest
 }: z.output<typeof requestObject>): RequestSpec {
-  const content = Object.fromEntries(Object.entries(rest).filter(([, value]) => value !== undefined)) as Omit<
-    RequestSpec,
-    'method' | 'url' | 'headers'
-  >
+  const content = defined<Omit<RequestSpec, 'method' | 'url' | 'headers'>>(rest)
   return {
     method: method ?? (hasBody(content) || protocolOf(url) === 'grpc' ? 'POST' : 'GET'),
     url,

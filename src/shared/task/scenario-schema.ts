@@ -7,6 +7,7 @@ import { scenarioLoadObject } from './load-schema.ts'
 import { scriptPartObject } from './script-schema.ts'
 import { SCENARIO, toProblems, type KnownKeys } from './task-problems.ts'
 import { workloadShape } from './workload-schema.ts'
+import { defined } from '../records.ts'
 
 /**
  * Reads the scenarios of a task: several workloads that run at the same time. Each is validated like a task of its own,
@@ -68,7 +69,7 @@ export function withSharedFields(task: Fields, scenario: Fields): Fields {
   const checks = [scenario['checks'], shared['checks']].flatMap((list) =>
     Array.isArray(list) ? (list as unknown[]) : [],
   )
-  return withoutMissing({
+  return defined<Fields>({
     ...shared,
     ...inherited,
     ...scenario,
@@ -81,7 +82,7 @@ function mergedValues(name: string, shared: unknown, own: unknown): unknown {
   const [first, second] = [objectOf(shared), objectOf(own)]
   if (first === null || second === null) return own ?? shared
   const env = name === 'script' ? { env: mergedValues('env', first['env'], second['env']) } : {}
-  return withoutMissing({ ...first, ...second, ...env })
+  return defined<Fields>({ ...first, ...second, ...env })
 }
 
 /**
@@ -178,15 +179,11 @@ export function withoutFirstScenario(task: unknown): unknown {
   const isRepeated =
     isSame(request, first['request'] ?? step?.['request']) &&
     scenarios.every(([, own]) => SENDS.some((name) => own[name] !== undefined))
-  return withoutMissing({
+  return defined<Fields>({
     ...rest,
     load: isSame(load, first['load']) ? undefined : load,
     request: isRepeated ? undefined : request,
   })
-}
-
-function withoutMissing(fields: Fields): Fields {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
 }
 
 function objectOf(value: unknown): Fields | null {

@@ -11,7 +11,7 @@ import { MAX_STEPS, MAX_THINK_MS, formatThinkTime, parseThinkTime } from './step
 import { show } from '../suggest.ts'
 import { field, readCount, readLine, refuseAs, type Refuse } from './task-fields.ts'
 import type { StepSpec, TaskSpec } from './task.ts'
-import { isRecord } from '../records.ts'
+import { defined, isRecord } from '../records.ts'
 
 /** Reads the steps of a task: several requests that make up one iteration. */
 
@@ -103,7 +103,7 @@ export function canonicalSteps(steps: z.output<typeof stepList>): StepSpec[] {
   return steps.map(({ name, request, ...rest }, i) => ({
     name: name ?? `step ${i + 1}`,
     request: canonicalRequest(request),
-    ...Object.fromEntries(Object.entries(rest).filter(([, value]) => value !== undefined)),
+    ...defined<object>(rest),
   }))
 }
 

@@ -38,6 +38,7 @@ import { workloadShape } from './workload-schema.ts'
 import type { Problem } from '../errors.ts'
 import type { KnownKeys } from './task-problems.ts'
 import type { LoadSpec, ParseResult, ScenarioSpec, TaskSpec } from './task.ts'
+import { defined } from '../records.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -348,10 +349,6 @@ function nameOf(url: string): string {
     .replace(/[?#].*$/, '')
     .replace(/\/$/, '')
   return name.slice(0, 100).toWellFormed() || 'task'
-}
-
-function defined<T extends object>(fields: { [K in keyof T]?: T[K] | undefined }): T {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T
 }
 
 /** Returns `{ [name]: values }`, or an empty object if there are no values. */

@@ -6,6 +6,7 @@ import { isVariableName } from '../../../shared/task/names-schema.ts'
 import type { RunFlags } from './run-flags.ts'
 import { readBytes, reasonOf } from './named-files.ts'
 import type { Fields } from './task-source.ts'
+import { defined } from '../../../shared/records.ts'
 
 /** Used when no flag names a source for the secret. */
 const AUTH_SECRET_VARIABLE = 'STAMPEDE_AUTH_SECRET'
@@ -53,7 +54,7 @@ export async function authOf(written: unknown, flags: RunFlags, problems: Proble
     problems,
   )
   const secretField = SECRET_OF[type]
-  return defined({
+  return defined<Fields>({
     ...kept,
     type: type === '' ? undefined : type,
     ...fieldsOf(type, flags),
@@ -68,18 +69,14 @@ function fieldsOf(
   const name = user?.split(':')[0]
   switch (type) {
     case 'basic':
-      return defined({ username: name })
+      return defined<Fields>({ username: name })
     case 'api-key':
-      return defined({ name: authName ?? DEFAULT_KEY_NAME, in: authIn })
+      return defined<Fields>({ name: authName ?? DEFAULT_KEY_NAME, in: authIn })
     case 'oauth2':
-      return defined({ clientId: name, tokenUrl, scope, audience, credentialsIn })
+      return defined<Fields>({ clientId: name, tokenUrl, scope, audience, credentialsIn })
     default:
       return {}
   }
-}
-
-function defined(fields: Fields): Fields {
-  return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined))
 }
 
 /** Used when no flag names a source for the passphrase. */

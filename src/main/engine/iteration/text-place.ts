@@ -1,4 +1,5 @@
 import { encodeHTML } from 'entities'
+import { hexPattern } from '../request/scrubber.ts'
 
 /** Finds texts in HTML, scripts, JSON and addresses, where their signs can be encoded in several ways at once. */
 
@@ -27,23 +28,15 @@ const SPACE = String.raw`(?:\s|\\+[nrt]|\+|%(?:25)*(?:20|0[AaDd])|&(?:amp;)*(?:n
 
 function signPattern(sign: string): string {
   const code = sign.codePointAt(0)!
-  const units = sign.split('').map((unit) => String.raw`\\+u${hexOf(unit.charCodeAt(0), 4)}`)
+  const units = sign.split('').map((unit) => String.raw`\\+u${hexPattern(unit.charCodeAt(0), 4)}`)
   const name = encodeHTML(sign).replace(/^&|;$/g, '')
-  const bytes = [...Buffer.from(sign, 'utf8')].map((byte) => `%(?:25)*${hexOf(byte, 2)}`)
+  const bytes = [...Buffer.from(sign, 'utf8')].map((byte) => `%(?:25)*${hexPattern(byte, 2)}`)
   return `(?:${[
     // Within a script, a quote can have several backslashes.
     String.raw`\\{0,7}${code < 0x80 ? `\\${sign}` : sign}`,
-    String.raw`\\*&(?:amp;)*(?:#0*${code}|#[xX]0*${hexOf(code, 1)}|${name});`,
+    String.raw`\\*&(?:amp;)*(?:#0*${code}|#[xX]0*${hexPattern(code, 1)}|${name});`,
     units.join(''),
     bytes.join(''),
-    ...(code < 0x100 ? [String.raw`\\+x${hexOf(code, 2)}`] : []),
+    ...(code < 0x100 ? [String.raw`\\+x${hexPattern(code, 2)}`] : []),
   ].join('|')})`
-}
-
-/** Matches a hexadecimal number in small and in capital letters. */
-function hexOf(code: number, digits: number): string {
-  return code
-    .toString(16)
-    .padStart(digits, '0')
-    .replace(/[a-f]/g, (digit) => `[${digit}${digit.toUpperCase()}]`)
 }

@@ -255,9 +255,11 @@ function patternOf(character: string): string {
   const bytes = Buffer.from(character.toWellFormed())
   const name = NAMES[character]
   const ways = [
-    [...bytes].map((byte) => `%(?:25){0,3}${hex(byte, 2)}`).join(''),
-    `\\\\{0,4}(?:&|u0026)(?:amp;){0,3}(?:#0{0,4}${code}|#[xX]0{0,4}${hex(code, 1)}${name === undefined ? '' : `|${name}`});?`,
-    [...Array(character.length).keys()].map((index) => `\\\\{1,4}u${hex(character.charCodeAt(index), 4)}`).join(''),
+    [...bytes].map((byte) => `%(?:25){0,3}${hexPattern(byte, 2)}`).join(''),
+    `\\\\{0,4}(?:&|u0026)(?:amp;){0,3}(?:#0{0,4}${code}|#[xX]0{0,4}${hexPattern(code, 1)}${name === undefined ? '' : `|${name}`});?`,
+    [...Array(character.length).keys()]
+      .map((index) => `\\\\{1,4}u${hexPattern(character.charCodeAt(index), 4)}`)
+      .join(''),
     `\\\\{1,4}${literal}`,
     ...(character === ' ' ? ['\\+'] : []),
     ...(character === '\n' ? ['\\\\{1,4}n'] : []),
@@ -268,7 +270,7 @@ function patternOf(character: string): string {
 }
 
 /** Matches a number in hexadecimal digits of either case. */
-function hex(value: number, digits: number): string {
+export function hexPattern(value: number, digits: number): string {
   return value
     .toString(16)
     .padStart(digits, '0')

@@ -2,37 +2,15 @@ import type { Language } from '../../../shared/messages/message.ts'
 import { defineStore } from 'pinia'
 import { computed, ref } from 'vue'
 import type { Capabilities, Settings, SettingsChange } from '../../../shared/contract/contract.ts'
+import { DEFAULT_SETTINGS } from '../../../shared/contract/default-settings.ts'
 import { useBridge } from './bridge.ts'
-
-const DEFAULTS: Settings = {
-  theme: 'system',
-  language: 'system',
-  notifications: true,
-  keepAwake: true,
-  dismissedHints: [],
-  allowedHosts: [],
-  limits: { maxRate: null, maxDurationMs: null, maxInFlight: null, stopAtErrors: null },
-  retention: { runs: null, days: null, megabytes: 5000 },
-  cluster: {
-    mode: 'local',
-    address: '',
-    namespace: 'default',
-    username: '',
-    hasPassword: false,
-    hasSecret: false,
-    keptIn: 'file',
-    nodeName: '',
-    priority: 5,
-    ca: '',
-  },
-}
 
 /** The user's settings and the capabilities of this host. Changes are saved at once. */
 export const useSettings = defineStore('settings', () => {
   const bridge = useBridge()
-  const settings = ref<Settings>(DEFAULTS)
+  const settings = ref<Settings>(DEFAULT_SETTINGS)
   /** The settings as the core has last confirmed them. */
-  let saved = DEFAULTS
+  let saved = DEFAULT_SETTINGS
   const capabilities = ref<Capabilities | null>(null)
   /** A cluster that a link asks to join. Nothing changes until the user agrees. */
   const offer = ref<{ address: string; namespace: string } | null>(null)

@@ -4,7 +4,7 @@ import net from 'node:net'
 import type { AddressInfo } from 'node:net'
 import { afterEach, describe, it, expect } from 'vitest'
 import type { LaneOptions } from '../../../../src/main/engine/transport/common/lane.ts'
-import { LaneDriver } from '../../../conformance/lane-driver.ts'
+import { LaneDriver, until } from '../../../conformance/lane-driver.ts'
 import type { Target } from '../../../conformance/lane-driver.ts'
 
 const cleanUp: (() => unknown)[] = []
@@ -34,10 +34,6 @@ function drive(target: Target, options: Partial<LaneOptions> = {}): LaneDriver {
 }
 
 /** Waits for events that make the condition true. */
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve))
-}
-
 describe('HTTP/1.1 lane', () => {
   it('sends the compiled headers and body repeatedly over one connection', async () => {
     const seen: string[] = []

@@ -2,7 +2,7 @@ import http from 'node:http'
 import { describe, it, expect } from 'vitest'
 import type { LaneOptions } from '../../../../src/main/engine/transport/common/lane.ts'
 import { createHttp1Lane } from '../../../../src/main/engine/transport/http1/http1-lane.ts'
-import { LaneDriver } from '../../../conformance/lane-driver.ts'
+import { LaneDriver, until } from '../../../conformance/lane-driver.ts'
 import { portOf, closing } from '../../../support/closing.ts'
 
 /** Starts a server that keeps its responses open until the test ends them. */
@@ -12,10 +12,6 @@ async function holding(): Promise<{ url: string; held: http.ServerResponse[] }> 
   const port = await portOf(server)
   closing({ close: () => (server.closeAllConnections(), server.close()) })
   return { url: `http://127.0.0.1:${port}/`, held }
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await new Promise((resolve) => setImmediate(resolve))
 }
 
 describe('requests that wait in a lane', () => {
