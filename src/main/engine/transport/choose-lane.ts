@@ -56,7 +56,10 @@ async function probe(request: CompiledRequest, limitMs: number): Promise<ProbedP
   const { host, addresses } = firstHopOf(destination)
   const { promise, resolve } = Promise.withResolvers<ProbedProtocol>()
   const attempt = createDial(destination)(addresses?.[0] ?? host, {
-    opened: ({ socket }) => resolve({ protocol: (socket as TLSSocket).alpnProtocol === 'h2' ? 'h2' : 'http/1.1' }),
+    opened: ({ socket }) => {
+      socket.on('error', () => {})
+      resolve({ protocol: (socket as TLSSocket).alpnProtocol === 'h2' ? 'h2' : 'http/1.1' })
+    },
     failed: ({ message }) => resolve({ failure: message }),
   })
   const timer = setTimeout(() => resolve({ failure: msg('lane.noAnswer') }), limitMs)

@@ -77,6 +77,8 @@ export class SocketOpener implements ConnectorOwner {
     const attempt = dial(address.address, {
       failed,
       opened: ({ socket, connectMs, tlsMs }) => {
+        // The caller adds its own listener later.
+        socket.on('error', () => {})
         this.#forget(attempt)
         this.#connected(this.#connector.succeeded(address), connectMs, tlsMs)
         this.#handOver(socket)

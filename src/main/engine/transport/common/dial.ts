@@ -35,7 +35,7 @@ export interface OpenSocket {
 
 /** Receives the outcome of an attempt: either `opened` or `failed`, once, and never during the call that starts it. */
 export interface DialEvents {
-  /** From here on, the receiver handles the events of the socket. */
+  /** The receiver must listen to `error` at once, because such an event without a listener would end the process. */
   opened(open: OpenSocket): void
   failed(failure: Failure, error: NodeJS.ErrnoException): void
   /** Receives the bytes of each read, which are only valid during the call. Without it, the socket is a normal stream. */
@@ -115,6 +115,13 @@ export class Attempt {
   private connectedAt = NaN
   private isAtProxy: boolean
   private isOver = false
+  /** The socket has failed or was closed. */
+  private readonly ended = (error: NodeJS.ErrnoException | boolean): void => {
+    if (this.isOver) return
+    const cause = typeof error === 'object' ? error : Object.assign(new Error('closed'), { code: 'ECONNRESET' })
+    const failure = describeSocketError(cause, true)
+    this.fail(this.isAtProxy ? proxyFailure(failure) : failure, cause)
+  }
 
   constructor(stages: Stages, address: string, events: DialEvents) {
     this.stages = stages
@@ -122,14 +129,10 @@ export class Attempt {
     this.isAtProxy = stages.hasProxy
     const { port, firstTls, tunnel } = stages
     const callback = tunnel === null ? events.read : undefined
-    const options = {
-      host: address,
-      port,
-      noDelay: true,
-      ...(callback === undefined ? {} : { onread: { buffer: readBuffer, callback } }),
-    }
+    const onread = callback === undefined ? undefined : { buffer: readBuffer, callback }
+    const options = { host: address, port, noDelay: true, onread }
     this.socket = firstTls === null ? net.connect(options) : loadTls().connect({ ...options, ...firstTls })
-    this.socket.once('connect', () => (this.connectedAt = performance.now()))
+    if (firstTls !== null) this.socket.once('connect', () => (this.connectedAt = performance.now()))
     this.waitFor(firstTls === null ? 'connect' : 'secureConnect', () => this.firstHopReady())
   }
 
@@ -140,12 +143,7 @@ export class Attempt {
   }
 
   private waitFor(event: 'connect' | 'secureConnect', then: () => void): void {
-    this.socket.once(event, then)
-    // Stays for the life of the socket, because an `error` event without a listener would end the process.
-    this.socket.on('error', (error) => this.socketFailed(error))
-    this.socket.once('close', () => {
-      if (!this.isOver) this.socketFailed(Object.assign(new Error('closed'), { code: 'ECONNRESET' }))
-    })
+    this.socket.once(event, then).on('error', this.ended).on('close', this.ended)
   }
 
   private firstHopReady(): void {
@@ -171,6 +169,8 @@ export class Attempt {
     if (isSecure && stages.needsHttp2 && (socket as TLSSocket).alpnProtocol !== 'h2')
       return this.fail({ kind: 'protocol', message: msg('http2Failure.alpn') })
     this.isOver = true
+    // Otherwise each of thousands of idle connections would keep its attempt in memory.
+    socket.off('error', this.ended).off('close', this.ended)
     const { read } = events
     // Node offers the shared read buffer only for sockets that are not inside others.
     if (stages.tunnel !== null && read !== undefined) socket.on('data', (bytes: Buffer) => read(bytes.length, bytes))
@@ -182,12 +182,6 @@ export class Attempt {
       at,
       answer: isSecure ? CertificateAnswer.after(socket, startedAt, at) : null,
     })
-  }
-
-  private socketFailed(error: NodeJS.ErrnoException): void {
-    if (this.isOver) return
-    const failure = describeSocketError(error, true)
-    this.fail(this.isAtProxy ? proxyFailure(failure) : failure, error)
   }
 
   private fail(failure: Failure, error: NodeJS.ErrnoException = new Error('not opened')): void {

@@ -39,7 +39,8 @@ export abstract class SerialSocket implements SerialConnection {
   protected readAt = 0
   /** Set if the server answers to the client certificate after the handshake. */
   protected answer: CertificateAnswer | null = null
-  private readonly attempt: Attempt
+  /** Null once the socket is open. */
+  private attempt: Attempt | null
   private connectMs = NaN
   private tlsMs = NaN
   private readyAt = NaN
@@ -86,7 +87,8 @@ export abstract class SerialSocket implements SerialConnection {
 
   destroy(): void {
     this.phase = 'closed'
-    this.attempt.destroy()
+    if (this.attempt === null) this.socket.destroy()
+    else this.attempt.destroy()
   }
 
   /** Writes the request of an iteration; returns its size in bytes. */
@@ -150,13 +152,14 @@ export abstract class SerialSocket implements SerialConnection {
   }
 
   private reached({ socket, connectMs, tlsMs, at, answer }: OpenSocket): void {
+    this.attempt = null
     this.socket = socket
     this.connectMs = connectMs
     this.tlsMs = tlsMs
     this.readyAt = at
     this.answer = answer
-    socket.on('end', () => this.end())
-    socket.on('close', () => this.end())
+    const end = (): void => this.end()
+    socket.on('end', end).on('close', end)
     socket.on('error', (error) => this.fail(error))
     this.ready()
   }
