@@ -1,3 +1,4 @@
+import { DEFAULT_SETTINGS } from '../../src/shared/contract/default-settings.ts'
 import { matchesFilter } from '../../src/shared/results/run-filter.ts'
 import { AppError } from '../../src/shared/errors.ts'
 import type { NodeInfo } from '../../src/shared/cluster/cluster.ts'
@@ -41,18 +42,7 @@ export interface ScriptedBridge extends Bridge {
   send<E extends EventName>(event: E, fact: Events[E]): void
 }
 
-const SINGLE_MACHINE: Output<'settings.get'>['cluster'] = {
-  mode: 'local',
-  address: '',
-  namespace: 'default',
-  username: '',
-  hasPassword: false,
-  hasSecret: false,
-  keptIn: 'keychain',
-  nodeName: '',
-  priority: 5,
-  ca: '',
-}
+const SINGLE_MACHINE: Output<'settings.get'>['cluster'] = { ...DEFAULT_SETTINGS.cluster, keptIn: 'keychain' }
 export const ALONE: Output<'cluster.get'> = {
   mode: 'local',
   address: null,

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { parseCsv, writeCsv, type Delimiter } from '../../../shared/csv.ts'
+import { MOST_OF_DATA_FILE } from '../../../shared/imports/data-files.ts'
 import type { DataSpec } from '../../../shared/task/task.ts'
 import { columnsOf, dataName, DELIMITERS, headerIn, type DataSets } from '../common/data-sets.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
@@ -15,8 +16,6 @@ import type { PlanValues } from './values.ts'
 const MOST_NUMBERS = 1000
 /** Enough of a file to see what its values are like. */
 const EXAMPLE_CHARACTERS = 10_000
-/** Rows of larger files are not changed. */
-const MOST_CHARACTERS = 1_048_576
 
 /** How much a thread group executes. */
 export interface GroupSize {
@@ -218,12 +217,12 @@ export class PlanData {
    * the file needs no change or is too large.
    */
   #evenedRows(element: PlanElement, given: readonly string[]): string[][] | null {
-    const text = this.#textOf(element, MOST_CHARACTERS)
+    const text = this.#textOf(element, MOST_OF_DATA_FILE)
     const rows = this.#rowsIn(element, text)
     const asTask = parseCsv(text, this.#delimiterOf(element)).rows
-    // The names in the first row are read with their quotes in any case.
     const skipped = given.length === 0 || element.properties.flag('ignoreFirstLine') ? 1 : 0
-    const isLarge = text.length >= MOST_CHARACTERS
+    // The beginning of a large file is one character shorter if it had a byte order mark.
+    const isLarge = text.length >= MOST_OF_DATA_FILE - 1
     const values = rows.slice(skipped, isLarge ? -1 : undefined)
     const isAlike = values.every(
       (row, i) => row.length === asTask[0]?.length && isDeepStrictEqual(row, asTask[skipped + i]),
@@ -272,8 +271,9 @@ export class PlanData {
   #headerOf(element: PlanElement): readonly string[] {
     const known = this.#headers.get(element)
     if (known !== undefined) return known
-    const hasNames = namesIn(element.properties.text('variableNames')).length === 0
-    const [first = ['']] = this.#rowsIn(element, this.#textOf(element), hasNames || allowsQuotes(element))
+    // Column names in the file may be quoted in any case.
+    const isHeader = namesIn(element.properties.text('variableNames')).length === 0
+    const [first = ['']] = this.#rowsIn(element, this.#textOf(element), isHeader || allowsQuotes(element))
     const header = first.map((one) => one.trim())
     this.#headers.set(element, header)
     return header

@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
+import { isFree } from '../../../../src/shared/task/allowed-hosts.ts'
 import { checkPermission, hostForbidden } from '../../../../src/main/engine/transport/common/permission.ts'
 import { Resolver } from '../../../../src/main/engine/transport/common/resolver.ts'
 
@@ -27,6 +28,21 @@ it.each(['Shop.test', 'localhost', '127.0.0.7'])('there is no address for %s if 
   const refused = await lookUp(async () => false, host)
   expect(refused).toMatchObject({ error: { failure: { kind: 'other' } }, address: undefined, lookups: 0 })
   expect(refused.error.message).toContain(`request to ${host}, a public host that is not allowed`)
+})
+
+it('a private name whose lookup fails later is not called a public host', async () => {
+  const failure = Object.assign(new Error('down'), { code: 'EAI_AGAIN' })
+  const errors = []
+  const resolver = new Resolver(TARGET.host, (error) => errors.push(error), {
+    freshMs: 0,
+    lookup: (_, done) => (errors.length === 0 ? done(null, ['127.0.0.1']) : done(failure, [])),
+    guard: (find) => checkPermission(TARGET, { mayReach: isFree }, find),
+  })
+  for (const count of [1, 2]) {
+    resolver.next()
+    await vi.waitFor(() => expect(errors).toHaveLength(count))
+  }
+  expect(errors).toEqual([null, failure])
 })
 
 it('the guard checks where connections really go: other addresses of a host, or the host behind a proxy', async () => {

@@ -62,6 +62,7 @@ export class Resolver {
   private addresses: Address[] = []
   private turn = 0
   private pending = false
+  private wasFound = false
   private freshUntil = 0
   private readonly host: string
   private readonly ready: (failure: NodeJS.ErrnoException | null) => void
@@ -151,6 +152,7 @@ export class Resolver {
       const now = this.now()
       const error = problem ?? (found.length === 0 ? Object.assign(new Error('no address'), { code: 'ENODATA' }) : null)
       this.pending = false
+      this.wasFound ||= error === null
       const hasWaited = this.known.length === 0 && (this.addresses.length === 0 || this.waitsForNews)
       this.lookupMs = hasWaited ? now - startedAt : NaN
       this.freshUntil = now + (error === null ? this.freshMs : FAILURE_MS)
@@ -167,6 +169,11 @@ export class Resolver {
     let found = known.length > 0 ? Promise.resolve(known) : null
     const findOnce = (): Promise<readonly string[]> => (found ??= addressesOf(host, lookup))
     guard(findOnce)
+      .catch(async (refusal: unknown) => {
+        // A guard refuses a name without addresses. If it had some before, the failed lookup is the real cause.
+        if (this.wasFound) await found
+        throw refusal
+      })
       .then(findOnce)
       .then(
         (addresses) => done(null, addresses),
