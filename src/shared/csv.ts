@@ -16,7 +16,7 @@ export interface ParsedCsv {
    * text on a later line. −1 if there is none.
    */
   unclosed: number
-  /** A quoted value seems to end at `\"` and then goes on, so the backslash is meant to escape the quote. */
+  /** True if the file seems to escape quotes as `\"` instead of doubling them. */
   hasEscapes: boolean
 }
 
@@ -162,7 +162,7 @@ const HEAD_CHARACTERS = 65_536
 /** The line `sep=;` that Excel writes first. In a parsed row the delimiter itself is already removed. */
 const SEPARATOR_LINE = /^\s*"?sep=(.)"?\s*(?:[\r\n]|$)/i
 const SEPARATOR_ROW = /^sep=.?$/i
-/** The line that `Export-Csv` of Windows PowerShell writes first. */
+/** Windows PowerShell's `Export-Csv` writes a line such as `#TYPE System.String` above the header. */
 const TYPE_ROW = /^#TYPE \w+\.\S+$/
 
 /**

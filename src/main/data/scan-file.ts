@@ -148,7 +148,7 @@ class Scan {
   readonly #encoding: DataEncoding
   readonly #delimiter: Delimiter | null
   readonly #header: CsvHeader
-  /** Those of the header, and further keys of JSON lines. */
+  /** For JSON lines: the keys of all rows read so far. */
   readonly #keys: Set<string>
   readonly #hash = createHash('sha256')
   readonly #index = new RowIndex()

@@ -80,7 +80,10 @@ function trustCase({ run, reason }: Summary, trouble: string | null): Markup {
 `
 }
 
-/** A run can fail without a threshold: because of too many errors, by its script, or without any response. */
+/**
+ * Adds a failed test for failures that no threshold shows: the run had too many errors, its script marked it as failed, or
+ * it got no response.
+ */
 function limitCases(summary: Summary): Markup[] {
   const { run, events, reason, verdict } = summary
   if (events.some(({ kind }) => kind === 'error-limit'))

@@ -26,9 +26,9 @@ export function parseTable(text: string, delimiter: Delimiter, path: string): Cs
 }
 
 /**
- * For a file that cannot be read with `delimiter`: it may be a single column whose values contain that sign, such as user
- * agents. This is assumed if the first row is a single word and the next one does not look like column names. Returns a
- * delimiter that the file does not contain, or null.
+ * Checks whether a file that failed to parse is really one column whose values contain `delimiter`, as user agents do. This
+ * is assumed if the first row is one word and the second does not look like a header. If so, returns a delimiter that does
+ * not occur in the file, and a note.
  */
 export function asOneColumn(
   text: string,

@@ -56,7 +56,7 @@ export function readDataBytes(
 }
 
 export function readDataText(format: 'csv' | 'jsonl', text: string, path: string, options: CsvOptions = {}): DataText {
-  // `copy` of Windows ends a file with Ctrl-Z.
+  // The Windows command `copy` appends Ctrl-Z when it joins files.
   const content = text.slice(text.startsWith('\ufeff') ? 1 : 0, text.endsWith('\x1a') ? -1 : undefined)
   const read = format === 'csv' ? readCsvText(content, path, options) : readLinesText(content, path)
   return read.ok

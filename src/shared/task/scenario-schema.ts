@@ -7,7 +7,7 @@ import { scenarioLoadObject } from './load-schema.ts'
 import { scriptPartObject } from './script-schema.ts'
 import { SCENARIO, toProblems, type KnownKeys } from './task-problems.ts'
 import { workloadShape } from './workload-schema.ts'
-import { defined } from '../records.ts'
+import { defined, isRecord } from '../records.ts'
 
 /**
  * Reads the scenarios of a task: several workloads that run at the same time. Each is validated like a task of its own,
@@ -187,5 +187,5 @@ export function withoutFirstScenario(task: unknown): unknown {
 }
 
 function objectOf(value: unknown): Fields | null {
-  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Fields) : null
+  return isRecord(value) ? value : null
 }

@@ -87,7 +87,7 @@ function misplacedK6Flags({ script }: RawTask, { k6 = {} }: RunFlags): Problem[]
   )
 }
 
-/** Warns of flags that have no effect on this kind of task, or another one than users of curl expect. */
+/** Warns of flags that have no effect on this kind of task, or that work differently from curl. */
 function unusedFlags({ script, scenarios, request }: TaskSpec, flags: RunFlags): Problem[] {
   const warnings: Problem[] = []
   if (flags.var !== undefined && script !== undefined)

@@ -42,7 +42,7 @@ export interface RecorderOptions {
   scrubMessage?: Scrub
 }
 
-/** The delays of iterations that are dropped together are recorded as this many different values. */
+/** Iterations that are dropped in bulk are split into this many groups. One delay is recorded for each group. */
 const LATENESS_PARTS = 32
 
 /**

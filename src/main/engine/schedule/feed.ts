@@ -37,9 +37,9 @@ export interface Overflow {
 }
 
 /**
- * After this many arrivals in a row are dropped in one call, the others that are due are only counted. No iteration can end in
- * between, so they would be dropped as well. At millions per second, doing that one by one takes longer than they take to
- * arrive, and the thread would no longer read responses or commands.
+ * When the lane has refused this many arrivals in a row, the remaining due ones are counted as dropped in one step. The
+ * lane would refuse them too. Dropping millions per second one by one would keep the thread from reading responses and
+ * commands.
  */
 const MOST_SINGLE_DROPS = 256
 

@@ -84,8 +84,8 @@ export class Schedule {
   }
 
   /**
-   * Like {@link markStarted} for many arrivals that are due before `ms`, without computing their instants. Returns how
-   * many. It leaves out the last few, and those of a later share.
+   * Marks arrivals that are due before `ms` as started, and returns their number. This is much faster than calling
+   * {@link markStarted} for each. It stops shortly before `ms` or at a change of the share; the caller handles the rest.
    */
   markStartedBefore(ms: number): number {
     const stream = this.#stream

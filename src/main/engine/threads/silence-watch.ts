@@ -1,7 +1,7 @@
 /** A thread reports each second. After a longer silence than this, its script is considered to be in an endless loop. */
 const LONGEST_SILENCE_MS = 30_000
-/** The limit after the end of the grace period. An overloaded thread can end later than this, but still reports. */
-const LAST_SECOND_MS = 2_000
+/** The longest silence once the grace period is over. An overloaded thread may end late, as long as it keeps reporting. */
+const FINAL_SILENCE_MS = 2_000
 
 /** Finds threads that have stopped to report because their script does not return. All times are ms of one clock. */
 export class SilenceWatch {
@@ -20,7 +20,7 @@ export class SilenceWatch {
 
   /** The run is stopped: all threads must have ended by this instant. */
   endBy(at: number): void {
-    this.#endedBy = Math.min(this.#endedBy, at + LAST_SECOND_MS)
+    this.#endedBy = Math.min(this.#endedBy, at + FINAL_SILENCE_MS)
   }
 
   /** How long a thread has been silent, in whole seconds. */
@@ -30,7 +30,7 @@ export class SilenceWatch {
 
   /** Returns a thread that is silent for too long, or null. */
   silentThread(now: number): number | null {
-    const limitMs = now > this.#endedBy ? LAST_SECOND_MS : LONGEST_SILENCE_MS
+    const limitMs = now > this.#endedBy ? FINAL_SILENCE_MS : LONGEST_SILENCE_MS
     const thread = this.#reportedAt.findIndex((at) => now - at > limitMs)
     return thread < 0 ? null : thread
   }

@@ -79,7 +79,7 @@ export class ThreadRun {
   #passAt = 0
   #underway = false
   #isStarting = false
-  /** Most arrivals had to be dropped when they were last started. */
+  /** True if the last call of `#startDue` dropped arrivals in bulk. */
   #isOverloaded = false
   #overSinceMs = Infinity
   #stopUntilMs = Infinity
@@ -222,7 +222,7 @@ export class ThreadRun {
 
   /**
    * Called from the lane's read callbacks. The clock has just been read, so checking for due arrivals costs nothing.
-   * Under overload they are left to the pacer, because dropping some after each response would delay the next response.
+   * Under overload only the pacer starts arrivals, because dropping them after each response would slow down reading.
    */
   #whenIdle(now: number): void {
     const nowMs = now - this.#startedAt

@@ -27,8 +27,8 @@ export async function loadLane(name: LaneName): Promise<CreateLane> {
 }
 
 /**
- * Like {@link loadLane}, for servers that become known during the run, for example by a redirect. They get HTTP/2 only
- * if the request demands it.
+ * Like {@link loadLane}, for servers that become known during the run, for example by a redirect. HTTP/2 is used only
+ * if the task asks for it.
  */
 export async function loadHttpLanes(load = loadLane): Promise<CreateLane> {
   const [http1, http2] = await Promise.all([load('http1'), load('http2')])

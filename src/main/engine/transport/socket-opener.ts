@@ -18,16 +18,16 @@ interface Caller {
 }
 
 /**
- * Opens sockets to one target in the same way as the lanes do, for protocols that a library handles. Throws AppError
- * `bad-input` for an unusable certificate.
+ * Opens sockets for a library such as `ws` or undici, with the same proxy, certificates and permissions as the lanes.
+ * Throws AppError `bad-input` if a certificate cannot be used.
  */
 export class SocketOpener implements ConnectorOwner {
   readonly #connector: Connector
   readonly #timeoutMs: number
   readonly #connected: LaneSink['connected']
-  /** In order; the first gets the next socket. */
+  /** Oldest first. The oldest caller gets the next socket that opens. */
   readonly #callers = new Set<Caller>()
-  /** Attempts in progress, with the timers that limit them. */
+  /** The connections that are being opened, each with the timer for its timeout. */
   readonly #attempts = new Map<Attempt, NodeJS.Timeout>()
 
   constructor(
@@ -51,7 +51,7 @@ export class SocketOpener implements ConnectorOwner {
     })
   }
 
-  /** Cancels all attempts. Sockets that are open stay open. */
+  /** Rejects all pending calls of {@link open}. Sockets that were already returned are not closed. */
   close(): void {
     this.#connector.close()
     for (const attempt of this.#attempts.keys()) {
@@ -70,7 +70,7 @@ export class SocketOpener implements ConnectorOwner {
       this.#forget(attempt)
       attempt.destroy()
       const [first] = this.#callers
-      // After a timeout the callers wait on, because each has its own.
+      // A timeout (`error` is null) rejects no caller, because each caller has its own timer.
       if (this.#connector.failed(address, failure, error) && error !== null && first) this.#fail(first, failure)
       this.mayOpen()
     }

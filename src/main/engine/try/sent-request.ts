@@ -5,6 +5,7 @@ import { partsOf } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest, Origin, RequestParts, RequestSource } from '../transport/common/compiled-request.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import { forwardingOf } from '../transport/common/proxy.ts'
+import { NOT_IN_HTTP2 } from '../transport/http2/http2-stream.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
 import { SHOWN_BODY_BYTES } from './try-report.ts'
 
@@ -48,14 +49,11 @@ export function urlOf({ secure, host, port }: Origin, path: string): string {
   return maskUrl(`${secure ? 'https' : 'http'}://${authority}${path}`)
 }
 
-/** Headers about the connection, which HTTP/2 does not have (RFC 9113 §8.2.2). */
-const OF_CONNECTION = new Set(['connection', 'keep-alive', 'proxy-connection', 'upgrade', 'http2-settings'])
-
 function headersOf(request: CompiledRequest, lane: LaneName): CompiledRequest['headers'] {
   if (lane === 'http1') return [...request.headers, ...(forwardingOf(request)?.headers ?? [])]
   const { headers } = request
   const host = headers.find(([name]) => name.toLowerCase() === 'host')?.[1] ?? request.host
-  const own = headers.filter(([name]) => name.toLowerCase() !== 'host' && !OF_CONNECTION.has(name.toLowerCase()))
+  const own = headers.filter(([name]) => !NOT_IN_HTTP2.has(name.toLowerCase()))
   return [[':authority', host], ...own.map(([name, value]): [string, string] => [name.toLowerCase(), value])]
 }
 

@@ -218,8 +218,10 @@ function recordedForm(type: string, post: Foreign, headers: ImportHeaders, notes
     return encodedForm(written, headers) ?? { body: literally(written) }
   }
   const params = list(post['params']).map(record)
-  for (const { fileName, value } of params)
-    if (text(fileName) && ['', '(binary)'].includes(text(value) ?? '')) notes.skip(text(fileName) ?? '', 'no-body')
+  for (const { fileName, value } of params) {
+    const name = text(fileName)
+    if (name && ['', '(binary)'].includes(text(value) ?? '')) notes.skip(name, 'no-body')
+  }
   const parts = params.map(({ name, value, fileName, contentType }) => ({
     name: text(name) ?? '',
     value: text(value) ?? '',

@@ -1,6 +1,6 @@
 import type { Part } from '../common/template-parts.ts'
 import { charsetNamed, type Charset } from './charset.ts'
-import type { RequestSource } from './request-source.ts'
+import { setting, type RequestSource } from './request-source.ts'
 
 /** The parameters of an HTTP sampler. Those without a name are its body. */
 
@@ -36,13 +36,12 @@ export function isRawBody(source: RequestSource): boolean {
   )
 }
 
-/** The *Content encoding* of the sampler, or else of the nearest defaults; null for UTF-8. */
+/** The character set in the field *Content encoding*. Returns null for UTF-8, which needs no conversion. */
 export function charsetOf({ settings, values }: Pick<RequestSource, 'settings' | 'values'>): Charset | null {
-  const written = settings.map((one) => one.text('HTTPSampler.contentEncoding').trim()).find((text) => text !== '')
-  return charsetNamed(values.fixed(written ?? '')?.trim() ?? '')
+  return charsetNamed(values.fixed(setting(settings, 'HTTPSampler.contentEncoding'))?.trim() ?? '')
 }
 
-/** Reports that some of these texts are sent in UTF-8 instead of the character set of the sampler. */
+/** For parts that are sent in UTF-8: adds a note if the sampler wants another character set and the bytes may differ. */
 export function noteUtf8(source: RequestSource, charset: Charset | null, parts: readonly Part[]): void {
   if (charset !== null && parts.some((part) => typeof part !== 'string' || !isAscii(part)))
     source.notes.skip(charset.name, 'charset')
@@ -60,7 +59,7 @@ export function encodedParts(parts: readonly Part[], source: RequestSource, char
   return parts.map((part) => (typeof part === 'string' ? encoded(part) : `{{${part.variable}}}`)).join('')
 }
 
-/** Like {@link encodedParts}, for a text that is encoded already: its bytes in percent signs stay as they are. */
+/** Like {@link encodedParts}, for text that is already encoded. Sequences such as `%F6` and `+` are kept. */
 export function reencodedParts(parts: readonly Part[], source: RequestSource, charset: Charset | null): string {
   const pieces = parts.flatMap((part): Part[] => (typeof part === 'string' ? part.split(/(%[\da-f]{2}|\+)/i) : [part]))
   const isEncoded = (piece: Part): piece is string => typeof piece === 'string' && /^(?:%[\da-f]{2}|\+)$/i.test(piece)

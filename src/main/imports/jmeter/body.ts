@@ -147,7 +147,7 @@ function formBody(given: readonly Argument[], source: RequestSource, headers: Im
   return { body: fields.map(([name, value]) => `${name}=${value}`).join('&') }
 }
 
-/** Decodes the fields, around their variables. Null if they are not in UTF-8, or a task cannot have them as `form`. */
+/** Converts encoded fields to the `form` of a task, and keeps their variables. Null if that would change what is sent. */
 function readableForm(fields: readonly [name: string, value: string][]): Form | null {
   const readable: [string, string][] = []
   for (const [name, value] of fields) {

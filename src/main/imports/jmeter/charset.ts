@@ -50,7 +50,7 @@ export function charsetNamed(name: string): Charset | null {
   return { name, encode: (text) => Buffer.from(Array.from(text, bytesOf).flat()) }
 }
 
-/** Node can only decode these character sets, so this decodes all sequences of one or two bytes. */
+/** Maps characters to their bytes. Node has no encoder for these sets, so the table is built by decoding all sequences. */
 function tableOf(encoding: DataEncoding): Map<string, number[]> {
   const known = tables.get(encoding)
   if (known !== undefined) return known

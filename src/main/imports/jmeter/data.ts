@@ -255,7 +255,7 @@ export class PlanData {
     return `${prefix}{{int ${least < 0 ? least : String(least).padStart(zeros?.length ?? 0, '0')} ${most}}}`
   }
 
-  /** If a task cannot use the delimiter of the plan, this returns one that does not split the rows. */
+  /** The delimiter for the task. If that of the plan is not supported, one is chosen that does not occur in the file. */
   #delimiterOf(element: PlanElement): Delimiter {
     const known = DELIMITERS[element.properties.text('delimiter') || ',']
     if (known !== undefined) return known
@@ -271,7 +271,7 @@ export class PlanData {
   #headerOf(element: PlanElement): readonly string[] {
     const known = this.#headers.get(element)
     if (known !== undefined) return known
-    // Column names in the file may be quoted in any case.
+    // JMeter removes the quotes around column names, even without *Allow quoted data*.
     const isHeader = namesIn(element.properties.text('variableNames')).length === 0
     const [first = ['']] = this.#rowsIn(element, this.#textOf(element), isHeader || allowsQuotes(element))
     const header = first.map((one) => one.trim())
@@ -307,7 +307,7 @@ function isInLoop({ parent }: PlanElement): boolean {
   return (/^(?:Loop|While|Foreach)Controller$/.test(parent.type) && !isOnlyStep(parent)) || isInLoop(parent)
 }
 
-/** Undefined for UTF-8 and for unknown names: the encoding is then detected. */
+/** The *File encoding* of a data set. Undefined if it is UTF-8 or unknown; the encoding is then detected. */
 function encodingOf({ properties }: PlanElement): DataSpec['encoding'] {
   const encoding = encodingNamed(properties.text('fileEncoding'))
   return encoding === 'utf-8' ? undefined : encoding
@@ -317,7 +317,7 @@ function allowsQuotes({ type, properties }: PlanElement): boolean {
   return type !== 'CSVDataSet' || properties.flag('quotedData')
 }
 
-/** The delimiter of a data set, if a task cannot use it. */
+/** Returns the delimiter of a *CSV Data Set* if tasks do not support it, such as `:`. Otherwise returns null. */
 function unusualDelimiter({ properties }: PlanElement): string | null {
   const delimiter = properties.text('delimiter') || ','
   return Object.hasOwn(DELIMITERS, delimiter) ? null : delimiter

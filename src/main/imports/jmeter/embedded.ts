@@ -2,8 +2,8 @@ import type { EmbeddedSpec, StepSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Sampler } from './flow.ts'
 import type { PlanElement, Properties } from './plan.ts'
-import { setting } from './request.ts'
 import type { PlanValues } from './values.ts'
+import { setting } from './request-source.ts'
 
 /** Files that JMeter loads at the same time, if a plan does not say it. */
 const POOL = 6

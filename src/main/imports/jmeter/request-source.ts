@@ -21,3 +21,8 @@ export interface RequestSource {
   /** A file of the plan; null if it is not available, which has been reported. */
   fileOf: (path: string) => Buffer | null
 }
+
+/** Returns a setting of the sampler. If it is empty there, it comes from the nearest *HTTP Request Defaults*. */
+export function setting(settings: readonly Properties[], name: string): string {
+  return settings.map((one) => one.text(name)).find((text) => text.trim() !== '') ?? ''
+}

@@ -9,7 +9,7 @@ import { bodyOf, isFileBody } from './body.ts'
 import { isTcp } from './element-kinds.ts'
 import { loginInHeader } from './logins.ts'
 import type { PlanElement, Properties } from './plan.ts'
-import type { RequestSource } from './request-source.ts'
+import { setting, type RequestSource } from './request-source.ts'
 import type { Place, PlanValues } from './values.ts'
 
 /** An HTTP sampler with the defaults and headers that apply to it, as a request of a task. */
@@ -39,11 +39,6 @@ export function settingsOf({ element, scope }: Pick<RequestSource, 'element' | '
     ({ type, properties }) => type === 'ConfigTestElement' && properties.has('TCPSampler.server') === isTcp(element),
   )
   return [element, ...defaults].map(({ properties }) => properties)
-}
-
-/** The value of the sampler, or else of the nearest defaults. */
-export function setting(settings: readonly Properties[], name: string): string {
-  return settings.map((one) => one.text(name)).find((text) => text.trim() !== '') ?? ''
 }
 
 export function urlOf(source: RequestSource): string {
@@ -107,7 +102,7 @@ function queryOf(source: RequestSource, hasQuery: boolean): string {
       const [first, last] = [values.parts(name, place), values.parts(value, place)]
       const between = value === '' ? sign : '='
       if (!isPlain) return inUrl([...first, between, ...last])
-      // In a URL, JMeter encodes the names in UTF-8 in any case.
+      // In a URL, JMeter always encodes the names in UTF-8.
       return `${encodedParts(first, source, null)}${between}${encodedParts(last, source, charsetOf(source))}`
     })
   return pairs.length === 0 ? '' : `${hasQuery ? '&' : '?'}${pairs.join('&')}`

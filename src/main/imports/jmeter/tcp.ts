@@ -1,8 +1,8 @@
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { PlanElement } from './plan.ts'
-import { noteNoHost, setting } from './request.ts'
-import type { RequestSource } from './request-source.ts'
+import { noteNoHost } from './request.ts'
+import { setting, type RequestSource } from './request-source.ts'
 
 /** TCP samplers. A task can only contain one by itself, because its steps use HTTP. */
 

@@ -3,8 +3,9 @@ import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { isTcp } from './element-kinds.ts'
 import type { Sampler } from './flow.ts'
-import { setting, settingsOf } from './request.ts'
+import { settingsOf } from './request.ts'
 import type { PlanValues } from './values.ts'
+import { setting } from './request-source.ts'
 
 /**
  * How the requests of a thread group connect. JMeter decides for each request, a task for all of them. It accepts any

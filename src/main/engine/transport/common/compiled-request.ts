@@ -25,7 +25,7 @@ export interface CompiledRequest {
     pfx?: string
     passphrase?: string
   } | null
-  /** Certificate settings for a redirect from http to https, where `tls` is null. */
+  /** Which certificates to accept if `tls` is null, but a redirect or the proxy uses HTTPS. */
   trust?: { rejectUnauthorized: boolean; ca: string | undefined }
   proxy: string | null
   /** Proxy rules of the task, for redirects to other hosts. */
@@ -84,9 +84,12 @@ export function wireOf(
   headers: [name: string, value: string][],
   body: Buffer | null,
 ): Buffer {
-  const lines = headers.map(([name, value]) => `${name}: ${value}\r\n`)
-  const head = Buffer.from(`${method} ${path} HTTP/1.1\r\n${lines.join('')}\r\n`, 'utf8')
+  const head = Buffer.from(`${method} ${path} HTTP/1.1\r\n${headerLines(headers)}\r\n`, 'utf8')
   return body === null ? head : Buffer.concat([head, body])
+}
+
+export function headerLines(headers: CompiledRequest['headers']): string {
+  return headers.map(([name, value]) => `${name}: ${value}\r\n`).join('')
 }
 
 /** The parts of a request that differ between iterations. */

@@ -11,7 +11,7 @@ import type { Address } from './resolver.ts'
 export interface ConnectorOwner {
   /** An attempt begins; it must succeed before `deadline`. */
   connect(dial: Dial, address: Address, now: number, deadline: number): void
-  /** The name of the target could not be resolved, or the target is not allowed. */
+  /** Called if the DNS lookup has failed, or if this machine may not send load to the target. */
   unreachable(failure: Failure): void
   /** More connections may be opened: addresses are known, or a new turn has begun. */
   mayOpen(): void
@@ -65,7 +65,7 @@ export class Connector {
     return this.resolver.waiting
   }
 
-  /** Why the last lookup failed, until the next one begins. No attempt can be made in this time. */
+  /** The error of the last lookup, while it is cached. No connection can be opened until it expires. */
   get lookupFailure(): Failure | null {
     return this.resolver.hasFailed ? this.lastFailure : null
   }

@@ -16,7 +16,7 @@ import { loadTls, secureContextOf } from './tls-context.ts'
 export interface Destination extends Pick<CompiledRequest, 'host' | 'port' | 'tls' | 'trust' | 'proxy' | 'routes'> {
   /** Protocols to offer over TLS; empty for protocols without an ALPN name. */
   alpn: readonly string[]
-  /** The proxy forwards the requests itself. Otherwise it is asked for a tunnel. */
+  /** True if the proxy forwards the requests. By default, the proxy is asked to open a tunnel. */
   isForwarded?: boolean
 }
 
@@ -35,7 +35,7 @@ export interface OpenSocket {
 
 /** Receives the outcome of an attempt: either `opened` or `failed`, once, and never during the call that starts it. */
 export interface DialEvents {
-  /** The receiver must listen to `error` at once, because such an event without a listener would end the process. */
+  /** Must add an `error` listener to the socket. Without one, a socket error would end the process. */
   opened(open: OpenSocket): void
   failed(failure: Failure, error: NodeJS.ErrnoException): void
   /** Receives the bytes of each read, which are only valid during the call. Without it, the socket is a normal stream. */
@@ -51,7 +51,7 @@ export type Dial = (address: string, events: DialEvents) => Attempt
  */
 export const readBuffer = Buffer.allocUnsafeSlow(65_536)
 
-/** Where TCP connections go: to the proxy, or to the target with its rules for addresses. */
+/** The server to connect to: the proxy if there is one, otherwise the target after `resolve` and `connectTo`. */
 export function firstHopOf({ host, port, proxy, routes = {} }: Destination): Route {
   return proxy === null ? routeTo(routes, host, port) : { ...endpointOf(new URL(proxy)), addresses: null }
 }
@@ -63,7 +63,7 @@ interface Stages {
   /** TLS with the first hop. */
   firstTls: ConnectionOptions | null
   /** The CONNECT request. */
-  tunnel: string | null
+  tunnel: Buffer | null
   /** TLS with the target, inside the tunnel. */
   tunnelTls: ConnectionOptions | null
   needsHttp2: boolean
@@ -115,7 +115,7 @@ export class Attempt {
   private connectedAt = NaN
   private isAtProxy: boolean
   private isOver = false
-  /** The socket has failed or was closed. */
+  /** Listens to `error` and `close`. The latter passes a boolean. */
   private readonly ended = (error: NodeJS.ErrnoException | boolean): void => {
     if (this.isOver) return
     const cause = typeof error === 'object' ? error : Object.assign(new Error('closed'), { code: 'ECONNRESET' })
@@ -169,10 +169,10 @@ export class Attempt {
     if (isSecure && stages.needsHttp2 && (socket as TLSSocket).alpnProtocol !== 'h2')
       return this.fail({ kind: 'protocol', message: msg('http2Failure.alpn') })
     this.isOver = true
-    // Otherwise each of thousands of idle connections would keep its attempt in memory.
+    // The listeners would keep this object in memory for as long as the connection is open.
     socket.off('error', this.ended).off('close', this.ended)
     const { read } = events
-    // Node offers the shared read buffer only for sockets that are not inside others.
+    // A tunnel cannot use the shared read buffer, so its bytes arrive as `data` events.
     if (stages.tunnel !== null && read !== undefined) socket.on('data', (bytes: Buffer) => read(bytes.length, bytes))
     const at = performance.now()
     events.opened({

@@ -8,8 +8,8 @@ import { addressesOf } from './resolver.ts'
 /**
  * Rejects with a LaneFailure if this machine may not send load to a target. With a proxy the name of the target is
  * checked, because the proxy connects.
- * @param findAddresses returns the addresses that the connections will use. Checking these, and not those of a second
- * lookup, leaves a name no chance to change in between.
+ * @param findAddresses returns the addresses that the connections will use. A second lookup is not safe,
+ * because it could return other addresses.
  */
 export async function checkPermission(
   { host, port, routes = {}, proxy }: Pick<CompiledRequest, 'host' | 'port' | 'routes' | 'proxy'>,

@@ -1,20 +1,20 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
 import type { Socket } from 'node:net'
-import { authorityOf, basicOf, keyOf } from './compiled-request.ts'
+import { authorityOf, basicOf, headerLines, keyOf, wireOf } from './compiled-request.ts'
 import type { CompiledRequest } from './compiled-request.ts'
 import type { Failure } from './failure.ts'
 
 /** Limit of the head in the proxy's response to CONNECT, bytes. */
 const MAX_HEAD_BYTES = 16_384
 
-/** What a request gets in addition if a proxy forwards it (RFC 9112 §3.2.2). */
+/** What must be added to a request that a proxy forwards (RFC 9112 §3.2.2). */
 export interface Forwarding {
   /** Scheme, host and port, to be put before the path. */
   origin: string
   headers: CompiledRequest['headers']
 }
 
-/** Proxies forward HTTP/1.1 requests without TLS. Returns null for all others, which use a tunnel or no proxy. */
+/** Returns null if there is no proxy, or if the request needs a tunnel because it uses TLS or HTTP/2. */
 export function forwardingOf(request: CompiledRequest): Forwarding | null {
   if (request.proxy === null || request.secure || request.http2) return null
   return { origin: new URL(keyOf(request)).origin, headers: credentialsOf(new URL(request.proxy)) }
@@ -22,7 +22,7 @@ export function forwardingOf(request: CompiledRequest): Forwarding | null {
 
 /** Returns a function that converts a whole HTTP/1.1 message, as binary text, to the form that the proxy expects. */
 export function forwarder({ origin, headers }: Forwarding): (message: string) => string {
-  const lines = linesOf(headers)
+  const lines = headerLines(headers)
   return (message) => {
     const pathAt = message.indexOf(' ') + 1
     const emptyLineAt = message.indexOf('\r\n\r\n') + 2
@@ -31,17 +31,17 @@ export function forwarder({ origin, headers }: Forwarding): (message: string) =>
 }
 
 /** The request for a tunnel to a target (RFC 9110 §9.3.6). */
-export function tunnelRequest(target: Pick<CompiledRequest, 'host' | 'port'>, proxy: URL): string {
+export function tunnelRequest(target: Pick<CompiledRequest, 'host' | 'port'>, proxy: URL): Buffer {
   const authority = authorityOf(target)
-  return `CONNECT ${authority} HTTP/1.1\r\n${linesOf([['Host', authority], ...credentialsOf(proxy)])}\r\n`
+  return wireOf('CONNECT', authority, [['Host', authority], ...credentialsOf(proxy)], null)
 }
 
 /**
- * Sends a {@link tunnelRequest} and reads the response. Bytes behind its head are from the target, and stay in the
- * socket. Errors of the socket are left to the caller.
+ * Sends a {@link tunnelRequest} and reads the response. Any bytes after the response come from the target and
+ * stay in the socket. The caller must handle socket errors.
  * @param done gets null when the tunnel is open.
  */
-export function openTunnel(socket: Socket, request: string, done: (failure: Failure | null) => void): void {
+export function openTunnel(socket: Socket, request: Buffer, done: (failure: Failure | null) => void): void {
   let received = Buffer.alloc(0)
   const finish = (failure: Failure | null): void => {
     socket.off('readable', read).off('end', ended)
@@ -73,8 +73,4 @@ function refusalIn(head: string): Failure | null {
 
 function credentialsOf(proxy: URL): CompiledRequest['headers'] {
   return proxy.username === '' ? [] : [['Proxy-Authorization', basicOf(proxy)]]
-}
-
-function linesOf(headers: CompiledRequest['headers']): string {
-  return headers.map(([name, value]) => `${name}: ${value}\r\n`).join('')
 }

@@ -170,7 +170,7 @@ export class Resolver {
     const findOnce = (): Promise<readonly string[]> => (found ??= addressesOf(host, lookup))
     guard(findOnce)
       .catch(async (refusal: unknown) => {
-        // A guard refuses a name without addresses. If it had some before, the failed lookup is the real cause.
+        // The guard also refuses a name whose lookup fails. If an earlier lookup worked, report the DNS error instead.
         if (this.wasFound) await found
         throw refusal
       })

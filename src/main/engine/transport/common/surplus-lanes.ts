@@ -6,9 +6,9 @@ export const MOST_LANES = 1000
 /**
  * Closes and removes the oldest unused lanes while there are more than {@link MOST_LANES}. Redirects and scripts can lead
  * to ever new hosts, whose connections would otherwise use up the file descriptors. Returns the keys of these lanes.
- * @param kept lanes that stay in any case.
+ * @param kept lanes that must not be closed.
  */
-export function closeSurplus<Key>(lanes: Map<Key, Lane>, kept: readonly Lane[] = []): Key[] {
+export function closeSurplus<Key>(lanes: Map<Key, Lane>, kept: readonly Lane[]): Key[] {
   const closed: Key[] = []
   for (const [key, lane] of lanes) {
     if (lanes.size <= MOST_LANES) break

@@ -18,8 +18,10 @@ export const loadTls = (): typeof Tls => loadModule('node:tls') as typeof Tls
  * complete.
  */
 let known: string[] | null | undefined
-/** The context that was created last, with its settings as JSON. All targets of a task have the same settings. */
-let last: { settings: string; context: Tls.SecureContext } | undefined
+/** The contexts that were created last, by their settings as JSON. */
+const recent = new Map<string, Tls.SecureContext>()
+/** A task needs up to three: for its targets, for other servers after a redirect, and for an HTTPS proxy. */
+const MOST_RECENT = 3
 
 /**
  * The authorities of Node (with NODE_EXTRA_CA_CERTS) and of the system's store, where companies add their own; on Linux
@@ -48,8 +50,8 @@ function fromFile(): string[] {
 }
 
 /**
- * Creates the context that all connections share, because creating one costs more than a handshake. Throws AppError
- * `bad-input`.
+ * Returns a TLS context that connections can share, because creating one costs more than a handshake.
+ * Throws AppError `bad-input` if a certificate or key cannot be used.
  */
 export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): Tls.SecureContext {
   const { ca, cert, key, pfx, passphrase, rejectUnauthorized = true } = trust ?? {}
@@ -60,14 +62,16 @@ export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): T
   }
   const trusted = ca !== undefined ? { ca } : rejectUnauthorized ? authorities() : {}
   const settings = JSON.stringify([ca, cert, key, pfx, passphrase, rejectUnauthorized])
-  if (last?.settings === settings) return last.context
+  const cached = recent.get(settings)
+  if (cached !== undefined) return cached
   try {
     const context = loadTls().createSecureContext({
       ...trusted,
       ...own,
       ...(passphrase === undefined ? {} : { passphrase }),
     })
-    last = { settings, context }
+    if (recent.size >= MOST_RECENT) recent.delete(recent.keys().next().value!)
+    recent.set(settings, context)
     return context
   } catch (cause) {
     throw refusal(cause, trust ?? {})
@@ -76,12 +80,12 @@ export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): T
 
 const WAYS = msg('tls.passphraseWays')
 /**
- * What OpenSSL says about a wrong passphrase. In about one of 250 cases the key seems to open with it, and OpenSSL complains
- * about the content instead (`unsupported`, `asn1`).
+ * The errors with which OpenSSL reports a wrong passphrase. In about one of 250 cases, a wrong passphrase decrypts the key
+ * to garbage. OpenSSL then reports `unsupported` or `asn1`, so these words count too.
  */
 const WRONG_PASSPHRASE = /decrypt|mac verify|password|passphrase|interrupted or cancelled|bad pass|unsupported|asn1/i
 
-/** Replaces errors of OpenSSL, which say little about the file at fault, by clear ones. */
+/** Replaces an OpenSSL error with one that says which file is wrong and what to do. */
 function refusal(
   cause: unknown,
   { key = '', pfx, passphrase = '' }: Partial<NonNullable<CompiledRequest['tls']>>,

@@ -39,7 +39,7 @@ export function createHttp1Lane(request: CompiledRequest, options: LaneOptions, 
   )
 }
 
-/** @param forward converts a message for the proxy that forwards it; null: there is none. */
+/** The messages that the lane writes. @param forward adapts a message to a proxy; null if no proxy forwards them. */
 function messagesOf(
   { wire, source }: CompiledRequest,
   forward: ((message: string) => string) | null,
@@ -138,7 +138,7 @@ class Http1Connection extends SerialSocket implements ParserHandler {
   protected send(): number {
     this.reader?.start(this.dueAt, this.sentAt)
     if (this.source === null) {
-      if (this.length >= LARGE_WIRE_BYTES) this.expectEarlyResponse()
+      this.prepareForEarlyResponse()
       this.socket.write(this.wire)
       return this.wire.length
     }
@@ -147,13 +147,14 @@ class Http1Connection extends SerialSocket implements ParserHandler {
     this.text = text
     this.parser.headOnly = this.source.isHead(this.n)
     this.length = text.length
-    if (this.length >= LARGE_WIRE_BYTES) this.expectEarlyResponse()
+    this.prepareForEarlyResponse()
     this.socket.write(text, 'latin1')
     return text.length
   }
 
-  private expectEarlyResponse(): void {
-    if (!this.delaysWriteErrors) delayWriteErrors(this.socket)
+  private prepareForEarlyResponse(): void {
+    if (this.length < LARGE_WIRE_BYTES || this.delaysWriteErrors) return
+    delayWriteErrors(this.socket)
     this.delaysWriteErrors = true
   }
 

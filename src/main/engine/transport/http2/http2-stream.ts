@@ -106,7 +106,7 @@ export interface Http2Request {
 }
 
 /** Headers about connections, which HTTP/2 expresses in other ways (RFC 9113 §8.2.2); `:authority` replaces Host. */
-const LEFT_OUT = new Set([
+export const NOT_IN_HTTP2 = new Set([
   'host',
   'connection',
   'keep-alive',
@@ -176,7 +176,7 @@ function fieldsOf(request: CompiledRequest): [name: string, value: string][] {
     [':scheme', request.secure ? 'https' : 'http'],
     [':authority', host],
     [':path', request.path],
-    ...fields.filter(([name]) => !LEFT_OUT.has(name)),
+    ...fields.filter(([name]) => !NOT_IN_HTTP2.has(name)),
   ]
 }
 
