@@ -153,7 +153,8 @@ export function instantOf(profile: LoadProfile, n: number): number {
   let from = profile.startRate
   for (const { durationMs, target } of profile.pieces) {
     const within = area(from, target, durationMs)
-    if (n <= due + within) return start + Math.min(durationMs, timeFor(n - due, from, target, durationMs))
+    if (n === due + within) return start + durationMs
+    if (n < due + within) return start + Math.min(durationMs, timeFor(n - due, from, target, durationMs))
     due += within
     start += durationMs
     from = target
@@ -347,10 +348,19 @@ function until(profile: LoadProfile, ms: number): LoadProfile {
   return { ...profile, pieces }
 }
 
-/** Number of arrivals due before an instant: arrival k is if k - 0.5 < N. */
+/** Number of arrivals due before an instant. One that is due exactly at the end of the profile counts as before it. */
 export function dueBefore(profile: LoadProfile, ms: number): number {
   if (ms >= profileDuration(profile)) return plannedTotal(profile)
-  return Math.max(0, Math.ceil(cumulative(profile, ms) + 0.5) - 1)
+  const last = Math.round(cumulative(profile, ms))
+  return last > 0 && roundedInstant(instantOf(profile, last - 0.5)) >= ms ? last - 1 : last
+}
+
+/**
+ * Rounds an instant to nanoseconds. Otherwise, rounding errors would decide to which of two seconds an arrival on their
+ * border belongs, and the nodes and the master could disagree.
+ */
+export function roundedInstant(ms: number): number {
+  return Math.round(ms * 1e6) / 1e6
 }
 
 /** Default limit of iterations in flight: enough for one full iteration at the peak rate, between 1,000 and 100,000. */

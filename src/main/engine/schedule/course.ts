@@ -1,12 +1,16 @@
-import { plannedTotal, profileDuration, planBorders, cumulative } from '../../../shared/task/load.ts'
+import { plannedTotal, profileDuration, planBorders, cumulative, roundedInstant } from '../../../shared/task/load.ts'
 import type { LoadProfile } from '../../../shared/task/load.ts'
 import { sameUntilMs, ascending } from '../../../shared/task/past-course.ts'
 
-/** A part of a profile with a linear rate above 0: from N = `fromN` at `fromMs` to N = `toN`. */
+/** An arrival that is due at the very end is sent this much earlier, so that it is in the last second of the run, ms. */
+const BEFORE_END_MS = 1e-5
+
+/** A part of a profile with a linear rate above 0: from N = `fromN` at `fromMs` to N = `toN` at `toMs`. */
 interface Stretch {
   fromN: number
   toN: number
   fromMs: number
+  toMs: number
   /** Time between two arrivals, ms, if the rate is constant; 0 on a ramp. */
   gapMs: number
   /** Rate at the start of the part, per ms, and its change per ms². */
@@ -36,8 +40,8 @@ export class Course {
   /** When N reaches `x`, ms of the run; the end of the profile if rounding puts `x` behind the last arrival. */
   instantOf(x: number): number {
     const stretch = this.#stretches[this.#index]
-    if (stretch === undefined || x <= stretch.fromN || x > stretch.toN) return this.#seek(x)
-    return instantOn(stretch, x)
+    const ms = stretch === undefined || x <= stretch.fromN || x > stretch.toN ? this.#seek(x) : instantOn(stretch, x)
+    return Math.min(roundedInstant(ms), this.endMs - BEFORE_END_MS)
   }
 
   #seek(x: number): number {
@@ -78,7 +82,8 @@ function stretchesOf(profile: LoadProfile): Stretch[] {
     const toN = fromN + ((from + target) * durationMs) / 2000
     if (toN > fromN) {
       const gapMs = from === target ? 1000 / from : 0
-      stretches.push({ fromN, toN, fromMs, gapMs, rate: from / 1000, slope: (target - from) / 1000 / durationMs })
+      const slope = (target - from) / 1000 / durationMs
+      stretches.push({ fromN, toN, fromMs, toMs: fromMs + durationMs, gapMs, rate: from / 1000, slope })
     }
     fromN = toN
     fromMs += durationMs
@@ -92,6 +97,7 @@ function stretchesOf(profile: LoadProfile): Stretch[] {
  * small.
  */
 function instantOn(stretch: Stretch, x: number): number {
+  if (x === stretch.toN) return stretch.toMs
   const m = Math.max(0, x - stretch.fromN)
   if (stretch.gapMs > 0) return stretch.fromMs + m * stretch.gapMs
   const { rate, slope } = stretch

@@ -21,10 +21,11 @@ describe('Course', () => {
     )
   })
 
-  it('places an arrival that exists only by rounding at the end', () => {
+  it('places an arrival that exists only by rounding just before the end', () => {
     const course = new Course(constant(1, 1500))
     expect(course.total).toBe(2)
-    expect(course.instantOf(1.6)).toBe(1500)
+    expect(course.instantOf(1.6)).toBeCloseTo(1500, 3)
+    expect(course.instantOf(1.6)).toBeLessThan(1500)
   })
 
   it('stays exact over millions of arrivals', () => {

@@ -2,7 +2,13 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Schedule } from '../../../../src/main/engine/schedule/schedule.ts'
 import type { Share } from '../../../../src/shared/cluster/cluster.ts'
-import { instantOf, plannedTotal, profileDuration, withRate } from '../../../../src/shared/task/load.ts'
+import {
+  arrivalsBetween,
+  instantOf,
+  plannedTotal,
+  profileDuration,
+  withRate,
+} from '../../../../src/shared/task/load.ts'
 import type { LoadProfile } from '../../../../src/shared/task/load.ts'
 import { withEarlierTotal, withPastSummedUp } from '../../../../src/shared/task/past-course.ts'
 import { intervals, subdivide } from '../../../../src/shared/cluster/split.ts'
@@ -36,6 +42,31 @@ describe('Schedule', () => {
         )
       }),
     )
+  })
+
+  it('agrees with the master on the second of each arrival, also on a border, before a pause and at the end', () => {
+    // Whole seconds and odd rates put many arrivals exactly on a border.
+    const target = fc.oneof(fc.constantFrom(0, 0.3, 0.5, 2.5), fc.integer({ min: 0, max: 301 }))
+    const piece = fc.record({ durationMs: fc.constantFrom(0, 1000, 1000, 2000, 3000, 5000), target })
+    const stages = fc.record({ startRate: target, pieces: fc.array(piece, { minLength: 1, maxLength: 6 }) })
+    fc.assert(
+      fc.property(stages, (profile) => {
+        const schedule = create(profile)
+        for (let ms = 0; ms < profileDuration(profile); ms += 1000) {
+          const { first, end } = arrivalsBetween(profile, ms, ms + 1000)
+          expect(takeUntil(schedule, ms + 1000), `from ${ms} ms`).toHaveLength(end - first)
+        }
+        expect(schedule.next).toBe(Infinity)
+      }),
+      { numRuns: 300 },
+    )
+  })
+
+  it('sends no random arrival at or after the end', () => {
+    for (let seed = 0; seed < 20; seed++) {
+      const schedule = new Schedule({ profile: constant(1.25, 2000), share: WHOLE, arrivals: 'poisson', seed })
+      expect(takeUntil(schedule, 2000)).toHaveLength(3)
+    }
   })
 
   it('continues in the same way, whether it has marked arrivals together or one by one', () => {
