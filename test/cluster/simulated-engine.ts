@@ -176,10 +176,9 @@ export class SimulatedRun implements EngineRun {
     if (this.ended || this.#killed || this.#originAt === Infinity) return
     const { endMs } = this.#feed
     const borderMs = (this.#second + 1) * 1000
-    this.#timer = setTimeout(
-      this.#work,
-      Math.max(0, (endMs > this.#nowMs ? Math.min(borderMs, endMs) : borderMs) - this.#nowMs),
-    )
+    const waitMs = (endMs > this.#nowMs ? Math.min(borderMs, endMs) : borderMs) - this.#nowMs
+    // A wait as short as a rounding error would not advance the virtual time.
+    this.#timer = setTimeout(this.#work, waitMs > 0 ? Math.max(1e-6, waitMs) : 0)
   }
 
   #sendDueBefore(beforeMs: number): void {

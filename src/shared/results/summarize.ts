@@ -210,15 +210,19 @@ function errorLimitOf(events: readonly RunEvent[]): Evidence['errorLimit'] {
  */
 function shortOfProfile(aggregate: MeasuredRun, meta: SummaryMeta, ledger: Ledger): Text | null {
   const { load } = aggregate
-  const planned = ledger.planned - aggregate.overload
   if (load.model === 'closed' || load.arrivals === 'poisson') return null
   if (meta.status !== 'finished' || aggregate.stoppedAtMs !== null) return null
   const held = (fromMs: number): number => {
     const { first, end } = arrivalsBetween(load.profile, fromMs, Infinity)
     return end - first
   }
-  if (planned <= held(load.warmupMs - TOLERANCE_MS) && planned >= held(load.warmupMs + TOLERANCE_MS)) return null
-  return msg('ledger.profile', { held: held(load.warmupMs), planned })
+  // Excess arrivals were either executed twice, or only too early because a lower rate arrived late.
+  const withoutExcess = ledger.planned - aggregate.overload
+  if (withoutExcess > held(load.warmupMs - TOLERANCE_MS))
+    return msg('ledger.profile', { held: held(load.warmupMs), planned: withoutExcess })
+  if (ledger.planned < held(load.warmupMs + TOLERANCE_MS))
+    return msg('ledger.profile', { held: held(load.warmupMs), planned: ledger.planned })
+  return null
 }
 
 /** Timing of streamed responses, if there were any. */

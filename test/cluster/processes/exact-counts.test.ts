@@ -46,7 +46,9 @@ test.concurrent('the nodes together send exactly the planned load while nodes jo
     expect(namesIn(events, 'node-lost')).toEqual([])
     expect(nodes.find(({ name }) => name === 'three')?.started).toBeGreaterThan(0)
     const drained = nodes.find(({ name }) => name === 'one')?.id
-    const last = points.filter(({ atMs }) => atMs > 14_000 && atMs <= 24_000)
+    const drainedAtMs = events.find(({ kind, detail }) => kind === 'node-drained' && detail['node'] === 'one')!.atMs
+    const last = points.filter(({ atMs }) => atMs >= drainedAtMs + 1000)
+    expect(last).not.toEqual([])
     expect(last.flatMap((point) => point.nodes).filter(({ id, started }) => id === drained && started > 0)).toEqual([])
   }))
 

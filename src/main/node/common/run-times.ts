@@ -21,6 +21,9 @@ const ROUND_TRIPS = 5
  * away gets its manifests late.
  */
 export const LONGEST_LEAD_MS = 2000
+/** A move takes two manifests and one acknowledgement. */
+const LEADS_PER_MOVE = 3
+export const LONGEST_MOVE_MS = LEADS_PER_MOVE * LONGEST_LEAD_MS
 
 /** `nodes`: those that execute the run; `self`: the master's own node. */
 export function leadTimes(nodes: readonly Pick<NodeInfo, 'id' | 'rttMs'>[], self: string): LeadTimes {
@@ -29,7 +32,7 @@ export function leadTimes(nodes: readonly Pick<NodeInfo, 'id' | 'rttMs'>[], self
   return {
     startMs: Math.max(TOGETHER.startMs, leadMs),
     orderMs: Math.max(TOGETHER.orderMs, leadMs),
-    moveMs: Math.max(TOGETHER.moveMs, 3 * leadMs),
+    moveMs: Math.max(TOGETHER.moveMs, LEADS_PER_MOVE * leadMs),
   }
 }
 

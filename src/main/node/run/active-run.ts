@@ -71,6 +71,8 @@ const OVERDUE_MS = 10_000
  * A run that no node executes ends after this long under the same master, ms. Until then nodes may come back or join.
  */
 const ABANDONED_AFTER_MS = 15_000
+/** A change that a node has reported reaches its engine threads within this time, ms. */
+const REACHES_THREADS_MS = 200
 /** Tolerance when a share is compared with its goal, as shares have a limited resolution. */
 const MET = 1e-9
 
@@ -280,7 +282,8 @@ export class ActiveRun {
   receiveReport(part: Part, report: WorkReport, now: number): void {
     const nowMs = elapsedOf(this.#state, now)
     if (isNews(part, report)) {
-      this.#set(part, { executed: executedAhead(this.#state, part, report, this.#sentUntil(part, nowMs)), report })
+      const appliedByMs = Math.min(this.#sentUntil(part, nowMs), (report.elapsedMs ?? Infinity) + REACHES_THREADS_MS)
+      this.#set(part, { executed: executedAhead(this.#state, part, report, appliedByMs), report })
       this.#changed()
     }
     // Right after a sleep, a node does not know how far the run is, but it may go on.
@@ -363,7 +366,7 @@ export class ActiveRun {
     this.#changed()
   }
 
-  /** Drained nodes start leaving. They have left when their final sample has arrived. */
+  /** Drained nodes start leaving. */
   releaseDrained(isDrained: (part: Part) => boolean, now: number): void {
     const atMs = elapsedOf(this.#state, now)
     for (const part of this.#state.parts) {
@@ -371,9 +374,15 @@ export class ActiveRun {
         this.#free(part.name, latestShare(part), atMs)
         this.#set(part, { standing: 'leaving', goal: null })
       } else if (part.standing === 'joining' && isDrained(part)) this.#set(part, { standing: 'out' })
+    }
+  }
+
+  /** Leaving nodes are out of the run once their final sample has arrived. */
+  removeLeft(now: number): void {
+    for (const part of this.#state.parts) {
       if (part.standing !== 'leaving' || !isDone(this.#state, part)) continue
       this.#set(part, { standing: 'out' })
-      this.#stage(atMs, 'node-drained', { node: part.name, share: 0 })
+      this.#stage(elapsedOf(this.#state, now), 'node-drained', { node: part.name, share: 0 })
     }
   }
 

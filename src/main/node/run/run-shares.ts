@@ -4,13 +4,15 @@ import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { cut, onGrid, WHOLE } from '../../../shared/cluster/share.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
 import { bootKey } from '../common/process.ts'
-import { nextShares, type Sharer } from '../shares/sharing.ts'
+import { LONGEST_MOVE_MS } from '../common/run-times.ts'
+import { nextMoveAt, nextShares, type Sharer } from '../shares/sharing.ts'
 import {
   activeParts,
   elapsedOf,
   fractionOf,
   isReady,
   mayJoinLater,
+  movingUntil,
   type ActiveRunState,
   type Part,
 } from './active-run-state.ts'
@@ -119,12 +121,18 @@ export class RunShares {
     if (isQuiet(state) && situation === this.#sharesDecidedFor) return
     this.#sharesDecidedFor = situation
     run.forgetPastShares(round.now)
-    if (this.#mayRelease(state, round)) run.releaseDrained((part) => round.isDrained(part), round.now)
-    const parts = state.parts.filter(canHaveShare)
     const nowMs = elapsedOf(state, round.now)
     const { orderMs, moveMs } = round.leadTimes(state)
     const moment = { nowMs, soonMs: nowMs + orderMs, plannedMs: nowMs + moveMs }
-    const { changes, deficit } = nextShares(sharersOf(parts, state, round), moment)
+    const movingAtMs = movingUntil(state, nowMs)
+    // A later change is no planned move: it waits for arrivals that a node has sent in advance.
+    const moveAtMs = nextMoveAt(movingAtMs > nowMs + LONGEST_MOVE_MS ? 0 : movingAtMs, moment)
+    if (this.#mayRelease(state, round) && moveAtMs !== null)
+      run.releaseDrained((part) => round.isDrained(part), round.now)
+    run.removeLeft(round.now)
+    const parts = state.parts.filter(canHaveShare)
+    const sharers = sharersOf(parts, state, round)
+    const { changes, deficit } = nextShares(sharers, { ...moment, plannedMs: moveAtMs ?? moment.plannedMs })
     run.assign(parts, changes, round.now)
     if (this.#isWorthReporting(deficit, state, nowMs)) run.setDeficit(deficit, round.now)
   }

@@ -1,5 +1,5 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { cut, floorOnGrid, GRID, union, WHOLE, without } from '../../../shared/cluster/share.ts'
+import { common, cut, floorOnGrid, GRID, union, WHOLE, without } from '../../../shared/cluster/share.ts'
 import { measure, split } from '../../../shared/cluster/split.ts'
 import { isSettled, latestFromMs, latestShare, mayExecute, type ShareHolder } from './assignments.ts'
 
@@ -52,6 +52,22 @@ export function nextShares(sharers: readonly Sharer[], moment: Moment): Step {
   const makingRoom = shrinks.length > 0 ? [] : givenForGoals(sharers, meant, moment)
   const growth = makingRoom.length > 0 ? [] : grown(sharers, meant, moment)
   return { changes: [...shrinks, ...makingRoom, ...growth], deficit: deficitOf(sharers, meant) }
+}
+
+/**
+ * The instant for a move that is planned now; null if it has to wait. A manifest holds only one change of a share, so
+ * moves that overlap must take place at the same instant. A new move joins the one in progress if there is enough time
+ * left for the nodes to acknowledge it. Otherwise it waits for that move.
+ * @param movingAtMs the instant of the move in progress; 0 if there is none.
+ */
+export function nextMoveAt(movingAtMs: number, moment: Moment): number | null {
+  if (movingAtMs <= moment.soonMs) return moment.plannedMs
+  return isFarAhead(movingAtMs, moment) ? movingAtMs : null
+}
+
+/** Whether a move is in the first half of the time that the nodes have to acknowledge it. */
+function isFarAhead(atMs: number, { soonMs, plannedMs }: Moment): boolean {
+  return atMs > (soonMs + plannedMs) / 2
 }
 
 /** The first shares of a run: one piece per node, all arrivals together as far as the limits allow. */
@@ -110,7 +126,7 @@ function givenForGoals(
 function grown(sharers: readonly Sharer[], meant: readonly Share[], moment: Moment): ShareChange[] {
   const free = unowned(meant)
   if (free.length === 0) return []
-  for (const atMs of instantsOf(sharers, moment)) {
+  for (const atMs of instantsOf(free, sharers, moment)) {
     const ready = without(free, union(sharers.map((sharer) => mayExecute(sharer, atMs))))
     if (ready.length > 0) return handedOut(ready, sharers, meant, atMs)
   }
@@ -118,18 +134,16 @@ function grown(sharers: readonly Sharer[], meant: readonly Share[], moment: Mome
 }
 
 /**
- * The instants at which free arrivals can be given away. While a planned move is not acknowledged, its piece waits, so
- * that each node gets one change for all pieces together.
+ * The instants at which free arrivals can be given away. While a move is far ahead and not all nodes have acknowledged
+ * it, its pieces wait, so that each node gets one change for all pieces together.
  */
-function instantsOf(sharers: readonly Sharer[], { soonMs }: Moment): number[] {
-  if (
-    sharers.some(({ shareAssignments }) =>
-      shareAssignments.some(({ confirmedMs, fromMs }) => confirmedMs === null && fromMs > soonMs),
-    )
-  )
+function instantsOf(free: Share, sharers: readonly Sharer[], moment: Moment): number[] {
+  const { soonMs } = moment
+  if (sharers.some((sharer) => !isSettled(sharer, Infinity) && isFarAhead(latestFromMs(sharer), moment)))
     return [soonMs]
+  const givers = sharers.filter((sharer) => common(mayExecute(sharer, soonMs), free).length > 0)
   const last = Math.max(
-    ...sharers.flatMap(({ shareAssignments }) => shareAssignments.map(({ confirmedMs }) => confirmedMs ?? 0)),
+    ...givers.flatMap(({ shareAssignments }) => shareAssignments.map(({ confirmedMs }) => confirmedMs ?? 0)),
   )
   return last > soonMs ? [soonMs, last] : [soonMs]
 }

@@ -96,7 +96,8 @@ export class MemberDriver implements WorkNodeDriver {
       ...identity,
       ...this.#vitals,
       ...(this.#measured ? {} : { unmeasured: true }),
-      priority: this.#settings.priority ?? identity.priority,
+      // A leaving node would not accept the mastership, so it must not be elected.
+      priority: this.#leaving ? 0 : (this.#settings.priority ?? identity.priority),
       beat: this.#beat,
       protocol: PROTOCOL,
       maxRate: limits.maxRate,
@@ -221,6 +222,7 @@ export class MemberDriver implements WorkNodeDriver {
     } = this.#deps
     this.#leaving = true
     this.#candidate.bar(true)
+    this.#heartbeatNow()
     if (this.#work.isIdle) return
     // If the cluster state is unreachable, the master will notice this node's silence.
     await cluster.request({ id: `leave ${id}`, op: 'drain', nodeId: id }).catch(() => undefined)

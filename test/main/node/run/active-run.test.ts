@@ -158,6 +158,12 @@ describe('a node that receives a lower rate late', () => {
     expect(aheadUntil(run.state, part, 7000)).toBeCloseTo(10_500)
   })
 
+  test('is not ahead if it has confirmed the new rate in time, even if the master reads that late', () => {
+    const { run, part } = slowedDown()
+    run.receiveReport(part, reportOf(3, { elapsedMs: 1500 }), 4000)
+    expect(aheadUntil(run.state, part, 3000)).toBe(3000)
+  })
+
   test('has sent nothing for longer than its lease after its last heartbeat', () => {
     const { run, part } = slowedDown()
     run.receiveReport(part, { ...reportOf(2), elapsedMs: 3000 }, 4000)
