@@ -1,6 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { availableParallelism, cpus, loadavg, release, totalmem } from 'node:os'
+import { nodeCommand } from '../scripts/node-snapshot.mjs'
 import { inRepository } from './bench-context.ts'
 import { isLoud, watchNoise, type Noise } from './noise.ts'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -13,7 +14,7 @@ export function describeMachine(cores: { server: number; client: number }): [str
       `${availableParallelism()} × ${cpus()[0]?.model.trim() ?? 'unknown'}, ${Math.round(totalmem() / 2 ** 30)} GiB; server on core ${cores.server}, clients on core ${cores.client}`,
     ],
     ['kernel', `Linux ${release()}`],
-    ['Node', process.versions.node],
+    ['Node', `${process.versions.node}${nodeCommand().length > 1 ? ', with a start-up snapshot added' : ''}`],
     ['stampede', ownVersion()],
     ['nginx', firstLine('nginx', ['-v']).replace(/^.*nginx\//, '')],
     ['wrk', firstLine('wrk', ['-v']).replace(/^wrk (\S+).*$/, '$1')],

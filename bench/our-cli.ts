@@ -1,4 +1,5 @@
 import { join } from 'node:path'
+import { nodeCommand } from '../scripts/node-snapshot.mjs'
 import type { Summary } from '../src/shared/results/summary.ts'
 import { inRepository, type Bench } from './bench-context.ts'
 import { measure, type Measured, type Probe } from './measure.ts'
@@ -18,7 +19,7 @@ export const CLI = cliOf(inRepository())
 const GOOD_ENDS = [0, 98]
 
 export function ourCommand(bench: Bench, url: string, flags: readonly string[], cli: string = CLI): string[] {
-  return [process.execPath, cli, 'run', url, ...flags, '--json', '-Q', '--data-dir', bench.folder]
+  return [...nodeCommand(), cli, 'run', url, ...flags, '--json', '-Q', '--data-dir', bench.folder]
 }
 
 export interface OurRun<P> extends Measured<P> {

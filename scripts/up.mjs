@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { findDesktop } from './desktop.mjs'
 import { conclude, testEverything, testSome } from './gates.mjs'
+import { nodeCommand } from './node-snapshot.mjs'
 import { isModern, modernNode } from './node.mjs'
 import { child, root, say } from './process.mjs'
 import { build, installPackages, prepare } from './ready.mjs'
@@ -42,7 +43,10 @@ const modes = {
  */
 async function cli(words) {
   process.chdir(process.env.INIT_CWD ?? root)
-  if (!isModern(process.versions.node)) return child(modernNode(), [cliPath, ...words])
+  if (!isModern(process.versions.node)) {
+    const [node, ...flags] = nodeCommand(modernNode())
+    return child(node, [...flags, cliPath, ...words])
+  }
   process.argv = [process.execPath, cliPath, ...words]
   await import(pathToFileURL(cliPath).href)
   return undefined

@@ -14,6 +14,7 @@ import {
   type ElectronApplication,
   type Page,
 } from 'playwright-core'
+import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import { CHROMIUM } from '../support/chromium.ts'
 import { endWithTests } from '../support/end-with-tests.ts'
 
@@ -100,9 +101,10 @@ async function openDesktop(dataDir: string, { colorScheme, locale, product = PRO
 }
 
 async function openConsole(dataDir: string, { colorScheme, locale, product = PRODUCT }: HostOptions): Promise<Opened> {
+  const [node, ...flags] = nodeCommand()
   const server = spawn(
-    process.execPath,
-    [join(product, 'out', 'main', 'cli.js'), 'serve', '--port', '0', '--data-dir', dataDir],
+    node,
+    [...flags, join(product, 'out', 'main', 'cli.js'), 'serve', '--port', '0', '--data-dir', dataDir],
     { cwd: product, stdio: ['ignore', 'pipe', 'inherit'] },
   )
   endWithTests(server)

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { nodeCommand } from '../../scripts/node-snapshot.mjs'
 import type { Summary } from '../../src/shared/results/summary.ts'
 import { endWithTests } from './end-with-tests.ts'
 
@@ -47,7 +48,8 @@ const environment = process.env
 export function startCli(args: string[], options: CliOptions): Started {
   const env = { ...environment, STAMPEDE_DATA_DIR: options.dataDir, ...options.env }
   const { cwd } = options
-  const child = spawn(process.execPath, [options.cli ?? CLI, ...args], { env, cwd, stdio: ['pipe', 'pipe', 'pipe'] })
+  const [node, ...flags] = nodeCommand()
+  const child = spawn(node, [...flags, options.cli ?? CLI, ...args], { env, cwd, stdio: ['pipe', 'pipe', 'pipe'] })
   endWithTests(child)
   child.stdin.end(options.input ?? '')
   let stdout = ''
