@@ -70,12 +70,13 @@ async function variablesOfFile(content: string): Promise<Foreign> {
   )
 }
 
-/** Environments can contain objects and lists. */
+/** Environments can contain objects and lists. A whole list is inserted with commas between its elements. */
 export function variablesIn(data: unknown, above = '', depth = 0): [path: string, value: string][] {
   return Object.entries(data as object).flatMap(([name, value]): [string, string][] => {
     const path = `${above}${name}`
-    if (typeof value === 'object' && value !== null)
-      return depth < MAX_DEPTH ? variablesIn(value, `${path}.`, depth + 1) : []
-    return [[path, text(value) ?? '']]
+    if (typeof value !== 'object' || value === null) return [[path, text(value) ?? '']]
+    const inner = depth < MAX_DEPTH ? variablesIn(value, `${path}.`, depth + 1) : []
+    const isPlainList = Array.isArray(value) && value.every((element) => typeof element !== 'object')
+    return isPlainList ? [[path, value.join(',')], ...inner] : inner
   })
 }

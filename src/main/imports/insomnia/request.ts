@@ -18,10 +18,17 @@ export function postmanRequest(fields: Foreign, folders: readonly Foreign[], tra
     method: text(fields['method']) ?? 'GET',
     url: urlOf(fields, translate),
     header: [...headers, ...added],
-    body: bodyOf(record(fields['body']), translate),
+    body: bodyOf(record(fields['body']), hasTemplatesInBody(fields) ? translate : asWritten),
     auth: authOf([fields, ...folders.toReversed()], translate),
   }
 }
+
+/** A request can switch them off, to send `{{` to the server. Versions 4 and 5 name the setting differently. */
+function hasTemplatesInBody({ settingDisableRenderRequestBody, settings }: Foreign): boolean {
+  return settingDisableRenderRequestBody !== true && record(settings)['renderRequestBody'] !== false
+}
+
+const asWritten: Translate = (written) => written.replaceAll('{{', '{{$openingBraces}}')
 
 interface Pair {
   key: string

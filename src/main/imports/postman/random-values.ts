@@ -1,3 +1,5 @@
+import { literally } from '../common/foreign.ts'
+
 /**
  * Variables that Postman fills with random values, and what stands for them in a task. Names and places are chosen from
  * a short list.
@@ -7,6 +9,8 @@ const FIRST = 'pick Ada Ben Carla David Emma Felix Grace Hugo Ines Jonas'
 const LAST = 'pick Smith Jones Miller Garcia Novak Rossi Silva Schmidt Martin Chen'
 
 export const DYNAMIC: Readonly<Record<string, string>> = {
+  // Not a variable of Postman, which cannot escape these characters. Insomnia exports need it.
+  $openingBraces: literally('{{'),
   $guid: '{{uuid}}',
   $randomUUID: '{{uuid}}',
   $timestamp: '{{now s}}',

@@ -53,6 +53,22 @@ it('redirects are followed, unless a request switches that off', async () => {
   expect(spec.steps!.map(({ follow }) => follow)).toEqual([undefined, false, false])
 })
 
+it('a body is sent as it is written if the request switches its templates off', async () => {
+  const body = { mimeType: 'application/json', text: '{"text": "Dear {{ name }}, {{{html}}} {% if a %}"}' }
+  const result = await requests(
+    { method: 'POST', body, settingDisableRenderRequestBody: true },
+    { method: 'POST', body, settings: { renderRequestBody: false } },
+  )
+  const sent = `{"text": "Dear {{'{{'}} name }}, {{'{{'}}{html}}} {% if a %}"}`
+  expect(Object.values(requestsOf(result)).map((request) => request.body)).toEqual([sent, sent])
+  expect(skippedOf(result)).toEqual({})
+})
+
+it('a list in an environment is inserted with commas', async () => {
+  const { spec } = await imported(exported([{ _id: 'r', url: '{{ _.url }}/?ids={{ _.ids }}' }], { ids: [1, 2, 'x'] }))
+  expect(spec.vars).toMatchObject({ ids: '1,2,x' })
+})
+
 describe('an Insomnia export of version 4', () => {
   it('becomes its requests in the order of their sort keys, with folders and variables', async () => {
     const text = exported(
