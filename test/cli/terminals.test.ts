@@ -77,6 +77,15 @@ test.concurrent('a full disk is reported in one sentence', async () => {
   })
 })
 
+test.concurrent('a report that does not fit on the disk is no internal error', async () => {
+  const result = join(folder.path, 'full-disk.json')
+  const { stdout, stderr } = await shell(
+    `stampede run $TARGET -c 1 -n 1 -Q -o json=${result} >/dev/null 2>&1; stampede report ${result} -o /dev/full`,
+  )
+  expect(stdout).toMatch(/exits: 2\n$/)
+  expect(stderr).toMatch(/^\/dev\/full cannot be written: ENOSPC.*Free some space/)
+})
+
 test.concurrent('Ctrl-C in the live view ends with the summary, also where signals cannot be handled', async () => {
   // Simulates Windows, where process.kill ends a process at once.
   writeFileSync(

@@ -27,7 +27,7 @@ import { rateUnit } from '../../../shared/task/steps.ts'
 import { exportComparison, exportFormat, exportRun } from '../../report/exports.ts'
 import { findRun, readRuns, shortId, withStore, type StoreFlags } from '../input/stored.ts'
 import { EXIT } from '../output/exit-codes.ts'
-import { ResultFile } from '../output/result-file.ts'
+import { ResultFile, unwritable } from '../output/result-file.ts'
 import { renderSummary } from '../output/summary.ts'
 import { fit, languageOf, localTime, pad, painter, visible } from '../output/terminal.ts'
 import { requireFailOn } from './baseline-gate.ts'
@@ -134,7 +134,13 @@ function formatOfPath(path: string): ExportFormat {
 
 async function writeReport(path: string, text: string): Promise<void> {
   const file = new ResultFile(path)
-  await file.end(text).finally(() => file.discard())
+  try {
+    await file.end(text)
+  } catch (error) {
+    throw unwritable(path, error)
+  } finally {
+    file.discard()
+  }
   process.stderr.write(`Wrote ${path}.\n`)
 }
 

@@ -174,9 +174,12 @@ function isWritable(path: string): boolean {
   }
 }
 
-function unwritable(path: string, error: unknown): AppError {
+export function unwritable(path: string, error: unknown): AppError {
+  const isFull = ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')
   return new AppError('bad-input', `${path} cannot be written: ${(error as Error).message}.`, {
-    hint: 'Choose a folder that exists and in which you may write.',
+    hint: isFull
+      ? 'Free some space, or choose another disk.'
+      : 'Choose a folder that exists and in which you may write.',
     cause: error,
   })
 }
