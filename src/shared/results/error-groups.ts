@@ -5,6 +5,14 @@ import type { ErrorGroup } from './summary.ts'
 const MOST_GROUPS = 200
 const MOST_SAMPLES = 5
 
+/** The group that counts all failures beyond a limit of groups. */
+export const REMAINDER = { kind: 'other', status: 0, message: 'other' } as const
+
+/** Whether a group counts failures that were too many to be listed one by one: {@link REMAINDER}, or that of an engine. */
+export function isRemainder({ message, messages }: Pick<ErrorTally, 'message' | 'messages'>): boolean {
+  return message === REMAINDER.message || messages?.['message']?.key === 'failure.others'
+}
+
 /**
  * Failures of a run, grouped by cause. Counts are exact; beyond 200 groups, new ones are counted together as `other`.
  */
@@ -46,7 +54,7 @@ export class ErrorGroups {
   #open(group: ErrorGroup): ErrorGroup {
     const full = this.#groups.size >= MOST_GROUPS
     const { messages: _, ...plain } = group
-    const opened: ErrorGroup = full ? { ...plain, kind: 'other', status: 0, message: 'other' } : group
+    const opened: ErrorGroup = full ? { ...plain, ...REMAINDER } : group
     const key = errorKey(opened)
     const known = this.#groups.get(key) ?? opened
     this.#groups.set(key, known)

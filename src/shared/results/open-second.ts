@@ -1,4 +1,4 @@
-import { errorKey } from './error-groups.ts'
+import { errorKey, REMAINDER } from './error-groups.ts'
 import { shownMs } from './figures.ts'
 import { FoundNames } from './found-names.ts'
 import { heatOf } from './heat.ts'
@@ -261,7 +261,7 @@ function rowOf(id: string, { tally, warmup, vitals }: Sample, lag: Cells): Row {
 export function mostFrequent(errors: readonly ErrorTally[]): ErrorTally[] {
   const sorted = errors.toSorted((a, b) => b.count - a.count)
   const rest = sorted.splice(MOST_ERRORS).reduce((all, { count }) => all + count, 0)
-  return rest === 0 ? sorted : [...sorted, { kind: 'other', status: 0, message: 'other', count: rest }]
+  return rest === 0 ? sorted : [...sorted, { ...REMAINDER, count: rest }]
 }
 
 /**

@@ -1,5 +1,6 @@
 import { count, elapsed, latency, percent, rate } from '../format.ts'
 import { OWN_FAULTS } from '../errors.ts'
+import { isRemainder } from './error-groups.ts'
 import { doubtOf, longestProblem } from './doubt.ts'
 import { fallsShort, type Evidence, type JudgedThreshold } from './evidence.ts'
 import type { Summary, Verdict } from './summary.ts'
@@ -214,11 +215,6 @@ function noResponse({ totals, responses, errors, endedInWarmup }: Evidence): Mes
   const isUnreachable = ['refused', 'dns', 'connect-timeout'].includes(error.kind)
   const figures = { n: count(n), message: textOf(error, 'message') }
   return msg(isUnreachable ? 'verdict.no-response' : 'verdict.no-response.reason', figures)
-}
-
-/** Whether a group counts the errors that were too many to be listed one by one. */
-function isRemainder({ message, messages }: Evidence['errors'][number]): boolean {
-  return message === 'other' || messages?.['message']?.key === 'failure.others'
 }
 
 /**

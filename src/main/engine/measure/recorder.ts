@@ -13,7 +13,8 @@ import type { GrpcOutcome } from '../transport/common/response-reader.ts'
 import { SAMPLE_BODY_BYTES } from './checks.ts'
 import type { Checks, Exchange, CheckFailure } from './checks.ts'
 import { ContentDecoder } from './content-decoder.ts'
-import { LiveTally, SampleQuota, groupKey } from './tally.ts'
+import { errorKey } from '../../../shared/results/error-groups.ts'
+import { LiveTally, SampleQuota } from './tally.ts'
 
 const SAMPLE_HEAD_CHARACTERS = 2048
 /** Arrivals with a smaller delay count as on time, µs. */
@@ -126,7 +127,7 @@ export class Recorder implements LaneSink {
 
   /** Whether a sample of a failed check with this message would be kept. */
   wantsSample(status: number, message: string): boolean {
-    return this.#quota.allows(groupKey('check', status, message), this.lastSentAt - this.#startedAt)
+    return this.#quota.allows(errorKey({ kind: 'check', status, message }), this.lastSentAt - this.#startedAt)
   }
 
   sent(dueAt: number, sentAt: number, bytes: number): void {
@@ -300,7 +301,7 @@ export class Recorder implements LaneSink {
     from: { method: string; url: string; scrubOwn?: Scrub } = this.#options,
   ): void {
     const atMs = now - this.#startedAt
-    if (!this.#quota.use(groupKey(kind, status, english(message)), atMs)) return
+    if (!this.#quota.use(errorKey({ kind, status, message: english(message) }), atMs)) return
     const { method, url, scrubOwn = (text) => text } = from
     const scrub = (text: string): string => scrubOwn(this.scrub(text, true), true)
     // If the body was already decoded for a check, it no longer matches its Content-Encoding, and `decode` leaves it

@@ -4,6 +4,7 @@ import type { ErrorKind } from '../../../shared/errors.ts'
 import type { FoundNames } from '../../../shared/results/found-names.ts'
 import { Histogram } from '../../../shared/results/histogram.ts'
 import { MetricTotals } from '../../../shared/results/metric-totals.ts'
+import { errorKey } from '../../../shared/results/error-groups.ts'
 import type { Tally, StepTally, ErrorTally } from '../../../shared/results/sample.ts'
 import { ScriptTally } from './script-tally.ts'
 
@@ -177,7 +178,7 @@ export class ErrorCounts {
   readonly #groups = new Map<string, ErrorTally>()
 
   count(kind: ErrorKind, status: number, message: Text): void {
-    const key = groupKey(kind, status, english(message))
+    const key = errorKey({ kind, status, message: english(message) })
     const group = this.#groups.get(key)
     if (group !== undefined) group.count++
     else if (this.#groups.size < MAX_GROUPS || message === OTHERS)
@@ -192,10 +193,6 @@ export class ErrorCounts {
     this.#groups.clear()
     return groups
   }
-}
-
-export function groupKey(kind: ErrorKind, status: number, message: string): string {
-  return `${kind} ${status} ${message}`
 }
 
 const SAMPLES_PER_GROUP = 5

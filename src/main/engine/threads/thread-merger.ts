@@ -12,7 +12,8 @@ import type {
 import { TallyTotal, TIMES } from '../../../shared/results/tally-total.ts'
 import type { TimeName } from '../../../shared/results/tally-total.ts'
 import { problemsOf } from '../measure/health.ts'
-import { SampleQuota, groupKey } from '../measure/tally.ts'
+import { errorKey } from '../../../shared/results/error-groups.ts'
+import { SampleQuota } from '../measure/tally.ts'
 import type { ThreadSecond } from './thread-messages.ts'
 
 /** Merges the seconds of all threads into one Sample per second, in order and without gaps. */
@@ -121,7 +122,7 @@ export class ThreadMerger {
 
   /** Each thread limits its own samples; this is the limit of the node. */
   #admits({ kind, status, message, atMs }: ErrorSample): boolean {
-    return this.#quota.use(groupKey(kind, status, message), atMs)
+    return this.#quota.use(errorKey({ kind, status, message }), atMs)
   }
 }
 
@@ -159,7 +160,7 @@ function mergeTimes(encoded: Uint8Array[]): Uint8Array {
 function mergeErrors(errors: ErrorTally[]): ErrorTally[] {
   const groups = new Map<string, ErrorTally>()
   for (const error of errors) {
-    const key = groupKey(error.kind, error.status, error.message)
+    const key = errorKey(error)
     const group = groups.get(key)
     if (group === undefined) groups.set(key, { ...error })
     else group.count += error.count
