@@ -1,5 +1,6 @@
 import { english, mapText, texts, type Text } from '../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
+import { errorKey } from '../../../shared/results/error-groups.ts'
 import type { FoundNames } from '../../../shared/results/found-names.ts'
 import { Histogram } from '../../../shared/results/histogram.ts'
 import { ITERATION_DURATION } from '../../../shared/results/iterations.ts'
@@ -13,7 +14,6 @@ import type { GrpcOutcome } from '../transport/common/response-reader.ts'
 import { SAMPLE_BODY_BYTES } from './checks.ts'
 import type { Checks, Exchange, CheckFailure } from './checks.ts'
 import { ContentDecoder } from './content-decoder.ts'
-import { errorKey } from '../../../shared/results/error-groups.ts'
 import { LiveTally, SampleQuota } from './tally.ts'
 
 const SAMPLE_HEAD_CHARACTERS = 2048

@@ -37,7 +37,7 @@ export class Course {
     this.#stretches = stretchesOf(profile)
   }
 
-  /** When N reaches `x`, ms of the run; the end of the profile if rounding puts `x` behind the last arrival. */
+  /** When N reaches `x`, ms of the run; at the latest just before the end of the profile. */
   instantOf(x: number): number {
     const stretch = this.#stretches[this.#index]
     const ms = stretch === undefined || x <= stretch.fromN || x > stretch.toN ? this.#seek(x) : instantOn(stretch, x)
