@@ -76,7 +76,8 @@ export default defineConfig({
         },
         external: ['electron'],
         checks,
-        output: { charset: 'ascii', codeSplitting: { groups: [startChunks()] } },
+        // V8 keeps the text of every loaded file, at two bytes per character if a single comment is not ASCII.
+        output: { charset: 'ascii', comments: { jsdoc: false }, codeSplitting: { groups: [startChunks()] } },
       },
     },
   },

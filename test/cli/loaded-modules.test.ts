@@ -68,3 +68,10 @@ test.each(['given-script', 'call-script', 'create-script-lane'])(
     expect(files.filter((file) => /^(command|app)-parts-/.test(file))).toEqual([])
   },
 )
+
+test('the files that a run loads at its start are ASCII, which V8 keeps at one byte per character', () => {
+  const files = readdirSync(CHUNKS).filter((file) => /^(engine|command|app)-parts-/.test(file))
+  expect(files).toHaveLength(3)
+  for (const file of files)
+    expect(readFileSync(join(CHUNKS, file), 'utf8').match(/^.*\P{ASCII}.*$/gmu) ?? [], file).toEqual([])
+})
