@@ -5,18 +5,21 @@ import type { Plugin } from 'vite'
 import { inlineScript } from './scripts/inline-script.mjs'
 import { startChunks } from './scripts/start-chunks.ts'
 
-/** `scripts/ready.mjs` builds beside `out` and then changes both over, so that nothing that runs meanwhile sees half a build. */
+/**
+ * `scripts/ready.mjs` builds into another folder and then swaps it with `out`, so that running programs never see an
+ * incomplete build.
+ */
 const out = resolve(process.env['STAMPEDE_OUT'] ?? 'out')
 
-/** How long plugins took is no warning. */
+/** Turns off the bundler's warnings about slow plugins and build times. */
 const checks = { pluginTimings: false, bundlerTimings: false }
 
-/** The licences of the packages whose modules ended up in a bundle lie beside it, and travel with it. */
+/** Writes the licences of the bundled packages into a file that is shipped with each bundle. */
 const license = { fileName: 'licenses.md' }
 
 /**
- * With its own package.json, out/main is complete: a process with few rights may read no other folder, and Node looks
- * there for the type of each module.
+ * Gives out/main its own package.json, where Node looks up the module type. A process with restricted permissions may
+ * read no other folder.
  */
 const moduleType: Plugin = {
   name: 'module-type',
@@ -52,9 +55,9 @@ const builtinModules: Plugin = {
 }
 
 /**
- * Everything is bundled into out/, so that the package needs no node_modules. Threads are entries of their own: the
- * bundler would not find them behind `new Worker(url)`, and an entry's place in out/main is known to the composition root.
- * Dynamic imports stay chunks of their own: the command line must reach its first request without loading them.
+ * Everything is bundled into out/, so that the package needs no node_modules. Threads are separate entries, because the
+ * bundler does not follow `new Worker(url)` and the composition root needs to know their paths in out/main. Dynamic
+ * imports stay separate chunks, so that the command line reaches its first request without loading them.
  */
 export default defineConfig({
   main: {
@@ -99,7 +102,7 @@ export default defineConfig({
     root: 'src/renderer',
     plugins: [vue()],
     build: {
-      // electron-vite leaves it off; the console goes over the network.
+      // electron-vite does not minify by default, but browsers load the console over the network.
       minify: true,
       chunkSizeWarningLimit: 2_000,
       license,

@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config'
 import { inlineScript } from './scripts/inline-script.mjs'
 
-/** For tests that hang. A busy machine makes all others slower. */
+/** Generous timeouts that only catch hanging tests, because a busy machine slows down all tests. */
 const LIMITS = { testTimeout: 180_000, hookTimeout: 180_000 }
 
 /**
@@ -13,7 +13,7 @@ const SECOND_ATTEMPT = { retry: 1 }
 /** Fewer full garbage collections in processes that execute many test files. */
 const LARGE_HEAP = ['--no-memory-reducer', '--initial-old-space-size=512']
 
-/** Reports contain their styles. Vitest replaces all others by nothing. */
+/** Reports embed these style sheets. Vitest replaces all other CSS with empty text. */
 const REPORT_STYLES = { include: [/(tokens|report)\.css/] }
 
 /**
@@ -39,7 +39,7 @@ export default defineConfig({
           ],
           environment: 'node',
           setupFiles: ['test/support/property-seed.ts'],
-          // On a busy machine, this compiler of V8 sometimes crashes in the Node of conda-forge.
+          // On a busy machine, V8's Maglev compiler sometimes crashes in the Node of conda-forge.
           execArgv: ['--no-maglev', ...LARGE_HEAP],
           // Twice as many as cores, because a third of the time these tests wait.
           maxWorkers: 4,
@@ -87,7 +87,7 @@ export default defineConfig({
           maxWorkers: 4,
           // One browser for many files.
           isolate: false,
-          // Each look at a page uses the processors that the page is waiting for.
+          // Polls less often, because each poll takes CPU time away from the page.
           expect: { poll: { interval: 200 } },
           ...LIMITS,
           ...SECOND_ATTEMPT,

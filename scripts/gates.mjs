@@ -30,8 +30,8 @@ const MISSING_TOOLS = { name: 'Installation of the programs that the tests need'
 /**
  * Runs every check, even after one has failed, so that the log shows all problems. Resolves with the exit code.
  *
- * Clusters of real processes mostly wait, and npm uses one core, so their tests run beside all others. Everything but
- * the clusters has a lower priority, because their guarantees have time limits.
+ * The cluster tests mostly wait and the package tests use one core, so both run in parallel with the rest. The cluster
+ * tests check time limits, so everything else gets a lower priority.
  */
 export async function testEverything() {
   if (!haveTestTools()) return conclude({ passed: 0, failures: [...(await staticGates()), MISSING_TOOLS] })

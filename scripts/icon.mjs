@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { chromium } from 'playwright-core'
 import { root } from './process.mjs'
 
-/** The source of electron-builder for the icons of all systems, and the tray icon in two resolutions. */
+/** Files and their sizes, px: the image from which electron-builder makes all app icons, and the two tray icons. */
 const ICONS = { 'resources/icon.png': 1024, 'src/renderer/public/tray.png': 16, 'src/renderer/public/tray@2x.png': 32 }
 
 const svg = readFileSync(join(root, 'resources', 'icon.svg'), 'utf8')

@@ -25,7 +25,7 @@ function snapshotOf(node) {
   if (existsSync(file)) return file
   const { stdout } = spawnSync(node, ['-p', 'process.config.variables.node_use_node_snapshot'], { encoding: 'utf8' })
   if (stdout?.trim() !== 'false') return null
-  // Several processes can do this at the same time, and none of them may see a part of the file.
+  // Writes to a temporary file first, so that processes that run at the same time never see a partial snapshot.
   const draft = `${file}.${process.pid}`
   mkdirSync(dirname(file), { recursive: true })
   if (spawnSync(node, [`--snapshot-blob=${draft}`, '--build-snapshot', devNull]).status !== 0) return null

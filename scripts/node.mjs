@@ -32,7 +32,7 @@ function modernIn(folder) {
   return version && isModern(version) ? node : null
 }
 
-/** Prefers conda-forge, because it builds Node itself. */
+/** Installs Node 24. Prefers conda-forge, which builds Node from source, to the third-party packages on npm. */
 function install() {
   say(`Installing Node 24 for this checkout, because this is Node ${process.versions.node} …`)
   const node = installWithConda() ?? installWithNpm()

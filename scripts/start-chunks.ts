@@ -4,9 +4,10 @@ import { resolve } from 'node:path'
 import type { Rolldown } from 'vite'
 
 /**
- * The modules for each file. Their static imports are included, unless an earlier file contains them. The ticker thread
- * shares little with the others; it has its own file, because loading theirs would cost it 8 MB. The process for scripts
- * loads half as long without the files of the command line, so its file contains the few modules that it shares with them.
+ * The modules of each output file. Their static imports are included, unless an earlier file contains them. The ticker
+ * thread has its own file, because it shares little with the others and loading theirs would cost it 8 MB. The process
+ * for scripts loads in half the time without the files of the command line, so the few modules that both need are in
+ * `process-parts`.
  */
 const FILES: Record<string, string[]> = {
   'ticker-parts': ['engine/ticker-thread.ts'],

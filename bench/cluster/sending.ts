@@ -32,8 +32,8 @@ export interface Stretch {
 }
 
 /**
- * The line through the number of arrivals over time, as they were due. On a busy machine some requests are late but
- * none is early, so the line is the longest edge of the upper hull.
+ * Fits a line to the number of arrivals over time, as if none had been late. On a busy machine some requests are late
+ * but none is early, so the line is the longest edge of the upper convex hull.
  */
 function lineThrough(arrivals: readonly number[], { from, to }: Stretch): { perMs: number; offset: number } {
   const hull: Point[] = []

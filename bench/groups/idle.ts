@@ -11,7 +11,7 @@ import { startRecordingTarget } from '../targets/start-recording.ts'
 const GOAL_KB = 6
 const FEW = 1000
 const MANY = 5000
-/** Number of other files that a process has open. */
+/** Allowance for the files that a process has open besides its connections. */
 const OTHER_FILES = 100
 
 /** Number of open connections that are measured; the memory for 100,000 is extrapolated from it. */

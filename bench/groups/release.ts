@@ -16,7 +16,7 @@ interface Case {
   url: string
   flags: string[]
   rounds: number
-  /** What is compared, by its name. */
+  /** The figures to compare, by name. */
   figures: Record<string, (run: Run) => number>
 }
 

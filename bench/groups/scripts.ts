@@ -11,14 +11,14 @@ import { rowOf, type Row } from '../row.ts'
 
 /** Length of the two runs whose difference excludes the start-up, s. */
 const [SHORT, LONG] = [4, 10]
-/** Of each scenario, iterations per second. */
+/** Iterations per second of each scenario. */
 const RATE = 2000
 const USERS = 10_000
 const GOAL_MB = 300
 
 /**
- * What a k6 script costs more than the same requests without one, the memory of many virtual users, and the cost of
- * several scenarios in one run.
+ * Measures the extra cost of a k6 script compared with the same requests without one, the memory of many virtual users,
+ * and the cost of several scenarios in one run.
  */
 export async function scripts(bench: Bench): Promise<Row[]> {
   return [...(await perRequest(bench)), ...(await users(bench)), ...(await scenarios(bench))]

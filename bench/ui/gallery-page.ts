@@ -47,7 +47,8 @@ export async function openGallery(scene: string): Promise<GalleryPage> {
   const whole = await browser.newBrowserCDPSession()
   await page.goto(`${server.resolvedUrls?.local[0] ?? ''}gallery.html?scene=${scene}&theme=dark`)
   await page.getByTestId('chart-rate').waitFor({ timeout: 60_000 })
-  // Removes the other points. In the product they are not in the page, and here they would hide its growth.
+  // Drops the other simulated points. The product does not keep them in the page, and here they would hide the growth
+  // of its memory.
   await page.evaluate((kept) => {
     const { gallery } = window as unknown as { gallery: { script: { views: Map<string, { points: unknown[] }> } } }
     for (const entry of gallery.script.views.values()) entry.points = entry.points.slice(0, kept)

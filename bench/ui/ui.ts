@@ -14,7 +14,8 @@ import { writeUiReport } from './ui-report.ts'
 const HOUR_S = 3600
 const SECONDS = 30
 /**
- * Seconds that are sent quickly before the measurement, because the time for compiling code is negligible over an hour.
+ * Warm-up: seconds of the run that are sent quickly before measuring. It leaves out JIT compilation, whose cost is
+ * negligible over an hour.
  */
 const WARM_UP = 150
 /** Pause after that for remaining work such as compilation and garbage collection. */

@@ -23,7 +23,7 @@ const emit = defineEmits<{ started: [] }>()
 const [capacity, tasks, notices] = [useCapacity(), useTasks(), useNotices()]
 const { t } = useText()
 
-/** The capacity of several scenarios at the same time cannot be searched. */
+/** Tasks with scenarios are left out, because the capacity search does not support them. */
 const options = computed(() =>
   tasks.rows
     .filter(({ task: { spec } }) => !hasScenarios(spec))

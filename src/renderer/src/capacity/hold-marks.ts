@@ -18,7 +18,7 @@ const MARKS = {
 const HOLDING: HoldMark = { shape: '◐', tone: 'pending', key: 'capacity.holding' }
 const STOPPED: HoldMark = { shape: '■', tone: 'plain', key: 'capacity.stopped' }
 
-/** `isLive`: whether the search still runs. A rate without a result was stopped otherwise. */
+/** `isLive`: whether the search still runs. A rate without a result is being measured if so, and was stopped if not. */
 export function holdMark({ outcome }: Pick<CapacityHold, 'outcome'>, isLive: boolean): HoldMark {
   if (outcome !== null) return MARKS[outcome]
   return isLive ? HOLDING : STOPPED

@@ -11,7 +11,9 @@ import ChartSurface from './ChartSurface.vue'
 import type { Painter } from './palette.ts'
 import { useRunCharts } from './run-charts.ts'
 
-/** Failures per second, stacked by error family. Of a scenario, only the number is known. */
+/**
+ * Failures per second, stacked by error family. For a scenario only the total is known, which is drawn as one family.
+ */
 const ANY_ERROR = { kind: 'check', status: 0, message: '' } as const
 const charts = useRunCharts()
 const { t } = useText()

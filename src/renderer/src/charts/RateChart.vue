@@ -13,7 +13,7 @@ import { linearTicks } from '../../../shared/charts/ticks.ts'
 
 /**
  * The achieved rate against the planned target rate (dashed), with failures at the bottom. If the number of virtual
- * users changes, a dotted line shows its course on a scale of its own.
+ * users changes, it is drawn as a dotted line with its own scale.
  */
 const charts = useRunCharts()
 const { t } = useText()

@@ -31,7 +31,7 @@ export interface RunCharts {
   points: Readonly<Ref<readonly ChartPoint[]>>
   /** The points in the visible time range, of the selected step if there is one. */
   inView: ComputedRef<readonly ChartPoint[]>
-  /** The points in the visible time range, always of whole iterations. */
+  /** The points in the visible time range, not limited to the selected step or scenario. */
   allInView: ComputedRef<readonly ChartPoint[]>
   /** Index of the step or scenario that the charts show, from 0. Null: the whole run. */
   step: Ref<number | null>
@@ -83,7 +83,8 @@ export function useRunCharts(): RunCharts {
 }
 
 /**
- * Limits the charts to one step or scenario. Runs of older versions, and steps beyond the limit per point, have no data per second.
+ * Limits the charts to one step or scenario. Only the first `known` steps have data per second: a point holds a limited
+ * number of steps, and none in runs of older versions.
  */
 export function useStepFilter() {
   const { step, view, allInView } = useRunCharts()
@@ -201,8 +202,8 @@ function msPerPixel(view: RunView, span: 'whole' | 'recent', zoom: TimeRange | n
 }
 
 /**
- * Returns both ends of the time axis. During a run it has the planned length, afterwards that of the run, even if not all
- * points have been loaded yet.
+ * Returns both ends of the time axis. It covers the planned duration during a run, and the actual duration afterwards,
+ * even if not all points have been loaded yet.
  */
 function visibleRange(view: RunView, nowMs: number, span: 'whole' | 'recent', zoom: TimeRange | null): TimeRange {
   if (zoom !== null) return zoom

@@ -116,7 +116,7 @@ function createZoom(box: Readonly<Ref<PlotBox>>, charts: RunCharts) {
     if (pressedAt !== null) dragged.value = { from: Math.min(pressedAt, x), to: Math.max(pressedAt, x) }
   }
 
-  /** Returns false if it was no drag but a click. */
+  /** Ends a drag and zooms to its range. Returns false if it was only a click. */
   function endDrag(): boolean {
     const chosen = dragged.value
     const isClick = pressedAt !== null && (chosen === null || chosen.to - chosen.from < MIN_DRAG_PX)

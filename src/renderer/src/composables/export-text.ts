@@ -17,7 +17,7 @@ export function download(text: string, mediaType: string, fileName: string): voi
  * network address.
  */
 export async function copyText(text: string): Promise<boolean> {
-  // Types do not show that it is missing there.
+  // `navigator.clipboard` is missing on pages that are not secure, although its type says otherwise.
   if ((navigator.clipboard as Clipboard | undefined) === undefined) return copySelected(text)
   return navigator.clipboard.writeText(text).then(
     () => true,
@@ -25,7 +25,7 @@ export async function copyText(text: string): Promise<boolean> {
   )
 }
 
-/** The old way, which needs the text in a selected field. */
+/** Copies with the legacy `execCommand`, which needs the text selected in a field. */
 function copySelected(text: string): boolean {
   const field = Object.assign(document.createElement('textarea'), { value: text })
   const focused = document.activeElement

@@ -7,7 +7,7 @@ export interface ScriptFile {
   base64?: string
 }
 
-/** Makes one script of several files: the script is the one that no other imports. */
+/** Combines several files into one script. The entry file is the one that no other file imports. */
 export function scriptOf(files: readonly ScriptFile[], isScript: (file: ScriptFile) => boolean): ScriptInput['script'] {
   const scripts = files.filter(isScript)
   const isImported = ({ name }: ScriptFile): boolean =>

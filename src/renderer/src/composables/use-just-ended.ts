@@ -1,9 +1,9 @@
 import { ref, watch, type Ref } from 'vue'
 
-/** Long enough for the second click of a double click, and for a click that was already on its way. */
+/** Long enough to cover the second click of a double click, or a click that comes just too late. */
 const SETTLE_MS = 800
 
-/** True for a moment after something has ended on its own or by a click, so that a click on *Stop* hits nothing else. */
+/** True for a moment after `isLive` turns false, so that a late click on *Stop* misses the button that replaces it. */
 export function useJustEnded(isLive: () => boolean): Readonly<Ref<boolean>> {
   const justEnded = ref(false)
   watch(

@@ -3,8 +3,8 @@ import { useCluster } from '../stores/cluster.ts'
 
 /**
  * Returns the current time, ms since 1970. It is updated every `everyMs` while `isActive` returns true, so that an idle
- * page needs no timer. A change of `updates` also updates it and restarts the timer, so that the page is drawn only
- * once.
+ * page needs no timer. When `updates` changes, the time is updated too and the timer restarts, so that both changes
+ * cause a single redraw.
  */
 export function useNow(
   everyMs: number,
@@ -35,7 +35,7 @@ export interface ClusterClock {
   stopInSeconds: ComputedRef<number | null>
 }
 
-/** Keeps durations growing between two updates of the cluster: silence of a node, time without a master, countdown. */
+/** Advances durations between two updates of the cluster: silence of a node, time without a master, countdown. */
 export function useClusterClock(): ClusterClock {
   const cluster = useCluster()
   const now = useNow(250, () => cluster.view?.mode === 'redis')

@@ -15,7 +15,7 @@ import { isCommand, usePaste } from './use-paste.ts'
 
 const STORED_RUN = /\.stampede$/i
 
-/** Copied requests can be in a file with the name of a script. */
+/** A file that is named like a script may instead contain requests copied from a browser. */
 function isScript({ name, text = '' }: ScriptFile): boolean {
   return isScriptName(name) && !isCommand(text)
 }
@@ -23,7 +23,7 @@ function isScript({ name, text = '' }: ScriptFile): boolean {
 interface ReadFile {
   name: string
   text: string
-  /** The file itself. A recording has its responses only there. */
+  /** The original file. For a recording, the responses are only in the file, not in `text`. */
   file?: File
 }
 
@@ -59,14 +59,14 @@ export function useOpenFiles(): {
     await router.push({ name: 'run', params: { id } })
   }
 
-  /** Keeps Postman environments for the collection that is opened with, before or after them. */
+  /** Postman environments are kept, so that they apply to a collection opened with, before or after them. */
   async function openRead(read: readonly ReadFile[], { signal, converting }: Progress): Promise<void> {
     converting()
     if (read.some(isScript)) return reportErrors(signal, () => openScript(scriptOf(read, isScript), signal))
     const environments = read.filter(({ text }) => isPostmanEnvironmentText(text)).map(({ text }) => text)
     const all = read.filter(({ text }) => !environments.includes(text))
     const rows = all.filter(({ name }) => isRowsName(name))
-    // Data files belong to the plan that is opened with them.
+    // Data files that are opened together with a test plan are attached to it, not opened as tasks.
     const others = rows.length < all.length ? all.filter((one) => !rows.includes(one)) : all
     if (environments.length > 0) tasks.keepEnvironments(environments)
     for (const one of others) await reportErrors(signal, () => openOne(one, rows, signal))

@@ -92,7 +92,7 @@ export function usePaste(): {
     return null
   }
 
-  /** The editor shows the errors of a script at its text, so one with errors is opened as well. */
+  /** A script with errors is opened too, because the editor shows the errors next to its source. */
   async function readScript(script: ScriptInput['script']): Promise<Pasted> {
     try {
       return await bridge.invoke('import.script', { script })

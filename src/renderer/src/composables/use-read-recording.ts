@@ -34,7 +34,7 @@ export function useReadRecording(): (file: File, replaced?: string | null) => Pr
       } catch (error) {
         progress.signal.throwIfAborted()
         notices.showError(error)
-        // Another recording must be saved or discarded there first.
+        // On a conflict the recording screen still opens, so that the user can save or discard the other recording.
         if (asAppError(error).code !== 'conflict') return
       }
       await router.push({ name: 'record' })

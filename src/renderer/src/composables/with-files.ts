@@ -14,7 +14,7 @@ export function withFiles(parsed: Pasted, beside: readonly FileBeside[]): Pasted
   }
 }
 
-/** The files as part of the input of an import. */
+/** Returns the beginning of each data file, as the `dataFiles` field of an import. */
 export function withStartsOf(beside: readonly FileBeside[]): Pick<ImportInput, 'dataFiles'> {
   return beside.length === 0 ? {} : { dataFiles: startsOf(beside) }
 }

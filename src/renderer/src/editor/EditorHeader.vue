@@ -27,7 +27,10 @@ const runLabel = computed(() => {
   const durationMs = spec === null ? null : joinedLoad(spec).durationMs
   return durationMs === null ? t('tasks.run') : t('editor.run', { duration: durationText(durationMs) })
 })
-/** What prevents saving the task, or running it after an attempt. The field of the problem can be on another tab. */
+/**
+ * The problem that prevents saving the task, or running it once the user has tried to. It is shown here because its
+ * field may be on another tab.
+ */
 const obstacle = computed(() => {
   const { showAll, problems, problemAt, saveError } = props.draft
   return (showAll ? problems[0] : problemAt('name')) ?? saveError?.problems[0]

@@ -33,7 +33,7 @@ import { useAttempt } from './try/use-attempt.ts'
 
 /** The task editor: a script, or steps and the settings that they share. Changes are saved automatically. */
 const props = defineProps<{ id: string | null }>()
-/** How long a field may need to appear in a tab that is opened, in updates of the page. */
+/** Number of Vue ticks to wait for a field to appear in a newly opened tab. */
 const TICKS_TO_OPEN = 4
 const [tasks, notices, route, router, { start }] = [useTasks(), useNotices(), useRoute(), useRouter(), useStart()]
 const text = useText()
@@ -51,7 +51,7 @@ const imports = useImport(
   },
 )
 const { attempt, trying, tryOnce } = useAttempt()
-/** The scenario of the last attempt. The others do not show its responses. */
+/** The scenario of the last attempt. Its responses are not shown for other scenarios. */
 const tried = shallowRef<ScenarioForm>()
 const readRecording = useReadRecording()
 const starting = ref(false)
@@ -66,7 +66,7 @@ watch(
   },
   { immediate: true },
 )
-// A new task gets its id when it is saved for the first time. That can be while another one is being opened.
+// Puts the id of a new task into the route when it is first saved, unless another task is being opened by then.
 watch(
   () => draft.id,
   (id, former) => {
@@ -74,7 +74,7 @@ watch(
     if (id !== null && id !== props.id && !isLeft) void router.replace({ name: 'task', params: { id } })
   },
 )
-// Another new task was asked for: this one is saved first. An incomplete one stays open.
+// The user asked for another new task. The current one is saved first, or stays open if it is incomplete.
 watch(
   () => route.query.again,
   async (again) => {
@@ -124,7 +124,7 @@ function importPasted(): boolean {
   return true
 }
 
-/** Opens an imported recording on the recording screen. Its task replaces the one that the import has made. */
+/** Opens an imported recording on the recording screen. The task saved there replaces the one made by the import. */
 async function findValues(file: File): Promise<void> {
   const id = await draft.flush().catch(() => null)
   await readRecording(file, imports.intoNewTask() ? id : null)
@@ -165,12 +165,12 @@ function isComplete(): boolean {
   return false
 }
 
-/** Focuses the field of a path, or the nearest field above it. The text of a name is selected, to be replaced. */
+/** Focuses the field of a path, or else that of a parent path. A name is also selected, so that typing replaces it. */
 async function jumpTo(taskPath: string): Promise<void> {
   const path = draft.reveal(taskPath)
   const fields = (): HTMLElement[] => [...(root.value?.querySelectorAll<HTMLElement>('[data-path]') ?? [])]
   let field: HTMLElement | undefined
-  // A tab that was closed before has its fields a little later.
+  // The fields of a newly opened tab appear a few ticks later.
   for (let tick = 0; tick < TICKS_TO_OPEN && field === undefined; tick++) {
     await nextTick()
     field = fields().find(({ dataset }) => dataset.path === path)

@@ -5,11 +5,11 @@ import TextField from './fields/TextField.vue'
 import { addScenario, setFunction } from './scenarios/scenario-form.ts'
 import LoadCard from './load/LoadCard.vue'
 
-/** The load of the task, or of the selected scenario with its start. */
+/** The load of the task, or the load and start time of the selected scenario. */
 const props = defineProps<{ draft: Draft }>()
 const { t } = useText()
 
-/** Adds a scenario to an ordinary task, which becomes the first one. */
+/** Turns an ordinary task into its first scenario, and adds a second one. */
 function separate(): void {
   props.draft.selectScenario(addScenario(props.draft.form))
   props.draft.page = 'request'

@@ -10,7 +10,10 @@ import type { Attempt } from './try/use-attempt.ts'
 import RequestTabs from './RequestTabs.vue'
 import UrlBar from './request/UrlBar.vue'
 
-/** The steps, the request of the selected one, and its response at the last attempt. `jump` asks for a field. */
+/**
+ * The steps, the request of the selected one, and its response at the last attempt. The event `jump` asks to focus a
+ * field.
+ */
 const props = defineProps<{ draft: Draft; attempt: Attempt | null; trying: boolean }>()
 const emit = defineEmits<{ import: [text: string]; try: []; jump: [path: string] }>()
 const { t } = useText()
@@ -18,7 +21,7 @@ const states = computed(() => stepStates(props.attempt?.result ?? null))
 /** Only HTTP requests can be steps. */
 const canAddStep = computed(() => !props.draft.workload.stepwise && props.draft.protocol === 'http')
 
-// Shows what went wrong.
+// Selects the first step that failed in the attempt.
 watch(
   () => props.attempt,
   (attempt) => {
@@ -123,7 +126,7 @@ function add(): void {
 .tried .panes {
   grid-template-rows: minmax(0, 5fr) minmax(0, 6fr);
 }
-/* Side by side if both are wide enough for all their tabs; those of steps need more. */
+/* Request and response go side by side if both have room for all their tabs. Tasks with steps need more width. */
 @container (min-width: 900px) {
   .request:first-child .panes {
     grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);

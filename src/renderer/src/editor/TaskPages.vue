@@ -36,7 +36,7 @@ const page = computed({
   get: () => (names.value.includes(props.draft.page) ? props.draft.page : 'request'),
   set: (name) => (props.draft.page = name),
 })
-/** Settings that a scenario does not have itself apply to all scenarios. */
+/** Whether the selected scenario uses the settings of the task, so that changes affect other scenarios too. */
 const isShared = computed(() => ({
   auth: props.draft.scenario !== undefined && props.draft.auth === props.draft.form.auth,
   transport: props.draft.scenario?.transport === null,

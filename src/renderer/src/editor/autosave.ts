@@ -9,9 +9,10 @@ import { emptyForm, taskForm, type TaskForm } from './task-form.ts'
 const SAVE_AFTER_MS = 600
 
 /**
- * Opens tasks in the form and saves each change: at once in the browser, and a moment later as a task, if it is complete.
+ * Opens tasks in the form and saves each change: at once as a draft in the browser, and a moment later as a task, if it
+ * is complete.
  * @param spec the form as the parser understands it, null while it is incomplete.
- * @param onOpen called when another task is in the form.
+ * @param onOpen called when another task has been loaded into the form.
  */
 export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, onOpen: () => void) {
   const tasks = useTasks()
@@ -109,7 +110,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
   return { id, state, saveError, open, flush, keepDraft: () => storeDraft(id.value, form) }
 }
 
-/** Lets calls of `work` wait for each other. */
+/** Runs calls of `work` one after the other. */
 function createQueue<T>(work: () => Promise<T>): { run: () => Promise<T>; isIdle: () => Promise<unknown> } {
   let last: Promise<unknown> = Promise.resolve()
   return {

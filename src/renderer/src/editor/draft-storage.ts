@@ -6,7 +6,7 @@ import { draftKey as keyOf } from '../stores/draft-key.ts'
 import { withAuthSecrets, withoutAuthSecrets } from './connection/auth-form.ts'
 import { emptyForm, type TaskForm } from './task-form.ts'
 
-/** Larger data files are left out. */
+/** Data files with more characters are left out of a draft. */
 const MAX_CONTENT = 200_000
 
 /** The id under which an unfinished new task is kept while an import uses the editor. */
@@ -91,7 +91,7 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
   const valueOf = (name: string): string => stored?.env.find((row) => row.name === name)?.value ?? ''
   return {
     ...draft,
-    // Drafts of earlier versions have no drawn values.
+    // Drafts of earlier versions have no `draw` field.
     draw: (draft as Partial<TaskForm>).draw ?? [],
     script: draft.script && {
       ...draft.script,

@@ -57,7 +57,7 @@ export function createDraft() {
   return reactive({ ...selection, ...fields, ...autosave, form, spec, load, problems, fill })
 }
 
-/** Two scenarios with the same name cannot be written in one task, so they are found here. */
+/** Parses the form. Duplicate scenario names are detected here, because names are keys in the input of the parser. */
 function parseForm(form: TaskForm): ParseResult<TaskSpec> {
   const repeated = form.scenarios[repeatedName(form.scenarios)]
   if (repeated === undefined) return parseTaskSpec(specInput(form))

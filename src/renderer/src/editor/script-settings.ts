@@ -11,8 +11,8 @@ export function settingsOf(form: ScriptSettings): ScriptSettings {
 }
 
 /**
- * Fills in the settings that the options of an edited script have changed. What the user has changed in the form stays.
- * @param before the settings of the former options.
+ * Applies changed options of an edited script to the form, except for settings that the user has changed there.
+ * @param before the settings from the previous options.
  */
 export function updateSettings(form: ScriptSettings, before: ScriptSettings, now: ScriptSettings): void {
   const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b)

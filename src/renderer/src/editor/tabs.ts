@@ -79,7 +79,7 @@ function isWithin(path: string, start: string): boolean {
   return path === start || path.startsWith(`${start}.`) || path.startsWith(`${start}[`)
 }
 
-/** The fields that each scenario has. `auth` and `transport` can be those of the task. */
+/** The fields that always belong to a scenario. `auth` and `transport` may be inherited from the task instead. */
 const OF_SCENARIO = /^(load|request|steps|stepOrder|flow|cookies|checks|thresholds|abortOnFail)\b/
 
 /** Manages the selected scenario and step, and the open page and tab of the editor. */
@@ -89,7 +89,7 @@ export function createSelection(form: TaskForm) {
   const scenario = computed(() => form.scenarios[place.value] ?? form.scenarios[0])
   /** The requests and the load to edit: those of the selected scenario, or of the task. */
   const workload = computed(() => scenario.value ?? form)
-  /** Null if the scenario uses the authentication of the task. It does so whenever it has none itself. */
+  /** Null if the scenario inherits the authentication of the task, which it does whenever it has none of its own. */
   const ownAuth = computed(() => {
     const own = scenario.value?.auth ?? null
     return own?.type === 'none' && form.auth.type !== 'none' ? null : own
@@ -117,8 +117,8 @@ export function createSelection(form: TaskForm) {
   }
 
   /**
-   * Converts the path of a field in the selected scenario and request to its path in the task. `task.` marks a field of
-   * the whole task that the scenario has too.
+   * Converts the path of a field in the selected scenario and request to its path in the task. The prefix `task.`
+   * selects the field of the whole task instead of the scenario's field of the same name.
    */
   function taskPath(path: string): string {
     if (path.startsWith('task.')) return path.slice('task.'.length)

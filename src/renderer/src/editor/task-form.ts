@@ -83,10 +83,10 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
 }
 
 /**
- * Fills the form from an import. A whole task replaces the form. Otherwise the load, the checks and the thresholds
- * always come from k6 scripts, never from cURL commands, and from other formats only into a new task.
+ * Fills the form from an import. A whole task replaces the form. Otherwise the load, the checks and the thresholds are
+ * taken over always from k6 scripts, never from cURL commands, and from other formats only if the task is new.
  *
- * @param scenario the selected one. A single request becomes that of this scenario.
+ * @param scenario the selected one. Imported requests go into it, unless the import has a script or scenarios.
  */
 export function importInto(
   form: TaskForm,
@@ -119,7 +119,7 @@ export function importInto(
   if (data.length > 0) form.data = data
 }
 
-/** The other scenarios keep the settings, variables and data that they use. */
+/** Imports into one scenario. Variables and data are merged with those of the task, which other scenarios may use. */
 function importIntoScenario(form: TaskForm, scenario: ScenarioForm, imported: TaskForm): void {
   const { steps, stepwise, stepOrder, flow, cookies, auth, transport } = imported
   Object.assign(scenario, { steps, stepwise, stepOrder, flow, cookies, ...(auth.type === 'none' ? {} : { auth }) })
@@ -209,13 +209,19 @@ function scenariosInput(form: TaskForm): unknown {
   }
 }
 
-/** A scenario cannot remove a setting of the task, such as its proxy. If it lacks one, the task must not have it. */
+/**
+ * Whether a scenario lacks a setting of the task, such as its proxy. A scenario cannot remove an inherited setting, so
+ * the settings must then be written into each scenario instead of the task.
+ */
 function lacksSetting(own: TransportSpec, shared: TransportSpec): boolean {
   const given = transportInput(own, 'http')
   return Object.keys(transportInput(shared, 'http')).some((name) => !Object.hasOwn(given, name))
 }
 
-/** The settings for HTTP are left out if other protocols share them, unless they were changed. */
+/**
+ * The transport settings of the task. If a scenario uses another protocol, HTTP settings with default values are left
+ * out.
+ */
 function sharedTransport({ scenarios, script, transport }: TaskForm): Record<string, unknown> {
   const protocols = scenarios.map(({ steps }) => protocolOf(steps[0]?.request.url ?? ''))
   if (script !== null || protocols.every((protocol) => protocol === 'http')) return transportInput(transport, 'http')

@@ -17,11 +17,11 @@ const READ_AFTER_MS = 700
 export function useScript(draft: Draft) {
   const bridge = useBridge()
   const problems = ref<Problem[]>([])
-  /** The settings of the options that were last read. */
+  /** The settings from the script's options when they were last read. */
   let known: ScriptSettings | null = null
   let timer: ReturnType<typeof setTimeout> | undefined
   let last: Promise<void> = Promise.resolve()
-  /** Changes when another task is in the form. Responses for the former one are ignored. */
+  /** Incremented when another task is loaded into the form, so that replies for the previous one are ignored. */
   let opened = 0
   /** What was last read, or is being read. */
   let readText = ''
@@ -35,7 +35,7 @@ export function useScript(draft: Draft) {
     if (content.value !== readText) timer = setTimeout(() => void settled(), readText === '' ? 0 : READ_AFTER_MS)
   }
 
-  /** Call this when another task is in the form. */
+  /** Call this when another task has been loaded into the form. */
   function restart(): void {
     opened++
     ;[known, readText, problems.value] = [null, '', []]
@@ -53,7 +53,7 @@ export function useScript(draft: Draft) {
     readText = text
     const [{ script }, task] = [draft.form, opened]
     if (script === null) return void (problems.value = [])
-    // Without options the script was never read, so they fill in what the user has not changed since.
+    // A script without options was never read. Its options will replace all settings that the user leaves unchanged.
     if (known === null && script.options === undefined) known = settingsOf(draft.form)
     const { file, modules, files, env, scenario } = script
     const given = { file, modules, ...(files && { files }), ...(env && { env }), ...(scenario && { scenario }) }
@@ -65,7 +65,7 @@ export function useScript(draft: Draft) {
       if (task !== opened) return
       const settings = settingsOf(taskForm(spec))
       if (content.value === text) accept(spec.script!, settings)
-      // The user has edited the script since. These are the settings that the next ones are compared with.
+      // The user has edited the script meanwhile, so these settings only serve for comparison with the next ones.
       else known ??= settings
     } catch (error) {
       if (content.value === text) problems.value = problemsOf(error)

@@ -14,11 +14,11 @@ import { useRuns } from '../stores/runs.ts'
 import { useTasks } from '../stores/tasks.ts'
 import TrendChart from './TrendChart.vue'
 
-/** A figure of a task from run to run, and the first run from which it was worse or better. */
+/** The trend of one figure over the runs of a task, and the runs at which it became worse or better. */
 const props = defineProps<{ task: Pick<RunFilter, 'taskId' | 'taskName'> }>()
 const [bridge, notices, runs, tasks] = [useBridge(), useNotices(), useRuns(), useTasks()]
 const { t, language } = useText()
-/** Changes that are written out; the chart marks all. */
+/** Number of changes that are described in words. The chart marks all of them. */
 const MOST_SENTENCES = 3
 const trend = shallowRef<Trend | null>(null)
 const metric = ref<TrendMetric>('p95')
@@ -30,7 +30,7 @@ const newest = computed(() =>
     .flatMap(({ recent }) => recent.filter(({ p99 }) => p99 !== null).map(({ runId }) => runId))
     .join(),
 )
-/** The same for a task that is no longer stored. */
+/** The newest finished run in the list, which triggers the same reload for a task that is no longer stored. */
 const newestListed = computed(
   () => runs.list.find(({ taskName, endedAt }) => taskName === props.task.taskName && endedAt !== null)?.id,
 )

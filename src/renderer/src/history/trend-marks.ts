@@ -11,7 +11,7 @@ export interface TrendMark {
   run: TrendRun
   x: number
   y: number
-  /** The run from which the figure is better or worse. */
+  /** Set if the figure became better or worse with this run. */
   change: TrendChange | null
   /** Whether it can be compared with the newest run. */
   present: boolean
@@ -23,11 +23,11 @@ export interface TrendPlot {
   /** One line for each series, as points of a polyline. `present`: it contains the newest run. */
   lines: { points: string; present: boolean }[]
   levels: { y: number; value: number }[]
-  /** Releases, each where it is first used; without any, the first and the last run. */
+  /** Axis labels: each release at its first run. Without releases, the dates of the first and the last run. */
   labels: { x: number; text: string; anchor: 'start' | 'middle' | 'end' }[]
 }
 
-/** Places the runs side by side at equal distances, whenever they took place. */
+/** Places the runs side by side at equal distances, regardless of when they took place. */
 export function trendPlot(
   { runs, changes }: Trend,
   metric: TrendMetric,

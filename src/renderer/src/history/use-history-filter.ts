@@ -25,8 +25,8 @@ function filterOf(
 }
 
 /**
- * Names of tasks of which only the runs are left, as after `stampede run --remove-task`. They are collected from the
- * runs that have been listed, so that a filter does not take them away again.
+ * Names of deleted tasks that still have runs, as after `stampede run --remove-task`. They are collected from all runs
+ * listed so far, so that they stay when a filter hides those runs.
  */
 function useRemovedTasks(): ReadonlySet<string> {
   const [tasks, runs] = [useTasks(), useRuns()]
@@ -44,7 +44,7 @@ function useRemovedTasks(): ReadonlySet<string> {
 export function useHistoryFilter() {
   const tasks = useTasks()
   const removed = useRemovedTasks()
-  /** `=` and the name of a task. */
+  /** `all`, or `=` followed by the name of a task. */
   const task = ref('all')
   const verdict = ref<Verdict | 'all'>('all')
   const span = ref<keyof typeof SPANS>('any')
@@ -81,7 +81,7 @@ export function useHistoryFilter() {
   return { task, verdict, span, tag, text, options, filter, only, isNarrow, clear }
 }
 
-/** Most tasks in the list, the newest ones. The search field finds the runs of the others. */
+/** Limit for the tasks in the filter, which lists the newest. The search field finds the runs of the others. */
 const MOST_TASKS = 100
 
 /** The selected task and tag stay in their lists, even if none of the shown runs has them. */

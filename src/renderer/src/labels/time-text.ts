@@ -34,8 +34,8 @@ export function timeOfDay(atMs: number, language: Language): string {
 }
 
 /**
- * A new epoch is the time at which the master started (ms since 1970), unless a higher one is known.
- * Lower numbers are plain counters.
+ * Epochs from this value on are timestamps (ms since 1970); lower ones are plain counters. A new master uses its start
+ * time as its epoch, unless a higher epoch is known.
  */
 const CLOCK_FROM = 1e12
 

@@ -1,4 +1,4 @@
-/** Texts of the lists of tasks and runs, of their results where reports have none, and of the first start. */
+/** Texts of the lists of tasks and runs, of sharing results, and of the first start. */
 export const listText = {
   'first.title': { en: 'Run your first test', 'zh-CN': '运行第一个测试' },
   'first.plan': {

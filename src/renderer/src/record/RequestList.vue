@@ -11,7 +11,7 @@ const { t } = useText()
 const list = useTemplateRef<HTMLElement>('list')
 
 const origin = computed(() => URL.parse(props.view.url)?.origin)
-/** Other hosts of the site are shown with their name. */
+/** Returns only path and query, or the whole URL for other hosts of the site. */
 function shortUrl(url: string): string {
   const parsed = URL.parse(url)
   return parsed === null ? url : parsed.origin === origin.value ? `${parsed.pathname}${parsed.search}` : url

@@ -25,7 +25,7 @@ const isConstant = ({ origin, as, canBelongToUser }: ReviewItem): boolean =>
   origin === 'fixed' && as !== 'data' && canBelongToUser !== true
 const constant = computed(() => props.result.review.filter(isConstant).length)
 const shown = computed(() => props.result.review.filter((item) => showsFixed.value || !isConstant(item)))
-/** Equal lines are shown once, with their number. */
+/** Equal lines are shown once, with a count. */
 const leftOut = computed(() => {
   const lines = props.result.leftOutRequests.map(({ request, reason, value }) => ({
     request,

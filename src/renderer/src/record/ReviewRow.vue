@@ -10,7 +10,7 @@ const emit = defineEmits<{ choose: [as: ValueChoice] }>()
 const { t } = useText()
 
 const first = computed(() => props.item.places[0] ?? { step: 0, place: '' })
-/** The request without the field, which the first column shows. */
+/** The place of the value without the field name, because the first column already shows that. */
 const request = computed(() => {
   const field = `: ${props.item.name}`
   const { place } = first.value

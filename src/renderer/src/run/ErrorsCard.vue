@@ -22,7 +22,7 @@ const charts = useRunCharts()
 const cluster = useCluster()
 const actions = useTaskActions()
 const opened = ref<string | null>(null)
-/** Heights of the card that leave room to read a sample, and to read the hint about users. */
+/** Minimum heights of the card while a sample is open, and while the hint about users is shown. */
 const READING = '520px'
 const WITH_HINT = '300px'
 /** The errors of the run or of the zoomed time range, each with the samples of the whole run. */
@@ -35,7 +35,7 @@ const groups = computed<ErrorGroup[]>(() => {
 })
 /** The node that recorded a sample, if the run has several. */
 const nodeOf = (id: string): string | null => (id === '' || props.view.nodes.length < 2 ? null : cluster.nameOf(id))
-/** The view changes every second, but the task does not. */
+/** A separate computed value, so that `bodies` is not recomputed when the view changes every second. */
 const spec = computed(() => props.view.run.spec)
 /** Computed only if there are errors. */
 const bodies = computed(() => requestBodies(spec.value))

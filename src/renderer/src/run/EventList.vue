@@ -63,7 +63,7 @@ const shown = computed(() => {
 <style scoped>
 .events {
   display: flex;
-  /* Only the last line is visible, so an event is shown whole or not at all, and the newest first. */
+  /* Only the last line of the wrapped list is visible, so no event is cut off and the newest ones stay in sight. */
   flex-wrap: wrap-reverse;
   align-content: flex-end;
   gap: 4px 12px;

@@ -39,7 +39,7 @@ const noteOf = (row: GeneratorRow): string =>
   row.state === 'ok' || row.state === 'hot' ? (isMaster(row) ? t('node.master') : '') : wordOf(row)
 /** Nodes that are still in the cluster. Others have no page to open. */
 const listed = computed(() => new Set(cluster.nodes.map(({ info }) => info.id)))
-// The table is drawn every second, and a RouterLink would resolve its route each time.
+// A plain path instead of a RouterLink, which would resolve its route each second when the table is redrawn.
 const placeOf = (id: string): string => `/nodes?node=${encodeURIComponent(id)}`
 function open({ id }: GeneratorRow): void {
   if (listed.value.has(id)) void router.push(placeOf(id))

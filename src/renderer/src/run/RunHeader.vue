@@ -31,12 +31,12 @@ const { t } = useText()
 const run = computed(() => props.view.run)
 const state = computed(() => viewState(props.view))
 const live = computed(() => run.value.endedAt === null)
-/** Other buttons then take the place of *Stop*. */
+/** When the run ends, other buttons replace *Stop*. They ignore clicks for a moment. */
 const justEnded = useJustEnded(() => live.value)
 const { toggleBaseline } = useRunCommands(() => run.value)
 /** The names of the scenarios. */
 const scenarios = computed(() => run.value.spec.scenarios && Object.keys(run.value.spec.scenarios))
-/** As for an imported run, or for one of a capacity search. */
+/** The task of the run does not exist here, for example after an import or a capacity search. */
 const isTaskGone = computed(() => tasks.loaded && !tasks.rows.some(({ task }) => task.id === run.value.taskId))
 const forTask = computed(() => (isTaskGone.value ? { disabled: true, title: t('tasks.gone') } : {}))
 const sharing = ref(false)

@@ -103,7 +103,7 @@ useShortcuts({
       </div>
       <div class="column">
         <SecondCard v-if="charts.second.value !== null" class="whole" :view="view" />
-        <!-- The steps of a run with scenarios are these scenarios. -->
+        <!-- With scenarios, `steps` holds the scenarios, which have their own card. -->
         <StepsCard v-if="shown.steps.length > 0 && shown.scenarios === undefined" :view="shown" />
         <ChecksCard v-if="shown.checks.length > 0 && (scenario || view.run.spec.script)" :checks="shown.checks" />
         <MetricsCard v-if="shown.metrics" :metrics="shown.metrics" />

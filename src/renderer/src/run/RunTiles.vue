@@ -12,9 +12,9 @@ import RunTile from './RunTile.vue'
 import { usersOf } from './scenarios/scenario-view.ts'
 
 /**
- * The key figures: of the last 5 s during a run, of the whole run afterwards, and of the time range that the charts are
- * zoomed to (`stretch`). A rate always has its target, and a latency its percentile. `scenario`: the name of the only
- * one that the view covers.
+ * The key figures: of the last 5 s during a run, of the whole run afterwards, or of the time range that the charts are
+ * zoomed to (`stretch`). A rate is always shown with its target, and a latency with its percentile. `scenario`: the
+ * name of the scenario, if the view covers only one.
  */
 const props = defineProps<{ view: RunView; stretch: Stretch | null; scenario: string | null }>()
 const { t } = useText()
@@ -24,7 +24,7 @@ const { changeOf, name: base } = useBaseline(
 )
 /** Below this share of the target, the achieved rate is highlighted. */
 const ENOUGH = 0.95
-/** Above this schedule lag, it is highlighted. */
+/** A schedule lag above this is highlighted. */
 const LAG_MS = 5
 
 const unit = computed(() => rateUnit(props.view.run.spec))
@@ -37,7 +37,10 @@ const ofTarget = computed(() => {
   return target === null || target === 0 ? null : achieved / target
 })
 const isShort = computed(() => ofTarget.value !== null && ofTarget.value < ENOUGH)
-/** Requests per second, if an iteration can send several. They replace the share of the target while that is met. */
+/**
+ * Requests per second, if an iteration can send several. While the target rate is met, this replaces the percentage of
+ * the target.
+ */
 const requests = computed(() =>
   unit.value === 'req/s' || figures.value.requests === undefined ? null : rate(figures.value.requests),
 )

@@ -17,7 +17,7 @@ import { useNotices } from '../stores/notices.ts'
 const props = defineProps<{ view: RunView }>()
 const [bridge, charts, cluster, notices] = [useBridge(), useRunCharts(), useCluster(), useNotices()]
 const { t, fieldText } = useText()
-/** With the figures of single nodes, which the points of the charts lack. */
+/** The selected second with the figures of each node, which the points of the charts lack. */
 const second = shallowRef<Point | null>(null)
 /** Made once for each selected second, not again with each new second of a live run. */
 const findings = shallowRef<Finding[]>([])

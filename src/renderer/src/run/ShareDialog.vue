@@ -21,7 +21,7 @@ const { t } = useText()
 const save = useReport()
 const share = shallowRef<Share | null>(null)
 const sharing = computed(() => settings.capabilities?.sharing)
-/** The address of the console in this browser, unless that works only on this machine and there is another one. */
+/** Links use the address in this browser. If that is a loopback address, they use the sharing address, if any. */
 const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname)
 const origin = computed(() => (isLocal ? sharing.value?.address : null) ?? location.origin)
 const ids = computed(() => [...props.ids])

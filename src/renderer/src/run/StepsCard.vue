@@ -12,7 +12,7 @@ const props = defineProps<{ view: RunView }>()
 const { scenario } = useRunCharts()
 const { t } = useText()
 const { step: chosen, known, choose } = useStepFilter()
-/** The groups of a script are found between its requests. `place` is the index in the points. */
+/** Sorts transactions last, because a script's groups are listed among its requests. `place`: the index in a point. */
 const rows = computed(() =>
   props.view.steps
     .map((step, place) => ({ step, place }))

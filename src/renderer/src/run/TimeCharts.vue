@@ -22,7 +22,9 @@ defineProps<{
 const charts = useRunCharts()
 const { name: step, clear } = useStepFilter()
 const { t } = useText()
-/** A step is a request. Otherwise the chart shows iterations, of all scenarios or of one. */
+/**
+ * A step is measured in requests. The whole run or a scenario is measured in iterations if it has steps or a script.
+ */
 const unit = computed(() => {
   const { spec } = charts.view.value.run
   const scenario = spec.scenarios?.[charts.scenario.value?.name ?? '']

@@ -5,7 +5,7 @@ import { MOST_NODES_PER_POINT, type Point } from '../../../shared/results/summar
 
 export type GeneratorState = 'preparing' | 'ready' | 'ok' | 'hot' | 'drained' | 'parked' | 'silent' | 'lost'
 
-/** One node of a run, with its figures of the last seconds. Null: it has not reported any. */
+/** One node of a run, with its figures of the last seconds. They are null if the node has reported none. */
 export interface GeneratorRow {
   id: string
   name: string
@@ -38,7 +38,7 @@ const NO_FIGURES: Figures = {
 
 /**
  * Returns all nodes that take or took part, in the order in which they joined, lost ones last. The figures cover the
- * last 5 s, after the end those in which the nodes were sending. `ids`: all nodes that any point mentions.
+ * last 5 s; for a finished run, the last 5 s in which requests were sent. `ids`: all nodes that any point mentions.
  */
 export function generatorRows(
   view: Pick<RunView, 'nodes' | 'run' | 'elapsedMs'>,
@@ -65,7 +65,7 @@ export function generatorRows(
   return rows.sort((a, b) => Number(a.state === 'lost') - Number(b.state === 'lost'))
 }
 
-/** Leaves out the part of a second at the end of a run, and those in which only responses were awaited. */
+/** Leaves out the incomplete last second of a run, and the final seconds in which it only waited for responses. */
 function sendingSeconds(points: readonly Point[], endMs: number): readonly Point[] {
   const last = points.findLastIndex(({ atMs, planned }) => atMs <= endMs && planned > 0)
   return last === -1 ? points : points.slice(0, last + 1)
@@ -136,7 +136,7 @@ export interface GeneratorRemedy {
   lowerTo: number | null
 }
 
-/** A shorter problem is ignored. */
+/** A problem must last this long to be shown. */
 const MIN_SECONDS = 3
 /** Keys of the verdicts that call a result unreliable because of the generators (`shared/results/doubt.ts`). */
 const DOUBTS = /^(live\.generator|verdict\.(generator|unsent|doubt))/

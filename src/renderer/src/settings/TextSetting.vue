@@ -23,7 +23,7 @@ const { messageText } = useText()
 const id = useId()
 const text = ref('')
 const problem = ref('')
-/** A refused text stays in the field, so that it can be corrected. */
+/** While saving, or after a refusal, the typed text is not overwritten, so that it can be corrected. */
 let isSaving = false
 watch(
   () => props.value,

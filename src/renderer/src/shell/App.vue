@@ -53,7 +53,7 @@ async function loadAll(): Promise<void> {
     notices.showError(error)
   }
 }
-/** `again` asks the editor for another task, if a new one is open there. */
+/** If a new task is already open, the query `again` makes the editor start another one. */
 function newTask(): void {
   const again = router.currentRoute.value.name === 'new-task' ? { query: { again: String(Date.now()) } } : {}
   void router.push({ name: 'new-task', ...again })
@@ -64,7 +64,7 @@ function stopAll(): void {
 function openSheet(): void {
   isSheetOpen.value = true
 }
-/** The palette shares the run list with the history, whose filter must not outlast its screen. */
+/** The palette shares the run list with the history, so on other screens the list is reloaded without a filter. */
 function openPalette(): void {
   isPaletteOpen.value = true
   if (router.currentRoute.value.name !== 'history') void runs.loadList({}).catch(notices.showError)
@@ -104,7 +104,7 @@ useShortcuts({
     <NoticeStack />
     <DropTarget @files="openFiles" />
     <OpeningDialog />
-    <!-- With thousands of tasks, their entries take long to write, so a closed palette has none. -->
+    <!-- A closed palette gets no entries, because building them is slow with thousands of tasks. -->
     <CommandPalette v-model:open="isPaletteOpen" :entries="isPaletteOpen ? entries : []" />
     <ShortcutSheet v-model:open="isSheetOpen" />
   </div>

@@ -24,7 +24,7 @@ const places = computed(() => [
   { name: 'history' as const, count: 0 },
   { name: 'capacity' as const, count: 0 },
 ])
-/** The screens that create and edit tasks belong to them. */
+/** The *Tasks* entry stays highlighted on the screens that create and edit tasks. */
 const isEditing = computed(() => ['task', 'new-task', 'record'].includes(String(route.name)))
 
 const running = computed(() =>

@@ -42,7 +42,7 @@ function choose(entry: PaletteEntry): void {
       <DialogOverlay class="palette-veil" />
       <DialogContent class="palette" :aria-describedby="undefined">
         <DialogTitle class="sr-only">{{ t('palette.title') }}</DialogTitle>
-        <!-- A list that shrinks from under the mouse loses its highlight, and Enter would do nothing. -->
+        <!-- If the list shrinks away from the pointer, it loses its highlight. Enter needs one, so it is restored. -->
         <ListboxRoot ref="list" highlight-on-hover @leave="list?.highlightFirstItem()">
           <ListboxFilter
             v-model="typed"

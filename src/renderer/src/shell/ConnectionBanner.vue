@@ -5,7 +5,7 @@ import { timeOfDay } from '../labels/time-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { useConnection } from '../stores/connection.ts'
 
-/** Says that the screens have lost the server, from when their values are, and what helps. */
+/** Says that the connection to the server is lost, how old the shown values are, and what to do. */
 const connection = useConnection()
 const { t, language } = useText()
 const asOf = computed(() => t('connection.asOf', { time: timeOfDay(connection.lostAt, language.value) }))

@@ -10,7 +10,7 @@ import { useOpening } from '../stores/opening.ts'
 const opening = useOpening()
 const { t } = useText()
 const current = computed(() => opening.shown[0])
-/** A file that was saved in another encoding is read twice. */
+/** The progress is capped at 1, because a file in another encoding is read twice. */
 const share = computed(() => {
   const { read = null, size = 0 } = current.value ?? {}
   return read === null || size === 0 ? null : Math.min(read / size, 1)

@@ -4,7 +4,7 @@ import type { Bridge } from '../../../shared/contract/rpc.ts'
 import { AppError, type WireError } from '../../../shared/errors.ts'
 import { createHttpBridge, type HttpBridge } from './http-bridge.ts'
 
-/** The bridge that the screens use. The connection of the desktop app cannot break, so it has only the first part. */
+/** The bridge that the screens use. The desktop app cannot lose its connection, so it lacks the two listeners. */
 export type ScreenBridge = Bridge & Partial<Pick<HttpBridge, 'onReset' | 'onConnection'>>
 
 export const BRIDGE: InjectionKey<ScreenBridge> = Symbol('bridge')

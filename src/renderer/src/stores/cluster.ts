@@ -12,7 +12,9 @@ export const useCluster = defineStore('cluster', () => {
   const nodes = shallowRef<NodeRow[]>([])
   const view = shallowRef<ClusterView | null>(null)
   const elections = shallowRef<ElectionView[]>([])
-  /** When nodes and view were received, by the local clock, ms since 1970. Durations in them keep growing from here. */
+  /**
+   * When `nodes` and `view` were received, ms since 1970 by the local clock. Their durations are advanced from then.
+   */
   const receivedAt = ref(Date.now())
   const { trends, remember, nameOf, follow } = createNodeMemory()
 

@@ -3,7 +3,7 @@ export function draftKey(id: string | null): string {
   return `stampede.draft.3.${id ?? 'new'}`
 }
 
-/** Whether the editor shows something else than the stored task. */
+/** Whether the editor has unsaved changes to this task. */
 export function hasDraft(id: string): boolean {
   try {
     return localStorage.getItem(draftKey(id)) !== null

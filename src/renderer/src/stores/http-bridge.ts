@@ -40,7 +40,7 @@ async function post(fetcher: typeof fetch, url: string, input: unknown): Promise
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(input),
       credentials: 'same-origin',
-      // A deletion that was waiting for an undo is sent while the page closes.
+      // A deletion that can still be undone is sent when the page closes, so the request must outlive the page.
       keepalive: url.endsWith('/run.delete'),
     })
   } catch (cause) {

@@ -19,16 +19,16 @@ export interface NoticeRow {
   /** An error that asks for a decision, so only its message is shown. */
   question?: AppError
   sentence?: MessageData
-  /** It disappears by itself. */
+  /** The notification disappears by itself. */
   isBrief?: boolean
   action?: { label: string; run: () => void }
 }
 
-/** Notices that a cluster does not need, because its banner and the sidebar show the same. */
+/** Notices that are hidden in a cluster, because the banner and the sidebar already show the same. */
 const CLUSTER_NOTICES: ReadonlySet<string> = new Set(['cluster', 'master'])
 
 export const UNDO_MS = 10_000
-/** A script can log many lines, which would cover the screen. */
+/** Limit for brief notifications shown at once, because the log lines of a script could cover the screen. */
 const MOST_BRIEF = 3
 
 export const useNotices = defineStore('notices', () => {

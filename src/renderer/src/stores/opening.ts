@@ -1,7 +1,7 @@
 import { defineStore } from 'pinia'
 import { reactive, ref } from 'vue'
 
-/** Files that are opened faster need no progress. */
+/** The progress is shown only if opening takes longer than this. */
 const SHOWN_AFTER_MS = 300
 
 /** Files that are being read and converted. `read` and `size`: bytes of the current one; null: it is being converted. */
@@ -79,7 +79,7 @@ class CountedBlob extends Blob {
     return super.stream().pipeThrough(counter, { signal: this.#signal })
   }
 
-  /** Files in an archive are read as parts of it. */
+  /** Files in an archive are read as slices, whose bytes must be counted too. */
   override slice(start?: number, end?: number, type?: string): Blob {
     return new CountedBlob(super.slice(start, end, type), this.#signal, this.#count)
   }

@@ -4,7 +4,7 @@ import { packSeconds } from './packed-seconds.ts'
 
 /** The most seconds that a screen keeps of one run: three days. Older ones remain in the stored run. */
 export const SERIES_CAPACITY = 3 * 86_400
-/** Number of points packed at once. As many newer ones stay unpacked. */
+/** Number of points packed at once. At least this many of the newest points stay unpacked. */
 const BLOCK = 300
 /** Number of points kept with the figures of each node. Older ones keep only what the charts draw. */
 const NEWEST = 10

@@ -6,7 +6,7 @@ import { UNDO_MS } from './notices.ts'
 
 /** Rows that are loaded at a time. */
 const PAGE = 100
-/** Most rows that are loaded again at once. The API lists at most 1000. */
+/** Limit for the rows that a reload requests. The API lists at most 1000. */
 const MOST_RELOADED = 9 * PAGE
 
 /**

@@ -36,7 +36,7 @@ export const useRuns = defineStore('runs', () => {
   const tasks = useTasks()
   const runList = createRunList(bridge, forget)
 
-  /** The row of a task shows its last runs, and no event says that one was deleted. */
+  /** Forgets a deleted run. Reloads the tasks if a row shows it, because no event reports the deletion. */
   function forget(id: string): void {
     open.delete(id)
     views.delete(id)
@@ -122,11 +122,11 @@ function createOpenRuns(bridge: ScreenBridge) {
     const view = await bridge.invoke('run.get', { id })
     // An event that arrived in the meantime is newer than the reply.
     if (views.get(id) === before) remember(view)
-    // Live runs name only nodes that are still known.
+    // Only finished runs add node names, because the nodes of a live run are still known to the cluster.
     if (view.run.endedAt !== null) cluster.remember(view.nodes)
   }
 
-  /** Loads the seconds that are missing. A run is loaded only once at a time. */
+  /** Loads the seconds that are missing. Concurrent calls for the same run share one load. */
   function loadPoints({ id, series }: LiveRun): Promise<void> {
     const known = loading.get(id)
     if (known !== undefined) return known
@@ -138,7 +138,7 @@ function createOpenRuns(bridge: ScreenBridge) {
     return loaded
   }
 
-  /** Requests page by page, so that a long run does not occupy the server at once. */
+  /** Requests page by page, so that a long run does not block the server. */
   async function loadPages(id: string, series: PointSeries): Promise<void> {
     let fresh: Point[] = []
     let limit = series.lastMs === 0 ? FIRST_PAGE : PAGE
@@ -148,7 +148,7 @@ function createOpenRuns(bridge: ScreenBridge) {
       isMore = points.length === limit
       fresh.push(...points)
       series.isLoading.value = isMore
-      // All charts are drawn again each time, so several pages are added at once, but not the first.
+      // Each addition redraws all charts, so pages are added in batches. The first page is shown at once.
       if (isMore && series.lastMs > 0 && fresh.length < DRAWN_AT_ONCE) continue
       series.add(fresh)
       fresh = []

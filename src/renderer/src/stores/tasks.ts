@@ -33,7 +33,8 @@ export const useTasks = defineStore('tasks', () => {
   /** A task that was pasted outside an editor. The next editor imports it. */
   const pasted = shallowRef<Pasted | null>(null)
   /**
-   * Postman environments opened in this window, for later collections; and the last collection, for later environments.
+   * Postman environments opened in this window, kept for collections that are opened later. `collection` is the last
+   * collection, kept for environments that are opened later.
    */
   const environments = shallowRef<string[]>([])
   function keepEnvironments(opened: readonly string[]): void {

@@ -19,7 +19,7 @@ const { t } = useText()
 const task = computed(() => props.row.task)
 const state = computed(() => taskState(task.value.status, undefined))
 const view = computed(() => (task.value.runId === null ? undefined : runs.views.get(task.value.runId)))
-/** The run, or the task while the run is not known yet. */
+/** Where the row links to: the run, or the task while the run is not known yet. */
 const place = computed(() => {
   const { id, runId } = task.value
   return runId === null ? { name: 'task', params: { id } } : { name: 'run', params: { id: runId } }

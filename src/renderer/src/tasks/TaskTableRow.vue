@@ -110,7 +110,7 @@ td {
 .name {
   width: 32%;
 }
-/* In a small window, these columns become narrower together with that of the name. */
+/* In a small window, these columns shrink together with the name column. */
 .load,
 .result {
   width: 28%;

@@ -17,7 +17,7 @@ export function folderOf({ tags }: Tagged): string {
   return tags[TAG] ?? ''
 }
 
-/** Returns the tags of a task in a folder; empty: in none. */
+/** Returns the tags that put a task into a folder, or into none if `folder` is empty. */
 export function tagsIn(folder: string, { tags }: Tagged): Record<string, string> {
   const { [TAG]: _, ...others } = tags
   const name = folder.trim()

@@ -23,7 +23,7 @@ export function useFolders() {
     }
   }
 
-  /** @param folder empty: out of its folder. */
+  /** @param folder empty: takes the tasks out of their folders. */
   async function move(moved: readonly Pick<Task, 'id'>[], folder: string): Promise<void> {
     try {
       for (const { id } of moved) {

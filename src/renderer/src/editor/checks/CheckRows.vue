@@ -27,7 +27,7 @@ const operatorsOf = (subject: CheckSubject): { value: string; label: string }[] 
   CHECK_OPERATORS[subject].map((value) => ({ value, label: t(`operator.${value}` as TextKey) }))
 const isCode = ({ subject }: CheckRow): boolean => ['body', 'json', 'header', 'text'].includes(subject)
 
-/** New checks can concern the parts of a response that exist in this protocol. */
+/** The subjects offered for a new check: only the parts of a response that exist in this protocol. */
 const offers = computed(() =>
   subjects.value
     .filter(({ value }) => {
@@ -119,7 +119,7 @@ const offers = computed(() =>
   grid-column: 1 / -1;
   margin: -2px 0 0;
 }
-/* What is compared is in a line of its own. */
+/* In a narrow card, the operator and the value move to a second line. */
 @container (max-width: 560px) {
   .check:is(.header, .json) {
     grid-template-columns: 120px minmax(0, 1fr) 28px;

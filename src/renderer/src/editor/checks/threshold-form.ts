@@ -62,7 +62,7 @@ export function newThreshold(metric: string): ThresholdRow {
 /** Returns the unit to show: `%` for shares, `ms` for times typed without a unit, none for counts. */
 export function thresholdUnit({ metric, value }: ThresholdRow): string {
   const { step, name } = splitMetric(metric)
-  // After the name of a metric of a script, "rate" is a plain number.
+  // The `rate` of a script's own metric is a plain number, not a percentage.
   if (COUNTS.has(name) || (name === 'rate' && step !== '')) return ''
   if (SHARES.has(name)) return value.trim().endsWith('%') ? '' : '%'
   return /^[\d.]*$/.test(value.trim()) ? 'ms' : ''

@@ -21,7 +21,7 @@ const props = defineProps<{ row: DataRow }>()
 defineEmits<{ remove: [] }>()
 const { t, messageText } = useText()
 const PREVIEW_ROWS = 5
-/** Characters of a file whose rows can be edited here. */
+/** Size of the largest file whose rows can be edited here, in characters. */
 const MOST_EDITED = 100_000
 const DELIMITER_NAMES = { ',': 'comma', ';': 'semicolon', '\t': 'tab', '|': 'bar' } as const
 const encodings = ENCODINGS.map((value) => ({ value, label: value.toUpperCase() }))
@@ -38,7 +38,7 @@ const size = computed(() =>
 )
 const modes = computed(() => MODES.map((value) => ({ value, label: t(`data.mode.${value}`) })))
 
-// How the file is parsed. Each change reads it again.
+// Options for parsing the file. Each change parses it again.
 const isCsv = computed(() => props.row.format === 'csv')
 /** Why the file cannot be read with the chosen options. */
 const problem = ref('')
@@ -90,7 +90,7 @@ function toggleEditing(): void {
 }
 
 const preview = computed(() => previewRows(props.row, PREVIEW_ROWS))
-/** Begins a variable. */
+/** The opening braces of a variable, for the hint on how to use a column. */
 const BRACES = '{{'
 </script>
 

@@ -57,7 +57,7 @@ async function attachFile(
   return null
 }
 
-/** How an imported task reads a file that it does not contain yet. */
+/** The parsing options that an imported task specifies for a file that is not attached yet. */
 function settingsOf({ columns, header, delimiter, encoding }: DataRow): Chosen {
   return {
     ...(columns.length === 0 ? {} : { columns, header: header ?? false }),

@@ -7,9 +7,9 @@ import { useFieldProblems } from './field-problems.ts'
 import { caretPoint, offersOf, openBraces, withVariable, type Offer, type OpenBraces } from './variable-menu.ts'
 
 /**
- * Suggests variables after `{{` in any field that accepts them, and the usual names and values of headers (`data-header`:
- * the name whose values the field contains; empty: it contains a name). Arrow keys select, Enter or Tab inserts, Escape
- * closes. All fields share one menu.
+ * Suggests variables after `{{` in any field that accepts them, and common header names and values. A field with an
+ * empty `data-header` gets header names; otherwise it gets values for the header named there. Arrow keys select, Enter
+ * or Tab inserts, Escape closes. All fields share one menu.
  */
 const props = defineProps<{
   names: Pick<TaskSpec, 'vars' | 'env' | 'draw' | 'data'>
@@ -27,7 +27,7 @@ interface Open {
   top: number
 }
 const open = ref<Open | null>(null)
-/** Index of the selected suggestion; -1 if the typed text is not the beginning of one. */
+/** Index of the selected suggestion; -1 if no suggestion starts with the typed text. */
 const chosen = ref(0)
 let field: Field | null = null
 const offers = computed(() => open.value?.offers ?? [])

@@ -1,4 +1,4 @@
-/** Request headers that people set, in their usual spelling. */
+/** Common request headers, in their usual spelling. */
 const HEADERS = [
   'Accept',
   'Accept-Charset',
@@ -81,8 +81,8 @@ const VALUES: Record<string, readonly string[]> = {
 }
 
 /**
- * Returns the usual names or values that contain the typed text, those that start with it first. Nothing is left to
- * complete if the text is one of them.
+ * Returns the common header names or values that contain the typed text, those that start with it first. Returns none
+ * if the text already equals one of them.
  * @param of `names`, or the name of the header whose values are wanted.
  */
 export function headerCompletions(of: 'names' | { valuesOf: string }, typed: string): string[] {

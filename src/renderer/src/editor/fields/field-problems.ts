@@ -9,7 +9,7 @@ export interface FieldProblems {
   warningAt: (path: string) => Problem | undefined
   /** Call this when the user leaves a field. From then on it shows its problems. */
   touch: (path: string) => void
-  /** Call this when the menu of variables opens and closes. While it is open, unclosed braces are no problem. */
+  /** Call this when the menu of variables opens and closes. While it is open, unclosed braces are not reported. */
   choosing: (isOpen: boolean) => void
 }
 

@@ -10,7 +10,7 @@ export interface JsonFault {
   at: number
 }
 
-/** A variable replaces a whole value or a part of a text. */
+/** A variable can stand for a whole JSON value or for part of a string. */
 const VARIABLES = /\{\{[^{}]*\}\}/g
 
 /** Returns null for valid JSON and for an empty text. */

@@ -15,7 +15,7 @@ export function looksLikeMarkup(text: string): boolean {
 export function formatMarkup(source: string): string {
   const lines: string[] = []
   let depth = 0
-  /** The element whose start tag is the end of the last line, so that its text can follow. */
+  /** The element whose start tag ends the last line. Its text is appended to that line. */
   let open = ''
   const add = (text: string): void => void lines.push('  '.repeat(depth) + text)
   const addText = (text: string): void => {

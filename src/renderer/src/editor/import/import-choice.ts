@@ -6,7 +6,7 @@ export const MAX_TAKEN = 100
 /** Keeps the server of each request. */
 export const AS_WRITTEN = 'as-written'
 export const ELSEWHERE = 'elsewhere'
-/** No file has an environment of this name. An option of a list cannot have an empty value. */
+/** A placeholder, because a list option cannot have an empty value. No real environment has this name. */
 export const NO_ENVIRONMENT = '\n'
 
 /** Which requests of a file to import, and where to send them. */
@@ -28,7 +28,7 @@ export function inputOf(
   { chosen, server, address, environment }: Choice,
 ): ImportInput {
   const to = server === ELSEWHERE ? address.trim() : server === AS_WRITTEN ? '' : server
-  // Another environment can change the server in the names of the requests.
+  // Exception: a full selection is not listed once an environment is chosen, which can change the request names.
   const isAll = environment !== undefined && requests.every((request) => chosen.has(request))
   return {
     format: format ?? 'auto',

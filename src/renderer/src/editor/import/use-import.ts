@@ -18,7 +18,7 @@ export function useImport(form: object, isNew: () => boolean, fill: (imported: P
   const canUndo = ref(true)
   let wasNew = false
   let restore = (): void => undefined
-  /** The form with the changes that a replacement of the import has discarded. */
+  /** A copy of the form with the user's edits, made before `replace` discards them. Undo restores it. */
   let edits: object | null = null
   let stopWatching = (): void => undefined
 
@@ -43,7 +43,7 @@ export function useImport(form: object, isNew: () => boolean, fill: (imported: P
     stopWatching = watch(form, () => edited(imported), { deep: true, once: true })
   }
 
-  /** The message stays only if it contains more than what was imported. */
+  /** After an edit, the message stays only if it lists skipped parts or offers further choices. */
   function edited({ skipped, text, recording }: Pasted): void {
     canUndo.value = false
     if (skipped.length === 0 && text === undefined && recording === undefined) close()

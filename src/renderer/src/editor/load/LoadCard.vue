@@ -14,7 +14,7 @@ import StageList from './StageList.vue'
 
 /**
  * The load: by rate, in one of several shapes, or by virtual users. `spec`: the load as the parser understands it, null
- * while it is incomplete. `timeout`: that of a request. `unit`: of rates. The slot is for further fields.
+ * while it is incomplete. `timeout`: the request timeout. `unit`: the unit of rates. The slot is for further fields.
  */
 const props = defineProps<{ load: LoadForm; spec: LoadSpec | null; timeout: string; unit: RateUnit }>()
 const { t } = useText()
@@ -35,7 +35,7 @@ const plan = computed(() =>
 const automaticLimit = computed(() =>
   plan.value?.model === 'open' ? t('editor.autoOf', { count: count(plan.value.maxInFlight) }) : t('editor.auto'),
 )
-/** A rate that rises needs a duration. */
+/** Whether the load can end after a number of iterations. A changing rate needs a duration instead. */
 const canCount = computed(() => props.load.model === 'closed' || props.load.shape === 'constant')
 </script>
 

@@ -3,7 +3,10 @@ import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'
 import TextField from '../fields/TextField.vue'
 
-/** The stages or steps of a load, one per row, with a button that adds another like the last. `path`: of the list. */
+/**
+ * The stages or steps of a load, one per row, with a button that adds another like the last. `path`: the place of the
+ * list in the task.
+ */
 const props = defineProps<{
   stages: Record<string, string>[]
   path: string

@@ -9,9 +9,9 @@ export type LoadShape = 'constant' | 'ramp' | 'steps' | 'spike' | 'custom'
 export interface LoadForm {
   /** By rate (open model) or by virtual users (closed model). */
   model: 'open' | 'closed'
-  /** Of the rate. */
+  /** How the rate changes over time. */
   shape: LoadShape
-  /** Of the number of virtual users. */
+  /** How the number of virtual users changes over time. */
   userShape: Extract<LoadShape, 'constant' | 'ramp' | 'custom'>
   rate: string
   duration: string
@@ -145,7 +145,7 @@ function customFrom(load: LoadSpec, peak: number): LoadForm['stages'] {
   ]
 }
 
-/** The highest number of virtual users; a default for a load with a rate. */
+/** The highest number of virtual users, or a default if the load has a rate instead. */
 function mostUsers(load: LoadSpec): number {
   if (load.stages !== undefined && isClosed(load)) return Math.max(...userStages(load).map(({ users }) => users))
   return (isClosed(load) ? load.connections : undefined) ?? 10

@@ -21,7 +21,7 @@ const kinds = computed(() =>
   (['text', 'form', 'multipart', 'file'] as const).map((value) => ({ value, label: t(`body.${value}`) })),
 )
 
-// As text. JSON is highlighted, and its first syntax error is named.
+// Body as text. JSON is highlighted, and its first syntax error is shown.
 const json = computed(() => looksLikeJson(props.request.body))
 const fault = computed(() => (json.value ? jsonFault(props.request.body) : null))
 const note = computed(() => {
@@ -35,7 +35,7 @@ const lacksType = computed(
   () => !props.request.headers.some(({ name }) => name.trim().toLowerCase() === 'content-type'),
 )
 
-// JSON that is being typed gets its header, as users of other tools expect. They can remove it.
+// Adds a Content-Type header when the user starts to type JSON, as other tools do. The user can remove it.
 watch(
   () => [props.request, kind.value === 'text' && json.value] as const,
   ([request, isJson], [before, wasJson]) => {
@@ -50,7 +50,7 @@ function addType(): void {
   props.request.headers.push({ name: 'Content-Type', value: 'application/json' })
 }
 
-// As a file, sent byte for byte. It is stored in the task.
+// Body from a file, which is stored in the task and sent byte for byte.
 const picker = useTemplateRef<{ open: () => void }>('picker')
 const fileName = ref('')
 const tooLarge = ref(false)

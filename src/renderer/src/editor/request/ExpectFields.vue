@@ -19,7 +19,10 @@ const answer = computed<Answer>({
   get: () => fields.value.answer,
   set: (chosen) => (props.request.expect = newExpectation(chosen)),
 })
-/** Shown as long as it stands for the expression. Otherwise the backslash of an unfinished `\r` would be doubled. */
+/**
+ * The text as typed, shown as long as it still matches the stored expression. Text derived from the expression would
+ * double the backslash of an unfinished `\r`.
+ */
 const typed = ref('')
 const textOf = (value: string): string => expectText({ answer: fields.value.answer, value })
 const value = computed({

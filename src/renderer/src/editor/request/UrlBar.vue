@@ -45,7 +45,10 @@ function paste(event: ClipboardEvent): void {
   event.preventDefault()
   emit('import', text)
 }
-/** Adds a missing scheme to the field, where the user can see it. An empty field is no problem until the task is tried. */
+/**
+ * Adds a missing scheme to the field, where the user can see it. An empty field is not reported until the task is
+ * tried.
+ */
 function complete(): void {
   if (props.request.url.trim() === '') return
   touch('request.url')

@@ -171,7 +171,7 @@ function partOf({ name, value, base64, filename, hasEmptyFilename, contentType }
   }
 }
 
-/** Selects a type of body. A form sets its own content type, so that of a JSON text is removed. */
+/** Selects a type of body. Form bodies set their own content type, so a JSON Content-Type header is removed. */
 export function setBodyKind(form: RequestForm, kind: BodyKind): void {
   form.bodyKind = kind
   if (kind === 'form' || kind === 'multipart')

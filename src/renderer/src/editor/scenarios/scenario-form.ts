@@ -4,7 +4,7 @@ import type { AuthForm } from '../connection/auth-form.ts'
 import type { LoadForm } from '../load/load-form.ts'
 import { soleStep, type StepsForm } from '../steps/step-form.ts'
 
-/** What a task, or one of its scenarios, sends and with which load. */
+/** The requests and the load of a task, or of one of its scenarios. */
 export interface WorkloadForm extends StepsForm {
   load: LoadForm
   abortOnFail: boolean
@@ -15,7 +15,7 @@ export interface ScenarioForm extends WorkloadForm {
   name: string
   /** Time from the start of the run; empty: at once. */
   startAfter: string
-  /** Null: those of the task. */
+  /** Null in `auth` or `transport`: the scenario uses the settings of the task. */
   auth: AuthForm | null
   transport: TransportSpec | null
   /** Settings that the editor does not show, but keeps. */
@@ -24,7 +24,7 @@ export interface ScenarioForm extends WorkloadForm {
 
 /** The part of a task that adding and removing scenarios changes. */
 export interface ScenariosForm extends WorkloadForm {
-  /** Empty: the task is a single workload. Otherwise its own requests and load are not used. */
+  /** Empty: the task is a single workload. Otherwise the task's own requests and load are not used. */
   scenarios: ScenarioForm[]
   auth: AuthForm
   transport: TransportSpec
@@ -61,7 +61,7 @@ export function addScenario(form: ScenariosForm): number {
       load: copy(last.load),
       abortOnFail: form.abortOnFail,
       ...sharedSettings(freeName(form.scenarios, `scenario ${String(form.scenarios.length + 1)}`)),
-      // Only a script knows what its scenarios execute.
+      // In a script task, the new scenario executes the same function as the last one.
       rest: last.rest.script === undefined ? {} : { script: copy(last.rest.script) },
     }) - 1
   )
@@ -91,7 +91,7 @@ export function removeScenario(form: ScenariosForm, index: number): void {
   })
 }
 
-/** Renames a scenario, also in the thresholds of the task. These stay as they are while two have the same name. */
+/** Renames a scenario, also in the thresholds of the task, unless another scenario has the old or the new name. */
 export function renameScenario(form: ScenariosForm, index: number, name: string): void {
   const scenario = form.scenarios[index]!
   const isTaken = form.scenarios.some(
@@ -109,7 +109,7 @@ export function setFunction(scenario: ScenarioForm, exec: string): void {
   scenario.rest = Object.keys(script).length === 0 ? rest : { ...rest, script }
 }
 
-/** Returns the place of the first scenario whose name another one before it has; -1 if there is none. */
+/** Returns the index of the first scenario that repeats an earlier name; -1 if there is none. */
 export function repeatedName(scenarios: readonly ScenarioForm[]): number {
   return scenarios.findIndex(({ name }, i) => scenarios.slice(0, i).some((other) => other.name === name))
 }

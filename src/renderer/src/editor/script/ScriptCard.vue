@@ -11,7 +11,7 @@ import type { Token } from '../fields/json-text.ts'
 /** The source text of a k6 script, and its errors. */
 const props = defineProps<{ script: ScriptSpec; problems: readonly Problem[] }>()
 const { t, messageText } = useText()
-/** The parser that finds the colours is loaded only with this card. */
+/** Syntax highlighting needs a JavaScript parser, which is loaded only with this card. */
 const colour = shallowRef((text: string): Token[] => [{ text, kind: 'plain' }])
 void import('./script-colours.ts').then(({ colourScript }) => (colour.value = colourScript))
 const source = computed({

@@ -6,7 +6,9 @@ import { useText } from '../../locales/use-text.ts'
 import SecretField from '../fields/SecretField.vue'
 import { scriptVariables } from './script-variables.ts'
 
-/** The values of `__ENV` that the script names, and others that are set. They can be secrets, so they are never shown. */
+/**
+ * The `__ENV` variables that the script uses, and others that are set. Values can be secrets, so they are never shown.
+ */
 const props = defineProps<{ script: ScriptSpec }>()
 const { t } = useText()
 const names = computed(() => [

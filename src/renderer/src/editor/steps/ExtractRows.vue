@@ -90,7 +90,7 @@ section {
   gap: 8px;
   align-items: start;
 }
-/* The variable is in a line of its own. */
+/* In a narrow card, the variable moves to a line of its own. */
 @container (max-width: 560px) {
   .row {
     grid-template-columns: minmax(80px, 30%) 110px minmax(0, 1fr) 28px;

@@ -16,7 +16,7 @@ export interface StepForm {
   thinkTime: string
   weight: string
   onFailure: NonNullable<StepSpec['onFailure']>
-  /** `iterations`: in all of them. */
+  /** `iterations`: the step is executed in every iteration. */
   once: 'iterations' | NonNullable<StepSpec['once']>
   /** Fields that have no control in the editor stay as they are. */
   rest: Partial<StepSpec>
@@ -25,7 +25,7 @@ export interface StepForm {
 /** `flow`: in the order that the field `flow` of the task determines. */
 export type StepOrder = 'sequence' | 'weighted' | 'flow'
 
-/** `auto`: of the user or of the iteration, whatever the steps need. */
+/** `auto`: cookies are kept per virtual user if a step is executed once per user, otherwise per iteration. */
 export type Cookies = 'auto' | 'iteration' | 'user' | 'off'
 
 const COOKIES = { auto: undefined, iteration: true, user: 'user', off: false } as const
@@ -46,7 +46,7 @@ export interface StepsForm {
   /** False: the task is a single request, held by the only step. */
   stepwise: boolean
   stepOrder: StepOrder
-  /** JSON text; used only with the order `flow`, but kept with the others. */
+  /** JSON text. It is used only with the order `flow`, but not cleared when another order is selected. */
   flow: string
   cookies: Cookies
   /** Checks of every response. */
@@ -211,12 +211,12 @@ export function setOnce(form: StepsForm, step: StepForm, once: StepForm['once'])
   if (isInFlow(step) !== wasInFlow) form.flow = (wasInFlow ? removeFromFlow : addToFlow)(form.flow, step.name)
 }
 
-/** Steps that are executed once are no part of a flow. */
+/** Steps that are executed only once are not part of a flow. */
 function isInFlow({ once }: StepForm): boolean {
   return once === 'iterations'
 }
 
-/** Renames a step, also in the flow and in thresholds. These stay as they are while two steps have the same name. */
+/** Renames a step, also in the flow and in thresholds, unless another step has the old or the new name. */
 export function renameStep(form: StepsForm, index: number, name: string): void {
   const step = form.steps[index]
   if (step === undefined) return

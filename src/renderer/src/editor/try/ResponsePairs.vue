@@ -2,7 +2,7 @@
 import { useText } from '../../locales/use-text.ts'
 import type { ResponseValue } from './response-value.ts'
 
-/** Headers or cookies, one per row. A click selects the `value` of a response; those of a request have none. */
+/** Headers or cookies, one per row. A click selects the `value` of a row; the rows of a request have none. */
 defineProps<{ rows: readonly { name: string; text: string; note?: string; value?: ResponseValue }[]; label: string }>()
 const chosen = defineModel<ResponseValue | null>({ default: null })
 const { t } = useText()

@@ -20,8 +20,8 @@ import type { Attempt } from './use-attempt.ts'
 import ValueBar from './ValueBar.vue'
 
 /**
- * The response of the selected step to the last attempt, sent by the same code as a real run. A selected value can become
- * a check or a variable. `next` asks for the next step, to use the variable there.
+ * The response of the selected step in the last attempt, which uses the same code as a real run. A selected value can
+ * become a check or a variable. The event `next` asks to open the next step, to use the variable there.
  */
 const props = defineProps<{ form: StepsForm; protocol: Protocol; attempt: Attempt | null; trying: boolean }>()
 /** Index of the selected step. */

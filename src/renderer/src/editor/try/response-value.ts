@@ -8,9 +8,9 @@ export interface ResponseValue {
   /** Where it is: a JSON path or the name of a header or cookie; empty for marked text. */
   place: string
   text: string
-  /** Null if the value is masked, and so unknown. */
+  /** A check that a response has this value. Null if the value is masked, and so unknown. */
   same: CheckRow | null
-  /** Null for marked text. */
+  /** A check that the value exists. Null for marked text. */
   exists: CheckRow | null
   extract: Omit<ExtractRow, 'name'> | null
 }
@@ -82,7 +82,7 @@ function extractionOf(body: string, before: string, text: string): ResponseValue
   )
   const first = patterns.find((pattern) => new RegExp(pattern).exec(body)?.[1] === text)
   if (first !== undefined) return { source: 'body', where: first, pattern: '' }
-  // The same text is before other values too, so the value is found by its number.
+  // Other values follow the same text, so the extraction also says which match to take.
   const pattern = patterns.at(-1) ?? value
   const which = [...body.matchAll(new RegExp(pattern, 'g'))].findIndex((match) => match[1] === text) + 1
   return which === 0

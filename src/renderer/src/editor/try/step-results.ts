@@ -5,8 +5,8 @@ import type { StepForm } from '../steps/step-form.ts'
 export type TriedResponse = Omit<TryResult, 'lane' | 'steps'> & Partial<Pick<TryStep, 'method' | 'url' | 'extracted'>>
 
 /**
- * Returns the responses of the step at an index. A flow can execute a step several times, or not at all. A step that was
- * renamed since is found by its place.
+ * Returns the responses of the step at an index. A flow can execute a step several times, or not at all. A step that
+ * was renamed after the attempt is found by its index.
  */
 export function resultsOf(result: TryResult, steps: readonly StepForm[], index: number): TriedResponse[] {
   if (result.steps === undefined) return index === 0 ? [result] : []
@@ -22,7 +22,7 @@ export function failedStep(result: TryResult, steps: readonly StepForm[]): numbe
   return failed === undefined ? -1 : steps.findIndex((step) => step.name === failed.name)
 }
 
-/** Returns how each step ended, by its name. If it was executed several times, a failure counts. */
+/** Returns how each step ended, by its name. For a step that was executed several times, a failure takes precedence. */
 export function stepStates(result: TryResult | null): Map<string, { ok: boolean; status: number | null }> {
   const states = new Map<string, { ok: boolean; status: number | null }>()
   for (const { name, ok, status } of result?.steps ?? [])

@@ -25,7 +25,7 @@ const { current, wanted, disabled, change } = useRate(
 const moved = ref<number | null>(null)
 const rate = computed(() => moved.value ?? wanted.value ?? current.value)
 const highest = computed(() => Math.max(rate.value, ...ratePlan(props.scenario ?? props.view).map(([, each]) => each)))
-/** Stays the same while the handle is held, and grows when the rate comes close to its end. */
+/** The range of the slider. It grows when the rate comes close to the maximum, but not while the handle is held. */
 const scale = ref(sliderScale(highest.value))
 let timer: ReturnType<typeof setTimeout> | undefined
 

@@ -49,7 +49,7 @@ export function useRate(run: () => RunView, scenario: () => ScenarioView | undef
   return { current, wanted: computed(() => pending.value?.toRate ?? sent.value), pending, disabled, change }
 }
 
-/** Changes a rate by a share of it, such as -0.1, and at least by the last digit that is left after rounding. */
+/** Changes a rate by a fraction, such as -0.1, but by enough that the change is not lost in rounding. */
 export function steppedRate(rate: number, share: number): number {
   const digit = Math.min(10 ** (Math.floor(Math.log10(rate)) - 1), 1)
   return rate + Math.sign(share) * Math.max(rate * Math.abs(share), digit)
@@ -57,7 +57,7 @@ export function steppedRate(rate: number, share: number): number {
 
 type Planned = Pick<RunView, 'plan' | 'scenarios'>
 
-/** The planned rate. In a run in which only some scenarios have one, that of these together. */
+/** The planned rate. If only some scenarios of a run have a rate, the sum of theirs. */
 export function ratePlan({ plan, scenarios = [] }: Planned): RunView['plan'] {
   const rates = scenarios.flatMap((scenario) => (scenario.plan.length === 0 ? [] : [profileOf(scenario.plan)]))
   return plan.length > 0 || rates.length === 0 ? plan : planBorders(sumOfProfiles(rates))

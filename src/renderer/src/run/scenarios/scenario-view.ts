@@ -2,7 +2,7 @@ import { usersIn } from '../../../../shared/charts/plan-line.ts'
 import type { Run, RunView, ScenarioView } from '../../../../shared/results/run.ts'
 import { scenarioTasks } from '../../../../shared/task/scenarios.ts'
 
-/** Returns a scenario in the form of a run, for the cards that show the results of one. */
+/** Returns a scenario in the form of a run, so that the cards for a run can show its results. */
 export function viewOfScenario({ run, nodes, events }: RunView, { name, status, ...results }: ScenarioView): RunView {
   const spec = scenarioTasks(run.spec).find((scenario) => scenario.name === name)?.spec ?? run.spec
   const endedAt = run.endedAt ?? (hasEnded(status) ? run.startedAt + results.elapsedMs : null)
@@ -24,7 +24,7 @@ export function usersOf(view: RunView): number {
   return run.endedAt === null ? usersIn(users, elapsedMs) : Math.max(...users.map(([, count]) => count))
 }
 
-/** When a scenario that begins later starts, ms since the start of the run. Null: it has begun. */
+/** The start of a delayed scenario, ms since the start of the run. Null if it has already begun. */
 export function beginsAt({
   plan,
   users = plan,
