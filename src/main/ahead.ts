@@ -2,9 +2,9 @@ import { ThreadSupply } from './engine/threads/thread-supply.ts'
 import type { EngineEntries } from './engine/threads/thread-supply.ts'
 
 /**
- * Starts an engine thread while the rest of the program is loaded and the task is read. It is not in `app.ts`, because
- * loading that takes longer than starting the thread. Close the result if there is no run.
- * @param withTicker false in the closed model, where requests do not wait for the clock.
+ * Starts an engine thread while the rest of the program is loaded and the task is read. This function is not in
+ * `app.ts`, because loading that module takes longer than starting the thread. Close the result if there is no run.
+ * @param withTicker false for virtual users, which have no schedule and so need no ticker thread.
  */
 export function startAhead(entries: EngineEntries, withTicker: boolean): ThreadSupply {
   const supply = new ThreadSupply(entries)

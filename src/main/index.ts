@@ -97,7 +97,7 @@ function failToStart(error: unknown): void {
 
 // Chromium's profile is stored in the data folder, so that each data folder has its own single instance.
 app.setPath('userData', join(dataDir, 'window'))
-// Windows shows notifications only of apps with the id of their entry in the start menu (appId in electron-builder.yml).
+// Windows shows notifications only if this id matches the app's Start menu entry (appId in electron-builder.yml).
 if (process.platform === 'win32') app.setAppUserModelId('io.stampede.app')
 // macOS passes links and files by events, also before the app is ready; other systems pass them on the command line.
 app.on('open-url', (event, url) => {

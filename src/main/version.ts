@@ -1,4 +1,4 @@
 import manifest from '../../package.json' with { type: 'json' }
 
-/** The product's version: one place, package.json. */
+/** The version of Stampede. It is defined only in package.json. */
 export const VERSION: string = manifest.version

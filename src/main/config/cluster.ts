@@ -39,10 +39,7 @@ export interface NodeConfig {
   maxDurationMs: number | null
   /** Most iterations of one run that this node has waiting or in flight; null: the limit of the task. */
   maxInFlight: number | null
-  /**
-   * As master: stop a run when more than this part of the iterations completed in the last seconds failed, 0 … 1; null:
-   * never.
-   */
+  /** As master: stop a run when the error rate of the last seconds' iterations exceeds this, 0 … 1; null: never. */
   stopAtErrors: number | null
   /**
    * As master: whether a node that joins during a run gets only load that no other node executes, or its full share at
@@ -75,8 +72,8 @@ const CONTROL = /\p{C}/u
 
 /**
  * Combines all sources of the cluster settings (flag > environment > configuration > settings > default) and validates
- * each value. Throws AppError `bad-input` with the name under which the value was given, and the cure.
- * @param stored the settings of this machine, for an app with a screen for them.
+ * each value. Throws AppError `bad-input` with the name under which the value was given, and how to fix it.
+ * @param stored the settings of this machine, for an app that has a settings screen.
  */
 export function resolveCluster(sources: ValueSources, stored: StoredCluster | null = null): ClusterConfig {
   const address = givenValue('redis', sources)

@@ -39,8 +39,8 @@ export class RowScanner {
   /** A quoted cell has ended on a later line than it began, and nothing has followed yet. */
   #closedLater = false
   /**
-   * Line of an opening quote that is closed on a later line with more text behind it: most likely not meant as a quote.
-   * 0: none.
+   * Line of a quote that is most likely stray: it is closed on a later line, and more text follows in that cell. 0:
+   * none.
    */
   #tornLine = 0
   #cells = 1

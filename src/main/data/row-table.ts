@@ -20,7 +20,7 @@ export interface SharedRows {
   path: string | null
 }
 
-/** Limit of cached blocks, so that rows read in order are parsed once. */
+/** Maximum number of cached blocks. With the cache, rows that are read in order are parsed only once. */
 const MOST_BLOCKS = 1024
 
 /** Reads rows of a data file by number. Its memory is limited, however large the file. */

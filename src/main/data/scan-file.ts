@@ -55,7 +55,7 @@ export interface ScannedFile {
   rows: number
   /** See `CsvHeader`. */
   header: boolean | undefined
-  /** Null: too large. */
+  /** Null if the file is too large to be stored in the task. */
   content: string | null
   /** Null if there is `content`. */
   index: RowIndex | null
@@ -142,7 +142,7 @@ function readWhole(bytes: Buffer, options: ScanOptions): Omit<ScannedFile, 'chan
   }
 }
 
-/** Processes a file chunk by chunk that is too large to be held in memory. */
+/** Scans a file that is too large to be held in memory, chunk by chunk. */
 class Scan {
   readonly #options: ScanOptions
   readonly #encoding: DataEncoding
@@ -158,7 +158,7 @@ class Scan {
   readonly #ragged: { line: number; cells: number }[] = []
   readonly #problems: Problem[] = []
   readonly #unreadable = new Unreadable()
-  /** Lines of the rows before the first row of values. */
+  /** Line numbers of the title and header rows, which precede the first row of values. */
   readonly #leadLines: number[] = []
   #bytes = 0
   #seen = 0
@@ -258,8 +258,8 @@ class Scan {
   }
 
   /**
-   * Older nodes always take the first row as the header. With a different hash they refuse such a file instead of using
-   * the wrong rows.
+   * The hash also covers the number of leading rows, unless that is 1. Older nodes always take the first row as the
+   * header; the different hash makes them refuse such a file instead of using the wrong rows.
    */
   #digest(): string {
     const { lead } = this.#header
@@ -269,7 +269,7 @@ class Scan {
 
 /** Counts characters that could not be decoded, and remembers their lines. */
 class Unreadable {
-  /** Lines of the first ones. */
+  /** Line numbers of the first such characters. */
   readonly lines: number[] = []
   #count = 0
   #beyondAscii = 0
@@ -283,7 +283,7 @@ class Unreadable {
     for (const place of places.slice(0, MOST_NAMED - this.lines.length)) this.lines.push(line + lineAt(text, place) - 1)
   }
 
-  /** Then the file has another encoding, rather than a few damaged bytes. */
+  /** Whether most non-ASCII characters are unreadable. That means a wrong encoding, not a few damaged bytes. */
   get isMost(): boolean {
     return this.#count * 2 > this.#beyondAscii
   }

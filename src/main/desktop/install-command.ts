@@ -15,7 +15,7 @@ const SCRIPT = [
 
 /** Makes the command line of this app available in terminals, on macOS. */
 export async function installCommand(text: Words): Promise<void> {
-  // macOS runs an app outside of this folder from a temporary place.
+  // Outside the Applications folder, macOS runs an app from a temporary location, so the link would break.
   if (!app.isInApplicationsFolder()) return void dialog.showMessageBox({ message: text.moveToApplications })
   try {
     await promisify(execFile)('/usr/bin/osascript', [

@@ -11,7 +11,7 @@ interface SystemActions {
   /** Lets the user choose files, and opens them. */
   openFiles: () => void
   showData: () => void
-  /** Only on macOS: the installers of the other systems do this. */
+  /** Only on macOS. On other systems, the installer sets up the command line. */
   installCommand: () => void
 }
 

@@ -26,7 +26,7 @@ type Listener = (params: never, session: string) => void
 class RecordedWindows implements RecordedBrowser {
   readonly #windows = new Set<BrowserWindow>()
   readonly #listeners = new Map<string, Listener>()
-  /** The debugger for each session. That of a page has an id of our own, because Electron gives it none. */
+  /** The debugger of each session, by id. Electron gives a page's session no id, so we assign one. */
   readonly #debuggers = new Map<string, { debugger: Debugger; isPage: boolean }>()
   readonly #closed = Promise.withResolvers<void>()
   #isWatching = false
@@ -41,7 +41,7 @@ class RecordedWindows implements RecordedBrowser {
 
   readonly on = (event: string, listener: Listener): void => void this.#listeners.set(event, listener)
 
-  /** Without a session, the command is for the browser: from then on, all pages are watched. */
+  /** A command without a session id is meant for the browser. It is not forwarded, but starts watching all pages. */
   readonly send = async (method: string, params: object = {}, id?: string): Promise<Record<string, unknown>> => {
     if (id === undefined) {
       this.#isWatching = true

@@ -97,7 +97,7 @@ export interface RunOptions {
   signal?: AbortSignal
   /** Called for each second of the run. If it throws or rejects, the run is stopped, and `run` rejects with the error. */
   onSecond?: (point: Point) => unknown
-  /** Judges the thresholds even if this machine was too slow for the load, which gives no verdict otherwise. */
+  /** Judges the thresholds even if this machine was too slow for the load. By default such a run is not trustworthy. */
   allowSaturated?: boolean
   /**
    * Address of the Redis of a cluster, whose machines then share the load: `redis://10.0.0.5:6379`. By default the load

@@ -12,7 +12,7 @@ import { textOfError } from '../cli/output/error-text.ts'
 import { groupFields, ungroupedPath } from './url-task.ts'
 import type { RunOptions } from './run-types.ts'
 
-/** The flags of a command line without any. */
+/** The default flags, as for a command line that sets none. */
 const FLAGS = { keepalive: true, color: false }
 
 /**

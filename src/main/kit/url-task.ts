@@ -14,8 +14,8 @@ const GROUPS: [group: string, fields: string[]][] = [
 const KNOWN = [...Object.keys(taskSchema.shape), ...GROUPS.flatMap(([, fields]) => fields)]
 
 /**
- * Puts each field in its group: `{ url, rate }` becomes `{ request: { url }, load: { rate } }`. An unknown field is
- * placed like the most similar one, so that its problem suggests that one.
+ * Puts each field in its group: `{ url, rate }` becomes `{ request: { url }, load: { rate } }`. An unknown field goes
+ * into the group of the most similar known field, so that the error message can suggest that field.
  */
 export function groupFields(written: object): Record<string, unknown> {
   const task: Record<string, unknown> = {}

@@ -5,9 +5,9 @@ import { WireError, WireReader, BYTES } from './wire.ts'
 
 /**
  * Decodes a message to ProtoJSON: 64-bit numbers and bytes as text, enums by name, names in camelCase. Fields without
- * presence (whose default equals unset) are included with their default, so that checks can use them. Throws {@link
- * WireError}.
- * @param unset other unset fields are left out, or null, except those of a oneof.
+ * presence (whose default equals unset) are included with their default, so that checks can use them. Throws
+ * {@link WireError}.
+ * @param unset whether the other unset fields are left out or set to null. Those of a oneof are always left out.
  */
 export function decodeMessage(
   bytes: Uint8Array,

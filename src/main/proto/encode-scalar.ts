@@ -85,7 +85,7 @@ function zigZag64(value: bigint): bigint {
   return value >= 0n ? value * 2n : -value * 2n - 1n
 }
 
-/** True for most numbers; these need no BigInt. */
+/** Whether the value is a safe integer from 0 up. Most values are, and can be written without BigInt. */
 function isIndex(value: unknown): value is number {
   return typeof value === 'number' && value >= 0 && Number.isSafeInteger(value)
 }

@@ -216,7 +216,7 @@ class DescriptorWriter {
     if (field.partOf !== null) this.#number(9, type.oneofsArray.indexOf(field.partOf))
     const jsonName: unknown = field.options?.['json_name']
     if (typeof jsonName === 'string') this.#text(10, jsonName)
-    // Whether an unset field is recognised: in proto2, and in proto3 with "optional".
+    // Field 17, `proto3_optional`, marks presence. It is set in proto2, and in proto3 for "optional" fields.
     if (!field.repeated && !field.map && field.hasPresence) this.#number(17, 1)
   }
 

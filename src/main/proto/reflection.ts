@@ -23,7 +23,7 @@ export interface ReflectionResponse {
   /** FileDescriptorProtos. */
   files: Buffer[]
   services: string[]
-  /** Why the server cannot respond, in its own words. */
+  /** The server's error message; null if there is none. */
   error: string | null
 }
 

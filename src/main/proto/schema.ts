@@ -286,7 +286,7 @@ export class Schema {
   }
 }
 
-/** Something that a descriptor lacks, with the names it has instead. */
+/** A name was not found in a descriptor, or the descriptor is invalid. `known` lists the names that exist. */
 export class SchemaError extends TranslatableError {
   /** The name that was not found. */
   readonly sought: string

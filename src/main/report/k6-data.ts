@@ -46,7 +46,7 @@ function usersOf({ points }: Summary): K6Data['metrics'] {
   }
 }
 
-/** In k6, the checks of all scenarios with the same name are one. */
+/** Merges the results of all scenarios. As in k6, checks with the same name are added up. */
 function withoutScenarios({ run, scenarios = [] }: Summary): Parameters<typeof checkGroupsOf>[0] {
   const checks = Map.groupBy(
     scenarios.flatMap((scenario) => scenario.checks),
@@ -144,7 +144,7 @@ export function k6SummaryOf(summary: Summary): string {
   return `${JSON.stringify(k6DataOf(summary), null, 2)}\n`
 }
 
-/** Iterations count as requests, unless they can send several. */
+/** The share of failed requests. Counted from iterations, or from steps if an iteration can send several requests. */
 function failedRequests({ scenarios, steps, metrics = [], ledger }: Results): Share {
   if (scenarios !== undefined) {
     const parts = scenarios.map((scenario) => failedRequests(scenario).values)

@@ -138,7 +138,7 @@ const OF_SCENARIO = [
 export function csvOf({ points, scenarios = [] }: Pick<Summary, 'points' | 'scenarios'>): string {
   const heads = [...COLUMNS, ...scenarios.flatMap(({ name }) => OF_SCENARIO.map((column) => quoted(column, name)))]
   const rows = points.map((point) => {
-    // Without a number of its own, every iteration is a single request.
+    // A point without a request count has one request per iteration.
     const whole = { ...point, requests: point.requests ?? point.started }
     const parts = scenarios.flatMap((_, i) => OF_SCENARIO.map((column) => point.steps?.[i]?.[column]))
     return [...COLUMNS.map((column) => whole[column]), ...parts].map((value) => value ?? '').join(',')
@@ -151,7 +151,7 @@ function quoted(column: string, scenario: string): string {
   return /[",]/.test(head) ? `"${head.replaceAll('"', '""')}"` : head
 }
 
-/** Number of lines for each halving of the rest above, as in the writers of HdrHistogram. */
+/** Lines printed each time the distance to 100% is halved, as in the writers of HdrHistogram. */
 const PER_HALVING = 5
 
 /**

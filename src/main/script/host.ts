@@ -7,7 +7,7 @@ import type { ErrorKind } from '../../shared/errors.ts'
  * requests and report what they measure.
  */
 
-/** One virtual user, with the state of the script's modules as its own. */
+/** One virtual user, with its own copy of the state of the script's modules. */
 export interface VirtualUser {
   /** Executes the script's function once. Resolves when everything that it started has ended; never rejects. */
   iterate(iteration: IterationNumbers): Promise<IterationEnd>
@@ -19,9 +19,9 @@ export interface VirtualUser {
 }
 
 export interface IterationNumbers {
-  /** Of this user, from 0: `__ITER`. */
+  /** The number among this user's iterations, from 0: `__ITER`. */
   ofUser: number
-  /** Of the whole run, from 0. */
+  /** The number among all iterations of the run, from 0. */
   ofRun: number
 }
 
@@ -55,7 +55,7 @@ export interface ScriptHost {
   log(level: 'debug' | 'info' | 'warn' | 'error', text: string): void
 }
 
-/** What the script says about a measured value. Thresholds can limit the values with certain tags. */
+/** The tags that a script attaches to a measured value. A threshold can apply to values with certain tags. */
 export type ScriptTags = Readonly<Record<string, unknown>>
 
 export interface ScriptRequest {
@@ -72,7 +72,7 @@ export interface ScriptRequest {
   timeoutMs: number
   /** Set when following a redirect: how much of `timeoutMs` the earlier requests have used. */
   spentMs?: number
-  /** The body is only counted if the script does not need it. */
+  /** False if the script does not read the body; then its bytes are only counted. */
   needsBody: boolean
   /** Whether a status counts as a failed request. */
   isExpected(status: number): boolean
@@ -88,7 +88,7 @@ export interface ScriptReply {
   body: Uint8Array | null
   protocol: 'HTTP/1.1' | 'HTTP/2.0'
   error: { kind: ErrorKind; message: Text } | null
-  /** In ms; 0 for what did not happen, e.g. connecting on a kept connection. */
+  /** In ms; 0 for a phase that did not occur, e.g. connecting on a reused connection. */
   timings: {
     blocked: number
     lookingUp: number
@@ -106,7 +106,7 @@ export interface ScriptReply {
 export interface SocketRequest {
   /** Absolute URL with ws or wss. */
   url: string
-  /** As in a {@link ScriptRequest}; subprotocols are one of them. */
+  /** As in a {@link ScriptRequest}. Subprotocols are requested by a header, too. */
   headers: [name: string, value: string][]
   /** Offer to compress messages. */
   compresses: boolean
@@ -129,7 +129,7 @@ export interface SocketReply {
   /** 101 if the WebSocket is open; 0 without a response. */
   status: number
   headers: [name: string, value: string][]
-  /** Why the server refused, in its own words. */
+  /** The response body if the server refused the connection. */
   body: string
   error: ScriptReply['error']
   /** Null if it was not opened. */
@@ -151,7 +151,7 @@ export interface ScriptSocket {
 export interface ChannelTarget {
   /** Host and port. */
   address: string
-  /** Host and port that the server sees instead, also for its certificate; null: the address. */
+  /** Overrides `address` as the `:authority` and as the name in the server's certificate; null: no override. */
   authority: string | null
   /** PEM texts; null: without TLS. */
   tls: { ca?: string; cert?: string; key?: string; passphrase?: string } | null
@@ -194,7 +194,7 @@ export interface GrpcEnd {
   message: string
   /** A google.rpc.Status with details of the error, or null. */
   details: Buffer | null
-  /** Without those that belong to HTTP/2. */
+  /** Without the headers that belong to HTTP/2 itself. */
   headers: [name: string, value: string][]
   /** Without the status. */
   trailers: [name: string, value: string][]

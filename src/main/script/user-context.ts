@@ -12,17 +12,17 @@ export interface UserContext {
   readonly options: Readonly<Record<string, unknown>>
   /** Values of `__ENV`. */
   readonly env: Readonly<Record<string, string>>
-  /** Returns the bytes of a file; the path is relative to the script. Users share them. Throws within functions. */
+  /** Returns a file's bytes, shared by all users. The path is relative to the script. Throws outside of init code. */
   readFile(path: string): Uint8Array
   /** A random number from 0 to below 1. After `randomSeed()`, each run of the script gets the same ones. */
   random(): number
-  /** The iteration does not end before the promise. */
+  /** Keeps the iteration from ending until the promise has settled. */
   waitFor<T>(promise: Promise<T>): Promise<T>
   /** Another module, as this user's script gets it. */
   use<S extends keyof UsedModules>(specifier: S): UsedModules[S]
 }
 
-/** The script ended the run while it called a function. No code of the script should go on after it. */
+/** Thrown by `exec.test.abort()`. No code of the script should run after it. */
 export class RunAborted extends Error {}
 
 /** Creates the object that a script gets when it imports the module. Its field `default` is the default import. */
@@ -39,7 +39,7 @@ export interface UsedModules {
 export interface K6Module {
   /** Counts each check; a promise if a function of the checks returns one. */
   check(value: unknown, checks: Record<string, unknown>, tags?: Record<string, string>): boolean | Promise<boolean>
-  /** Returns what the function returns; what it does until then belongs to the group. */
+  /** Returns the result of the callback. Everything that the callback does belongs to the group. */
   group<T>(name: string, callback: () => T): T
   sleep(seconds: number): Promise<void>
 }

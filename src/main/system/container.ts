@@ -83,7 +83,7 @@ export class Container {
     return limits.length === 0 ? null : Math.min(...limits)
   }
 
-  /** The group of the process and those above it. In a container its group is often the topmost one, whatever its path. */
+  /** Folders of the process's cgroup and its ancestors. In a container, its cgroup is often mounted as the root. */
   #folders(controller: string): string[] {
     const groups = (this.#read('proc/self/cgroup') ?? '')
       .split('\n')
@@ -100,7 +100,7 @@ export class Container {
     )
   }
 
-  /** Null if the file does not exist or contains no such number, but `max` or -1. */
+  /** Null if the file does not exist or has no such number, e.g. because it contains `max` or -1. */
   #number(path: string, pattern = /^(\d+)\s*$/): number | null {
     const digits = pattern.exec(this.#read(path) ?? '')?.[1]
     return digits === undefined ? null : Number(digits)

@@ -7,9 +7,9 @@ const OF_PROCESS = ['kill', '_kill', '_debugProcess', 'getBuiltinModule', '_link
 const GLOBAL = ['fetch', 'WebSocket', 'EventSource', 'BroadcastChannel']
 
 /**
- * Prepares this thread for code that a user may have from elsewhere: what it does not need is removed, so that it
- * reaches the network only through the functions that it is given. Throws AppError `cannot-start` if the thread has more
- * rights than those of a restricted process (restricted-process.ts).
+ * Prepares this thread for untrusted code: globals that it does not need are removed, so that it reaches the network
+ * only through the functions that it is given. Throws AppError `cannot-start` if the thread has more permissions than a
+ * restricted process (restricted-process.ts).
  */
 export function prepareForForeignCode(): void {
   const rights = process.permission

@@ -6,7 +6,7 @@ export interface ParentLink<Sent, Received> {
   onMessage(listener: (message: Received) => void): void
 }
 
-/** Call it first in the entry of the process. From then on the process lives until its parent ends it, or has ended. */
+/** Call this first in the entry file. From then on, the process runs until its parent kills it or exits. */
 export function connectToParent<Sent, Received>(): ParentLink<Sent, Received> {
   // Unlike exit(), this also ends threads that are busy in native code.
   process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'))

@@ -6,9 +6,9 @@ import type { Text } from '../../shared/messages/message.ts'
 import { programFolder, rights } from './rights.ts'
 
 /**
- * Starts a part of the program in a process of its own with the least rights, for code that a user may have from
- * elsewhere. It can use the network, read the built program and the given files, and nothing else: no writing, no other
- * programs, no native addons, no environment variables but those in {@link PASSED_ON}.
+ * Starts a part of the program in a separate process with minimal permissions, for untrusted code. It can use the
+ * network, read the built program and the given files, and nothing else: no writing, no other programs, no native
+ * addons, no environment variables but those in {@link PASSED_ON}.
  *
  * The entry calls `connectToParent()` (parent-link.ts). The process ends when this process does, however that happens.
  * Its messages are structured clones, and may be forged by the code that it runs.
@@ -32,7 +32,7 @@ export interface RestrictedOptions {
 
 export interface RestrictedProcess<Sent, Received> {
   readonly pid: number | undefined
-  /** Messages that are sent before the process is ready, wait for it. After its end they are lost. */
+  /** Messages are queued until the process is ready. After it has ended, they are lost. */
   send(message: Sent): void
   onMessage(listener: (message: Received) => void): void
   /** Resolves when the process has ended, with the reason: `was ended by the signal SIGKILL`. */

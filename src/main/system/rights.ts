@@ -3,8 +3,8 @@ import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 /**
- * Flags for `execArgv` of a thread within a restricted process. It may read the built program and the working directory,
- * and start no threads: without these flags it could start some whose rights are not limited.
+ * Flags for `execArgv` of a thread within a restricted process. The thread may read the built program and the working
+ * directory, but not start threads. Without these flags it could start threads with unlimited permissions.
  */
 export function threadRights(entry: URL): string[] {
   return rights([programFolder(entry)])

@@ -13,7 +13,7 @@ import { languageOf } from '../output/terminal.ts'
 export interface BaselineGate {
   /**
    * Returns the exit code of the command, or `repeat` if another run must confirm the result.
-   * @param exitCode of the run by itself.
+   * @param exitCode the exit code that the run would have without the comparison.
    */
   decide(run: ComparableRun, exitCode: number): 'repeat' | number
   /** Prints the result of the comparison on stderr. */
@@ -21,8 +21,8 @@ export interface BaselineGate {
 }
 
 /**
- * Other programs on the machine can disturb a whole run, which one run alone does not show. So only this many runs in a
- * row that are worse or not trustworthy are a result.
+ * Other programs on the machine can disturb a whole run, and a single run does not reveal that. So the command fails
+ * only after this many runs in a row that are worse or not trustworthy.
  */
 const RUNS_TO_FAIL = 3
 

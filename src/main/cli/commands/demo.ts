@@ -19,7 +19,7 @@ export async function demo(flags: RunFlags, entries: Entries): Promise<number> {
 }
 
 async function demoTask(url: string, given: RunFlags, entries: Entries): Promise<TaskSpec> {
-  // STAMPEDE_TARGET may be set for other commands.
+  // Ignores `target`, because STAMPEDE_TARGET may be set for other commands.
   const { target: _, ...flags } = given
   const base = demoSpec(url)
   const own = [flags.rate, flags.stage, flags.connections, flags.requests].some((flag) => flag !== undefined)

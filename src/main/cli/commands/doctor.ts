@@ -138,7 +138,7 @@ interface Check {
   cure?: string
 }
 
-/** Runs do not need synchronized clocks, but logs and results are easier to compare with them, ms. */
+/** A larger clock offset from Redis is reported, ms. Runs do not depend on it, but logs become harder to compare. */
 const APART_MS = 1000
 /** How many node names are printed in one line. */
 const NAMED = 5

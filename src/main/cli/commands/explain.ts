@@ -11,7 +11,7 @@ import type { ScriptEntries } from '../input/task-source.ts'
 
 const SOURCES: Record<string, string> = { cli: 'flag', env: 'environment', default: 'default' }
 
-/** These are printed with their sources in the environment and the configuration file. */
+/** Flags that are printed separately, because they can also come from the environment or the configuration file. */
 const CLUSTER = new Set<string>([...CLUSTER_KEYS, 'allowHost'])
 
 /** `run --explain`: prints every value and its source (flag > environment > task file > default). Sends nothing. */

@@ -22,7 +22,7 @@ export interface WorkerFlags extends NodeFlags, HealthFlags {
 /** Election priority with `--may-lead` and without `--priority`. */
 const PRIORITY = 5
 
-/** `stampede worker`: joins a cluster as a load node, and stays. */
+/** `stampede worker`: joins a cluster as a load node, and runs until it is stopped. */
 export async function worker(flags: WorkerFlags, entries: Entries): Promise<number> {
   const { redis, node } = await clusterRequired(flags, 'A worker')
   const threads = parseThreads(flags.threads)
@@ -63,7 +63,7 @@ async function answerProbes(
   return { stopHealth, joined: (member) => void (joined = member) }
 }
 
-/** A node executes each scenario of a task by itself. For the user, they are one run. */
+/** Maps the ids of a scenario to those of its run and task: a node executes scenarios separately, users see one run. */
 function wholeWork({ runId, taskId, phase }: WorkReport): Pick<WorkReport, 'runId' | 'taskId' | 'phase'> {
   return { runId: wholeOf(runId)?.id ?? runId, taskId: wholeOf(taskId)?.id ?? taskId, phase }
 }

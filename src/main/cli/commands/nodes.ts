@@ -261,7 +261,7 @@ async function changeNode(
   })
 }
 
-/** Returns false if the cluster has no master, so that the command is still waiting. */
+/** Waits until `isDone` holds for the node. Returns false if there is no master, so the command is still pending. */
 async function waitUntil(
   client: ClusterClient,
   id: string,

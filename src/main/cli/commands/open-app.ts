@@ -139,7 +139,8 @@ async function clusterOptionsOf(
     throw new AppError('bad-input', '--workers needs a cluster.', { hint: GIVE_REDIS })
   }
   const { stopAtErrors } = cluster.node
-  // The flag is meant for this run. The environment and the configuration file also limit this node as master.
+  // The flag applies only to this run. A limit from the environment or the configuration file also applies to other
+  // runs while this node is master.
   const node = flags.stopAtErrors === undefined ? cluster.node : { ...cluster.node, stopAtErrors: null }
   return {
     cluster: { ...cluster, node },

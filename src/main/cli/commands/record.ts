@@ -16,7 +16,7 @@ import { fit, pad } from '../output/terminal.ts'
 import { firstSignal } from './signals.ts'
 import { taskText, writeTaskFile } from './task-files.ts'
 
-/** Commands that make a task of a recorded visit to a site, with its dynamic values. */
+/** Commands that turn a recorded visit to a site into a task, including its dynamic values. */
 
 export interface ReplayFlags {
   output?: string
@@ -236,7 +236,7 @@ function printList(title: string, requests: readonly string[]): void {
   if (lines.size > MOST_LEFT_OUT) print(`  and ${lines.size - MOST_LEFT_OUT} more`)
 }
 
-/** The first place with its field, and how many others there are. The request is shown without its query. */
+/** The first place where a value is used, with its field, and the number of other places. Omits the URL's query. */
 function placesOf({ name, places }: ReviewItem): string {
   const { step, place } = places[0]!
   const field = name !== '' && place.endsWith(`: ${name}`) ? `: ${fit(name, MOST_NAME)}` : ''

@@ -71,7 +71,7 @@ export class RunWatch {
     await Promise.race([this.#ended.promise, this.#endedInStore(runId)])
   }
 
-  /** Stops the run. Before the master has opened it, a stop would leave no result, so it waits for that. */
+  /** Stops the run. Waits until the master has opened it first, because an earlier stop would leave no result. */
   async stop(): Promise<void> {
     await Promise.race([this.#opened.promise, new Promise((resolve) => setTimeout(resolve, OPENED_WITHIN_MS).unref())])
     await this.#app.api['task.stop']({ id: this.#taskId })

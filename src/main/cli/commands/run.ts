@@ -71,7 +71,7 @@ async function follow(app: App, taskId: string, flags: RunFlags, outputs: Output
     const { runId, summary, exitCode, teardownError } = ended
     const decision = gate?.decide({ summary, spec }, exitCode) ?? exitCode
     if (decision === 'repeat') continue
-    // The run is over, so a single Ctrl-C or SIGTERM has nothing to stop and must not cost its result.
+    // The run is over, so ignore a single Ctrl-C or SIGTERM: it would only lose the result.
     const signals = stopOnSignal(async () => undefined)
     try {
       const printed = hasScript(spec) ? await summaryOfScript(app, runId, summary) : null

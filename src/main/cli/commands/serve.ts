@@ -23,13 +23,14 @@ export interface ServeFlags extends NodeFlags, HealthFlags {
 }
 
 /**
- * Election priority without `--priority`. Higher than that of a worker, because a console stays, and a user
+ * Election priority without `--priority`. Higher than that of a worker, because a console keeps running, and a user
  * watches it.
  */
 const PRIORITY = 10
 
 /**
- * `stampede serve`: a node that can be master, with the console and the HTTP API. Prints a URL with a token, and stays.
+ * `stampede serve`: a node that can be master, with the console and the HTTP API. Prints a URL with a token, and runs
+ * until it is stopped.
  */
 export async function serve(flags: ServeFlags, entries: Entries): Promise<number> {
   const port = parsePort(flags.port, '--port', '7410')

@@ -17,7 +17,7 @@ export interface TrendFlags extends StoreFlags {
 
 const MOST_RUNS = 200
 const MARKS = { worse: '✕', better: '✓' } as const
-/** The run cannot be compared with the newest one. */
+/** Marks a run that cannot be compared with the newest one. */
 const OTHER = '≠'
 const WIDTHS: Record<TrendMetric, number> = { p50: 11, p95: 11, p99: 11, rate: 16, errors: 9 }
 

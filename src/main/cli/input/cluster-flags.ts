@@ -108,8 +108,8 @@ export function configuresNode(flags: NodeFlags, env: NodeJS.ProcessEnv = proces
 }
 
 /**
- * Whether a cluster may be configured. Most machines have none, and this check avoids loading the code that finds out
- * exactly.
+ * A quick check whether a cluster may be configured. Most machines have none, and then need not load the code that
+ * reads the configuration.
  */
 export function mayHaveCluster({ redis, dataDir }: ClusterFlags, env: NodeJS.ProcessEnv = process.env): boolean {
   return (

@@ -124,7 +124,7 @@ export async function certificatesOf(
   return passphrase === undefined ? given : { ...given, passphrase }
 }
 
-/** Replaces the client certificate of the task in every form it may have there. */
+/** Reads the `--cert` file, PKCS#12 or a certificate. The undefined fields clear the other form in the task. */
 async function clientCertificate(path: string): Promise<Fields> {
   const bytes = await readBytes(path, '--cert')
   const lengthBytes = (bytes[1] ?? 0) > 0x80 ? bytes[1]! & 0x7f : 0

@@ -138,9 +138,9 @@ export async function readPlan(
           : `Add the values: --env ${missing[0]}=VALUE`,
     })
   for (const { what, sentence } of notesByReason(imported.skipped, 'en')) notes.push({ path: what, message: sentence })
-  // With the default rate of an import, `-c` would limit the connections instead of setting the virtual users.
+  // With `-c`, drop the default rate of an import; otherwise `-c` would limit connections, not set virtual users.
   const load = imported.whole === true || flags.connections === undefined ? spec.load : {}
-  // The other values come from the environment.
+  // Variables without a value are dropped here, so that they are read from the environment.
   return { ...spec, load, env: Object.fromEntries(env.filter(([, value]) => value !== '')) }
 }
 

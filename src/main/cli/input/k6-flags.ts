@@ -121,7 +121,7 @@ export function withK6Arguments(argv: readonly string[], env: NodeJS.ProcessEnv)
   if (command !== 'run' || !words.some(isScriptPath)) return [...argv]
   const split = words.flatMap((word) => /^(-[acdeiosu])=(.*)$/s.exec(word)?.slice(1) ?? [word])
   const exported = env['K6_SUMMARY_EXPORT']
-  // Before the others, so that a flag replaces it.
+  // The value of K6_SUMMARY_EXPORT comes first, so that an explicit `--summary-export` overrides it.
   return [command, ...(exported ? ['--summary-export', exported] : []), ...split.map(meaningInK6)]
 }
 

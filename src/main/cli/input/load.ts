@@ -121,7 +121,7 @@ function renewUsers(task: RawTask, notes: Problem[]): void {
   const { steps, flow, stepOrder, cookies } = task
   if (!Array.isArray(steps) || !steps.every(isRecord)) return
   const isCached = ({ embedded }: Fields): boolean => isRecord(embedded) && embedded['cache'] === 'user'
-  // In a weighted order, no step can come first. Such steps stay as they are, and the parser refuses them.
+  // In a weighted order, no step can run first. So `once: user` steps are left unchanged, and the parser refuses them.
   const first = stepOrder === 'weighted' ? [] : steps.filter(({ once }) => once === 'user')
   if (cookies !== 'user' && first.length === 0 && !steps.some(isCached)) return
   if (cookies === 'user') delete task['cookies']

@@ -36,7 +36,7 @@ export async function applyRequestFlags(raw: RawTask, flags: RunFlags, problems:
   }
 }
 
-/** Reports flags for a single request, because it is not clear which of the requests they mean. */
+/** Refuses flags such as `--method` if the task has several requests, because it is unclear which one they mean. */
 function refuseRequestFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
   const where =
     raw['script'] !== undefined
@@ -64,7 +64,7 @@ const REQUEST_FLAGS = [
   ['proto', '--proto'],
 ] as const satisfies [keyof RunFlags, string][]
 
-/** A header given by a flag replaces the one in the file, also if it is written in other capitals. */
+/** A header given by a flag replaces the one in the file, whatever the case of its name. */
 function withHeaders(written: unknown, flagged: Record<string, string | string[]>): Fields {
   const names = new Set(Object.keys(flagged).map((name) => name.toLowerCase()))
   const kept = Object.entries(isRecord(written) ? written : {}).filter(([name]) => !names.has(name.toLowerCase()))
@@ -80,7 +80,7 @@ function withHeadersInAll(task: RawTask, flagged: Record<string, string | string
   })
 }
 
-/** Headers that differ only in capitals are one header with several values. It keeps the first spelling. */
+/** Names that differ only in case are one header with several values. The first spelling is kept. */
 function parseHeaders(lines: string[], problems: Problem[]): Record<string, string | string[]> {
   const headers: Record<string, string | string[]> = {}
   for (const line of lines) {
@@ -188,7 +188,7 @@ export async function readRequestFiles(raw: RawTask, folder: string, problems: P
   raw['scenarios'] = Object.fromEntries(await Promise.all(read))
 }
 
-/** The requests of a task or scenario with their files. @param at beginning of their paths in the task. */
+/** Returns the requests of a task or scenario with their files read. @param at prefix of their paths in the task. */
 async function requestsWithFiles(
   { request, steps }: Fields,
   at: string,

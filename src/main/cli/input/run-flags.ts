@@ -89,7 +89,7 @@ export interface RunFlags extends NodeFlags, DataFlags {
   target?: string
   /** Base URL for a file of another tool, instead of the one in the file. */
   server?: string
-  /** Requests of such a file that are sent. Default: all. */
+  /** The requests to send from a file of another tool. Default: all. */
   select?: string[]
   scenario?: string
   summaryExport?: string

@@ -7,7 +7,7 @@ import { movedText, movedUrl, placeOf, type Place } from './target.ts'
  * in their variables are changed.
  */
 
-/** The server in quotes: `'https://shop.example/orders'`, but not that of an imported module. */
+/** Matches the scheme and host of a quoted URL, as in `'https://shop.example/orders'`, except in imports. */
 const SERVERS =
   /(?<!\b(?:import|from)\s*['"]|\b(?:import|require)\s*\(\s*['"])(?<=['"`])(?:https?|wss?):\/\/[^\s/?#'"`$\\]+/gi
 /** The address of a gRPC server: `'shop.example:50051'`. */

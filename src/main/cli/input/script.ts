@@ -96,7 +96,7 @@ function withLoadVariables(flags: RunFlags, { scenarios }: Fields, env: NodeJS.P
 }
 
 interface FlaggedLoad {
-  /** Null: the load of the script stays, with the changes of the flags. */
+  /** Null: the load of the script is kept, and flags only adjust it. */
   load: Fields | null
   flags: RunFlags
   /** The number of virtual users with which the stages of the script begin, if a flag sets it. */

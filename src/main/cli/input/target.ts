@@ -7,8 +7,8 @@ import { isRecord } from '../../../shared/records.ts'
 import { mapParts, type Fields, type RawTask } from './task-source.ts'
 
 /**
- * `--target URL`: the same task on another server. Requests to the host of the task are sent there; those to other hosts,
- * such as an identity provider, stay. A task that names its server `{{env.TARGET}}` decides this itself.
+ * `--target URL`: runs the same task on another server. Requests to the task's main host go there; requests to other
+ * hosts, such as an identity provider, are unchanged. A task that uses `{{env.TARGET}}` chooses itself which ones move.
  */
 
 /** A host in lower case and its port; '' for the usual port of the scheme. */
@@ -110,9 +110,7 @@ export function movedText(what: string, from: Place, to: URL, others: readonly s
   return `Target: ${what} ${before === to.host ? 'sent' : `moved from ${before}`} to ${serverText(to)}.${rest}`
 }
 
-/**
- * The URL on the other server. Another port of the same host is another service there, so it stays.
- */
+/** The URL on the other server. A URL with another port is a different service, so it keeps that port. */
 export function movedUrl(url: string, from: Place, to: URL): string {
   const [, scheme = '', , rest = ''] = URL_PARTS.exec(url) ?? []
   const { host, port } = placeOf(url)

@@ -215,14 +215,14 @@ export function folderOf(target: Target): string {
     : process.cwd()
 }
 
-/** More than a task needs. The limit stops files whose aliases multiply. */
+/** Limit of YAML aliases, more than any task needs. It stops files whose aliases expand exponentially. */
 const MAX_ALIASES = 100
 const MOST_PROBLEMS = 5
 const IN_QUOTES = 'Put it in quotes'
 
 type Code = YAMLError['code']
 
-/** Common mistakes with their cure. Without a hint the cure is to quote the value. */
+/** Messages for common YAML mistakes. The default hint is to quote the value. */
 const MISTAKES: Partial<Record<Code, { message: string; hint?: string }>> = {
   TAB_AS_INDENT: { message: 'This line is indented with a tab.', hint: 'Indent with spaces.' },
   BAD_INDENT: {
@@ -240,8 +240,8 @@ const MISTAKES: Partial<Record<Code, { message: string; hint?: string }>> = {
 }
 
 /**
- * Reads a task file, YAML or JSON. Throws AppError `bad-input` that names each mistake with its line and its cure.
- * @param source of the text, for messages
+ * Reads a task file, YAML or JSON. Throws AppError `bad-input` that names each mistake with its line and how to fix it.
+ * @param source where the text comes from, for messages.
  */
 export async function readYaml(text: string, source: string): Promise<unknown> {
   const { isMap, LineCounter, parseDocument, visit } = await import('yaml')

@@ -109,7 +109,7 @@ function unusedFlags({ script, scenarios, request }: TaskSpec, flags: RunFlags):
   return warnings
 }
 
-/** The checked task on the server of `--target`; null if it has problems, which are reported afterwards. */
+/** Validates the task and moves it to the `--target` server. Null if it is invalid; its problems are reported later. */
 function onServer(raw: RawTask, server: URL): (ReturnType<typeof moveTask> & { warnings: Problem[] }) | null {
   const parsed = parseTaskSpec(raw)
   return parsed.ok ? { ...moveTask({ ...parsed.value }, server), warnings: parsed.warnings } : null

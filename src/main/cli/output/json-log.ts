@@ -2,7 +2,7 @@ import { AppError } from '../../../shared/errors.ts'
 
 /** `--log json`: messages as JSON, one object on each line, for programs that collect logs. */
 
-/** Commands whose standard output is a log as well. That of the others is their result. */
+/** Commands whose standard output is a log as well. The other commands print their result there. */
 const STAYING: ReadonlySet<string> = new Set(['serve', 'worker', 'sentinel'])
 /** Lines for people begin with the time, such as `14:02:07 `. JSON has a field for it. */
 const CLOCK = /^\d\d:\d\d:\d\d (?=\D)/

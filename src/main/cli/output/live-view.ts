@@ -193,7 +193,7 @@ function subject({ run: { spec }, scenarios }: RunView, word: ReturnType<typeof 
     : `${scenarios.length} ${word('scenarios')}`
 }
 
-/** Of the scenarios only those that fail, so that the view fits into the terminal. */
+/** All thresholds of the run, but only the failing ones of scenarios, so that the view fits into the terminal. */
 function shownThresholds(view: RunView): JudgedThreshold[] {
   return allThresholds(view).filter(({ scenario, ok }) => scenario === undefined || !ok)
 }

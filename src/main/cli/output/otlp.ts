@@ -6,20 +6,20 @@ import { labelsOf, QUANTILES, RUN_COUNTERS, RUN_GAUGES } from '../../api/http/me
 import { VERSION } from '../../version.ts'
 
 const SEND_EVERY_MS = 5000
-/** Includes repeated attempts. At most so long does a missing collector delay the end of a run. */
+/** Timeout of an export, including retries. An unreachable collector delays the end of a run by at most this long. */
 const TIMEOUT_MS = 3000
 
 /** Sends the metrics of runs to an OpenTelemetry collector, or to Prometheus. */
 export interface MetricsSender {
   /** Remembers the newest state of a run. */
   show(view: RunView): void
-  /** Sends the final values. Resolves with the reason if nothing could be sent since the last success. */
+  /** Sends the final values. Resolves with the reason if the last export failed, otherwise with null. */
   close(): Promise<string | null>
 }
 
 /**
  * The metrics have the same names and values as on `/metrics`.
- * @param address without a path, `/v1/metrics` is added
+ * @param address URL of the collector. If it has no path, `/v1/metrics` is added.
  */
 export function sendMetrics(address: string): MetricsSender {
   const views = new Map<string, RunView>()

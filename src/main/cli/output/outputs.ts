@@ -12,7 +12,7 @@ const FORMATS = ['ndjson', ...EXPORT_FORMATS] as const
 /** Not a file: `otlp=http://collector:4318` sends metrics during the run. */
 const OTLP = 'otlp='
 type Format = (typeof FORMATS)[number] | typeof SUMMARY_EXPORT
-/** Of `--summary-export`, as in k6. */
+/** The format that `--summary-export` writes, as in k6. */
 const SUMMARY_EXPORT = 'summary-export' as const
 
 /** The outputs of a run. */
@@ -20,7 +20,7 @@ export interface Outputs {
   /** Receives each new state of the run. */
   view(view: RunView): void
   point(point: Point): void
-  /** @param printed is printed in place of the readable summary; null: the summary itself. */
+  /** @param printed text to print instead of the readable summary; null: print the summary. */
   summary(source: ExportSource, language: Language, color: boolean, printed?: string | null): Promise<void>
   /** Discards the files of a run that did not finish; the old ones stay. */
   close(): void

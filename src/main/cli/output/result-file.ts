@@ -70,7 +70,7 @@ export class ResultFile {
     if (this.#beside !== null || !isPlain(target, former)) this.#open()
   }
 
-  /** Appends text and puts the file in place, so that others can follow it. {@link end} reports errors. */
+  /** Appends text and moves the file into place, so that it can be read as it grows. {@link end} reports errors. */
   write(text: string): void {
     this.#open().write(text)
     try {

@@ -41,7 +41,7 @@ export function scenarioRows(
   ]
 }
 
-/** The steps of all scenarios that have several, with the name of the scenario before them. */
+/** The steps of all scenarios that have several, named `scenario: step`. */
 export function stepsOfScenarios({ scenarios = [] }: Summary): Summary['steps'] {
   return scenarios
     .filter(({ steps }) => steps.length > 1)

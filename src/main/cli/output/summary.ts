@@ -230,7 +230,7 @@ function p99Of({ responseTime }: Summary['steps'][number]): number {
 /** Steps and checks that are shown. Result files contain all. */
 const MOST_ROWS = 50
 
-/** In their order. */
+/** Returns the first `MOST_ROWS` items according to `compare`, in their original order. */
 function mostImportant<T>(all: T[], compare: (one: T, other: T) => number): T[] {
   if (all.length <= MOST_ROWS) return all
   const important = new Set(all.toSorted(compare).slice(0, MOST_ROWS))

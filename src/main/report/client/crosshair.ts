@@ -5,7 +5,7 @@ import type { Point } from '../../../shared/results/summary.ts'
 import { html } from '../page/markup.ts'
 import type { ReportView } from '../page/view.ts'
 
-/** A shorter drag counts as a click, px; a shorter window cannot be zoomed into, ms. */
+/** A drag shorter than LEAST_DRAG_PX counts as a click. LEAST_ZOOM_MS is the shortest period to zoom into. */
 const LEAST_DRAG_PX = 6
 const LEAST_ZOOM_MS = 2000
 const TIP_PX = 230

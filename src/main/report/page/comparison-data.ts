@@ -13,7 +13,7 @@ export interface ComparisonData {
   comparison: Comparison
   /** For each run, its percentiles over time. */
   lines: RunLine[]
-  /** Runs stored by older versions have no distribution. `runs`: the indexes of the others. */
+  /** `runs` lists the indexes of the runs that have a distribution; runs stored by older versions have none. */
   distribution: Cdf & { runs: number[]; /** For each of `LISTED_SHARES`, ms per run. */ times: (number | null)[][] }
   /** The texts of its messages in each language. */
   texts: Record<Language, Catalog>

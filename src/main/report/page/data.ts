@@ -63,7 +63,10 @@ export function packReport(
   return { ...rest, schema: 'stampede.report/1', summary: short, texts, seconds: packSeconds(points, errors) }
 }
 
-/** All scenarios together have as many samples as the run. Their events and problems are among those of the run. */
+/**
+ * Shortens a scenario for the report. The scenarios share one limit for error samples. Their events and problems are
+ * dropped, because the run lists them too.
+ */
 function shortScenario({ run, errors, health, ...figures }: ScenarioSummary, scenarios: number): ScenarioSummary {
   const groups = Math.max(1, Math.floor(MOST_GROUPS / scenarios))
   return {

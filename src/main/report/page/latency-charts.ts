@@ -12,7 +12,7 @@ import { axes, dotPath, eventLines, hatching, linePath, plotOf, px, svg, type Pl
 import type { ChartScene, ReportWords } from './view.ts'
 
 const LATENCY_HEIGHT = 216
-/** At most one dot for this many px: the highest. */
+/** Only the highest dot is drawn within each interval of this width, px. */
 const MARK_PX = 3
 const FEW = 20
 

@@ -8,7 +8,7 @@ import { areaPath, axes, dotPath, eventLines, hatching, linePath, plotOf, px, sv
 import type { ChartScene } from './view.ts'
 
 const RATE_HEIGHT = 176
-/** Up to this many seconds are also marked by dots. */
+/** A chart with at most this many points also marks each with a dot. */
 const FEW = 20
 
 /** The achieved rate with its target as a dashed line, and the failures at the bottom. */

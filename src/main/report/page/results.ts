@@ -18,7 +18,7 @@ type Step = Omit<Summary['steps'][number], 'failed'> & { failed?: number }
 /** The steps of the run, if there are several, and its transactions. */
 export function steps({ data: { summary }, words, section }: ReportView): Markup | null {
   const all: readonly Step[] = summary.steps
-  // The steps of a run with scenarios are those scenarios, see `scenarios.ts`.
+  // In a run with scenarios, `summary.steps` lists the scenarios. `scenarios.ts` renders those.
   if (all.length < 2 || summary.scenarios !== undefined) return null
   const transactions = all.filter(({ transaction }) => transaction)
   const ofSteps = stepTable(

@@ -161,7 +161,7 @@ function rowOf(result: JudgedThreshold, { data: { baseline }, words }: ReportVie
   ]
 }
 
-/** The compared metric of a threshold; null if it is not compared, as those of steps. */
+/** The metric of the comparison that matches a threshold; null if there is none, as for thresholds of steps. */
 function metricOf(expression: string, { metrics }: Comparison): ComparedMetric | null {
   const parsed = parseThreshold(expression)
   if (!parsed.ok || parsed.threshold.step !== undefined) return null

@@ -16,7 +16,7 @@ import { secondsIn, type ReportData } from './data.ts'
 export interface ReportView {
   data: ReportData
   seconds: readonly Point[]
-  /** Precedes the ids of headings in the section of a scenario. */
+  /** Prefix for the ids of headings in the section of a scenario. */
   section: string
   language: Language
   words: ReportWords

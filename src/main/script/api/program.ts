@@ -173,7 +173,7 @@ function functionOf(exports: ModuleExports, name: string, file: string): (...arg
   throw new AppError('bad-input', msg('script.noFunction', { file, name }), { hint: msg('script.exportFunction') })
 }
 
-/** For code that only declares things. Requests, checks and metrics are refused before they reach the host. */
+/** The host for init code, which may only declare things. It refuses requests, checks and metric values. */
 function initHost(log: ScriptHost['log']): ScriptHost {
   const refuse = (): never => {
     throw new Error('This is only possible within functions.')

@@ -10,7 +10,7 @@ interface BuiltInModule {
   callsBack?: readonly string[]
   /** Functions that need the result of their callback at once. */
   callsAtOnce?: readonly string[]
-  /** Methods that wait, of the objects that the module creates. */
+  /** Methods that wait, on objects that the module creates. */
   methodsThatWait?: readonly string[]
 }
 
@@ -27,7 +27,7 @@ const BUILT_IN_MODULES: readonly BuiltInModule[] = [
   { specifier: /jslib\.k6\.io\/k6-utils\//, callsBack: ['check'] },
 ]
 
-/** Returns the functions of a built-in module that matter. */
+/** Returns a built-in module as a value, with only those functions that wait or take a callback. */
 export function valueOfBuiltIn(specifier: string): ObjectValue {
   const module = moduleOf(specifier)
   const value = new ObjectValue()
@@ -38,7 +38,7 @@ export function valueOfBuiltIn(specifier: string): ObjectValue {
   return value
 }
 
-/** Returns the methods that wait, of the objects that a built-in module creates. */
+/** Returns the names of the methods that wait, on objects that a built-in module creates. */
 export function methodsOfBuiltIn(specifier: string): readonly string[] {
   return moduleOf(specifier)?.methodsThatWait ?? []
 }

@@ -7,7 +7,7 @@ export interface CallSite {
   /** The call, or the property that is read through a getter. */
   node: AnyNode
   module: SourceModule
-  /** The function around it. */
+  /** The function that contains the call. */
   caller: FunctionValue
   place: CallPlace
   /** The functions that are called, as far as the values are known. */
@@ -22,5 +22,5 @@ export interface CallSite {
   arguments: readonly (ValueSet | undefined)[]
 }
 
-/** Where in a function a call is. It can wait only in the body. */
+/** The part of a function that contains a call. A call can wait only in the body. */
 export type CallPlace = 'body' | 'parameter' | 'field' | 'pattern' | 'superclass'

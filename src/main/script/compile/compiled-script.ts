@@ -16,9 +16,9 @@ export interface CompiledScript {
 
 export interface CompiledModule {
   file: string
-  /** The body of a function with the parameters of `run-modules.ts`. It has the lines of the file. */
+  /** The body of a function with the parameters of `run-modules.ts`. Its line numbers match the source file. */
   code: string
-  /** The code outside of functions waits too. */
+  /** Whether the top-level code waits. */
   isAsync: boolean
   dependencies: ModuleDependency[]
 }

@@ -1,4 +1,4 @@
-/** Files of a script have addresses in this folder, wherever it is executed. */
+/** The virtual folder for the file URLs of a script. It is the same on every machine. */
 const FOLDER = 'file:///script/'
 
 /** The value of `import.meta.url` in a module: a file, or an address on the web. */

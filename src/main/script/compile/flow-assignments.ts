@@ -3,7 +3,7 @@ import { noteGetter, readProperty, valuesOfVariable, writeProperty, type FlowCon
 import { memberName, propertyName } from './syntax-tree.ts'
 import { elementsOf, ValueSet } from './values.ts'
 
-/** Values are assigned to a variable, a property or a pattern. */
+/** Records that values are assigned to a variable, a property or a pattern. */
 export function assign(target: Pattern, values: ValueSet | undefined, context: FlowContext): void {
   switch (target.type) {
     case 'Identifier': {

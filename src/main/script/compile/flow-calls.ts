@@ -29,7 +29,7 @@ export function valuesOfCall(node: Call, context: FlowContext): ValueSet | undef
 
 interface Argument {
   values: ValueSet | undefined
-  /** Undefined behind `...list`, whose length is not known. */
+  /** Undefined after a spread (`...list`), whose length is not known. */
   position: number | undefined
 }
 

@@ -4,7 +4,7 @@ import type { CallPlace, CallSite } from './call-site.ts'
 import type { SourceModule } from './source-module.ts'
 import { elementsOf, LibraryValue, ObjectValue, ValueSet, type FunctionValue } from './values.ts'
 
-/** The code that is followed, and what is known about the place in it. */
+/** The position in the code that is being analysed, and what is known there. */
 export interface FlowContext {
   module: SourceModule
   /** The function around the code. */
@@ -31,7 +31,7 @@ export interface ScriptValues {
   variables: Map<Variable, ValueSet>
   /** `globalThis`, whose properties are the global variables. */
   global: ObjectValue
-  /** By module; of built-in modules by specifier. */
+  /** Keyed by module, or by specifier for built-in modules. */
   modules: Map<SourceModule | string, ModuleValues>
   /** The libraries that are not followed. */
   libraries: LibraryValue[]

@@ -111,7 +111,7 @@ function implicitConstructor(
     base.forEach((superclass) => {
       if (superclass instanceof FunctionValue) superclass.accept(value.rest!.elements)
     })
-    // Fields are created before a superclass that waits has finished.
+    // A class with fields cannot wait for its superclass: they would be created before its constructor has finished.
     const hasFields = node.body.body.some((member) => member.type === 'PropertyDefinition' && !member.static)
     const place = hasFields ? 'superclass' : 'body'
     script.sites.push({ node, module, caller: value, place, targets: base, arguments: [] })

@@ -18,7 +18,7 @@ import {
   ValueSet,
 } from './values.ts'
 
-/** Takes about two seconds. Scripts that people write need a hundredth of it. */
+/** Limit of the analysis, reached after about two seconds. Typical scripts need a hundredth of it. */
 const MOST_STEPS = 3_000_000
 
 /**

@@ -2,7 +2,7 @@ import type { CallExpression, NewExpression } from 'acorn'
 import { memberName } from './syntax-tree.ts'
 import { elementsOf, FunctionValue, ObjectValue, ValueSet } from './values.ts'
 
-/** Classes of JavaScript whose objects have no methods of the script. */
+/** Built-in classes, whose objects have no methods defined by the script. */
 const NATIVE_CLASSES = new Set(
   'Array Map Set WeakMap WeakSet Date RegExp URL URLSearchParams Promise Error Uint8Array DataView'.split(' '),
 )

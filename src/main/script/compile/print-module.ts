@@ -12,8 +12,8 @@ import type { Waits } from './waits.ts'
 export type Positions = ReadonlyMap<SourceModule | string, number>
 
 /**
- * Prints a module as the body of a function. Its text is edited in place, so that lines stay. Imported names become
- * properties of `$modules`, and exports become getters there, because modules see each other's changes.
+ * Prints a module as the body of a function. Its text is edited in place, so that line numbers are kept. Imported names
+ * become properties of `$modules`, and exports become getters there, because modules see each other's changes.
  */
 export function printModule(module: SourceModule, waits: Waits, positions: Positions): CompiledModule {
   const code = new MagicString(module.text)
@@ -100,7 +100,7 @@ function member(name: string): string {
   return /^[\p{L}$_][\p{L}\d$_]*$/u.test(name) ? `.${name}` : `[${JSON.stringify(name)}]`
 }
 
-/** Removes the words of exports. Returns the getters of the exported names. */
+/** Removes the `export` keywords. Returns the getters of the exported names. */
 function printExports(code: MagicString, module: SourceModule, positions: Positions): string[] {
   const getters: string[] = []
   const add = (name: string, value: string): number => getters.push(`get ${JSON.stringify(name)}() { return ${value} }`)

@@ -22,7 +22,7 @@ export function printCall(code: MagicString, { node, module: { text } }: CallSit
   code.appendRight(node.start, needsParentheses ? '(await ' : 'await ')
   if (needsParentheses) {
     code.prependLeft(node.end, ')')
-    // `a?.b().c` ends at a?. if a is undefined, `(await a?.b()).c` would not.
+    // `a?.b().c` short-circuits if `a` is undefined, but `(await a?.b()).c` would not.
     if (hasOptionalPart(node) && continuesChain(parent, node)) makeOptional(code, parent, node, text)
   }
   if (kind === 'callback') printCallback(code, node as CallExpression, text)
@@ -95,7 +95,7 @@ export function printFunction(code: MagicString, value: FunctionValue): void {
   }
 }
 
-/** A `return` without a value ends the constructor: the new object is still its result. */
+/** Turns a bare `return` in a constructor into `return this`, so that the result is still the new object. */
 function returnThis(code: MagicString, constructor: AnyNode): void {
   visitAll(constructor, (node) => {
     if (node.type !== 'ReturnStatement' || node.argument || functionAround(node) !== constructor) return

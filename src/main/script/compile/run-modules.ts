@@ -18,7 +18,7 @@ export type ModuleExports = Readonly<Record<string, unknown>>
 
 /** What the modules need from one virtual user. */
 export interface ModuleContext {
-  /** Of this user, from 0: the value of `__ITER`. It is read whenever the script uses it. */
+  /** `__ITER`: the number of this user's iteration, from 0. It is read whenever the script uses it. */
   readonly iteration: number
   /** The values of the global names in one file. `open` depends on the file, as its paths are relative. */
   globalsOf(file: string): Readonly<Record<string, unknown>>
@@ -60,7 +60,7 @@ export function prepareScript(script: CompiledScript, globalNames: readonly stri
           ...globalNames.map((name) => globals[name]),
         )
         if (module.isAsync) await done
-        // An ES module has entered its exports itself.
+        // An ES module has already stored its exports in `modules`; a CommonJS module has not.
         if (modules[position] === undefined) {
           commonJs.set(position, own.exports)
           modules[position] = { default: own.exports, ...(own.exports as object) }

@@ -20,9 +20,9 @@ export interface SourceModule {
   missingSemicolons: readonly number[]
   getterNames: ReadonlySet<string>
   awaits: boolean
-  /** What the module imports, by specifier; a text is the specifier of a built-in module. */
+  /** What the module imports, by specifier. A string value is the specifier of a built-in module. */
   imports: Map<string, SourceModule | string>
-  /** The variables that identifiers refer to. Global names are missing. */
+  /** The variables that identifiers refer to. Global names are not included. */
   variables: Map<AnyNode, Variable>
   /** Where global names are used. */
   globalNames: Identifier[]
@@ -76,7 +76,8 @@ function readModule(file: string, entry: string, source: ScriptSource): SourceMo
     return { file, name, text, ...parsed, imports: new Map(), ...resolveNames(parsed.program, parsed.isCommonJs) }
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
-    // Acorn has the line in `loc`, and behind its message. Node has it at the start of the stack, and explains at length.
+    // Acorn gives the line in `loc` and appends it to the message. Node gives it at the start of the stack, and adds
+    // further sentences to the message. Only the reason is kept.
     const { message, stack = '', loc } = error as SyntaxError & { loc?: { line: number } }
     const line = loc?.line ?? /^\S*:(\d+)\n/.exec(stack)?.[1]
     const [reason = message] = message.split(/ \(\d+:\d+\)$|\. /)
@@ -95,7 +96,7 @@ function resolveNames(program: Program, isCommonJs: boolean): Pick<SourceModule,
   for (const scope of scopes) {
     for (const variable of scope.variables) {
       for (const identifier of variable.identifiers as AnyNode[]) {
-        // The name of a class is a variable inside of it, too.
+        // A class name is declared again in the class's own scope. Prefer the outer variable.
         if (scope.type !== 'class' || !variables.has(identifier)) variables.set(identifier, variable)
       }
     }

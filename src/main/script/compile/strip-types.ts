@@ -9,14 +9,14 @@ export function stripTypes(text: string): string {
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX') throw error
   }
-  // Enums, namespaces and parameter properties become code. The rest is then printed anew, too.
+  // Enums, namespaces and parameter properties need generated code. That reformats the whole file.
   const printed = withoutWarning(() => stripTypeScriptTypes(text, { mode: 'transform', sourceMap: true }))
   const [code = '', map = ''] = printed.split('//# sourceMappingURL=data:application/json;base64,')
   const { mappings } = JSON.parse(Buffer.from(map, 'base64').toString()) as { mappings: string }
   return restoreLines(code, mappings)
 }
 
-/** Hides the warning of Node that the function may change. */
+/** Hides Node's warning that `stripTypeScriptTypes` is experimental. */
 function withoutWarning<T>(action: () => T): T {
   const emitWarning = Reflect.get(process, 'emitWarning')
   process.emitWarning = () => undefined

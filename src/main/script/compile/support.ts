@@ -66,7 +66,7 @@ export const AWAITING_METHODS: ReadonlySet<string> = new Set([
   'each',
 ])
 
-/** Returns an object with the methods of another one. They wait for their callbacks. */
+/** Returns a proxy of the target whose methods wait for their callbacks. */
 export function awaiting(target: unknown): unknown {
   if (target === null || target === undefined) return target
   return new Proxy(
@@ -105,8 +105,8 @@ async function call(method: string, target: unknown, args: readonly unknown[]): 
 }
 
 /**
- * Calls a method of the script or of a library. It must return a promise if its callback waits; otherwise it has used
- * the promises of the callback as if they were results.
+ * Calls a method of the script or of a library. Throws if a callback waits but the method returns no promise, because
+ * the method has then used the callback's promises as if they were results.
  */
 function callAndCheck(method: string, target: Record<string, Callback>, args: readonly unknown[]): unknown {
   let hasReturned = false
@@ -158,7 +158,7 @@ export function promise(executor: (resolve: Callback, reject: Callback) => unkno
   })
 }
 
-/** The value of a call that cannot be awaited where it is. It may wait only in theory. */
+/** Guards a call that might wait, in a place where `await` is impossible. Throws if it does return a promise. */
 export function now(value: unknown): unknown {
   if (!(value instanceof Promise)) return value
   value.catch(() => undefined)

@@ -47,7 +47,7 @@ export function parseText(text: string): ParsedText {
 
 type Linked = AnyNode & { parent?: AnyNode }
 
-/** Calls the function for all nodes inside of one. */
+/** Calls `visit` for all descendants of `root`. */
 export function visitAll(root: AnyNode, visit: (node: AnyNode, parent: AnyNode) => void): void {
   const nodes = [root]
   for (let parent = nodes.pop(); parent !== undefined; parent = nodes.pop()) {

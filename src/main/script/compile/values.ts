@@ -8,8 +8,8 @@ import type { SourceModule } from './source-module.ts'
 export type Value = ObjectValue | FunctionValue | BuiltInFunction | LibraryValue
 
 /**
- * Functions through which all objects of a library pass would make it slow to follow. The objects that are left out are
- * then treated as not known.
+ * Limit of objects in one set. Without it, a function that receives all objects of a library would make the analysis
+ * slow. Objects beyond the limit are treated as unknown.
  */
 const MOST_OBJECTS = 30
 
@@ -81,7 +81,7 @@ export class ValueSet {
   }
 }
 
-/** Sets with new values. They are worked off in a loop, because the chains of sets are too long for recursion. */
+/** Sets with new values. They are processed in a loop, because the chains of sets are too long for recursion. */
 const waiting: ValueSet[] = []
 let notifying = false
 
@@ -105,7 +105,7 @@ export class ObjectValue {
   readonly contents = new ValueSet()
   /** The text of the property `key`. Babel describes the methods of a class as `{ key: 'get', value: function … }`. */
   key: string | undefined
-  /** An array, Map or other object of JavaScript: it has only the methods of JavaScript. */
+  /** A built-in object such as an array or Map, which has only built-in methods. */
   readonly isNative: boolean
   private readonly properties = new Map<string, ValueSet>()
   private readonly heirs = new Set<ObjectValue>()
@@ -138,7 +138,7 @@ export class ObjectValue {
   }
 }
 
-/** Where a function is written. It decides how the function can be made to wait. */
+/** The syntactic kind of a function. It decides how the function can be made to wait. */
 export type FunctionKind = 'function' | 'method' | 'getter' | 'setter' | 'constructor' | 'module'
 
 /** A function of the script, a class (as its constructor), or the code of a module outside of functions. */
@@ -172,7 +172,7 @@ export class FunctionValue extends ObjectValue {
     this.property('prototype').add(this.instance)
   }
 
-  /** Values are passed as the argument with this position; undefined: as any argument. */
+  /** Records that values are passed as the argument at this position; undefined: at any position. */
   accept(values: ValueSet | undefined, position?: number): void {
     if (values === undefined) return
     values.flowInto(this.arguments.elements)
@@ -182,7 +182,7 @@ export class FunctionValue extends ObjectValue {
     else if (this.rest !== undefined) values.flowInto(this.rest.elements)
   }
 
-  /** Arguments may arrive later than at their position, because `bind` has set the first ones. */
+  /** Lets each argument also reach all later parameters, because `bind` may have set the first ones. */
   shiftArguments(): void {
     const all = this.rest === undefined ? this.parameters : [...this.parameters, this.rest.elements]
     for (const [i, parameter] of all.entries()) for (const later of all.slice(i + 1)) parameter.flowInto(later)

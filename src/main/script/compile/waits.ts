@@ -30,7 +30,7 @@ export interface Obstacle {
   name: string
 }
 
-/** Whether a function surely waits, or only one with the same name. */
+/** `certain`: the called function waits. `possible`: it may wait, e.g. because a function of the same name does. */
 type Certainty = 'certain' | 'possible'
 
 /** Built-in functions that cannot wait for their callback, each with the position of the callback among its arguments. */
@@ -155,7 +155,7 @@ class WaitFinder {
     return stronger(ofTargets ?? ofCallbacks, ofNamesakes && 'possible')
   }
 
-  /** Whether a callback waits that is given to a function of JavaScript. */
+  /** Whether a callback that is passed to a built-in JavaScript function waits. */
   private certaintyOfCallbacks(site: CallSite): Certainty | undefined {
     const { node, method, targets } = site
     if (method === undefined || LATER.has(method) || hasFunction(targets)) return undefined
@@ -170,7 +170,8 @@ class WaitFinder {
     for (const value of values) {
       if (value instanceof BuiltInFunction && value.kind === 'waits') return 'certain'
       if (!(value instanceof FunctionValue)) continue
-      // An async function returns a promise as it is. But k6 executes one without `await` to its end.
+      // Calls of async functions are not awaited: the script handles their promise. The exception is a function without
+      // `await` whose promise is unused, because k6 runs it to its end.
       if (value.isAsync && (value.awaits || !promiseIsUnused)) continue
       certainty = stronger(certainty, this.waiting.get(value))
     }

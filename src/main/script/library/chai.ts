@@ -33,8 +33,8 @@ const DEFAULTS = {
 }
 
 /**
- * Who created an assertion: all users share the classes of Chai. It is stored in the flag `ssfi`, because Chai passes
- * that one on to the assertions that it creates itself.
+ * The user that created an assertion, needed because all users share the classes of Chai. It is stored in the flag
+ * `ssfi`, because Chai copies that flag to the assertions that it creates itself.
  */
 class Owner {
   readonly user: UserContext
@@ -77,7 +77,7 @@ function forPlugins(owner: Owner, expect: (value: unknown, message?: string) => 
   }
 }
 
-/** All functions of Chai end in this one. */
+/** Every assertion of Chai ends up calling `assert`, so that is where they are intercepted. */
 const shared = Assertion.prototype as { assert: (this: object, ...args: Chai.AssertionArgs) => void }
 const assertOfChai = shared.assert
 
@@ -125,7 +125,7 @@ function templateOf(assertion: object, [, positive, negative]: Chai.AssertionArg
   return anonymize === undefined ? template : anonymize(template)
 }
 
-/** Its declared type lacks the result. */
+/** The cast is needed because Chai's types do not declare the string that `objDisplay` returns. */
 const displayOf = (value: unknown) => util.objDisplay(value as object) as unknown as string
 
 function shorten(text: string, length: number): string {
@@ -141,7 +141,7 @@ util.addMethod(
   },
 )
 
-/** For responses. */
+/** Asserts that the body of a response is valid JSON. */
 util.addMethod(Assertion.prototype, 'validJsonBody', function (this: Chai.AssertionStatic) {
   const response = util.flag(this, 'object') as { json(): unknown }
   let isValid = true

@@ -8,7 +8,7 @@ import { hmacMd4, md4 } from './md4.ts'
 /** `k6/crypto`. Has no state, so all users share one object. */
 export const createCrypto: ModuleFactory = () => CRYPTO
 
-/** Names of k6, with those of Node. Node has no MD4. */
+/** Maps the algorithm names of k6 to those of Node. Node has no MD4; see `md4.ts`. */
 const ALGORITHMS: Record<string, string> = {
   md4: 'md4',
   md5: 'md5',

@@ -23,7 +23,7 @@ export class ScriptFile {
     this.#bytes = bytes
   }
 
-  /** For other modules. */
+  /** Gives other library modules, such as `csv.ts`, the bytes of a file. */
   static bytesOf(file: ScriptFile): Uint8Array {
     return file.#bytes
   }
@@ -42,7 +42,7 @@ export class ScriptFile {
     return part.length
   }
 
-  /** Returns the new position. As in k6, one relative to the end counts from the last byte. */
+  /** Returns the new position. As in k6, an offset relative to the end counts from the last byte. */
   async seek(offset: unknown, mode: unknown): Promise<number> {
     const start = [0, this.#position, this.#bytes.length - 1][mode as number]
     if (!Number.isInteger(offset) || start === undefined) {

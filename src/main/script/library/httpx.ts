@@ -166,7 +166,7 @@ class PreparedRequest {
 
 const METHODS = ['Get', 'Head', 'Post', 'Put', 'Patch', 'Delete', 'Options', 'Connect', 'Trace']
 
-/** `session.get(url, body, params)` and `session.asyncGet(…)` do the same: the compiler waits for the first. */
+/** `session.get(…)` and `session.asyncGet(…)` are the same function. The compiler adds an `await` to `get`. */
 for (const name of METHODS) {
   const send = function (this: Session, url: string | NamedUrl, body?: unknown, params?: Params) {
     return this.request(name.toUpperCase(), url, body, params)

@@ -8,7 +8,7 @@ import {
 import type { ModuleFactory } from '../user-context.ts'
 import { withDefault } from './exports.ts'
 
-/** `k6/experimental/streams`: the classes of browsers. */
+/** `k6/experimental/streams`: the standard Web Streams classes. */
 export const createStreams: ModuleFactory = () => MODULE
 
 const MODULE = withDefault({

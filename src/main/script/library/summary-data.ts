@@ -7,7 +7,7 @@ export interface SummaryData {
 }
 
 export interface SummaryGroup {
-  /** Empty for what belongs to no group. */
+  /** Empty for the root group. */
   name: string
   checks: SummaryCheck[]
   groups: SummaryGroup[]

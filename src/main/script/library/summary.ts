@@ -82,7 +82,7 @@ function metricLines(metrics: Record<string, SummaryMetric>, options: TextOption
   })
 }
 
-/** Metrics that are limited to some tags follow their metric. */
+/** Sorts submetrics, such as `name{tag:value}`, directly after their metric. */
 function compareNames(a: string, b: string): number {
   const [nameA = '', nameB = ''] = [a.split('{')[0], b.split('{')[0]]
   return nameA.localeCompare(nameB) || a.slice(nameA.length).localeCompare(b.slice(nameB.length))

@@ -1,7 +1,7 @@
 import type { ModuleFactory } from '../user-context.ts'
 import { withDefault } from './exports.ts'
 
-/** `url`: the classes of browsers. */
+/** `url`: the standard URL classes. */
 export const createUrl: ModuleFactory = () => MODULE
 
 const MODULE = withDefault({ URL, URLSearchParams })

@@ -42,7 +42,7 @@ function uuidOf(random: () => number): string {
   return `${hex(word())}-${middle.slice(0, 4)}-${middle.slice(4)}-${end.slice(0, 4)}-${end.slice(4)}${hex(word())}`
 }
 
-/** Returns the text between two others, with `all` a list of all such texts; null: there is none. */
+/** Returns the text between `left` and `right`, or with `all` a list of all such texts. Null if there is none. */
 function findBetween(text: string, left: string, right: string, all: boolean): string | string[] | null {
   const found: string[] = []
   for (let at = text.indexOf(left); at >= 0; at = text.indexOf(left, at)) {

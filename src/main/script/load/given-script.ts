@@ -10,7 +10,7 @@ import { readingFrom } from './read-modules.ts'
 
 export interface GivenScript {
   exports: ScriptExports
-  /** The script with all modules and files. Those that it has used are under the path by which it finds them. */
+  /** The script with all modules and files. Those that it has used are stored under the path that it asked for. */
   script: ScriptSpec
 }
 

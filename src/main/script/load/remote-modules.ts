@@ -58,7 +58,7 @@ export class RemoteModules {
   }
 }
 
-/** A module that cannot be kept is loaded again next time. */
+/** Caches a module on disk. Errors are ignored: the module is then downloaded again next time. */
 async function keep(place: string, text: string): Promise<void> {
   const unfinished = `${place}.${process.pid}`
   await mkdir(join(place, '..'), { recursive: true })

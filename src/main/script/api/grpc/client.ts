@@ -145,7 +145,7 @@ export class GrpcClient {
 
   #add(descriptor: Buffer): readonly MethodInfo[] {
     const added = servicesIn(this.#user, descriptor)
-    // Two sets of files are joined by writing one after the other.
+    // Two FileDescriptorSets are merged by concatenating their bytes.
     const all = this.#services === null ? descriptor : Buffer.concat([this.#descriptor, descriptor])
     if (this.#services !== added) this.#services = servicesIn(this.#user, all)
     this.#descriptor = all

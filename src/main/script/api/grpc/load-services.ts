@@ -8,13 +8,13 @@ import type { User } from '../user/virtual-user.ts'
 import { Services } from './services.ts'
 
 interface Loaded {
-  /** Descriptors by what was loaded. */
+  /** FileDescriptorSets, keyed by the files that they were loaded from. */
   descriptors: Map<string, Buffer>
-  /** By descriptor. */
+  /** Parsed services, keyed by the bytes of their descriptor. */
   services: Map<string, Services>
 }
 
-/** What the users of a thread have loaded. Each executes the same `load()`. */
+/** A cache per thread, because all of its users execute the same `load()`. */
 const ofThread = new WeakMap<SharedState, Loaded>()
 
 function loadedBy({ shared }: User): Loaded {
@@ -68,7 +68,7 @@ function findImport(user: User, folders: readonly string[], name: string): Proto
   try {
     return find(user, folders, name)
   } catch {
-    // It may come with protoc, or not be needed.
+    // A missing import is no error yet: it may be built into protoc, or not be needed.
     return null
   }
 }

@@ -43,7 +43,7 @@ export class GrpcStream {
   readonly #maxSendBytes: number
   readonly #tags: ScriptTags | null
   #isWritable = true
-  /** What the user needs to end it with the iteration. */
+  /** Lets the virtual user cancel this stream when its iteration ends. */
   readonly #handle = { abandon: () => this.#abandon() }
 
   constructor(user: User, client: unknown, method: unknown, params: unknown) {

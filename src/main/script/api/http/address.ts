@@ -43,7 +43,7 @@ export function parseAddress(address: unknown): Address {
   return { url: parsed.href, credentials }
 }
 
-/** The address as cookies need it. */
+/** The parts of an address that decide which cookies apply. */
 export function siteOf(url: string): CookieSite {
   const { protocol, hostname, pathname } = new URL(url)
   return { secure: protocol === 'https:', host: hostname.replace(/^\[|\]$/g, ''), path: pathname }

@@ -31,7 +31,7 @@ function readRequest(request: unknown): BatchRequest {
   if (typeof request === 'object' && request !== null && 'url' in request && !('name' in request)) {
     const { method, url, body, params } = request as Record<string, unknown>
     const name = typeof method === 'string' ? method.toUpperCase() : 'GET'
-    // k6 only ignores the body if the method is written.
+    // k6 ignores the body of a GET or HEAD only if the method is given explicitly.
     const hasBody = method === undefined || (name !== 'GET' && name !== 'HEAD')
     return { method: name, address: url, body: hasBody ? body : null, params: params as Params }
   }

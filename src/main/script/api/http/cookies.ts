@@ -15,7 +15,7 @@ export class ScriptCookieJar {
     return value instanceof ScriptCookieJar ? value.#jar : null
   }
 
-  /** Values by name, as the address would get them. */
+  /** The values of the cookies that would be sent to this URL, by name. */
   cookiesForURL(url: string): Record<string, string[]> {
     const cookies = this.#jar.cookiesFor(siteOf(url))
     return groupByName(cookies.map(({ name, value }) => [name, value]))
@@ -31,12 +31,12 @@ export class ScriptCookieJar {
     for (const { name } of this.#jar.cookiesFor(siteOf(url))) this.delete(url, name)
   }
 
-  /** As in k6, only a cookie that a server would have set at this address: `/shop/x` means the path `/shop`. */
+  /** As in k6, deletes only the cookie with the default path of this URL: for `/shop/x`, that is `/shop`. */
   delete(url: string, name: string): void {
     this.#jar.set(`${name}=; Max-Age=0`, siteOf(url))
   }
 
-  /** The jar is empty in what `setup()` returns. */
+  /** A jar that `setup()` returns is serialized as an empty object. */
   toJSON(): object {
     return {}
   }
@@ -110,7 +110,7 @@ export interface ResponseCookie {
   expires: number
 }
 
-/** The number that k6 gives for a cookie without a date: the year 1 in a format that cannot represent it. */
+/** The `expires` that k6 reports for a cookie without a date: the year 1, after an integer overflow. */
 const NO_DATE = -6795364578871
 
 export function responseCookies(reply: ScriptReply): Record<string, ResponseCookie[]> {

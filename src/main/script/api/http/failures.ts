@@ -15,7 +15,7 @@ export class RequestError extends Error {
 export const OTHER_ERROR = 1000
 export const INVALID_URL = 1020
 
-/** `error_code` and `error` of k6 for requests without a response. Null: with the message of the lane. */
+/** `error_code` and `error` of k6 for requests without a response. A null text means: use the engine's message. */
 const FAILURES: Readonly<Record<ErrorKind, [code: number, text: string | null]>> = {
   dns: [1101, 'lookup: no such host'],
   refused: [1212, 'dial: connection refused'],

@@ -28,7 +28,7 @@ export function redirectedRequest(from: ScriptRequest, reply: ScriptReply, first
     if (field === 'cookie' || field === 'referer') return false
     return !(hasOwnHost && field === 'host') && !(isForeign && OF_HOST.has(field)) && (keepsBody || !OF_BODY.has(field))
   })
-  // No address of an encrypted page is sent without encryption.
+  // No Referer is sent on a redirect from HTTPS to HTTP.
   if (source.protocol === 'http:' || target.protocol === 'https:') {
     const own = first.headers.find(([name]) => name.toLowerCase() === 'referer')
     headers.push(own ?? ['Referer', from.url.replace(/#.*$/, '')])

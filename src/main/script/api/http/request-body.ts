@@ -51,7 +51,7 @@ export function encodeForm(fields: [name: string, value: unknown][]): string {
     .join('&')
 }
 
-/** A form cannot represent lists within lists and objects: they are empty, as in k6. */
+/** A form cannot represent nested lists or objects, so they become empty values, as in k6. */
 function textOf(value: unknown): string {
   return value === null || typeof value === 'object' || value === undefined ? '' : `${value as string}`
 }

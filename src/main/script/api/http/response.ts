@@ -116,7 +116,7 @@ export class Response extends LazyFields implements HttpResponse {
     }
   }
 
-  /** @param selector a path such as `data.items.0.id`, in the syntax of GJSON; undefined if there is no such value. */
+  /** Returns undefined if nothing matches. @param selector a path in GJSON syntax, such as `data.items.0.id`. */
   json(selector?: string): unknown {
     const text = this.#textFor('json()')
     if (this.#json === undefined) {

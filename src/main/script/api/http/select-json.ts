@@ -144,7 +144,7 @@ function comparisonWith(operator: string, wanted: string): (value: unknown) => b
   }
 }
 
-/** What `~` makes of a value. */
+/** The tests of the `~` operator, as in `#(active==~true)`. */
 const KINDS: Readonly<Record<string, (value: unknown) => boolean>> = {
   '~*': (value) => value !== MISSING,
   '~null': (value) => value === null || value === MISSING,

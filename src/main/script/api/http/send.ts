@@ -13,7 +13,7 @@ export type Params = Record<string, unknown> | null | undefined
 /**
  * Sends a request and follows redirects. A failure is part of the response, unless the script wants it thrown.
  *
- * @param isAlone the request stops the user, as most calls of k6.
+ * @param isAlone whether the request blocks the virtual user, as most k6 calls do.
  */
 export async function send(
   user: User,
@@ -41,7 +41,7 @@ export async function send(
   }
 }
 
-/** Most responses need no second look. */
+/** Whether the reply needs no further handling: no redirect, 401, error or cookie. True for most. */
 function isFinal({ status, headers, error }: ScriptReply): boolean {
   if ((status >= 300 && status < 400) || status === 401 || error !== null) return false
   for (const header of headers) if (isSetCookie(header[0])) return false

@@ -1,6 +1,6 @@
 import type { StatusTest } from '../user/http-settings.ts'
 
-/** What `http.expectedStatuses()` returns: the statuses that are no failure. */
+/** What `http.expectedStatuses()` returns: the statuses that count as success. */
 export class ExpectedStatuses {
   readonly #statuses: (number | { min: number; max: number })[]
 

@@ -43,7 +43,7 @@ class Execution {
     }
   }
 
-  /** Of this thread. */
+  /** `exec.instance`. Its figures cover only this thread. */
   get instance(): object {
     const { counts, startedAt } = this.#started('exec.instance').shared
     return {

@@ -3,7 +3,7 @@ import { createModule } from '../user/create-module.ts'
 import { joinedTags } from '../user/tags.ts'
 import type { User } from '../user/virtual-user.ts'
 
-/** Separates nested groups in names, so it cannot be a part of one. */
+/** Separates the names of nested groups, so a group name must not contain it. */
 const SEPARATOR = '::'
 
 /** The module `k6`. */

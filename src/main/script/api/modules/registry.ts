@@ -16,7 +16,7 @@ const MODULES: Readonly<Record<string, ModuleFactory>> = {
   'k6/execution': createExecution,
   'k6/http': createHttp,
   'k6/metrics': createMetrics,
-  // Has only types.
+  // This module exports only types.
   'k6/options': createModule({}),
   'k6/timers': createTimers,
   'k6/websockets': createWebSockets,

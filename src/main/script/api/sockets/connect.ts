@@ -25,7 +25,7 @@ export interface SocketCall {
   request: SocketRequest
   /** `params.jar`; null: the jar of the user. */
   jar: CookieJar | null
-  /** Of all values that are measured for it. */
+  /** Tags for all metrics of this WebSocket. */
   tags: ScriptTags | null
 }
 

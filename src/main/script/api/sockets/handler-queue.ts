@@ -3,8 +3,8 @@ import { nextTurn, type User } from '../user/virtual-user.ts'
 type Handler = () => unknown
 
 /**
- * Executes the handlers of a WebSocket one after the other. One that sends requests or sleeps holds up the others, as in
- * k6. One that waits for a promise of the script does not: a later event may resolve it.
+ * Executes the handlers of a WebSocket one after the other. A handler that sends requests or sleeps delays the others,
+ * as in k6. A handler that awaits a promise of the script does not, because a later event may resolve that promise.
  */
 export class HandlerQueue {
   readonly #user: User
@@ -22,7 +22,7 @@ export class HandlerQueue {
     this.#wake?.()
   }
 
-  /** Waits for a handler that was called at once, also if the queue is closed. {@link run} reports its error. */
+  /** Waits for a handler that was called directly, even if the queue is closed. {@link run} reports its error. */
   waitFor(handler: Promise<unknown>): void {
     handler.catch(() => {})
     this.#handlers.push(() => handler)
@@ -55,9 +55,9 @@ export class HandlerQueue {
   }
 }
 
-/** Waits until no call is under way that stops the whole user, and the script does not begin another one at once. */
+/** Waits until the user has no blocking call in progress, and the script does not start another one right away. */
 async function untilFree(user: User): Promise<void> {
-  // The user's next turn comes when the call has ended.
+  // An empty blocking call queues behind the current one, and so waits for its end.
   while (user.isBlocked) {
     await user.block(async () => {})
     await nextTurn()
@@ -75,7 +75,7 @@ export function callAll(user: User, handlers: readonly Handler[]): Promise<void>
   return undefined
 }
 
-/** Waits for a handler as long as it waits for requests or pauses. */
+/** Waits until a handler has finished, or waits for something other than a request or a pause. */
 async function untilIdle(user: User, result: Promise<unknown>): Promise<void> {
   let isDone = false
   const done = result.then(() => void (isDone = true))
@@ -83,7 +83,7 @@ async function untilIdle(user: User, result: Promise<unknown>): Promise<void> {
     await Promise.race([done, nextTurn()])
     if (isDone) return
     if (!user.isBlocked) break
-    // The user's next turn comes when the call has ended.
+    // An empty blocking call queues behind the current one, and so waits for its end.
     await Promise.race([done, user.block(async () => {})])
   }
   done.catch((error: unknown) => user.fail(error))

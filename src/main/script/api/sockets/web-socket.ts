@@ -28,17 +28,17 @@ export class ScriptWebSocket {
   readonly #queue: HandlerQueue
   readonly #pings: Pings
   readonly #tags: ScriptTags | null
-  /** By type: the function in `onmessage` and the like, and those of addEventListener(). */
+  /** Listeners by event type: `#on` has those set by `onmessage` and the like, `#listeners` by addEventListener(). */
   readonly #on = new Map<EventType, Listener>()
   readonly #listeners = new Map<EventType, Listener[]>()
   readonly #startedAt = performance.now()
   #socket: ScriptSocket | null = null
   #state = CONNECTING
   #binaryType: 'blob' | 'arraybuffer' = 'blob'
-  /** What the script or the server gave. */
+  /** The code of the script's `close()`; 0 before that call. It is reported if the server sends no code. */
   #closeCode = 0
   #isHeld = true
-  /** What the user needs to end it with the iteration. */
+  /** Lets the virtual user close this WebSocket when its iteration ends. */
   readonly #handle = { abandon: () => this.#abandon() }
 
   static {
@@ -146,7 +146,7 @@ export class ScriptWebSocket {
     }
     this.#state = CLOSING
     this.#closeCode = code || NORMAL
-    // One that is still connecting is closed as soon as it is open.
+    // A WebSocket that is still connecting is closed as soon as it is open.
     if (this.#socket === null) return
     this.#socket.close(this.#closeCode, reason)
     this.#countSent()
@@ -236,7 +236,7 @@ export class ScriptWebSocket {
     return this.#socket
   }
 
-  /** The iteration may end. */
+  /** Stops keeping the iteration alive. */
   #release(): void {
     if (!this.#isHeld) return
     this.#isHeld = false

@@ -169,7 +169,7 @@ class Session implements SocketEvents {
     let isWaiting = false
     const execute = (): void => {
       if (this.#user.isOver) return this.#clearTimers()
-      // Times that pass while a handler is executed are left out.
+      // Skip this tick if the callback of the previous one is still queued.
       if (isWaiting) return
       isWaiting = true
       this.#queue.add(() => {
@@ -185,7 +185,7 @@ class Session implements SocketEvents {
     this.#timers.clear()
   }
 
-  /** Closes the WebSocket and calls the handlers at once, also within a call of the script. */
+  /** Closes the WebSocket and calls the `close` handlers directly, even from within a call of the script. */
   #close(code: number): void {
     if (this.#isClosed) return
     this.#isClosed = true

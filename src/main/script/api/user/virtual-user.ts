@@ -16,8 +16,8 @@ export interface CallEnd extends IterationEnd {
 type ScriptFunction = (...args: unknown[]) => unknown
 
 /**
- * One virtual user. It executes a function of the script, lets only one call wait at a time, and ends when everything
- * that the function started has ended.
+ * One virtual user. It executes a function of the script, allows one blocking call at a time, and finishes when
+ * everything that the function started has ended.
  */
 export class User implements VirtualUser, UserContext, ModuleContext, WatchedUser {
   readonly id: number
@@ -29,7 +29,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   isStarted = false
   /** The cookies that servers set; null as long as there are none. */
   jar: CookieJar | null = null
-  /** Which statuses are no failure; `http.setResponseCallback()` changes it. */
+  /** Whether a status counts as success; `http.setResponseCallback()` changes it. */
   isExpected: StatusTest = isExpectedByDefault
   /** `exec.vu.tags` and `exec.vu.metrics.metadata`. */
   tags: Record<string, unknown> | null = null
@@ -39,11 +39,11 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   /** The value of `globalThis`, if the script uses it. */
   ownGlobal: object | null = null
   timers: Timers | null = null
-  /** WebSockets that are open beside the script's own code; null as long as there was none. */
+  /** WebSockets and gRPC streams that stay open while the script continues; null until the first one is opened. */
   sockets: Set<{ abandon(): void }> | null = null
   /** Set by `randomSeed()`. */
   seededRandom: (() => number) | null = null
-  /** The iteration did nothing since the last look, see `watched-users.ts`. */
+  /** The iteration has done nothing since the last idle check, see `watched-users.ts`. */
   isIdle = false
   /** The function that an iteration calls. */
   main: ScriptFunction | null = null
@@ -136,14 +136,14 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     try {
       const returned = execute(argument)
       value = returned instanceof Promise ? await returned : returned
-      // It may have called an async function without waiting for it.
+      // The function may have called an async function without awaiting it.
       if (!(returned instanceof Promise)) await nextTurn()
     } catch (thrown) {
       error = this.describe(thrown)
       this.#endCallbacks()
     }
     if (this.#pending > 0) await this.#untilDone()
-    // Unless it was ended in the meantime.
+    // End the iteration, unless that has happened in the meantime.
     if (this.#finish === finish) this.#end({ value, error })
   }
 
@@ -204,12 +204,12 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     return `${place}: ${message}`
   }
 
-  /** A call is under way that stops the whole user. */
+  /** Whether a blocking call is in progress. */
   get isBlocked(): boolean {
     return this.#isBlocked
   }
 
-  /** Executes a call that stops the whole user, as in k6: one at a time. */
+  /** Executes a blocking call. As in k6, a user makes only one at a time. */
   async block<T>(call: () => Promise<T>): Promise<T> {
     const turn = this.beginCall()
     if (turn !== null) await turn

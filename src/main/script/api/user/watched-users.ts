@@ -4,9 +4,9 @@ import { describeError, isFromScript } from './script-error.ts'
 export interface WatchedUser {
   readonly host: ScriptHost
   readonly shared: { readonly files: readonly string[] }
-  /** Executes an iteration, but waits for no call and no timer. */
+  /** An iteration is in progress, but no call or timer is pending. */
   readonly isWaitingForNothing: boolean
-  /** It was so at the last look, and did nothing since. */
+  /** `isWaitingForNothing` was true at the last check, and the user has done nothing since. */
   isIdle: boolean
   endIteration(): void
 }
@@ -44,8 +44,8 @@ export function endIdleIterations(): void {
 }
 
 /**
- * Logs an error of an async function that the script did not wait for: nobody knows which iteration called it. Other
- * errors are thrown again, as without this function.
+ * Logs an error of an async function that the script did not await; its iteration is unknown. Errors that do not come
+ * from the script are rethrown.
  */
 export function reportRejection(reason: unknown): void {
   if (latestUser === null || !isFromScript(reason, latestUser.shared.files)) throw reason

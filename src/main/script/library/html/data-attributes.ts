@@ -18,7 +18,7 @@ export function dataValues(node: AnyNode | undefined): Record<string, unknown> |
   return Object.fromEntries(values)
 }
 
-/** Numbers count as such if they are written as JavaScript writes them: `1.50` stays a text. */
+/** Converts an attribute to its type. A number is converted only if it prints the same: `1.50` stays a string. */
 function valueOf(text: string): unknown {
   if (/^[{[]/.test(text)) {
     try {

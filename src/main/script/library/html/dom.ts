@@ -1,11 +1,11 @@
 import { compile } from 'css-select'
 import { Comment, Element, hasChildren, Text, type AnyNode } from 'domhandler'
 
-/** Questions about the nodes of a page. Lists of nodes contain each node once. */
+/** Queries on the nodes of a page. Lists of nodes contain each node once. */
 
 type Predicate = (node: AnyNode) => boolean
 
-/** Scripts use few selectors, but those for every response. */
+/** Cache of compiled selectors. Scripts use only a few, but apply them to every response. */
 const COMPILED = new Map<string, Predicate>()
 const MOST_COMPILED = 500
 
@@ -55,7 +55,7 @@ export function childElementsOf(node: AnyNode): Element[] {
   return childrenOf(node).filter((child) => child instanceof Element)
 }
 
-/** Returns the elements inside of these nodes that pass, in the order of the page. */
+/** Returns the descendants of these nodes that pass `test`, in document order. */
 export function find(nodes: readonly AnyNode[], test: Predicate): Element[] {
   const found: Element[] = []
   const visit = (node: AnyNode) => {

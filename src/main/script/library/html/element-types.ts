@@ -12,7 +12,7 @@ export function elementOf(node: AnyNode, page: Page): HtmlElement {
   return new (classOf(nameOf(node)))(node, page)
 }
 
-/** Methods for attributes with their own names in lower case: texts, and whether they exist. */
+/** Methods that read the attribute of the same name in lower case: `texts` its value, `flags` whether it exists. */
 function texts(...names: string[]): Methods {
   return Object.fromEntries(names.map((name) => [name, text(name.toLowerCase())]))
 }
@@ -48,7 +48,7 @@ function oneOf(attribute: string, missing: string | undefined, allowed: string):
   }
 }
 
-/** An address, completed with that of the page. */
+/** A method that reads a URL attribute and resolves it against the URL of the page. */
 function address(attribute: string): Method {
   return (node, { url }) => {
     const value = attributeOf(node, attribute)
@@ -68,7 +68,7 @@ function firstChild(tag: string): Method {
   }
 }
 
-/** Position among the elements that the selector finds in the nearest of the outer elements; −1: it is in none. */
+/** Index among the matches of `selector` in the nearest ancestor that matches `outer`; −1 without such an ancestor. */
 function positionIn(outer: string, selector: string): Method {
   return (node) => {
     const container = ancestorsOf(node).find(matcher(outer))
@@ -85,7 +85,7 @@ function withId(node: AnyNode, id: string): AnyNode | undefined {
   return find([rootOf(node)], (one) => attributeOf(one, 'id') === id)[0]
 }
 
-/** `formaction` and the like of a button go before the attributes of its form. */
+/** A button's `formaction` and the like override the attributes of its form. */
 function formAttribute(node: AnyNode, name: string): string | undefined {
   return attributeOf(node, `form${name}`) ?? attributeOf(formOf(node), name)
 }

@@ -15,7 +15,7 @@ import {
 } from './dom.ts'
 import { innerHtml } from './render.ts'
 
-/** What an element needs to return others. */
+/** The page of an element, through which it creates other elements and selections. */
 export interface Page {
   /** Address, for relative links. Empty: unknown. */
   url: string
@@ -39,7 +39,7 @@ export class HtmlElement {
     this.#page = page
   }
 
-  /** For this module; scripts have no use for nodes. */
+  /** Internal: scripts have no use for nodes. */
   static nodeOf(element: HtmlElement): AnyNode {
     return element.#node
   }
@@ -223,7 +223,7 @@ export class HtmlElement {
   }
 }
 
-/** `svg` or `math` inside of such elements. */
+/** Returns `svg` or `math` for a node in such an element, otherwise an empty string. */
 function namespaceOf(node: AnyNode): string {
   const outer = [node, ...ancestorsOf(node)].map(nameOf)
   return outer.find((name) => name in NAMESPACES) ?? ''

@@ -57,7 +57,7 @@ export function formValues(nodes: readonly AnyNode[]): FormValue[] {
     .map((field) => ({ name: attributeOf(field, 'name')!, value: valueOf(field) }))
 }
 
-/** Writes values as in the query of an address, sorted by name. Of several with one name the last counts. */
+/** Encodes values as a query string, sorted by name. If a name occurs several times, the last value wins. */
 export function encodeValues(values: readonly FormValue[]): string {
   const byName = new Map(values.filter(({ value }) => value !== undefined).map(({ name, value }) => [name, value!]))
   return [...byName]

@@ -6,7 +6,7 @@ import { Selection } from './selection.ts'
 /** `k6/html`. Pages are read as browsers do, so missing tags such as `<tbody>` are added. */
 export const createHtml: ModuleFactory = () => MODULE
 
-/** The content of a `<template>` is inside of it, as for other elements. */
+/** Makes the content of a `<template>` its ordinary children, as for other elements. */
 const treeAdapter: typeof adapter = {
   ...adapter,
   getTemplateContent: (template) => template as never,

@@ -185,7 +185,7 @@ export class Selection {
     return done instanceof Promise ? done.then(() => this) : this
   }
 
-  /** As in k6, the results lack those of calls that throw. */
+  /** As in k6, a callback that throws adds no result. */
   map(callback: Callback): unknown[] | Promise<unknown[]> {
     requireFunction(callback, 'map')
     const results: unknown[] = []
@@ -223,7 +223,7 @@ export class Selection {
       : find([rootOf(first)], matcher(target)).indexOf(first as never)
   }
 
-  /** For this module; scripts have no use for nodes. */
+  /** Internal: scripts have no use for nodes. */
   static nodesOf(selection: Selection): readonly AnyNode[] {
     return selection.#nodes
   }
@@ -271,7 +271,7 @@ function testOf(target: Target): (node: AnyNode) => boolean {
   return (node) => nodes.includes(node)
 }
 
-/** Returns the elements before the first that matches; without `end` all. */
+/** Returns the elements before the first one that matches `end`, or all if there is none. */
 function until(elements: AnyNode[], end: Target | null | undefined): AnyNode[] {
   const position = end === null || end === undefined ? -1 : elements.findIndex(testOf(end))
   return position < 0 ? elements : elements.slice(0, position)
