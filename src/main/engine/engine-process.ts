@@ -11,12 +11,12 @@ import { prepareThread } from './script/prepare-thread.ts'
 import { ThreadSupply } from './threads/thread-supply.ts'
 
 /**
- * Entry point of the process for tasks with a script. It executes one run, and `process-engine.ts` controls it; or it
- * executes a part of a script outside of a run.
+ * Entry point of the process for tasks with a script. The process executes either one run, controlled by
+ * `process-engine.ts`, or a part of a script outside of a run.
  */
 
 const MEMORY_CHECK_MS = 250
-/** The objects of an iteration live until its last response, so a small area would move them all to the old ones. */
+/** An iteration's objects live until its last response; with a small young generation, V8 would promote them all. */
 const YOUNG_GENERATION_MB = 32
 
 const node = connectToParent<ProcessReport | ScriptReport, ProcessCommand | ScriptCommand>()

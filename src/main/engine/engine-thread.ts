@@ -102,7 +102,7 @@ async function laneForRequest(
     warmupMs: load.warmupMs,
     scrub: scrubberOf(spec, () => token),
   })
-  // The run changes its limits, and the lane must see that; hence the same object.
+  // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options: LaneOptions = Object.assign(common, { maxBodyBytes: checks.maxBodyBytes })
   const createLane = await loadLane(lane)
   if (!spec.transport.follow) return { lane: createLane(request, options, recorder), recorder }
@@ -117,7 +117,7 @@ async function laneForSteps(
   data: Map<string, DataCursor>,
 ): Promise<RecordedLane> {
   const { createRecordedLane } = await import('./iteration/iteration-recorder.ts')
-  // The run changes its limits, and the lane must see that; hence the same object.
+  // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options = Object.assign(common, { mayLoadFrom: mayLoadFor(spec, allowedHosts) })
   const log = (text: Text): void => send({ type: 'log', ...texts({ text }) })
   return createRecordedLane(spec, { load, seed, stepLanes, options, data, token: () => token, log })

@@ -87,7 +87,7 @@ export function createThreadEngine(
   }
 }
 
-/** Adds information that only the target has. */
+/** Leaves out the steps that run once per run. For gRPC without a descriptor, asks the server for one. */
 async function complete(spec: TaskSpec): Promise<TaskSpec> {
   return protocolOf(spec.request.url) === 'grpc'
     ? (await import('./request/reflection.ts')).withDescriptor(spec)
@@ -139,7 +139,7 @@ const WATCH_MS = 1000
 class ThreadedRun implements EngineRun {
   readonly lane: LaneChoice
   readonly threads: number
-  /** With the latest profile and share. */
+  /** The plan, updated with the latest profile and share. */
   #plan: EnginePlan
   /** The latest share of each thread. */
   #shares: Share[]
@@ -156,7 +156,7 @@ class ThreadedRun implements EngineRun {
   /** Receives what a script writes to its log. */
   onLog: (text: Text) => void = () => {}
   readonly #script: CompiledScript | undefined
-  /** Only with a script, once the run has begun. */
+  /** Detects threads that a script has blocked. Null without a script, and before the run has begun. */
   #watch: { silence: SilenceWatch; timer: NodeJS.Timeout; startAt: number } | null = null
   #prepared = false
   #hasBegun = false

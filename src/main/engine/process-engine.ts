@@ -15,13 +15,13 @@ import { SampleStream } from './threads/thread-merger.ts'
 import type { EngineEntries } from './threads/thread-supply.ts'
 import type { LaneChoice } from './transport/common/lane-choice.ts'
 
-/** The part of this machine's memory that a run may use, so that the node and other programs go on. */
+/** The fraction of this machine's memory that a run may use; the rest is left for the node and other programs. */
 const MEMORY_SHARE = 0.5
 /** Limit of the heap of an engine thread, MB. In Electron, no heap can exceed 4 GB. */
 const MOST_HEAP_MB = 2048
 
 /**
- * Executes each run in a restricted process of its own, because its script may be from elsewhere.
+ * Executes each run in a restricted process of its own, because its script may not be trustworthy.
  * @param allowedHosts see `createEngine`.
  */
 export function createProcessEngine(

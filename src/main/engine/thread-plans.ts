@@ -15,7 +15,7 @@ const RATE_PER_THREAD = 25_000
 /** Virtual users of the closed model that keep one thread busy. */
 const USERS_PER_THREAD = 50
 
-/** Open model: connections are opened for a target that needs this long per request at the peak rate. */
+/** Open model: expected service time, used to estimate how many connections to open before the start. */
 const EXPECTED_SERVICE_SECONDS = 0.02
 const MOST_WARM_CONNECTIONS = 200
 

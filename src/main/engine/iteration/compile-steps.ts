@@ -186,7 +186,7 @@ export function compileSteps(
 
 type Order = Pick<CompiledSteps, 'first' | 'next' | 'mayContinue' | 'program'>
 
-/** Each virtual user first executes some steps. If they fail, it begins again with its next iteration. */
+/** Each virtual user first executes `steps`, once. If one stops the iteration, the next iteration repeats them. */
 function afterFirst(steps: readonly number[], keepsCookies: boolean, order: Order): Order {
   const { first, next, mayContinue } = order
   const begin = (iteration: Iteration): number => {

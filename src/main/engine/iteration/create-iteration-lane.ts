@@ -29,7 +29,7 @@ export interface IterationLaneSettings {
   /** Minimum for the limit of a collected body, bytes. */
   leastBodyBytes?: number
   pausesUsers: boolean
-  /** Open model: the targets divide the limit of connections. By default, each has all of it. */
+  /** Open model: the connection limit is split among the targets. By default, each target gets the full limit. */
   dividesConnections?: boolean
   sink: IterationSink
 }
@@ -127,7 +127,7 @@ function laneOptions(
   }
 }
 
-/** The targets of a task were allowed before the run; those of redirects are only known now. */
+/** Adds the check for allowed hosts. A task's targets are checked before the run, but redirects only during it. */
 function withGuard(options: LaneOptions, { mayReach }: Pick<LaneOptions, 'mayReach'>): LaneOptions {
   return Object.create(options, { mayReach: { value: mayReach } }) as LaneOptions
 }

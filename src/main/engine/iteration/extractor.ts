@@ -32,8 +32,8 @@ export interface Extractor {
   readsBody: boolean
   /**
    * Returns null when nothing is found.
-   * @param n number that decides on random matches.
-   * @param row number of the iteration, which decides on its data; by default the same.
+   * @param n seeds the choice of a random match.
+   * @param row number of the iteration, which selects its data row; `n` by default.
    */
   find(exchange: Exchange, jar: CookieJar | null, n: number, row?: number): string | null
 }
@@ -45,7 +45,7 @@ type FindAll = (exchange: Exchange, most: number) => readonly string[]
  * @param path of the expressions in the task.
  * @param json reads the bodies, shared with the checks of the step.
  * @param seed of random matches.
- * @param sources of the variables in texts; without them, these are empty.
+ * @param sources values of the variables in search texts; by default there are none.
  * Throws AppError `bad-input` for an expression that cannot be matched in linear time.
  */
 export function compileExtractors(
@@ -74,7 +74,10 @@ export function compileExtractors(
   })
 }
 
-/** A value `as json` makes the same random choice as the extraction of that value as text, whose index this is. */
+/**
+ * For a value extracted `as json`: the index of the extraction that takes a random match of the same path as text, so
+ * that both choose the same match. Null if there is none.
+ */
 function randomSequenceOf(extraction: Extraction, expressions: readonly string[]): number | null {
   if (extraction.source !== 'json' || extraction.form !== 'as json') return null
   const path = formatJsonPath(extraction.path)

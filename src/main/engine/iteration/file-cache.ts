@@ -28,7 +28,7 @@ export class FileCache {
     this.#files.clear()
   }
 
-  /** Stores what the response of a file allows. @param head as received, one character per byte. */
+  /** Caches a file if its response headers allow it. @param head as received, one character per byte. */
   store(url: string, head: string, files: readonly PageFile[], nowMs = Date.now()): void {
     this.#files.delete(url)
     const field = fieldsOf(head)

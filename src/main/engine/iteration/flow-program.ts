@@ -13,9 +13,9 @@ import type { ParallelStep } from './parallel-steps.ts'
 export class FlowProgram {
   /** Names of the transactions, in the order of their numbers. */
   readonly transactions: readonly string[]
-  /** Indexes of the steps that are executed in parallel. Group n follows the last step in the numbers of steps. */
+  /** Step indexes of each parallel group. Groups are numbered after the steps: group n is `steps.length + n`. */
   readonly groups: readonly (readonly number[])[]
-  /** Set before the first iteration; nothing is notified by default. */
+  /** Set before the first iteration; null if transactions are not recorded. */
   watcher: TransactionWatcher | null = null
   readonly #instructions: readonly Instruction[]
   /** Where each iteration is, by its slot. */
@@ -51,7 +51,7 @@ export class FlowProgram {
     return this.#stepFrom(position.at + 1, position, iteration)
   }
 
-  /** The steps of a group, each with the number that decides on its random values. */
+  /** The steps of a group, each with the number that seeds its random values. */
   parallelSteps(group: readonly number[], { slot, n }: Iteration): ParallelStep[] {
     const position = this.#positions[slot]!
     return group.map((step) => ({ step, seedNumber: numberInTurn(n, position.steps++) }))
@@ -104,7 +104,7 @@ class Position {
   }
 }
 
-/** Numbers of instructions are indexes in the program. */
+/** Jump targets (`end`, `repeat`, `otherwise`, `starts`, `to`) are indexes in the program. */
 type Instruction =
   | { do: 'step'; step: number }
   /** Determines how often the block up to `end` is executed, and skips it for 0. */

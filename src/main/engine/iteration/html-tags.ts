@@ -1,9 +1,9 @@
 import { decodeHTMLAttribute } from 'entities'
 
 /**
- * Reads start tags and their attributes from HTML. Follows the HTML standard in what is a tag, so text in comments,
- * scripts and attributes is never taken for one. Every part is examined once, also in broken pages. A complete parser
- * (htmlparser2, parse5) needs more than four times as long.
+ * Reads start tags and their attributes from HTML. Recognises tags as the HTML standard does, so text in comments,
+ * scripts and attributes is never taken for a tag. Every part is examined once, even in broken pages. A complete parser
+ * (htmlparser2, parse5) takes more than four times as long.
  */
 
 /** The content of these elements is text up to their closing tag. */
@@ -14,8 +14,8 @@ const TAG_END = /[\s/]*>/y
 const [QUOTE, APOSTROPHE, EQUALS, CLOSE] = [0x22, 0x27, 0x3d, 0x3e]
 
 /**
- * Receives the name of a tag in lower case and its decoded attributes, of several with one name the first. Returns
- * false to stop.
+ * Receives the name of a tag in lower case and its decoded attributes; if an attribute is repeated, the first one
+ * counts. Returns false to stop.
  */
 export type VisitTag = (name: string, attributes: ReadonlyMap<string, string>) => boolean
 

@@ -31,7 +31,7 @@ export interface IterationLaneParts {
   iterations: Iteration[]
   options: IterationOptions
   sink: IterationSink
-  /** Also pause after the last step. Used in the closed model, where the next iteration follows. */
+  /** Also pause after the last step. Used for virtual users, whose next iteration would otherwise start at once. */
   pausesUsers: boolean
   /** How many parallel requests of an iteration can be sent at once to the server of a step. */
   mostAtOnce?: (step: number) => number

@@ -25,7 +25,7 @@ export interface RecordedLaneParts {
   data: ReadonlyMap<string, DataCursor>
   /** Returns the current access token. */
   token: () => string
-  /** Receives what the user should know. */
+  /** Receives warnings for the user, such as a refused host. */
   log: (text: Text) => void
 }
 
@@ -72,7 +72,7 @@ class IterationRecorder implements IterationSink {
   readonly #recorder: Recorder
   readonly #steps: readonly CompiledStep[]
   readonly #log: (text: Text) => void
-  /** By step: the place of the tally for the files of its page. */
+  /** By step: the index in `tally.steps` at which the files of its page are counted. */
   readonly #filePlaces: readonly number[]
   /** The last error message of each step, without and with its name. Cached, because most failures have the same one. */
   readonly #lastMessages: { problem: Text; message: Text }[]

@@ -25,9 +25,9 @@ export interface StepFailure {
 }
 
 /**
- * One iteration: its current step, extracted values and cookies. Reused, so that starting one allocates nothing, and that
- * a virtual user finds what it has kept. Each of its parallel requests is an object of its own, which refers to the
- * iteration and shares its values and cookies.
+ * One iteration: its current step, extracted values and cookies. The object is reused, so starting an iteration
+ * allocates nothing and a virtual user's state carries over. Each parallel request has an `Iteration` object of its
+ * own, which refers to the main one and shares its values and cookies.
  */
 export class Iteration {
   /** Its index in the list of the lane; the lanes of the steps know the iteration by this number. */
@@ -45,9 +45,9 @@ export class Iteration {
   file: FileRequest | null = null
   /** The files of the page that the step has received. */
   loading: PageLoad | null = null
-  /** The virtual user has executed the steps that are executed once. */
+  /** The virtual user has finished its `once: user` steps. */
   isPrepared = false
-  /** How many of them it has executed. */
+  /** How many `once: user` steps have been executed in this iteration. */
   prepared = 0
   isActive = false
   n = 0
@@ -59,7 +59,7 @@ export class Iteration {
   isUnderway = false
 
   step = 0
-  /** Decides on the random values of the current step: n, or with a flow another number for each step. */
+  /** Seeds the random values of the current step: `n`, or in a flow a different number for each step. */
   seedNumber = 0
   stepDueAt = 0
   /** When the first request of the step was sent; 0: not yet. */
@@ -70,7 +70,7 @@ export class Iteration {
   path = ''
   /** The current request without the user's cookies. Null if it is stored in `text`. See {@link sentRequest}. */
   request: CompiledRequest | null = null
-  /** Used instead of `request` by lanes that write HTTP/1.1 themselves: the same request as raw text. */
+  /** Used instead of `request` by the HTTP/1.1 lane: the same request as raw text. */
   text = ''
   /** Bytes of all responses of the step. */
   received = 0
@@ -114,7 +114,7 @@ export class Iteration {
     this.prepared = 0
   }
 
-  /** Becomes one of the parallel requests of an iteration, or the request of a file of its page. */
+  /** Makes this object a parallel request of the iteration `whole`, or the request for a file of its page. */
   join(whole: Iteration, { step, seedNumber }: ParallelStep, file: FileRequest | null = null): void {
     this.isActive = true
     this.whole = whole

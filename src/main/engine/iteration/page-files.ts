@@ -7,7 +7,7 @@ export interface PageFile {
   canLoad: boolean
 }
 
-/** Where tags name the files that they load. */
+/** By tag: the attribute that holds the URL of the file to load. */
 const SOURCES: Readonly<Record<string, string>> = {
   img: 'src',
   script: 'src',

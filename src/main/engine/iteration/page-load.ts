@@ -2,9 +2,9 @@ import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { PageFile } from './page-files.ts'
 import { redirectedRequest } from './redirects.ts'
 
-/** They ask whether the file itself has changed. */
+/** Conditional headers apply to one file only, so the requests for the files that it loads do not inherit them. */
 const CONDITION = /^if-/i
-/** A page can name any number of files. */
+/** Limit of files per page, because a page can name any number of them. */
 const MOST_FILES = 1000
 
 /** A file that is still to be requested, or is being requested. */

@@ -101,7 +101,7 @@ export class PageLoader {
     const page = whole!
     const refused = refusedHost(failure)
     if (refused !== null) this.#refuse(refused)
-    // The file may have been requested, and its server has redirected the request.
+    // A file on a refused host is not counted, unless a request was sent and then redirected to that host.
     if (refused === null || file.stepSentAt > 0) sink.fileEnded?.(file, now)
     if (!load.isOver) {
       load.open--
@@ -115,7 +115,7 @@ export class PageLoader {
     if (!load.isOver) this.loadNext(page, now)
   }
 
-  /** A request was cancelled or never sent, and with it the whole iteration. */
+  /** The request for a file was cancelled or dropped. Cancels the whole iteration. */
   cancelled(file: Iteration): void {
     const { load } = file.file!
     const page = file.whole!
@@ -146,7 +146,7 @@ export class PageLoader {
       )
   }
 
-  /** Whether a cached file need not be requested. Otherwise, its request asks whether it has changed. */
+  /** Returns true if the cache can serve the file. If a cached file needs revalidation, makes its request conditional. */
   #isFresh(file: FileRequest, { cache, step }: Iteration): boolean {
     const known = cache?.find(file.url)
     if (known === undefined) return false
@@ -176,7 +176,7 @@ function refusedHost(failure: StepFailure | null): string | null {
   return message instanceof Message && REFUSED.has(message.key) ? String(message.params['host']) : null
 }
 
-/** Without the query, which often differs from one request to the next. */
+/** The URL for error messages, without the query, which often differs from one request to the next. */
 function nameOf(request: CompiledRequest): string {
   return `${keyOf(request).replace(/:(?:80|443)$/, '')}${request.path.replace(/\?.*$/s, '')}`
 }

@@ -4,15 +4,15 @@ export const MOST_AT_ONCE = 6
 /** A step that is executed in parallel with others. */
 export interface ParallelStep {
   step: number
-  /** Decides on its random values. */
+  /** Seeds the random values of the step. */
   seedNumber: number
 }
 
 /** Requests that one iteration sends in parallel: which of them can be sent now, and what follows from their results. */
 export class ParallelSteps {
-  /** The longest pause after one of them, ms. */
+  /** The longest think time of the steps that have ended, ms. */
   pauseMs = 0
-  /** One of them has failed and ends the iteration. */
+  /** A step has failed, and its failure stops the iteration. */
   stops = false
   isCancelled = false
   readonly #waiting: ParallelStep[]
@@ -28,7 +28,7 @@ export class ParallelSteps {
     this.#mostTo = mostTo
   }
 
-  /** The next one that can be sent now; undefined if there is none. */
+  /** Takes the next step that can be sent now; undefined if there is none. */
   next(): ParallelStep | undefined {
     const at = this.#waiting.findIndex(({ step }) => this.#openWith(step) < this.#mostTo(step))
     const [next] = at < 0 ? [] : this.#waiting.splice(at, 1)
@@ -40,7 +40,7 @@ export class ParallelSteps {
     this.#count(step, -1)
   }
 
-  /** Those that were not sent yet are not sent any more. */
+  /** Discards the steps that have not been sent yet. */
   cancel(): void {
     this.isCancelled = true
     this.#waiting.length = 0

@@ -32,7 +32,7 @@ export class StepRequests implements RequestSource {
     return this.#origin + Math.floor(this.#present?.dueAt ?? performance.now())
   }
 
-  /** The number that decides on the random values of that request. */
+  /** The number that seeds the random values of the request being built. */
   seedNumber(): number {
     return this.#present?.seedNumber ?? 0
   }

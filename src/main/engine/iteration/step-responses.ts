@@ -29,8 +29,8 @@ export interface StepResponse {
 }
 
 /**
- * Reads the responses to steps: stores cookies, prepares redirects, checks, extracts values and finds the files of
- * pages. Notes in the iteration what follows from them; `IterationLane` then continues it.
+ * Reads the responses to steps: stores cookies, prepares redirects, runs checks, extracts values and finds the files of
+ * pages. Stores the results in the iteration, which `IterationLane` then continues.
  */
 export class StepResponses {
   readonly #parts: StepResponsesParts

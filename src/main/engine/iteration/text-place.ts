@@ -1,14 +1,14 @@
 import { encodeHTML } from 'entities'
 import { hexPattern } from '../request/scrubber.ts'
 
-/** Finds texts in HTML, scripts, JSON and addresses, where their signs can be encoded in several ways at once. */
+/** Finds texts in HTML, scripts, JSON and URLs, where special characters can be encoded in several ways at once. */
 
-/** Where a text begins and ends in a body; null: it is not there. `last` searches for its last place. */
+/** Where a text begins and ends in a body; null: it is not there. `last` searches for its last occurrence. */
 export function placeOfText(body: string, text: string, last = false): { start: number; end: number } | null {
   if (text === '') return null
   const plain = last ? body.lastIndexOf(text) : body.indexOf(text)
   if (plain >= 0) return { start: plain, end: plain + text.length }
-  // Most bodies do not even contain the longest word of it.
+  // Skip the regular expression if the body lacks the longest word of the text, as most bodies do.
   const word = (text.match(/[a-z\d]+/gi) ?? []).reduce((one, other) => (other.length > one.length ? other : one), '')
   if (word === text || !body.includes(word)) return null
   let found: RegExpExecArray | null = null

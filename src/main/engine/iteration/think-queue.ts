@@ -35,7 +35,7 @@ export class ThinkQueue {
     if (at < this.#timerAt) this.#arm()
   }
 
-  /** Wakes all whose pause has ended. */
+  /** Wakes all iterations whose pause has ended. */
   sweep(now: number): void {
     while (this.#at.length > 0 && this.#at[0]! <= now) {
       const at = this.#at[0]!

@@ -49,7 +49,7 @@ export class JsonReader {
 
   /**
    * Returns one of the {@link values} as text, with all digits of long integers. Null if it is too deeply nested.
-   * @param index its position among them.
+   * @param index position of `value` in the result of {@link values}.
    */
   textOf(body: Buffer, place: number, value: unknown, index: number): string | null {
     const text = textOfValue(value)

@@ -37,7 +37,7 @@ const PLAIN = Uint8Array.from({ length: 256 }, (_, byte) =>
 /** The closing brackets of the arrays and objects that are open, outermost first. Grows as needed. */
 let closers = new Uint8Array(64)
 
-/** Returns the offset behind the white space at `from`. */
+/** Returns the offset after the white space at `from`. */
 export function skipSpace(bytes: Buffer, from: number): number {
   let at = from
   for (; at < bytes.length; at++) {
@@ -47,7 +47,7 @@ export function skipSpace(bytes: Buffer, from: number): number {
   return at
 }
 
-/** Returns the offset behind a value. @param from start of the value, without white space before it. */
+/** Returns the offset after a value. @param from start of the value, without white space before it. */
 export function skipValue(bytes: Buffer, from: number): number {
   const end = bytes.length
   let at = from
@@ -98,15 +98,15 @@ function skipKey(bytes: Buffer, from: number): number {
   return end < 0 ? NOT_JSON : skipColon(bytes, end)
 }
 
-/** Returns the start of the value behind the colon. */
+/** Returns the start of the value after the colon. */
 export function skipColon(bytes: Buffer, from: number): number {
   const at = skipSpace(bytes, from)
   return at < bytes.length && bytes[at] === COLON ? skipSpace(bytes, at + 1) : NOT_JSON
 }
 
 /**
- * Returns the offset behind the closing quote; fast for short strings without escapes. @param from behind the opening
- * quote.
+ * Returns the offset after the closing quote; fast for short strings without escapes.
+ * @param from offset after the opening quote.
  */
 export function skipString(bytes: Buffer, from: number): number {
   const { length } = bytes
@@ -155,7 +155,7 @@ function skipLongText(bytes: Buffer, from: number, at: number): number {
   }
 }
 
-/** @param at behind the backslash. */
+/** @param at offset after the backslash. */
 function skipEscape(bytes: Buffer, at: number): number {
   switch (bytes[at]) {
     case QUOTE:

@@ -44,7 +44,7 @@ export class JsonWalker {
     return skipSpace(bytes, end) === bytes.length ? bytes.length : NOT_JSON
   }
 
-  /** Returns the offset behind the value. The recursion is as deep as the paths, not as the document. */
+  /** Returns the offset after the value. The recursion is as deep as the paths, not as the document. */
   #value(node: PathNode, at: number): number {
     const end = this.#inside(node, at)
     if (end >= 0) for (const place of node.places) this.spans[place]!.push(at, end)
@@ -141,7 +141,7 @@ function isAt(wanted: Buffer, bytes: Buffer, from: number): boolean {
   return true
 }
 
-/** The paths as a tree that shares common beginnings. A node describes what is needed of one value. */
+/** The paths as a prefix tree. A node describes which parts of one value are needed. */
 interface PathNode {
   members: PathMember[]
   elements: { at: number; node: PathNode }[]

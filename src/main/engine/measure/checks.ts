@@ -182,7 +182,7 @@ function jsonPredicate(check: Extract<Check, { subject: 'json' }>, json: JsonRea
       }) === wanted
   }
   const fits = jsonFits(check)
-  // The JSON of gRPC has 64-bit numbers as text.
+  // In gRPC's JSON mapping, 64-bit integers are strings.
   const fitsInGrpc =
     'value' in check && typeof check.value === 'number' ? (value: unknown) => fits(asNumber(value)) : fits
   return ({ body, grpc }) => json.values(body, place)?.some(grpc == null ? fits : fitsInGrpc) === wanted

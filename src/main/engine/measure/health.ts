@@ -38,14 +38,14 @@ const OTHERS_PERCENT = 50
 const LOOP_LAG_MS = 20
 const LATENESS_MS = 5
 const LATENESS_OF_MEDIAN = 0.1
-/** The last second of a run is ignored if it is shorter. */
+/** Shorter measurements are ignored; the last second of a run can be that short. */
 const SHORTEST_WINDOW_MS = 500
 
 /**
  * Returns the problems of a second in which the generator itself, not the target, limited the load.
  *
- * - cpu: an engine thread used more than 90 % of a core, or never rested because other programs had the core.
- * - loop-lag: 99 % of incoming events were handled later than 20 ms after they arrived.
+ * - cpu: an engine thread used more than 90 % of a core, or was never idle because other programs had the core.
+ * - loop-lag: the 99th percentile of the event-loop delay was above 20 ms.
  * - schedule-lag: the thread passed arrivals to the lane late: p99 > max(5 ms, 10 % of the median response time). Only
  *   this delay counts. If an arrival then waits for a free connection, that is part of its response time and of the
  *   published schedule lag, but the cause is the target that keeps the connections busy: a slow target with an idle

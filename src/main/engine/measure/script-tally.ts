@@ -3,7 +3,7 @@ import type { Tally } from '../../../shared/results/sample.ts'
 import { clearSteps, encodedSteps, stepAt } from '../../../shared/results/step-total.ts'
 import type { StepTotal } from '../../../shared/results/step-total.ts'
 
-/** Counts of a script in the current second, by the places that their names have in this thread. */
+/** Counts of a script in the current second, indexed like the names of steps and checks in this thread. */
 export class ScriptTally {
   readonly #names: FoundNames
   readonly #steps: StepTotal[] = []
@@ -13,7 +13,7 @@ export class ScriptTally {
     this.#names = names
   }
 
-  /** Requests with the same name, or a group. */
+  /** The totals of a step, which in a script is a group or all requests with the same name. */
   step(place: number): StepTotal {
     return this.#steps[place] ?? stepAt(this.#steps, place)
   }

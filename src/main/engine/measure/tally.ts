@@ -37,14 +37,14 @@ export class LiveTally {
   /** For responses that are streams; null for a task without any. */
   readonly pieces: { count: number; first: Histogram; gap: Histogram } | null
 
-  /** Those of a script, and the time of whole iterations, if they can send several requests. */
+  /** The metrics of a script, and the duration of iterations that can send several requests. */
   readonly metrics = new MetricTotals()
   /** Empty for a task without steps. */
   readonly steps: readonly LiveStepTally[]
   /** Counts by names that are only known during the run; null for a task without a script. */
   readonly script: ScriptTally | null
 
-  /** @param steps number of checks of each step, in order. @param names those that a script has used so far. */
+  /** @param steps number of checks of each step, in order. @param names the names a script has used so far. */
   constructor(
     checks: number,
     { streams = false, steps = [], names }: { streams?: boolean; steps?: readonly number[]; names?: FoundNames } = {},

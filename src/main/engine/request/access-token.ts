@@ -17,7 +17,7 @@ export interface AccessToken {
 }
 
 const MAX_REASON = 200
-/** The start of a run waits for the token, so this is limited. */
+/** Upper limit of the timeout for a token request, because the start of a run waits for the token. */
 const MOST_TIMEOUT_MS = 10_000
 const HINT = msg('token.check')
 
@@ -81,7 +81,7 @@ function tokenTask(spec: TaskSpec, auth: OAuth2Spec): TaskSpec {
   }
 }
 
-/** Both are form-encoded first (RFC 6749 §2.3.1). */
+/** The Basic header of a client. Id and secret are form-encoded first (RFC 6749 §2.3.1). */
 function clientCredentials(id: string, secret: string): string {
   return `Basic ${Buffer.from([id, secret].map((text) => new URLSearchParams({ x: text }).toString().slice(2)).join(':')).toString('base64')}`
 }

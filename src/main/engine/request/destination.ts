@@ -40,8 +40,8 @@ function tlsOf({ transport, vars = {}, env = {} }: TaskSpec, host: string): NonN
 }
 
 /**
- * For tasks that may meet an HTTPS server only during the run, for example after a redirect. Reading the certificates
- * blocks the thread for up to 100 ms, which would then be part of the response times.
+ * Loads the certificates in advance, for tasks that may first meet an HTTPS server during the run, as after a redirect.
+ * Loading blocks the thread for up to 100 ms, which would otherwise be part of the response times.
  */
 export function prepareTls(spec: TaskSpec): void {
   try {
@@ -72,7 +72,7 @@ export function mayReachFor(spec: TaskSpec, allowedHosts: readonly string[]): Ma
   return async (host, resolve) => isAllowed(host, allowed) || isFree(host, resolve)
 }
 
-/** Like {@link mayReachFor} for the files of pages. Each host needs its own permission. */
+/** Like {@link mayReachFor}, for the files of pages. A host in the task does not also allow its subdomains. */
 export function mayLoadFor(spec: TaskSpec, allowedHosts: readonly string[]): MayReach {
   const allowed = [...reachedHosts(spec).map(({ host }) => host), ...allowedHosts]
   return async (host, resolve) => isAllowed(host, allowed) || isFree(host, resolve)

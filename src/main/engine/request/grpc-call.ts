@@ -101,7 +101,7 @@ class GrpcSource implements RequestSource {
 
 /** Encodes a message with its gRPC prefix: not compressed, and its length. */
 function bytesOf(json: string, encoder: MessageEncoder): Buffer {
-  // In the JSON of Protocol Buffers, a number may also be a text, which keeps the digits of a long one.
+  // The JSON mapping of Protocol Buffers accepts numbers as strings, so long numbers keep all their digits.
   return writePrefix(encoder.encode(parseExactly(json, String), PREFIX_BYTES))
 }
 
@@ -116,7 +116,7 @@ function parsed(make: () => Buffer): Buffer {
   }
 }
 
-/** The message of the error, after the place of the value in the message. */
+/** The text of the error, prefixed with the path of the wrong value in the gRPC message. */
 function placed(error: MessageError): Text {
   const problem = textOf(error, 'message')
   return error.path === '' ? problem : msg('text.placed', { place: error.path, problem })

@@ -70,7 +70,7 @@ export function randomUuid(seed: number): VariableValue {
   }
 }
 
-/** The current time, moved by a fixed or random distance. @param now returns the current time, ms since 1970. */
+/** The current time plus a fixed or random offset. @param now returns the current time, ms since 1970. */
 export function dateValue(
   { fromMs, toMs, stepMs, format }: Extract<Generated, { kind: 'date' }>,
   seed: number,
@@ -88,8 +88,7 @@ export function dateValue(
 }
 
 /**
- * The number that decides on the random values of one request of an iteration, so that a step that is repeated gets new
- * ones.
+ * The number that seeds the random values of one request of an iteration, so that a repeated step gets new values.
  * @param turn number of requests before it in the iteration, at most 1,000.
  */
 export function numberInTurn(n: number, turn: number): number {

@@ -83,7 +83,7 @@ async function collect(target: Target, method: string, first: Buffer[]): Promise
   return descriptor
 }
 
-/** Returns null when the server does not support this version. */
+/** Returns null when the server does not support this version of the reflection service. */
 async function fetchFiles({ spec, headers }: Target, method: string, body: Buffer): Promise<Buffer[] | null> {
   const timeoutMs = Math.min(parseDuration(spec.transport.timeout) ?? LONGEST_MS, LONGEST_MS)
   const request = { ...frameOf(spec, {}), headers, path: method, body, grpc: CALL }

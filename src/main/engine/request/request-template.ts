@@ -174,7 +174,7 @@ export class RequestTemplate implements RequestSource {
     return this.#body === null ? (this.#fixed.body ?? Buffer.alloc(0)) : Buffer.from(this.#body.render(n), 'latin1')
   }
 
-  /** Headers of a message without Content-Length. Returns the same list each time if no header varies. */
+  /** The headers for a message that has no Content-Length (gRPC). Returns the same list each time if none varies. */
   headersFor(n: number): CompiledRequest['headers'] {
     if (this.#sameHeaders !== null) return this.#sameHeaders
     const headers = this.#headers.map(({ name, value }): [string, string] => [name, utf8Of(value.render(n))])

@@ -7,9 +7,9 @@ import type { ScriptSpec } from '../../../shared/task/script.ts'
  */
 
 export interface FoundSecrets {
-  /** Their names say that they are secret. They are masked everywhere. */
+  /** Values whose names mark them as secret. They are masked everywhere. */
   certain: string[]
-  /** They are masked only in the requests and responses of error samples. */
+  /** Values that might be secret. They are masked only in the requests and responses of error samples. */
   possible: string[]
 }
 

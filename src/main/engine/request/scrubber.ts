@@ -10,7 +10,10 @@ import { basicOf } from '../transport/common/compiled-request.ts'
 import { secretsOfScript, secretsOfSetup } from './script-secrets.ts'
 import { constantText } from './variables.ts'
 
-/** Removes the secrets of a task from a text, including those that a target sent back. `isCut`: the text may end in the middle of one. */
+/**
+ * Removes the secrets of a task from a text, including secrets that a target sent back. `isCut`: the text was truncated
+ * and may end in the middle of a secret.
+ */
 export type Scrub = (text: string, isCut?: boolean) => string
 
 type Sources = Pick<
@@ -20,9 +23,9 @@ type Sources = Pick<
 
 /** Shorter secrets would match unrelated text. */
 const LEAST_LENGTH = 4
-/** For values that count as secrets only because of their name, such as a cookie. */
+/** Minimum length of values that count as secrets only because of their name, such as a cookie. */
 const LEAST_NAMED = 8
-/** So many secrets of the data are searched for. */
+/** At most this many secrets are taken from the data files, and from each request body. */
 const MOST_OF_DATA = 100
 /** Only the beginning of a body is searched for secrets, because this happens during the run. */
 const SEARCHED_CHARACTERS = 16_384
@@ -146,7 +149,7 @@ function proxySecrets(proxy: string | undefined): string[] {
     : [decodeURIComponent(url.password), basicOf(url).replace(/^Basic /, '')]
 }
 
-/** Removes the secrets of a task from the result of trying it, because they may be unknown to the person who tries it. */
+/** Removes the secrets of a task from the result of `tryOnce`, because the person who sees it may not know them. */
 export function withoutSecrets(result: TryResult, scrub: Scrub): TryResult {
   const { steps } = result
   const cleaned = withoutSecretsIn(result, scrub)
@@ -192,7 +195,7 @@ function sentWithoutSecrets(sent: SentRequest, scrub: Scrub): SentRequest {
 /** Characters that no encoding changes. */
 const PLAIN = /^[\w.~-]$/
 const NAMES: Record<string, string> = { '&': 'amp', '<': 'lt', '>': 'gt', '"': 'quot', "'": 'apos' }
-/** The search for a secret starts at its first characters; a cut secret must show at least these. */
+/** The search for a secret starts with this many of its characters; a truncated secret must show at least these. */
 const BEGINNING = 4
 const LONGEST_ESCAPE = 20
 

@@ -35,7 +35,7 @@ const NOT_IN_URL = /%(?![\da-f]{2})|[^\w.~!$&'()*+,;=:@/?%[\]-]+/gi
 
 /**
  * Path and query as written: only characters that a URL cannot contain are percent-encoded, so the value cannot end the
- * request line. Of a link at the start of the path, path and query are used.
+ * request line. If the value starts the path and is a full URL, only its path and query are used.
  * @param before the path before the value.
  */
 export function rawInUrl(before: string): Place {
@@ -79,10 +79,10 @@ function inJsonString(value: string): string {
   return JSON_PLAIN.test(value) ? value : binary(JSON.stringify(value).slice(1, -1))
 }
 
-/** Longer numbers are ids that are texts, because a number would lose digits. */
+/** Longer numbers are taken for ids and sent as strings, because a JSON number would lose digits. */
 const JSON_NUMBER = /^-?(?:0|[1-9]\d{0,14})(?:\.\d{1,15})?(?:[eE][+-]?\d{1,3})?$/
 
-/** A JSON value that a variable stands for. @param before the JSON text before it. */
+/** Returns how to encode a variable that stands for a JSON value. @param before the JSON text before it. */
 export function placeOfJson(before: string): Place {
   return isWithinString(before) ? inJsonString : (value) => binary(isJsonValue(value) ? value : JSON.stringify(value))
 }
@@ -134,7 +134,7 @@ export function placeInBody(contentType: string, before: string): Place {
   return binary
 }
 
-/** A part declares its own content type, above an empty line. */
+/** In a multipart body, each part declares its own content type in its headers. */
 function placeInPart(before: string): Place {
   const part = before.slice(before.lastIndexOf('\r\nContent-Disposition:') + 2)
   const end = part.indexOf('\r\n\r\n')

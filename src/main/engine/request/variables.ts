@@ -14,7 +14,7 @@ export interface ValueSources {
   /** The same on every node, so that an iteration gets the same values wherever it is executed. */
   seed: number
   data: ReadonlyMap<string, Rows>
-  /** Returns the number that decides on the random values of a request; default: the number of the iteration. */
+  /** Returns the number that seeds the random values of a request; default: the number of the iteration. */
   seedNumber?: () => number
   /** Returns the time for dates, ms since 1970; default: the current time. */
   now?: () => number
@@ -78,7 +78,7 @@ export function valueOf(variable: Variable | Credential, sources: ValueSources, 
     case 'seq':
       return { text: (n) => String(n) }
     case 'uuid':
-      // The module node:crypto would cost each thread 10 ms at its start.
+      // Uses the global `crypto`, because importing node:crypto would cost each thread 10 ms at its start.
       return { text: () => crypto.randomUUID() }
     case 'now':
       return nowAs(variable.format, sources.now ?? Date.now)

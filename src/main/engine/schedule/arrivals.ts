@@ -11,8 +11,8 @@ export interface ArrivalStream {
   /** Moves to the next arrival. Returns false, without moving, when there is none. */
   advance(): boolean
   /**
-   * Sets the total of the run to `total`, by changing arrivals from position `fromX` on. May move back behind arrivals
-   * already passed.
+   * Sets the total of the run to `total`, by changing arrivals from position `fromX` on. If the stream is already past
+   * that position, it may move back.
    */
   replan(fromX: number, total: number): void
   /** Moves to arrival `n`, or to the last one if there are fewer. */
@@ -63,7 +63,7 @@ interface Segment {
   before: number
   /** Number of arrivals drawn in it. */
   drawn: number
-  /** How many of them are before the next segment. */
+  /** Number of the drawn arrivals that are used: those before the next segment. */
   count: number
   /** Number of arrivals in the segment before each of its blocks, as far as known. */
   starts: number[]
@@ -215,7 +215,7 @@ function mixed(seed: number, fromX: number, use: number): number {
   return (h ^ (h >>> 16)) >>> 0
 }
 
-/** Below this mean, counting up from 0 is faster. */
+/** Below this mean, inversion (counting up from 0) is faster than rejection sampling. */
 const SMALL_MEAN = 10
 
 /**

@@ -102,8 +102,8 @@ export class OpenFeed implements Feed {
 }
 
 /**
- * Users that come from several nodes arrive one after the other. So after a change of its share, a feed without any
- * iteration left waits this long before it ends, ms.
+ * Virtual users taken over from several nodes do not all arrive at once. So after a change of its share, a feed with no
+ * iterations left waits this long before it ends, ms.
  */
 const MORE_USERS_WITHIN_MS = 2000
 
@@ -176,8 +176,8 @@ export class ClosedFeed implements Feed {
   }
 
   /**
-   * For a load with a number of iterations and a duration: returns once, when the duration is over, how many iterations
-   * were not started. Those of a run that was stopped before do not count.
+   * For a load with both a number of iterations and a duration: how many iterations were not started when the duration
+   * ended. Returns that count only once, and 0 if the run was stopped early.
    */
   takeCutOff(nowMs: number): number {
     const { durationMs } = this.#load

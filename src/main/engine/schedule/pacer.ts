@@ -27,7 +27,7 @@ export const SYSTEM_TIMERS: Timers = {
   nextTurn: (callback) => void setImmediate(callback),
 }
 
-/** setTimeout accepts at most 2^31 ms. */
+/** Caps the delay of a timer, because setTimeout accepts at most 2^31 ms. */
 const LONGEST_TIMER_MS = 60_000
 
 /**
@@ -88,7 +88,7 @@ export class Pacer {
     if (!this.#running || next === Infinity) return
     const now = this.#timers.now()
     if (this.wakeUp === 'timer') return this.#setTimer(next - now)
-    // Wakes up at regular steps, which the ticker handles best, unless the step is already over.
+    // Keeps at least `#quantumMs` between ticks, counted from the previous tick: the ticker handles regular steps best.
     this.#armedFor = Math.max(next, Math.min(now + this.#quantumMs, Math.max(now, this.#armedFor + this.#quantumMs)))
     this.#ticker?.arm(this.#armedFor)
   }

@@ -45,7 +45,7 @@ export class Schedule {
   #limitMs = Infinity
   /** Arrivals due before this instant are ignored. */
   #skippedMs = -Infinity
-  /** The position of that instant, if the current profile no longer contains it. */
+  /** The position of `#skippedMs`, saved when the profile no longer has the details of that part of the past. */
   #skippedX: number | null = null
 
   constructor({ profile, share, arrivals, seed }: ScheduleOptions) {
@@ -109,7 +109,7 @@ export class Schedule {
   /** Changes the profile: numbers continue, instants follow the new profile. */
   setProfile(profile: LoadProfile): void {
     const before = this.profile
-    // If the profile holds its past only as a sum, positions in that past stay as they were.
+    // Before `foldedMs` the profile keeps only a total, so positions there cannot be recomputed and are kept.
     const { foldedMs = 0 } = profile
     if (this.#skippedMs < foldedMs) this.#skippedX ??= positionAt(this.profile, this.#skippedMs)
     this.#course = new Course(profile)

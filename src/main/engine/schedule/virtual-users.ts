@@ -20,7 +20,7 @@ export class ActiveUsers {
   /** Numbers of the users of this share, ascending. Empty if the number of users never changes. */
   readonly #own: Float64Array
   #count: number
-  /** Number of active users of the whole load to which `#count` belongs. */
+  /** The number of active users in the whole load for which `#count` was computed. */
   #of: number
 
   constructor(load: ClosedLoad, share: Share) {
@@ -42,7 +42,7 @@ export class ActiveUsers {
 /** More than the highest number of virtual users. */
 const USER_RANGE = 2 ** 20
 
-/** The numbers (1, 2, …) of the users that belong to a share: the places of all users are in the order of `positionOf`. */
+/** The numbers (1, 2, …) of a share's users. A share owns ranges of the list of all users, sorted by `positionOf`. */
 function usersOf(share: Share, users: number): Float64Array {
   const places = Float64Array.from({ length: users }, (_, i) => positionOf(i + 1) * 2 ** 32 * USER_RANGE + i + 1).sort()
   const own = usersIn(share, users).flatMap(({ first, end }) => [...places.slice(first, end)])
@@ -83,7 +83,7 @@ export class UserIds {
     this.#share = share
     this.#ranges = usersIn(share, this.#users)
     this.#last = 0
-    // They may come back later.
+    // Forget the ids that this thread no longer owns, so that it can use them again if a later share returns them.
     for (const id of this.#used) if (!this.owns(id)) this.#used.delete(id)
   }
 }

@@ -44,9 +44,9 @@ export interface ScriptCall {
 
 /** What `setup()` or `teardown()` of a script has measured. */
 export interface StageResults {
-  /** Their names begin with that of the function, as in k6. */
+  /** Their names are prefixed with the name of the function, as in k6. */
   checks: Summary['checks']
-  /** Those of the script, those that its thresholds name, and the share of failed requests. */
+  /** The script's own metrics, the metrics that its thresholds name, and the rate of failed requests. */
   metrics: MetricTally[]
 }
 
@@ -100,8 +100,8 @@ export async function callScript(
 }
 
 /**
- * Users get the value of `setup()` as JSON. It is converted here, because objects such as responses lose their `toJSON()`
- * on the way to another process.
+ * Virtual users get the value of `setup()` as JSON. It is converted here, because objects such as responses lose their
+ * `toJSON()` on the way to another process.
  */
 function withPlainValue(name: string, end: CallEnd): CallEnd {
   if (name === 'handleSummary') return end
@@ -121,7 +121,7 @@ function withoutSecrets({ error, abort, ...end }: CallEnd, scrub: Scrub): CallEn
   }
 }
 
-/** As in k6, the values of `setup()` and `teardown()` have neither the name nor the tags of a scenario. */
+/** As in k6, metrics from `setup()` and `teardown()` have neither the name nor the tags of a scenario. */
 function outsideOfScenario(spec: ScriptCall['spec']): TaskSpec {
   return { ...withoutScenarioTags(spec), script: { ...spec.script, scenario: '' } }
 }

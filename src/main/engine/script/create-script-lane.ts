@@ -61,8 +61,8 @@ export function createScriptLane(
 }
 
 /**
- * The iterations of each virtual user with the executor `per-vu-iterations` of k6. Null if the load is another one, or was
- * changed by a flag.
+ * The iterations of each virtual user with k6's executor `per-vu-iterations`. Null for any other executor, or if a flag
+ * has changed the load.
  */
 function iterationsPerUser({ script }: TaskSpec, load: LoadPlan): number | null {
   if (script === undefined || load.model !== 'closed' || load.warmupMs > (load.users?.waitMs ?? 0)) return null

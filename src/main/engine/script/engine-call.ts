@@ -93,7 +93,7 @@ export class EngineCall implements GrpcCall {
       const session = this.#connection.session ?? (await this.#connection.reopen())
       if (!this.#isOver) this.#start(session)
     } catch (error) {
-      // The caller does not have this object yet.
+      // Fail only after the constructor has returned, because the caller does not have this object yet.
       await Promise.resolve()
       this.fail(UNAVAILABLE, (error as Error).message)
     }

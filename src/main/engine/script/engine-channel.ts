@@ -5,7 +5,7 @@ import { msg } from '../../../shared/messages/en/lanes.ts'
 import type { GrpcChannel, GrpcEvents, GrpcRequest } from '../../script/host.ts'
 import { EngineCall, type CallConnection } from './engine-call.ts'
 
-/** As in other clients: a large response then does not wait for the client's permission to go on. */
+/** HTTP/2 flow-control window. It is large, as in other clients, so big responses do not wait for window updates. */
 const WINDOW_BYTES = 1024 * 1024
 const CONNECTION_WINDOW_BYTES = 16 * WINDOW_BYTES
 const SESSION_MEMORY_MB = 100
@@ -117,7 +117,7 @@ export class EngineChannel implements GrpcChannel, CallConnection {
   }
 }
 
-/** Waits for the settings of the server: only then it is certain that it speaks HTTP/2. */
+/** Waits for the server's SETTINGS frame, which proves that it speaks HTTP/2. */
 function untilReady(session: ClientHttp2Session, timeoutMs: number): Promise<void> {
   return new Promise((resolve, reject) => {
     const fail = (reason: string): void => {
@@ -131,7 +131,7 @@ function untilReady(session: ClientHttp2Session, timeoutMs: number): Promise<voi
         clearTimeout(timer)
         resolve()
       })
-      // Stays: an `error` event without a listener would end the process.
+      // This listener is never removed: an `error` event without a listener would end the process.
       .on('error', (error: Error) => fail(error.message))
       .once('close', () => fail(english(msg('http2Failure.closedBeforeSettings'))))
   })

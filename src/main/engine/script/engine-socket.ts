@@ -11,7 +11,7 @@ import { MOST_BODY_BYTES } from './script-targets.ts'
 /** How long to wait for the server's part of the closing handshake. */
 const CLOSING_MS = 1000
 const GOING_AWAY = 1001
-/** k6 shows as much of the response of a server that refuses a WebSocket. */
+/** If a server refuses a WebSocket, the script gets this much of the response body, as in k6. */
 const MOST_REFUSAL_BYTES = 1024
 
 /** The server's response does not open a WebSocket. */
@@ -62,7 +62,7 @@ export class EngineSocket implements ScriptSocket {
   }
 
   send(data: string | ArrayBuffer | ArrayBufferView | Blob): void {
-    // Errors close the connection, and are reported there.
+    // A failed send closes the connection, and the script learns of it through the `close` event.
     this.#client.send(data as Parameters<WebSocket['send']>[0], () => {})
   }
 
@@ -108,7 +108,7 @@ export class EngineSocket implements ScriptSocket {
           })
         })
         .on('error', (error: NodeJS.ErrnoException) => {
-          // Once it is open, the event `close` follows.
+          // Once the WebSocket is open, an error is followed by the `close` event, which reports it.
           if (this.#isOpen) return
           this.#connection.destroy()
           if (/timed out$/.test(error.message)) {
@@ -146,7 +146,7 @@ function optionsOf(connection: Socket, request: SocketRequest): Options {
     handshakeTimeout: request.timeoutMs,
     closeTimeout: CLOSING_MS,
     maxPayload: MOST_BODY_BYTES,
-    // Without a shared context, as in k6: it would take memory for each socket.
+    // No compression context is kept between messages, as in k6: it would take memory for each socket.
     perMessageDeflate: request.compresses
       ? { clientNoContextTakeover: true, serverNoContextTakeover: true, threshold: 0 }
       : false,

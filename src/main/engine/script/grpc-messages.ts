@@ -2,7 +2,7 @@ import { gunzipSync } from 'node:zlib'
 import { PREFIX_BYTES } from '../../proto/grpc-prefix.ts'
 import { INTERNAL, RESOURCE_EXHAUSTED } from './grpc-status.ts'
 
-/** The received bytes are not what they should be. The message is the one of other clients. */
+/** A received message is too large or cannot be decompressed. The error text matches that of other gRPC clients. */
 export class ReadFailure extends Error {
   readonly code: number
 
@@ -12,7 +12,7 @@ export class ReadFailure extends Error {
   }
 }
 
-/** Splits the content of a gRPC response, which can be cut anywhere, into its messages. */
+/** Splits the body of a gRPC response into its messages. The body can arrive in chunks of any size. */
 export class MessageReader {
   readonly #mostBytes: number
   /** The beginning of the next message. */

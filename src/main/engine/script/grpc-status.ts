@@ -44,7 +44,7 @@ export function statusIn(fields: Fields): GrpcStatus | null {
   }
 }
 
-/** The status of a response without one. @param reset the code with which the server ended the stream. */
+/** The gRPC status for a response that has none. @param reset the code with which the server ended the stream. */
 export function statusWithout(httpStatus: number, reset: number): GrpcStatus {
   if (httpStatus !== 0 && httpStatus !== 200) {
     const message = `unexpected HTTP status code received from server: ${statusText(httpStatus)}`

@@ -73,7 +73,7 @@ export function textOfRequest(
   return `${method} ${path} HTTP/1.1\r\nHost: ${host ?? authority}\r\n${fields}${length}${close}\r\n${body}`
 }
 
-/** The request for lanes that write the message themselves. @param to describes the target. */
+/** The request in parts, for lanes that encode it themselves, such as HTTP/2. @param to describes the target. */
 export function compiledOf(
   request: ScriptRequest,
   path: string,
@@ -110,7 +110,7 @@ function isHost(name: string): boolean {
   return name.length === 4 && name.toLowerCase() === 'host'
 }
 
-/** The length of the body is known here, whatever the script says. */
+/** These headers of a script are ignored, because the length is computed from the body. */
 function describesLength(name: string): boolean {
   return (
     (name.length === 14 && name.toLowerCase() === 'content-length') ||

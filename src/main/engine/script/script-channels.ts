@@ -148,10 +148,10 @@ export class ScriptChannels {
   }
 }
 
-/** What a user gets that may not send any more: its iteration was cancelled. */
+/** A call that does nothing, for a virtual user whose iteration was cancelled. */
 const NO_CALL: GrpcCall = { send: () => {}, end: () => {}, fail: () => {}, cancel: () => {} }
 
-/** A call as it is counted. */
+/** Describes a gRPC call as an exchange, so that it can be recorded like an HTTP request. */
 function exchangeOf(
   user: ScriptUser,
   authority: string,

@@ -35,9 +35,9 @@ export interface ScriptLaneParts extends Pick<
   /** Executes the script's init code for a new user. */
   createUser(id: number, host: ScriptHost): Promise<VirtualUser>
   ids: UserIds
-  /** Number of iterations that each virtual user executes; null: those who are free execute the next ones. */
+  /** Number of iterations that each virtual user executes; null: any free user takes the next iteration. */
   iterationsPerUser: number | null
-  /** After a shorter iteration, its user waits for the rest of this time. */
+  /** Minimum duration of an iteration. If it ends sooner, its virtual user waits for the rest of this time. */
   leastIterationMs: number
   recorder: Recorder
   /** Names that the recorder uses. */
@@ -262,7 +262,7 @@ export class ScriptLane implements Lane {
     return this.#channels.open(user, target)
   }
 
-  /** Returns when a request was due that is sent now. Cancels the iteration if nothing may be sent any more. */
+  /** Returns the due time of a request that is sent now. Cancels the iteration if nothing may be sent any more. */
   #dueAt(user: ScriptUser, now: number): number {
     const dueAt = now - user.lateMs
     user.lateMs = 0

@@ -91,7 +91,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     user.tally.bytesSent += sent
     user.tally.bytesReceived += received
     if (this.#limited.isEmpty) return
-    // Counters do not use the time of a value.
+    // Counters ignore the timestamp of a value, so `dueAt` will do.
     this.#limit(user, 'data_sent', sent, user.dueAt)
     this.#limit(user, 'data_received', received, user.dueAt)
   }
@@ -162,7 +162,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     return english(this.#recorder.cleaned(reason))
   }
 
-  /** Records a value in the metrics that exist only for thresholds. @param kind of a metric of the script. */
+  /** Records a value in the metrics that exist only for thresholds. @param kind set for a script's own metric. */
   #limit(
     user: ScriptUser,
     metric: string,

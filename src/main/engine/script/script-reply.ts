@@ -11,7 +11,7 @@ export interface OpeningTimes {
 
 export const KEPT_CONNECTION: OpeningTimes = { lookingUp: 0, connecting: 0, tlsHandshaking: 0 }
 
-/** Durations in whole µs, because Node stores these without an object of their own. */
+/** Durations in whole µs, because V8 stores small integers without allocating an object. */
 export interface ReplyTimes {
   /** From the call in the script until the request was sent. */
   untilSent: number

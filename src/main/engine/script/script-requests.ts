@@ -29,7 +29,7 @@ export class ScriptExchange<User = unknown> {
   /** Requests with the same name are counted together. */
   name = ''
   headers!: HeaderText
-  /** Instants, `performance.now()` ms. It was due earlier than the script asked for it, if its iteration began late. */
+  /** Instants, `performance.now()` ms. `dueAt` is earlier than `askedAt` if the iteration began late. */
   dueAt = 0
   askedAt = 0
   /**

@@ -103,7 +103,7 @@ export class ScriptSockets {
   }
 }
 
-/** The request that opens a WebSocket, as it is counted. */
+/** Describes the request that opens a WebSocket as an exchange, so that it can be recorded like any other. */
 function exchangeOf(user: ScriptUser, request: SocketRequest, now: number, dueAt: number): ScriptExchange<ScriptUser> {
   const { url, headers, name, timeoutMs } = request
   const exchange = new ScriptExchange<ScriptUser>(0)

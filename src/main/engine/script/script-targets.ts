@@ -19,13 +19,13 @@ export interface ScriptTarget extends RequestTarget, Origin {
   origin: string
   /** Timeout of the lane. Single requests can have a shorter one. */
   timeoutMs: number
-  /** Describes the connections; null until they are allowed. */
+  /** Describes how to connect to the server; null until its host has passed the permission check. */
   request: CompiledRequest | null
   /** Null until the lane is created, see `waiting`. */
   lane: Lane | null
   /** Why nothing can be sent to it. */
   failure: Failure | null
-  /** Of the last response. */
+  /** Head of the last response, reused while responses have the same head. */
   head: ResponseHead | null
   /** Slots of the requests that wait for the lane. */
   waiting: number[]

@@ -36,7 +36,10 @@ export interface ScriptServices {
   log: ScriptHost['log']
 }
 
-/** Never resolves: the rest of a cancelled iteration is not executed. A shared promise would keep all who wait for it. */
+/**
+ * Never resolves, so the rest of a cancelled iteration is not executed. Each call creates a new promise, because a
+ * shared one would keep everything that awaits it in memory.
+ */
 export function never(): Promise<never> {
   return new Promise(() => {})
 }
@@ -54,18 +57,18 @@ export class ScriptUser implements ScriptHost {
   isActive = false
   /** Number of the iteration in the whole run, from 1. */
   n = 0
-  /** Counts the iteration. */
+  /** The tally in which the iteration is counted. */
   tally!: LiveTally
   /** When the iteration was due, `performance.now()` ms. */
   dueAt = 0
-  /** How late it began, ms; 0 after its first request, because only that one is late for this reason. */
+  /** How late the iteration began, ms. Reset to 0 by its first request, because the delay counts only for that one. */
   lateMs = 0
   pausedMs = 0
   failed = false
   readonly groups: OpenGroup[] = []
-  /** Its open WebSockets; null as long as there was none. */
+  /** The user's open WebSockets; null until it opens the first one. */
   sockets: Set<{ abandon(): void }> | null = null
-  /** Its connections for gRPC, which stay open for the next iteration; null as long as there was none. */
+  /** The user's gRPC connections, which stay open for the next iteration; null until it opens the first one. */
   channels: Set<{ destroy(): void }> | null = null
   readonly #services: ScriptServices
 
@@ -85,7 +88,7 @@ export class ScriptUser implements ScriptHost {
     this.iterations++
   }
 
-  /** The iteration has failed, and the groups that it is in. */
+  /** Marks the iteration and all its open groups as failed. */
   fail(): void {
     this.failed = true
     for (const group of this.groups) group.failed = true

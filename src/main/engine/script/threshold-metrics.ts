@@ -5,7 +5,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
 import type { ScriptMetric, ScriptTags } from '../../script/host.ts'
 
-/** Metrics of k6 that are no trend of times. */
+/** Metrics of k6 that are rates. Those that match `COUNTER` are counters, and all others are trends of times. */
 const TYPES: Readonly<Record<string, ScriptMetric['type']>> = { checks: 'rate', http_req_failed: 'rate' }
 const COUNTER =
   /^(http_reqs|(dropped_)?iterations|data_sent|data_received|ws_sessions|grpc_streams|\w+_msgs_(sent|received))$/
@@ -22,7 +22,7 @@ const FOR_SUMMARY = [
 
 /**
  * Metrics that are only measured because a threshold or `handleSummary()` names them: those with tags, such as
- * `checks{group:::checkout}`, and some of k6.
+ * `checks{group:::checkout}`, and some built-in metrics of k6.
  */
 export class ThresholdMetrics {
   readonly #byMetric = new Map<string, { kind: ScriptMetric; tags: TaggedMetric['tags'] }[]>()
@@ -51,7 +51,7 @@ export class ThresholdMetrics {
   }
 
   /**
-   * Passes on the metrics that a value belongs to.
+   * Calls `record` for each metric whose tags match those of a value.
    * @param tags later ones take precedence.
    */
   forEach(metric: string, tags: readonly (ScriptTags | null)[], record: (kind: ScriptMetric) => void): void {

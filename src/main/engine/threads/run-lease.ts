@@ -29,8 +29,8 @@ export function leaseMemory(): SharedArrayBuffer {
 }
 
 /**
- * Extends the lease; called by the main thread, which must also send the returned end to the engine threads. A lease
- * that is shortened ends at once. @param untilMs of the monotonic clock (`clock.ts`); Infinity: unlimited.
+ * Extends the lease; called by the main thread, which must also send the returned end to the engine threads. A shorter
+ * lease applies at once, without that message. @param untilMs of the monotonic clock (`clock.ts`); Infinity: unlimited.
  */
 export function extendLease(memory: SharedArrayBuffer, untilMs: number): LeaseEnd {
   const wall = untilMs === Infinity ? Infinity : Date.now() + untilMs - performance.timeOrigin - performance.now()

@@ -3,7 +3,7 @@ const LONGEST_SILENCE_MS = 30_000
 /** The longest silence once the grace period is over. An overloaded thread may end late, as long as it keeps reporting. */
 const FINAL_SILENCE_MS = 2_000
 
-/** Finds threads that have stopped to report because their script does not return. All times are ms of one clock. */
+/** Finds threads that no longer report because their script does not return. All times are ms of one clock. */
 export class SilenceWatch {
   /** When each thread reported last; Infinity: it has ended. */
   readonly #reportedAt: number[]

@@ -82,7 +82,7 @@ export class ThreadMerger {
       problems: problemsOf({
         threads: parts.map(({ vitals }) => vitals),
         medianResponseMs: this.#medianMs(warmup === null ? [tally.response] : [tally.response, warmup.response]),
-        // What virtual users drop was cut off by the end of their load, which is no sign of overload.
+        // Virtual users only drop iterations that the end of the load cut off, which does not indicate overload.
         dropped: parts.some(({ users }) => users !== undefined) ? 0 : tally.dropped + (warmup?.dropped ?? 0),
         errors: [...tally.errors, ...(warmup?.errors ?? [])],
         othersPercent: this.#othersCpu(),

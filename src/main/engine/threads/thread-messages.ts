@@ -33,7 +33,7 @@ export interface ThreadPlan {
   /** Limits of open connections and of iterations, for this thread. */
   maxConnections: number
   maxInFlight: number
-  /** Null for the closed model, which does not wait for instants. */
+  /** Null for virtual users, which have no schedule. */
   ticker: TickerLink | null
   /** See run-lease.ts. */
   lease: SharedArrayBuffer
@@ -50,7 +50,7 @@ export type ThreadCommand =
   | { type: 'profile'; profile: LoadProfile; maxConnections: number; maxInFlight: number }
   /** The access token was renewed; later requests use it. */
   | { type: 'token'; token: string }
-  /** The lease was extended; valid together with the commands before. */
+  /** The lease was extended. The extension applies only after the earlier commands, see `SharedLease`. */
   | { type: 'lease'; end: LeaseEnd }
   | {
       type: 'share'

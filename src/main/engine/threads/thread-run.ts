@@ -23,7 +23,7 @@ export const HOUSEKEEPING_MS = 25
 const SECOND_MS = 1000
 /** The lane may notice a timeout this much later. */
 const TIMEOUT_MARGIN_MS = 1000
-/** The thread checks every 25 ms; after a longer pause than this it was suspended. */
+/** The thread wakes every 25 ms, so a gap longer than this means that it was suspended. */
 const STOOD_STILL_MS = 1500
 
 export interface ThreadRunParts {
@@ -40,8 +40,8 @@ export interface ThreadRunParts {
   /** Timeout of one iteration: how long to wait for responses after the end of the load. */
   timeoutMs: number
   /**
-   * Set for a script, whose load ends as in k6: after its duration, iterations are cancelled when this time is over, and
-   * those that could not start count as dropped.
+   * Set for a script, whose load ends as in k6: iterations still running this long after the duration are cancelled,
+   * and those that could not start count as dropped.
    */
   gracefulStopMs?: number
   /**
@@ -197,7 +197,7 @@ export class ThreadRun {
     return recorder.outstanding + iterations <= Math.min(limits.maxConnections, limits.maxInFlight)
   }
 
-  /** Returns the instant at which the batch ends: at the latest with the second, the share or the warm-up. */
+  /** Returns when the batch ends. It never runs past the end of the second, a change of share or the warm-up. */
   #startBatch(nowMs: number): number {
     const { warmupMs } = this.#parts.plan.load
     const nextShareMs = this.#pendingLimits[0]?.fromMs ?? Infinity

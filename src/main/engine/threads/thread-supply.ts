@@ -15,20 +15,20 @@ export interface ThreadOptions {
   execArgv?: string[]
   /** Memory limit of an engine thread, MB. */
   heapMb?: number
-  /** Size of its area for young objects, MB. */
+  /** Size of the thread's young generation, MB. */
   youngMb?: number
 }
 
 /** A thread that has loaded its script and waits for its plan. */
 export interface EngineThread {
   worker: Worker
-  /** Null where nothing waits for the clock: closed model. */
+  /** Null for virtual users, which have no schedule. */
   ticker: { worker: Worker; link: TickerLink } | null
 }
 
 /** Memory limit: a thread that leaks memory must end, and the run with it, before the machine runs out. */
 const HEAP_MB = 512
-/** Nothing of a request is needed after it has ended, so a small area for young objects is as good as the usual 48 MB. */
+/** A request's objects are short-lived, so a small young generation is as good as the usual 48 MB. */
 const YOUNG_GENERATION_MB = 2
 
 /**

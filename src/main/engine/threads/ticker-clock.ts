@@ -17,8 +17,8 @@ export type TickerAction = { sleepMs: number } | 'spin' | 'tick'
 /** Remaining time that is not worth another sleep. */
 const CLOSE_ENOUGH_MS = 0.01
 /**
- * Where waits end on clock ticks, they are requested in whole ms, at least one, and can be wrong by this much more than
- * a tick.
+ * Where waits end on clock ticks, sleeps are requested in whole ms (at least 1), and can be off by one tick plus this
+ * margin.
  */
 const MARGIN_MS = 2
 /** Share of a core that may be used for spinning, and how much unused spinning time can be saved up, ms. */

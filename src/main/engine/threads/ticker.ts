@@ -29,7 +29,7 @@ export interface Calibration {
   isUseful: boolean
 }
 
-/** Its heap stays almost empty; this is what loading its code needs. */
+/** The ticker's heap stays almost empty; these limits are enough to load its code. */
 const RESOURCE_LIMITS = { maxOldGenerationSizeMb: 32, maxYoungGenerationSizeMb: 1 }
 
 /**

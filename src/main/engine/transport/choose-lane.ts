@@ -41,7 +41,7 @@ export function needsProbe(spec: TaskSpec): boolean {
   return protocol === 'auto' && !follow && proxy === undefined && /^https:/i.test(spec.request.url)
 }
 
-/** A target that does not respond must not delay the start; the result will show it. */
+/** Timeout of the probe. An unresponsive target must not delay the start; the run's results will show the problem. */
 const PROBE_LIMIT_MS = 1_000
 
 /** Chooses the lane of a task. If the task leaves the protocol open, a TLS handshake asks the server. */

@@ -24,7 +24,7 @@ export function createGrpcLane(request: CompiledRequest, options: LaneOptions, s
 const MAX_MESSAGE_BYTES = 4 * 1024 * 1024
 const SHOWN_CHARACTERS = 200
 
-/** Reads the messages of a gRPC response, each behind a prefix of five bytes, and the status in the trailers. */
+/** Reads the messages of a gRPC response, each with a prefix of five bytes, and the status in the trailers. */
 class GrpcReader implements ResponseReader {
   failure: Failure | null = null
   firstAt = 0

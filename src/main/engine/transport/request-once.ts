@@ -44,7 +44,7 @@ export async function requestOnce(
   }
 }
 
-/** Errors of the system and of TLS get the same words as in the lanes; those of undici keep their own. */
+/** System and TLS errors get the same messages as in the lanes; errors of undici keep their own. */
 function failureOf(error: NodeJS.ErrnoException): Failure {
   const isOfSocket = error.code?.startsWith('E') === true
   return isOfSocket ? describeSocketError(error, false) : { kind: 'protocol', message: error.message }

@@ -36,7 +36,9 @@ interface TcpTraits {
   message: CompiledMessage
   /** Set when the bytes to send differ between iterations. */
   source: RequestSource | null
-  /** `acceptsSilently`: it has not answered to the client certificate, so further connections do not wait for that. */
+  /**
+   * `acceptsSilently`: the server sent no answer to the client certificate, so later connections do not wait for one.
+   */
   server: { acceptsSilently: boolean }
 }
 
@@ -65,7 +67,7 @@ class TcpConnection extends SerialSocket {
     this.finder = responseFinder(message)
   }
 
-  /** Closes our side, so that a server of plain bytes knows that nothing more will come. */
+  /** Half-closes the connection, so that a raw TCP server knows that nothing more will come. */
   override linger(until: number): void {
     super.linger(until)
     this.socket.end()
@@ -101,7 +103,7 @@ class TcpConnection extends SerialSocket {
     const end = this.finder.find(bytes, 0, count)
     this.collector?.addBody(bytes, 0, end < 0 ? count : end)
     if (end === WRONG) this.broken({ kind: 'protocol', message: msg('tcpFailure.unexpected') })
-    // Unexpected bytes behind the response would be mistaken for the next one, so the connection is not reused.
+    // Unexpected bytes after the response would be mistaken for the next one, so the connection is not reused.
     else if (end !== GOES_ON) this.completed(NO_STATUS, end === count && this.message.payload !== null)
   }
 
@@ -127,11 +129,13 @@ class TcpConnection extends SerialSocket {
     else this.completed(NO_STATUS, this.message.payload !== null)
   }
 
-  /** Keeps the exchange open, so that it fails if the server refuses the client certificate. It must not time out. */
+  /**
+   * Keeps the exchange open, so that it fails if the server refuses the client certificate. Ends before its timeout.
+   */
   private awaitAnswer(dueAt: number): void {
     const waitMs = Math.min(dueAt - this.readAt, (this.deadline - this.readAt) / 2)
     this.answerTimer = setTimeout(
-      // A busy thread first reads what has arrived meanwhile.
+      // On a busy thread the answer may have arrived unread, so let the event loop read the socket first.
       () =>
         setImmediate(() => {
           if (this.phase === 'busy' && this.answerTimer !== null) this.server.acceptsSilently = true
@@ -154,7 +158,7 @@ class TcpConnection extends SerialSocket {
 /** Finds the end of the expected response in bytes that may be cut anywhere. One per connection. */
 interface ResponseFinder {
   start(sent: Buffer): void
-  /** Searches `[start, end)`. Returns the offset behind the response, or {@link GOES_ON} or {@link WRONG}. */
+  /** Searches `[start, end)`. Returns the offset after the response, or {@link GOES_ON} or {@link WRONG}. */
   find(bytes: Uint8Array, start: number, end: number): number
 }
 /** The bytes can no longer become the expected response. */

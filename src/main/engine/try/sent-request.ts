@@ -60,7 +60,7 @@ function headersOf(request: CompiledRequest, lane: LaneName): CompiledRequest['h
 function textOf(body: Buffer | null): Pick<SentRequest, 'body' | 'truncated' | 'binaryBytes'> {
   if (body === null) return { body: '', truncated: false }
   if (!isUtf8(body) || body.includes(0)) return { body: '', truncated: false, binaryBytes: body.length }
-  // As a stream, because the limit can be in the middle of a character.
+  // Decoded in streaming mode, which leaves out a character that the limit has cut in half.
   const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(body.subarray(0, SHOWN_BODY_BYTES), {
     stream: true,
   })

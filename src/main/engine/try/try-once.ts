@@ -62,7 +62,7 @@ export async function tryOnce(spec: TaskSpec, allowedHosts: readonly string[] = 
 }
 
 /**
- * Like {@link tryOnce}, for the program itself: the result contains secrets.
+ * Like {@link tryOnce}, for Stampede's own use: secrets are not removed from the result.
  * @param seed calls with the same seed get the same values in `draw`. Other random values are new each time.
  */
 export async function executeOnce(

@@ -60,7 +60,7 @@ export interface RequestSource {
    * The whole HTTP/1.1 message as binary text, one character per byte: a socket accepts that without an extra buffer.
    */
   textFor(n: number): string
-  /** For lanes that write the message themselves. */
+  /** The request in parts, for lanes that encode it themselves, such as HTTP/2. */
   requestFor(n: number): CompiledRequest
   /** True for a HEAD request: its response has no body. */
   isHead(n: number): boolean

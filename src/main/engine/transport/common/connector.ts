@@ -200,5 +200,5 @@ export function renewalAt({ connectionAgeMs }: Pick<LaneOptions, 'connectionAgeM
   return connectionAgeMs === undefined ? Infinity : now + connectionAgeMs * (0.5 + Math.random() / 2)
 }
 
-/** How long addresses are cached when connections are replaced in order to find new addresses, ms. */
+/** How long DNS results are cached when connections have a maximum age, whose purpose is to find new addresses, ms. */
 const RENEWED_NAME_MS = 1_000

@@ -115,7 +115,7 @@ export class Attempt {
   private connectedAt = NaN
   private isAtProxy: boolean
   private isOver = false
-  /** Listens to `error` and `close`. The latter passes a boolean. */
+  /** Listens to `error`, which passes an error, and to `close`, which passes a boolean. */
   private readonly ended = (error: NodeJS.ErrnoException | boolean): void => {
     if (this.isOver) return
     const cause = typeof error === 'object' ? error : Object.assign(new Error('closed'), { code: 'ECONNRESET' })

@@ -105,7 +105,7 @@ export type Timeouts = Readonly<
   Record<'lookup' | 'connection' | 'freeConnection' | 'response' | 'wholeResponse', Failure>
 >
 
-/** Returns the failures of a lane. It creates them once, because a slow target causes one for every request. */
+/** Returns the timeout failures. A lane creates them once, because a slow target causes one for every request. */
 export function timeoutsOf(timeoutMs: number): Timeouts {
   const time = spanOf(timeoutMs)
   return {

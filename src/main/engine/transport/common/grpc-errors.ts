@@ -3,7 +3,7 @@ const UNKNOWN = 2
 /** gRPC status for an HTTP status (github.com/grpc/grpc, doc/http-grpc-status-mapping.md). */
 const BY_HTTP: Record<number, number> = { 400: 13, 401: 16, 403: 7, 404: 12, 429: 14, 502: 14, 503: 14, 504: 14 }
 
-/** The status code of a response that has none, because it does not come from a gRPC server. */
+/** The gRPC status for a response that has only an HTTP status, because it does not come from a gRPC server. */
 export function grpcStatusOfHttp(status: number): number {
   return BY_HTTP[status] ?? UNKNOWN
 }

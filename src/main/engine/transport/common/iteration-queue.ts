@@ -13,7 +13,7 @@ export interface IterationQueueOwner {
   readonly open: number
   /** Iterations that lost their connection and are to be resent on a new one; they are not in the queue. */
   readonly stranded: number
-  /** No connection can be opened for the first of those. */
+  /** Fails the first stranded iteration, because no connection can be opened for it. */
   failStranded(failure: Failure, now: number): void
   /** Starts opening a connection; the lane reports the outcome to the queue. */
   connect(dial: Dial, address: Address, now: number, deadline: number): void

@@ -15,8 +15,8 @@ export function compilePattern(source: string, path: string): Pattern {
 }
 
 /**
- * Returns a function that finds the first `most` matches of an expression: of each the first group, or all of it if the
- * expression has no group. Matches without the group are left out. Throws like {@link compilePattern}.
+ * Returns a function that finds the first `most` matches of an expression. A match yields its first group, or its whole
+ * text if the expression has no group. Matches without the group are left out. Throws like {@link compilePattern}.
  */
 export function compileFinder(source: string, path: string): (text: string, most: number) => string[] {
   const compiled = compiledOf(source, path)

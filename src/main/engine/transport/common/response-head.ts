@@ -1,5 +1,6 @@
 /**
- * Reason phrases (RFC 9110 §15 and the IANA registry). Servers may send any other phrase, which would split the counts.
+ * Reason phrases (RFC 9110 §15 and the IANA registry). The server's own phrase is ignored, because different phrases
+ * would split the counts of one status.
  */
 const REASONS: Readonly<Record<number, string>> = {
   100: 'Continue',

@@ -187,7 +187,7 @@ export class EventParser {
   private matched = 0
   private hasData = false
   private afterCR = false
-  /** How many bytes of an initial byte order mark were read; −1: the mark is over. */
+  /** How many bytes of an initial byte order mark were read; −1: the start of the stream has been passed. */
   private mark = 0
   private parts: Buffer[] = []
   private collected = 0

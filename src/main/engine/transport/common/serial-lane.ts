@@ -74,8 +74,8 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
   /** Closed connections whose request is to be resent on a new one. */
   private readonly unfinished: SerialConnection[] = []
   /**
-   * Whether the server keeps its connections open after a response. Some servers close each of them without notice. Once
-   * that has cost a request, connections are not reused, because a POST could not be sent again.
+   * Whether the server keeps its connections open after a response. Some servers close each of them without notice.
+   * Once a request has been lost that way, connections are not reused, because a POST could not be sent again.
    */
   private reuse: 'untried' | 'works' | 'fails' = 'untried'
   private readonly expire = (connection: SerialConnection): void => this.expired(connection)
@@ -262,7 +262,7 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
       this.pool.discard(connection)
       this.queue.notOpenedInTime(connection.address)
     } else if (connection.phase === 'lingering' || connection.phase === 'idle') {
-      // The server had enough time to close it.
+      // The connection stayed open until its deadline, so reusing connections is worth another try.
       if (this.reuse === 'fails') this.reuse = 'untried'
       this.pool.discard(connection)
     } else {

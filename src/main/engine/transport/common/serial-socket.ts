@@ -35,7 +35,7 @@ export abstract class SerialSocket implements SerialConnection {
   protected readonly owner: SerialOwner
   /** Set before {@link ready} is called. */
   protected socket!: Socket
-  /** When bytes were last read; this time holds for everything they complete. */
+  /** When bytes were last read. Used as the timestamp of everything that those bytes complete. */
   protected readAt = 0
   /** Set if the server answers to the client certificate after the handshake. */
   protected answer: CertificateAnswer | null = null
@@ -101,8 +101,8 @@ export abstract class SerialSocket implements SerialConnection {
   protected abstract ending(): Failure | null
 
   /**
-   * Whether a request may be resent after the server closed without responding. @param refused the system did not even
-   * accept the request.
+   * Whether a request may be resent after the server closed without responding.
+   * @param refused writing the request to the socket failed.
    */
   protected mayResend(_refused: boolean): boolean {
     return false
@@ -184,7 +184,10 @@ export abstract class SerialSocket implements SerialConnection {
     else this.broken(failure)
   }
 
-  /** The server may have closed a reused connection because of its age, but a new one only because of the request. */
+  /**
+   * Resends only if the connection was reused or idle, because the server may have closed it for its age. If it closes
+   * a new connection, the request is the cause.
+   */
   private closedByServer(failure: Failure, refused: boolean): void {
     if (this.wasIdle && this.received === 0 && this.mayResend(refused)) this.owner.returned(this, failure)
     else this.owner.broke(this, this.readAt, this.explained(failure))

@@ -4,8 +4,8 @@ import type { Lane } from './lane.ts'
 export const MOST_LANES = 1000
 
 /**
- * Closes and removes the oldest unused lanes while there are more than {@link MOST_LANES}. Redirects and scripts can lead
- * to ever new hosts, whose connections would otherwise use up the file descriptors. Returns the keys of these lanes.
+ * Closes and removes the oldest unused lanes while there are more than {@link MOST_LANES}, and returns their keys.
+ * Redirects and scripts can lead to any number of hosts, whose connections would otherwise use up the file descriptors.
  * @param kept lanes that must not be closed.
  */
 export function closeSurplus<Key>(lanes: Map<Key, Lane>, kept: readonly Lane[]): Key[] {

@@ -150,7 +150,7 @@ export class PartialLine {
   length = 0
   private memory: Buffer | null = null
 
-  /** The held bytes are `[0, length)`; bytes behind them have no meaning. */
+  /** The held bytes are `[0, length)`; the bytes after them have no meaning. */
   get bytes(): Uint8Array {
     return (this.memory ??= Buffer.allocUnsafeSlow(FIRST_BYTES))
   }

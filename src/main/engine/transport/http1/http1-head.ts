@@ -14,7 +14,7 @@ import {
 /** What marks the end of a response body (RFC 9112 §6.3). */
 export type Framing = 'none' | 'length' | 'chunked' | 'close'
 
-/** The kind of the last field, whose value may continue on the next line. All other fields are ignored. */
+/** The kind of the last field, whose value may continue on the next line. The values of `OTHER` fields are ignored. */
 const NO_FIELD = 0
 const OTHER = 1
 const CONNECTION = 2
@@ -182,7 +182,7 @@ export class HeadMemo {
     if (bytes !== this.source || length === 0 || end < length) return false
     const last = length >> 2
     for (let i = 0; i < last; i++) if (live[i] !== known[i]) return false
-    // Compares the last 1 to 3 bytes; the shift removes the bytes behind them (Node runs on little-endian machines
+    // Compares the last 1 to 3 bytes; the shift removes the bytes after them (Node runs on little-endian machines
     // only).
     const rest = length & 3
     if (rest !== 0 && (live[last]! ^ known[last]!) << (32 - 8 * rest) !== 0) return false

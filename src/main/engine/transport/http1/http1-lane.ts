@@ -66,7 +66,7 @@ interface Http1Traits {
   reader: (() => ResponseReader) | null
 }
 
-/** The server may respond to larger requests before they are sent; then the connection is not reused. */
+/** A server may respond to a request this large before it is completely sent; then the connection is not reused. */
 const LARGE_WIRE_BYTES = 16_384
 
 class Http1Connection extends SerialSocket implements ParserHandler {
@@ -158,7 +158,7 @@ class Http1Connection extends SerialSocket implements ParserHandler {
     this.delaysWriteErrors = true
   }
 
-  /** The system accepts a small request as a whole or not at all. */
+  /** The kernel accepts a small request whole or not at all, so after a failed write it is always safe to resend. */
   protected override mayResend(refused: boolean): boolean {
     if (refused && this.length < LARGE_WIRE_BYTES) return true
     return isRepeatableMessage(this.source === null ? this.wire.toString('latin1') : this.text)

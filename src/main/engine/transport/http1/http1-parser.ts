@@ -104,7 +104,7 @@ export class Http1Parser {
 
   /**
    * Parses `[start, end)`. Returns false when it is not HTTP, see {@link error}. Stops at the end of the response; the
-   * bytes behind it are dropped.
+   * bytes after it are dropped.
    */
   push(bytes: Uint8Array, start: number, end: number): boolean {
     let at = this.untouched && start < end ? this.begin(bytes, start, end) : start
@@ -131,7 +131,7 @@ export class Http1Parser {
     return true
   }
 
-  /** Handles the first bytes of a response. Returns the offset behind a head that the memo recognises, else `start`. */
+  /** Handles the first bytes of a response. Returns the offset after a head that the memo recognises, else `start`. */
   private begin(bytes: Uint8Array, start: number, end: number): number {
     const { memo } = this
     this.untouched = false
@@ -162,7 +162,7 @@ export class Http1Parser {
     return BAD
   }
 
-  /** Parses one line, or the beginning of one. Returns the offset behind it. */
+  /** Parses one line, or the beginning of one. Returns the offset after it. */
   private text(bytes: Uint8Array, start: number, end: number): number {
     if (this.partial.length > 0) return this.resume(bytes, start, end)
     const from = this.state === FIELD ? this.fields(bytes, start, end) : start
@@ -234,7 +234,7 @@ export class Http1Parser {
     }
   }
 
-  /** Parses a whole line. Returns the offset behind it. */
+  /** Parses a whole line. Returns the offset after it. */
   private line(bytes: Uint8Array, start: number, end: number): number {
     const named = this.state === FIELD || this.state === TRAILER
     const colon = named ? nameEnd(bytes, start, end) : -1
@@ -285,7 +285,7 @@ export class Http1Parser {
     let from = start
     while (isBlank(bytes[from]!)) from++
     if (from === start || !this.head.hasFields) return msg('httpFailure.header')
-    // A folded line was joined, so the head differs from its bytes and cannot be remembered by them.
+    // A head with a folded line is not stored in the memo, because the joined head differs from the received bytes.
     this.whole = false
     if (this.collect) this.handler.onFold(bytes, from, lineEnd + 1)
     return this.head.continueField(bytes, from, withoutLineEnd(bytes, from, lineEnd))
@@ -326,7 +326,7 @@ export class Http1Parser {
     return null
   }
 
-  /** Parses bytes of the body. Returns the offset behind them. */
+  /** Parses bytes of the body. Returns the offset after them. */
   private data(bytes: Uint8Array, start: number, end: number): number {
     switch (this.state) {
       case LENGTH_BODY:

@@ -138,7 +138,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
     return this.nextId <= MAX_31_BITS
   }
 
-  /** Bytes were read after `sentAt`, and they were not an endless header block. */
+  /** Whether the server has sent anything since `sentAt`. An unfinished header block does not count. */
   alive(sentAt: number): boolean {
     return this.readAt > sentAt && !this.parser.inHeaders
   }
@@ -336,7 +336,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
     }
   }
 
-  /** Checks on headers also see the trailers of a gRPC response. */
+  /** Appends the trailers of a gRPC response to the collected head, so that header checks see them too. */
   private addLines({ collector }: ActiveStream): void {
     if (collector === null) return
     const lines = Buffer.from(this.head.lines(), 'latin1')
@@ -463,7 +463,10 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
       if (!again.has(stream)) this.owner.failed(this, stream, this.readAt, failure ?? this.endOf(stream))
   }
 
-  /** Nothing of the response has arrived, and the connection had carried others. */
+  /**
+   * True if the connection has been used or idle, nothing of the response has arrived, and the request is safe to
+   * resend.
+   */
   private mayResend({ received, returned, request }: ActiveStream): boolean {
     return this.wasIdle && received === 0 && returned === 0 && isRepeatable(request.from)
   }

@@ -120,8 +120,8 @@ export function settingsFrame(values: readonly (readonly [id: number, value: num
 }
 
 /**
- * Sent at the start of every connection. It disables the dynamic header table, so that each response begins with its
- * status, and server push, and opens the windows as far as possible, so that the server never has to wait.
+ * Sent at the start of every connection. It disables the dynamic header table (so that each response begins with its
+ * status), disables server push, and opens the windows as far as possible, so that the server never has to wait.
  */
 export const PREFACE = Buffer.concat([
   Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),

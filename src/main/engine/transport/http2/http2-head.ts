@@ -74,8 +74,8 @@ export class Http2Head {
   }
 
   /**
-   * Decodes a head whole that may only have been skimmed, for {@link field}. Returns false on an error, see {@link
-   * error}.
+   * Fully decodes a head that may only have been skimmed, for {@link field}. Returns false on an error, see
+   * {@link error}.
    */
   readFields(bytes: Uint8Array, start: number, end: number): boolean {
     return this.fields.length > 0 || (this.readWhole(bytes, start, end) && this.judge(true))

@@ -245,7 +245,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   }
 
   /**
-   * Reported in a later turn: otherwise the caller would be asked for the next iteration before this one has returned.
+   * Reports the failure in a later turn. Otherwise the caller would be asked for the next iteration from within `send`.
    */
   private failLater(dueAt: number, n: number, failure: Failure): void {
     this.inFlight++

@@ -224,7 +224,10 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
     this.collector?.addHeadLines(this.head, 0, this.head.length)
   }
 
-  /** A greeting arrived before an iteration waited for it: the connection is useless. */
+  /**
+   * The server's first message arrived before an iteration waited for it. It cannot be measured, so the connection is
+   * dropped.
+   */
   private discardGreeting(): void {
     this.parser.refuse('closed')
     this.owner.lost(this)
