@@ -146,7 +146,7 @@ export class PageLoader {
       )
   }
 
-  /** Returns true if the cache can serve the file. If a cached file needs revalidation, makes its request conditional. */
+  /** Returns true if the cached file can be used. If it needs revalidation, makes its request conditional. */
   #isFresh(file: FileRequest, { cache, step }: Iteration): boolean {
     const known = cache?.find(file.url)
     if (known === undefined) return false
