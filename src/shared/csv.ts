@@ -145,11 +145,11 @@ export interface CsvHeader {
   columns: string[]
   /** Number of rows before the first row of values. */
   lead: number
-  /** Indices (from 0) of those rows that were skipped as a title. */
+  /** Indices (from 0) of the leading rows that were skipped as a title. */
   left: number[]
   /**
-   * The value of `header` in {@link CsvOptions} with which the same rows are read again; undefined if the names are in
-   * the file.
+   * The `header` option ({@link CsvOptions}) that reads the same rows again; undefined if the file contains the column
+   * names.
    */
   header: boolean | undefined
 }

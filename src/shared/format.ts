@@ -44,7 +44,7 @@ function timeText(ms: number, digits: number): string {
   return `${Math.floor(seconds / 60)}m ${two(seconds % 60)}s`
 }
 
-/** Iterations have a unit of their own if they can send several requests. */
+/** `iter/s` is used if an iteration can send several requests. */
 export type RateUnit = 'req/s' | 'iter/s'
 
 /** For example `11,964 req/s`, `49.5 iter/s`; `500/s` if it is unknown what is counted. */
@@ -172,7 +172,7 @@ function clean(value: number): number {
   return Number(value.toPrecision(12))
 }
 
-/** Labels for round axis values, without trailing zeros. Measured values are formatted by `format.ts`. */
+/** Labels for round axis values, without trailing zeros. For measured values, use the functions above. */
 
 /** For example `0`, `500`, `1.5k`, `12k`, `2M`. */
 export function shortTick(value: number): string {

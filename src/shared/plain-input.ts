@@ -90,7 +90,7 @@ function shorten(path: string): string {
   return path.length > 80 ? `${path.slice(0, 79)}…` : path
 }
 
-/** Compares two values as JSON, regardless of the order of keys. They may contain what JSON lacks. */
+/** Compares two values as JSON, regardless of the order of keys. They may contain non-JSON values such as bigints. */
 export function isSame(one: unknown, other: unknown): boolean {
   return sorted(one) === sorted(other)
 }

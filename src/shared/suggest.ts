@@ -4,7 +4,7 @@ import { distance } from 'fastest-levenshtein'
 
 /** Helpers for error messages: suggest similar names, and quote untrusted values. */
 
-/** The known name that was probably meant. Null if more than about a third of the letters differ in all of them. */
+/** The known name that was probably meant. Null if every name differs in more than about a third of the letters. */
 export function nearest(word: string, known: readonly string[]): string | null {
   const lower = word.slice(0, 64).toLowerCase()
   let best: string | null = null

@@ -6,7 +6,7 @@ export interface Band {
   toMs: number
 }
 
-/** Whether any of these is at least partly within a time range. */
+/** Whether any of the bands overlaps a time range. */
 export function isAnyWithin(bands: readonly Band[], range: Band): boolean {
   return bands.some(({ fromMs, toMs }) => toMs > range.fromMs && fromMs < range.toMs)
 }

@@ -12,7 +12,7 @@ import { FEW_FOR_ANY, pooledSeconds } from './pooled-seconds.ts'
  */
 const FEW_FOR_P99 = 100
 
-/** A smaller part of a second says nothing about its rate. */
+/** If the run covered less than this part of its last second, that second is too short to give a rate. */
 const LEAST_SHARE = 0.2
 
 export type Column = (number | null)[]
@@ -177,7 +177,7 @@ export function lastRate(
   return untilEnd(points, spanMs, endMs).at(-1) ?? null
 }
 
-/** Leaves out the time in which only responses arrived, and scales a part of a second to a whole one. */
+/** Leaves out the seconds after sending has ended, and scales the counts of a partial last second to a full one. */
 function untilEnd(points: readonly ChartPoint[], spanMs: number, endMs: number): readonly ChartPoint[] {
   if (endMs === Infinity) return points
   const lastWithTarget = points.findLastIndex(({ target }) => target > 0)

@@ -17,7 +17,7 @@ export interface FlagMark {
 
 type Label = Pick<FlagMark, 'label' | 'atMs'>
 
-/** Events that can occur every few seconds. If space is limited, events about nodes and rates are marked instead. */
+/** Events that can occur every few seconds. Their marks are left out where they would overlap those of other events. */
 export const FREQUENT_EVENTS: ReadonlySet<RunEvent['kind']> = new Set([
   'generator-problem',
   'threshold-crossed',

@@ -3,7 +3,7 @@ import type { ChartPoint } from '../results/summary.ts'
 
 /** A percentile needs this many responses. */
 export const FEW_FOR_ANY = 20
-/** Lengths of a pool, seconds. */
+/** How many seconds can be joined into one point (a pool). */
 const SPANS = [2, 5, 10, 15, 20, 30, 60]
 
 /**
@@ -21,7 +21,7 @@ export function pooledSeconds(
   return { points: [...pools.values()].map(joined), spanMs: seconds * 1000 }
 }
 
-/** Joined seconds by their last one. Charts are drawn again and again, and seconds that have passed do not change. */
+/** Cache of the pools, keyed by their last second. Charts are redrawn often, and past seconds do not change. */
 const known = new WeakMap<ChartPoint, { length: number; point: ChartPoint }>()
 
 function joined(seconds: ChartPoint[]): ChartPoint {

@@ -2,10 +2,10 @@ import type { NodeInfo } from './cluster.ts'
 import { OWN_PAUSE_MS } from './timings.ts'
 
 /**
- * Who is alive. Every node sends a heartbeat each second, with a number that rises. An observer reads the list of nodes
- * again and again, and measures by its own monotonic clock how long the number of a node has not changed: that is its
- * silence. Time stamps of other machines are never used. What follows from a silence depends on who asks; all limits
- * are in `timings.ts`.
+ * Detects which nodes are alive. Every node sends a heartbeat each second, with a rising counter. An observer polls the
+ * list of nodes, and measures by its own monotonic clock how long each counter has not changed: that is the node's
+ * silence. Timestamps of other machines are never used. Observers react to different lengths of silence; all limits are
+ * in `timings.ts`.
  */
 export interface SeenNode {
   /** As in its last heartbeat. */
@@ -20,7 +20,7 @@ export interface Sighting {
   silentMs: number
 }
 
-/** Reads a node at `at`. `before`: the same node at the last reading. */
+/** Records that a node was listed at the time `at`. `before`: its record from the previous reading. */
 function seenNode(before: SeenNode | undefined, info: NodeInfo, at: number): SeenNode {
   const isSilent = before?.info.boot === info.boot && before.info.beat === info.beat
   return { info, changedAt: isSilent ? before.changedAt : at }
@@ -39,7 +39,7 @@ export function sightingsOf(nodes: ReadonlyMap<string, SeenNode>, at: number): S
   return [...nodes.values()].map(({ info, changedAt }) => ({ info, silentMs: Math.max(0, at - changedAt) }))
 }
 
-/** Reads the nodes twice, and returns those that have sent a heartbeat in between. Ends early with the signal. */
+/** Reads the list twice, to tell which nodes have sent a heartbeat in between. `signal` ends the wait early. */
 export async function listen(
   read: () => Promise<readonly NodeInfo[]>,
   forMs: number,
@@ -54,8 +54,8 @@ export async function listen(
 }
 
 /**
- * The nodes that have sent a heartbeat while an observer was reading the list. One that has sent none may have died
- * before: the list contains it for a while.
+ * The nodes that have sent a heartbeat since the observer first saw them. Being listed does not prove that a node is
+ * alive, because a dead node stays in the list for a while.
  */
 export class ProvenNodes {
   readonly #first = new Map<string, SeenNode>()
@@ -88,8 +88,8 @@ function pause(ms: number, signal?: AbortSignal): Promise<void> {
 }
 
 /**
- * The nodes as an observer sees them that reads the list all the time. If the observer itself was paused or cut off,
- * that time does not count as silence of the nodes.
+ * Tracks the silence of each node, for an observer that polls the list of nodes. If the observer itself was paused or
+ * cut off, that time does not count as silence.
  */
 export class Membership {
   readonly #countedPauseMs: number
@@ -97,8 +97,8 @@ export class Membership {
   #readAt: number | null = null
 
   /**
-   * `countedPauseMs`: how much of a longer time between two readings still counts as silence, for observers that
-   * normally read less often.
+   * `countedPauseMs`: how much of a long gap between two readings still counts as silence. It is meant for observers
+   * that poll less often.
    */
   constructor(countedPauseMs = 0) {
     this.#countedPauseMs = countedPauseMs
@@ -132,7 +132,7 @@ export class Membership {
     this.#nodes.set(info.id, seenNode(before, info, before === undefined ? at - silentMs : at))
   }
 
-  /** Counts the silence of a node from now on: it is alive, as is known from elsewhere. */
+  /** Resets the silence of a node, because another source shows that it is alive. */
   confirm(id: string): void {
     const known = this.#nodes.get(id)
     if (known !== undefined) this.#nodes.set(id, { info: known.info, changedAt: this.#readAt ?? 0 })

@@ -1,9 +1,10 @@
 import { AppError } from '../errors.ts'
 
 /**
- * All times by which the cluster decides who is alive, who is master, and who may send load.
+ * This file has all times by which the cluster decides who is alive, who is master, and who may send load.
  *
- * Those that can be changed, for other kinds of work than load tests, ms. All nodes of a cluster should use the same.
+ * The times in this interface (ms) can be changed for work other than load tests. All nodes of a cluster should use the
+ * same values.
  */
 export interface Timings {
   /** How often a node sends a heartbeat, which also fetches its manifest. */
@@ -19,7 +20,7 @@ export interface Timings {
    * cannot be lost.
    */
   runLeaseMs: number
-  /** How long it goes on at most without a master, or without a manifest from one. */
+  /** The longest time that a worker keeps sending load without a master, or without a manifest from one. */
   ordersMs: number
   /** How long a node must be silent before its work is given to others. By then it has certainly stopped sending. */
   lostAfterMs: number
@@ -62,8 +63,8 @@ export const ALONE: Readonly<Pick<Timings, 'leaseTtlMs' | 'runLeaseMs' | 'lostAf
 }
 
 /**
- * An observer that comes back this much later than planned was paused itself, or cut off, so it does not know what has
- * happened since, ms. A reply that took longer is outdated.
+ * An observer that polls this much later than planned (ms) was itself paused or cut off, so it does not know what has
+ * happened in the meantime. A reply that took longer than this is outdated.
  */
 export const OWN_PAUSE_MS = 1500
 /** A living node sends its next heartbeat within this time, ms. */
@@ -74,7 +75,7 @@ export const RECENT_MS = 2000
 export const QUIET_MS = 2500
 /** A master that does not renew its lease for this long is shown as missing, ms. */
 export const UNRENEWED_MS = 3000
-/** A master that has been silent for this long is down for a sentinel. No node that is, is elected, ms. */
+/** After this much silence (ms), a sentinel considers a master down, and a node cannot be elected. */
 export const DOWN_MS = 4000
 /** A node that has been silent for this long is shown as lost, ms. */
 export const SHOWN_AS_LOST_MS = 5000
@@ -82,8 +83,8 @@ export const SHOWN_AS_LOST_MS = 5000
 export const FORGOTTEN_MS = 600_000
 
 /**
- * The defaults with changes. Throws AppError `bad-input` if the times do not fit together: the cluster is safe only if
- * some are longer than others.
+ * Applies changes to the default times. Throws AppError `bad-input` if the times do not fit together: the cluster is
+ * safe only if some are longer than others.
  */
 export function timingsOf(changes: Partial<Timings> = {}): Timings {
   const timings = { ...TIMINGS, ...changes }

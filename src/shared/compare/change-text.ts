@@ -40,8 +40,8 @@ export function changeFigure(unit: ComparedMetric['unit'], change: number | null
 }
 
 /**
- * For example `+31%, beyond noise (±6%)`. With the name of the metric, a percentile without a verdict says why: it had too
- * few responses.
+ * For example `+31%, beyond noise (±6%)`. If `metric` is given and is a percentile with too few responses for a
+ * verdict, the text says so.
  */
 export function changeText(
   { unit, metric }: Pick<ComparedMetric, 'unit'> & { metric?: Metric },
@@ -59,7 +59,7 @@ export function changeText(
   })
 }
 
-/** Whether the values vary so much that even twice the value could be chance. */
+/** Whether the noise is so large that even a doubling of the value could be chance. */
 export function isUnsteady(
   { noise, verdict }: Pick<ComparedFigure, 'noise' | 'verdict'>,
   unit: ComparedMetric['unit'],

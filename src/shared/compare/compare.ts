@@ -65,7 +65,7 @@ export interface Comparison {
   warnings: MessageData[]
   differences: SpecDifference[]
   metrics: ComparedMetric[]
-  /** Summary of all runs and figures, also of those of the scenarios. */
+  /** The overall result of all runs and figures, including the figures of the scenarios. */
   verdict: 'better' | 'worse' | 'within-noise' | 'not-comparable'
   /** The scenarios that all runs have. Missing if there are none. */
   scenarios?: ComparedScenario[]
@@ -80,7 +80,7 @@ export type ComparedScenario = Pick<Comparison, 'comparable' | 'metrics' | 'verd
 const LATENCY_FLOOR = 0.03
 const RATE_FLOOR = 0.01
 const ERROR_FLOOR = 0.0005
-/** Files cannot store an infinite number. */
+/** Upper limit for the noise, which could otherwise be Infinity. JSON cannot store that. */
 const MOST_NOISE = 100
 /** Target rates that differ by more than this share count as different loads. */
 const SAME_RATE = 0.05
@@ -158,7 +158,7 @@ function runsOfScenario(summaries: readonly Summary[], name: string): Summary[] 
   })
 }
 
-/** With other scenarios, the figures of the whole have another meaning. */
+/** Reports runs whose scenarios differ, because their overall figures cannot be compared. */
 function otherScenarios([base, ...others]: readonly Summary[]): Message[] {
   const namesOf = ({ scenarios = [] }: Summary): string => scenarios.map(({ name }) => name).join(', ') || '–'
   const other = base === undefined ? undefined : others.find((run) => namesOf(run) !== namesOf(base))
@@ -344,8 +344,8 @@ function sameRate(one: number | null, other: number | null): boolean {
 }
 
 /**
- * Whether method and path are the same. The server may differ, and another one may have the path below one of its own:
- * `/pr-12/orders`.
+ * Whether method and path are the same. The host may differ, and then one of the paths may have a prefix:
+ * `/pr-12/orders` matches `/orders`.
  */
 function isSameRequest({ run: one }: Summary, { run: other }: Summary): boolean {
   const [a, b] = [addressOf(one.target), addressOf(other.target)]

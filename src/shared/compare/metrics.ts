@@ -1,4 +1,4 @@
-/** The figures of runs that are compared. Reports contain this module, but not the comparison itself. */
+/** The figures of runs that are compared. A separate module, so that reports need not bundle the comparison code. */
 export const METRICS = [
   'rate',
   'errors',

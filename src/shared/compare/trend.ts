@@ -4,11 +4,11 @@ import type { Summary } from '../results/summary.ts'
 import { compareRuns, valueOf, type Change, type ComparableRun } from './compare.ts'
 
 /**
- * The figures of a task from run to run, and where they changed for good.
+ * The figures of a task from run to run, and where they changed permanently.
  *
- * Runs are compared as everywhere else (`compare.ts`): each with the first run of the present level. Two runs in a row
- * that are worse than it, or better, begin a new level. The newest run also counts alone, because that is when a
- * regression must be seen. Runs with another path or load are a series of their own.
+ * Each run is compared (`compare.ts`) with the first run of the current level. Two runs in a row that are both worse or
+ * both better begin a new level. For the newest run one is enough, so that a regression is seen at once. Runs with a
+ * different path or load form a separate series.
  */
 export const TREND_METRICS = ['p50', 'p95', 'p99', 'rate', 'errors'] as const
 export type TrendMetric = (typeof TREND_METRICS)[number]
@@ -32,7 +32,7 @@ export interface TrendRun {
   series: number | null
   /** `errors`: share from 0 to 1. `rate`: per second. Others: ms. */
   values: Record<TrendMetric, number | null>
-  /** Of `rate`. */
+  /** Unit of `values.rate`. */
   unit: RateUnit
 }
 
@@ -49,7 +49,9 @@ export interface TrendChange {
 
 const RELEASE_TAGS = ['release', 'version', 'git']
 
-/** Adds one run after the other, oldest first, and keeps in memory only those with which later ones are compared. */
+/**
+ * Builds a trend from runs that are added oldest first. Keeps full results only of runs that it still compares with.
+ */
 export class TrendBuilder {
   readonly #runs: TrendRun[] = []
   readonly #series: Series[] = []

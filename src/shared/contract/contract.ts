@@ -149,8 +149,8 @@ export interface Api {
   /** Ends the visit, as closing the window does. */
   'record.stop'(input: Empty): Promise<RecordingView>
   /**
-   * Starts sending the requests once more, which finds the values that change. What they save is saved again. `user`:
-   * log in as another user, which finds more values. `thinkTime: false` leaves out the pauses of the visit. Throws
+   * Starts replaying the requests, to find the values that change. Requests that write data write it again. `user`: log
+   * in as another user, which finds more values. `thinkTime: false` leaves out the pauses of the visit. Throws
    * `target-not-allowed` for a public host without permission.
    */
   'record.correlate'(input: RecordCorrelateInput): Promise<RecordingView>
@@ -221,8 +221,8 @@ export interface Capabilities {
   /** Whether `record.start` can open a browser window for the user of this host. */
   recording: boolean
   /**
-   * Only where links to results work. `address`: how other machines reach this server, e.g. `http://10.0.0.5:7410`;
-   * null if only this machine can.
+   * Set only if this host supports links to results. `address`: how other machines reach this server, e.g.
+   * `http://10.0.0.5:7410`; null if only this machine can.
    */
   sharing?: { address: string | null }
   /** Highest rate that this machine has sustained alone, in iterations per second; null before the first run. */
@@ -385,7 +385,7 @@ export interface Imported {
   skipped: ({ what: string; sentence: MessageData } & Translatable)[]
   /** Requests that can be selected, each as `GET /path`; missing if there is only one. */
   requests?: string[]
-  /** The selected requests, as far as one task can contain them. */
+  /** The selected requests, up to as many as fit into one task. */
   chosen?: string[]
   /** Base URLs found in the file. */
   servers?: string[]

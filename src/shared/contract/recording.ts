@@ -5,16 +5,17 @@ export interface RecordingView {
   /** The opened address; for a HAR file that of its first request. */
   url: string
   /**
-   * `recording`: the browser is open. `recorded`: `record.correlate` is next, also after it has failed. `correlating`:
-   * the requests are being sent once more. `ready`: `result` is complete. `failed`: this recording cannot become a task.
+   * `recording`: the browser is open. `recorded`: waiting for `record.correlate`, or for a retry if it has failed.
+   * `correlating`: the requests are being replayed. `ready`: `result` is complete. `failed`: this recording cannot
+   * become a task.
    */
   state: 'recording' | 'recorded' | 'correlating' | 'ready' | 'failed'
   /**
-   * The requests that can become steps, in order and at most 300. Static files, other sites and requests without a
-   * response are left out.
+   * The requests that can become steps, in order and at most `MOST_SENT`. Static files, other sites and requests
+   * without a response are left out.
    */
   requests: { method: string; url: string; status: number }[]
-  /** True if there are more than 100. Then requests that only read, and give no value to others, are left out. */
+  /** True for more than `MAX_STEPS` requests. Then read-only ones are left out, unless others use their values. */
   isFull: boolean
   /** Name of the recorded user; null if nobody has logged in. */
   user: string | null
@@ -30,7 +31,7 @@ export interface RecordingResult {
   steps: number
   /** How many recorded requests are not part of the task. */
   leftOut: number
-  /** These requests, first those that can save something. */
+  /** The requests that are left out. Those that may write data come first. */
   leftOutRequests: LeftOutRequest[]
   /** The values of the requests, in the order of the steps. Equal values from the same source are one item. */
   review: ReviewItem[]
@@ -39,9 +40,9 @@ export interface RecordingResult {
    * part can also be the text with which the site refuses the request.
    */
   different: string[]
-  /** Requests that send a whole document as recorded, so that users undo the changes of others. */
+  /** Requests that send a whole document as recorded, so that virtual users overwrite each other's changes. */
   replacing?: string[]
-  /** Requests of a very large recording of whose responses only the beginning was searched for values. */
+  /** In a very large recording: requests whose responses were searched for values only at their beginning. */
   shortened?: string[]
   /**
    * What the page has sent over WebSockets after the user had entered something, each message cut and without
@@ -56,10 +57,10 @@ export interface LeftOutRequest {
   /** Such as `POST /orders`. */
   request: string
   /**
-   * - `lost`: no response contained a value of the request when the others were sent again.
+   * - `lost`: the request needs a value that no response contained in the replay.
    * - `gone`: it asked for something that no longer exists, and no other request needs the response.
-   * - `waits`: the server answered only after a long time, probably because it waited for news.
-   * - `limit`: the task has its most steps. Requests that save something are left out last.
+   * - `waits`: the server answered only after a long time, probably because of long polling.
+   * - `limit`: the task has the maximum number of steps. Requests that write data are left out last.
    * - `unanswered`: there was no response in the recording.
    * - `otherSite`: it went to another site.
    */
@@ -68,7 +69,7 @@ export interface LeftOutRequest {
   value?: { name: string; recorded: string }
 }
 
-/** @param request begins with its method. */
+/** Whether a request may write data, judging by the method at the start of `request`. */
 export function canSave({ request }: Pick<LeftOutRequest, 'request'>): boolean {
   return !/^(?:GET|HEAD|OPTIONS|PROPFIND|REPORT) /.test(request)
 }
@@ -87,8 +88,8 @@ export interface ReviewItem {
    */
   origin: 'extracted' | 'user' | 'password' | 'typed' | 'time' | 'random' | 'lost' | 'fixed'
   /**
-   * An id that is sent as recorded and can belong to the recorded user: either nobody else has sent the requests, or the
-   * other user got a response with other texts.
+   * Set for an id that is sent as recorded but may belong to the recorded user: either the requests were not replayed
+   * as another user, or that user got a response with different text.
    */
   canBelongToUser?: true
   /** For an extracted value: the number of the step that it comes from, and how. */

@@ -1,6 +1,6 @@
 /** Recognizes requests copied from browsers and terminals by the start of the text. */
 
-/** The source of an expression for a command that sets options of a shell, such as `set -euo pipefail`. */
+/** Regular expression source that matches a command that sets shell options, such as `set -euo pipefail`. */
 export const SET_OPTIONS = String.raw`set[ \t]+[-+]\w+(?:[ \t]+[-+]?\w+)*(?:[ \t]*;|(?=[ \t\r]*[#\n]))`
 /** Leading empty lines, comments of shells and of cmd, `set -e` and `@echo off`. */
 const BEFORE = new RegExp(

@@ -7,10 +7,10 @@ export interface FileBeside {
   text: string
 }
 
-/** More of a data file is not needed to import a plan, which may use the names of its columns. */
+/** An import reads only this many characters of a data file, because a plan needs only the names of its columns. */
 export const MOST_OF_DATA_FILE: number = 2 ** 20
 
-/** The part of data files that an import needs. */
+/** Cuts each data file to the beginning that an import needs. */
 export function startsOf(files: readonly FileBeside[]): FileBeside[] {
   return files.map(({ name, text }) => ({ name, text: text.slice(0, MOST_OF_DATA_FILE) }))
 }
@@ -29,7 +29,7 @@ export function rowsFormatOf(name: string): 'csv' | 'jsonl' {
   return /\.(?:json|jsonl|ndjson)$/i.test(name) ? 'jsonl' : 'csv'
 }
 
-/** The file that a path of the plan names, in whatever folder it was. */
+/** Finds the file that a path in the plan refers to, by its name alone. Folders are ignored. */
 export function fileNamed<T extends { name: string }>(path: string, files: readonly T[]): T | undefined {
   const name = path.replace(/^.*[\\/]/s, '')
   return files.find((file) => file.name === name)

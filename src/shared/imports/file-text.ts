@@ -120,7 +120,7 @@ async function read(
   return joined(kept)
 }
 
-/** Empties the list on the way, so that the text of a large recording is not in memory twice. */
+/** Decodes and joins the pieces. Empties `pieces` as it goes, so that a large recording is not in memory twice. */
 function joined(pieces: Uint8Array[]): string {
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
   const texts: string[] = []

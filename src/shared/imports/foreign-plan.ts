@@ -4,7 +4,7 @@ import { isJMeterPlan } from './jmeter-plan.ts'
 
 /** Files of other tools, which can be executed like a task file. */
 
-/** The fields at the top of a document; the value is empty unless it is in the same line. */
+/** The top-level fields of a document. A value is empty unless it is on the same line as its name. */
 type Fields = Readonly<Record<string, string>>
 
 const PLANS: readonly ((fields: Fields) => boolean)[] = [
@@ -25,13 +25,13 @@ const PLANS: readonly ((fields: Fields) => boolean)[] = [
   (fields) => !Object.hasOwn(fields, 'load') && K6_OPTIONS.some((name) => Object.hasOwn(fields, name)),
 ]
 const K6_OPTIONS = ['vus', 'stages', 'iterations', 'rps', 'setupTimeout', 'noConnectionReuse']
-/** Artillery, with its `config` in another file. The scenarios of a task are not a list. */
+/** Artillery, with its `config` in another file. Its `scenarios` are a list, unlike those of a Stampede task. */
 const LISTED_SCENARIOS = /^scenarios:[ \t\r]*(?:#[^\n]*)?\n(?:[ \t\r]*(?:#[^\n]*)?\n)*[ \t]*- /m
 /** vegeta: a request in one line. */
 const TARGET =
   /^(?:[ \t\r]*(?:#[^\n]*)?\n)*[ \t]*(?:(?:GET|POST|PUT|PATCH|DELETE|HEAD|OPTIONS)\s+https?:\/\/|\{"method":)/
 
-/** Recognizes a file by its start, or by the fields at its top. */
+/** Recognizes a file by its start, or by its top-level fields. */
 export function isForeignPlan(text: string): boolean {
   if (isJMeterPlan(text) || copiedCommand(text) !== null || TARGET.test(text) || isForeignCode(text)) return true
   if (LISTED_SCENARIOS.test(text) && /\bflow\b/.test(text) && !/^schema:/m.test(text)) return true
@@ -50,7 +50,7 @@ function fieldsOfJson(text: string): Fields {
   }
 }
 
-/** Everything below the top of a YAML document is indented, also the lines of texts. */
+/** Finds the top-level fields without parsing: all other lines of YAML are indented, even those of multi-line texts. */
 function fieldsOfYaml(text: string): Fields {
   const lines = text.matchAll(/^(['"]?)([$\w][\w.-]*)\1[ \t]*:(?:[ \t]+['"]?([^'"\r\n]*))?/gm)
   return Object.fromEntries([...lines].map(([, , name, value]) => [name!, value?.trim() ?? '']))

@@ -3,7 +3,7 @@ import type { Language, MessageData, Translatable } from '../messages/message.ts
 
 /** At most this many items are listed for one reason. */
 const MOST_LISTED = 8
-/** Reasons whose sentence names a variable as an example. */
+/** Reasons that are grouped by key alone, because their sentences differ only in the variable given as an example. */
 const MISSING = /\.(?:no-value|no-property)$/
 
 /** What an import left out, in the order of the file. Items with the same reason are listed together. */

@@ -49,11 +49,11 @@ export function hasResponses(text: string): boolean {
 }
 
 const STATIC_TYPE = /^(?:image|font|audio|video)\/|css|javascript|ecmascript|wasm|octet-stream|font/i
-/** Of a response that is kept, in characters. Load tests search less than that for values. */
+/** Limit for one response body, in characters. A load test searches less than that for values. */
 const MOST_OF_BODY = 2 ** 21
 /**
- * Of all responses together. Each can use a part of what is left, so that later ones keep at least their beginning. Those
- * that are cut for this reason get the field `_isShortened`.
+ * Limit for all response bodies together. Each body may use a part of what is left, so that later ones keep at least
+ * their beginning. Bodies that are cut for this reason get the field `_isShortened`.
  */
 const ALL_BODIES = { most: 24 * 2 ** 20, part: 1 / 8, leastOfEach: 2 ** 13 }
 /** A character that is no part of an escape sequence, so that a string can end before it. */

@@ -17,7 +17,7 @@ export function translate(language: Language, message: MessageData, text?: strin
   return write(catalogs[language], message, text)
 }
 
-/** A text field of an object in the language of the reader. Without a message, the English text or text from outside. */
+/** A text field of an object in the language of the reader. A field without a message is returned unchanged. */
 export function translateField<K extends string>(
   language: Language,
   object: Translatable & { readonly [N in K]?: string | null | undefined },

@@ -18,7 +18,7 @@ export type Catalog = Readonly<Record<string, string>>
 /** A message as it is stored and sent. */
 export interface MessageData {
   key: string
-  /** Values by name; of those that are messages, the English text. */
+  /** Values by name. For a value that is itself a message, this is its English text. */
   params: Record<string, string | number>
   /** Those values that are messages. */
   messages?: Record<string, MessageData>
@@ -83,7 +83,7 @@ export function messagesOf<const C extends Catalog>(texts: C): CreateMessage<C> 
       fill(texts[key] ?? key, params),
     )
   }
-  // A text without values is always the same message; some are needed for every failed request.
+  // Messages without values are cached, because some of them are needed for every failed request.
   return (key, ...values) => {
     if (values.length > 0) return create(key, ...values)
     const known = plain.get(key) ?? create(key, ...values)
@@ -126,7 +126,7 @@ export function english(text: Text): string {
   return isMessage(text) ? text.text : text
 }
 
-/** Changes the values of a message, or a text from outside. */
+/** Applies `change` to a plain string, or to the text and the values of a message. */
 export function mapText(text: Text, change: (text: string) => string): Text {
   return isMessage(text) ? new Message(mapMessage(text, change), change(text.text)) : change(text)
 }

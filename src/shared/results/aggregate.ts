@@ -53,7 +53,7 @@ const FEW_ITERATIONS = 5
 export interface Measured {
   total: TallyTotal
   delay: GeneratorDelay
-  /** What the step totals belong to. */
+  /** The steps and transactions, in the order of `total.steps`. */
   parts: readonly MeasuredPart[]
   /** The most requests of one iteration. */
   mostRequests: number
@@ -88,14 +88,14 @@ interface Saved extends SavedComparison, SavedLimits {
  * that arrive later are added to the totals only. Each sample must be added once; the collector discards repeated ones.
  */
 export class RunAggregate implements MeasuredRun {
-  /** Labels of the checks; null for a script, whose tallies contain the names of everything. */
+  /** Labels of the checks; null for a script, whose tallies contain the names of its checks and steps. */
   readonly #expressions: string[] | null
   readonly #parts: MeasuredPart[] | null
   /** The most requests of one iteration; null for a script. */
   readonly #declaredRequests: number | null
   #load: LoadPlan
   readonly #timedChecks: TimedCheck[]
-  /** Number of samples added so far. Without new ones, the measurements are the same. */
+  /** Number of samples added so far. The measurements change only when this number does. */
   samples = 0
   #total = new TallyTotal()
   #delay: GeneratorDelay
@@ -329,7 +329,7 @@ export class RunAggregate implements MeasuredRun {
       : { chunks: stream.chunks, firstChunk: distributionOf(stream.firstChunk), gap: distributionOf(stream.gap) }
   }
 
-  /** What the step tallies belong to, in their order. */
+  /** The steps and transactions, in the order of the step tallies. */
   get #measured(): MeasuredPart[] {
     return this.#parts ?? foundParts(this.#total)
   }

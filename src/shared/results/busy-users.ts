@@ -1,18 +1,18 @@
 import type { TaskSpec } from '../task/task.ts'
 import type { Point } from './summary.ts'
 
-/** Data with fewer users than iterations that ran at the same time. */
+/** A data file with fewer user accounts than there were concurrent iterations. */
 export interface BusyUsers {
   /** Name of the data. */
   data: string
   users: number
-  /** Most iterations at the same time. */
+  /** Highest number of concurrent iterations. */
   iterations: number
 }
 
 /**
- * Whether the same user was signed in several times at once, which many applications do not allow. Data counts as users
- * if it contains secrets, such as passwords. Null if there were enough users, or if it is not known how many there are.
+ * Detects that an account was signed in several times at once, which many applications do not allow. Data with secret
+ * columns, such as passwords, is taken to be accounts. Null if there were enough accounts, or their number is unknown.
  */
 export function busyUsers(
   { data = {} }: Pick<TaskSpec, 'data'>,

@@ -127,7 +127,7 @@ export interface CapacityView {
   taskId: string
   taskName: string
   target: string
-  /** Of all rates. */
+  /** Unit of all rates in this view. */
   unit: RateUnit
   thresholds: string[]
   /** Duration of each test in ms, including the time to settle. */

@@ -83,7 +83,10 @@ function percentileInDoubt(evidence: Evidence): Message | null {
   return node === null ? msg('verdict.doubt.figure', figures) : msg('verdict.doubt.figure.others', { ...figures, node })
 }
 
-/** The node whose CPU other programs used, if that was the main problem. It has a message of its own: the user can end them. */
+/**
+ * The node whose CPU was used by other programs, if that was the main problem. This case has its own message, because
+ * the user can close those programs.
+ */
 function disturbedNode({ health, fromMs, toMs }: Evidence): string | null {
   const worst = longestOf(health, fromMs, toMs)
   return worst?.others === true ? worst.node : null

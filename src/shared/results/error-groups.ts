@@ -8,7 +8,7 @@ const MOST_SAMPLES = 5
 /** The group that counts all failures beyond a limit of groups. */
 export const REMAINDER = { kind: 'other', status: 0, message: 'other' } as const
 
-/** Whether a group counts failures that were too many to be listed one by one: {@link REMAINDER}, or that of an engine. */
+/** Whether a group collects the failures beyond a limit of groups: {@link REMAINDER}, or an engine's equivalent. */
 export function isRemainder({ message, messages }: Pick<ErrorTally, 'message' | 'messages'>): boolean {
   return message === REMAINDER.message || messages?.['message']?.key === 'failure.others'
 }

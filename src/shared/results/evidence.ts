@@ -24,7 +24,7 @@ export interface Evidence {
   lost: Lost
   /** Iterations executed in excess of those that were due. */
   overload: number
-  /** For how much of their planned time no node executed the virtual users, 0–1. */
+  /** The part of the virtual users' planned time in which no node executed them, 0–1. */
   missingUsers: number
   /** Whether the target completed nearly all iterations as fast as they came due. */
   keptUp: boolean
@@ -56,7 +56,7 @@ export interface Evidence {
 
 /** A threshold that the verdict depends on. */
 export interface JudgedThreshold extends ThresholdResult {
-  /** Name of the scenario whose results it limits; missing for one on the whole run. */
+  /** Name of the scenario that the threshold applies to; missing if it applies to the whole run. */
   scenario?: string
 }
 

@@ -1,21 +1,21 @@
 import { errorKey } from './error-groups.ts'
 import type { ChartPoint, Point } from './summary.ts'
 
-/** What differs in one second of a run from its usual seconds. */
+/** A figure of one second of a run, with its usual value for comparison. */
 export interface Finding {
   what:
     | { kind: 'response' | 'service' | 'lag' | 'inFlight' | 'rate' }
     | { kind: 'step'; index: number }
     | { kind: 'node'; id: string }
     | { kind: 'error'; error: Point['errors'][number] }
-  /** Times are in ms, rates per second; the event-loop delay for a node. */
+  /** A time in ms, a rate per second or a count. For a node, its event-loop delay. */
   value: number
   usual: number
 }
 
-/** Steps that are this much slower than usual can have caused a slow second. */
+/** A figure is reported if it differs from its usual value by more than this factor. */
 const NOTABLE = 1.3
-/** Smaller times and counts vary by chance, ms. */
+/** Times (ms) and counts below this are ignored, because they vary by chance. */
 const LEAST_MS = 2
 const MOST_FINDINGS = 8
 
@@ -55,14 +55,14 @@ export function explainSecond(second: Point, others: readonly ChartPoint[]): Fin
   ]
 }
 
-/** Only the newest seconds have the figures of single nodes, so a node is compared with the others. */
+/** Compares each node with the other nodes, because only the newest seconds have figures per node. */
 function nodesOf({ nodes }: Point): Finding[] {
   if (nodes.length < 2) return []
   const usual = median(nodes.map(({ loopLagMs }) => loopLagMs))
   return nodes.map(({ id, loopLagMs }) => ({ what: { kind: 'node', id }, value: loopLagMs, usual }))
 }
 
-/** How many times as much as usual. */
+/** Ratio of the value to its usual value. */
 function factorOf({ value, usual }: Finding): number {
   return value / Math.max(usual, LEAST_MS)
 }

@@ -1,11 +1,11 @@
 import type { FoundStep, Tally } from './sample.ts'
 
-/** Limit of different names of each kind. Results under further names are added up under one. */
+/** Limit for the distinct names of each kind. Results with further names are added up under one shared name. */
 export const MOST_NAMES = 100
 
 /**
- * The requests, groups and checks of a script. Their names are only known during the run, and every thread and node can
- * find them in another order. Results are therefore added by name, to the place that the name has here.
+ * The requests, groups and checks of a script. Their names are only known during the run, and each thread and node can
+ * find them in a different order. Results are therefore merged by name, at the index (place) that the name has here.
  */
 export class FoundNames {
   readonly steps: FoundStep[] = []

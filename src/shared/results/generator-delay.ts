@@ -56,7 +56,7 @@ export class GeneratorDelay {
 
   /** Throws AppError `bad-input` for a damaged histogram, without counting any part of the sample. */
   add({ tally: all, vitals, problems, users }: Sample): void {
-    // What virtual users drop was cut off by the end of their load. It was never due, so it cannot be late.
+    // Iterations that virtual users drop were cut off by the end of the load. They were never due, so are not late.
     const tally = users === undefined ? all : { ...all, planned: all.planned - all.dropped, dropped: 0 }
     readSentLate(tally, vitals.scheduleLagMs)
     const isSaturated = problems.some(({ kind }) => kind === 'cpu')

@@ -25,8 +25,8 @@ export function requestRateOf({ rate, requests, ledger }: Pick<Summary, 'rate' |
 }
 
 /**
- * Converts the achieved rate of iterations to a rate of requests. The rate of virtual users, which has no target, leaves
- * out the iterations that were cancelled.
+ * Converts the achieved rate of iterations to a rate of requests. In the closed model (no target rate), the achieved
+ * rate does not include cancelled iterations.
  */
 export function requestsPerSecond(
   { target, achieved }: { target: number | null; achieved: number },

@@ -7,7 +7,7 @@ import type { Sample } from './sample.ts'
 import { LATE_RATE_SECONDS, Shortfall, type SavedShortfall } from './shortfall.ts'
 import type { RunEvent } from './summary.ts'
 
-/** What a run should execute. Both can change while it goes on. */
+/** What a run should execute. Both fields can change during the run. */
 interface Plan {
   readonly load: LoadPlan
   /** When the run was ordered to stop, in ms since its start; null if it was not. */
@@ -16,7 +16,7 @@ interface Plan {
 
 export interface SavedComparison {
   shortfall: SavedShortfall
-  /** The stored name of the number of reported arrivals. */
+  /** Number of reported arrivals; `told` is its name in saved states. */
   told: number
   overSince: { second: number; count: number } | null
   /** Missing in the open model, and in a state saved by an older version. */
@@ -70,7 +70,7 @@ export class LoadComparison {
     return this.#shortfall.over
   }
 
-  /** For how much of their planned time no node executed the virtual users, 0–1. */
+  /** The part of the virtual users' planned time in which no node executed them, 0–1. */
   get missingUsers(): number {
     return this.#missingUsers?.fraction ?? 0
   }
@@ -87,7 +87,7 @@ export class LoadComparison {
     if (!isGivenUp || sample.activeUsers !== undefined) this.#missingUsers?.add(sample)
     const { load } = this.#plan
     if (!isLate || load.model === 'closed') return
-    // Random arrivals have no exact number for each second, so they cannot exceed it.
+    // Random arrivals have no exact number per second, so a late sample can fill a shortfall but never cause excess.
     const counted = load.arrivals === 'poisson' ? Math.min(planned, this.#shortfall.missingIn(second)) : planned
     this.#shortfall.addLate(second, counted, isAfterChange(load, second))
   }
@@ -139,10 +139,10 @@ export class LoadComparison {
     }
   }
 
-  /** Negative if there were too many. Those that are missing in the warm-up are estimated and left out. */
+  /** Number of missing random arrivals, without those estimated for the warm-up. Negative if there were too many. */
   #missingRandomArrivals({ profile, warmupMs }: OpenLoad, afterWarmup: number): number {
     const missing = plannedTotal(profile) - this.#reported
-    // A lower rate can reduce the total to fewer arrivals than happened to be due before it. These are no excess.
+    // Lowering the rate can make the planned total smaller than the number already due. That is not excess load.
     if (missing <= 0) return this.#hasFirstTotal(plannedTotal(profile)) ? missing : 0
     const missingInWarmup = Math.round(cumulative(profile, warmupMs)) - (this.#reported - afterWarmup)
     return Math.max(0, missing - Math.max(0, missingInWarmup))

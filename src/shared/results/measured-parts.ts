@@ -5,7 +5,7 @@ import { Histogram } from './histogram.ts'
 import type { StepTotal } from './step-total.ts'
 import type { TallyTotal } from './tally-total.ts'
 
-/** A step or transaction, or the requests with the same name in a script, which has its own results. */
+/** Something that has its own results: a step, a transaction, or a script's requests with the same name. */
 export interface MeasuredPart {
   name: string
   transaction?: true
@@ -29,12 +29,12 @@ export function measuredParts({ steps = [], flow = [] }: TaskSpec): MeasuredPart
 export function foundParts({ names, steps, counts }: Pick<TallyTotal, 'names' | 'steps' | 'counts'>): MeasuredPart[] {
   return names.steps.map((found, place) => ({
     ...found,
-    // It is unknown which requests a group contains, so all are assumed.
+    // It is unknown which requests a group contains, so assume that it contains all of them.
     most: found.transaction === true ? Math.ceil(counts.requests / Math.max(1, steps[place]?.requests ?? 0)) : 1,
   }))
 }
 
-/** Index of the part with this name, or -1. A group of a script can have the same name as its requests, which then count. */
+/** Index of the part with this name, or -1. If a script's group and request share a name, the request is chosen. */
 export function placeOfPart(parts: readonly MeasuredPart[], name: string): number {
   const place = parts.findIndex((part) => part.name === name && part.transaction !== true)
   return place < 0 ? parts.findIndex((part) => part.name === name) : place

@@ -20,7 +20,7 @@ export interface MeasuredRun {
   ledger(): Ledger
   /** Arrivals executed in excess of those that were due. */
   readonly overload: number
-  /** For how much of their planned time no node executed the virtual users, 0–1. */
+  /** The part of the virtual users' planned time in which no node executed them, 0–1. */
   readonly missingUsers: number
   /**
    * Whether the target completed nearly all iterations as fast as they came due. With random arrivals, or very few, that

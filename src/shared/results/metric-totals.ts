@@ -3,7 +3,7 @@ import type { Histogram } from './histogram.ts'
 import type { MetricTally, Tally } from './sample.ts'
 import { readValues, ValueHistogram } from './value-histogram.ts'
 
-/** What a script has created. Two metrics with the same name are the same metric. */
+/** Identifies a metric that a script has created. Two metrics with the same name are the same metric. */
 export interface MetricKind {
   name: string
   type: MetricTally['type']

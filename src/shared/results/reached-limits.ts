@@ -12,9 +12,9 @@ const CONNECTIONS_IN_USE = 0.95
 
 /** The limits of the generator that held the load back; null for each one that did not. */
 export interface HoldingLimits {
-  /** The most connections, if iterations waited for one. */
+  /** The connection limit, if iterations waited for a connection. */
   connections: number | null
-  /** The most iterations in progress, if arrivals were dropped because of it. */
+  /** The limit of iterations in progress, if arrivals were dropped because of it. */
   iterations: number | null
   /** The value of `--node-max-in-flight` on a node that dropped arrivals because of it. */
   ofNode: number | null

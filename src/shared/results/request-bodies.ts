@@ -23,7 +23,7 @@ export function requestBodies(spec: TaskSpec): RequestBody[] {
     .filter(({ body }) => body !== '')
 }
 
-/** Only the requests of which a run has samples of failures. */
+/** The bodies of those requests for which the run has error samples. */
 export function failedRequests(
   spec: TaskSpec,
   { errors, scenarios = [] }: Pick<Summary, 'errors' | 'scenarios'>,

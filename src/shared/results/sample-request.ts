@@ -9,7 +9,7 @@ export interface RequestBody {
   body: string
 }
 
-/** The body of the request that failed. Null if it had none, or if several requests with other bodies are possible. */
+/** The body of the request that failed. Null if it had none, or if several requests with different bodies match. */
 export function bodyOfSample(bodies: readonly RequestBody[], sample: ErrorSample): string | null {
   const step = sample.messages?.['message']?.params['step']
   const found = new Set(

@@ -46,13 +46,13 @@ export interface Sample {
 
 /** The state of a node's virtual users at the end of a second. */
 export interface UsersSample {
-  /** Includes the users that the node has given up. */
+  /** Includes the users that have moved to other nodes. */
   progress: UserProgress[]
   /** When the share that the node now executes took effect, ms of the run. */
   shareFromMs: number
 }
 
-/** Virtual users that have all got equally far. `cluster/user-progress.ts` explains users and rounds. */
+/** Virtual users with the same progress. `cluster/user-progress.ts` explains users and rounds. */
 export interface UserProgress {
   /** The users from `first` up to, but not including, `end`. */
   first: number
@@ -115,7 +115,7 @@ export interface Tally {
   stream?: StreamTally
   /** One element per step of the task, in the same order; missing for a task without steps. */
   steps?: StepTally[]
-  /** For a script: what the elements of `steps` and `checks` belong to. */
+  /** For a script: the names of the elements of `steps` and `checks`. */
   names?: { steps: FoundStep[]; checks: string[] }
   /** Metrics that a script has recorded, each once. */
   metrics?: MetricTally[]

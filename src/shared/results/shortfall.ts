@@ -102,8 +102,8 @@ export class Shortfall {
   }
 
   /**
-   * Records in which second the run was stopped. Arrivals due around the stop are not lost, nor are those that nodes no
-   * longer sent before the master learned of the stop.
+   * Records in which second the run was stopped. Arrivals due around the stop do not count as lost. Nor do those of the
+   * seconds before it in which the nodes had already stopped, but the master did not know yet.
    */
   stopIn(second: number): void {
     this.#seconds = this.#seconds.filter((each) => each.second < second - 1)

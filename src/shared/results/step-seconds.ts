@@ -14,14 +14,14 @@ export const NO_STEP_POINT: StepPoint = {
 }
 
 /**
- * The points as seen by one step, counted from 0. Steps have no target rate of their own, and only whole iterations are
- * counted as in flight, so these values are 0.
+ * The points of one step; `step` is its index from 0. Steps have no target rate of their own, and only whole iterations
+ * are counted as in flight, so these values are 0.
  */
 export function secondsOfStep(points: readonly ChartPoint[], step: number): ChartPoint[] {
   return points.map((point) => secondOfStep(point, step))
 }
 
-/** A single point as seen by one step. */
+/** Like {@link secondsOfStep}, for a single point. */
 export function secondOfStep({ atMs, warmup, problems, steps }: ChartPoint, step: number): ChartPoint {
   return {
     atMs,

@@ -237,7 +237,7 @@ export function metricsOf(aggregate: MeasuredRun): Pick<Summary, 'metrics'> {
   return metrics.length === 0 ? {} : { metrics }
 }
 
-/** The task of a run lacks the source of a large script (`large-texts.ts`), which may have these functions. */
+/** Whether a script may have `setup()` or `teardown()`. True if a large source is stored apart (`large-texts.ts`). */
 function mayHaveScriptStages({ script }: TaskSpec): boolean {
   if (script === undefined) return false
   return !Object.hasOwn(script, 'modules') || mentions(script, 'setup') || mentions(script, 'teardown')

@@ -51,7 +51,7 @@ export class TallyTotal {
   readonly times = Object.fromEntries(TIMES.map((name) => [name, new Histogram()])) as Record<TimeName, Histogram>
 
   readonly steps: StepTotal[] = []
-  /** For a script: what `steps` and `checks` belong to. */
+  /** For a script: the names of the elements of `steps` and `checks`. */
   readonly names = new FoundNames()
   readonly metrics = new MetricTotals()
   /** Null if no response was streamed. */
@@ -82,7 +82,7 @@ export class TallyTotal {
     return cells
   }
 
-  /** Adds everything of another total but its steps. Its checks follow those that are here. */
+  /** Adds another total, except its steps. Its checks are appended to the existing ones. */
   merge({ counts, resent, statuses, checks, times, metrics, stream }: TallyTotal): void {
     for (const name of TIMES) this.times[name].merge(times[name])
     this.metrics.addAll(metrics.encoded())

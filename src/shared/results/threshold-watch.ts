@@ -44,7 +44,7 @@ export class ThresholdWatch {
 
   /**
    * Returns an event for each threshold that started to fail or recovered. A threshold without a value keeps its state,
-   * and one that fails only at the end has none.
+   * and one that can fail only at the end causes no events.
    */
   judge(figures: ThresholdFigures, atMs: number): RunEvent[] {
     const events: RunEvent[] = []
@@ -139,7 +139,7 @@ export function figuresOf(
         return failedRequests(steps.filter((_, place) => parts[place]?.transaction !== true))
       const metric = metrics.get(name)
       if (metric !== null) return metricFigures(metric, rates.seconds ?? 0)
-      // Every iteration is a single request.
+      // If every iteration is a single request, its duration is the response time.
       const isRequest = name === ITERATION_DURATION.name && parts.length === 0 && times.response.count > 0
       return isRequest ? { unit: 'ms', stat: (stat) => statMs(times.response, stat), figure: () => null } : null
     },

@@ -195,7 +195,10 @@ function namesOf(nodes: readonly string[]): string {
   return [...nodes.slice(0, MOST_NAMES), ...(more > 0 ? [`+${more}`] : [])].join(', ')
 }
 
-/** Without a response, thresholds mean nothing, except those of a script, which can measure other things. */
+/**
+ * Whether a run without any response has failed. Its thresholds count as failed, except those of a script, which can
+ * measure other things.
+ */
 function isFailed({ thresholds, errorLimit, isScript = false }: Evidence): boolean {
   return errorLimit !== null || (isScript ? thresholds.some(({ ok }) => !ok) : thresholds.length > 0)
 }

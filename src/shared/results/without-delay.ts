@@ -93,7 +93,7 @@ export function withoutDelay(
     ofMetric(name) {
       const metric = shown.ofMetric(name)
       const iterations = total.metrics.get(ITERATION_DURATION.name)?.values
-      // It is unknown what the metrics of a script measure.
+      // Other metrics of a script stay unchanged, because it is unknown what they measure.
       if (metric === null || name !== ITERATION_DURATION.name || iterations == null) return metric
       return {
         ...metric,
@@ -151,8 +151,9 @@ function inMicros(values: ValueHistogram): Times {
 }
 
 /**
- * @param most how many delays may be in one of the times: those of all its requests. If they add up to more than
- * `most * us`, at least one of them is longer than `us`.
+ * A lower bound for a statistic without the delay, µs.
+ * @param most how many delays one measured time can contain: one per request. If they add up to more than `most * us`,
+ * at least one of them is longer than `us`.
  */
 function leastUs(shown: Times, delays: Histogram, stat: Stat, most = 1): number {
   if (delays.count === 0) return Infinity
@@ -165,7 +166,7 @@ function leastUs(shown: Times, delays: Histogram, stat: Stat, most = 1): number 
   }, 0)
 }
 
-/** No delay is longer than the slowest response. */
+/** Sum of the delays, each capped at `most`, because no delay is longer than the slowest response. */
 function sumUpTo(delays: Histogram, most: number): number {
   let sum = 0
   delays.forEach((us, count) => (sum += Math.min(us, most) * count))

@@ -1,6 +1,6 @@
 import type { TransportSpec } from './task.ts'
 
-/** Decides which hosts may be loaded without confirmation. The caller passes the function that looks up names. */
+/** Decides which hosts may receive load without confirmation. The caller passes the function that looks up names. */
 
 export type Resolve = (host: string) => Promise<readonly string[]>
 
@@ -17,7 +17,7 @@ export function isAllowed(host: string, allowed: readonly string[]): boolean {
   )
 }
 
-/** A name is free if all its addresses are private. A name without an address is not free. */
+/** Whether a host needs no confirmation: it is `localhost`, or it has addresses and all of them are private. */
 export async function isFree(host: string, resolve: Resolve): Promise<boolean> {
   if (host === 'localhost' || host.endsWith('.localhost')) return true
   if (isAddress(host)) return isPrivateAddress(host)

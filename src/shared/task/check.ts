@@ -33,7 +33,7 @@ export type Check =
 
 /** Compares one value: of a JSON body, or extracted by a step (see `condition.ts`). */
 export type ValueComparison =
-  /** `digits`: of an integer that is too long for `value` to hold it exactly. */
+  /** `digits`: the exact digits of an integer that is too long for `value`. */
   | { operator: Comparison; value: string | number | boolean | null; digits?: string }
   | { operator: 'contains' | 'not contains' | 'matches' | 'not matches'; text: string }
   | { operator: 'exists' | 'not exists' }
@@ -199,7 +199,7 @@ function parseHeader(rest: string): ParsedCheck {
   }))
 }
 
-/** Examples for the hints of a comparison: any, and one with a number. */
+/** Two examples for the hints of a comparison: a general one, and one with a number. */
 export type ComparisonExamples = readonly [any: Text, number: Text]
 
 const JSON_EXAMPLES: ComparisonExamples = [msg('check.jsonExample'), msg('check.numberExample')]
@@ -213,7 +213,7 @@ function parseJson(text: string): ParsedCheck {
   return compared.ok ? accept({ subject: 'json', path, ...compared.check }) : compared
 }
 
-/** Null if the text begins with none of their operators. */
+/** Null if the text does not begin with `is`, `length`, `includes` or their negations. */
 function parseJsonTest(rest: string): Parsed<JsonTest> | null {
   const [, written, operand = ''] = /^(is(?:\s+not)?|length|(?:not\s+)?includes)\b\s*([^]*)$/i.exec(rest) ?? []
   const operator = written?.toLowerCase().replace(/\s+/, ' ') as JsonTest['operator'] | undefined

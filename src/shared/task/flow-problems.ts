@@ -13,9 +13,9 @@ const MOST_REQUESTS = 1000
 
 /** Extracted values at one place of a flow. */
 export interface ExtractedValues {
-  /** Names that every way to this place extracts. */
+  /** Names that are extracted on every path to this place. */
   always: ReadonlySet<string>
-  /** Names that at least one way to this place extracts. */
+  /** Names that are extracted on at least one path to this place. */
   sometimes: ReadonlySet<string>
 }
 
@@ -154,7 +154,7 @@ function walk(
     }
     if ('transaction' in part) return within(part.do, `${at}.do`, values)
     if ('parallel' in part) {
-      // None of them can use what another one extracts.
+      // Parallel steps cannot use each other's extracted values.
       part.parallel.forEach((name, k) => visitor.step(name, `${at}.parallel[${k}]`, values))
       return withNames(values, part.parallel.flatMap(extractedBy))
     }
@@ -166,7 +166,7 @@ function withNames({ always, sometimes }: ExtractedValues, names: readonly strin
   return { always: new Set([...always, ...names]), sometimes: new Set([...sometimes, ...names]) }
 }
 
-/** The values after several ways that meet. */
+/** The values that are known where several paths through the flow join. */
 function merged(ways: readonly ExtractedValues[]): ExtractedValues {
   const [first = NONE, ...others] = ways
   return {

@@ -38,7 +38,7 @@ export function repetitionsOf(repeat: number | string): { least: number; most: n
 }
 
 /**
- * Sums up a cost over the steps that one iteration executes, on the way through the flow where the sum is lowest or
+ * Sums up a cost over the steps that one iteration executes, on the path through the flow where the sum is lowest or
  * highest.
  */
 export function sumOfFlow(

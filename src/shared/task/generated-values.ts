@@ -14,7 +14,7 @@ export type Generated =
   /** Without `characters`: letters and digits. */
   | { kind: 'string'; length: number; characters?: string }
   | { kind: 'now'; format: 'ms' | 's' | 'iso' }
-  /** A time between two distances from now, in ms. If they differ, it is random, in whole steps of `stepMs`. */
+  /** A time between two offsets from now, in ms. If they differ, it is random, in whole steps of `stepMs`. */
   | { kind: 'date'; fromMs: number; toMs: number; stepMs: number; format: string }
 
 export type ParsedGenerated = { ok: true; part: Generated } | Refusal
@@ -37,7 +37,7 @@ export const GENERATED_EXAMPLES = [
   'date +1d yyyy-MM-dd',
 ]
 
-/** The example of the variable that was probably meant by the first of several words, or null. */
+/** The example of the generated variable whose name is most similar to `word`; null if none is similar. */
 export function exampleOf(word: string): string | null {
   const names = GENERATED_EXAMPLES.map((example) => example.split(' ', 1)[0]!)
   const near = nearest(word, names)
@@ -129,7 +129,7 @@ function parseNow(formats: string[]): ParsedGenerated {
   return refuse(msg('variable.timeFormat', { variable: `{{now ${formats.join(' ')}}}` }), msg('variable.nowExample'))
 }
 
-/** Parses up to two distances from now and a format. */
+/** Parses up to two offsets from now and a format. */
 function parseDate(words: string[]): ParsedGenerated {
   const distances = words.slice(0, 2).filter((word, i) => /^[+-]/.test(word) && (i === 0 || /^[+-]/.test(words[0]!)))
   const [format = 'iso', ...others] = words.slice(distances.length)

@@ -27,7 +27,7 @@ interface Filter {
 /** Compares a value inside of the element. */
 interface Condition {
   path: JsonPath
-  /** Null: there is a value. */
+  /** Null: the condition only tests that the value exists. */
   operator: '==' | '!=' | '<=' | '>=' | '<' | '>' | null
   value: unknown
 }
@@ -51,7 +51,7 @@ export function parseJsonPath(text: string): ParsedJsonPath {
   let at = 1
   while (text[at] === '.' || text[at] === '[') {
     const isDeep = text.startsWith('..', at)
-    // A name after two dots has its own dot.
+    // In `..name`, the second dot is read as the start of `.name`.
     const from = isDeep ? at + (text[at + 2] === '[' ? 2 : 1) : at
     const found = stepAt(text, from)
     if (found === null || steps.length >= MOST_STEPS) return { ok: false, ...refusal(text, at) }
@@ -77,7 +77,7 @@ function filterAt(text: string, start: number): { step: Filter; end: number } | 
   let at = bracket === null ? -1 : FILTER_START.lastIndex
   while (text[at] === '@' && where.length < MOST_STEPS) {
     const path = parseJsonPath(text.slice(at))
-    // Searches inside of conditions would take quadratic time.
+    // `..` and filters are refused inside a condition, because they would take quadratic time.
     if (!path.ok || path.path.steps.some((step) => step === DEEP || (typeof step === 'object' && step !== ALL)))
       return null
     COMPARISON.lastIndex = text.length - path.rest.length

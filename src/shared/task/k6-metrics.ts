@@ -30,7 +30,7 @@ export const K6_METRICS = [
   'ws_sessions',
 ] as const
 
-/** The only built-in metric that thresholds limit by its name, like a step: `iteration_duration: p95<2s`. */
+/** The only built-in metric that a threshold can name in the same way as a step: `iteration_duration: p95<2s`. */
 export const ITERATION_DURATION = 'iteration_duration'
 
 /** Whether a name has a meaning of its own in thresholds, so that a step with this name needs quotes. */
@@ -38,5 +38,5 @@ export function isK6Metric(name: string): boolean {
   return name !== ITERATION_DURATION && (K6_METRICS as readonly string[]).includes(name)
 }
 
-/** The share of failed requests. The errors of a script are those of whole iterations. */
+/** The share of failed requests. It differs from `errors`, which for a script counts failed iterations. */
 export const FAILED_REQUESTS = 'http_req_failed'

@@ -2,9 +2,9 @@ import type { DataSpec, TaskSpec } from './task.ts'
 import { variablesUsed } from './template-problems.ts'
 
 /**
- * Large parts of a task (bodies, files, rows, scripts, descriptions of services) are stored once, under their hash. Lists
- * and records that are written often hold a light task without them. An extra entry in the `data` of a light task lists
- * the missing parts with their hashes. A released version takes that entry for a data file, does not find the file, and
+ * Large parts of a task (bodies, files, rows, scripts, gRPC descriptors) are stored once, under their hash. Lists and
+ * frequently written records hold a "light" task, which lacks these parts. An extra entry in its `data` lists the
+ * missing parts with their hashes. An older version takes that entry for a data file, does not find the file, and
  * refuses to run the task instead of sending something else.
  */
 interface Missing extends DataSpec {
@@ -18,7 +18,7 @@ interface Missing extends DataSpec {
 
 type Fields = Record<string, unknown>
 
-/** Names that users give contain no dot. */
+/** Name of the extra entry. It cannot clash with a user's data, whose names contain no dot. */
 const ENTRY = 'large.parts'
 const NO_FILE = '(stored apart; a newer version of Stampede can run this task)'
 /** In characters. Smaller parts stay in the task. */
@@ -83,8 +83,8 @@ export function wholeSpec(spec: TaskSpec, read: (hash: string) => string | null)
 }
 
 /**
- * The data of a light task for one of its scenarios as a task of its own: the extra entry lists only the parts of this
- * scenario.
+ * The `data` of a light task when one of its scenarios runs as a separate task: the extra entry lists only the parts of
+ * this scenario.
  * @param index of the scenario.
  */
 export function dataForScenario(data: TaskSpec['data'], index: number): TaskSpec['data'] {

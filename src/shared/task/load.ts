@@ -109,7 +109,8 @@ export function rateAt(profile: LoadProfile, ms: number): number {
 }
 
 /**
- * Number of virtual users at an instant, over all nodes: user i (1, 2, …) is active while the course is at least i − ½.
+ * Number of virtual users at an instant, over all nodes: user i (1, 2, …) is active while the profile `users` is at
+ * least i − ½.
  */
 export function usersAt({ connections, users }: Pick<ClosedLoad, 'connections' | 'users'>, ms: number): number {
   if (users === undefined) return connections

@@ -44,7 +44,7 @@ function maskScenario(scenario: ScenarioSpec): ScenarioSpec {
   }
 }
 
-/** What a setup has extracted is often a token. */
+/** Removes the values that the setup has extracted, because they are often tokens. */
 function withoutValues({ steps }: Pick<ScenarioSpec, 'steps'>): Pick<ScenarioSpec, 'steps'> {
   return steps?.some(({ values }) => values !== undefined) === true
     ? { steps: steps.map(({ values: _, ...step }) => step) }

@@ -151,7 +151,7 @@ function readUrl(value: unknown, refuse: Refuse): string | undefined {
   const masked = maskVariables(value)
   const read = readTaskUrl(masked.text)
   if (!read.ok && hasVariables(masked.text)) {
-    // Braces that are left over belong to a variable with a mistake.
+    // Braces that are left after masking belong to a malformed variable.
     const template = parseTemplate(value)
     if (!template.ok) return refuse(template.message, template.hint)
   }

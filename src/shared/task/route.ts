@@ -139,8 +139,8 @@ export interface ReachedHost {
 const DEFAULT_PORTS: Record<string, number> = { http: 80, ws: 80, https: 443, wss: 443 }
 
 /**
- * Every host that the task and its scenarios connect to, each once. The path of a host that only scenarios reach begins
- * with the first of them.
+ * Every host that the task and its scenarios connect to, each once. In a task with scenarios, `path` points into the
+ * first scenario that reaches the host.
  */
 export function reachedHosts(spec: TaskSpec): ReachedHost[] {
   const reached = hasScenarios(spec)

@@ -11,7 +11,7 @@ export interface RateBasis {
   ended: boolean
   /** Iterations completed between the end of the warm-up and `atMs`. */
   completed: number
-  /** Those of them that completed after the last second in which any were due. */
+  /** The part of `completed` that ended after the last second in which any iterations were due. */
   late: number
   /** Iterations that were still in progress when the run ended. */
   cancelled: number
@@ -47,9 +47,9 @@ export function targetRate({ load, stopAtMs, atMs }: RateBasis): number | null {
  * Achieved rate of a run so far: the rate at which iterations were completed while the load was being sent.
  *
  * Iterations that complete after sending has ended do not count, so a target that falls behind gains nothing from the
- * extra time at the end. But even with a fast target, the last iterations end after that, because of their pauses. If
- * they are a tenth of all, the others are therefore divided by nine tenths of the time. That also holds if they
- * are cancelled, after a stop or by the `gracefulStop` of a script.
+ * extra time at the end. But even with a fast target, the last iterations end later than that, because of their pauses.
+ * The time is shortened to make up for them: if they are a tenth of all iterations, the rest is divided by nine tenths
+ * of the time. The same applies if they are cancelled, after a stop or by the `gracefulStop` of a script.
  */
 export function achievedRate(basis: RateBasis): number {
   const { load, atMs, ended, completed, cancelled, late, leastMs } = basis

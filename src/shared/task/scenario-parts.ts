@@ -3,8 +3,8 @@ import { hasScenarios, scenarioTasks } from './scenarios.ts'
 import type { Task, TaskSpec } from './task.ts'
 
 /**
- * While a task with scenarios runs, the master manages an ordinary run for each of them. The ids of these runs and of
- * their tasks are those of the whole with a number: `<id>.1`, `<id>.2`, …
+ * While a task with scenarios runs, the master manages an ordinary run for each scenario. The ids of these runs and of
+ * their tasks are those of the whole run and task, followed by a number: `<id>.1`, `<id>.2`, …
  */
 const PART = /^(.+)\.(\d+)$/
 
@@ -19,7 +19,7 @@ export function partId(id: string, index: number): string {
   return `${id}.${index + 1}`
 }
 
-/** The id of the whole and the place of the scenario in it; null for the id of an ordinary task or run. */
+/** The id of the whole task or run, and the index of the scenario; null for the id of an ordinary task or run. */
 export function wholeOf(id: string): { id: string; index: number } | null {
   const [, whole, number] = PART.exec(id) ?? []
   return whole === undefined ? null : { id: whole, index: Number(number) - 1 }
@@ -42,7 +42,7 @@ export function partsOf(task: Task): TaskPart[] {
   }))
 }
 
-/** A scenario whose rate was never changed has nothing to do in a change of rate. */
+/** The requested rate of one scenario. If none was ever requested, it stays `running` during a change of rate. */
 function wantedOf({ status, revision, wantedRates = {} }: Task, name: string): Partial<Task> {
   const wanted = wantedRates[name]
   const isChanging = status === 'pending-rate-change'

@@ -13,7 +13,7 @@ export interface WantedRate {
   rate: number
   /** Name of the only scenario to change. Without it, `rate` is the total of all, which keep their proportion. */
   scenario?: string | undefined
-  /** Time since the start of the run, ms. Null if it is unknown: then the highest planned rates are compared. */
+  /** Time since the start of the run, ms. Null if unknown: then the scenarios' peak rates give their proportion. */
   elapsedMs: number | null
 }
 

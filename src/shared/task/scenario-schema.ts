@@ -38,7 +38,7 @@ type Fields = Record<string, unknown>
 /** These describe what an iteration sends. */
 const SENDS = ['request', 'steps'] as const
 const ORDER = ['stepOrder', 'flow'] as const
-/** The values of the task and of the scenario are used together. */
+/** For these fields, the values of the task and of the scenario are merged. */
 const MERGED = ['transport', 'tags', 'vars', 'draw', 'script'] as const
 /** Only the task has these. */
 const OF_TASK = ['data', 'env']
@@ -167,7 +167,7 @@ function nameProblems(name: string, before: readonly string[]): Problem[] {
 }
 
 /**
- * Removes the `load` and `request` of a parsed task with scenarios, which repeat those of the first one.
+ * Removes the `load` and `request` of a parsed task with scenarios, which repeat those of its first scenario.
  * @param task as written.
  */
 export function withoutFirstScenario(task: unknown): unknown {

@@ -12,7 +12,9 @@ interface Users {
   /** In ms of the run. */
   fromMs: number
   toMs: number
-  /** True for a rate. `count` is then an upper limit, often a large one, so these scenarios get the highest numbers. */
+  /**
+   * True in the open model. `count` is then an upper limit, often large, so these scenarios get the highest numbers.
+   */
   isLimit: boolean
 }
 

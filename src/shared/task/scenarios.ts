@@ -55,7 +55,7 @@ function merged<K extends string>(
     : ({ [key]: { ...shared, ...own } } as Record<K, Record<string, string>>)
 }
 
-/** The task as a user would write it: with scenarios, without the load and request that repeat those of the first one. */
+/** The task as a user would write it: without the `load` and `request` that only repeat its first scenario. */
 export function withoutRepeatedScenario(spec: TaskSpec): Omit<TaskSpec, 'load' | 'request'> {
   const { load: _, request: __, ...written } = spec
   return hasScenarios(spec) ? written : spec

@@ -10,7 +10,9 @@ import { isRecord } from '../records.ts'
 
 /** Reads the `script` of a task: a script in the language of k6, with its modules and files. */
 
-/** Limit for all modules of a script together. With {@link MAX_FILE_BYTES}, the API and the stores accept the task. */
+/**
+ * Limit for all modules of a script together. A task within this and {@link MAX_FILE_BYTES} fits the API and stores.
+ */
 export const MAX_MODULE_CHARACTERS = 4 * 1024 * 1024
 const MAX_ENTRIES = 1000
 const MAX_VALUE_CHARACTERS = 65_536
@@ -54,7 +56,7 @@ export const scriptField = field(readScript, {
   examples: ['checkout.js'],
 })
 
-/** What a scenario executes of the script of its task. */
+/** The `script` of a scenario: which part of the task's script it executes. */
 export const scriptPartObject = z
   .strictObject({
     exec: field(readFunctionName, {

@@ -1,6 +1,6 @@
 /** A script in the language of k6 with everything that it reads, so that every node can run it. */
 export interface ScriptSpec {
-  /** Path of the script, with `/`, relative to the folder in which it was started, or to its own folder. */
+  /** Path of the script, with `/`, relative to the working directory. Only its name if it is outside that directory. */
   file: string
   /** Source texts by path or URL: the script and the modules that it imports. */
   modules: Record<string, string>

@@ -3,7 +3,9 @@ import { objectOf } from './data-text.ts'
 import { MASK } from './masking.ts'
 import type { DataSpec } from './task.ts'
 
-/** Columns of data whose values are masked, such as the passwords of users. Only rows in the task itself are shown. */
+/**
+ * Masks the secret columns of data, such as passwords. Only rows stored in the task are shown, so only they are masked.
+ */
 
 type Row = [column: string, value: unknown][]
 
@@ -16,7 +18,7 @@ export function maskColumns(data: DataSpec): DataSpec {
   return { ...data, content: written(data, rows) }
 }
 
-/** Replaces each mask by the stored value of the row that is the same otherwise. Rows can be added and removed. */
+/** Replaces each mask by the value from the stored row whose other columns match. Rows can be added and removed. */
 export function unmaskColumns(given: Partial<DataSpec>, stored: readonly DataSpec[]): Partial<DataSpec> {
   const rows = rowsOf(given)
   for (const data of stored) {

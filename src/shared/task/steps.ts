@@ -30,12 +30,12 @@ export function hasScript(spec: TaskSpec): spec is TaskSpec & { script: ScriptSp
   return spec.script !== undefined
 }
 
-/** Whether the files of pages are loaded, too. Which ones is only known while the task runs. */
+/** Whether any step loads the embedded files of its page. Which files these are is only known while the task runs. */
 export function loadsFiles({ steps = [] }: Pick<TaskSpec, 'steps'>): boolean {
   return steps.some(({ embedded }) => embedded !== undefined)
 }
 
-/** Names of the parts that measure the files of pages: one for each step that loads some. */
+/** Names under which the embedded files of pages are measured: one for each step that loads them. */
 export function fileParts(steps: readonly Pick<StepSpec, 'name' | 'embedded'>[]): string[] {
   return steps.flatMap(({ name, embedded }) => (embedded === undefined ? [] : [`${name} (files)`]))
 }
@@ -130,12 +130,12 @@ export function longestIterationMs(spec: TaskSpec): number {
   if (hasScript(spec)) return longestScriptMs(spec)
   const requestMs = (parseDuration(spec.transport.timeout) ?? DEFAULT_TIMEOUT_MS) * (spec.transport.follow ? 2 : 1)
   if (spec.steps === undefined) return requestMs
-  // The files of a page, and those that they load, take no longer than the page itself.
+  // Allows one request time each for the page, for its files, and for the files that those load.
   const stepMs = ({ embedded }: StepSpec): number => (embedded === undefined ? 1 : 3) * requestMs
   return highestSum(spec, (step) => stepMs(step) + longestPauseMs(step))
 }
 
-/** As in k6: a number of iterations must end within `maxDuration`, and after the load they have `gracefulStop`. */
+/** As in k6: a fixed number of iterations must end within `maxDuration`, and `gracefulStop` is added to any load. */
 function longestScriptMs({ script, load }: TaskSpec & { script: ScriptSpec }): number {
   const isCounted = load.requests !== undefined && isClosed(load)
   return gracefulStopMs(script) + (isCounted ? (parseDuration(load.duration ?? LONGEST_ITERATIONS) ?? 0) : 0)

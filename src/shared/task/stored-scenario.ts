@@ -20,7 +20,9 @@ export function secretsOfScenario(name: string, given: Plain, stored: TaskSpec):
   return sharedSecrets(renamed.length > 0 ? renamed : alike, stored)
 }
 
-/** The secrets of an edited task itself. If only one of its scenarios is left, it has become the task. */
+/**
+ * The stored secrets for the top level of an edited task. If it was reduced to one scenario, those of that scenario.
+ */
 export function secretsOfTask(given: Plain, stored: TaskSpec): Secrets {
   if (given['scenarios'] !== undefined || stored.script !== undefined) return stored
   const alike = Object.entries(stored.scenarios ?? {}).filter(([, scenario]) => sendsSame(given, scenario))

@@ -110,7 +110,7 @@ export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
     return { ok: false, problems: [...issues, ...conflicts], warnings: [] }
   }
   const { data, problems: dataProblems, notes } = canonicalData(parsed.data.data)
-  // Only a task with a load, or with valid names of its scenarios, has a canonical form.
+  // With conflicts and without a load of its own, the task may have no canonical form, so stop here.
   if (conflicts.length > 0 && parsed.data.load === undefined)
     return { ok: false, problems: [...conflicts, ...dataProblems], warnings: notes }
   const spec = columnsAsUsed({ ...canonical(parsed.data), ...filled('data', data) })
@@ -129,7 +129,7 @@ export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
   return problems.length > 0 ? { ok: false, problems, warnings } : { ok: true, value: spec, warnings }
 }
 
-/** Reports fields that do not fit together. @param check what can be checked. */
+/** Reports fields that do not fit together. @param check which of the optional checks to run. */
 function inconsistencies(
   spec: TaskSpec,
   parsed: Parsed,

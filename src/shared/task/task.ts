@@ -264,7 +264,7 @@ export interface StepSpec {
 export interface EmbeddedSpec {
   /** Only files whose whole URL matches this regular expression. */
   match?: string
-  /** Not the files whose whole URL matches. */
+  /** Leaves out the files whose whole URL matches this regular expression. */
   exclude?: string
   /** How many are requested at the same time; default: 6, as in browsers. */
   parallel?: number
@@ -418,7 +418,7 @@ export interface Task {
  */
 export type TaskEvent =
   | { type: 'start'; runId: string; stopAtErrors?: number }
-  /** `rates`: how the rate is divided among the scenarios of the task. Those that it lacks stay as they are. */
+  /** `rates`: how the rate is divided among the scenarios of the task. Scenarios not listed keep their rate. */
   | { type: 'change-rate'; rate: number; rates?: Record<string, number> }
   | { type: 'stop'; runId?: string }
   | TaskReport

@@ -43,7 +43,7 @@ export function variablesUsed(
     .flatMap(({ text }) => variablesOf(text))
 }
 
-/** The texts beside which a step extracts values. */
+/** The texts after `before` and `after` in the extractions of a step. They may contain variables. */
 function extractTexts({ extract = {} }: StepSpec): { path: string; text: string }[] {
   return Object.entries(extract).flatMap(([name, expression]) => {
     const parsed = parseExtraction(expression)
@@ -110,7 +110,7 @@ export function templateProblems(spec: TaskSpec): Problem[] {
   ]
 }
 
-/** Each value can use those before it. */
+/** Checks the templates of `draw`. Each can use only those before it. */
 function drawProblems({ draw, ...spec }: TaskSpec): Problem[] {
   if (draw === undefined) return []
   const names = Object.keys(draw)
@@ -126,7 +126,10 @@ function drawProblems({ draw, ...spec }: TaskSpec): Problem[] {
   ]
 }
 
-/** For each step, whether `auth` has its values. Requests before the login that provides a token are sent without it. */
+/**
+ * For each step, whether the values that `auth` needs are available. Steps before the login that provides a token are
+ * sent without `auth`.
+ */
 export function stepsWithAuth(spec: TaskSpec): boolean[] {
   const needed = authTexts(spec.auth)
     .flatMap(({ text }) => variablesOf(text))
@@ -154,7 +157,7 @@ function extractedBefore({ steps = [], stepOrder, flow }: TaskSpec): Pick<KnownN
     if (stepOrder === 'weighted') return { step: lasting }
     if (values === null) return { step: [...lasting, ...extractedIn(before.filter((step) => step.once === undefined))] }
     const known = values.get(name)
-    // A step that the flow does not execute is reported as such.
+    // A step that the flow never executes is reported elsewhere. Here it may use all values, to avoid more problems.
     return known === undefined ? { step: extractedIn(steps) } : { step: [...known.always], maybe: [...known.sometimes] }
   })
 }

@@ -47,7 +47,7 @@ export interface KnownNames {
   data: Readonly<Record<string, readonly string[] | null>>
   /** Names extracted by earlier steps; default: none. */
   step?: readonly string[]
-  /** Names that earlier steps extract only on some ways through the flow; default: none. */
+  /** Names that earlier steps extract only on some paths through the flow; default: none. */
   maybe?: readonly string[]
 }
 
@@ -84,7 +84,7 @@ export function parseTemplate(text: string, known?: KnownNames): ParsedTemplate 
   return { ok: true, parts: joined(parts) }
 }
 
-/** The variables in a text that has already been validated. Of an encoded text, those that it contains. */
+/** The variables in a text that has already been validated. For `{{base64 …}}`, the variables inside it. */
 export function variablesOf(text: string): Exclude<Variable, Encoded>[] {
   const parsed = hasVariables(text) ? parseTemplate(text) : null
   const parts = parsed?.ok === true ? parsed.parts : []

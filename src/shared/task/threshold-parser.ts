@@ -12,15 +12,15 @@ import {
 } from './threshold.ts'
 
 /**
- * Parses thresholds, also those of k6 (`k6-threshold.ts`). For response times its metric may be left out, as in k6
- * scripts: `p(95)<500`, `avg<200`.
+ * Parses thresholds, also those of k6 (`k6-threshold.ts`). For response times, the name of the k6 metric may be left
+ * out, as in k6 scripts: `p(95)<500`, `avg<200`.
  */
 
 const EXAMPLE = msg('threshold.example')
 const TIMES = { '': 'response', response: 'response', service: 'service', firstbyte: 'firstByte', lag: 'lag' } as const
 const SHARES = ['errors', 'rate', 'checks'] as const
 const COUNTS = ['requests', 'iterations', 'dropped'] as const
-/** Of metrics that a script has created, as k6 names them. */
+/** The figures of metrics that a script has created, as k6 names them. */
 const METRIC_FIGURES = ['count', 'rate', 'value'] as const
 const MAX_COUNT = 1e15
 /** Statistics in k6's notation. A limit without a unit is then in ms. */

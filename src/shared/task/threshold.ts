@@ -58,7 +58,7 @@ export interface ThresholdFigures extends StepFigures {
 }
 
 export interface MetricFigures {
-  /** Of a trend. */
+  /** Unit of the values of a trend. */
   unit: 'ms' | ''
   stat(stat: Stat): number | null
   figure(name: MetricFigure): number | null
@@ -72,7 +72,7 @@ export interface StepFigures {
   errorRate: number | null
   /** Sent requests, including redirects; for a step those that have ended. */
   requests: number
-  /** Only of a scenario, whose rates are taken over its own time. Those of a step are taken over the time of its run. */
+  /** Set only for a scenario, whose rates use its own duration. The rates of a step use the duration of its run. */
   perSecond?(count: number): number | null
 }
 
@@ -161,7 +161,7 @@ function judgement({ operator, limit }: Threshold, value: number | null, unit: J
   return { value, unit, ok: value !== null && holds(value, operator, limit) }
 }
 
-/** The metric of a script that the threshold names. Steps come first. */
+/** The metric of a script that the threshold names. A step with the same name takes precedence. */
 function metricOf({ step }: Threshold, figures: ThresholdFigures): MetricFigures | null {
   return step === undefined || figures.ofStep(step) !== null ? null : figures.ofMetric(step)
 }
@@ -185,7 +185,7 @@ export function failsOnlyAtEnd(threshold: Threshold): boolean {
  * 0: `login_errors: count<5` is true if there was no error.
  */
 export function holdsUnmeasured(threshold: Threshold, figures: ThresholdFigures): boolean {
-  // The metric has values, but not such ones.
+  // The metric was recorded, but its type does not have the figure that the threshold asks for.
   if (metricOf(threshold, figures) !== null) return false
   const isShare = threshold.metric === 'custom' ? threshold.figure === 'rate' : unitOf(threshold) === '%'
   return isShare || holds(0, threshold.operator, threshold.limit)

@@ -49,7 +49,7 @@ function withLength(profile: LoadProfile, ms: number): LoadProfile {
   return restMs <= 0 ? profile : { ...profile, pieces: [...profile.pieces, { durationMs: restMs, target }] }
 }
 
-/** The sum of linear pieces is linear between all corner points. */
+/** Adds profiles. The sum is linear between their corner points, so it is computed only at those points. */
 export function sumOfProfiles(profiles: readonly LoadProfile[]): LoadProfile {
   const courses = profiles.map(planBorders)
   const corners = [...new Set(courses.flatMap((borders) => borders.map(([ms]) => ms)))].sort((a, b) => a - b)

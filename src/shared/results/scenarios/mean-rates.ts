@@ -1,15 +1,15 @@
 import { achievedRate, sendingEndMs, targetRate } from '../../task/run-rates.ts'
 import type { Measured } from '../aggregate.ts'
 
-/** The time in which a scenario was to send, from the end of its warm-up, ms. */
+/** The period in which a scenario was planned to send, from the end of its warm-up, ms. */
 function sendingTimeOf({ basis: { load, stopAtMs, atMs } }: Measured): { fromMs: number; toMs: number } {
   const toMs = load.model === 'closed' ? atMs : Math.min(atMs, sendingEndMs(load, stopAtMs))
   return { fromMs: load.warmupMs, toMs: Math.max(toMs, load.warmupMs) }
 }
 
 /**
- * Mean rates over the time in which any scenario was to send: the rates of the scenarios, each for its own time. So a
- * run reaches its target if all scenarios do.
+ * Mean rates from the start of the first scenario to the end of the last. Each scenario's rate is weighted by its own
+ * sending time, so a run reaches its target rate if all scenarios do.
  */
 export function meanRates(measured: readonly Measured[]): { target: number; achieved: number } {
   const times = measured.map(sendingTimeOf).filter(({ fromMs, toMs }) => toMs > fromMs)

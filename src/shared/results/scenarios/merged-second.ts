@@ -79,8 +79,8 @@ function statusesOf(points: readonly Point[]): Record<string, number> {
 }
 
 /**
- * Each node once. Its schedule lag is the highest of any scenario. A node that a full list of another scenario lacks is
- * left out, because its counts would be too low.
+ * One row per node, with its highest schedule lag in any scenario. A node is left out if a scenario's list has reached
+ * its size limit and lacks the node, because its counts would be too low.
  */
 function nodesOf(points: readonly Point[]): Point['nodes'] {
   const lists = points.map(({ nodes }) => nodes)

@@ -8,7 +8,7 @@ import type { TimedCheck } from '../without-delay.ts'
 
 /** What all scenarios together have measured, in the form in which the results of one run are computed. */
 export interface MergedTotal {
-  /** The checks of all scenarios follow one another. Of the steps, it contains only those of `parts`. */
+  /** Contains the checks of all scenarios, one scenario after the other, but only the steps listed in `parts`. */
   total: TallyTotal
   delay: GeneratorDelay
   parts: MeasuredPart[]
@@ -19,7 +19,7 @@ export interface MergedTotal {
 
 /**
  * Adds up the measurements of all scenarios: counts are added, histograms merged.
- * @param named names of the steps and transactions whose results are needed. Those with the same name are one.
+ * @param named names of the steps and transactions whose results are needed. Those with the same name are merged.
  */
 export function mergeTotals(runs: readonly Measured[], named: ReadonlySet<string>): MergedTotal {
   const merged: MergedTotal = {
@@ -36,7 +36,7 @@ export function mergeTotals(runs: readonly Measured[], named: ReadonlySet<string
       if (place < run.total.checks.length)
         merged.timedChecks.push({ place: firstCheck + place, step: places[step] ?? 0, ms })
     merged.total.merge(run.total)
-    // Every iteration is a single request.
+    // If every iteration is a single request, its duration is the response time.
     if (run.parts.length === 0 && run.total.times.response.count > 0)
       merged.total.metrics.addTimes(ITERATION_DURATION, run.total.times.response)
     merged.delay.merge(run.delay)
@@ -54,7 +54,7 @@ export function mergeTotals(runs: readonly Measured[], named: ReadonlySet<string
   return merged
 }
 
-/** Place 0 contains the numbers of requests of all parts that are not named. No part has this name. */
+/** Name of the part at index 0, which counts the requests of all parts not in `named`. No real part has this name. */
 const OTHERS = ''
 
 function placeOf(parts: MeasuredPart[], part: MeasuredPart, named: ReadonlySet<string>): number {

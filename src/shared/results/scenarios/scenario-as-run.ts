@@ -2,9 +2,9 @@ import { secondsOfStep } from '../step-seconds.ts'
 import type { Point, Summary } from '../summary.ts'
 
 /**
- * The result of a scenario in the form of a run, with its seconds from those of the whole. They lack what is not measured
- * for each scenario, such as the state of the generators.
- * @param place of the scenario in the task.
+ * The result of a scenario in the form of a run. Its points are derived from those of the whole run, and lack what is
+ * not measured per scenario, such as the state of the generators.
+ * @param place index of the scenario in the task.
  */
 export function scenarioAsRun(summary: Summary, place: number): Summary | null {
   const scenario = summary.scenarios?.[place]

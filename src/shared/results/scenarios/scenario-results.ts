@@ -40,10 +40,10 @@ import { mergeTotals, type MergedTotal } from './merged-total.ts'
 import { wholeLoad } from '../../task/whole-load.ts'
 
 /**
- * How the master computes the run of the whole from the scenario runs:
+ * How the master computes the results of the whole run from the scenario runs:
  *
- * - each second: `closeSeconds()` returns the points, `takeEvents()` the events about thresholds of the whole,
- *   `WholeEvents.add()` those of the scenario runs, `viewOfScenarios()` the view;
+ * - each second: `closeSeconds()` returns the points, `takeEvents()` the events about the task's own thresholds,
+ *   `WholeEvents.add()` the events of the scenario runs, `viewOfScenarios()` the view;
  * - to save: `serialize()` as the field `aggregate` of a `ScenariosState`, with the saved states of the scenario runs;
  * - after a change of master: `restoreScenario()` for each scenario run that has ended, then the constructor;
  * - after the end of all scenario runs: `summarizeScenarios()`.
@@ -66,15 +66,15 @@ const RECENT_SECONDS = 5
 
 /**
  * The results of a run with several scenarios, computed from those of the scenario runs: counts are added, histograms
- * merged. It stores only what follows from the thresholds of the whole.
+ * merged. Its own state is only that of the thresholds on the whole run.
  *
  * Each second, after the scenario runs have closed their seconds, call {@link closeSeconds}; it returns the points of
- * the whole. The run has ended when all scenario runs have.
+ * the whole run. The run has ended when all scenario runs have.
  */
 export class ScenarioResults implements MeasuredRun {
   readonly #scenarios: readonly MeasuredScenario[]
   readonly #watch: ThresholdWatch
-  /** Names of steps and metrics in the thresholds of the whole. */
+  /** Names of steps and metrics in the thresholds on the whole run. */
   readonly #named: ReadonlySet<string>
   #recent: MergedSecond[] = []
   /** First second that is not closed yet. */
@@ -99,8 +99,8 @@ export class ScenarioResults implements MeasuredRun {
   }
 
   /**
-   * Closes the seconds that all scenarios have closed, except those that have ended. Returns their points, without
-   * empty ones at the end, when only responses were awaited.
+   * Closes the seconds that all scenarios still running have closed. Returns their points, except empty ones after
+   * sending has ended.
    */
   closeSeconds(): Point[] {
     const points: Point[] = []
@@ -115,12 +115,12 @@ export class ScenarioResults implements MeasuredRun {
     )
   }
 
-  /** Returns the events about the thresholds of the whole since the last call. */
+  /** Returns the events about the thresholds on the whole run since the last call. */
   takeEvents(): RunEvent[] {
     return this.#events.splice(0)
   }
 
-  /** The state of its own, as text, so that another master can continue the run. */
+  /** This object's state as text, without the scenario runs, so that another master can continue the run. */
   serialize(): string {
     return JSON.stringify({
       next: this.#next,
@@ -147,7 +147,7 @@ export class ScenarioResults implements MeasuredRun {
     return this.#scenarios.every(({ aggregate }) => aggregate.ended)
   }
 
-  /** When all scenarios that had not ended yet were ordered to stop; null if one was not. */
+  /** When the last stop was ordered, in ms of the run. Null if there was none, or a scenario kept running after it. */
   get stoppedAtMs(): number | null {
     const stops = this.#all(({ stoppedAtMs }) => stoppedAtMs).filter((stop) => stop !== null)
     const lastMs = Math.max(...stops)
@@ -250,7 +250,7 @@ export class ScenarioResults implements MeasuredRun {
     return { ...this.#total.total.statuses }
   }
 
-  /** The checks of all scenarios, with the name of the scenario before them. */
+  /** The checks of all scenarios, each prefixed with the name of its scenario. */
   checks(): Summary['checks'] {
     return this.#scenarios.flatMap(({ name, aggregate }) =>
       aggregate.checks().map((check) => ({ ...check, expression: `${name}: ${check.expression}` })),
@@ -279,7 +279,7 @@ export class ScenarioResults implements MeasuredRun {
   }
 
   metrics(): MetricResult[] {
-    // The duration of single requests is their response time.
+    // `iteration_duration` would only repeat the response time.
     if (this.#isSingleRequest) return []
     return this.#total.total.metrics.all().map((metric) => metricResult(metric, this.#judgedMs / 1000))
   }
@@ -295,7 +295,10 @@ export class ScenarioResults implements MeasuredRun {
     return this.#watch.results(this.#figures(measured), this.#figuresWithoutDelay(measured), this.ended)
   }
 
-  /** Whether a threshold of the whole currently fails, and would also fail without the delay caused by the generators. */
+  /**
+   * Whether a threshold on the whole run currently fails, and would also fail without the delay caused by the
+   * generators.
+   */
   get isFailing(): boolean {
     return this.#watch.isFailing && this.thresholds().some(({ ok, withoutDelay: other }) => !ok && other === undefined)
   }
@@ -443,7 +446,7 @@ function parsed(saved: string): Saved {
   }
 }
 
-/** The name in a threshold of a single step, scenario or metric. */
+/** The name of the step, scenario or metric that a threshold refers to; empty if it names none. */
 function namedIn(expression: string): string[] {
   const read = parseThreshold(expression)
   return read.ok && read.threshold.step !== undefined ? [read.threshold.step] : []

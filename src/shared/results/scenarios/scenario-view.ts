@@ -96,7 +96,7 @@ function pendingOf(results: ScenarioResults, views: readonly RunView[]): RunView
   }
 }
 
-/** In this order, a node that has finished one scenario and executes another is executing. */
+/** A node's phase is the first of these that it has in any scenario, so it is running while any scenario is. */
 const PHASES: readonly (AssignmentPhase | null)[] = ['run', 'drain', 'armed', 'prepare', null, 'stop']
 
 function nodesOf(results: ScenarioResults, views: readonly RunView[]): RunNode[] {

@@ -1,6 +1,6 @@
 import type { RunEvent } from '../summary.ts'
 
-/** These concern a node, and therefore all scenarios that it executes, or the whole run. */
+/** Events about a node or the whole run. Several scenario runs report them, but they are listed once. */
 const ABOUT_ALL: ReadonlySet<RunEvent['kind']> = new Set([
   'node-joined',
   'node-lost',
@@ -10,7 +10,7 @@ const ABOUT_ALL: ReadonlySet<RunEvent['kind']> = new Set([
   'generator-problem',
   'stop-requested',
 ])
-/** Scenario runs may notice the same at slightly different times, ms. */
+/** Events of one kind and node within this time (ms) count as one: scenario runs notice them at different times. */
 const SAME_TIME_MS = 3000
 
 /**
@@ -59,7 +59,7 @@ export class WholeEvents {
   #isNew(event: RunEvent): boolean {
     const { scenario: _, ...detail } = event.detail
     const key = keyOf(event)
-    // A command for all scenarios can be found again when some of them have ended.
+    // A command for all scenarios is listed without a name. Once some have ended, it can turn up again with one.
     if (this.#listed.has(key) || this.#listed.has(keyOf({ ...event, detail }))) return false
     this.#listed.add(key)
     return true

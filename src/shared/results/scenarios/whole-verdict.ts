@@ -30,8 +30,8 @@ export function judgedBy(summary: Summary | ScenarioSummary): Required<Judged> {
 }
 
 /**
- * The thresholds of the scenarios, for the verdict of the whole. If a scenario has another problem, such as lost load or
- * a target that never responded, its thresholds mean nothing, and {@link judgeWhole} reports that problem.
+ * The thresholds of the scenarios, for the verdict of the whole run. If a scenario has another problem, such as lost
+ * load or a target that never responded, its thresholds mean nothing, and {@link judgeWhole} reports that problem.
  */
 export function decisiveThresholds(scenarios: readonly JudgedScenario[]): JudgedThreshold[] {
   return scenarios
@@ -45,7 +45,7 @@ function mainKeyOf({ key, messages }: MessageData): string {
   return main === undefined ? key : mainKeyOf(main)
 }
 
-/** Keys of the sentences that thresholds lead to. */
+/** Keys of the sentences for verdicts that were decided by thresholds. */
 const BY_THRESHOLDS = /^(?:verdict\.(?:passed|failed)|live\.(?:passing|failing|pending))(?:\.|$)/
 
 /**
@@ -75,8 +75,8 @@ function asPassed(sentence: Message): Message {
 }
 
 /**
- * As in other runs, delay of the generators in figures without a limit matters only if there are no thresholds at all.
- * Otherwise it matters whether it has decided one of them.
+ * Leaves out scenarios without thresholds whose only problem is generator delay in their figures, if the run has any
+ * thresholds. As in other runs, such delay then matters only if it may have decided a threshold.
  */
 function withoutDelayedFigures(
   { thresholds }: { thresholds: readonly ThresholdResult[] },
@@ -89,7 +89,7 @@ function withoutDelayedFigures(
 
 const DELAYED_FIGURES = /^(?:verdict\.doubt\.figure|live\.generator)(?:\.|$)/
 
-/** The sentence of a stored or sent view, which lacks the English text. */
+/** Adds the English text to the sentence of a stored or sent view, which lacks it. */
 export function messageOf(sentence: MessageData): Message {
   return sentence instanceof Message ? sentence : new Message(sentence, translate('en', sentence))
 }
