@@ -6,7 +6,7 @@ const QUIET: Noise = { foreignPercent: 3, stealPercent: 0 }
 const LOUD: Noise = { foreignPercent: 90, stealPercent: 0 }
 const say = (): void => undefined
 
-/** Contestants that return their name, with the given noise of the machine in each run. */
+/** Contestants that return their name and the next of `noises` as the machine's noise during their run. */
 function race(
   names: string[],
   noises: Noise[],

@@ -43,7 +43,7 @@ test('run --fail-on worse passes without a baseline, then fails after three runs
   expect([first.code, first.stderr]).toEqual([0, expect.stringContaining('There is no baseline yet: baseline.json')])
   expect(received).toBe(140)
 
-  // No request has failed, so the next runs are worse on any machine.
+  // The baseline has no failed requests, so runs with failures are worse on any machine.
   isWorse = true
   const worse = await run('-o', 'json=worse.json')
   expect([worse.code, worse.stderr]).toEqual([97, expect.stringMatching(/\(2 of 3\)[^]*\(3 of 3\)[^]*Errors/)])

@@ -72,7 +72,7 @@ afterAll(() => {
   folder.remove()
 })
 
-/** @param start `runCli` for variables that Node itself reads. */
+/** @param start pass `runCli` if `env` has variables that Node itself reads at startup. */
 function run(args: string[], env: NodeJS.ProcessEnv = {}, start = runCommand): Promise<Ended> {
   return start(['run', ...args, '-c', '1', '-n', '2', '--json'], {
     dataDir: folder.path,

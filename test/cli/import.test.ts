@@ -21,7 +21,7 @@ let folder: ReturnType<typeof temporaryFolder>
 let options: { dataDir: string; env: Record<string, string> }
 const corpus = (name: string): string => fileURLToPath(new URL(`../main/imports/corpus/${name}`, import.meta.url))
 const file = (name: string): string => join(folder.path, name)
-/** For environments that are not selected. */
+/** The target of environments that the tests do not select. It refuses connections. */
 const silent = await holdRefusingPort()
 let server: Server
 let base: string

@@ -49,7 +49,7 @@ afterAll(async () => {
 })
 beforeEach(() => void (server.requests.length = 0))
 
-/** @param start `runCli` for variables that Node itself reads. */
+/** @param start pass `runCli` if the test sets variables that Node itself reads at startup. */
 async function run(
   args: string[],
   env: NodeJS.ProcessEnv = {},

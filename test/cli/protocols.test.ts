@@ -67,7 +67,7 @@ describe('run', () => {
     const before = nghttpd.requests()
     const summary = await run(nghttpd.url, '--http2', '-r', '300', '-d', '1s')
     expect(summary.ledger).toMatchObject({ planned: 300, completed: 300, failed: 0 })
-    // Its log arrives a moment later.
+    // The log of nghttpd, from which the requests are counted, arrives a moment later.
     await expect.poll(() => nghttpd.requests() - before).toBe(300)
   })
 

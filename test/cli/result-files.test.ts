@@ -25,7 +25,7 @@ beforeEach(() => {
 afterEach(() => folder.remove())
 
 const file = (name: string): string => join(folder.path, name)
-/** Passes on a busy machine too. */
+/** Flags for a short run that passes even on a busy machine. */
 const SHORT = ['-r', '20', '-d', '1s', '-Q', '--threshold', 'errors<100%', '--allow-saturated']
 
 test('a refused run leaves existing result files unchanged', async () => {
@@ -74,7 +74,7 @@ test.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
     const server = createServer((socket) => socket.on('error', () => undefined))
     closing({ close: () => server.close() })
     const port = await portOf(server)
-    // Waits for a Redis that does not answer.
+    // The run cannot start, because it waits for a Redis that never answers.
     const { child, ended } = startCli(
       [
         'run',

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { summaryOf, temporaryFolder } from '../support/cli.ts'
 import { runCommand } from '../support/command.ts'
 
-/** Writes a task file, with `https://shop.example` as the address of a new server that counts its requests. */
+/** Starts a server that counts requests. Writes the task file, replacing `https://shop.example` with its address. */
 async function given(task: string) {
   const folder = temporaryFolder()
   const counts: Record<string, number> = {}
@@ -26,7 +26,7 @@ async function given(task: string) {
   return { counts, run, folder: folder.path }
 }
 
-/** The example in docs/tasks.md, in which a minute lasts one second. */
+/** The example in docs/tasks.md, with its minutes shortened to seconds. */
 function example(): string {
   const docs = readFileSync(new URL('../../docs/tasks.md', import.meta.url), 'utf8')
   const [, code = ''] = /```yaml\n([^]*?)```/.exec(docs.slice(docs.indexOf('\n## Scenarios\n'))) ?? []

@@ -8,7 +8,7 @@ import { grpcServer, SHOP_PROTO } from '../support/grpc-server.ts'
 import { startCli, summaryOf, temporaryFolder } from '../support/cli.ts'
 import { runCommand } from '../support/command.ts'
 
-/** Starts a target that counts its requests, and writes files into a new folder, with `TARGET` as its address. */
+/** Starts a target that counts requests. Writes the files to a new folder, replacing `TARGET` with its address. */
 async function given(files: Record<string, string>) {
   const place = temporaryFolder()
   const folder = join(place.path, 'scripts')

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { runCli, summaryOf, temporaryFolder } from '../support/cli.ts'
 import { startTarget } from '../support/scripted-target.ts'
 
-/** Allows 10% less than the exact value, and half as much more, because a busy machine adds its own delays. */
+/** Allows 10% below the exact value, but 50% above it, because a busy machine adds its own delays. */
 function expectNear(value: number | null, truth: number): void {
   expect(value).toBeGreaterThan(truth * 0.9)
   expect(value).toBeLessThan(truth * 1.5)

@@ -35,7 +35,7 @@ function shell(line: string): Promise<{ stdout: string; stderr: string }> {
   return new Promise((resolve) => void child.once('close', () => resolve({ stdout, stderr })))
 }
 
-/** Passes on a busy machine too. */
+/** A demo run that passes even on a busy machine. */
 const DEMO = "demo -r 20 --threshold 'errors<100%' --allow-saturated"
 
 beforeAll(async () => {

@@ -32,7 +32,7 @@ test('the example of virtual users over time in docs/tasks.md reaches exactly it
   const [, load = ''] = /^(load: .*50users.*\})/m.exec(docs) ?? []
   const { url, seen, server } = await startGatheringServer(50)
   const task = join(folder.path, 'users.yaml')
-  // Minutes become 300 ms.
+  // Shortens each minute to 300 ms.
   const short = load.replace(/(\d)m:/g, (_, minutes: string) => `${Number(minutes) * 300}ms:`)
   writeFileSync(task, `${short}\nrequest: { url: '${url}' }\n`)
   const summary = summaryOf(await runCommand(['run', task, '--threads', '2', '--json'], { dataDir: folder.path }))

@@ -9,7 +9,10 @@ import { simulate } from './simulate.ts'
 const JUMPS_MS = [-8000, 8000]
 const SEEDS = [1, 2, 3]
 
-/** Only `c` and `b`, which is not in contact, execute the run when Redis's clock is set. Returns `b`. */
+/**
+ * Adds `c`, disconnects `b`, kills the master `a`, changes the clock of Redis, and restarts `a` as a worker. Returns
+ * `b`.
+ */
 async function loseMasterAndTime(fleet: Fleet, byMs: number): Promise<SimulatedNode> {
   await fleet.pass(3000)
   const [a, b] = [fleet.nodes.get('a')!, fleet.nodes.get('b')!]
@@ -28,7 +31,7 @@ describe('a new master that does not execute the run, after the clock of Redis w
   test.each(JUMPS_MS)('repeats nothing because of a heartbeat that arrives late: %i ms', async (byMs) => {
     const twice: number[] = []
     for (const seed of SEEDS) {
-      /** What masters see of `b`. */
+      /** While this is set, masters see it instead of the latest heartbeat of `b`. */
       let late: NodeInfo | null = null
       const seen: Defects['seen'] = (cluster) =>
         decorated(cluster, {
@@ -47,7 +50,7 @@ describe('a new master that does not execute the run, after the clock of Redis w
         fleet.kill(a)
         fleet.node('a', 'auto', 2)
         await fleet.until(() => fleet.actingMasters.length > 0, 10_000, 10)
-        // The heartbeat arrives in about the interval in which it was sent. The lease of `b` has not expired.
+        // The late heartbeat arrives at about the normal interval. The lease of `b` has not expired.
         await fleet.pass(1600)
         const work = last.work.map((report) => ({ ...report, elapsedMs: report.elapsedMs! + 1150 }))
         late = { ...last, beat: last.beat + 1, work }
@@ -106,7 +109,7 @@ test('a node that was lost before it received a lower rate is not assumed to hav
         fleet.kill(b)
         fleet.redis.setConnected(b.boot, true)
         fleet.kill(a)
-        // In the 10 s of its lease, it can have sent what is due in 40 s.
+        // During its lease of 10 s, `b` may have sent the arrivals of 40 s at the lower rate.
         await fleet.pass(41_000)
         missing.push(arrivalsMissing(fleet, user))
       },

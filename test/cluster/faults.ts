@@ -42,7 +42,9 @@ export interface InjectedFault {
 
 /** Redis is away for less than 8 s, so that the load continues (guarantee 7 in docs/cluster.md). */
 const OUTAGE_MS = 7000
-/** A run that no node executes ends after a while. The only node that can execute it returns earlier, ms. */
+/**
+ * A run ends if no node executes it for a while, so the last node that can execute it restarts within this time, ms.
+ */
 const CARRIED_AGAIN_WITHIN_MS = 12_000
 /** The master waits this long for nodes to report the progress of a run, and may have to be elected first, ms. */
 const SAYS_SO_WITHIN_MS = 12_000
@@ -58,7 +60,7 @@ export class FaultInjector {
   readonly injected: InjectedFault[] = []
   /** When masters died or were paused for long. */
   readonly masterLostAt: number[] = []
-  /** Boots whose connection Redis saw close while they were alive and could not connect again. */
+  /** Boot ids of processes that Redis saw disconnect, although they were alive and only unable to reconnect. */
   readonly unreachable = new Set<string>()
   /** True if the clock of Redis was changed and no node could report the progress of the run in time. */
   progressUnknown = false
@@ -250,7 +252,7 @@ export class FaultInjector {
     return 0
   }
 
-  /** Keeps at least one node that can execute load and become master. */
+  /** Marks the node as gone for good and returns true, unless no other node can execute load and become master. */
   #mayMiss({ id }: Member): boolean {
     if (this.#able(id).length === 0) return false
     this.#missing.add(id)

@@ -10,27 +10,27 @@ import type { Sent } from './traffic.ts'
 const MAY_LAST_MS = 18_000
 /** Time from a stop to the last arrival if all nodes receive it, ms. */
 const STOPPED_WITHIN_MS = 3000
-/** Calls over a bad link fail this long after it has recovered, ms (`faulty-link.ts`). */
+/** Calls made over a bad link can still fail this long after the link has recovered, ms (`faulty-link.ts`). */
 const GIVEN_UP_AFTER_MS = 1500
 /** A stop waits this long for the next master if the current one is about to be replaced, ms. */
 const NEXT_MASTER_WITHIN_MS = 10_000
 const SETTLED_MS = 2500
-/** The share of a lost node is sent by others at least this long after its own last arrival, ms. */
+/** Minimum time from the last arrival of a lost node until other nodes send its share, ms. */
 const AHEAD_MS = 2000
-/** Nodes can be out of step by this, because they know the time of Redis only so exactly (`member-driver.ts`), ms. */
+/** Nodes only estimate the time of Redis (`member-driver.ts`), so they can be out of step by this much, ms. */
 const OUT_OF_STEP_MS = 100
 const NOTHING_SENT = `no arrivals in ${SETTLED_MS} ms`
-/** Arrivals of one scenario at the border of two seconds. */
+/** Extra arrivals allowed per second and scenario: those near the boundary can be counted in either second. */
 const TOLERATED = 3
 /** A machine that slept detects it at the next check of its uptime, ms. */
 const LOOK_MS = 250
 /** By then, all nodes send load. */
 const BEGUN_MS = 6000
-/** Nodes receive a stop one after the other, so the last arrivals can be missing. */
+/** Number of last arrivals that may be missing, because nodes receive a stop one after the other. */
 const AT_THE_END = 60
 /**
- * Redis can be away for this time without a pause in the load: the lease without the age of a heartbeat and the time to
- * reconnect, ms (guarantee 7 in docs/cluster.md).
+ * Longest Redis outage that does not pause the load, ms: the lease, minus the age of the last heartbeat and the time to
+ * reconnect (guarantee 7 in docs/cluster.md).
  */
 const OUTAGE_BORNE_MS = 8000
 /** A heartbeat over a slow link is answered this much later, ms (`slow` in `faults.ts`). */
@@ -47,7 +47,7 @@ export function arrivalsMissing(fleet: Fleet, user: SimulatedUser): string {
   const runs = user.executed(user.runs.at(-1)!)
   const check = hasUsers(user.load) ? missingUsersOf : user.load === 'poisson' ? missingRandomOf : missingOf
   const missing = runs.map((runId) => check(fleet, runId, user.rate / runs.length))
-  // If all nodes are ahead, all pause.
+  // After a lower rate, all nodes may have sent in advance and be pausing, so sending nothing is not an error.
   return missing.find((what) => what !== '' && !(what === NOTHING_SENT && wasLowered(user))) ?? ''
 }
 
@@ -87,7 +87,7 @@ function missingUsersOf({ time, traffic }: Fleet, runId: string, rate: number): 
   return sent === planned ? '' : `${sent} instead of ${planned} iterations in ${SETTLED_MS} ms`
 }
 
-/** The whole numbers between two others. */
+/** The positive integers from `from` to `to`, inclusive. */
 function range(from: number, to: number): number[] {
   const first = Math.max(1, Math.ceil(from))
   return Array.from({ length: Math.max(0, Math.floor(to) - first + 1) }, (_, k) => first + k)
@@ -120,7 +120,7 @@ export function checkLoad(fleet: Fleet, user: SimulatedUser, injector: FaultInje
   // drained, or if its lease expired on a changed clock.
   // Virtual users of its old and its new engine can both start an iteration in that time.
   const sendsBeside = injected('sleep') && (injected('wall-clock') || injected('drain') || hasUsers(user.load))
-  const tolerated = TOLERATED * user.executed(user.runs.at(-1)!).length // their arrivals are due at the same instants
+  const tolerated = TOLERATED * user.executed(user.runs.at(-1)!).length // all scenarios have the same due times
   for (const [second, sent] of traffic.perSecond) {
     const wanted = highestRate(user, second * 1000 - MAY_LAST_MS, (second + 1) * 1000)
     const bound = wanted * (sendsBeside ? 1 + LOOK_MS / 1000 : 1)
@@ -129,7 +129,7 @@ export function checkLoad(fleet: Fleet, user: SimulatedUser, injector: FaultInje
   }
 }
 
-/** Leaves out the cases of "What is not guaranteed" in docs/cluster.md. */
+/** Checks that no arrival was sent twice, except in the cases of "What is not guaranteed" in docs/cluster.md. */
 function checkTwice({ traffic, invariants }: Fleet, user: SimulatedUser, { unreachable }: FaultInjector): void {
   // A node that has missed a lower rate has sent random arrivals in advance, and the others can only estimate which.
   const wasAhead = (first: Sent, second: Sent): boolean =>
@@ -187,7 +187,7 @@ export async function checkEnd(fleet: Fleet, user: SimulatedUser): Promise<void>
     await checkRun(fleet, runId, new Set(user.executed(runId)))
 }
 
-/** @param executed ids of the runs that nodes execute for it */
+/** @param executed ids of the runs that nodes execute for `runId`: its own, or those of its scenarios */
 async function checkRun(fleet: Fleet, runId: string, executed: ReadonlySet<string>): Promise<void> {
   const { invariants, redis } = fleet
   const summary = await redis.tasks.summary(runId)

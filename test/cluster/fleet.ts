@@ -121,8 +121,8 @@ export class Fleet {
   }
 
   /**
-   * Ends all processes, also dead ones. Node keeps the listeners of signals that are never aborted, and everything that
-   * these refer to.
+   * Ends all processes, including dead ones, to free their memory: Node.js keeps the listeners of a signal that is
+   * never aborted, and everything they refer to.
    */
   async end(): Promise<void> {
     this.#ending.abort()

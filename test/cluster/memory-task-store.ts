@@ -179,7 +179,7 @@ export class MemoryTaskStore implements TaskStore {
     this.#contents.runs.delete(id)
   }
 
-  /** Runs of the simulation have no process that could end with the store. */
+  /** There are none: as with Redis, the next master continues the runs of a dead one. */
   async closeOrphans(): Promise<string[]> {
     return []
   }

@@ -54,7 +54,7 @@ test('a long run with 320 changes of rate: writes do not grow, and every arrival
         .map(({ characters }) => characters)
       return sizes.reduce((sum, size) => sum + size, 0) / sizes.length
     }
-    // Both vary by a tenth. If they grew with each change, they would double.
+    // Both sizes vary by about 10%. If they grew with each change of rate, they would double.
     expect(mean('orders', 290)).toBeLessThan(1.25 * mean('orders', 140))
     expect(mean('result', 290)).toBeLessThan(1.25 * mean('result', 140))
     for (const node of fleet.alive) node.engine.catchUp()
@@ -65,7 +65,7 @@ test('a long run with 320 changes of rate: writes do not grow, and every arrival
     const missing = Array.from({ length: last }, (_, n) => n + 1).filter((n) => !sent.has(n))
     const nextSent = (n: number): number => (sent.has(n) ? n : nextSent(n + 1))
     const lostAt = missing.map((n) => sent.get(nextSent(n))!.at - from)
-    // In the last seconds, the nodes have not reached the same point.
+    // Ignores the last seconds, because some nodes are further along than others.
     expect(
       lostAt.filter((at) => at < 315_000 && !(at >= 180_000 && at < 196_000) && !(at >= 250_000 && at < 266_000)),
     ).toEqual([])

@@ -49,8 +49,8 @@ const LAST_FAULT_MS = 15_000
 const HEALED_MS = 28_000
 const CONVERGED_WITHIN_MS = 30_000
 /**
- * The same after a lower rate. A node that was lost before it received the rate may have sent in advance what is due in
- * 40 s: its lease is 10 s, and the highest rate is four times the lowest.
+ * Replaces CONVERGED_WITHIN_MS if the rate was lowered. A node that was lost before it received the lower rate may have
+ * sent the arrivals of 40 s in advance: its lease is 10 s, and the highest rate is four times the lowest.
  */
 const CAUGHT_UP_WITHIN_MS = 50_000
 const ENDED_WITHIN_MS = 40_000
@@ -140,7 +140,7 @@ function isNotPromisedWith(fault: Fault, other: Fault): boolean {
   if (fault === 'redis-clock' && other === 'sleep') return true
   // A node cannot determine the start time if the clock changes just before it.
   if (fault === 'redis-clock' && other === 'stop-start') return true
-  // The drained node has left the run for good when Redis returns to data in which it still executes it.
+  // A drained node has left the run for good, but after a rollback Redis may show it as still executing the run.
   return fault === 'drain' && other === 'redis-roll-back'
 }
 

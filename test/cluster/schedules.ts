@@ -5,7 +5,10 @@ import type { Outcome } from './schedule.ts'
 import type { LoadKind } from './simulated-loads.ts'
 import type { Batch } from './schedule-worker.ts'
 
-/** A new thread needs some seconds until it is fast. Each ends after this number, so that all end at the same time. */
+/**
+ * Maximum number of schedules per thread. Large, because a new thread takes some seconds to warm up, but limited, so
+ * that all cores finish at about the same time.
+ */
 const PER_THREAD = 1000
 
 export interface Series {

@@ -30,9 +30,9 @@ export interface EngineWorld {
 }
 
 /**
- * An engine with free requests and immediate responses. The schedule of the real engine decides what is sent, with the
- * same rules for start, share, stop and lease. Arrivals are computed at each change, as if they had been sent on time.
- * All virtual users start their iterations together, at regular intervals.
+ * An engine whose requests cost nothing and are answered at once. The schedule of the real engine decides what is sent,
+ * with the same rules for start, share, stop and lease. Arrivals are computed at each change, as if they had been sent
+ * on time. All virtual users start their iterations together, at regular intervals.
  */
 export class SimulatedEngine implements Engine {
   readonly runs: SimulatedRun[] = []
@@ -194,7 +194,7 @@ export class SimulatedRun implements EngineRun {
       const dueAt = this.#timeOf(due)
       const at = Math.max(dueAt, this.#passedAt, process.stoppedUntil)
       if (!this.#mayStart(at) || this.#wasMissed(dueAt)) {
-        // Skipped by time, not by number: by a lower rate that arrives later, the same numbers can still be due.
+        // Skips by time, not by arrival number: if the rate is lowered later, the same numbers may still be due.
         schedule.skip(this.#mayStart(at) ? due + process.stoppedUntil - dueAt : beforeMs)
         if (schedule.next <= due) schedule.markStarted()
         continue

@@ -10,14 +10,14 @@ export type LoadKind = (typeof LOADS)[number]
 /** Duration of each iteration of a simulated virtual user. */
 export const ITERATION_MS = 250
 const PER_USER = 1000 / ITERATION_MS
-/** Virtual users need this long for a fixed number of iterations, so that the cluster recovers before they end. */
+/** How long a load with a fixed number of iterations takes. Long enough for the cluster to recover before it ends. */
 export const COUNTED_SECONDS = 70
 
 export function hasUsers(kind: LoadKind): boolean {
   return kind === 'users' || kind === 'iterations'
 }
 
-/** The lowest rate from this one on that the load can have. */
+/** Rounds the rate up to one that a whole number of virtual users produces. Target rates stay unchanged. */
 export function possibleRate(kind: LoadKind, rate: number): number {
   return hasUsers(kind) ? Math.ceil(rate / PER_USER) * PER_USER : rate
 }

@@ -3,9 +3,9 @@ import type { Fleet } from './fleet.ts'
 import { COUNTED_SECONDS, hasUsers } from './simulated-loads.ts'
 import type { SimulatedUser } from './simulated-user.ts'
 
-/** With only these faults no node is given up, so virtual users move only with their progress. */
+/** With only these faults no node is lost, so virtual users keep their progress when they move to another node. */
 const ORDERLY: ReadonlySet<Fault> = new Set<Fault>(['rate', 'join', 'drain', 'slow', 'stop-start', 'wall-clock'])
-/** A result may be trusted with 5 % missing. The rest allows for the fact that users are counted once a second. */
+/** A trustworthy result may lack 5% of its iterations. The other 5% allow for users being counted once a second. */
 const MOST_MISSING = 0.1
 
 /**

@@ -200,7 +200,7 @@ describe('HTTP/1.1 lane', () => {
     const url = `http://127.0.0.1:${await portOf(refusing)}/`
     const driver = new LaneDriver('http1', { url, request: { method: 'POST', body: 'x'.repeat(1_000_000) } })
     const [[socket]] = await Promise.all([once(refusing, 'connection'), driver.lane.warm(1)])
-    // Both reach the client before it writes, and before it can read.
+    // The response and the reset reach the client before it writes its request, and before it can read.
     socket.write('HTTP/1.1 413 Too Large\r\nContent-Length: 0\r\n\r\n')
     socket.resetAndDestroy()
     expect(await driver.send()).toMatchObject({ result: 413 })

@@ -37,7 +37,7 @@ export class FaultyServer extends PeerServer {
   greeting: Greeting = 'plain'
   steps: Step[] = []
   cut: Cut = null
-  /** Steps from the request after the next one on. */
+  /** Replaces `steps` after the next request. */
   afterNext: Step[] | null = null
   /** Steps for each request, instead of `steps`. */
   respondTo: ((request: string) => Step[]) | null = null

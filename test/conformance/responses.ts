@@ -82,7 +82,7 @@ export const RESPONSES: ResponseCase[] = [
   closed('a folded line before any header', `${OK} X: a\r\nContent-Length: 0\r\n\r\n`, 'protocol'),
 
   // Lengths
-  // RFC 9112 §6.3 also allows to refuse this.
+  // RFC 9112 §6.3 also allows a client to reject this response.
   text('two equal lengths', `${OK}Content-Length: 2\r\nContent-Length: 2\r\n\r\nok`, 200),
   closed('two different lengths', `${OK}Content-Length: 2\r\nContent-Length: 3\r\n\r\nokk`, 'protocol'),
   closed('a list of lengths', `${OK}Content-Length: 2, 2\r\n\r\nok`, 'protocol'),
@@ -131,14 +131,14 @@ export const RESPONSES: ResponseCase[] = [
   closed('a close within a chunk', `${OK}Transfer-Encoding: chunked\r\n\r\nff\r\nok`, 'eof'),
   closed('a close before the last chunk', `${OK}Transfer-Encoding: chunked\r\n\r\n2\r\nok\r\n`, 'eof'),
   closed('a close within the trailers', `${OK}Transfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\nX: 1\r\n`, 'eof'),
-  // RFC 9112 §6.3 also allows to refuse this.
+  // RFC 9112 §6.3 also allows a client to reject this response.
   closed(
     'chunks and a length',
     `${OK}Content-Length: 3\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n`,
     200,
   ),
 
-  // Ends in the head
+  // Connection closed before the end of the headers
   closed('a close without a byte', '', 'eof'),
   closed('a close within the status line', 'HTTP/1.1 20', 'eof'),
   closed('a close within a header', `${OK}Content-Le`, 'eof'),

@@ -14,7 +14,7 @@ import { paste } from './paste.ts'
 
 /** Generous, because the test machine can be busy. */
 const TIMEOUT = { timeout: 20_000 }
-/** The themes differ only in their colours, so the second one needs only the rules of the standard for colours. */
+/** The themes differ only in their colours, so the light one is checked only against the colour rules. */
 const THEMES = { dark: STANDARD, light: { type: 'rule', values: ['color-contrast', 'link-in-text-block'] } } as const
 
 let host: Host | null

@@ -8,7 +8,10 @@ import { startNginx, type Nginx } from '../support/nginx.ts'
 import { until } from '../support/until.ts'
 import { open, type Host } from './host.ts'
 
-/** Exists only in the replacement for Electron: with a real Electron, the machine would have to sleep. */
+/**
+ * `standin` exists only in the replacement for Electron, where it answers dialogs. The sleep test also needs the
+ * replacement: with a real Electron, the machine would have to sleep.
+ */
 type WithStandin = typeof Electron & { standin?: { answers: unknown[] } }
 
 let cluster: ClusterProcesses

@@ -176,7 +176,7 @@ test('settings for notifications and sleep apply at once, and the data folder ca
   await expect.poll(() => isVisible(app), TIMEOUT).toBe(false)
   await stopFromTray(app, taskId)
   await expect.poll(() => app.evaluate((electron) => (electron as WithStandin).standin?.trays.size), TIMEOUT).toBe(0)
-  // A notification would be sent when the tray icon is removed.
+  // The tray icon is gone, so the run has ended, and a notification would have been sent by now.
   expect(await notifications()).toEqual([])
 })
 

@@ -182,7 +182,7 @@ test('nothing in the editor has to be scrolled sideways in a small window, in bo
   }
 })
 
-/** Of a connection with all phases, which need the most room. */
+/** Timings of a request with all connection phases, which take the most room on the screen. */
 const LONG_TIMINGS = { dnsMs: 12.3, connectMs: 12.3, tlsMs: 12.3, firstByteMs: 123, totalMs: 1234 }
 
 function areCutOff(elements: Element[]): boolean {

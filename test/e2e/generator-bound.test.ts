@@ -12,7 +12,7 @@ test('a banner reports that the generator cannot keep the rate, and a button low
   const { page } = host
   const achieved = page.getByTestId('tile-achieved')
   try {
-    // The built-in target.
+    // Runs against the built-in target.
     await page.getByTestId('run-button').click()
     await page.getByTestId('chart-rate').waitFor(TIMEOUT)
     await expect.poll(() => achieved.innerText(), TIMEOUT).toMatch(/target 500/)

@@ -11,7 +11,7 @@ const MOST_TABS = 80
 let server: Server
 let url: string
 let host: Host | null
-/** Of all received requests. */
+/** Paths and content types of all requests that the server received. */
 let paths: Set<string>
 let contentTypes: Set<string | undefined>
 

@@ -63,7 +63,7 @@ async function newTask(): Promise<void> {
   await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toBe('')
 }
 async function tab(name: RegExp): Promise<void> {
-  // The tabs of the response follow those of the request.
+  // The response can have a tab of the same name. The tab of the request comes first.
   await page.getByRole('tab', { name }).first().click()
 }
 async function choose(trigger: string, option: string): Promise<void> {

@@ -65,7 +65,7 @@ test('a result and a comparison are shared by a link that shows only them, until
     expect(await colleague.page.evaluate(() => fetch('/api/run.list').then(String, () => 'refused'))).toBe('refused')
     expect((await openAsColleague(new URL('/', link).href)).status).toBe(401)
 
-    // The link is found and deleted in the same place.
+    // The dialog that created the link shows it again, and can revoke it.
     await page.keyboard.press('Escape')
     await page.getByTestId('share-button').click()
     expect(await page.getByTestId('share-link').innerText()).toBe(link)

@@ -162,7 +162,7 @@ test('rows of a long list are drawn when the user scrolls to them', async () => 
     await page.reload()
     const rows = page.getByTestId('task-row')
     await rows.first().waitFor()
-    // Those on the screen, and the next ones below it.
+    // At first, only the visible rows and the next ones below them are rendered.
     await expect.poll(() => rows.count(), TIMEOUT).toBe(80)
     await expect
       .poll(async () => {

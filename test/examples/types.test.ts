@@ -16,7 +16,7 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-/** Checks the sources as a project would that has only this library. Returns the errors in each. */
+/** Type-checks the sources in a project that has only this library installed. Returns the errors of each source. */
 function typeErrorsIn(...sources: string[]): string[][] {
   const files = sources.map((source, index) => {
     const file = join(folder, `theirs-${index}.mts`)

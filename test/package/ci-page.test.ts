@@ -23,7 +23,7 @@ test('the commands of docs/ci.md pass for an equal version and fail for a slower
   const page = readFileSync(join(root, 'docs', 'ci.md'), 'utf8').split('\n## GitHub')[0]!
   const port = await freePort()
   const changes = [
-    // This builds the package, as the tests of the installation do.
+    // Uses the tarball from above. Building the package from Git is covered by install.test.ts.
     ['npm pack git+https://github.com/OWNER/stampede.git', `cp ${tarball} .`],
     ['8080', String(port)],
     ['duration: 20s', 'duration: 7s'],

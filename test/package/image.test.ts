@@ -20,7 +20,7 @@ test('the build steps of deploy/Containerfile install a command that starts', ()
   const installed = /^COPY --from=build (\S+) \/usr\/local$/m.exec(file)![1]!
   const command = /^ENTRYPOINT \["(\w+)"\]$/m.exec(file)![1]!
   mkdirSync(join(work.path, 'tmp'))
-  // In a folder of this test instead of a container.
+  // Runs the steps in a folder of this test instead of a container.
   const script = steps.replaceAll(/(?<= )\/(?=tmp|opt)/g, `${work.path}/`)
   execFileSync('sh', ['-c', script], { cwd: root, env, stdio: ['ignore', 'ignore', 'pipe'] })
   const started = execFileSync(join(work.path, installed, 'bin', command), ['--version'], { env, encoding: 'utf8' })

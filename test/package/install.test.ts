@@ -149,7 +149,7 @@ function installFromGit(project: string): ReturnType<typeof installInto> {
 }
 
 let tarball: string
-/** Takes longer than all other tests together, mostly on one core, so it runs beside them. */
+/** The installation from Git takes longer than all other tests together, mostly on one core, so it runs in parallel. */
 let fromGit: ReturnType<typeof installInto>
 beforeAll(() => {
   tarball = join(

@@ -129,7 +129,7 @@ function resultOf(id: string, seconds: number): Summary {
   }
 }
 
-/** Keeps one of a hundred responses. */
+/** Builds a histogram from the heat maps, with one value for every hundred responses. */
 function histogramOf(seconds: readonly Point[]): Histogram {
   const [histogram, rand] = [new Histogram(), random(3)]
   for (const { heat } of seconds)

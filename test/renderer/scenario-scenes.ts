@@ -19,7 +19,7 @@ const SCENARIOS: Record<string, ScenarioSpec> = {
 }
 export const SCENARIO_SPEC: TaskSpec = { ...SPEC, name: 'shop', scenarios: SCENARIOS }
 
-/** Its part of the load, and of the response times. */
+/** For each scenario: its share of the load, and the factor for its response times. */
 const PARTS: Record<string, [load: number, time: number]> = {
   browse: [0.78, 0.6],
   buy: [0.2, 1],

@@ -141,7 +141,7 @@ export class BrowserWindow extends EventEmitter {
     return this.webContents.session !== session.defaultSession
   }
 
-  /** @param target that the page of another window has opened. */
+  /** @param target the DevTools target if another window's page has opened this one. Default: a new target. */
   async openForeignPage(target) {
     const { chromium } = lifecycle
     if (target === undefined) {

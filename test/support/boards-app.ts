@@ -7,7 +7,7 @@ const USERS = [
   { id: '12', name: 'bob', password: 'builder 42&x' },
 ]
 
-/** A site with the names of users and boards in its addresses. Each name of a board exists once and has no spaces. */
+/** A site whose URLs contain the names of users and boards. Board names are unique and have no spaces. */
 export async function startBoardsApp() {
   const boards: { owner: string; name: string }[] = []
   const devices: string[] = []

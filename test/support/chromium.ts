@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 
-/** Chromium without the parts for windows. It renders the same, and needs half of the CPU time. */
+/** The headless build of Chromium. It renders the same, and needs half of the CPU time. */
 const HEADLESS_SHELL = '/usr/lib/chromium/chromium-headless-shell'
 
 /** Path of the browser for the tests. */

@@ -10,7 +10,7 @@ import { endWithTests } from './end-with-tests.ts'
 /** The built command line. */
 const CLI = fileURLToPath(new URL('../../out/main/cli.js', import.meta.url))
 
-/** `NODE_OPTIONS` with which host names below .invalid are unknown without a request to a name server. */
+/** `NODE_OPTIONS` that make lookups of .invalid host names fail without asking a name server. */
 export const WITHOUT_NAME_SERVER = `--import=${new URL('./unknown-hosts.mjs', import.meta.url).href}`
 
 export interface Ended {
@@ -42,7 +42,7 @@ export function temporaryFolder(): { path: string; remove(): void } {
   return { path, remove: () => rmSync(path, { recursive: true, force: true }) }
 }
 
-/** The environment of this process, also while `runCommand` has replaced it by that of its command. */
+/** The original environment of this process. `runCommand` replaces `process.env` while a command runs. */
 const environment = process.env
 
 export function startCli(args: string[], options: CliOptions): Started {

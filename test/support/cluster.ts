@@ -18,7 +18,7 @@ export interface StartOptions {
   cli?: string
 }
 
-/** Below this CPU usage, the start of the processes is over. On a busy machine, the tests continue after CALM_MS. */
+/** Below this CPU usage, a process has finished starting. On a busy machine, tests stop waiting after CALM_MS. */
 const CALM_PERCENT = 50
 const CALM_MS = 5000
 

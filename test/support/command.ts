@@ -5,15 +5,15 @@ import { entries } from './entries.ts'
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 
-/** The end of the last command. A command uses the output, the input and the environment of this process. */
+/** Resolves when the last command has ended. Commands run one at a time, because they share stdio and `process.env`. */
 let last: Promise<unknown> = Promise.resolve()
 
 /**
- * Runs a command in this process, which needs a quarter of the time of a process of its own. Waits until earlier
- * commands have ended.
+ * Runs a command in this process, which takes a quarter of the time of a separate process. Waits until earlier commands
+ * have ended.
  *
- * For everything that a process of its own would do in the same way. Tests of signals, terminals, pipes, and of
- * variables that Node itself reads, use `runCli`.
+ * Use it wherever a separate process would behave the same. Tests of signals, terminals, pipes, and of variables that
+ * Node itself reads, use `runCli`.
  */
 export function runCommand(args: string[], options: Omit<CliOptions, 'cli'>): Promise<Ended> {
   const ended = last.then(() => execute(args, options))

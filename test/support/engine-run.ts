@@ -32,7 +32,7 @@ export interface Counts {
   errors: string[]
   /** Maximum number of open connections at the end of a second. */
   connections: number
-  /** Of streamed responses: number of parts, of first parts, and the times between them. */
+  /** For streamed responses: the numbers of chunks, of first chunks and of gaps between chunks, and the median gap. */
   stream: { chunks: number; first: number; gaps: number; medianGapMs: number | null }
 }
 

@@ -29,7 +29,7 @@ export async function startNginxProxy(): Promise<NginxProxy> {
     stdio: 'ignore',
     env: { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin` },
   })
-  // nginx ends its own processes only if it is not killed.
+  // SIGTERM lets nginx stop its worker processes. SIGKILL would leave them running.
   endWithTests(child, 'SIGTERM')
   await listening(tlsPort)
   return {

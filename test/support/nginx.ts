@@ -40,7 +40,7 @@ export async function startNginx({
     stdio: 'ignore',
     env: { ...process.env, PATH: `${process.env['PATH']}:/usr/sbin` },
   })
-  // nginx ends its own processes only if it is not killed.
+  // SIGTERM lets nginx stop its worker processes. SIGKILL would leave them running.
   endWithTests(child, 'SIGTERM')
   let asked = await untilAnswers(`http://127.0.0.1:${port}/status`)
   return {

@@ -10,11 +10,11 @@ interface Message {
 }
 
 /**
- * Resolves with an address of this browser for Playwright, for one connection that does not continue paused pop-ups.
+ * Returns a DevTools URL for one Playwright connection to this browser, over which paused pop-ups are not resumed.
  *
- * While a visit is recorded, each pop-up is paused until the product watches it. The first DevTools client that continues
- * a page does so for all, so Playwright could continue it too early, and its first request would be missing.
- * @param url of the browser, `ws://…`
+ * During a recording, each pop-up is paused until the product watches it. Any DevTools client can resume it for all
+ * clients. If Playwright did so too early, the first request of the pop-up would be missing from the recording.
+ * @param url DevTools URL of the browser, `ws://…`
  */
 export async function keepPopupsPaused(url: string): Promise<string> {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 })

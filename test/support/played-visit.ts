@@ -6,8 +6,8 @@ import { withDataFiles } from '../../src/shared/imports/data-files.ts'
 import type { Visitor } from './visitor.ts'
 
 /**
- * Makes a task of the visit of ada, and runs it as bob. `other`: the user as whom the dynamic values are found; by
- * default ada again.
+ * Turns ada's recorded visit into a task, and runs it as bob. `other` is the user who replays the visit to find its
+ * dynamic values; by default ada again.
  */
 export async function playAsBob({ har }: Visitor, other?: string) {
   const credentials = other === undefined ? null : { name: other, password: `${other}-secret` }

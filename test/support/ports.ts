@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { readFileSync, readdirSync, readlinkSync } from 'node:fs'
 import { createServer } from 'node:net'
 
-/** Systems give the ports above to outgoing connections and to servers that ask for any port. */
+/** Below the ephemeral ports, which the system gives to outgoing connections and to servers that listen on port 0. */
 const [LOWEST, HIGHEST] = [20_000, 32_000]
 
 /** Returns a local port that is currently unused, for a program that is started later. */

@@ -4,8 +4,8 @@ import { onTestFinished } from 'vitest'
 import { freePort } from './ports.ts'
 
 /**
- * A port of loopback that refuses connections. It is held by the near end of a connection, so no other program can
- * listen there meanwhile.
+ * A loopback port that refuses connections. It is the local port of an open client connection, so no other program can
+ * listen on it meanwhile.
  */
 export interface RefusingPort {
   port: number
@@ -17,7 +17,7 @@ export interface RefusingPort {
 export async function holdRefusingPort(): Promise<RefusingPort> {
   const server = createServer((socket) => socket.on('error', () => undefined)).listen(0, '127.0.0.1')
   await once(server, 'listening')
-  // A port for listeners, because ports of outgoing connections are reused at once when many connections are opened.
+  // Not an ephemeral port, because those are reused at once when many connections are opened.
   const port = await freePort()
   const { port: near } = server.address() as AddressInfo
   const holder = connect({ host: '127.0.0.1', port: near, localPort: port })

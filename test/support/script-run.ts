@@ -9,7 +9,7 @@ import { taskLoad } from '../../src/shared/task/task-load.ts'
 import { requireTaskSpec } from '../../src/shared/task/task-schema.ts'
 import { PATIENT } from './entries.ts'
 
-/** What a script does in one iteration. Stands for a compiled script and its modules. */
+/** What a script does in one iteration. Takes the place of a compiled script and its modules. */
 export type Iterate = (host: ScriptHost, iteration: IterationNumbers & { user: number }) => Promise<void>
 
 export interface ScriptRunOptions {

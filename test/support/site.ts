@@ -5,15 +5,15 @@ import { closing, portOf } from './closing.ts'
 interface Reply {
   status?: number
   headers?: Record<string, string | string[]>
-  /** Redirects there. */
+  /** URL to redirect to. */
   to?: string
   html?: string
   json?: unknown
 }
 
-/** What a site gets from its visitors. */
+/** A request that the site received. */
 export interface Visit {
-  /** Such as `POST /notes`. */
+  /** Method and path, such as `POST /notes`. */
   asked: string
   path: string
   query: URLSearchParams

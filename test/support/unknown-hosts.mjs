@@ -1,5 +1,5 @@
-// Makes host names below .invalid unknown without a request to a name server. A test imports it; a program that a test
-// starts gets it by `--import`.
+// Makes lookups of .invalid host names fail without asking a name server. Tests import this file; programs that they
+// start load it with `--import`.
 import dns from 'node:dns'
 import { syncBuiltinESMExports } from 'node:module'
 

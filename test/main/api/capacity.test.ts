@@ -10,7 +10,7 @@ import type { Summary } from '../../../src/shared/results/summary.ts'
 import { defaultTaskSpec } from '../../../src/shared/task/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 
-/** The result of a hold; null while it runs until it is stopped. */
+/** Returns the result of a hold, or null if the hold keeps running until it is stopped. */
 type OutcomeOf = (
   spec: TaskSpec,
   hold: number,
@@ -28,8 +28,8 @@ beforeEach(() => {
 afterEach(() => tasks.close())
 
 /**
- * The capacity commands on a store in memory. `outcomeOf` decides how each run ends. Until then its threshold fails, or
- * is met.
+ * The capacity commands on a store in memory. `outcomeOf` decides how each run ends. `untilThen` says whether the
+ * threshold fails or passes in a run that continues until it is stopped.
  */
 function capacityApi(
   outcomeOf: OutcomeOf,

@@ -192,7 +192,7 @@ describe('API commands', () => {
         name: 'x',
         request: { url: 'http://192.0.2.1/' },
         load: { rate: 1, duration: '1s' },
-        // If it were sent all the same, it would go to the server of this test.
+        // If the guard failed, the request would only reach the server of this test.
         transport: { proxy: url },
       },
     })

@@ -232,14 +232,14 @@ describe.concurrent('two apps in one cluster', () => {
       imbalance: null,
       events: expect.arrayContaining([expect.objectContaining({ kind: 'stop-requested' })]),
     })
-    // Aborted: a very busy machine could not wait for the end of the run.
+    // The task is aborted if a very busy machine could not wait for the end of the run.
     expect((await later.api['task.get']({ id })).status).toMatch(/finished|aborted/)
   })
 
   test('refuse a run against a public host that is not allowed', async ({ place }) => {
     const desk = await place.joined('desk', { targetConsent: true })
     const { id } = await desk.api['task.create']({
-      // If it were sent all the same, it would go to the server of this test.
+      // If the guard failed, the proxy setting would send the request only to the server of this test.
       spec: {
         name: 'x',
         request: { url: 'http://192.0.2.1/' },

@@ -15,7 +15,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 interface Read {
   spec: DataSpec
-  /** Values by column name. Of a table with more than ten rows, only the first and the last row. */
+  /** Values by column name. If the table has more than ten rows, only the first and the last are included. */
   rows: Record<string, string>[]
   messages: string[]
 }

@@ -175,7 +175,7 @@ describe.concurrent('a run', () => {
 
   it('allows more iterations in progress when its rate is raised', async () => {
     const run = await prepare(planOf({ rate: 1, duration: '1s', connections: 4 }))
-    // More than the default limit of the first rate are due at once.
+    // More arrivals are due at once than the default limit for the initial rate allows.
     run.setProfile(constant(1500, 1000))
     run.begin(steadyNow() - 990, 0)
     const { sum } = await finish(run)

@@ -219,7 +219,7 @@ describe('importInThread', () => {
       code: 'bad-input',
       message: expect.stringContaining('log.entries'),
       problems: [{ path: 'text' }],
-      // For the screens, which translate it.
+      // The message key lets the screens translate the error.
       messages: { message: { key: 'har.invalid' } },
     })
   })

@@ -178,7 +178,8 @@ describe.concurrent('during a run', () => {
     const since = performance.now()
     world.cut('b')
     await event(world, runId, 'node-lost')
-    // Its last heartbeat can be older than the cut. A closed connection would be noticed after 200 ms.
+    // Less than lostAfterMs, because the last heartbeat can be older than the cut, but well above the 200 ms after
+    // which a closed connection is noticed.
     expect(performance.now() - since).toBeGreaterThan(700)
     await until(() => a!.last.shares.length === 1)
   })

@@ -16,7 +16,7 @@ const SCENARIOS: NonNullable<TaskSpec['scenarios']> = {
 const stages = (...all: [seconds: number, target: number][]) =>
   all.map(([seconds, target]) => ({ duration: `${seconds}s`, target }))
 
-/** What an engine executes of a scenario. */
+/** The engine's latest run of the scenario with this name. */
 function scenarioOf({ runs }: ScriptedEngine, name: string): ScriptedRun {
   return runs.findLast(({ plan }) => plan.spec.name.endsWith(`: ${name}`))!
 }

@@ -152,7 +152,7 @@ describe.concurrent('a single machine', () => {
       imbalance: null,
       ledger: { planned: 100, completed: 100, failed: 0 },
     })
-    // On a busy machine, the last response opens a third second.
+    // On a busy machine, the last response can arrive in a third second, which adds a point.
     expect(summary.points.slice(0, 2).map(({ atMs }) => atMs)).toEqual([1000, 2000])
     expect(summary.points.reduce((sum, { completed }) => sum + completed, 0)).toBe(100)
     expect(await store.closeOrphans()).toEqual([])

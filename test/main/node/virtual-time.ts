@@ -25,7 +25,7 @@ export interface Timer {
   order: number
   callback: () => void
   owner: VirtualProcess | null
-  /** Set by the program of the process, on its monotonic clock, which stands still while the machine sleeps. */
+  /** True if the process set the timer itself. It then follows the monotonic clock, which stops during sleep. */
   own: boolean
   cancelled: boolean
 }
@@ -33,7 +33,7 @@ export interface Timer {
 /** Wall clock at the start of the virtual time, ms since the epoch. */
 export const BORN = 1_700_000_000_000
 
-/** The process that executes code now. All instances use one storage, because its content is copied at every entry. */
+/** The process whose code is running. Shared by all instances, because each `run` copies the values of all storages. */
 const OWNER = new AsyncLocalStorage<VirtualProcess>()
 
 /**

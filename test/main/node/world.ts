@@ -61,7 +61,7 @@ export class World {
     this.#cut.delete(id)
   }
 
-  /** Ends a node in order, as a user does. */
+  /** Shuts a node down gracefully, as a user would. */
   async leave(id: string): Promise<void> {
     await this.#nodes.get(id)?.close()
   }

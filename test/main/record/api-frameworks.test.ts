@@ -4,7 +4,7 @@ import { playAsBob } from '../../support/played-visit.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'
 
-/** Sites whose pages are programs that call an interface. Each saves what its visitors send. */
+/** Single-page applications that call an API. Each site stores what its visitors send. */
 
 const others = [undefined, 'cy']
 const base64 = (value: unknown) => Buffer.from(JSON.stringify(value)).toString('base64url')
@@ -18,7 +18,7 @@ const login = (visitor: Visitor) => ({
 test.each([
   [undefined, () => randomBytes(4).toString('hex')],
   ['cy', () => String(randomInt(1e7, 1e8))],
-  // Some sites count the versions.
+  // Some sites use a counter as the version.
   ['cy', (tasks: number) => String(tasks + 71)],
 ])('JWT: tokens that are renewed, versions and ids of the user (%s)', async (other, versionOf) => {
   const tokens = new Map<string, string>()

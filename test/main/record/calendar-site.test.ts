@@ -25,7 +25,7 @@ test('a login in the address, ids that the page makes, and texts in XML', async 
     const headers = { 'content-type': 'text/xml', authorization: `Basic ${btoa('ada:ada-secret')}` }
     const shown = visitor.type('', name).replaceAll('&', '&amp;').replaceAll('"', '&quot;')
     await visitor.send(method, `${site}/ada/${id}.ics`, { headers, body: `<name id="${id}">${shown}</name>` })
-    // The browser records the address with the name and the password, and no header.
+    // A browser records the credentials in the URL, and no Authorization header.
     const { request } = visitor.entries.at(-1) as { request: { url: string; headers: { name: string }[] } }
     request.url = request.url.replace('//', '//ada:ada-secret@')
     request.headers = request.headers.filter((header) => header.name !== 'authorization')

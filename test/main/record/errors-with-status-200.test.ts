@@ -8,7 +8,7 @@ import { closing, portOf } from '../../support/closing.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'
 
-/** A shop with GraphQL, and with a form that is refused by a page instead of an error. */
+/** A shop with a GraphQL API and a form. Both report errors in a response with status 200. */
 async function startShop() {
   const products: { id: string; name: string; price?: number }[] = []
   const tickets: string[] = []

@@ -160,7 +160,7 @@ test.each(others)('ASP.NET and JSF: the state of the page in fields and in parti
       return page(`notes ${user}`, "<a href=\"javascript:__doPostBack('ctl00$Add','')\">")
     if (held !== `notes ${user}`) return { status: 500 }
     if (form.get('ctl00$Title') !== null) saved.push(`${user}: ${form.get('ctl00$Title')}`)
-    // Only the changed part of the page.
+    // A partial response, with only the changed part of the page.
     return {
       headers: { 'content-type': 'text/xml' },
       html: `<?xml version='1.0' encoding='UTF-8'?><partial-response><changes><update id="j_id1:ViewState:0"><![CDATA[${state(`notes ${user}`)}]]></update></changes></partial-response>`,
@@ -235,7 +235,7 @@ test.each(others)('a list in which only its text tells the new thing (%s)', asyn
     if (asked === 'POST /') return { to: '/groups', headers: { 'set-cookie': `user=${form.get('user')}; Path=/` } }
     if (asked === 'POST /groups') groups.push({ id: String(20 + groups.length), user, name: form.get('name')! })
     if (asked.endsWith(' /groups')) {
-      // The newest is in the middle.
+      // Sorted by name, so the newest group is not the last in the list.
       const sorted = groups.toSorted((one, next) => (one.name + one.id < next.name + next.id ? -1 : 1))
       return {
         html: sorted

@@ -3,7 +3,7 @@ import { playAsBob } from '../../support/played-visit.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'
 
-/** Sites that get all calls at one address, with a list of parameters that have no names. */
+/** JSON-RPC sites: all calls go to one URL, with positional parameters. */
 
 test('knows the name of the user in any field of the login, but not that of another thing', async () => {
   const sent: unknown[] = []

@@ -4,7 +4,7 @@ import { correlateRecording, readRecording, taskOf } from '../../../src/main/rec
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'
 
-/** An entry that only a browser records. */
+/** A HAR entry that is added to the recording without sending its request. */
 const entry = (method: string, url: string, status: number) => ({
   startedDateTime: new Date().toISOString(),
   time: 5,

@@ -3,7 +3,7 @@ import { playAsBob } from '../../support/played-visit.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'
 
-/** A wiki whose addresses contain the names of the pages in another form. */
+/** A wiki whose URLs contain the page names as converted by `addressOf`. */
 async function startWiki(addressOf: (name: string) => string, pages: Map<string, string>) {
   return startSite(({ asked, form, query }) => {
     const id = query.get('id') ?? ''

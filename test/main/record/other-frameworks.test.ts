@@ -4,7 +4,7 @@ import { playAsBob } from '../../support/played-visit.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'
 
-/** Sites that give tokens in other places than most, and one with new users. Each saves what its visitors send. */
+/** Sites that return tokens in unusual places, and one with new users. Each site stores what its visitors send. */
 
 const others = [undefined, 'cy']
 

@@ -58,7 +58,7 @@ test('a page that sends the profile back does not give each user the name of the
   await visitor.send('GET', `${site}/api/posts`)
   const post = { title: visitor.type('title', 'Notes on the engine'), status: 'published' }
   await visitor.send('POST', `${site}/api/posts`, { json: post })
-  // From now on, the list begins with another kind of posts.
+  // From now on, the first post in the list has a different status.
   posts.splice(0, posts.length, { title: 'Secret', status: 'withdrawn' })
 
   const { spec, different, leftOut } = taskOf(

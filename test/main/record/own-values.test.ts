@@ -95,7 +95,7 @@ test('takes the id from the only link of its kind, and the time within a longer 
       logins++
       return { to: '/home', headers: { 'set-cookie': `user=${form.get('user')}; Path=/` } }
     }
-    // Only the first visitor sees a single one.
+    // Each login adds a news link, so only the first visitor sees exactly one.
     const news = Array.from({ length: logins }, (_, i) => `<a href="/news/${i + 1}">News</a>`).join('')
     const offers = [3, 4, 5].map((id) => `<a href="/offers/${id}">Offer</a>`).join('')
     if (asked === 'GET /home')
@@ -209,7 +209,7 @@ test('makes new ids where the page does, also from letters of the site', async (
   const { random } = JSON.parse((await visitor.send('GET', `${site}/api/random`)).text)
   const id = random.toLowerCase().replace(/^.{5}/, '$&-')
   const label = visitor.type('label', 'Papers')
-  // This request had waited until the folder was there.
+  // Simulates long polling: this request starts before the folder is created, but its response names the folder.
   await visitor.send('GET', `${site}/api/events`)
   const events = visitor.entries.at(-1) as { time: number; response: { content: object } }
   events.time = 60_000

@@ -11,8 +11,8 @@ interface Row {
 }
 
 /**
- * A site whose script asks for parts of the page as JSON, and that names its rows by a condition such as `id` = 5. Its
- * list shows only the first rows.
+ * A site that returns parts of its page inside JSON, and identifies rows by a condition such as `id` = 5. Its list
+ * shows only the first `mostShown` rows.
  */
 async function startTable(mostShown: number, saved: (id: number, name: string) => string) {
   const rows: Row[] = [

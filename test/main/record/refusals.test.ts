@@ -10,7 +10,7 @@ import { Visitor } from '../../support/visitor.ts'
 const correlated = async (visitor: Visitor) =>
   taskOf(await correlateRecording(readRecording(visitor.har), { play: createPlayer() }))
 
-/** A site for mails that answers forms with a script for the page around the frame. */
+/** A webmail site that answers a form with a script, which reports the result to the parent frame. */
 async function startMail(isKnown: (address: string) => boolean) {
   const sent: string[] = []
   const site = await startSite(({ asked, form }) => {
@@ -87,7 +87,7 @@ test('notices that a page asks for the login again', async () => {
   expect((await correlated(visitor)).different).toEqual(['GET /notes: login / 200'])
 })
 
-/** Pages of a program, which scripts load and which name the time at which they were made. */
+/** A site with generated pages that are loaded by scripts. Their Last-Modified header is the current time. */
 async function startReports() {
   const reports: { name: string; tree: string; site: string }[] = []
   let tokens = 0

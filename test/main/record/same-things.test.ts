@@ -14,7 +14,7 @@ test.each([
     if (asked === 'POST /') return { to: '/home', headers: { 'set-cookie': `user=${form.get('user')}; Path=/` } }
     if (asked === 'GET /answer') return { to: `/form?to=${query.get('answer_id')}` }
     if (asked === 'GET /offer') return { html: `${menu}<p>Garden chairs` }
-    // The mails of other users have other numbers.
+    // Only ada sees this mail: the mails of other users have other ids.
     return { html: `${menu}${user === 'ada' && asked !== 'GET /home' ? '<p>New gloves' : ''}` }
   })
   const visitor = new Visitor()

@@ -11,7 +11,7 @@ const seconds = points(20)
 const view = runView(0)
 const IDS = ['desk', 'w1', 'w2', 'w3']
 
-/** One node of the run, changed. */
+/** The row of one node of the run, after applying the given changes. */
 function rowOf(
   id: string,
   { part = {}, node, recent = seconds }: { part?: Partial<RunNode>; node?: NodeRow; recent?: Point[] } = {},

@@ -98,7 +98,7 @@ test('an error keeps its messages when it is sent to another process', () => {
   expect(reasonOf(new Error('disk full'))).toBe('disk full')
 })
 
-/** Words without which English cannot do. What is quoted, and examples of what to write, is the same in every language. */
+/** Common words that reveal English text. Quoted text and examples are ignored: they are the same in every language. */
 const ENGLISH = /\b(is|not|the|an|has|have|of|it|be|cannot|must|are|than|more|which|and)\b/i
 const ours = (text: string): string =>
   text.replace(/"(?:[^"\\]|\\.)*"|“[^”]*”|\{[^}]*\}+/g, ' ').replace(/(例如|请写|可用|是否指)[^。]*/g, ' ')

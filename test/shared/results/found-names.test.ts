@@ -22,7 +22,11 @@ const step = (requests, us = 1000, failed = 0) => ({
   response: encoded(us, requests),
   service: encoded(us, requests),
 })
-/** A tally of a script. @param steps by name; a name in brackets is a group. @param checks passed ones by name. */
+/**
+ * A tally of a script.
+ * @param steps tallies by step name; a name in brackets is a group
+ * @param checks number of passes by check name
+ */
 const found = (steps, checks = {}) => ({
   ...tally({ response: times(10, 50_000) }),
   names: {

@@ -79,7 +79,7 @@ describe('a target that keeps up is not blamed', () => {
 })
 
 it('a target that falls behind is noticed in spite of random pauses', () => {
-  // It handles one request in 25 ms, so 40 per second.
+  // The target handles one request in 25 ms, so 40 per second.
   const iterations = arrivals(30, (i) => ({ responseMs: 25 + 5 * i, pauseMs: between(i, 100, 4000) }))
   const summary = summaryOf({ rate: 50, duration: '30s' }, iterations)
   expect(summary.rate.achieved).toBeCloseTo(40, 0)

@@ -23,7 +23,7 @@ const [ORDERS, STOCK, LOGINS, SIZE, WAITING] = [
   metric('waiting', 'trend', true),
 ]
 
-/** A second of a node. @param values as [metric, value, ms of the run]. */
+/** The sample of a node for one second. @param values as [metric, value, ms of the run]. */
 const second = (at, ...values) => {
   const metrics = new MetricTotals()
   for (const [kind, value, atMs = at * 1000] of values) metrics.record(kind, value, atMs)
@@ -31,7 +31,7 @@ const second = (at, ...values) => {
   return { ...one, tally: { ...one.tally, names: { steps: [], checks: [] }, ...metrics.encoded() } }
 }
 
-/** 2 seconds of 2 nodes, with another master for the second one. */
+/** A run of 2 seconds on 2 nodes. The master changes after the first second. */
 function finished(...thresholds) {
   const spec = specOf(...thresholds)
   const first = new RunAggregate(spec, compileLoad(load))

@@ -38,7 +38,7 @@ describe('rates of a run', () => {
   })
 
   it('are not reduced by long iterations while the rate rises', () => {
-    // Of 3,000 iterations of 10 s, 917 are due in the last 10 s.
+    // There are 3,000 iterations that take 10 s each; 917 of them are due in the last 10 s.
     const rising = { load: compileLoad({ stages: [{ duration: '60s', target: 100 }] }), leastMs: 10_000 }
     expect(achievedRate(basis({ ...rising, atMs: 70_000, completed: 3000, late: 917 }))).toBeCloseTo(50, 1)
     expect(achievedRate(basis({ ...rising, atMs: 60_000, completed: 2083, ended: false }))).toBeCloseTo(50, 1)

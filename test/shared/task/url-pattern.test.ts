@@ -48,7 +48,7 @@ describe('urlPattern', () => {
       fc.property(id, id, (a, b) => void kinds.add(urlPattern(`https://shop.example/users/${a}/orders/${b}?at=${a}`))),
       { numRuns: 500 },
     )
-    // Four kinds in two positions; a hexadecimal id of digits only counts as a number.
+    // Four kinds of ids in two positions. A hexadecimal id that has no letters counts as a number.
     expect(kinds.size).toBeLessThanOrEqual(16)
   })
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { App } from '../../../../src/main/app/app.ts'
 import { RunWatch } from '../../../../src/main/cli/commands/run-watch.ts'
-// Loaded here, because virtual time does not wait for modules.
+// Imported in advance, because fake timers do not wait for a dynamic import.
 import '../../../../src/main/cli/output/notices.ts'
 import { AppError } from '../../../../src/shared/errors.ts'
 
@@ -11,7 +11,7 @@ const running = new AppError('conflict', 'The run has not ended.')
 beforeEach(() => void vi.useFakeTimers())
 afterEach(() => void vi.useRealTimers())
 
-/** Follows a run on a cluster, whose summary can be read as `summary` says after each number of minutes. */
+/** Follows a run on a cluster. `summary` answers `run.summary`, given the minutes since the start. */
 function follow(
   summary: (minutes: number) => Promise<unknown>,
   task: { reason: string | null } = { reason: null },

@@ -51,7 +51,7 @@ describe('--target', () => {
     expect(sentence).toBe(
       'Target: 3 requests moved from shop.example to http://127.0.0.1:8081. Requests to login.example stay.',
     )
-    // Machines with a list of allowed hosts check the new one.
+    // A list of allowed hosts is checked against the new host, not the original one.
     expect(reachedHosts(spec).map(({ host }) => host)).toEqual(['login.example', '127.0.0.1'])
   })
 

@@ -4,7 +4,10 @@ import { FileCache } from '../../../../src/main/engine/iteration/file-cache.ts'
 const NOW = Date.parse('Thu, 01 Oct 2026 12:00:00 GMT')
 const DATE = 'Date: Thu, 01 Oct 2026 12:00:00 GMT'
 
-/** How long a file with these headers is fresh, s, and how it is requested afterwards; undefined: it is not cached. */
+/**
+ * Returns how many seconds a file with these headers stays fresh, and the conditional headers that revalidate it.
+ * Undefined if the file is not cached.
+ */
 function cached(...fields: string[]): { seconds: number; conditions: string[] } | undefined {
   const cache = new FileCache()
   cache.store('http://a.test/x', ['HTTP/1.1 200 OK', DATE, ...fields, ''].join('\r\n'), [], NOW)

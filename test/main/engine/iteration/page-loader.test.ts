@@ -72,7 +72,7 @@ describe('a step with embedded files', () => {
     })
     expect(aggregate.errors()).toEqual([])
     expect(aggregate.ledger()).toMatchObject({ started: 6, completed: 6, failed: 0 })
-    // The page, 9 files that it names and one that its style sheet imports; then a response that is no page.
+    // Per iteration: the page, its 9 files, one file that its style sheet imports, and the step that is not a page.
     expect(aggregate.sent().requests).toBe(6 * 12)
     expect(seen.paths).toHaveLength(6 * 12)
     expect(seen.paths).not.toContain('/unused.png')

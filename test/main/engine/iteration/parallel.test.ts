@@ -7,8 +7,8 @@ import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 
 /**
- * A server that counts the requests that it has at once. @param batches it answers when it has so many requests, in turn;
- * by default each request after a delay.
+ * A server that counts concurrent requests, and answers after a delay.
+ * @param batches sizes of successive batches: requests are held until their batch is full. Default: no batches.
  */
 async function page({ http2 = false, delayMs = 40, batches = [] as number[] } = {}) {
   const seen = { most: 0, open: 0, requests: 0, cookies: new Set<string>(), paths: [] as string[] }

@@ -226,7 +226,7 @@ describe('a share change', () => {
           const parts = [a, b].map((delay, i) => {
             const schedule = create(profile, before[i], arrivals)
             const taken = takeUntil(schedule, Math.min(fromMs, fromMs + delay))
-            // A late schedule also stops at `fromMs`, because later arrivals may belong to the other one.
+            // Even a delayed schedule has taken nothing after `fromMs`: those arrivals may belong to the other one.
             schedule.setShare(after[i]!, fromMs)
             return [...taken, ...takeUntil(schedule, Infinity)]
           })

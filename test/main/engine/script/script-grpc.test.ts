@@ -22,7 +22,7 @@ const SCRIPT = `import grpc, { Client, Stream } from 'k6/net/grpc'
 const LOAD = "client.load(['other', 'protos'], 'shop.proto')"
 const CONNECT = 'client.connect(__ENV.ADDRESS, { plaintext: true })'
 
-/** Executes the body of the default function. What it notes is returned as the checks of the run. */
+/** Runs `body` as the default function. Texts that it passes to `note()` become checks, and are returned as `notes`. */
 async function run({ port }, body, { init = LOAD, requests = 1, files = FILES, thresholds = [] } = {}) {
   const { aggregate } = await runFlow({
     load: { connections: 1, requests },
@@ -167,7 +167,7 @@ describe('client.connect()', () => {
       { init: '' },
     )
     expect(notes).toEqual(['sku "A1"'])
-    // As in k6, without the calls for the description.
+    // As in k6, the reflection calls are not counted.
     expect(metrics).toMatchObject({ grpc_req_duration: 1 })
   })
 

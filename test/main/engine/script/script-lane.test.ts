@@ -9,9 +9,9 @@ import { certificates } from '../../../support/certificates.ts'
 import { closing, portOf } from '../../../support/closing.ts'
 import { get, runScript } from '../../../support/script-run.ts'
 
-/** Scripts on their lane, against servers of node:http and node:http2 on loopback. */
+/** Runs scripts on the script lane, against servers of node:http and node:http2 on loopback. */
 
-/** @returns its URL and the requests that it got, as `GET /path body`. */
+/** Starts a server. Returns its URL and the requests that it received, as `GET /path body`. */
 async function startServer(respond = (_request, response) => response.end('ok')) {
   const requests = []
   const sockets = new Set()
@@ -105,7 +105,7 @@ describe('a script', () => {
       users(3, 12),
       async (host, { user, ofUser }) => {
         counts[user] = (counts[user] ?? 0) + 1
-        // The others would execute its iterations.
+        // User 1 is slow. If iterations were shared, the other users would take over some of its iterations.
         await host.pause(user === 1 ? 30 : 0)
         expect(ofUser).toBeLessThan(4)
       },

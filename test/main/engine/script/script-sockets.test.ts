@@ -177,7 +177,7 @@ describe('ws.connect()', () => {
     const proxy = closing(createServer())
     proxy.on('connect', (request, client) => {
       tunnels.push(request.url)
-      // Only to the server of this test.
+      // Always connects to the server of this test, whatever the request asks for.
       const [host, port] = base.split(':')
       const target = connect(Number(port), host, () => client.write('HTTP/1.1 200 OK\r\n\r\n'))
       target.on('error', () => client.destroy()).pipe(client)

@@ -2,8 +2,8 @@ import { expect, test } from 'vitest'
 import { secureContextOf } from '../../../../src/main/engine/transport/common/tls-context.ts'
 
 /**
- * Keys of tests. With a wrong passphrase, the first one seems to open, and with none the second. This is so for one of
- * about 250 keys, because the end of the deciphered text is valid by chance.
+ * Test keys. The first seems to decrypt with a wrong passphrase, the second without any. This happens with about one
+ * key in 250, when the padding of the decrypted text is valid by chance.
  */
 const OPENS_WITH_WRONG = `-----BEGIN ENCRYPTED PRIVATE KEY-----
 MIH0MF8GCSqGSIb3DQEFDTBSMDEGCSqGSIb3DQEFDDAkBBAVX8xPkPmHatQXATwu

@@ -33,7 +33,6 @@ function drive(target: Target, options: Partial<LaneOptions> = {}): LaneDriver {
   return driver
 }
 
-/** Waits for events that make the condition true. */
 describe('HTTP/1.1 lane', () => {
   it('sends the compiled headers and body repeatedly over one connection', async () => {
     const seen: string[] = []

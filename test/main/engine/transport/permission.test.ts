@@ -5,7 +5,7 @@ import { Resolver } from '../../../../src/main/engine/transport/common/resolver.
 
 const TARGET = { host: 'Shop.test', port: 80, proxy: null }
 
-/** Looks the target up with a guard. Each lookup returns another address; nothing is connected. */
+/** Resolves the target with a permission check. Each lookup returns a different address. Opens no connection. */
 async function lookUp(mayReach, host = TARGET.host) {
   let lookups = 0
   const { promise, resolve } = Promise.withResolvers()

@@ -44,7 +44,7 @@ function utf8(text) {
   return Buffer.from(text, 'latin1').toString()
 }
 
-/** Without the parts of the request line. Names are equal in any case, and a repeated field is equal to a list. */
+/** Normalizes headers for comparison: lower-case names, repeated fields joined, no :method, :scheme or :path. */
 function fields(headers) {
   const values = new Map()
   for (const [name, value] of headers) {

@@ -12,7 +12,7 @@ interface Resource {
   [field: string]: unknown
 }
 
-/** An export of version 4: a workspace with these requests and folders, which are in it unless they name a parent. */
+/** A version 4 export of one workspace. Requests and folders without a parent are placed directly in the workspace. */
 function exported(resources: Resource[], data: object = {}, environments: Record<string, object> = {}): string {
   const others = Object.entries(environments).map(([name, values], i) => ({
     _type: 'environment',

@@ -33,7 +33,7 @@ function settingsText(settings: Settings): string {
     .join('')
 }
 
-/** An element with those under it. */
+/** An element and its children. */
 export function element(type: string, name: string, settings: Settings = {}, ...children: string[]): string {
   return `<${type} guiclass="${type}Gui" testclass="${type}" testname="${escaped(name)}" enabled="true">${settingsText(settings)}</${type}><hashTree>${children.join('')}</hashTree>`
 }

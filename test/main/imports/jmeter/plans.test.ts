@@ -369,7 +369,7 @@ describe('an HTTP sampler', () => {
     expect(await skippedWith({ users: 2 }, cache(false), page)).toEqual({})
     expect(await skippedWith({ loops: 2 }, cache(false), page)).toEqual({ 'Users / Cache': 'cache' })
     expect(await skippedWith({}, cache(true), page, page)).toEqual({ 'Users / Cache': 'cache' })
-    // It only asks whether files have changed, which servers answer for static files.
+    // Without useExpires, the cache only sends conditional requests, which matters only for static files.
     expect(await skippedWith({ loops: 2 }, cache(false, false), page)).toEqual({})
     expect(await skippedWith({ loops: 2 }, cache(false, false), http('Logo', 'GET /logo.png'))).toEqual({
       'Users / Cache': 'cache',

@@ -54,7 +54,7 @@ describe('redirects in a Postman collection', () => {
 // The expected requests are those of newman 6.2.
 describe('a request of a Postman collection', () => {
   const settings = (values: object): object[] => Object.entries(values).map(([key, value]) => ({ key, value }))
-  /** A second request without authentication keeps that of the first one out of the task. */
+  /** Adds a second request without authentication, so that the import does not move that of the first to the task. */
   async function sent(request: object) {
     const other = { name: 'other', request: { url: SHOP, auth: { type: 'noauth' } } }
     const item = { name: 'one', request: { method: 'POST', url: `${SHOP}/a`, ...request } }

@@ -6,7 +6,10 @@ const YOUNGER = '01KCR1111111111111111111AA'
 /** An id in the format of the first release. */
 const RELEASED = '7d1c9a52-5d5e-4a3e-8f0e-0b8f6f3f3f10'
 
-/** Results for the process `boot`, which sends a heartbeat per second. `others` are heartbeats of another process. */
+/**
+ * Returns what the detector reports each second for the process `boot`. `others`: heartbeats of another process with
+ * the same node id, by second.
+ */
 function standings(
   boot: string,
   others: Record<number, { boot: string; beat: number } | undefined>,

@@ -13,7 +13,7 @@ import { ScriptedEngine } from '../scripted-engine.ts'
 import { until } from '../world.ts'
 
 const KIND = 'squares'
-/** Fast enough for tests, in the same order of size as the real timings. */
+/** Short timings, because these tests wait in real time. */
 const TIMINGS = {
   heartbeatMs: 20,
   renewMs: 50,

@@ -117,7 +117,7 @@ describe('a candidate for master', () => {
   test('takes over a lock in its own name at once, but only if this process has tried to get it', () => {
     const ours = after(ledBy('m', 7, 3))
     expect(chosen(ours, { tried: true })).toEqual({ go: true, stale: { epoch: 7, renews: 3 } })
-    // A lock of its previous process, which another node may be about to take over.
+    // Otherwise the lock belongs to a previous process of this node, and another node may be about to take it over.
     expect(chosen(ours)).toEqual({ go: false, inMs: 10_000 })
   })
 

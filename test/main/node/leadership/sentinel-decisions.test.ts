@@ -21,8 +21,8 @@ class Sentinel {
   #beat = 0
 
   /**
-   * Looks at the cluster after `afterMs`, which takes `tookMs`. The nodes send heartbeats; the master renews only if
-   * the view contains that.
+   * Polls the cluster after `afterMs`; the poll takes `tookMs`. The nodes send heartbeats, but the master renews its
+   * lease only if `view` says so.
    */
   sees(
     view: Partial<SentinelView> = {},

@@ -101,7 +101,7 @@ async function converge(fleet: SentinelFleet): Promise<number | null> {
   return null
 }
 
-/** Causes one fault, with a probability of one half at the master. */
+/** Injects one fault. Half of the time it hits the master, otherwise a random process. */
 function strike(fleet: SentinelFleet, random: () => number): void {
   const all: Member[] = [...fleet.nodes.values(), ...fleet.sentinels.values()]
   const victim = random() < 0.5 && fleet.acquired.length > 0 ? fleet.master : all[Math.floor(random() * all.length)]!

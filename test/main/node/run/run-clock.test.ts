@@ -28,8 +28,8 @@ function world(elapsed: number | null) {
   const clock = new RunClock(worker, { find: () => reporter }, () => machine.ms, EPOCH)
   const follow = (reportedMs = -Infinity): void => clock.follow([{ run, reportedMs }])
   /**
-   * Receives a heartbeat of the other node, with the start of the run on its clock and the elapsed time. `epoch`: of the
-   * manifest that it follows.
+   * Receives a heartbeat of the other node, with the start of the run on its clock and the elapsed time. `epoch` is the
+   * epoch of the manifest which that node follows.
    */
   const receive = (startAt: number, elapsedMs: number, epoch = EPOCH): void => {
     reporter = nodeOf('a', {
@@ -81,7 +81,7 @@ describe('on a node that does not execute the run', () => {
     follow()
     expect(clock.isSynced(run)).toBe(false)
     receive(3000, 6500, EPOCH - 1)
-    expect(clock.isSynced(run)).toBe(false) // the run was this far at some time, but it is not known when
+    expect(clock.isSynced(run)).toBe(false) // the report has an elapsed time, but its age is unknown
     receive(3000, 6600)
     expect([run.state.startAt, clock.isSynced(run)]).toEqual([3000, true])
   })
@@ -89,13 +89,13 @@ describe('on a node that does not execute the run', () => {
   test('the reported elapsed time is used if the start time is from before a clock change', () => {
     const { machine, run, clock, receive } = world(null)
     receive(9000, 20_000)
-    expect([run.state.startAt, clock.isSynced(run)]).toEqual([-10_000, false]) // the run is at least this far
+    expect([run.state.startAt, clock.isSynced(run)]).toEqual([-10_000, false]) // at least 20 s have elapsed
     machine.ms += 1000
     receive(9000, 21_000)
     expect(clock.isSynced(run)).toBe(false) // both reports may have been delayed together
     machine.ms += 1000
     receive(9000, 22_000)
-    expect([run.state.startAt, clock.isSynced(run)]).toEqual([-12_500, true]) // and slightly further by now
+    expect([run.state.startAt, clock.isSynced(run)]).toEqual([-12_500, true]) // 22 s, plus an estimated age
     receive(-12_900, 22_300)
     expect(run.state.startAt).toBe(-12_500) // the clocks of the executing nodes may differ by this much
     receive(-13_100, 22_800)
@@ -139,7 +139,7 @@ describe('on a node that does not execute the run', () => {
       receive(15_000, elapsedMs, EPOCH - 1)
       machine.ms += 1600
     }
-    expect([run.state.startAt, clock.isSynced(run)]).toEqual([5800, true]) // they only prove that it is this far
+    expect([run.state.startAt, clock.isSynced(run)]).toEqual([5800, true]) // at least 4.2 s have elapsed
   })
 
   test('an old report is not mistaken for a new one', () => {

@@ -43,7 +43,7 @@ describe('a request', () => {
     const request = await requestOf(`await http.get('http://ada:p%40ss@a.test/x')`)
     expect(request.url).toBe('http://a.test/x')
     expect(request.headers).toContainEqual(['Authorization', `Basic ${Buffer.from('ada:p@ss').toString('base64')}`])
-    // Links on the page use them too.
+    // The URL of the response keeps the credentials, so that links on the page use them too.
     const { value } = await execute(`return (await http.get('http://ada:p%40ss@a.test/x')).url`)
     expect(value).toBe('http://ada:p%40ss@a.test/x')
   })

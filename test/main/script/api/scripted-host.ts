@@ -71,7 +71,9 @@ export class ScriptedHost implements ScriptHost {
   }
 }
 
-/** A script as the compiler returns it, written as a CommonJS module whose functions wait by themselves. */
+/**
+ * Wraps code as the compiler would return it. The code must be a CommonJS module that already contains its `await`s.
+ */
 export function compiled(code: string, file = 'tests/shop.js'): CompiledScript {
   const specifiers = [...new Set([...code.matchAll(/require\('(.+?)'\)/g)].map(([, specifier]) => specifier!))]
   const dependencies = specifiers.map((specifier, i) => ({ specifier, builtIn: specifier, index: i + 1 }))

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { runAsWritten, runCompiled } from './run-both-ways.ts'
 
-/** Numbers, written with requests in all places where an expression can be. */
+/** Generates numeric expressions and statements, with requests wherever an expression is allowed. */
 const { number, statement } = fc.letrec((tie) => {
   const value = tie('number')
   const path = fc.constantFrom('a', 'b')

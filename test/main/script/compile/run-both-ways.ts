@@ -49,7 +49,7 @@ async function run(compiled, isAsync, { iterations = 2, seed = 1 }) {
       await user.idle()
       return result
     } catch (error) {
-      // The line shows that the compiled script has the lines of the original.
+      // Records the line number, to check that compiling does not change line numbers.
       trace.push(['threw', error.message, /script\.js:(\d+)/.exec(error.stack)?.[1]])
       return undefined
     }

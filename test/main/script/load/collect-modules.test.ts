@@ -18,7 +18,7 @@ function folderWith(files: Record<string, string>): string {
   return folder
 }
 
-/** Stands for the web: returns the texts by URL, and lists what was loaded. */
+/** A fake `fetch` that returns the texts by URL, and lists what was loaded. */
 function webWith(texts: Record<string, string>) {
   const loaded: string[] = []
   const get = async (url: string | URL | Request): Promise<Response> => {

@@ -72,7 +72,7 @@ test('imports a file again with the settings of one of its environments', async 
   const imported = { ...(await importText({ format: 'auto', text })), text }
   expect(imported.namedEnvironments).toEqual(['staging'])
   const choice = { server: AS_WRITTEN, address: '', environment: 'staging' }
-  // The names of the requests are those in the former environment.
+  // The chosen names come from the previous environment, so they must not be passed on as a selection.
   const back = { ...choice, chosen: new Set(['GET /a']), environment: NO_ENVIRONMENT }
   expect(inputOf({ text, requests: ['GET /a'] }, back)).toEqual({ format: 'auto', text })
   const all = new Set(imported.requests)

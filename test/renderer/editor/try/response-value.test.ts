@@ -16,7 +16,7 @@ const PAGE = `<form action="/pay">
   <a href="/orders/12?from=list">Order 12</a>
 </form>`
 
-/** The value that a later response gives, if its changing parts are others. */
+/** Returns what the regular expression of `value` extracts from a response body. */
 const extracted = (value, body) => new RegExp(value.extract.where).exec(body)?.[1]
 
 test('marked text becomes an expression that finds the new value in the next response', () => {
