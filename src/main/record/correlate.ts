@@ -18,14 +18,14 @@ import type { TypedValues } from './typed-values.ts'
  * the server gives differently this time has to be extracted from the response that it comes from.
  */
 
-/** A response that takes this much longer than in the recording has waited for news, ms. */
+/** A request that takes this much longer than in the recording counts as a long poll, ms. */
 const NEWS_MS = 10_000
-/** More places of one request than this are not tried the other way round. */
+/** The most values of one request for which `#tryOthers` tries an alternative. */
 const MOST_TRIES = 8
 
 export interface Correlation {
   steps: Step[]
-  /** Requests with a value that no response contained this time, and those that wait for news. */
+  /** Requests that are left out: long polls, and those with a value that no response contained in the replay. */
   lost: Step[]
   /** Texts that the user has entered and that are always the same, by the name of their variable. */
   texts: ReadonlyMap<string, string>
@@ -55,7 +55,7 @@ export async function correlate(
     await playing.playStep(step)
   }
   const { texts, drawn } = playing.entered
-  // Some pages ask whether an id is free before they use it.
+  // Some pages ask whether an id is free before they use it, so earlier steps need the generated id too.
   for (const step of playing.steps)
     step.values = step.values.map((value) =>
       value.origin === 'fixed' ? (playing.entered.madeId(value.place) ?? value) : value,
@@ -75,7 +75,7 @@ class Playing {
   readonly #play: Play
   /** Values that the site has accepted in an earlier request, such as the token of the session. */
   readonly #accepted = new Set<string>()
-  /** Whether the site has refused a request that did not name its page. */
+  /** Whether the site has refused a request without the headers `Origin` and `Referer`. */
   #checksPage = false
 
   constructor(requests: readonly RecordedRequest[], entered: EnteredValues, play: Play) {
@@ -96,7 +96,7 @@ class Playing {
   async playStep(step: Step): Promise<void> {
     const values = step.places.places.flatMap((place) => this.#valuesOf(place, step))
     step.values = values.map((value) => this.#idOfAddress(value.place, values, step) ?? value)
-    // What the page offered only once is not asked for again.
+    // Leave out a request that needs a value which the site did not return in the replay, unless it loads a page.
     step.isLeftOut = !step.request.isPage && step.values.some(({ origin }) => origin === 'lost')
     if (step.isLeftOut) return
     step.namesPage = this.#checksPage && step.request.method !== 'GET'
@@ -107,7 +107,7 @@ class Playing {
     if (step.isLeftOut) return
     const passwords = step.values.filter(({ origin }) => origin === 'password')
     this.entered.isLoggedIn ||= passwords.length > 0
-    // Each request can contain the password in a header.
+    // Any request can have the password in a header, so that only counts as a login if the status is 401.
     const isLogin = passwords.some(({ place }) => place.where !== 'header' || step.live?.status === 401)
     const isRefused =
       step.live?.status === 403 ||
@@ -180,7 +180,7 @@ class Playing {
     step.live = answer !== null && isShortened === true ? beginningOf(answer, response.body.length) : answer
   }
 
-  /** Against forged requests, some sites refuse those that do not come from one of their pages. */
+  /** Retries with `Origin` and `Referer`, which some sites require as protection against forged requests. */
   async #tryWithPage(step: Step): Promise<boolean> {
     if (step.namesPage || step.places.page.length === 0) return false
     const refused = step.live
@@ -192,12 +192,15 @@ class Playing {
     return false
   }
 
-  /** Short values can be equal by chance. If a request fails, they are tried the other way round, one at a time. */
+  /**
+   * Short values can match by chance. If a request fails, it is retried with one value switched at a time: from dynamic
+   * to fixed, or from fixed to extracted.
+   */
   async #tryOthers(step: Step): Promise<void> {
     const failed = step.live
     let tries = 0
     for (const [i, value] of step.values.entries()) {
-      // Without its token, the site can end the session.
+      // Keep values that the site has accepted before: a wrong token could end the session.
       const other = this.#accepted.has(nameAndValue(value.place)) ? null : this.#otherWay(value, step)
       if (other === null || tries++ >= MOST_TRIES) continue
       step.values[i] = other
@@ -216,8 +219,8 @@ class Playing {
 }
 
 /**
- * Whether a page before this time has a text as a whole, such as that of a link or a suggestion. The response to a search
- * also repeats the text that it was asked for.
+ * Whether a page before `until` showed exactly this text, for example as a link or a suggestion. One occurrence in the
+ * response to a search does not count, because it only repeats the search term.
  */
 function isShown(requests: readonly RecordedRequest[], text: string, until: number): boolean {
   const written = escaped(text).replace(/&/g, '&(?:amp;)?')
@@ -231,7 +234,7 @@ function isShown(requests: readonly RecordedRequest[], text: string, until: numb
 }
 
 function beginningOf({ status, headers, body }: Answer, length: number): Answer {
-  // A copy, because a part of a string keeps all of it in memory.
+  // Copies the text, because a slice would keep the whole body in memory.
   return answerOf(status, headers, Buffer.from(body.slice(0, length)).toString())
 }
 

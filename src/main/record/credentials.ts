@@ -8,7 +8,7 @@ export function basicHeader({ name, password }: Credentials): string {
   return `Basic ${Buffer.from(`${name}:${password}`, 'utf8').toString('base64')}`
 }
 
-/** The login in such a header; null if it is another one. */
+/** The credentials in an `Authorization` header; null if it is not HTTP Basic. */
 export function basicLogin(header: string): Credentials | null {
   const encoded = /^Basic (.+)$/.exec(header)?.[1] ?? ''
   const [, name, password] = /^([^:]+):(.+)$/s.exec(Buffer.from(encoded, 'base64').toString()) ?? []

@@ -15,11 +15,11 @@ export interface Drawn {
 }
 
 const RANDOM_DIGITS = 10
-/** Of any version: many pages put together random digits. An id of zeros stands for none. */
+/** A UUID of any version, because many pages just join random digits. All zeros mean "no id" and do not match. */
 const UUID = /(?<![\da-f-])(?!0{8}-0{4})[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}(?![\da-f-])/gi
-/** Ids of this kind are part of the configuration of the site. */
+/** Fields whose ids are part of the site's configuration, so they stay as recorded. */
 const CONFIGURED = /client|tenant|app(?:lication)?_?id|api_?key|site_?key/i
-/** Codes, links and documents have to stay as they are. */
+/** Shorter texts (codes), links and documents are sent as recorded. */
 const LEAST_TEXT = 4
 const FIXED_TEXT = /^\s*(?:[{[<]|[a-z][a-z\d+.-]*:\/\/)/i
 /** Fields with the addresses of people who exist already. */
@@ -42,14 +42,14 @@ export class DrawnValues {
     return [...this.#byRecorded].find(([, drawn]) => drawn.name === name)?.[0] ?? ''
   }
 
-  /** @param recorded value. */
+  /** Finds a drawn value by its text in the recording. */
   get(recorded: string): Drawn | undefined {
     return this.#byRecorded.get(recorded)
   }
 
   /**
-   * Adds a text with an ending that is new each time; undefined if it has to stay as it is.
-   * @param user the name of the recorded user, which can be empty, and the one of this time.
+   * Adds a text with random digits at its end; undefined if it has to stay as it is.
+   * @param user the user's name in the recording, which can be empty, and in the replay.
    */
   addText(recorded: string, field: string, user: { recorded: string; live: string }): Drawn | undefined {
     if (this.#fixed.has(recorded)) return undefined
@@ -64,17 +64,17 @@ export class DrawnValues {
     return this.#add(recorded, field, pieces, { origin: 'typed', live })
   }
 
-  /** Adds a random id; undefined if the value is none. */
+  /** Adds a random UUID; undefined if the recorded value is not a UUID, or is part of the configuration. */
   addId(recorded: string, field: string): Drawn | undefined {
     if (recorded.replace(UUID, '') !== '' || recorded === '' || CONFIGURED.test(field)) return undefined
     return this.#add(recorded, field, [{ variable: 'uuid' }], { origin: 'random', live: randomUUID() })
   }
 
-  /** Adds an id with new letters and digits between its signs. */
+  /** Adds a random id with the same length and separators as the recorded one. */
   addRandom(recorded: string, field: string): Drawn {
     const runs = recorded.split(/([a-z\d]+)/i)
     const pieces = runs.map((run, i): Piece =>
-      // Hexadecimal and other ids with digits can consist of them alone.
+      // If the recorded id has a digit, use only digits: they are also valid in hexadecimal ids.
       i % 2 === 0 ? run : { variable: `${/\d/.test(recorded) ? 'digits' : 'string'} ${run.length}` },
     )
     const live = runs.map((run, i) =>
@@ -116,7 +116,7 @@ function splitAtWord(text: string, word: string): string[] {
   return [0, ...places.map((at) => at + word.length)].map((from, i) => text.slice(from, places[i]))
 }
 
-/** Joins texts by the name of each user. */
+/** Joins the texts with the variable `users.name` between them. */
 function withName(texts: readonly string[]): Piece[] {
   return texts
     .flatMap((text, i): Piece[] => (i === 0 ? [text] : [{ variable: 'users.name' }, text]))

@@ -8,13 +8,13 @@ import type { TypedValue, TypedValues } from './typed-values.ts'
 
 /** The values that do not come from the site: what the user has entered, times, and ids that the page makes. */
 
-/** A text within a longer value must have this length. */
+/** Shortest typed text that is searched for within a longer value. */
 const LEAST_PART = 6
-/** A text within another one that was typed. */
+/** Shortest drawn text that is replaced within another typed text. */
 const LEAST_NAMED = 4
 /** A time counts as that of the request if it differs by less than this, ms. */
 const NEAR_MS = 60_000
-/** Sites have other pages for other browsers and languages. */
+/** These headers are kept, because sites can serve different pages to different browsers and languages. */
 const OF_BROWSER = /^(?:user-agent|accept-language)$/i
 const SEARCH = /^(?:q|s|query|search|keywords?|terms?|filter)$/i
 const USER_FIELD = /^(?:user(?:name)?|e?mail|login|name)$/i
@@ -52,7 +52,7 @@ export class EnteredValues {
     this.credentials = credentials ?? { name: typed.user?.value ?? '', password: typed.password?.value ?? '' }
   }
 
-  /** The name of the recorded user; empty if it can also be another word. */
+  /** The name of the recorded user; empty if it is a common word such as `admin`. */
   get ownName(): string {
     const name = this.#typed.user?.value ?? ''
     return GENERAL_NAME.test(name) ? '' : name
@@ -63,9 +63,9 @@ export class EnteredValues {
     return this.#ofBrowser(place) ?? this.#credential(place, step) ?? this.#text(place, step)
   }
 
-  /** Within a longer value: texts, such as a paragraph of a page, the name of the user, times and ids. */
+  /** The parts of a longer value that do not come from the site: typed texts, the user's name, times and ids. */
   partsOf(place: Place, { request: { at } }: Step): Place[] {
-    // Encoding a text only makes it longer.
+    // Texts that are longer than the value are skipped, because encoding never shortens a text.
     const typed = this.#typed.texts.filter(
       ({ at: typedAt, value }) => typedAt <= at + 50 && value.length <= place.value.length,
     )
@@ -99,7 +99,7 @@ export class EnteredValues {
     })
   }
 
-  /** Whether a value contains the name of the user, or consists of the words of a text that is new each time. */
+  /** Whether a value contains the name of the user, or is the slug of a typed text. */
   isOwn(value: string): boolean {
     return (
       (this.ownName !== '' && value.split(/[^\w@.-]+/).includes(this.ownName)) ||
@@ -118,9 +118,9 @@ export class EnteredValues {
   }
 
   /**
-   * A value that differs each time and that the page has made: an id, or the short form of a text.
-   * @param isAnswered whether a response since this time contains the value. @param isRewritten whether it is a random value
-   * of the site in another form.
+   * A value that the page generates anew each time: an id or a slug.
+   * @param isAnswered whether a response since the given time contains the value.
+   * @param isRewritten whether the value is a random one from the site in another format.
    */
   madeByPage(
     place: Place,
@@ -172,15 +172,15 @@ export class EnteredValues {
   }
 
   /**
-   * Whether the name of the user can have any field: beside the password, and in requests between the typing of the two,
-   * which ask how this user logs in.
+   * Whether the user's name counts in a field of any name. It does in a request with the password, and in requests sent
+   * after the name but before the password was typed, which ask how this user logs in.
    */
   #isNameAtLogin(place: Place, { request: { at }, places: { places } }: Step): boolean {
     const { user, password } = this.#typed
     if (user === null || password === null || !isField(place)) return false
     const isLogin =
       places.some(({ value }) => isSameText(value, password.value)) || (at >= user.at - 50 && at <= password.at)
-    // A database, for example, can have the same name.
+    // Prefer a field that is named like a user: another field, such as the database, can have the same value.
     const isOther = places.some(
       (other) => isField(other) && isNamedAsUser(other, user) && isSameText(other.value, user.value),
     )
@@ -212,7 +212,7 @@ export class EnteredValues {
     return { place, origin: 'typed', live: place.value, pieces: [{ variable }] }
   }
 
-  /** A text, such as `(name=Miller)` in a search, that contains one that is new each time. */
+  /** A typed text that contains a drawn text, such as `(name=Miller)` in a search. */
   #withNewTexts(place: Place): PlaceValue | null {
     for (const text of this.drawn.texts.toSorted((one, other) => other.length - one.length)) {
       const [at] = text.length < LEAST_NAMED ? [] : placesOfWord(place.value, text)
@@ -238,7 +238,7 @@ export class EnteredValues {
 /** Names of the ids that pages make for new things, and for requests that must not count twice. */
 const OF_NEW = /^(?:_?id|u?uid|guid|key)$|idempot|(?:request|mutation|transaction|message|operation)[-_]?id$/i
 const LEAST_RANDOM = 10
-/** Random hexadecimal digits can have few letters among them. */
+/** A long hexadecimal id. It can have too few letters for `isRandomText`. */
 const HEXADECIMAL = /^(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{16,}$/
 
 function isNewId({ name, value }: Place): boolean {
@@ -286,7 +286,7 @@ function withoutReturns(text: string): string {
   return text.replaceAll('\r\n', '\n')
 }
 
-/** The time of the request. */
+/** A variable for the current time, if the value is the time at which the request was recorded; otherwise null. */
 export function timeOf(place: Place, at: number): PlaceValue | null {
   const { value } = place
   const isNear = (ms: number): boolean => Math.abs(ms - at) < NEAR_MS

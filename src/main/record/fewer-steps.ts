@@ -29,7 +29,7 @@ export function mostNeeded<T extends { request: RecordedRequest }>(
 /** Number of requests for elements of the same list that are kept. */
 const MOST_OF_ROW = 3
 
-/** Some pages ask for each element of a list by itself. The list can be shorter next time. */
+/** Some pages request each element of a list separately. Keeps only the first few: the list can become shorter. */
 export function withoutRows(steps: readonly Step[]): Step[] {
   const lists = new Lists()
   const counts = new Map<string, number>()
@@ -71,7 +71,7 @@ class Lists {
   }
 }
 
-/** Whether something that the page asked for no longer exists. Nothing needs the response. */
+/** Whether a background request now gets 404 or 410, and no other step needs its response. */
 export function isGone({ request: { method, isPage, response }, extract, live }: Step): boolean {
   return (
     method === 'GET' &&

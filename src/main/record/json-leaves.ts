@@ -58,7 +58,7 @@ export class JsonValues {
   /** The values with this text, also numbers. */
   with(text: string): Leaf[] {
     const found: Leaf[] = []
-    // Comparing numbers is faster than writing them.
+    // Compare as numbers first, which is faster than converting each number to text.
     const number = Number(text)
     const isText = (value: Leaf['value']): boolean =>
       typeof value === 'string'

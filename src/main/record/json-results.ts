@@ -2,15 +2,15 @@ import { formatJsonPath } from '../../shared/task/json-path.ts'
 import type { JsonKey, Leaf } from './json-leaves.ts'
 import type { Answer } from './recorded-request.ts'
 
-/** Many interfaces report errors with status 200. */
+/** Many APIs report errors with status 200. */
 
 const RESULT = /^(?:ok|success(?:ful)?|succeeded|valid|saved|accepted|routed|result)$/i
-/** Longer responses contain data with such names. */
+/** Longer responses are not checked: in them, fields with these names are data rather than the result. */
 const MOST_OF_RESULT = 2000
 
 /** Whether a JSON response contains errors, as in GraphQL (`errors`) and JSON-RPC (`error`). */
 export function hasErrors(answer: Answer): boolean {
-  // Only then, the JSON has to be parsed.
+  // The text search avoids parsing most responses.
   return answer.body.includes('"error') && answer.json.leaves.some(isError)
 }
 
@@ -22,7 +22,7 @@ export function resultsOf(answer: Answer): boolean[] {
 /** Checks that find errors, for a request that has succeeded both times. */
 export function resultChecks(recorded: Answer, live: Answer): string[] {
   if (hasErrors(recorded) || hasErrors(live)) return []
-  // An empty list of errors exists as well.
+  // `not exists` would also fail for an empty list of errors, so neither response may have the field.
   const isWithout = (name: string): boolean => [recorded, live].every(({ body }) => !body.includes(`"${name}"`))
   const has = (name: string): boolean => recorded.json.leaves.some(({ path }) => path[0] === name)
   const [success] = [recorded, live]

@@ -6,7 +6,7 @@ import { isWord, singular } from './text.ts'
 
 /** Where a value stands in JSON, and whether its name there fits the place in the request. */
 
-/** Names of fields that identify a thing: itself, or another one. */
+/** Names of fields with the id of the object itself, and with the id of another object. */
 const OWN_ID = /^(?:_?id|slug|key|u?uid|uuid|guid|name|number|ref|code|bare_id|iid|pk)$/
 const OTHERS_ID = /[a-z\d](?:_id|_key|_no|_number|Id|ID|Key|Number)$/
 /** Fields that only count or limit ids, or name the next thing. */
@@ -14,7 +14,7 @@ export const NO_ID = /max|min|last|next|prev|total|count/i
 /** Texts by which a user recognizes a thing in a list. */
 const TITLE = /name|title|label|caption|subject|summary|slug|code/i
 const MOST_TITLE = 80
-/** Fields that say what a thing is; ids can as well, such as `post-5`. */
+/** Fields that say what kind of object it is. An id such as `post-5` does so too. */
 const KIND = /type|kind|^_?id$/i
 /** Words that say nothing about the thing. */
 const GENERAL = /^(?:id|ids|key|uid|uuid|ref|number|no|value|data|result|api|get|new|by|to|of|is|html|php|v\d)$/
@@ -33,17 +33,17 @@ export function jsonSources(
     const isNamed = isNamedLike(leaf, json, place, path)
     if (!isNamed && !isToken) return []
     const at = leaf.path.findLastIndex((key) => typeof key === 'number')
-    // What the user has chosen, such as a status, is not that of another thing.
+    // A value that the user has chosen, such as a status, must not be taken from a list element that has it too.
     if (at >= 0 && !isToken && isChoice(place)) return []
     const rank = (isNamed ? 3 : 3.5) + leaf.path.length / 100
     const plain = { ...source(rank, { source: 'json', path: { steps: leaf.path }, which: 1 }), isInList: at >= 0 }
     const title = at < 0 ? undefined : titleIn(leaf, json, at)
     const isByPlace = json.isOneOfMany(leaf.path)
-    // A text that the user has entered is another one each time.
+    // A typed title changes in each iteration, so the path cannot select the element by it.
     if (title !== undefined && isEntered(title[1]))
       return [{ ...plain, isByPlace, beside: { path: [...leaf.path.slice(0, at + 1), title[0]], text: title[1] } }]
     if (!isByPlace) return [plain]
-    // Users have names of their own.
+    // In a list of users, the name differs for each user, so select the element by its position.
     if (title === undefined || isOfUser(leaf.path.slice(0, at).join('/'))) return [{ ...plain, isByPlace }]
     const byTitle = source(rank - 0.005, { source: 'json', path: selected(leaf.path, at, title), which: 1 })
     return [
@@ -59,7 +59,7 @@ function isChoice({ where, name, value }: Place): boolean {
   return where === 'json' && isWord(value) && !NAMES.test(name)
 }
 
-/** The value of the element with this title, wherever it stands. */
+/** A path that selects the list element by its title instead of its position. */
 function selected(path: readonly JsonKey[], at: number, [key, value]: [string, string]): JsonPath {
   const filter = { where: [{ path: { steps: [key] }, operator: '==' as const, value }] }
   const isNested = path.slice(0, at).some((step) => typeof step === 'number')
@@ -97,14 +97,14 @@ function isNamedLike({ path }: Leaf, json: JsonValues, place: Place, url: string
   return things.some((thing) => around.includes(thing))
 }
 
-/** Whether a name speaks of a user. */
+/** Whether a name contains a word for a user, such as `author` or `owner`. */
 export function isOfUser(name: string): boolean {
   return thingsIn(name).includes('user')
 }
 
 /**
- * The words of names, in the singular: `orders`, `OrderID` and `orderid` all speak of an `order`, but `order[status_id]`
- * only of a status.
+ * The kinds of objects that a name refers to, in the singular: `orders`, `OrderID` and `orderid` all give `order`, but
+ * `order[status_id]` gives only the status.
  */
 export function thingsIn(text: string): string[] {
   const words =

@@ -19,7 +19,7 @@ export function lostRequest(step: Step): LeftOutRequest {
   }
 }
 
-/** Requests that could save something, but cannot be part of a recording of the site. */
+/** Requests that may change data, but are left out because they go to another site or got no response. */
 export function foreignRequests(
   entries: readonly RecordedEntry[],
   requests: readonly RecordedRequest[],
@@ -40,7 +40,7 @@ export function foreignRequests(
   })
 }
 
-/** First those that can save something. */
+/** Puts the requests that may change data first. */
 export function bySaving(requests: readonly LeftOutRequest[]): LeftOutRequest[] {
   return [...requests.filter(canSave), ...requests.filter((one) => !canSave(one))]
 }

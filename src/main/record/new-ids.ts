@@ -6,8 +6,8 @@ import { source, type Source } from './source.ts'
 import { isIdPlace } from './text-sources.ts'
 
 /**
- * Ids of new things that nothing names: `{"result": [3]}` in the response to what was saved, and later `"params": [[3]]`.
- * They differ when the requests are sent again, so that even one digit is enough.
+ * Finds ids of new objects where no field name identifies them: `{"result": [3]}` in the response to a save, and later
+ * `"params": [[3]]`. Such an id differs in the replay, so even a single digit can be matched.
  */
 
 /** Fields of a response that can hold the id of what was saved. */
@@ -15,7 +15,7 @@ const OF_SAVED = /^(?:_?ids?|pk|key|number|results?|data|value|response|)$/i
 /** Fields of a request that do not say what their ids are. */
 const UNNAMED = /^(?:_?ids?|pks?|keys?|params|arg(?:ument)?s|data|values?|)$/i
 
-/** @param step sends the value in this place. @param from is an earlier one. */
+/** @param step sends the value in this place. @param from the earlier step whose response is searched. */
 export function newIdSources(place: Place, step: Step, from: Step): Source[] {
   const { live, request } = from
   if (live === null || !/^[1-9]\d*$/.test(place.value) || !canNameThing(place)) return []
@@ -27,7 +27,7 @@ export function newIdSources(place: Place, step: Step, from: Step): Source[] {
   return same.flatMap(({ path, value }) => {
     if (json.isOneOfMany(path)) return []
     const key = keyOf({ path })
-    // A number of `messages` counts them.
+    // A number in a field with a plural name, such as `messages`, is a count and not an id.
     const isCount = NO_ID.test(key) || (typeof path.at(-1) === 'string' && /[^s]s$/i.test(key))
     const isNamed = !isCount && thingsIn(key).some((thing) => things.includes(thing))
     const now = live.json.valueAt(path)
@@ -45,7 +45,7 @@ function canNameThing(place: Place): boolean {
   return /^[a-z][\w.]*[,:/#]$/i.test(within.value.slice(0, at)) && within.value.length === at! + value.length
 }
 
-/** What the ids of a place are. */
+/** The kinds of objects that an id in this place can refer to. */
 function thingsOf(place: Place, step: Step): string[] {
   if (place.where === 'path') return thingsIn(place.before)
   return UNNAMED.test(place.name) ? subjectsOf(step) : thingsIn(place.name)
@@ -63,7 +63,7 @@ function savesText({ request, values }: Step): boolean {
   return request.method !== 'GET' && values.some(({ origin }) => origin === 'typed')
 }
 
-/** Whether two lists have a word in common. Nothing is known about an empty one. */
+/** Whether two lists have a word in common. An empty list means "unknown" and matches any other. */
 function isAlike(things: readonly string[], others: readonly string[]): boolean {
   return things.length === 0 || others.length === 0 || things.some((thing) => others.includes(thing))
 }

@@ -6,12 +6,12 @@ import { RequestPlaces } from './request-places.ts'
  * contains the name in another form.
  */
 
-/** Says in an address that a page is written, as in `?do=edit` or `/page/create`. */
+/** Words in a URL that open the editor of a page, as in `?do=edit` or `/page/create`. */
 const WRITES = /^_?(?:edit|create|new|add)$/i
 /** Words up to this length can be missing in an address. */
 const SHORT_WORD = 3
 
-/** Whether a text names a page that was created after this time: the form to write it was still empty. */
+/** Whether a text names a page that was created after `since`, as an empty edit form for it shows. */
 export function namesNewPage(requests: readonly RecordedRequest[], text: string, since: number): boolean {
   return requests.some((request) => {
     if (request.at < since || request.method !== 'GET' || !isEmptyForm(request.response.body)) return false

@@ -11,7 +11,7 @@ import { source, type Source } from './source.ts'
 
 const ID = /^(?:_?id|uuid|guid|key)$/i
 
-/** @param step sends the value in this place. @param from is an earlier one. */
+/** @param step sends the value in this place. @param from the earlier step whose response is searched. */
 export function ownSources(place: Place, step: Step, { request: { url, response } }: Step): Source[] {
   const { path = [], within, value } = place
   const key = path.at(-1)
@@ -27,7 +27,7 @@ export function ownSources(place: Place, step: Step, { request: { url, response 
   })
 }
 
-/** The id of the object that contains a field; that in the address for the outermost object. */
+/** The id of the object that contains a field. Without an id field, an object outside lists has the id in the URL. */
 function idBeside(path: readonly JsonKey[], { request: { url }, places: { places } }: Step): string | undefined {
   const object = path.slice(0, -1).join('\0')
   const beside = places.find(

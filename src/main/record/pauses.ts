@@ -22,7 +22,7 @@ export function pausesOf(steps: readonly Step[]): number[] {
   return pauses
 }
 
-/** The step with the version that this one sends; -1: it sends none. */
+/** The index of the step that read the version which this step sends; -1 if it sends none. */
 function versionReadIn({ request, values }: Step, steps: readonly Step[]): number {
   const version = values.find(({ place, from }) => from !== undefined && VERSION.test(place.name))
   return request.method === 'GET' || version === undefined ? -1 : steps.indexOf(version.from!.step)

@@ -14,7 +14,7 @@ import { answerOf, type Answer } from './recorded-request.ts'
 /** Sends one request of a recording again. Null: there was no response. */
 export type Play = (request: RequestSpec) => Promise<Answer | null>
 
-/** Only one request is sent at a time, and none can be repeated. */
+/** A long timeout, because only one request is sent at a time and none can be repeated. */
 const PATIENCE = '30s'
 /** Longer responses are cut. */
 const MOST_BODY = 4 * 2 ** 20
@@ -57,7 +57,7 @@ export function createPlayer(transport: Partial<TransportSpec> = {}): Play {
   }
 }
 
-/** The coding of the body has been undone, so its field is left out. */
+/** Leaves out `Content-Encoding`, because the body has already been decoded. */
 function headersIn(head: string): [string, string][] {
   return head
     .split('\r\n')

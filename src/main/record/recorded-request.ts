@@ -93,7 +93,7 @@ export function headerOf({ headers }: Pick<Answer, 'headers'>, name: string): st
 /** Requests of these kinds have no response that ends, or are sent by the browser itself. */
 const BROWSER_ONLY = /^(?:eventsource|prefetch|websocket)$/
 
-/** Socket.IO begins with requests that wait for news, until its WebSocket is open. */
+/** Whether it is a request of Socket.IO, which uses long polling until its WebSocket is open. */
 export function isSocket({ url: { searchParams } }: Pick<HarEntry, 'url'>): boolean {
   return searchParams.has('EIO') && searchParams.has('transport')
 }
@@ -113,7 +113,7 @@ export function entriesOf(document: unknown): RecordedEntry[] {
   })
 }
 
-/** Those that a load test sends: to the site itself, without static files. */
+/** The requests that a load test sends: those to the site itself, without static files. */
 export function sentEntries(entries: readonly RecordedEntry[]): RecordedEntry[] {
   const sent = entries.filter(
     ({ entry, response }) =>
@@ -130,10 +130,10 @@ export function sentEntries(entries: readonly RecordedEntry[]): RecordedEntry[] 
     .toSorted((one, other) => (one.entry.startMs ?? 0) - (other.entry.startMs ?? 0))
 }
 
-/** Endings of programs, whose responses are new each time. */
+/** File extensions of server-side programs, whose responses are not static. */
 const PROGRAM = /\.(?:php\d?|phtml|asp|aspx|ashx|asmx|jsp|jspx|jsf|do|action|cgi|fcgi|pl|py|rb|cfm|dll|exe)$/i
 
-/** Whether a script of the page has loaded a file of the site, such as texts in its language. */
+/** Whether a script has fetched a static file of the site, such as translations. */
 function isFile({ method, path, resourceType }: HarEntry, response: RecordedEntry['response']): boolean {
   const headers = pairs(response['headers']).map(([name, value]) => [name.toLowerCase(), value] as const)
   const has = (header: string, value = /^/): boolean =>
@@ -174,7 +174,7 @@ function requestOf({ entry, response }: RecordedEntry, set: ReadonlySet<string>)
   const content = record(response['content'])
   const written = text(content['text']) ?? ''
   const isEncoded = text(content['encoding']) === 'base64'
-  // The browser has shown the page from its cache. A load test gets all of it.
+  // 304: the browser had the page in its cache. A load test gets the full page.
   const status = entry.status === 304 ? 200 : entry.status
   const { url, login } = withoutLogin(entry.url)
   return {
@@ -212,10 +212,10 @@ function withoutLogin(recorded: URL): { url: URL; login: [string, string][] } {
   return { url, login: [['Authorization', basicHeader({ name, password })]] }
 }
 
-/** Cookies for the statistics of other companies. */
+/** Cookies of third-party analytics. */
 const STATISTICS = /^(?:_ga|_gid|_gat|_gcl|_pk_|_hj|_fbp|__utm|mp_|ajs_|amplitude)/
 
-/** Cookies that scripts of the page have set. The others are kept while the task runs. */
+/** Keeps the cookies that scripts of the page have set. Those from responses are handled during the run. */
 function cookiesOfPage(header: string, set: ReadonlySet<string>): string {
   return header
     .split(/;\s*/)

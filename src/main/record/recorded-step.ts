@@ -15,13 +15,13 @@ export interface Step {
   /** Expressions by name, for later steps. */
   extract: Map<string, string>
   live: Answer | null
-  /** Whether the site accepts the request only with the headers that name the page. */
+  /** Whether the site accepts the request only with the headers `Origin` and `Referer`. */
   namesPage: boolean
-  /** The page did not offer its values again, or it only waits for news. */
+  /** The request is a long poll, or needs a value that the site did not return in the replay. */
   isLeftOut: boolean
 }
 
-/** How the value of a place is decided. `random`: an id that the page makes. `lost`: the page did not offer it again. */
+/** Where a value comes from. `random`: an id that the page generates. `lost`: missing in the replay. */
 export type Origin = 'fixed' | 'extracted' | 'user' | 'password' | 'typed' | 'time' | 'random' | 'lost'
 
 export interface PlaceValue {
@@ -78,8 +78,8 @@ export function placeName({ name, before }: Place): string {
 }
 
 /**
- * With which text the site refuses the request this time, or where it redirects, although the status is as recorded; null if
- * it does not.
+ * How the site refuses the request in the replay, even if the status is as recorded: its error text, or the target of
+ * its redirect. Null if it does not refuse.
  */
 export function refusalOf(step: Step): string | null {
   if (step.live === null) return null
@@ -98,7 +98,7 @@ function refusalNow(step: Step, live: Answer): string | null {
     request: { method, response },
     values,
   } = step
-  // After a login, sites also report earlier ones that have failed, or greet the user.
+  // A login is not searched for error texts: its response can mention earlier failed logins, or greet the user.
   const isLogin = values.some(({ origin, place }) => origin === 'password' && place.where !== 'header')
   const saves = method !== 'GET' && !isLogin
   const [recorded, now] = redirectsOf(step)
@@ -106,7 +106,7 @@ function refusalNow(step: Step, live: Answer): string | null {
   return live.status >= 300 || response.status >= 300 ? null : refusalIn(response, live, saves)
 }
 
-/** The pages to which the recorded response and that of this time redirect. */
+/** The redirect targets in the recording and in the replay. */
 function redirectsOf({ request: { response, url }, live }: Step): (URL | undefined)[] {
   return [response, live].map((answer) => {
     const location = answer === null ? undefined : headerOf(answer, 'location')
@@ -147,8 +147,8 @@ function isLike(step: Step, live: Answer): boolean {
 }
 
 /**
- * Whether a page now redirects, or no longer does, and what follows works all the same: the first visit of a user can
- * differ from the next ones.
+ * Whether a page redirects in only one of recording and replay, and the later steps still succeed. A user's first visit
+ * can differ from later ones.
  */
 export function isOtherWay(steps: readonly Step[], i: number): boolean {
   const { request, live } = steps[i]!
@@ -167,7 +167,7 @@ function isRedirect(status: number): boolean {
   return status >= 300 && status < 400
 }
 
-/** What existed in the recording can be created now, and the other way round. */
+/** 200, 201 and 204 count as equal: a request can update an object in one run and create it in another. */
 function isSameStatus(one: number, other: number): boolean {
   const isSaved = (status: number): boolean => status === 200 || status === 201 || status === 204
   return one === other || (isSaved(one) && isSaved(other))

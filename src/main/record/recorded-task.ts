@@ -40,7 +40,7 @@ export interface Recording {
   typed: TypedValues
   /** Requests beyond the number that can be sent. */
   late: RecordedRequest[]
-  /** Requests that can save something and that cannot be sent. */
+  /** Requests that may change data, but go to another site or got no response. */
   foreign: LeftOutRequest[]
   /** What the page has sent over WebSockets. */
   socketMessages: string[]
@@ -68,7 +68,7 @@ export function readRecording(document: unknown): Recording {
   }
 }
 
-/** Pages ask again and again whether there is something new. Until something is sent, the first two responses are enough. */
+/** Of repeated polls with the same response, keeps the first two. Any request other than GET restarts the count. */
 function withoutPolls(requests: readonly RecordedRequest[]): RecordedRequest[] {
   const counts = new Map<string, number>()
   const withoutNumbers = (text: string): string => text.replace(/\d+/g, '')
@@ -147,7 +147,7 @@ export interface RecordedTask extends Pick<
 /** File with the values that each user has of their own. */
 export const USERS = 'users.csv'
 
-/** Makes a task that runs as many users. */
+/** Builds a task that repeats the visit with many users. */
 export function taskOf(
   {
     recording: { requests, typed, foreign, socketMessages: messages },
@@ -252,7 +252,7 @@ function stepsOf(
   const pauses = pausesOf(steps)
   return steps.map((step, i) => {
     const { request, live } = step
-    // A text that the user has fixed has no variable.
+    // If the user chose to send a text as recorded, it has no variable, so insert the text itself.
     const written = (expression: string): string =>
       expression.replace(/\{\{draw\.([\w-]+)\}\}/g, (variable, name: string) =>
         used.has(`draw.${name}`) ? variable : JSON.stringify(literally(drawn.recorded(name))).slice(1, -1),

@@ -6,7 +6,7 @@ const REFUSAL =
   /error|fail(?:ed|ure)|invalid|denied|refused|forbidden|incorrect|not (?:allowed|permitted|valid|saved|sent)|already (?:exists|taken|used|in use)/i
 const SUCCESS = /success|\b(?:saved|sent|created|added|updated|stored)\b/i
 const PASSWORD_FIELD = /<input\b[^>]*\btype=["']?password\b/i
-/** Between the texts of a page and those of a script. */
+/** Splits a page or a script into phrases. */
 const BETWEEN = /[<>"\r\n;]+|\\n|(?<!\w)'|'(?!\w)/
 /** Longer texts are code or data. */
 const MOST_PHRASE = 300
@@ -38,7 +38,7 @@ export function acceptedChecks(recorded: Answer, live: Answer): string[] {
   return answers.some(({ body }) => /error/i.test(body)) ? [] : ['body not matches "[Ee]rror"']
 }
 
-/** A sentence rather than the name of a class or a function. */
+/** Prefers a sentence to a single word, which may be the name of a class or a function. */
 function clearest(phrases: readonly string[]): string | undefined {
   return phrases.find((phrase) => phrase.includes(' ')) ?? phrases[0]
 }
@@ -77,7 +77,7 @@ function phrasesOf({ body }: Answer, words: RegExp): string[] {
     .filter((phrase) => phrase.length <= MOST_PHRASE && words.test(phrase))
 }
 
-/** Texts that the user enters end in other digits each time, and tokens contain some. */
+/** Removes words with digits before phrases are compared, because drawn texts and tokens differ each time. */
 function withoutNumbers(phrase: string): string {
   return phrase
     .replace(/\w*\d\w*/g, '')

@@ -34,7 +34,7 @@ export interface Place {
 /** A part of a longer value. Its name is the word before it, such as `FEED` in `FEED:3`. */
 export function partAt(place: Place, at: number, value: string): Place {
   const [before = '', word] = /([a-z\d]*)[^a-z\d]*$/i.exec(place.value.slice(Math.max(0, at - MOST_BEFORE), at)) ?? []
-  // In `ada:3`, the word is another value.
+  // In decoded Base64 such as `ada:3`, the word before is another value and not a name.
   const isName = word !== undefined && /[a-z]/i.test(word) && (place.encoding === undefined || /["=]/.test(before))
   const name = isName ? word : place.name
   return { where: place.where, name, value, before, raw: value, within: place, at }
@@ -43,11 +43,11 @@ export function partAt(place: Place, at: number, value: string): Place {
 /** Set by the browser or the engine. */
 const OF_BROWSER =
   /^(?::|sec-|host$|connection$|accept-(?:encoding|charset)$|content-length$|origin$|referer$|priority$|pragma$|cache-control$|upgrade-insecure|if-(?:none-match|modified-since)$|dnt$|te$)/i
-/** Short for the list that browsers send for a page. Some sites answer others with JSON. */
+/** A short form of the `Accept` header that browsers send for a page. Without it, some sites respond with JSON. */
 const ANY_PAGE = 'text/html,*/*;q=0.8'
 /** A thing with its id, such as `party,3`. */
 const NAMES_THING = /^[a-z][\w.]*[,:/#]\d+$/i
-/** Longest text before a part that is kept. */
+/** The most characters before a part that are kept in `before`. */
 const MOST_BEFORE = 40
 
 /** Splits a request into its places, and writes it again with other values in them. */
@@ -77,7 +77,7 @@ export class RequestPlaces {
 
   /**
    * @param piecesOf returns the text for a place; undefined: as recorded.
-   * @param namesPage whether to name the page that sends the request, as browsers do.
+   * @param namesPage whether to send `Origin` and `Referer`, as browsers do.
    */
   write(piecesOf: (place: Place) => readonly Piece[] | undefined, namesPage = false): RequestSpec {
     const { method, url } = this.#request
@@ -105,7 +105,7 @@ export class RequestPlaces {
     }
   }
 
-  /** The headers that name the page which sent the request, without its query, in which there can be tokens. */
+  /** The headers `Origin` and `Referer` without the query, which can contain tokens. */
   get page(): [name: string, value: string][] {
     return this.#request.headers.flatMap(([name, value]): [string, string][] =>
       /^(?:origin|referer)$/i.test(name) && URL.canParse(value) ? [[name, written([value.replace(/[?#].*/, '')])]] : [],
@@ -136,7 +136,7 @@ export class RequestPlaces {
   }
 }
 
-/** Signs that the recorded text contains as they are, such as `;` and `(`, stay so. */
+/** Percent-encodes a text, except for characters that the recorded value has unencoded, such as `;` and `(`. */
 function encodedLike(raw: string, text: string): string {
   return text.replace(/[^\w.~-]+/g, (signs) =>
     [...signs].map((sign) => (!'%+'.includes(sign) && raw.includes(sign) ? sign : percentEncoded(sign))).join(''),
@@ -293,7 +293,7 @@ function namesIn(leaves: readonly Leaf[]): Map<string, Place> {
   )
 }
 
-/** Whether a value numbers a call of JSON-RPC, or one of several calls in a list. It does not name a thing. */
+/** Whether a value is the id of a JSON-RPC call, also in a batch. Such an id does not refer to an object. */
 function isCallId(path: readonly JsonKey[], json: unknown): boolean {
   const call = record(path.length === 2 ? list(json)[Number(path[0])] : json)
   return path.length <= 2 && path.at(-1) === 'id' && typeof call['method'] === 'string' && 'params' in call

@@ -16,8 +16,8 @@ export class ResponseCache<T> {
 const MOST_KEPT = 3 * 2 ** 20
 
 /**
- * Keeps what was made last for responses, such as their parsed JSON. For all responses of a long recording, it would need
- * many times the memory of the recording itself.
+ * Caches values such as parsed JSON for the most recently used responses. Caching them for all responses of a long
+ * recording would need many times the memory of the recording itself.
  */
 export class Recent<T> {
   readonly #kept = new Map<object, { value: T; length: number }>()
@@ -27,7 +27,7 @@ export class Recent<T> {
   of(response: object, length: number, make: () => T): T {
     const known = this.#kept.get(response)
     if (known !== undefined) {
-      // The oldest are dropped first.
+      // Move the entry to the end, because the first entries are dropped first.
       this.#kept.delete(response)
       this.#kept.set(response, known)
       return known.value

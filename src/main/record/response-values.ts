@@ -32,17 +32,17 @@ interface Candidate extends Source {
 const MOST_SEARCHED = 2 * 2 ** 20
 /** Longest response that consists of a random value, in characters. */
 const MOST_OF_RANDOM = 500
-/** A response that took longer than this may have waited for news, ms. */
+/** A request that took longer than this may be a long poll, ms. */
 const NEWS_MS = 1000
 /** Rank of an id in the response to what was saved. */
 const SAVED = 2
-/** Within an expression in quotes. */
+/** Matches any user name. The backslash is doubled, because the pattern is part of a quoted expression. */
 const ANY_NAME = '[\\\\w.@%-]+'
-/** Words of one value that are searched for. */
+/** The most words of one value that are searched for. */
 const MOST_WORDS = 100
 /** Shortest text of a text area that is found within a longer value. */
 const LEAST_KEPT = 4
-/** A text area that is sent belongs to one of this number of latest pages that have one. */
+/** Only this many of the latest pages with a text area are searched for the one that a request sends. */
 const MOST_OPEN_FORMS = 10
 
 /** Finds the values of requests in the responses to earlier ones. */
@@ -71,7 +71,7 @@ export class ResponseValues {
   /** Null if no earlier response contains the value, or if it is the same for everybody. */
   valueOf(place: Place, step: Step): PlaceValue | null {
     const text = place.value
-    // Other places have such values as well.
+    // These values are too common to tell where they come from.
     if (text === '0' || (place.where === 'json' && /^(?:null|true|false)$/.test(place.raw))) return null
     const key = `${place.where} ${place.name} ${place.before} ${text}`
     const times = this.#timesFixed.get(key) ?? 0
@@ -90,9 +90,9 @@ export class ResponseValues {
       const expression = this.#written(source)
       const live = this.#liveOf(source)
       if (live === null || (beside !== undefined && !this.#isSameThing(from.live!, beside))) continue
-      // Beside a text that is new, an id is new as well, unless it is counted for each user.
+      // A value beside a drawn text should have changed too. Only an id may not, if it is counted per user.
       if (live === text && source.entered !== undefined && !isIdPlace(place)) continue
-      // Another user can have another thing in this place of the list.
+      // Do not extract an unchanged value by its position in a list: other users can have another element there.
       if (live === text && isByPlace === true && !this.#isToken(text)) continue
       if (
         live === text &&
@@ -107,7 +107,7 @@ export class ResponseValues {
       )
         return null
       const known = this.#isToken(text) ? this.#known.get(text) : undefined
-      // Another user may have no such thing.
+      // The value may be missing for other users, so the recorded one is the default.
       const written =
         live === text && (source.isOnlyIn !== undefined || source.mayBeMissing === true || /^\$.*\[/.test(expression))
           ? `${expression} or ${JSON.stringify(text)}`
@@ -161,7 +161,7 @@ export class ResponseValues {
     // A number or a time is one value.
     if (/^(?:-?\d+(?:[.,]\d+)?|\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-]\d\d:?\d\d)?)?)$/.test(place.value)) return []
     const tokens = [...place.value.matchAll(/[\w.~+/-]{8,}={0,2}/g)].filter(([word]) => this.#isToken(word))
-    // An encoded sign, such as `%60`, is no part of them.
+    // Encoded characters such as `%60` are matched separately, so that their digits do not become part of an id.
     const ids = [...place.value.matchAll(/%[\da-f]{2}|[a-z\d]*\d[a-z\d]*/gi)]
     return [...tokens, ...ids]
       .filter(([word]) => word !== place.value && !word.startsWith('%'))
@@ -215,7 +215,7 @@ export class ResponseValues {
     return known === undefined || known.live === place.value ? null : this.#extracted(place, known)
   }
 
-  /** An id whose source has another name, and is another one this time. */
+  /** Finds an id in earlier responses under any name, provided that it has changed in the replay. */
   anywhere(place: Place, step: Step): PlaceValue | null {
     if (!/\d/.test(place.value) || place.where === 'header') return null
     for (const source of this.#found(place, step, true)) {
@@ -227,15 +227,15 @@ export class ResponseValues {
   }
 
   /**
-   * Whether a value can change later although it has not: ids of what was saved, and values of the user, who can be the
-   * same.
+   * Whether a value can change in a load test although it was the same in the replay. This applies to ids of what was
+   * saved, and to values of the user, because the replay may have used the same user.
    */
   #canChange(place: Place, expression: string): boolean {
     const { name, before, value } = place
     if (expression.startsWith('header location ') && /\d/.test(value)) return true
     if (!this.#entered.isLoggedIn || value === '') return false
     return (
-      // Users have things of their own, perhaps with the same title.
+      // Each user can have their own object with this title, and so another id.
       (/^\$.*(?:id|key|slug)$/i.test(expression) && /\d/.test(value)) ||
       isOfUser(name === '' ? before : name) ||
       // A form gives its fields back, such as the id or the title of what it changes.
@@ -268,7 +268,7 @@ export class ResponseValues {
     const others: Candidate[] = []
     for (const from of this.#searchedFor(place, step, isToken).toReversed()) {
       const candidates = this.#candidatesIn(from, place, step, searched).toSorted(byCertainty)
-      // No earlier response can have a better source, so most of them need not be searched.
+      // No earlier response can have a better source than these, so the search usually ends here.
       yield* candidates.filter(({ rank }) => rank < SAVED)
       others.push(...candidates.filter(({ rank }) => rank >= SAVED))
     }
@@ -303,7 +303,7 @@ export class ResponseValues {
     })
   }
 
-  /** Matches any name where an expression contains that of the user, such as in `/ada/([\w-]+)`. */
+  /** Replaces the user's name in an expression such as `/ada/([\w-]+)` by a pattern for any name. */
   #forAnyUser({ expression, entered }: Source, answer: Answer, text: string): string {
     if (this.#ownName === null || entered !== undefined || !/^(?:body|header) /.test(expression)) return expression
     const general = expression.replace(this.#ownName, ANY_NAME)
@@ -325,7 +325,7 @@ export class ResponseValues {
     if (known !== undefined) return known
     const sent = isLong(text) && !isWord(text) ? this.#holdersOf(text).filter(isAsRecorded) : []
     const isToken = isDistinct(text) || (sent.length > 0 && sent.every(({ live }) => !contains(live!, text)))
-    // Later responses can contain it as well.
+    // Do not cache the result while no response with the text has been replayed successfully.
     if (isDistinct(text) || sent.length > 0) this.#tokens.set(text, isToken)
     return isToken
   }
@@ -353,8 +353,8 @@ export class ResponseValues {
 }
 
 /**
- * How often a value is searched for in vain before it counts as fixed. Most addresses contain the same words, such as
- * `/admin/` or `action=edit`, and forms the same settings. The same id can stand for another thing each time.
+ * How often a value is searched for without success before it counts as fixed. Most URLs repeat the same words, such as
+ * `/admin/` or `action=edit`, and forms the same settings. Ids have no limit: each use can mean another object.
  */
 function mostSearches(place: Place): number {
   if (/^(?:path|query)$/.test(place.where) && /^\D+$/.test(place.value)) return 1
@@ -385,12 +385,15 @@ function latestOf(holders: readonly Step[]): Step[] {
   return holders.slice(first < 0 ? 0 : Math.min(first + 1, holders.length - 1))
 }
 
-/** Whether a response that waited for news came only after another request had been sent. */
+/** Whether the first step is a long poll whose response arrived only after the second step was sent. */
 function isLater({ request: { at, durationMs, isPage } }: Step, { request }: Step): boolean {
   return !isPage && durationMs > NEWS_MS && at + durationMs > request.at
 }
 
-/** The response to what was saved names the new id. Later lists can begin with others, or show only some of them. */
+/**
+ * Whether a source is the new id in the response to a save. It is more reliable than later lists, which can begin with
+ * other elements or be incomplete.
+ */
 function isNewId({ where }: Place, { expression, entered }: Source, { request, values }: Step): boolean {
   if (request.method === 'GET') return false
   if (entered !== undefined) return values.some(({ place }) => place.value === entered.text)

@@ -16,7 +16,7 @@ export interface Reviewed {
   items: ReviewItem[]
   /** The text for a value of a step; undefined: as recorded. */
   piecesOf: (value: PlaceValue) => readonly Piece[] | undefined
-  /** Values that come from the data by choice: the column and the recorded value. */
+  /** Values that the user chose to take from the data file: the column and the recorded value. */
   columns: [name: string, value: string][]
 }
 
@@ -26,8 +26,8 @@ const MOST_SHOWN = 500
 const MOST_ITEMS = 1000
 
 /**
- * @param choices by id of the item. Items and their ids do not depend on them.
- * @param users the recorded one, and the other one as whom the requests were sent again, if any.
+ * @param choices by id of the item. The items and their ids do not depend on the choices.
+ * @param users the recorded user, and the user of the replay if that was another one.
  */
 export function reviewOf(
   steps: readonly Step[],
@@ -35,7 +35,7 @@ export function reviewOf(
   users: readonly Credentials[],
 ): Reviewed {
   const login = steps.findIndex(({ values }) => values.some(({ origin }) => origin === 'password'))
-  /** Whether nothing shows that a step gets the same thing for each user. */
+  /** Whether it is unconfirmed that a step returns the same object for every user. */
   const isUnsure = (step: number): boolean =>
     users.length === 1 || (users.length > 1 && !showsSameThing(steps, step - 1, users[0]!.name))
   const groups = Map.groupBy(
@@ -92,7 +92,7 @@ function isReviewed({ origin, place }: PlaceValue): boolean {
   )
 }
 
-/** Whether a value names a thing that is always the same one. */
+/** Whether a value is an id that the task sends as recorded. */
 function isFixedId({ origin, place }: PlaceValue): boolean {
   return origin === 'fixed' && isIdPlace(place) && (/^[1-9]\d*$/.test(place.value) || isDistinct(place.value))
 }

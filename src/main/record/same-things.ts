@@ -3,7 +3,7 @@ import { isAsRecorded, type Step } from './recorded-step.ts'
 
 /** Whether an id stands for the same thing when another user sends it. A page without the thing often has status 200, too. */
 
-/** By response, because it is compared for each id that was sent. */
+/** Results by response. Cached, because a response is compared once for each id in its request. */
 const known = new WeakMap<Answer, boolean>()
 
 /**
@@ -26,7 +26,7 @@ function hasWordsOf(recorded: Answer, live: Answer, ownName: string): boolean {
   return [...wordsIn(textOf(recorded))].every((word) => own.has(word) || text.includes(word))
 }
 
-/** Words next to digits are parts of ids and tokens. */
+/** Skips letters next to digits, because they are parts of ids and tokens. */
 function wordsIn(text: string): Set<string> {
   return new Set(text.match(/(?<![\p{L}\d])\p{L}{3,}(?![\p{L}\d])/gu))
 }

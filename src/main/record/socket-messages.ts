@@ -9,7 +9,7 @@ const MOST_SHOWN = 100
 const LEAST_TEXT = 3
 /** Sent by libraries to open a connection and to keep it open. */
 const KEEP_ALIVE = /^\P{L}*(?:probe)?$|^.{0,80}\b(?:ping|pong|heartbeat|keep-?alive)\b.{0,40}$/iu
-/** Sent to get news, without saving anything. */
+/** Messages that only subscribe or authenticate, and change no data. */
 const SUBSCRIPTION = /^\P{L}*(?:(?:un)?subscribe|auth)\b/iu
 /** Between the packets of Engine.IO, from version 4 on. */
 const PACKETS = '\x1e'
@@ -58,7 +58,7 @@ function maySave(message: string | null): boolean {
   return message === null || !(KEEP_ALIVE.test(message) || SUBSCRIPTION.test(message))
 }
 
-/** When the user first entered something. A recording of another program does not contain it: then the beginning. */
+/** When the user first entered something; 0 for recordings of other programs, which do not contain this. */
 function enteredAt(log: Foreign): number {
   if (log['_typed'] === undefined) return 0
   return Math.min(...list(log['_typed']).map((one) => number(record(one)['at']) ?? Infinity))

@@ -6,9 +6,9 @@ export interface Source {
   /** Lower is more certain: 1 to 4 name the value, 5 and 6 only describe the text before it. */
   rank: number
   expression: string
-  /** The place in a list of several elements, which can begin with others each time. */
+  /** The expression selects a list element by its position, where another element can be next time. */
   isByPlace?: boolean
-  /** For an id without another one of its kind in the response: whether this applies to another body, too. */
+  /** For an id that is the only one of its kind in the response: checks whether the same is true of another body. */
   isOnlyIn?: (body: string) => boolean
   /** The value can be missing in the responses to other users, who then send the recorded one. */
   mayBeMissing?: boolean
@@ -16,11 +16,11 @@ export interface Source {
   isOwn?: boolean
   /** Within an element of a list, which can be empty for other users. */
   isInList?: boolean
-  /** The id of a thing within another one that refers to it, such as `feed_id` in an article. */
+  /** The field refers to another object, such as `feed_id` in an article. */
   isOfOther?: boolean
   /** For a value beside a text that the user has entered: writes the expression with another text. */
   entered?: { text: string; expressionFor: (text: string) => string }
-  /** A text that the user has entered, in the same element of a list: only there, the value is that of the same thing. */
+  /** A typed text in the same list element. The source is only valid if the element has this text in the replay too. */
   beside?: { path: JsonKey[]; text: string }
 }
 
@@ -29,7 +29,7 @@ export interface Searched {
   text: string
   /** Of the request that sends it. */
   path: string
-  /** Only a token is found where nothing names it. */
+  /** Only a token may be matched without a fitting name next to it. */
   isToken: boolean
   /** The texts that the user has entered and that are new each time. */
   entered: readonly string[]

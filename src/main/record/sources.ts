@@ -47,7 +47,7 @@ export function extracted(answer: Answer, expression: string): string | null {
   return extractedValues.of(answer, expression, () => extract(answer, expression))
 }
 
-/** Extractors with a regular expression. Each is tried on many responses, and compiling it takes longer than that. */
+/** Cached extractors with a regular expression. Each runs on many responses, and compiling is slower than running. */
 const patterns = new Map<string, Extractor>()
 const MOST_PATTERNS = 200
 
@@ -68,7 +68,7 @@ export function gives(answer: Answer, { expression }: Source, value: string): bo
   return extracted(answer, expression) === value
 }
 
-/** Pages send the same value in the same field again and again. */
+/** Cached, because pages send the same value in the same field again and again. */
 const foundSources = new ResponseCache<Source[]>()
 
 /**

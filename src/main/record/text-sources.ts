@@ -88,7 +88,7 @@ export function besideSources(place: Place, { text: value, isToken, entered }: S
   const nameBefore = namesOf(place)
   const isAnyId =
     place.where !== 'path' && isIdPlace(place) && thingsIn(place.name).every((thing) => ONE_LETTER_ID.test(thing))
-  // In front of the value can be an encoded sign, but not the start of one, such as `&#39;`.
+  // The value may follow an encoded character, but must not be the number in one, as in `&#39;`.
   const values = new RegExp(`(?<=^|\\W|%[\\dA-F]{2}|\\\\u[\\da-f]{4}|\\\\x[\\da-f]{2})(?<!&#)${value}(?!\\w)`, 'gi')
   return entered.flatMap((text) => {
     const at = enteredPlaces.of(answer, text, () => placeOfText(body, text, true))
@@ -117,12 +117,15 @@ export function besideSources(place: Place, { text: value, isToken, entered }: S
   })
 }
 
-/** Whether a text contains a value as a whole word. In encoded signs, such as `%3D`, there is none. */
+/** Whether a text contains a value as a whole word. Encoded characters such as `%3D` do not count. */
 function containsWord(text: string, value: string): boolean {
   return new RegExp(`(?<![a-z\\d])${value}(?![a-z\\d])`, 'i').test(text.replace(/%[\da-f]{2}/gi, ' '))
 }
 
-/** Finds the end of a text if it names what a place names: `id%3D` for `id=`, and `Order #` for `/orders/5`. */
+/**
+ * Returns a function that finds the name of a place at the end of a text: `id%3D` for `id=`, and `Order #` for
+ * `/orders/5`.
+ */
 function namesOf(place: Place): (text: string) => string | undefined {
   const { where, name, before } = place
   const same = /[a-z]\W/i.test(before) ? new RegExp(`${encodedPattern(before)}$`) : null
@@ -157,7 +160,7 @@ function linkPattern({ before, value }: Place, path: string): string | null {
   return `["'=](?:https?://[^/"']+)?${start}(\\d+)${end}["'?#\\s>]`
 }
 
-/** A field that is only named `id` can belong to anything. */
+/** Null for a field that is only named `id`, because that can be the id of anything. */
 function settingPattern({ name, within }: Place): string | null {
   return within === undefined && /^[a-z]\w*id$/i.test(name) ? `\\b${name}["']?:\\s*["']?(\\d+)\\b` : null
 }
@@ -177,7 +180,7 @@ export function optionSources(
   const list = new RegExp(`<select[^>]*\\sname=(["'])${escaped(name)}\\1[^>]*>([^]*?)</select`, 'i').exec(body)
   if (list === null) return []
   const [, quote = '"', inList = ''] = list
-  // Such as the addresses from which a user can send a mail.
+  // A list with one option or with an entered text is specific to the user, such as their sender addresses.
   const isOwn =
     inList.split('<option').length === 2 ||
     decodeHTMLAttribute(inList)
@@ -206,7 +209,7 @@ export function optionSources(
 export function textAreaSources({ name }: Pick<Place, 'name'>, body: string): Source[] {
   if (!body.includes('</textarea')) return []
   const field = `<textarea[^>]*\\sname=["']${escaped(name)}["']`
-  // Most fields are not text areas, and this is many times as fast as extracting nothing.
+  // Most fields are not text areas, and this test is much faster than a failed extraction.
   if (!new RegExp(field).test(body)) return []
   const pattern = `${field}[^>]*>\\n?([^<]*)<`
   return [source(1, { source: 'body', pattern, which: 1, isDecoded: true })]
@@ -218,7 +221,7 @@ export function escapedFieldSources({ name }: Pick<Place, 'name'>, value: string
   if (quote === undefined) return []
   const [start, end] = [`name=${quote}${name}${quote}`, `value=${quote}`].map(escaped)
   const field = { source: 'body', pattern: `${start}[^<>]*?${end}(.*?)${escaped(quote)}`, which: 1 } as const
-  // Others are only taken from there if they differ: these expressions are slow.
+  // These expressions are slow, so fields other than ids are only extracted if they change in the replay.
   const rank = /id\W*$/i.test(name) ? 1 : 3.6
   return [source(rank, field), ...(/[^\w.-]/.test(value) ? [source(rank + 0.1, { ...field, isDecoded: true })] : [])]
 }
@@ -263,7 +266,10 @@ function hasSigns(text: string): boolean {
   return text.length >= 8 && text.length < 10_000 && /^[^\s]*[+/=&'"<>][^\s]*$/.test(text)
 }
 
-/** Expressions with the text before a value, which gets longer until it is unique. Numbers in it stand for any others. */
+/**
+ * Expressions that find a value by the text before it, with more and more of that text. Numbers in the text match any
+ * number.
+ */
 function describedBy(rank: number, body: string, { at, length: size, isEncoded }: Occurrence, least: number): Source[] {
   const end = body[at + size] ?? ''
   const rest = /[\w\s]/.test(end) || end === '' ? '([\\w-]+)' : `([^${escaped(end)}<>\\s]*)`

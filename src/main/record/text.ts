@@ -10,7 +10,7 @@ export function written(pieces: readonly Piece[], encode: (text: string) => stri
     .join('')
 }
 
-/** Where a text stands that is not part of a longer word. */
+/** The positions at which `text` occurs in `value` as a whole word. */
 export function placesOfWord(value: string, text: string): number[] {
   const places: number[] = []
   for (let at = value.indexOf(text); at >= 0; at = value.indexOf(text, at + text.length))
@@ -31,7 +31,7 @@ export function variableName(text: string): string {
 
 const LONGEST_WORD = 14
 
-/** Whether a value can be spoken, such as `published` or `isArchived`. In random letters, more consonants follow each other. */
+/** Whether a value is pronounceable, such as `published` or `isArchived`. Random letters have more consonants. */
 export function isWord(value: string): boolean {
   return value.split(/[-_]|(?<=[a-z])(?=[A-Z])/).every((word) => {
     if (!/^(?:[A-Z]?[a-z]{2,}|[A-Z]{3,})$/.test(word) || word.length > LONGEST_WORD) return false

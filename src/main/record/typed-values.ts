@@ -22,7 +22,7 @@ export interface TypedValues {
 }
 
 const PASSWORD = /pass(?:word|wd|phrase)?|^pwd$|^pw$/i
-/** Entries in one field within this time are one text, unless the first was sent before the next, ms. */
+/** Inputs in one field within this time count as one text, unless a request sent data between them, ms. */
 const ONE_TEXT_MS = 20_000
 
 /**
@@ -60,11 +60,11 @@ export function typedValues(document: unknown, requests: readonly RecordedReques
       ? null
       : (last.findLast(({ at, type }) => at < password.at && /^(?:text|email|tel|)$/.test(type)) ?? null)
   const texts = last.filter((one) => one !== user && !one.isPassword)
-  // The browser itself asks for a password that is sent in a header.
+  // No password was typed in a page. It may have been typed in the browser's own dialog for HTTP Basic.
   return password === null ? { ...basicIn(requests), texts } : { user, password, texts }
 }
 
-/** Whether the password was sent together with its repetition. Then each iteration needs a new name. */
+/** Whether the password was sent twice in one request, as in a sign-up. Each iteration then needs a new name. */
 function isSignUp({ at, value }: TypedValue, requests: readonly RecordedRequest[]): boolean {
   for (const { at: sentAt, body } of requests) {
     if (body === null || sentAt < at) continue

@@ -23,7 +23,7 @@ export interface VisitOptions {
   changed: () => void
 }
 
-/** A recorded visit on its way to a task: the state behind the commands `record.*`. */
+/** A recorded visit while it is being turned into a task: the state behind the commands `record.*`. */
 export class Visit {
   readonly #insecure: boolean
   readonly #changed: () => void

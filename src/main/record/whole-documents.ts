@@ -7,7 +7,7 @@ import type { Step } from './recorded-step.ts'
  * it was in the recording, so that each user undoes the changes of the others.
  */
 
-/** Shorter ones are forms. */
+/** A body with fewer values counts as a form, not as a whole document. */
 const LEAST_LEAVES = 20
 const LEAST_SHARE = 0.6
 
@@ -15,7 +15,7 @@ export function sendsWholeDocument(steps: readonly Step[], i: number): boolean {
   const { request, values } = steps[i]!
   const { method, url, body } = request
   if (!/^(?:PUT|POST|PATCH)$/.test(method) || body === null) return false
-  // Users can change what is their own.
+  // A user's own document is not shared, so overwriting it does no harm.
   if (isOfUser(url.pathname) || /\/(?:me|my|self)\b/.test(url.pathname)) return false
   if (values.some(({ place, origin }) => place.where === 'path' && origin !== 'fixed')) return false
   const read = steps
@@ -26,7 +26,7 @@ export function sendsWholeDocument(steps: readonly Step[], i: number): boolean {
   return sent.length >= LEAST_LEAVES && sent.filter((leaf) => known.has(leaf)).length >= sent.length * LEAST_SHARE
 }
 
-/** New elements can move others within a list. */
+/** The path and the value, without list positions, because new elements can shift them. */
 function written({ path, value }: Leaf): string {
   return `${path.filter((key) => typeof key === 'string').join('.')}=${value}`
 }

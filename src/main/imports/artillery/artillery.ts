@@ -210,7 +210,7 @@ class StepBuilder {
       // A limit on errors counts failed iterations, so a request without a response must then end its iteration.
       const mustStop = isLenient && captured[i]!.length === 0 && limitsErrors && calls.length > 1
       const continues = isLenient && !mustStop && !(isExpected && plugin!.endsUser)
-      // An error status may be what an ignored `expect` names.
+      // An `expect` that was ignored may expect an error status, so the step accepts any status.
       const mayBeWanted = !isExpected && call.request['expect'] !== undefined && (!continues || limitsErrors)
       const takesAnyStatus = mustStop || mayBeWanted || (this.hasExpectations && call.once === undefined)
       if (takesAnyStatus && !checks.some((check) => check.startsWith('status'))) checks.push(ANY_STATUS)
@@ -228,7 +228,7 @@ class StepBuilder {
 }
 
 function extractionOf({ name, expression, isStrict, isJson }: Captured, compared: ReadonlySet<string>): string {
-  // A condition needs to know whether there is a value.
+  // A value in a condition gets no default, because the condition must see whether it is missing.
   return isStrict || compared.has(name) ? expression! : `${expression} or ${JSON.stringify(isJson ? '""' : '')}`
 }
 

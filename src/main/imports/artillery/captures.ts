@@ -35,7 +35,7 @@ export function capturedBy(request: Foreign, used: ReadonlySet<string>, isStrict
   })
 }
 
-/** The name of a captured value as JSON, with the quotes of a text. No name in a script has a space. */
+/** The name for the JSON form of a captured value. It has a space, so no name in a script can be the same. */
 export function asJson(name: string): string {
   return `${name} json`
 }

@@ -4,9 +4,8 @@ const VARIABLE = /^(not\s+|!\s*)?([A-Za-z_][\w.]*)$/
 const COMPARISON = /^([A-Za-z_][\w.]*)\s*(==|!=|<=|>=|<|>)\s*(?:"([^"]*)"|'([^']*)'|(-?\d+(?:\.\d+)?|true|false))$/
 
 /**
- * Reads the condition of a request (`ifTrue`): a variable, or one that is compared with a fixed value. Returns whether
- * it holds if the script gives the variable a fixed value, and otherwise the condition for the flow of a task. Null for
- * any other condition.
+ * Reads the condition of a request (`ifTrue`): a variable, or its comparison with a fixed value. If the variable has a
+ * fixed value, returns the result; otherwise the condition for the flow of a task. Null for any other condition.
  * @param isCaptured whether a response changes this variable.
  */
 export function readCondition(

@@ -20,7 +20,7 @@ export class ScriptData {
 
   /** The column with this name; null if no file has it. */
   variable(name: string): { variable: string; isText: boolean } | null {
-    // The last file with a name decides.
+    // If several files have this column, the last one is used.
     const payload = this.#payloads.findLast((one) => this.#fieldsOf(one).includes(name))
     if (payload === undefined) return null
     const fields = this.#fieldsOf(payload)

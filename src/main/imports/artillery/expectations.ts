@@ -59,7 +59,7 @@ export function matchedOf({ request, place }: Call, values: ScriptValues, notes:
   )
 }
 
-/** Reports the others. @param place names the request in notes. */
+/** Returns the valid checks, and reports expectations without any. @param place names the request in notes. */
 function soundChecks(
   found: readonly { name: string; checks: string[] | null }[],
   place: string,
@@ -123,7 +123,7 @@ function matchOf(match: Foreign, values: ScriptValues): string[] | null {
   return pattern === undefined ? null : [`body matches ${JSON.stringify(pattern)}`]
 }
 
-/** Numbers and truth values are compared as such. */
+/** Numbers and booleans stay unquoted, so that they are not compared as text. */
 function valueText(written: string): string {
   return /^(?:-?(?:0|[1-9]\d{0,14})(?:\.\d+)?|true|false)$/.test(written) ? written : JSON.stringify(written)
 }

@@ -30,7 +30,7 @@ export function namesIn(value: unknown): Set<string> {
   return names
 }
 
-/** The names that make up a whole text of a value. In JSON, they keep their type. */
+/** The names of variables that are a whole string by themselves, as in `"{{ id }}"`. In JSON, they keep their type. */
 export function wholeNamesIn(value: unknown): Set<string> {
   const names = new Set<string>()
   eachText(value, (text) => {

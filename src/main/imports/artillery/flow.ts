@@ -67,7 +67,7 @@ export class FlowReader {
     return parts
   }
 
-  /** A pause at the end delays no request. It only counts where the number of virtual users is limited. */
+  /** Removes a pause at the end. It delays no request, and only matters if the number of virtual users is limited. */
   #endWithoutPause(): void {
     const { notes, script } = this.#context
     if (this.#last === null || this.#last.pause.mostMs === 0) return
@@ -95,7 +95,7 @@ export class FlowReader {
       this.#context.notes.skip(`${this.#scenario}: ${text(step['function'])}`, 'script')
       return []
     }
-    // It is only printed.
+    // `log` only prints a text.
     if (step['log'] !== undefined) return []
     const [method = ''] = Object.keys(step)
     if (METHODS.has(method.toLowerCase())) return this.#request(method, step[method])
@@ -162,7 +162,7 @@ export class FlowReader {
     const [index, element] = [text(step['loopValue']) ?? '$loopCount', text(step['loopElement']) ?? '$loopElement']
     const over = typeof step['over'] === 'string' ? listIn(script.config['variables'], step['over']) : step['over']
     if (typeof step['over'] === 'string' && over === undefined) {
-      // The list comes from a response. Its first element stands for all.
+      // The list comes from a response, so the loop runs once, with the first element.
       notes.skip(`${place} over ${step['over']}`, 'first-element')
       return this.#repeated(1, withLoopValues(body, { [element]: `{{ ${step['over']}[0] }}`, [index]: 0 }))
     }
@@ -199,7 +199,7 @@ export class FlowReader {
 
   #repeated(count: number, body: readonly unknown[]): FlowPart[] {
     const parts = this.#parts(body)
-    // A pause after the loop would belong to each repetition.
+    // Do not attach a later pause to the last request of the loop, where it would be repeated.
     if (count > 1) this.#last = null
     if (parts.length === 0 || count < 1) return []
     return count === 1 ? parts : [{ repeat: Math.min(count, MOST_REPETITIONS), do: parts }]

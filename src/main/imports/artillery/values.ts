@@ -13,7 +13,7 @@ import { piecesOf, splitName, valueAt, wholeExpression } from './expressions.ts'
 
 const MOST_LEVELS = 10
 
-/** Whether a value is inserted into JSON as a text, as what it is, or as what it turns out to be. */
+/** How a value is inserted into JSON: as a string, as JSON text, or by the type that it has during the run. */
 type Kind = 'text' | 'json' | 'unknown'
 
 type Value = Exclude<Part, string> & { kind: Kind }
@@ -206,7 +206,7 @@ export class ScriptValues {
   }
 }
 
-/** The name of an environment variable, and the value without it: `$processEnvironment.HOST || 'localhost'`. */
+/** Matches the name of an environment variable and its default: `$processEnvironment.HOST || 'localhost'`. */
 function environmentVariable(expression: string): RegExpExecArray | null {
   return /^\$(?:processEnvironment|env)\.([A-Za-z_]\w*)(?:\s*(?:\|\||\?\?)\s*['"]?([^'"]*)['"]?)?$/.exec(expression)
 }
@@ -229,7 +229,7 @@ export function listIn(variables: unknown, name: string): readonly unknown[] | u
   const { base, path } = splitName(name)
   const value = valueAt(member(variables, base), path)
   const [first, ...others] = list(value)
-  // Of several lists, each virtual user gets one.
+  // Artillery gives each virtual user one element of a variable, so a list that holds a single list is unwrapped.
   return Array.isArray(first) && others.length === 0
     ? (first as unknown[])
     : Array.isArray(value)

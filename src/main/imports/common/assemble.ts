@@ -98,7 +98,7 @@ export function isSound(
   around: Omit<Around, 'stepOrder' | 'cookies'>,
   notes: ImportNotes,
 ): boolean {
-  // Values that earlier steps extract are unknown in a task with one request.
+  // The request is validated alone, where extracted values do not exist, so they are replaced by 0.
   const alone = JSON.parse(JSON.stringify(request).replace(EXTRACTED, '0')) as RequestSpec
   const parsed = parseTaskSpec({ load: FLOW_LOAD, ...around, request: alone })
   const wrong = parsed.ok ? undefined : parsed.problems.find(({ path }) => path.startsWith('request'))

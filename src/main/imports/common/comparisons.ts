@@ -1,6 +1,6 @@
 export type Comparison = '==' | '!=' | '<' | '<=' | '>' | '>='
 
-/** What holds exactly if the comparison does not. */
+/** The negation of each comparison. */
 export const OPPOSITE: Readonly<Record<Comparison, Comparison>> = {
   '==': '!=',
   '!=': '==',

@@ -11,7 +11,7 @@ export function jsonPathOf(written: string): string {
   return path.startsWith('$') ? path : `$${path.startsWith('[') ? '' : '.'}${path}`
 }
 
-/** Leaves only one group of an expression, by its number or name; 0: none, so that the whole match is taken. */
+/** Makes all groups of a regular expression non-capturing except one, by number or name. 0 takes the whole match. */
 export function onlyGroup(expression: string, group: number | string): string {
   let number = 0
   return expression.replace(
@@ -25,8 +25,8 @@ export function onlyGroup(expression: string, group: number | string): string {
 }
 
 /**
- * Inputs and meta tags that are selected by their name, with CSS or XPath. Of other tags without further conditions, an
- * attribute or the text is found in the text of the page.
+ * Converts a CSS or XPath selector for an input or meta tag with a name, or for any tag without conditions. In the
+ * second case, the attribute or the text is found with a regular expression.
  */
 export function tagExtraction(selector: string, attribute: string, which: string): string | null {
   const [, any] = /^(?:\/\/)?([a-z][a-z0-9]*)(?:\/text\(\))?$/i.exec(selector.trim()) ?? []

@@ -3,7 +3,7 @@ import { decode, detectEncoding } from '../../../shared/task/encoding.ts'
 import type { DataEncoding } from '../../../shared/task/task.ts'
 import type { ImportNotes, ImportOptions, ReadFile } from './notes.ts'
 
-/** The most names of a path that are tried together. */
+/** The most segments at the end of a path that are tried. */
 const MOST_FOLDERS = 5
 const MOST_BYTES_PER_CHARACTER = 4
 
@@ -20,8 +20,8 @@ export class FilesBeside {
   }
 
   /**
-   * The path of a data file from the folder of the imported file. Files of another computer are looked for there and
-   * in the folders below it that have the same names. @param place where it is used, for a file without a name.
+   * The path of a data file, relative to the folder of the imported file. For a path from another computer, its last
+   * segments are tried in that folder. @param place where the file is used, for notes if it has no name.
    */
   dataPath(written: string, place: string): string {
     const candidates = candidatesFor(written)
@@ -72,7 +72,7 @@ export class FilesBeside {
   }
 }
 
-/** For `/home/ada/plans/data/users.csv`, the last ones are `plans/data/users.csv`, `data/users.csv` and `users.csv`. */
+/** The paths to try. For `/home/ada/plans/data/users.csv`, the last two are `data/users.csv` and `users.csv`. */
 function candidatesFor(written: string): string[] {
   const names = withSlashes(written)
     .split('/')
@@ -82,7 +82,7 @@ function candidatesFor(written: string): string[] {
   return [...new Set([...(isBelow(written) && written !== '' ? [withSlashes(written)] : []), ...ends])]
 }
 
-/** Whether a path leads from the folder of the imported file to one in it. */
+/** Whether a path is relative and stays within the folder of the imported file. */
 function isBelow(written: string): boolean {
   return !/^(?:[/~]|[a-z]:)|(?:^|\/)\.\.(?:\/|$)/i.test(withSlashes(written))
 }

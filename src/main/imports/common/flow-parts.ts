@@ -53,7 +53,7 @@ export function withKnownValues<T>(
       sometimes.add(value)
       return true
     })
-    // A request can only use a value that may be missing if the flow makes sure of it.
+    // A request that uses a value which may be missing is only sent if the value exists.
     for (const value of sometimes) order = withCondition(order, name, `step.${value} exists`)
     return result
   })

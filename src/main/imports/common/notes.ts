@@ -118,7 +118,7 @@ export class ImportNotes {
   }
 }
 
-/** The type checker has compared the values with the key in `take` and `skip`. */
+/** The cast is safe, because `take` and `skip` only accept values that fit the key. */
 function messageOf(key: string, values: readonly unknown[]): Message {
   return (msg as (key: string, ...values: readonly unknown[]) => Message)(key, ...values)
 }

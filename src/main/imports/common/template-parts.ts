@@ -2,7 +2,7 @@ import { encodeUrlText, literally } from './foreign.ts'
 
 /** Texts of other tools with their variables translated. */
 
-/** Text, or a variable of the task without its braces, with its value if that is fixed, or with some of its values. */
+/** Text, or a task variable without braces. `value`: its value, if fixed. `examples`: some of its values. */
 export type Part = string | { variable: string; value?: string; examples?: string }
 
 /** Writes a text without any encoding, as in headers and bodies. */
@@ -30,7 +30,7 @@ export function inUrl(parts: readonly Part[]): string {
     .join('')
 }
 
-/** The inside of a text in JSON. */
+/** Writes the content of a JSON string, without the quotes around it. */
 export function jsonTextOf(parts: readonly Part[]): string {
   return templateOf(
     parts.map((part) => (typeof part === 'string' ? JSON.stringify(part.toWellFormed()).slice(1, -1) : part)),
@@ -43,7 +43,7 @@ export function pickOf(texts: readonly string[]): string | null {
   return words.length === 0 || words.includes(null) || words.join(' ').length > 1000 ? null : `pick ${words.join(' ')}`
 }
 
-/** A text as a word of a variable; null if it contains both kinds of quotes, or braces. */
+/** A text as an argument of a variable such as `pick`; null if it contains both kinds of quotes, or braces. */
 export function wordOf(text: string): string | null {
   if (/^[\w.@/:+-]+$/.test(text)) return text
   const quote = ['"', "'"].find((one) => !text.includes(one) && !/[{}]/.test(text))
@@ -59,7 +59,7 @@ export function encoded(pieces: readonly Part[], encoding: Encoding): Part {
   return { variable: `${encoding} ${words.join(' ')}` }
 }
 
-/** A text with both kinds of quotes becomes several. */
+/** Quotes a text. One with both kinds of quotes is split into several quoted parts. */
 function quoted(text: string): string {
   const quote = ['"', "'"].find((one) => !text.includes(one))
   if (quote !== undefined) return `${quote}${text}${quote}`

@@ -11,7 +11,7 @@ const DIGITS = /^(?:-?\d+(?:\.\d+)?|\+\d{7,})$/
 const LONG_INTEGER = /^-?[1-9]\d{15,}$/
 const TEXTS_OF_TASK = new Set(['vars', 'env', 'draw', 'tags', 'headers', 'form', 'multipart'])
 
-/** Turns such numbers into texts where a task uses texts. In a gRPC message, a long integer has to be one. */
+/** Keeps such numbers as text where a task expects text, and long integers in a gRPC message too. */
 export function keepDigitsOfTask(document: Document, walk: typeof visit): void {
   eachChanged(document, walk, (scalar, written, keys) => {
     if (TEXTS_OF_TASK.has(keys.at(-2) ?? '') || (keys.includes('message') && LONG_INTEGER.test(written)))

@@ -23,7 +23,7 @@ const HANDLERS: Record<string, Handler> = {
   'connect-to': connectTo,
 }
 
-/** Returns whether the flag was such a flag. */
+/** Applies a flag that configures the connection. Returns false for any other flag. */
 export function readTransportFlag(flag: CurlFlag, transport: Partial<TransportSpec>, notes: ImportNotes): boolean {
   const handler = Object.hasOwn(HANDLERS, flag.name) ? HANDLERS[flag.name] : undefined
   handler?.(flag, transport, notes)
@@ -38,7 +38,7 @@ export function withProxyUser(transport: Partial<TransportSpec>, user: string): 
   transport.proxy = transport.proxy.replace(/^(https?:\/\/)(?:[^@/]*@)?/i, `$1${credentials.replaceAll('$', '$$$$')}`)
 }
 
-/** Removes the rules for names and connections if there is a proxy, because then the proxy connects to the target. */
+/** Removes `--resolve` and `--connect-to` if there is a proxy, because then the proxy connects to the target. */
 export function withoutRules(transport: Partial<TransportSpec>, notes: ImportNotes): void {
   if (transport.proxy === undefined) return
   if (transport.resolve !== undefined) notes.skip('--resolve', 'proxied')

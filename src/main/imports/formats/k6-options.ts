@@ -29,8 +29,8 @@ export function k6Load(options: Foreign, notes: ImportNotes): LoadSpec | null {
 }
 
 /**
- * A limit on the rate of virtual users becomes a rate, which they reach as long as they can. A load with a rate ends
- * after a duration or a number of requests, and its number of connections cannot change.
+ * `rps`, the rate limit for virtual users, becomes the target rate. A load with a rate ends after a duration or a
+ * number of requests, and its number of connections cannot change.
  */
 function withRateOf(rps: number, load: LoadSpec, notes: ImportNotes): LoadSpec {
   const most = Math.max(...userStages(load).map(({ users }) => users))
@@ -63,7 +63,7 @@ function scenario(name: string, options: Foreign, notes: ImportNotes): LoadSpec 
   const iterations = number(options['iterations']) ?? 1
   switch (options['executor']) {
     case 'externally-controlled':
-      // Its users are not changed from outside, so it needs an end.
+      // Nothing controls the users from outside here, so this executor needs a duration.
       if (k6Duration(options['duration']) === undefined) break
       return closed(vus, k6Duration(options['duration']), undefined)
     case 'constant-vus':
@@ -160,7 +160,7 @@ export function k6Thresholds(
   ofScript = false,
 ): { thresholds: string[]; abortOnFail?: true } {
   const taken = new Set<string>()
-  /** By our expression: as the script has written it. */
+  /** Thresholds with `abortOnFail`: as in the task → as in the script. */
   const aborting = new Map<string, string>()
   for (const [metric, conditions] of Object.entries(record(thresholds))) {
     for (const condition of [conditions].flat()) {
@@ -199,8 +199,8 @@ export function noteThresholds(n: number, notes: ImportNotes): void {
 const OF_SCRIPT = /^(http_req_failed|group_duration\{.*|(grpc|ws)_\w+|\w+\s*\{\s*name\s*:\s*https?:\/\/.*)$/
 
 /**
- * Thresholds without an equivalent limit a metric by its name and tags: one that the script creates, or one of k6, which is
- * then measured for them. An exact value is a lower and an upper limit.
+ * A threshold without an equivalent refers to its metric by name and tags. This is a metric that the script creates, or
+ * one of k6, which is then measured for the threshold. An exact value becomes a lower and an upper limit.
  */
 function scriptThresholds(written: string, expression: string): (ParsedThreshold | null)[] {
   if (!OF_SCRIPT.test(written) && isK6Metric(written.replace(/\{.*/s, '').trim())) {

@@ -78,7 +78,7 @@ function collectionItems(
     const request = postmanRequest(item.fields, around, (written) => templates.translated(written, scope, tag))
     return { item, folders, request, before }
   })
-  // Only now is it known which values others need from a response.
+  // A second pass, because only now is it known which values other requests take from each response.
   const items = read.map(({ item, folders, request, before }): CollectionItem => {
     const nodes = [...folders, item].map(({ fields }) => fields)
     const scripts = (name: string): string[] => nodes.map((node) => postmanScript(text(node[name])))
@@ -94,7 +94,7 @@ function collectionItems(
   return inOrder(items).map(postmanItem)
 }
 
-/** The item in folders of its own, because requests can change their places. */
+/** Wraps each request in its own copy of its folders, because requests may have been reordered. */
 function postmanItem({ item, folders, request, before, after }: CollectionItem): object {
   const event = [...eventOf('prerequest', before), ...eventOf('test', after)]
   // The setting has one name in version 4 and another in version 5.

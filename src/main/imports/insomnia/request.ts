@@ -23,7 +23,7 @@ export function postmanRequest(fields: Foreign, folders: readonly Foreign[], tra
   }
 }
 
-/** A request can switch them off, to send `{{` to the server. Versions 4 and 5 name the setting differently. */
+/** A request can switch templates off, to send `{{` to the server. Versions 4 and 5 name the setting differently. */
 function hasTemplatesInBody({ settingDisableRenderRequestBody, settings }: Foreign): boolean {
   return settingDisableRenderRequestBody !== true && record(settings)['renderRequestBody'] !== false
 }

@@ -53,7 +53,7 @@ export class Templates {
     return value === undefined ? `{{${nameOf(path)}}}` : this.declare(path, value)
   }
 
-  /** The variable with this value. Folders can give it another value, which needs another name. */
+  /** Declares a variable and returns its reference. If a folder gives it another value, that gets a numbered name. */
   declare(path: string, value: string): string {
     let name = nameOf(path)
     for (let n = 2; (this.declared.get(name) ?? value) !== value; n += 1) name = `${nameOf(path)} ${n}`
@@ -79,7 +79,7 @@ export class Templates {
   }
 }
 
-/** As Postman allows it. */
+/** Replaces the characters that are not allowed in the name of a Postman variable. */
 function nameOf(path: string): string {
   return path.replace(/[^\w.: -]+/g, '_')
 }

@@ -8,7 +8,7 @@ import { list, number, record, text, type Foreign } from '../common/foreign.ts'
 export interface InsomniaFile {
   name: string | undefined
   items: readonly InsomniaItem[]
-  /** The variables of all environments. */
+  /** The variables of the base environment, which all environments share. */
   base: Foreign
   /** Environments that can be chosen; their variables replace those of the base. */
   others: readonly { name: string; data: Foreign }[]

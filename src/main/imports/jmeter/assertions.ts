@@ -76,7 +76,7 @@ function jsonCheck(path: string | null, expected: string | null, rule: JsonRule)
   return `${place} ${rule.isInverted ? '!=' : '=='} ${JSON.stringify(value)}`
 }
 
-/** Text without quotes is a text as well. */
+/** Parses JSON. Anything else, such as text without quotes, counts as a string. */
 function jsonValue(written: string): unknown {
   return isJson(written) ? (JSON.parse(written) as unknown) : written
 }
@@ -108,7 +108,7 @@ function checksOfField(field: string, patterns: string[], kind: number): (string
     }
     case 'response_headers':
       return isAny ? [null] : patterns.map((one) => headerCheck(one, kind))
-    // It says nothing about the response.
+    // An assertion on the request says nothing about the response.
     case 'request_data':
       return []
     case '':

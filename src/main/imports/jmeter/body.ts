@@ -84,7 +84,7 @@ function rawBody(
     charset,
     texts.flatMap((text) => (text.isPlain ? [] : text.parts)),
   )
-  // Line ends of Windows mean nothing in JSON, and would hide its structure in a task file.
+  // In JSON, Windows line ends have no meaning, and would make the body hard to read in a task file.
   return { body: /^\s*[{[]/.test(body) ? body.replaceAll('\r\n', '\n') : body }
 }
 
@@ -100,7 +100,7 @@ function multipartBody(
     charsetOf(source),
     given.flatMap(({ value }) => values.parts(value, place)),
   )
-  // Like a browser, JMeter then writes no types of texts.
+  // In this mode, JMeter sends text parts without a content type, as browsers do.
   const isLikeBrowser = settings[0]?.flag('HTTPSampler.BROWSER_COMPATIBLE_MULTIPART') === true
   const parts = [
     ...given

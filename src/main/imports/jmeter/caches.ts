@@ -7,8 +7,8 @@ import type { Sampler } from './flow.ts'
 const STATIC = /\.(?:js|mjs|css|png|jpe?g|gif|svg|ico|woff2?)(?:\?|$)/i
 
 /**
- * Reports the caches of browsers that would save requests of the plan itself; those of embedded files are imported. A
- * cache has no effect if each virtual user requests a page only once before it is cleared.
+ * Reports cache managers that would avoid requests of the plan itself. The caching of embedded files is imported. A
+ * cache has no effect if each virtual user requests a page only once before the cache is cleared.
  *
  * @param isOnce each user executes one iteration.
  */
@@ -26,9 +26,9 @@ export function noteCaches(
     const cache = scope.find(({ type }) => type === 'CacheManager')
     const page = pages.get(name)
     if (cache === undefined || page === undefined) continue
-    // Taurus always adds a cache. It matters for the files of pages.
+    // Taurus always adds a cache, which is meant for embedded files, so it is not reported.
     if (cache.properties.flag('isDefault')) continue
-    // Otherwise, JMeter sends each request, and only asks whether the file has changed.
+    // Without `useExpires`, JMeter sends each request, and only asks whether the file has changed.
     const savesRequests = cache.properties.flag('useExpires')
     if (!savesRequests && !STATIC.test(page)) continue
     const isKept = !isOnce && !cache.properties.flag('clearEachIteration')

@@ -10,8 +10,8 @@ export function chosen(choices: FlowChoice[]): FlowPart[] {
 }
 
 /**
- * Executes all lists in a random order: any of them can be the first, and any two can follow each other. With three lists,
- * these are all orders.
+ * Executes all lists in a random order. Any list can be the first, and any two can follow each other. Only for up to
+ * three lists does this cover every possible order.
  */
 export function inRandomOrder(lists: readonly FlowPart[][]): FlowPart[] {
   const turned = [lists, lists.toReversed()].flatMap((all) =>
@@ -22,8 +22,8 @@ export function inRandomOrder(lists: readonly FlowPart[][]): FlowPart[] {
 }
 
 /**
- * Joins shares of the iterations that follow each other, such as 70 % and 30 %, into one choice. Each part is executed as
- * often as before, and an iteration does not end without any of them.
+ * Joins consecutive parts that each run in a share of the iterations, such as 70 % and 30 %, into one choice. Each part
+ * runs as often as before, but fewer iterations skip them all: none if the shares add up to 100 %.
  */
 export function withJoinedShares(parts: readonly FlowPart[]): FlowPart[] {
   const joined: FlowPart[] = []

@@ -17,7 +17,7 @@ const EQUALS = new RegExp(String.raw`^\s*(!?)\s*(["']?)${VARIABLE}\2\.equals\(\s
 /**
  * Null if a task has nothing like it.
  *
- * @param isExtracted whether a request changes a variable. A value in the plan is then only the first one.
+ * @param isExtracted whether a request changes a variable. The plan then only gives its initial value.
  */
 export function readCondition(
   written: string,

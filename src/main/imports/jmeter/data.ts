@@ -12,7 +12,7 @@ import type { PlanValues } from './values.ts'
 
 /** Data files, and other elements that set variables once per iteration. */
 
-/** More virtual users than this have no row each. */
+/** The most rows of generated numbers, such as one for each virtual user. */
 const MOST_NUMBERS = 1000
 /** Enough of a file to see what its values are like. */
 const EXAMPLE_CHARACTERS = 10_000
@@ -144,7 +144,7 @@ export class PlanData {
     const setting = (name: string, otherwise: number): number =>
       this.#values.number(properties.text(`CounterConfig.${name}`), otherwise)
     const [start, step, end] = [setting('start', 0), setting('incr', 0), setting('end', Infinity)]
-    // Iterations with the same number. Virtual users execute them in turn.
+    // How many iterations get the same number. With a counter per user, the users execute them in turn.
     const repeats = properties.flag('CounterConfig.per_user') ? users : 1
     const numbers = step > 0 ? Math.floor((end - start) / step) + 1 : 1
     const rows = Math.min(iterations, numbers * repeats)
@@ -246,7 +246,7 @@ export class PlanData {
     return rows.filter((row) => row.some((cell) => cell.trim() !== ''))
   }
 
-  /** The format is a text with a zero for each digit that a number has at least. */
+  /** The format is a prefix followed by zeros, which give the minimum number of digits. */
   #randomNumber(element: PlanElement, least: number, most: number): string {
     const format = element.properties.text('outputFormat').trim()
     const [, prefix = '', zeros] = /^([^0#.,;%'\d]*)#*(0+)$/.exec(format) ?? []

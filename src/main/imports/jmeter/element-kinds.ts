@@ -6,7 +6,7 @@ import { isSocketAction, isSocketRequest } from './socket-elements.ts'
 /** What the elements of a plan do, by their class. */
 
 const HTTP = new Set(['HTTPSamplerProxy', 'HTTPSampler', 'HTTPSampler2', 'HTTP2Request', 'HTTP2Sampler'])
-/** They send nothing and change no request. */
+/** Elements that send nothing and change no request. */
 const SILENT =
   /Collector$|Visualizer$|Listener$|Summariser$|^(?:ResultSaver|ProxyControl|HttpMirrorControl|WorkBench|DebugSampler|DebugPostProcessor|JSONFormatter|TestFragmentController|PropertyDisplay|TestPlan|Reporter\w*|\w*Reporter|\w*GraphsGenerator\w*)$/
 /** Elements that change requests, responses or the load; each has its own converter. */
@@ -33,7 +33,7 @@ export function noteForeign(element: PlanElement, notes: ImportNotes): void {
     notes.skip(element.place, reasonFor(element))
 }
 
-/** A link parser replaces patterns in requests by links of the page before. Without any, it changes nothing. */
+/** Whether it is a link parser without effect, because no request has a pattern that it could replace by a link. */
 function isIdleParser({ type, parent }: PlanElement): boolean {
   const requests = parent === null ? [] : [parent, ...parent.all()].filter(isRequest)
   return type === 'AnchorModifier' && !requests.some(({ properties }) => /\.[*+]/.test(properties.allText()))
@@ -44,7 +44,10 @@ export function isKnown(element: PlanElement): boolean {
   return SILENT.test(element.type) || isSocketAction(element) || (APPLIED.test(element.type) && !isScript(element))
 }
 
-/** Whether a thread group consists of this controller, or of simple controllers around it. Its loop is that of the group. */
+/**
+ * Whether this controller is the only step of its thread group, directly or within simple controllers. Its loop then
+ * counts as the loop of the group.
+ */
 export function isOnlyStep({ parent }: PlanElement): boolean {
   if (parent === null || parent.children.filter((one) => one.isEnabled && !isKnown(one)).length !== 1) return false
   return (

@@ -43,7 +43,7 @@ export function embeddedIn(
   return { embedded: Object.keys(embedded).length === 0 ? true : embedded }
 }
 
-/** JMeter can ask for each cached file whether it has changed, whatever the server has said about it. */
+/** Without `useExpires`, JMeter revalidates each cached file, whatever its cache headers say. */
 function cacheOf(scope: readonly PlanElement[]): Pick<EmbeddedSpec, 'cache' | 'revalidate'> {
   const manager = scope.find(({ type }) => type === 'CacheManager')
   if (manager === undefined) return {}
@@ -56,8 +56,8 @@ function cacheOf(scope: readonly PlanElement[]): Pick<EmbeddedSpec, 'cache' | 'r
 const OTHER_PATH = /\.(?:js|css|json|png|jpe?g|gif|svg|ico|woff2?|pdf|xml)(?:\?|$)|\/(?:api|graphql)(?:[/?]|$)/i
 
 /**
- * Only pages have embedded files. The response is none if the request accepts or sends another type, or if the plan reads
- * it as JSON.
+ * Only pages have embedded files. The response is not a page if the request accepts or sends another type, or if the
+ * plan reads it as JSON.
  */
 function mayBePage({
   request: { url, headers },

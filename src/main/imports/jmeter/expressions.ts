@@ -71,6 +71,6 @@ function argumentsOf(text: string): string[] {
       from = at + 1
     }
   }
-  // Those with variables are split again, which removes their backslashes.
+  // Arguments with variables keep their backslashes, which are removed when they are parsed later.
   return [...found, text.slice(from)].map((one) => (one.includes('${') ? one.trim() : unescaped(one.trim())))
 }

@@ -110,7 +110,7 @@ function rulesOf(element: PlanElement, values: PlanValues): Rule[] {
           write: (_, suffix) => jsonExtraction(text('JMESExtractor.jmesPathExpression'), suffix),
         },
       ]
-    // Of a plugin.
+    // This extractor comes from a plugin.
     case 'JSONPathExtractor':
       return [
         {

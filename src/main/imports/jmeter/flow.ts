@@ -20,7 +20,7 @@ export interface Sampler {
   element: PlanElement
   /** The elements that apply to it, the nearest first. */
   scope: readonly PlanElement[]
-  /** Pause before it that is an element of its own, ms. */
+  /** The pause before the request that comes from an element of its own rather than a timer, ms. */
   pauseMs: number
   /** It is not part of every iteration, see {@link StepSpec.once}. */
   once: StepSpec['once']
@@ -258,7 +258,7 @@ export class FlowReader {
     return check === null ? this.#noted(element, 'condition', parts) : [{ if: check, do: parts }]
   }
 
-  /** The parts of each child by itself. */
+  /** The flow of each child, as a separate list. */
   #branches(element: PlanElement, scope: readonly PlanElement[]): { name: string; parts: FlowPart[] }[] {
     const inner = [...appliedIn(element), ...scope]
     return element.children.flatMap((child) => {
@@ -276,7 +276,7 @@ export class FlowReader {
     return lists.length > MOST_SHUFFLED ? this.#noted(element, 'in-order', lists.flat()) : inRandomOrder(lists)
   }
 
-  /** One of its parts; each has a row with its name, its weight and whether it is enabled. */
+  /** Chooses one child by weight. Each child has a row with its name, its weight and whether it is enabled. */
   #weighted(element: PlanElement, scope: readonly PlanElement[]): FlowPart[] {
     const weights = new Map(element.properties.rows('weights').map(([name = '', weight = '']) => [name.trim(), weight]))
     return chosen(

@@ -59,7 +59,7 @@ export function functionValue(name: string, given: readonly (string | null)[], a
       return stored({ variable: /^true$/i.test(first) ? at.userIteration() : 'seq' }, second)
     case 'iterationNum':
       return stored({ variable: at.userIteration() })
-    // The number of users that a throughput timer asks for, at most.
+    // Stands for the number of users that a throughput timer needs. Its maximum, the third argument, is used.
     case 'tstFeedback':
       return stored({ text: third })
     case 'threadGroupName':
@@ -146,7 +146,7 @@ function fixedDate(pattern: string, date: string, shift: string): FunctionValue 
   return { text: format.format(at + (sign === '-' ? -distance : distance)) }
 }
 
-/** A date between two others, as days from today. Without a first one, it is today. */
+/** A random date between two dates, written as days from today. A missing date means today. */
 function randomDate(pattern: string, first: string, last: string): FunctionValue | null {
   const times = [first, last].map((date) => (date === '' ? Date.now() : timeIn(date, pattern)))
   if (times.includes(null) || !parseDateFormat(pattern).ok || pattern.includes('"')) return null

@@ -142,7 +142,7 @@ export class GroupReader {
     return { group, task: own, delay, seconds: seconds ?? estimatedSeconds(own, users), isEstimated: seconds === null }
   }
 
-  /** The requests that are not part of every iteration. A rate of iterations has no users. */
+  /** The requests that are not part of every iteration. With a target rate, none can be sent once per user. */
   #onceOf(
     samplers: readonly Sampler[],
     parts: readonly FlowPart[],
@@ -168,7 +168,7 @@ export class GroupReader {
     const action = group.properties.text('ThreadGroup.on_sample_error')
     const { plan, notes } = this.#context
     const groups = plan.children.filter(({ type, isEnabled }) => isEnabled && /ThreadGroup$/.test(type))
-    // With the only user, the run ends. A user that executes one iteration stops with it.
+    // Stopping the only user ends the run. Stopping a user that has one iteration just ends that iteration.
     const isLast = action === 'stopthread' && !isOnce && users === 1 && groups.length === 1
     if (action === 'stopthread' && !isOnce && !isLast) notes.skip(`${group.name}: ${action}`, 'after-error')
     return {
@@ -178,7 +178,7 @@ export class GroupReader {
   }
 }
 
-/** A rate of iterations has no users that could keep files. */
+/** With a target rate, there are no virtual users, so files are cached per iteration. */
 function withoutUsers(step: StepSpec): StepSpec {
   const { embedded } = step
   return typeof embedded === 'object' && embedded.cache === 'user'

@@ -102,8 +102,8 @@ function nothingIn(plan: PlanElement, notes: ImportNotes): Error {
 }
 
 /**
- * Whether anything in the plan may set a variable: its name is written somewhere else than in a use. Names from other
- * files and from scripts that compute them are not known.
+ * Whether anything in the plan may set a variable, which is assumed if its name occurs other than as a reference. Names
+ * from other files and from scripts that compute them are not known.
  */
 function settersIn(text: string): (name: string) => boolean {
   const others = text.replace(USED, ' ')
@@ -115,7 +115,7 @@ function settersIn(text: string): (name: string) => boolean {
   }
 }
 
-/** The properties in files beside the plan, if any matters. JMeter gets them with `-q`. */
+/** The properties in files beside the plan, if the plan uses any. JMeter gets these files with `-q`. */
 function propertiesBeside(text: string, files: FilesBeside): ReadonlyMap<string, string> {
   if (!/\$\{__(?:P|property)\(|image_parser">true/.test(text)) return new Map()
   const lines = PROPERTY_FILES.flatMap((path) => files.startOf(path, MOST_TEXT).split(/\r?\n/))
@@ -161,7 +161,7 @@ function groupsOf(
   // JMeter also executes thread groups beside the test plan.
   const beside = top.includes(plan) ? top.filter((element) => element !== plan) : []
   const groups = [...plan.children, ...beside].filter(({ type }) => /ThreadGroup$/.test(type))
-  // A plan that executes nothing was probably saved while its groups were tried one by one.
+  // If all groups are disabled, all are imported: the plan was probably saved while they were tried one by one.
   const areAllOff = groups.every(({ isEnabled }) => !isEnabled)
   if (areAllOff && groups.length > 0) notes.take('all-disabled')
   // Without a thread group, the requests are read from the plan itself.
@@ -194,7 +194,7 @@ function planParts(
   return {
     values,
     notes,
-    // The first name is that of the window.
+    // A path usually begins with the root of the tree in JMeter's window, so it is first tried without that name.
     elementAt: (path) => paths.get(path.slice(1).join('\n')) ?? paths.get(path.join('\n')) ?? null,
   }
 }

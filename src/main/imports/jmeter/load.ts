@@ -12,7 +12,7 @@ import type { PlanValues } from './values.ts'
  * once, or if a timer sets one.
  */
 
-/** Length of a load that the plan does not end. */
+/** The duration that is used if the load of the plan has no end. */
 const ENDLESS = '5m'
 /** The lowest rate of a task. Slower starts use virtual users. */
 const LEAST_RATE = 0.1

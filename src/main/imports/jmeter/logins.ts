@@ -11,7 +11,7 @@ interface Request {
   /** The elements that apply to it, the nearest first. */
   scope: readonly PlanElement[]
   place: Place
-  /** On the server of the plan. */
+  /** The URL with the server of the plan, even if the user has chosen another server. */
   url: string
 }
 

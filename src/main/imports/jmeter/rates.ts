@@ -7,7 +7,7 @@ import { RATE_TIMERS } from './timers.ts'
 import { rateStagesOf } from './user-stages.ts'
 import type { PlanValues } from './values.ts'
 
-/** In these modes, the users take turns. */
+/** In these modes, all users share one schedule, so their first requests are delayed too. */
 const SHARED = /^[34]$|calcMode\.[45]|shared/i
 
 /** The lowest rate of all timers. They count requests, a task counts iterations. */

@@ -17,7 +17,7 @@ import type { Place, PlanValues } from './values.ts'
 const NO_HOST = 'http://127.0.0.1:8080'
 /** JMeter sends the parameters of these methods in the URL. */
 const IN_URL = new Set(['GET', 'DELETE', 'OPTIONS'])
-/** It never sends a body with these. With DELETE, it sends the parameters in the URL and as a body. */
+/** JMeter never sends a body with these methods. With DELETE, it sends the parameters in the URL and as a body. */
 const WITHOUT_BODY = new Set(['HEAD', 'TRACE', 'OPTIONS'])
 
 export function requestOf(source: RequestSource): RequestSpec {
@@ -46,7 +46,7 @@ export function urlOf(source: RequestSource): string {
   const path = setting(settings, 'HTTPSampler.path').trim()
   const known = values.fixed(path)
   if (known !== null && /^https?:\/\//i.test(known)) {
-    // JMeter then ignores the parameters.
+    // If the path is a full URL, JMeter ignores the parameters.
     const [, base = '', rest = ''] = /^([^/]*\/\/[^/?#]*)([^]*)$/.exec(known) ?? []
     return moveUrl(`${base}${literally(encodeUrlText(rest))}`, server)
   }

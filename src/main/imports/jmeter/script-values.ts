@@ -65,7 +65,7 @@ const LITERAL = new RegExp(`^${QUOTED}$`)
 const AROUND =
   /^(?:String\.valueOf|Integer\.toString|Long\.toString)\(([^]*)\)$|^\(([^]*)\)$|^([^]*)\.toString\(\)$|^([^]*?)\s+as\s+String$/
 
-/** Null if the value is not plain. */
+/** Null if the expression cannot be translated. */
 export function textOfExpression(code: string, locals: Locals = NOTHING, level = 0): string | null {
   if (code.length > MOST_CHARACTERS || level > MOST_LEVELS) return null
   const written = code.trim()
@@ -90,7 +90,7 @@ export function textOfExpression(code: string, locals: Locals = NOTHING, level =
   return inside === undefined || termsOf(inside) === null ? null : textOfExpression(inside, locals, level + 1)
 }
 
-/** Inserts the numbers for which variables and lengths of lists stand. */
+/** Replaces numeric variables and lengths of lists by their values. */
 function withNumbers(code: string, { texts, lists }: Locals): string {
   return code
     .replace(/\b(\w+)\.(?:length|size)(?:\(\))?/g, (whole, name: string) => String(lists.get(name)?.length ?? whole))

@@ -3,8 +3,8 @@ import { plainScript } from './scripts.ts'
 import type { PlanValues } from './values.ts'
 
 /**
- * The name under which a value is defined that a script sets before this request; null if none does, or if all scripts
- * set the variable to the same value. The nearest script is executed last.
+ * Defines the value that a script gives a variable before this request, and returns the name of that definition. Null
+ * if no script sets it here, or if all scripts set the same value. The nearest script is executed last.
  *
  * @param scope the elements that apply to the request, the nearest first.
  */

@@ -46,7 +46,7 @@ export function isScript({ type }: PlanElement): boolean {
   return SCRIPT.test(type)
 }
 
-/** Null if the element is no script, or does more than this. */
+/** Null if the element is not a script, or does more than set, extract or check values. */
 export function plainScript(element: PlanElement): PlainScript | null {
   if (!isScript(element)) return null
   if (!known.has(element)) known.set(element, new ScriptReader().read(codeOf(element)))
@@ -155,7 +155,7 @@ class ScriptReader {
   }
 }
 
-/** Writes `random.nextInt(5)` without the variable. */
+/** Inlines variables that hold a random generator: `random.nextInt(5)` becomes `new Random().nextInt(5)`. */
 function withoutGenerators(code: string): string {
   const names = [...code.matchAll(GENERATOR)].map(([, name]) => name!)
   return names.reduce(

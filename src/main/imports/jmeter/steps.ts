@@ -102,7 +102,7 @@ export class GroupSteps {
       (i, isKnown): RequestSpec => converterOf(drafts[i]!.element).request(this.#sourceOf(drafts[i]!, isKnown)),
     )
     const steps = drafts.map((draft, i): StepSpec => {
-      // After the last one, the next iteration begins.
+      // JMeter pauses before a request, a task after it. The last step gets the pause of the next iteration's first.
       const next = drafts[i + 1] ?? drafts.find(({ name }) => !once.has(name))!
       const extract = skeleton[i]!.extract!
       const asserted = checksIn(draft.scope, values, notes)
@@ -184,7 +184,7 @@ export class GroupSteps {
     const { element, scope } = draft
     if (!scope.some(({ type }) => type === 'AuthManager' || type === 'HeaderManager')) return null
     const source = this.#sourceOf(draft, () => true)
-    // Logins belong to the server in the plan. A missing one has been reported.
+    // Logins are matched against the server in the plan. Notes are dropped: a missing server is already reported.
     const url = urlOf({ ...source, server: undefined, notes: new ImportNotes() })
     return loginOf({ element, scope, place: source.place, url }, values, notes)
   }
@@ -199,7 +199,7 @@ function converterOf(element: PlanElement): {
   return isSocketRequest(element) ? { url: socketUrlOf, request: socketRequestOf } : { url: urlOf, request: requestOf }
 }
 
-/** The variable for which another one stands in a loop. */
+/** For a loop variable, the variable that it stands for; otherwise the name itself. */
 function sourceOf(name: string, scope: readonly PlanElement[]): string {
   const alias = scope.find(({ type, properties }) => type === 'Alias' && properties.text('variable') === name)
   return alias?.properties.text('source') ?? name

@@ -4,7 +4,7 @@ import type { PlanElement } from './plan.ts'
 import { noteNoHost } from './request.ts'
 import { setting, type RequestSource } from './request-source.ts'
 
-/** TCP samplers. A task can only contain one by itself, because its steps use HTTP. */
+/** TCP samplers. A task can only have one, as its only request, because steps use HTTP. */
 
 const NO_HOST = 'tcp://127.0.0.1:7777'
 
@@ -23,7 +23,7 @@ export function tcpRequestOf(source: RequestSource): RequestSpec {
   const text = setting(settings, 'TCPSampler.request')
   const client = setting(settings, 'TCPSampler.classname')
   const end = endOf(values.fixed(setting(settings, 'TCPSampler.EolByte')) ?? '')
-  // JMeter then reads until the server closes the connection.
+  // Without an end byte, JMeter reads until the server closes the connection.
   if (end === null) notes.skip(element.place, 'first-bytes')
   return {
     method: 'GET',

@@ -55,7 +55,7 @@ function pauseOf(element: PlanElement, values: PlanValues, notes: ImportNotes): 
       return { leastMs: delay, mostMs: delay }
     case 'UniformRandomTimer':
       return { leastMs: delay, mostMs: delay + range }
-    // A pause of a task is evenly distributed; the range is the standard deviation.
+    // Tasks only have uniformly distributed pauses, so use the mean ± one standard deviation (`range`).
     case 'GaussianRandomTimer':
       return { leastMs: Math.max(0, delay - range), mostMs: delay + range }
     case 'PoissonRandomTimer':

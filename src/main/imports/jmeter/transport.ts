@@ -39,7 +39,7 @@ export function transportOf(
   }
 }
 
-/** For a request that may take less time than others of its thread group. */
+/** A task has one timeout, so a request with a shorter timeout than others in its group gets a duration check. */
 export function timeChecks(sampler: Sampler, samplers: readonly Sampler[], values: PlanValues): string[] {
   const timeout = timeoutOf(sampler, values)
   const others = samplers.map((one) => timeoutOf(one, values))

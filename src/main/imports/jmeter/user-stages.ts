@@ -4,7 +4,7 @@ import type { PlanValues } from './values.ts'
 
 /** Thread groups of plugins, whose number of users or rate changes over time. */
 
-/** A number at a time in s; between two points it changes evenly. */
+/** The number of users at a time in s. Between two points, it changes linearly. */
 interface Point {
   at: number
   value: number
@@ -12,7 +12,7 @@ interface Point {
 
 const MOST_STAGES = 1000
 
-/** Null for an ordinary thread group, and for one whose course is empty. All durations are in seconds. */
+/** Null for an ordinary thread group, and for one without stages. All durations are in seconds. */
 export function groupStages(group: PlanElement, values: PlanValues): LoadSpec | null {
   const load = courseOf(group, values)
   return load?.stages?.length === 0 ? null : load
@@ -125,7 +125,7 @@ function ultimateCourse(rows: readonly string[][], values: PlanValues): Point[] 
   ])
 }
 
-/** @param side which value counts where the course jumps. */
+/** @param side which value counts if the number jumps at this time. */
 function valueAt(course: readonly Point[], at: number, side: 'before' | 'after'): number {
   const next = course.findIndex((point) => (side === 'before' ? point.at >= at : point.at > at))
   const [from, to] = [course[next - 1], course[next]]
@@ -134,7 +134,7 @@ function valueAt(course: readonly Point[], at: number, side: 'before' | 'after')
   return to.at === from.at ? to.value : from.value + ((to.value - from.value) * (at - from.at)) / (to.at - from.at)
 }
 
-/** A first group of users, further ones at intervals, and the same when they stop. */
+/** Starts a first batch of users, then further batches at intervals, and stops them in batches too. */
 function steppingCourse(number: (name: string, otherwise?: number) => number): Point[] {
   const all = number('ThreadGroup.num_threads', 1)
   const [batch, period, ramp] = [number('Start users count', all), number('Start users period'), number('rampUp')]
@@ -199,7 +199,7 @@ function stagesOf(points: readonly Point[]): { seconds: number; value: number }[
     const seconds = Number((point.at - at).toFixed(3))
     if (seconds === 0 && point.value === value) continue
     const last = stages.at(-1)
-    // Two stages with the same number are one.
+    // Merge consecutive stages that hold the same number.
     if (last !== undefined && last.value === value && point.value === value && last.seconds > 0 && isFlat(stages))
       last.seconds += seconds
     else stages.push({ seconds, value: point.value })

@@ -144,7 +144,7 @@ export class PlanValues {
     return fixed.trim() === '' || !Number.isFinite(number) ? otherwise : number
   }
 
-  /** A text that cannot change during the run. Each value in it that is not known yet counts as 1. */
+  /** Resolves a text that must be fixed before the run. Each value that is not known yet counts as 1. */
   settled(text: string): string {
     return piecesOf(text)
       .map((piece) => {
@@ -218,7 +218,7 @@ export class PlanValues {
     return this.#stored([value], storedAs)
   }
 
-  /** Within other variables, a task only accepts named values. */
+  /** Moves a generated value to `draw`, because a task only accepts named values within other variables. */
   #named(part: Part): Part {
     if (typeof part === 'string' || /^\w+\./.test(part.variable)) return part
     const name = `random ${Object.keys(this.draw).length + 1}`
@@ -243,7 +243,7 @@ export class PlanValues {
       const examples = place.examplesOf(bound)
       return [{ variable: bound, ...(examples === undefined ? {} : { examples }) }]
     }
-    // Outside of the scope of the scripts, its value depends on what was executed last.
+    // Outside the scope of the scripts, the variable's value depends on which script ran last, so report it.
     const script = this.#several.get(name)
     if (script !== undefined) this.#notes.skip(script, 'script')
     const ours = this.nameOf(name)
@@ -288,7 +288,7 @@ export class PlanValues {
   }
 }
 
-/** The text that stands for a function with a script, `${__groovy(…)}`; null if it is none, or not plain. */
+/** Translates a function with a script, such as `${__groovy(…)}`; null for other functions and complex scripts. */
 function textOfScript({ call, given }: Extract<Piece, { call: string }>): string | null {
   if (!/^(?:groovy|javaScript|BeanShell)$/.test(call)) return null
   const [code = ''] = given

@@ -104,7 +104,7 @@ async function upgraded(document: OpenApiDocument, version: string, notes: Impor
   }
 }
 
-/** The paths without references to operations and parameters, which the conversion would not find in other files. */
+/** The paths with referenced operations and parameters inlined, because the conversion cannot read other files. */
 function writtenOut({ root, follow }: OpenApiDocument): Foreign {
   const withParameters = (holder: Foreign): Foreign =>
     holder['parameters'] === undefined

@@ -12,7 +12,7 @@ import { SECRET, type PostmanVariables } from './variables.ts'
 export function declareData(file: FileBeside | undefined, variables: PostmanVariables): { data?: DataSets } {
   if (file === undefined) return {}
   const format = rowsFormatOf(file.name)
-  // Of a large file, only the beginning is here.
+  // Only the beginning of a large file is available, so drop the last line, which may be incomplete.
   const text = file.text.length < MOST_OF_DATA_FILE ? file.text : file.text.slice(0, file.text.lastIndexOf('\n'))
   const read = readDataText(format, text, file.name)
   if (!read.ok)

@@ -73,7 +73,7 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
   const data = declareData(options.dataFiles?.[0], variables)
   const leaves = leavesOf(collection, variables, notes)
   const selection = new Selection(options.select)
-  // Scripts can only change variables once it is known which requests are sent.
+  // Select the requests with a copy of the variables, because only scripts of selected requests may change them.
   const unsaid = new ImportNotes()
   const first = variables.copy(unsaid)
   const read = leaves.map((leaf) => ({ leaf, selectable: headOf(leaf, first, options, unsaid).selectable }))
@@ -164,7 +164,7 @@ function stepsOf(
     const { auth, authorized } = scripts.authorization(leaf.auth)
     const request = authorized(withHeaders(requestOf(leaf, method, url, variables, options, notes), headers))
     const { vars, env, draw } = variables
-    // The values of a response that is never sent do not exist.
+    // Skip the test scripts of a request that is left out, because there is no response to take values from.
     if (!isSound({ name: leaf.name, request }, { vars, env, draw, ...(data && { data }) }, notes)) return []
     const { checks, extract } = scripts.run(leaf.events, 'test')
     return [

@@ -18,7 +18,7 @@ const MIRRORED: Readonly<Record<Comparison, Comparison>> = {
 }
 
 /**
- * A condition that one check expresses, and another one its opposite.
+ * A condition from two checks: `yes` passes if it is true, and `no` if it is false.
  * @param about the value that they check.
  */
 function condition(yes: string | null, no: string | null, about?: ScriptValue): Condition | null {
@@ -28,7 +28,7 @@ function condition(yes: string | null, no: string | null, about?: ScriptValue): 
   return about?.is === 'json' ? { ...found, also: { yes: furtherFor(yes, about), no: furtherFor(no, about) } } : found
 }
 
-/** What makes a check of a JSON value fail wherever the script does. */
+/** Further checks that make a check of a JSON value fail whenever the script would; null if that is impossible. */
 function furtherFor(check: string | null, { path, holder, isConverted }: JsonValue): string[] | null {
   const operator = check?.slice(formatJsonPath(path).length + 1) ?? ''
   if (isConverted && !/^(?:not )?(?:contains|matches) /.test(operator)) return null
@@ -78,7 +78,7 @@ export function compared(left: ScriptValue, written: string, right: ScriptValue)
   return needing(condition(yes, no, left.of), isNoObject, isNoObject)
 }
 
-/** Equality that is not a comparison of the value itself. Undefined for any other. */
+/** Equality with a special meaning: `typeof`, and comparisons with null or undefined. Otherwise undefined. */
 function specialEquality(left: ScriptValue, value: unknown, isStrict: boolean): Condition | null | undefined {
   if (left.is === 'type') return typeOfIs(left.of, String(value))
   if (left.is === 'json' && !isStrict && (value === null || value === undefined)) {
@@ -211,7 +211,7 @@ export function containing(whole: ScriptValue, part: ScriptValue): ScriptValue |
   return needing(found, [], whole.is === 'body' ? [] : [`${subject} exists`])
 }
 
-/** Whether a value is one of several: of statuses a list, of other values an expression. */
+/** Whether a value is one of several. Statuses become `status in …`, other values a regular expression. */
 export function amongst(value: ScriptValue, choices: readonly unknown[]): ScriptValue | null {
   if (value.is === 'fixed') return known(choices.includes(value.value))
   const statuses = choices.map((one) => (value.is === 'reason' ? statusOf(String(one)) : Number(one)))
@@ -305,8 +305,8 @@ function anyStatus(a: readonly string[], b: readonly string[]): string[] | null 
 }
 
 /**
- * Whether a condition is fulfilled by the usual response, not by an error. Only for such a condition, a task can take
- * the values that a script takes under it.
+ * Whether a condition is true for a successful response rather than for an error. Only then can a task extract the
+ * values that a script takes under this condition.
  */
 export function isOfSuccess({ yes, no }: Condition): boolean {
   return yes === null ? no !== null && !no.some(isGood) : yes.every(isGood)

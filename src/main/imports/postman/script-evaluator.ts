@@ -160,7 +160,7 @@ export class ScriptEvaluator {
         return given.includes(null) ? null : this.#expected(expectedByCall(of, String(method), given as ScriptValue[]))
       const [first] = given
       if (method === 'find' && of.is === 'json' && first?.is === 'function') return this.#found(of, first, names)
-      // These change the list.
+      // These methods change the list, so its value is unknown afterwards.
       if ((method === 'shift' || method === 'pop') && of.is === 'fixed' && callee.object.type === 'Identifier')
         names.assign(callee.object.name, null)
       return calledOn(of, String(method), given)
@@ -315,7 +315,7 @@ function isInside({ path }: JsonValue, outer: ScriptValue): boolean {
   return outer.is === 'json' && outer.path.steps.every((step, i) => step === path.steps[i])
 }
 
-/** The values that are not of a kind. */
+/** For each operator, the values that a JSON path filter has to exclude. */
 const EXCLUDED: Readonly<Record<string, readonly string[]>> = {
   exists: [],
   'is set': ['null'],

@@ -27,7 +27,7 @@ const FILLERS =
 
 const JSON_BODY: ScriptValue = { is: 'json', path: { steps: [] } }
 
-/** Properties of a response. */
+/** The statuses that words such as `pm.response.to.be.success` stand for. */
 const STATUS_CLASSES: Readonly<Record<string, string>> = {
   info: '1xx',
   success: '2xx',
@@ -53,7 +53,7 @@ const COMPARISONS: Readonly<Record<string, string>> = {
   ...{ least: '>=', gte: '>=', greaterThanOrEqual: '>=', most: '<=', lte: '<=', lessThanOrEqual: '<=' },
 }
 
-/** What a chain becomes at its next link: the chain, and what it expects there. */
+/** The result of reading one link of a chain: the chain so far, and the condition that the link expects. */
 export interface Expected {
   next: Expectation
   /** Null: nothing yet. */

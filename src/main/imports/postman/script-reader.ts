@@ -86,7 +86,7 @@ class ScriptReader {
     return true
   }
 
-  /** In `if (json.id) pm.environment.set('id', json.id)`, null is no value. */
+  /** Under a condition such as `if (json.id) pm.environment.set('id', json.id)`, null counts as missing. */
   #guarded(part: TextPart): TextPart {
     const path = typeof part === 'object' && 'extract' in part ? /^(.*) as string$/.exec(part.extract)?.[1] : undefined
     const isGuarded = this.#under.some((check) => check.startsWith(`${path} `) && check !== `${path} exists`)
@@ -184,7 +184,7 @@ class ScriptReader {
       this.#under = [...this.#under, ...(condition.no ?? [UNKNOWN])]
   }
 
-  /** Reads the branch of the usual response. Code in the other one is left out. */
+  /** Reads the branch for a successful response. Code in the other branch is left out. */
   #branches(
     condition: Condition | boolean | null,
     yes: Statement | Expression,
@@ -199,7 +199,7 @@ class ScriptReader {
     const isYes = condition !== null && isOfSuccess(condition)
     const isNo = condition !== null && !isYes && isOfSuccess(negated(condition))
     const other = isYes ? no : yes
-    // Two different actions depend on the response.
+    // Leave out both branches if neither is the one for success, or if the other one has effects too.
     if ((!isYes && !isNo) || (other !== null && this.#acts(other))) {
       this.#leaveOut(yes, names)
       if (no !== null) this.#leaveOut(no, names)

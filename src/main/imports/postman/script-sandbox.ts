@@ -67,7 +67,7 @@ const PROPERTIES: Readonly<Record<string, ScriptValue>> = {
   'pm.response': { is: 'response' },
 }
 
-/** A global name or a property of an object. @param key as written, if it is not the end of the name. */
+/** A global name or a property of an object. @param key the property as written; omitted for a global name. */
 export function propertyOf(sandbox: Sandbox, name: string, key?: string | number): ScriptValue | null {
   if (Object.hasOwn(PROPERTIES, name)) return PROPERTIES[name]!
   const [, object = '', member = ''] = /^([^.]+)\.([^]*)$/.exec(name) ?? []
@@ -84,7 +84,7 @@ export function sandboxCall(sandbox: Sandbox, written: string, given: Given): Sc
   const [, object = '', method = ''] = /^(.*)\.(\w+)$/.exec(name) ?? []
   const [first = null, second = null] = given
   if (Object.hasOwn(SCOPES, object)) {
-    // The older functions store texts.
+    // The older `postman.set…Variable` functions store values as text.
     const isText = name !== written && second?.is === 'fixed' && Boolean(second.value)
     return variableCall(sandbox, SCOPES[object]!, method, isText ? [first, converted('String', second)] : given)
   }
@@ -201,7 +201,7 @@ function parsedText(text: string): ScriptValue | null {
   }
 }
 
-/** Values of the response are text anyway. */
+/** Applies a conversion such as `String` or `Number`. Values of the response are only marked: they are text anyway. */
 function converted(by: string, value: ScriptValue | null): ScriptValue | null {
   if (value === null) return null
   if (value.is === 'fixed') {

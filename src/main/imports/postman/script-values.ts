@@ -53,14 +53,14 @@ export interface JsonValue {
   form?: JsonForm
 }
 
-/** What has to be true of the response, and what if the condition is false. Null: no checks say so. */
+/** The checks that pass if a condition is true (`yes`) and if it is false (`no`). Null: no checks can express it. */
 export interface Condition {
   is: 'condition'
   yes: readonly string[] | null
   no: readonly string[] | null
   /**
    * What a test has to check in addition to `yes` and `no`, for responses of an unexpected shape. It does not decide
-   * which branch is that of the usual response. Null: no checks say so.
+   * which branch is the one for success. Null: no checks can express it.
    */
   also?: { yes: readonly string[] | null; no: readonly string[] | null }
 }

@@ -84,7 +84,7 @@ export class CollectionScripts {
     return { checks: [...new Set(checks)], extract: variables.extract, headers }
   }
 
-  /** A script of a folder is read for each request. */
+  /** Merges the lines per script, because a script of a folder is read once for each request. */
   #leaveOut(event: ScriptEvent, lines: readonly number[]): void {
     const key = `${event.place}: ${event.listen}`
     const all = this.#leftOut.get(key)?.lines ?? new Set()
@@ -104,8 +104,8 @@ export class CollectionScripts {
   }
 
   /**
-   * Splits the authentication of a request: one with values that scripts set is part of the request, because a task has
-   * only one. Before they are set, Postman sends none.
+   * Decides where the authentication of a request goes. If scripts set its values, it becomes part of the request,
+   * because a task has only one `auth`. Until the values are set, Postman sends no authentication.
    */
   authorization(auth: AuthSpec | null): { auth: AuthSpec | null; authorized: (request: RequestSpec) => RequestSpec } {
     const variables = this.#variables

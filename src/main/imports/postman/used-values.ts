@@ -3,8 +3,8 @@ import type { FoundRequest } from '../common/assemble.ts'
 const USED = /\{\{(raw )?(step|draw)\.([\w-]+)\}\}/g
 
 /**
- * Leaves out extracted values that no later request uses, so that a step does not fail without them. A value that is
- * drawn for a single place is drawn there.
+ * Leaves out extracted values that no later request uses, so that a step does not fail without them. A drawn value that
+ * is used only once is inlined there.
  */
 export function withUsedValues(
   found: readonly FoundRequest[],
@@ -15,7 +15,7 @@ export function withUsedValues(
   const count = (written: string, isNamed = false): void => {
     for (const [, raw, kind, name] of written.matchAll(USED))
       if (kind === 'step') needed.add(name!)
-      // Only a named value can be inserted as it is.
+      // Uses with `raw` or in another drawn value need a name. They count twice, so that the value is not inlined.
       else uses.set(name!, (uses.get(name!) ?? 0) + (isNamed || raw !== undefined ? 2 : 1))
   }
   const kept = [...found]

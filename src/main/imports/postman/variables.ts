@@ -48,7 +48,7 @@ export class PostmanVariables {
     }
   }
 
-  /** The same variables with their first values. What is done with them has no effect on these. */
+  /** An independent copy with the current values. Changes to the copy do not affect this object. */
   copy(notes: ImportNotes): PostmanVariables {
     const scopes = Object.fromEntries(SCOPES.map((scope) => [scope, new Map(this.#scopes[scope])]))
     return new PostmanVariables(notes, scopes as Record<VariableScope, Map<string, Entry>>)
@@ -92,7 +92,7 @@ export class PostmanVariables {
     this.#scopes[scope].delete(name)
   }
 
-  /** A text that a script makes, as in a request. @param name of a value that is drawn. */
+  /** Writes a text from a script for use in a request. @param name for the variable, if the text has to be drawn. */
   written(name: string, parts: readonly TextPart[]): string {
     return this.#stored(name, parts)
       .map((part) => (typeof part === 'string' ? this.translated(part) : `{{${part.variable}}}`))

@@ -16,7 +16,7 @@ export interface ExecutionLoad {
   steps: number
 }
 
-/** @param provisioning where Taurus executes the test: values can differ. */
+/** @param provisioning where Taurus executes the test. A setting can have a different value for each place. */
 export function loadOf(execution: Foreign, provisioning: string): ExecutionLoad {
   const setting = (name: string): unknown => {
     const value = execution[name]

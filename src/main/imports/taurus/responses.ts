@@ -24,7 +24,7 @@ export function extractorsOf(request: Foreign): string[] {
       element('JSONPostProcessor', name, {
         'JSONPostProcessor.referenceNames': name,
         'JSONPostProcessor.jsonPathExprs': writtenOf(rule['jsonpath']),
-        // Without a number, Taurus takes a random match. Most paths have only one.
+        // Without a number, Taurus takes a random match. The first is used here, because most paths have only one.
         'JSONPostProcessor.match_numbers': text(rule['match-no']) ?? '1',
       }),
     ),

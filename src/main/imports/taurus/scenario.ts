@@ -117,7 +117,7 @@ function dataSource(source: Foreign, files: FilesBeside): string {
   const isEndless = flagOf(source['loop']) !== false
   const path = writtenOf(source['path'])
   const [line = ''] = files.startOf(path).split('\n')
-  // Taurus recognizes the delimiter as well.
+  // Detect the delimiter, as Taurus does.
   const found = [';', '\t', '|'].find((sign) => line.split(sign).length > line.split(',').length) ?? ','
   return element(flagOf(source['random-order']) === true ? 'RandomCSVDataSetConfig' : 'CSVDataSet', path, {
     filename: path,

@@ -56,7 +56,7 @@ export async function openBrowser({ path, headless = false, insecure = false }: 
   const remove = async (): Promise<void> => {
     if (child.exitCode === null && child.signalCode === null) child.kill()
     await Promise.race([gone, sleep(ENDS_WITHIN_MS, undefined, { ref: false })])
-    // Its other processes can still write for a moment.
+    // Retries, because the browser's child processes can still write to the profile for a moment.
     await rm(profile, { recursive: true, force: true, maxRetries: 10, retryDelay: 100 })
   }
   try {

@@ -53,7 +53,7 @@ interface Sent {
 interface ExtraInfo {
   requestId: string
   headers: Headers
-  /** Of a response. */
+  /** Only in the event for a response. */
   statusCode: number
 }
 
@@ -66,7 +66,7 @@ const NETWORK = {
 }
 /** A recording ends after this number of requests. Static files are counted separately, and further ones left out. */
 export const MOST_REQUESTS = 5000
-/** Limits of one body and of all. Longer bodies, and those of later requests, are left out. */
+/** Size limits for one body and for all bodies together. Bodies beyond a limit are left out. */
 const MOST_CHARACTERS = 4 * 2 ** 20
 const MOST_OF_ALL = 128 * 2 ** 20
 const AUTO_ATTACH = { autoAttach: true, waitForDebuggerOnStart: true, flatten: true }
@@ -154,7 +154,7 @@ export class Recorder {
   /** Opens a site in the first page. Throws AppError `cannot-start` if there is no response. */
   async open(url: string): Promise<void> {
     const { errorText = '' } = await this.#browser.send('Page.navigate', { url }, await this.#page.promise)
-    // The page has opened another one, or a download.
+    // ERR_ABORTED is no failure: the page has navigated to another one, or started a download.
     if (errorText === '' || errorText === 'net::ERR_ABORTED') return
     const reason = String(errorText).replace('net::', '')
     throw new AppError('cannot-start', msg('record.siteFailed', { url, reason }), {
@@ -183,7 +183,7 @@ export class Recorder {
     }
   }
 
-  /** The page waits until it is watched, so that nothing is missed. */
+  /** A new page is paused until the recorder is attached, so that nothing is missed. */
   #attach({ sessionId, targetInfo: { type } }: { sessionId: string; targetInfo: { type: string } }): void {
     const replies: Promise<unknown>[] = []
     const send = (method: string, params?: object): void =>
@@ -200,13 +200,13 @@ export class Recorder {
     }
     send('Target.setAutoAttach', AUTO_ATTACH)
     send('Runtime.runIfWaitingForDebugger')
-    // The first site can load in another process, which is watched only if this one has confirmed the commands.
+    // `open` waits for these replies. Otherwise, a first site that loads in another process would not be recorded.
     if (type === 'page') void Promise.all(replies).then(() => this.#page.resolve(sessionId))
   }
 
   #sent({ requestId, request, redirectResponse, type = '', wallTime }: Sent, session: string): void {
     const before = this.#current.get(requestId)
-    // Some frames are watched twice. Only a redirect has the same id again.
+    // Some frames are reported in two sessions. Ignore a repeated request id, unless it is a redirect.
     if (before !== undefined && (redirectResponse === undefined || before.session !== session)) return
     if (before === undefined && !this.#admits(request.url, type)) return
     const startedAt = wallTime * 1000
@@ -264,7 +264,7 @@ export class Recorder {
     entry.body = { text, ...(base64Encoded === true ? { encoding: 'base64' } : {}) }
   }
 
-  /** A body that the browser has not kept is missing in the recording. */
+  /** Makes `finish` wait for a body. Errors are ignored: a body that the browser has not kept is left out. */
   #wait(work: Promise<void>): void {
     const done = work.catch(() => undefined).finally(() => this.#pending.delete(done))
     this.#pending.add(done)
@@ -306,7 +306,7 @@ export class Recorder {
 class Hops<T> {
   readonly #values = new Map<string, { session: string; hops: T[] }>()
 
-  /** Some frames are watched twice, so only the first session counts. */
+  /** Some frames are reported in two sessions. Only the first session counts. */
   add(request: string, session: string, value: T): void {
     const known = this.#values.get(request)
     if (known === undefined) this.#values.set(request, { session, hops: [value] })
@@ -323,7 +323,7 @@ function textOf(bytes: Buffer): NonNullable<Entry['post']> {
   return isUtf8(bytes) ? { text: bytes.toString('utf8') } : { text: bytes.toString('base64'), encoding: 'base64' }
 }
 
-/** Fields with the same name are in one text, each on its line. */
+/** The browser joins the values of headers with the same name by line breaks. */
 function pairsOf(headers: Headers): { name: string; value: string }[] {
   return Object.entries(headers).flatMap(([name, values]) => values.split('\n').map((value) => ({ name, value })))
 }

@@ -1,8 +1,8 @@
 import { list, number, record, text, type Foreign } from '../../imports/common/foreign.ts'
 
 /**
- * Forms with files that load a new page. The browser does not give their content to the recorder, so the page tells it
- * what it sends.
+ * Forms that upload files and load a new page. The browser does not give their bodies to the recorder, so a script in
+ * the page reports them.
  */
 
 interface SubmittedForm {

@@ -4,7 +4,7 @@ export const BINDING = '__stampedeTyped'
 /** Larger files are left out, bytes. */
 const MOST_OF_FILE = 4 * 2 ** 20
 
-/** Runs in every page. Only entries of a person count, not those of scripts. */
+/** Runs in every page. Reports what a person types, but not input events from scripts. */
 export const TYPED_SCRIPT: string = `(() => {
   if (globalThis.${BINDING}Watched) return
   globalThis.${BINDING}Watched = true
