@@ -180,7 +180,7 @@ class CapacityRun {
   async #hold(spec: TaskSpec, rate: number): Promise<void> {
     const taskId = await this.#prepare(spec, rate)
     const { runId } = await this.#commands['task.start']({ id: taskId })
-    if (this.#stopped) await this.stop() // the search was stopped before this run could be
+    if (this.#stopped) await this.stop() // the search was stopped while this run was starting
     const hold: CapacityHold = {
       rate,
       runId,
@@ -254,7 +254,7 @@ class CapacityRun {
   }
 }
 
-/** Handles errors with this code as if there was no answer, and throws the others. */
+/** Makes an error handler that returns null for errors with this code, and throws the others. */
 const nullIf =
   (code: AppError['code']) =>
   (error: unknown): null => {
@@ -262,7 +262,7 @@ const nullIf =
     throw error
   }
 
-/** The cluster cannot be reached for a while, but its runs continue. */
+/** Ignores an unreachable cluster: its runs continue, so the search keeps waiting. */
 const outOfReach = nullIf('store-unavailable')
 /** A run that was stopped before it began has no summary. */
 const withoutSummary = nullIf('conflict')

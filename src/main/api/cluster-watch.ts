@@ -28,8 +28,8 @@ const MOST_FORMER = 1000
 type Clocks = { now: () => number; monotonic: () => number }
 
 /**
- * What screens and commands show of the cluster: its nodes, its master, and whether Redis can be reached. Like a node,
- * a master is alive while the number of its renewals changes. Without a connection, the last known state is shown.
+ * What screens and commands show of the cluster: its nodes, its master, and whether Redis can be reached. A master
+ * counts as alive while it keeps renewing its lease. Without a connection, the last known state is shown.
  */
 export class ClusterWatch {
   readonly #cluster: Pick<ClusterState, 'nodes' | 'master'>

@@ -63,7 +63,7 @@ export class NoticeBoard {
     this.#hub = hub
   }
 
-  /** `id` names a matter that changes: a new notice replaces the earlier one with the same id. */
+  /** A new notice replaces an earlier one with the same `id`. */
   notify(level: Notice['level'], text: Text, more: Partial<Pick<Notice, 'id' | 'isBrief'>> = {}): void {
     if (this.#sent.has(english(text))) return
     this.#sent.add(english(text))

@@ -6,7 +6,7 @@ import { existing } from './task-commands.ts'
 
 type ImportCommand = Extract<keyof Api, `import.${string}`>
 
-/** Commands that make tasks of files from elsewhere. */
+/** Commands that convert the files of other tools into tasks. */
 export function importCommands({
   tasks,
   importText,

@@ -98,7 +98,7 @@ interface VisitOptions {
   changed: () => void
 }
 
-/** A recorded visit on its way to a task. */
+/** A recorded visit that is being turned into a task. */
 export interface Visit {
   readonly view: RecordingView
   /** Addresses of the servers to which `correlate` sends requests. */

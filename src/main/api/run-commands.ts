@@ -49,7 +49,7 @@ export function runCommands(parts: Parts, stops: Stops): Pick<Api, RunCommand> {
   }
 }
 
-/** Of a long live run, the cluster keeps only the newest seconds. The older ones are in the store already. */
+/** The cluster state keeps only the newest points of a long live run. Older ones are read from the task store. */
 async function pointsOf({ tasks, live }: Parts, id: string, page: PointPage): ReturnType<Api['run.points']> {
   const known = await live.points(id, page.afterMs, page.limit)
   const [next] = known?.points ?? []

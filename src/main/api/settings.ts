@@ -106,7 +106,8 @@ const PAGE = 1000
 
 /**
  * Deletes runs beyond the limits of the retention settings, the oldest first. Live runs, pinned runs and baselines are
- * kept, and do not count, and neither does the newest run. Returns the ids of the deleted runs.
+ * kept, and do not count towards the number of runs. The size limit never deletes the newest of the other runs. Returns
+ * the ids of the deleted runs.
  */
 export async function applyRetention(
   store: Pick<LocalTaskStore, 'runs' | 'deleteRun' | 'bytesOfRuns'>,

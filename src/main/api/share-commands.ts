@@ -12,7 +12,7 @@ export const SHARED_PATH = '/shared/'
 
 /**
  * Links to results. They are stored with the settings of this machine, so they still work after a restart.
- * @param deleteRun the command is returned in a form that also deletes the links to the run.
+ * @param deleteRun is wrapped, so that `run.delete` also deletes the links to the run.
  */
 export function shareCommands(parts: Parts, deleteRun: Api['run.delete']): Pick<Api, ShareCommand> {
   const { settings } = parts
@@ -44,7 +44,7 @@ export function shareCommands(parts: Parts, deleteRun: Api['run.delete']): Pick<
         return {}
       }),
 
-    // The cluster still knows a run that has just ended, so its links would work for a while.
+    // The links are deleted too. Otherwise they would work for as long as the cluster state still has the run.
     'run.delete': async ({ id }) => {
       await deleteRun({ id })
       return change(async (shares) => {

@@ -105,8 +105,8 @@ export class Stops {
 }
 
 /**
- * Writes a stop that workers follow without a master, for the task or for each of its scenarios. `orderNo`: it applies to
- * earlier commands.
+ * Writes a stop that workers follow without a master, for the task or for each of its scenarios. The stop applies only
+ * to assignments with a lower `orderNo`.
  */
 export async function stopWorkers(
   cluster: Pick<ApiParts['cluster'], 'stop'>,

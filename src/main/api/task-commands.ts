@@ -66,7 +66,7 @@ export function taskCommands(
       if (problems.length > 0) throw invalidTask(problems)
       const runId = newId()
       if (hasStages(task.spec)) {
-        // Refuses a task that is running before its setup is executed.
+        // Throws if the task is running already, so that the setup is not executed in that case.
         transition(task, { type: 'start', runId }, 0)
         await startAfterSetup(task, runId, async (spec) => {
           await tasks.update(id, spec)

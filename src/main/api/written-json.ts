@@ -1,4 +1,4 @@
-/** How to write results of which some parts are known as JSON text. */
+/** Faster serializers for results that already have some of their parts as JSON text. */
 const writers = new WeakMap<object, () => string>()
 
 /** Returns the result of a command as JSON text. */

@@ -62,7 +62,7 @@ export interface AppOptions extends OwnNodeOptions {
   openRecordedWindow?: OpenRecordedWindow
   /** Extra permissions for the runs that this process starts: public hosts to load, and whether scripts may run. */
   allowForOwnRuns?: { hosts: readonly string[]; scripts: boolean }
-  /** In a cluster, the runs that this process starts are stopped if more than this part fails, whoever is master. */
+  /** In a cluster, the runs that this process starts are stopped above this error rate, whichever node is master. */
   stopOwnRunsAtErrors?: number
   /** In a cluster, the tasks that this process creates are removed when it closes. Their runs stay. */
   temporaryTasks?: boolean
@@ -154,12 +154,12 @@ interface Context {
   backend: Backend
   /** The tasks of the backend. Each change is announced to the screens. */
   tasks: TaskStore
-  /** Closing the app waits for it. */
+  /** Work that the app waits for when it closes. */
   background: BackgroundWork
   secrets: SecretKeeper
   settings: () => Promise<Settings>
   ownRuns: OwnRuns
-  /** Null if the tasks stay. */
+  /** The tasks to remove when the app closes; null if tasks are kept. */
   temporary: TemporaryTasks | null
   /** Public hosts that a run may load from this machine. Without `runId`: those for a run that this process starts. */
   allowedHosts: (runId?: string) => Promise<string[]>

@@ -3,7 +3,7 @@ import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { withStageResults, type Stages } from './stage-results.ts'
 
-/** Number of runs that have just ended; older ones are read from the store. */
+/** How many completed summaries are kept in memory; older ones are read from the store. */
 const MOST_RUNS = 20
 
 /**

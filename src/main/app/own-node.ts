@@ -24,9 +24,9 @@ export interface OwnNodeOptions {
   allowSaturated?: boolean
   /** Priority in elections, unless the configuration sets one. Higher is preferred; 0: never becomes master. */
   priority?: number
-  /** The process stays after its run has ended. */
+  /** The process keeps running after its run has ended. */
   stays?: boolean
-  /** False if only the other nodes of the cluster make the load. */
+  /** False if only the other nodes of the cluster generate load. */
   carriesLoad?: boolean
 }
 
@@ -50,13 +50,13 @@ export type OwnNode = Pick<RunningNode, 'close' | 'suspend' | 'resume'> & { read
 
 const PRIORITY = 5
 
-/** Starts the node of an app with screens or commands: it makes load and may become master. */
+/** Starts the node of an app with screens or commands: it generates load and may become master. */
 export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts): Promise<OwnNode> {
   const { backend, tasks, config, limits, admit, allowedHosts, onNotice } = parts
   const boot = newBoot()
   const nodeId = await idOf(parts, boot)
   const vitals = createVitals(options.stays === true ? {} : { detailAfterMs: Infinity })
-  // Only lists of nodes show the event-loop delay. A local `stampede run` has none, so it measures it less often.
+  // Only node lists show the event-loop delay. A local `stampede run` is in no list, so it measures less often.
   const isListed = options.stays === true || backend.mode !== 'local'
   const node = startNode({
     cluster: backend.cluster,

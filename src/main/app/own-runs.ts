@@ -31,7 +31,10 @@ export class OwnRuns {
     })
   }
 
-  /** Refuses further starts. A setup can end after the command was stopped, and nobody would stop that run. */
+  /**
+   * Refuses further starts. Otherwise a setup that ends after the command was stopped would start a run that nobody
+   * stops.
+   */
   close(): void {
     this.#isClosed = true
   }

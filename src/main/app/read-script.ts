@@ -12,9 +12,9 @@ const INIT_LIMIT_MS = 60_000
 export interface ScriptReading {
   /** Entry of the process that executes the init code: `engine-process.ts`. */
   process: URL
-  /** Modules from the web are kept in it. */
+  /** The data folder, in which modules from the web are cached. */
   dataDir: string
-  /** Values of `__ENV` that the user has set, and the environment, of which the script gets what it names. */
+  /** Values of `__ENV` that the user has set. From `environment`, the script gets only the variables that it names. */
   env: Record<string, string>
   environment: NodeJS.ProcessEnv
   /** The source of the script, if it was read already. */

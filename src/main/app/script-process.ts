@@ -9,7 +9,7 @@ type Answer<T> = Extract<ScriptReport, { type: T }>
 
 export interface ScriptProcessOptions {
   limitMs: number
-  /** Of the error after this time. */
+  /** Code of the error that is thrown when `limitMs` is exceeded. */
   lateCode?: AppErrorCode
   readable?: readonly string[]
   signal?: AbortSignal
@@ -52,7 +52,7 @@ export async function inScriptProcess<T extends 'inspected' | 'read' | 'called'>
   }
 }
 
-/** Prints what a script writes with `console`. The result on stdout stays readable for programs. */
+/** Prints a script's `console` output to stderr, so that programs can still parse the result on stdout. */
 export function printLog(level: string, text: string): void {
   process.stderr.write(level === 'info' ? `${text}\n` : `${level}: ${text}\n`)
 }

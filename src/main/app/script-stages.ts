@@ -12,7 +12,7 @@ const STAGE_LIMIT_MS = 60_000
 const SUMMARY_LIMIT_MS = 120_000
 
 type ScriptTask = TaskSpec & { script: ScriptSpec }
-/** k6 has exit codes of their own for these. */
+/** Error codes for a timeout. k6 has separate exit codes for a timeout of `setup()` and of `teardown()`. */
 const LATE = {
   setup: { lateCode: 'setup-timeout' },
   teardown: { lateCode: 'teardown-timeout' },

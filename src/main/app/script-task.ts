@@ -119,7 +119,7 @@ function singleScenario(
   }
 }
 
-/** The thresholds of a task with a single scenario that the script has written only with the tag of this scenario. */
+/** For a task with a single scenario: the thresholds that the script sets only with this scenario's tag. */
 export function thresholdsOfScenario({ script, scenarios }: TaskSpec & { script: ScriptSpec }): string[] {
   if (scenarios !== undefined) return []
   const { options = {} } = script
@@ -149,7 +149,7 @@ function severalScenarios(
           exec: exportedFunction(String(exec), functions, script.file),
           ...(env === undefined ? {} : { env: textsOf(env) }),
         },
-        // Otherwise the setting of the task would apply.
+        // Without this, the scenario's thresholds would inherit `abortOnFail` from the task.
         ...(ofWhole['abortOnFail'] === true && thresholds['thresholds'] !== undefined ? { abortOnFail: false } : {}),
         ...thresholds,
         tags: k6Tags(tags),

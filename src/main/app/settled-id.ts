@@ -70,8 +70,9 @@ async function isFree(
 }
 
 /**
- * Uses the times after which a master gives the work of a node to others: until then the old process may still be
- * sending. The time watched locally counts too, because the clock of Redis may have been changed.
+ * Whether the old process has ended. Waits as long as a master does before it gives a node's work to others: until then
+ * the old process may still be sending. The time watched locally counts too, because the clock of Redis may have been
+ * changed.
  */
 function hasEnded({ silentMs, connected }: Occupant, watchedMs: number): boolean {
   if (connected === false) return Math.max(silentMs, watchedMs) >= TIMINGS.goneAfterMs

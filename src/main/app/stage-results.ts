@@ -17,7 +17,7 @@ import type { StageResults } from '../engine/script/call-script.ts'
 export interface Stages {
   setup: StageResults
   teardown: StageResults
-  /** Thresholds that limit only the scenario of the run, to which the two functions do not belong. */
+  /** Thresholds that apply only to the run's scenario. `setup()` and `teardown()` do not count towards them. */
   ofScenario: readonly string[]
 }
 
@@ -50,7 +50,7 @@ export function withStageResults(summary: Summary, stages: Stages): Summary {
   }
 }
 
-/** The metrics that one of the functions has recorded, together with their values in the run. */
+/** The metrics that `setup()` or `teardown()` has recorded, together with their values in the run. */
 function mergedMetrics(summary: Summary, { setup, teardown }: Stages): MetricTotals {
   const totals = new MetricTotals()
   for (const name of new Set([...setup.metrics, ...teardown.metrics].map((metric) => metric.name))) {
@@ -87,7 +87,10 @@ function asTallies(metric: MetricResult): MetricTally[] | null {
   }
 }
 
-/** Results do not list the requests of the two functions, so this share is shown only if a threshold needs it. */
+/**
+ * The run's rate of failed requests; null unless a threshold uses it. Results do not list the requests of `setup()` and
+ * `teardown()`, so a rate that includes them is shown only then.
+ */
 function failedRequests(summary: Summary): MetricTally[] | null {
   if (!summary.thresholds.some((result) => thresholdOf(result)?.step === FAILED_REQUESTS)) return null
   return (summary.scenarios ?? [summary])
@@ -128,7 +131,7 @@ function judgedAgain(
   }
 }
 
-/** The scenarios keep their verdicts, and still count for that of the whole. */
+/** The run's verdict with these thresholds. Scenarios keep their own verdicts, which still count towards it. */
 function verdictWith(
   summary: Summary,
   thresholds: readonly ThresholdResult[],

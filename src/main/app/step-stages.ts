@@ -19,7 +19,7 @@ interface Part {
 }
 
 interface StartedRun {
-  /** The task or its scenarios, as far as their setup has succeeded. */
+  /** The task, or those of its scenarios, whose setup has succeeded. */
   parts: Part[]
   teardown: Promise<void> | null
 }
@@ -115,7 +115,7 @@ export class StepStages {
   }
 }
 
-/** An author who extracts a cookie in the setup knows that the others are not passed on. */
+/** Whether a setup step extracts a cookie. Its author then needs no warning that cookies are not passed on. */
 function extractsSetupCookie({ once, extract = {} }: StepSpec): boolean {
   if (once !== 'setup') return false
   return Object.values(extract).some((expression) => {
@@ -126,7 +126,7 @@ function extractsSetupCookie({ once, extract = {} }: StepSpec): boolean {
   })
 }
 
-/** The cookie to use in an example. */
+/** The cookie that most likely holds the session, as the example in the warning. */
 function likelySession(names: readonly string[]): string {
   return names.find((name) => /sess|sid|auth/i.test(name)) ?? names.at(-1)!
 }

@@ -32,8 +32,8 @@ export interface ClusterState {
   /**
    * Becomes master if there is none. `claimed`: highest epoch known to the caller. `stale`: a lease that was not
    * renewed for twice its duration, by the caller's own clock. It is taken over if it is still unchanged, because it
-   * would last for long if the cluster's clock was set back. After an election only the elected nodes can become
-   * master, each in turn.
+   * would not expire for a long time if the cluster's clock was set back. After an election only the elected nodes can
+   * become master, each in turn.
    */
   acquire(nodeId: string, claimed: number, token: string, stale?: StaleLease): Promise<Acquired | NotAcquired>
   renew(lease: Lease): Promise<Guarded>
@@ -266,7 +266,7 @@ export interface SentinelState {
   elections(): Promise<ElectionRecord[]>
 }
 
-/** The nodes that may become master now, each 2 s after the one before. Valid until one of them has, at most 8 s. */
+/** The nodes that may become master now, each 2 s after the one before. Valid until one does, at most 8 s. */
 export interface Election {
   deputies: string[]
   /** Cluster clock, ms since the epoch. */
@@ -312,7 +312,8 @@ export interface Proposal {
   /** Best first. */
   deputies: string[]
   /**
-   * How many sentinels the cluster should have. The majority is of these, or of the registered ones if they are more.
+   * How many sentinels the cluster should have. A majority is counted from this number, or from the number of
+   * registered sentinels if that is higher.
    */
   configured: number
   considered: Considered[]
@@ -332,7 +333,7 @@ export interface ElectionRecord extends Translatable {
   reason?: string
 }
 
-/** Times of these rules, ms. */
+/** The durations named in the comments on the sentinels above, ms. */
 export const SENTINEL_TIMES = {
   opinion: 3000,
   candidacy: 1500,
@@ -365,7 +366,7 @@ export interface JobState {
   deliver(jobId: string, piece: number, outcome: PieceOutcome): Promise<boolean>
   /** The pieces of an unfinished job that are done. */
   delivered(jobId: string): Promise<number[]>
-  /** The outcomes of these pieces. */
+  /** The outcomes of the pieces that are done, by piece number. */
   outcomes(jobId: string): Promise<Map<number, PieceOutcome>>
   /** Stores the result and ends the job. The outcomes of its pieces are deleted. */
   finish(lease: Lease, jobId: string, result: unknown): Promise<Guarded<'done' | 'over'>>

@@ -80,7 +80,7 @@ class Follower {
     this.#looking = true
     while (this.#again) {
       this.#again = false
-      await this.#take().catch(() => undefined) // unreachable: keeps the last views until the next look
+      await this.#take().catch(() => undefined) // on failure, the last views stay until the next read
     }
     this.#looking = false
   }

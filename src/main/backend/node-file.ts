@@ -102,7 +102,7 @@ function isHeld(lock: string, text: string, now: number): boolean {
   return isAlive({ pid: owner.pid, ticks: owner.ticks ?? null, at: owner.at }, now)
 }
 
-/** Renaming succeeds only once. If it moved a newer lock than the one that was read, that lock is put back. */
+/** Removes a stale lock by renaming it, which only one process can do. A newer lock moved by mistake is put back. */
 function putAside(lock: string, stale: string): void {
   const aside = `${lock}.${process.pid}.${Math.random().toString(36).slice(2)}`
   try {

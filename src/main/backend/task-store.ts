@@ -43,7 +43,7 @@ export interface TaskStore {
 
   runs(filter: RunFilter): Promise<Run[]>
   run(id: string): Promise<Run | null>
-  /** Ids of the runs whose id has this ending, in any case. */
+  /** The run ids with this ending, ignoring case. */
   runsEndingWith(ending: string): Promise<string[]>
   /** Adds a run. Its `spec` is a copy without secrets. If the run exists, nothing changes. */
   openRun(run: Run): Promise<void>
@@ -54,13 +54,13 @@ export interface TaskStore {
   appendPoints(runId: string, points: Point[], events: RunEvent[], state?: string): Promise<void>
   /** All points, or at most `page.limit` after an instant. */
   points(runId: string, page?: PointPage): Promise<Point[]>
-  /** The same as the text of a JSON array. */
+  /** Like {@link points}, but returns the text of a JSON array. */
   writtenPoints(runId: string, page: PointPage): Promise<string>
   events(runId: string): Promise<RunEvent[]>
   /** Closes a run with its summary. Points are stored separately. */
   closeRun(runId: string, summary: Summary): Promise<void>
   summary(runId: string): Promise<Summary | null>
-  /** For long runs, which have many thousand points. */
+  /** Faster than {@link summary} for long runs, which have many thousands of points. */
   summaryWithoutPoints(runId: string): Promise<SummaryWithoutPoints | null>
   /** Changes what users can add to a run. Tags are replaced as a whole. Throws `not-found` for an unknown id. */
   annotateRun(id: string, notes: Partial<Pick<Run, 'note' | 'tags' | 'pinned' | 'baseline'>>): Promise<Run>
@@ -149,7 +149,7 @@ const PAGE = 200
 
 /**
  * The runs that match a filter, newest first. `page` returns runs by task and start time, for which the stores have an
- * index. With `baseline`, it may leave out runs that are none.
+ * index. With `baseline`, it may leave out runs that are not baselines.
  */
 export async function filteredRuns(
   page: (filter: Pick<RunFilter, 'taskId' | 'before'> & { baseline?: true; limit: number }) => Promise<Run[]>,

@@ -41,8 +41,8 @@ export interface NodeOptions {
   /** Also judge runs in which the load generator was saturated. */
   allowSaturated?: boolean
   /**
-   * What a node gets that joins while a run is going on: `never` (default), only load that no node executes; `on-join`,
-   * its part of everything.
+   * How much load a node gets when it joins during a run: `never` (default), only load that no node executes;
+   * `on-join`, its part of everything.
    */
   rebalance?: Rebalance
   /**
@@ -242,7 +242,7 @@ class Mastership {
   async #restored(term: Term): Promise<Snapshot | null> {
     const done = new AbortController()
     const signal = AbortSignal.any([term.signal, done.signal])
-    const trying = { signal, onError: () => undefined } // unreachable: tried again for as long as the term lasts
+    const trying = { signal, onError: () => undefined } // errors are retried for as long as the term lasts
     let snapshot: Snapshot | null = null
     void rounds(() => term.renew(), { ...trying, everyMs: this.#renewMs })
     await rounds(

@@ -44,7 +44,7 @@ const STATUS: Record<AppErrorCode, number> = {
   'store-unavailable': 503,
 }
 
-/** Commands that receive whole files need more: 32 Mi characters, or a run with all of its points. */
+/** Higher body limits for commands that receive whole files: up to 32 Mi characters, or a run with all its points. */
 const MOST_BYTES = new Map([
   ['import.parse', 2 ** 26],
   ['run.import', 2 ** 28],
@@ -52,7 +52,7 @@ const MOST_BYTES = new Map([
   ['proto.read', 2 ** 25],
 ])
 
-/** Bytes of the sign-in form. */
+/** Size limit of the sign-in form, bytes. */
 const MOST_OF_FORM = 4096
 
 /** Handles one HTTP request. */
@@ -98,7 +98,7 @@ export class HttpExchange {
       return this.#askToSignIn(msg('page.wrongLink'))
   }
 
-  /** People get a page, programs an error. */
+  /** Browsers get the sign-in page, other clients a JSON error. */
   async #askToSignIn(problem: Message | null): Promise<void> {
     const { accept = '', 'accept-language': language = '' } = this.#request.headers
     if (!accept.includes('text/html')) {

@@ -4,7 +4,7 @@ import { metricsText, type MetricFamily } from './metrics-text.ts'
 
 /** How long the counters of a run can still be read after its end, ms. Prometheus reads them every 15 s to 5 min. */
 const SHOWN_AFTER_END_MS = 10 * 60_000
-/** Runs that are read. More cannot be in progress on one machine or cluster. */
+/** How many of the newest runs are read. An older run has no metrics, even if it is still in progress. */
 const MOST_RUNS = 50
 
 interface RunMetric extends Pick<MetricFamily, 'name' | 'help'> {

@@ -29,7 +29,7 @@ ${problem === null ? '' : `<p role="alert">${text(problem)}</p>`}
   )
 }
 
-/** The page for a link to a result that does not work, or no longer. */
+/** The page for a shared link that is unknown or no longer valid. */
 export function notSharedPage(acceptLanguage: string): string {
   const text = textsFor(acceptLanguage)
   return page(acceptLanguage, `<h1>${text(msg('share.unknown'))}</h1>\n<p>${text(msg('share.askAgain'))}</p>`)

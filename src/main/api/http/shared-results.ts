@@ -4,8 +4,8 @@ import type { Language } from '../../../shared/messages/message.ts'
 import { same } from './sign-in.ts'
 
 /**
- * A shared result comes from the server of the console, but the reader may be signed in there. `sandbox` gives the page
- * an origin of its own, so that nothing in it could use the console, even if its escaping failed.
+ * A shared result comes from the same server as the console, where the reader may be signed in. `sandbox` gives the
+ * page an origin of its own, so that nothing in it could use the console, even if its escaping failed.
  */
 export const SHARED_HEADERS = {
   'content-security-policy': "sandbox allow-scripts allow-downloads; frame-ancestors 'none'",

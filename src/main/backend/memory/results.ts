@@ -27,8 +27,8 @@ export class MemoryResults {
   }
 
   /**
-   * Accepts samples in order. Older numbers are ignored. A number that skips others ends the step, unless the sender no
-   * longer has the skipped ones.
+   * Accepts samples in order. Older numbers are ignored. At a gap in the numbers, the rest of the batch is refused,
+   * unless the sender no longer has the missing samples.
    */
   report(batch: ReportBatch): number {
     const numbers = this.#numbers(batch.runId)

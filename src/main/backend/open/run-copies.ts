@@ -14,7 +14,7 @@ interface RunCopiesParts {
   onNotice: (text: Text) => void
 }
 
-/** How often a run is tried again that could not be saved, or whose end was missed, ms. */
+/** Interval between attempts to copy a run that could not be saved, or whose end was missed, ms. */
 const RETRY_MS = 5000
 
 /**
@@ -61,7 +61,7 @@ export class RunCopies {
   }
 
   #queue(runId: string): void {
-    this.#work = this.#work.then(() => this.#keep(runId)).catch(() => undefined) // unreachable: tried again
+    this.#work = this.#work.then(() => this.#keep(runId)).catch(() => undefined) // a failed copy is retried
   }
 
   async #keep(runId: string): Promise<void> {

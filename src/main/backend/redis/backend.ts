@@ -89,8 +89,8 @@ export function delayBefore(attempt: number, random: () => number = Math.random)
 
 /**
  * Whether the failure came from the network or the server, and so may be temporary. This includes a wrong password or
- * certificate, which may just be being changed. Errors found by this process itself, such as another secret, have no
- * cause.
+ * certificate, because a change may be under way. Errors that this process finds itself, such as a different secret,
+ * have no `cause` and are permanent.
  */
 function mayPass(error: unknown): error is AppError {
   return (

@@ -8,7 +8,7 @@ import { clientFor, COMMANDS, SUBSCRIBER, type RedisClient } from './clients.ts'
 import { explainRedis, failureOf, isUnselected } from './failures.ts'
 
 export interface ConnectOptions extends RedisLogin {
-  /** For its forms see `redis-address.ts`. */
+  /** See `redis-address.ts` for the accepted forms. */
   address: string
   /** The name under which Redis lists the connection, e.g. `stampede-worker`. */
   name?: string
@@ -158,7 +158,7 @@ export async function serverFacts(client: { info(): Promise<string> }): Promise<
   }
 }
 
-/** All versions of Valkey are new enough, here and below. */
+/** Every version of Valkey is new enough, and also supports script flags. */
 export function isTooOld({ name, version }: ServerFacts): boolean {
   return version !== null && name !== 'Valkey' && isBefore(version, OLDEST)
 }

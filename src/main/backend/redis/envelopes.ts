@@ -6,11 +6,11 @@ import { bytesFromJson, bytesToJson } from '../../../shared/base64.ts'
 import { AppError, TranslatableError, reasonOf } from '../../../shared/errors.ts'
 import type { Notify } from '../cluster-state.ts'
 
-/** Most places remembered, so that forged entries in ever new places fill neither memory nor log. */
+/** Most places that are reported, so that forged entries under ever-changing keys cannot fill the memory or the log. */
 const REMEMBERED = 1000
 /**
- * From this many refused entries on it is no accident, and the user is warned. The next warning comes at ten times as
- * many.
+ * This many refused entries are unlikely to be an accident, so the user is warned. The next warning comes at ten times
+ * as many.
  */
 const ALARM_AT = 10
 

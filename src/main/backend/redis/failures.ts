@@ -2,7 +2,7 @@ import { msg, type redis } from '../../../shared/messages/en/redis.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
 
-/** All known failures of Redis: the messages with a cure. */
+/** All known failures of Redis: the message keys that have a `.cure` text, which tells the user how to fix it. */
 export type RedisFailure = keyof typeof redis extends infer K
   ? K extends `redis.${infer Name}.cure`
     ? Name extends `step.${string}`
@@ -39,8 +39,8 @@ const NOT_CONNECTED =
   /isn't writeable|max retries per request|Connection is closed|ECONNRESET|EPIPE|socket hang up|aborted due to connection close|None of startup nodes/i
 
 /**
- * `starting`: there was no working connection before. A connection that is closed without a message then has another
- * reason than later.
+ * `starting`: there was no working connection before. A connection that is closed without a message is then
+ * `closed-at-once` instead of `not-connected`.
  */
 export function failureOf(error: unknown, starting: boolean): RedisFailure | null {
   const message = messageOf(error)
@@ -49,7 +49,7 @@ export function failureOf(error: unknown, starting: boolean): RedisFailure | nul
   return NOT_CONNECTED.test(message) ? (starting ? 'closed-at-once' : 'not-connected') : null
 }
 
-/** A failure and its cure as texts. `label`: the address without the password. */
+/** Describes a failure and how to fix it. `label`: the address without the password. */
 export function describeFailure(
   error: unknown,
   label: string,
@@ -84,7 +84,7 @@ export function isUnselected(error: unknown): boolean {
   return (error as { command?: { name?: string } } | null)?.command?.name === 'select'
 }
 
-/** The error of a cluster client contains that of its last node. */
+/** Code and message of an error. For a Redis Cluster client, those of its last node's error. */
 function messageOf(error: unknown): string {
   const {
     code = '',

@@ -6,8 +6,8 @@ import { jobResultShape, jobShape, pieceShape } from './shapes.ts'
 import { guardedOf, listOf, numberOf, pairsOf, textOf, type RedisSpace } from './space.ts'
 
 /**
- * The jobs of a cluster in Redis. Outcomes and results with a wrong signature are ignored, so their pieces are done
- * again.
+ * The jobs of a cluster in Redis. Outcomes and results with a wrong signature are not returned. The piece of such an
+ * outcome still counts as done, and the master treats it as failed.
  */
 export class RedisJobs implements JobState {
   readonly #space: RedisSpace

@@ -13,7 +13,7 @@ const FINDS_TEXTS = 1
 
 /**
  * Stores each large part of a cluster's tasks and runs once, and records which of them use it. While a node of the
- * released version is present, tasks are written whole, because that node may become master or execute them.
+ * first release is present, tasks are written whole, because that node may become master or execute them.
  */
 export class RedisLargeTexts {
   readonly #space: RedisSpace
@@ -51,7 +51,7 @@ export class RedisLargeTexts {
     for (const hash of hashes) await this.#space.run(releaseText, [hash, owner])
   }
 
-  /** Only reads, so that a command for a known task succeeds even if Redis is full. */
+  /** Whether the text is stored for this owner. Only reads, so commands for a known task work even if Redis is full. */
   async #isNoted(hash: string, owner: string): Promise<boolean> {
     const key = `${this.#space.prefix}store:text:${hash}`
     return (

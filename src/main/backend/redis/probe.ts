@@ -35,12 +35,12 @@ type Step = ConnectionStep['step']
 type Found = Omit<ConnectionStep, 'step'>
 
 const STEPS: readonly Step[] = ['dns', 'tcp', 'tls', 'auth', 'server', 'policy', 'secret']
-/** If a certificate expires sooner, there is a warning, days. */
+/** A certificate that expires in fewer days than this causes a warning. */
 const SOON_DAYS = 14
 
 /**
- * Tests the way to Redis step by step, until one fails. Writes nothing. Throws AppError `bad-input` for an invalid
- * address or namespace.
+ * Tests the connection to Redis step by step, until one fails. Writes nothing. Throws AppError `bad-input` for an
+ * invalid address or namespace.
  */
 export async function probeRedis(options: ProbeOptions): Promise<ConnectionStep[]> {
   const probe = new Probe(options)

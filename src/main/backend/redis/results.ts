@@ -194,8 +194,8 @@ export class RedisResults {
 }
 
 /**
- * The last commit of a run stays until a master removes it, which can take a day, and no node needs its secrets any more.
- * The state contains the run several times, and also the runs of its scenarios.
+ * Masks the secrets in the last commit of a run: no node needs them any more, and the commit can stay for a day if no
+ * master removes it. The state contains the run several times, and also the runs of its scenarios.
  */
 function withoutSecrets({ state, view }: AggregateCommit): Pick<AggregateCommit, 'state' | 'view'> {
   const archived = (run: Run): Run => ({ ...run, spec: archivedSpec(run.spec) })
@@ -227,13 +227,12 @@ function samplePlace(runId: string, source: string, seq: string): string {
 }
 
 /**
- * Accepts samples of one boot of a node in order. Older numbers are ignored. A number that skips others ends the step,
- * unless the sender no longer has the skipped ones; then the gap is marked.
+ * Accepts samples of one boot of a node in order. Older numbers are ignored. At a gap in the numbers, the rest of the
+ * batch is refused, unless the sender no longer has the missing samples; then the gap is marked.
  *
  * KEYS 1 prefix
  * ARGV 1 run · 2 node#boot · 3 oldest number that the sender still has · 4 fewest samples kept · 5 samples kept per
- *      node
- *      6 how long they are kept after the last report, ms · then pairs: number · envelope
+ *      node · 6 how long they are kept after the last report, ms · then pairs: number · envelope
  * returns the last number accepted
  */
 const report = script(
@@ -272,9 +271,8 @@ return int(last)
  *
  * KEYS 1 prefix
  * ARGV 1 epoch · 2 token · 3 run · 4 revision expected · 5 new revision · 6 new cursor · 7 stream id from which samples
- *      are
- *      still needed, or '' · 8 state · 9 view · 10 summary or '' · 11 points kept · 12 how long the data is kept, ms
- *      13 number of points
+ *      are still needed, or '' · 8 state · 9 view · 10 summary or '' · 11 points kept
+ *      12 how long the data is kept, ms · 13 number of points
  *      then pairs: ms of the run · envelope, and the envelopes of the events
  * returns {'ok', 'done' | 'conflict'} or {'fenced', epoch | '', node | ''}
  */

@@ -18,9 +18,9 @@ import { listOf, pairsOf, textOf, type RedisSpace } from './space.ts'
 const MOST_ATTEMPTS = 5
 /** More points than the longest run has. */
 const KEPT_POINTS = 200_000
-/** Part of `maxmemory` from which on old runs are deleted. */
+/** Old runs are deleted when Redis uses more than this fraction of `maxmemory`. */
 const NEARLY_FULL = 0.8
-/** Other programs may fill the same Redis, so that deleting all runs would not help. */
+/** Most runs deleted at a time. If other programs have filled Redis, even deleting all runs would not help. */
 const DELETED_AT_ONCE = 20
 /** Points or events read at once. */
 const PAGE = 2000
@@ -86,7 +86,7 @@ export class StoredRuns {
     return run && this.#whole(run)
   }
 
-  /** Few commands search for a run by a part of its id: all ids are read. */
+  /** Reads all ids. That is acceptable, because few commands search for a run by the end of its id. */
   async endingWith(ending: string): Promise<string[]> {
     const ids = await this.#space.ask((redis) =>
       redis.zrevrangebyscore(`${this.#space.prefix}store:runs`, '+inf', '-inf'),

@@ -10,8 +10,8 @@ import { deletedShape, taskShape } from './shapes.ts'
 import { pairsOf, textOf, type RedisSpace } from './space.ts'
 
 /**
- * A change starts again if another process has written meanwhile. So many failures in a row mean that something is
- * wrong.
+ * Most attempts at a change, which is retried if another process has written meanwhile. This many conflicts in a row
+ * mean that something is wrong.
  */
 const ATTEMPTS = 100
 const WANTS: ReadonlySet<Task['status']> = new Set(['pending-run', 'pending-rate-change', 'pending-stop'])
@@ -154,8 +154,7 @@ return found
  *
  * KEYS 1 prefix
  * ARGV 1 task · 2 SHA-1 of what was read, '' for nothing · 3 envelope, '' to remove it · 4 '1' if it has a pending
- *      command
- *      5 envelope for the list of deleted tasks, '' for none
+ *      command · 5 envelope for the list of deleted tasks, '' for none
  * returns 'done' or 'conflict'
  */
 const swapTask = script(

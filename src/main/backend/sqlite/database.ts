@@ -256,7 +256,7 @@ const MIGRATIONS: readonly string[] = [
 
 /**
  * Tables for large parts of tasks, see `large-texts.ts`. They are created when the first one is stored, and do not
- * raise `user_version`, so that released versions can still open the file.
+ * raise `user_version`, so that earlier releases can still open the file.
  */
 export const LARGE_TEXT_TABLES: readonly string[] = [
   'CREATE TABLE IF NOT EXISTS large_texts (hash TEXT PRIMARY KEY, text TEXT NOT NULL) STRICT',
@@ -265,7 +265,7 @@ export const LARGE_TEXT_TABLES: readonly string[] = [
 
 /**
  * Column for the rates of single scenarios. It is added when the first one is stored, and does not raise
- * `user_version`, so that released versions can still open the file.
+ * `user_version`, so that earlier releases can still open the file.
  */
 export const WANTED_RATES_COLUMN = 'ALTER TABLE tasks ADD COLUMN wanted_rates TEXT'
 

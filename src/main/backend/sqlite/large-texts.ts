@@ -41,7 +41,7 @@ export class SqliteLargeTexts {
   }
 
   /**
-   * Deletes parts that no task or run uses any more. Also covers tasks and runs that a released version has deleted.
+   * Deletes parts that no task or run uses any more. Also covers tasks and runs that an earlier release has deleted.
    */
   tidy(): void {
     if (!this.#isUsed()) return

@@ -9,7 +9,7 @@ const MOST_CHARACTERS = 2 ** 24
 /** Tasks that are parsed at once, in a few ms. Other work of this process goes on in between. */
 const SLICE = 200
 
-/** One text, because thousands of rows take ten times as long. */
+/** Returns all ids and revisions as one JSON text, because reading thousands of rows takes ten times as long. */
 const VERSIONS = `
   SELECT json_group_array(json_array(id, revision) ORDER BY updated_at DESC, id DESC) AS versions
   FROM tasks WHERE deleted_at IS NULL`
@@ -51,7 +51,7 @@ export class SqliteTaskList {
       'SELECT * FROM tasks WHERE deleted_at IS NULL AND id IN (SELECT value FROM json_each(?))',
       (row): ParsedTask => {
         const task = taskOf(row)
-        // Tasks that the released version stored contain their large parts.
+        // Tasks stored by the first release still contain their large parts, so these are removed here.
         return { task: { ...task, spec: lightSpec(task.spec, () => '') }, characters: (row['spec'] as string).length }
       },
       JSON.stringify(ids),

@@ -36,7 +36,7 @@ export function openSqliteTaskStore(path: string, options: SqliteTaskStoreOption
   return new SqliteTaskStore(new SqliteDatabase(path, now), now, options.owner ?? thisProcess(now()))
 }
 
-/** Finds the few baselines among thousands of runs without parsing these. */
+/** Finds the few baselines among thousands of runs without parsing their JSON. */
 const IS_BASELINE = `AND instr(run, '"baseline":true') > 0`
 
 class SqliteTaskStore implements LocalTaskStore {
@@ -261,7 +261,7 @@ class SqliteTaskStore implements LocalTaskStore {
     return closeOrphans(this.#database, this, this.#now())
   }
 
-  /** Everything but free pages and tasks. */
+  /** The size of the database without free pages, tasks and large parts. */
   async bytesOfRuns(): Promise<number> {
     const used = this.#database.get(
       `SELECT (page_count - freelist_count) * page_size AS bytes
@@ -289,7 +289,7 @@ class SqliteTaskStore implements LocalTaskStore {
     return [...this.#database.notices]
   }
 
-  /** Open runs and tasks of this process no longer have an owner, so that another process can close them. */
+  /** Removes this process as the owner of its open runs and tasks, so that another process can close them. */
   async close(): Promise<void> {
     try {
       this.#database.run('UPDATE runs SET owner = NULL WHERE owner = ? AND ended_at IS NULL', this.#owner)
@@ -372,7 +372,9 @@ class SqliteTaskStore implements LocalTaskStore {
     return task
   }
 
-  /** Most tasks have no scenarios, and most files no column for their rates. */
+  /**
+   * Stores the rates of a task's scenarios. Their column is added on first use, because most tasks have no scenarios.
+   */
   #writeRates(id: string, rates: Task['wantedRates']): void {
     if (rates === undefined) return
     if (this.#database.get("SELECT 1 FROM pragma_table_info('tasks') WHERE name = 'wanted_rates'") === undefined)
@@ -381,7 +383,7 @@ class SqliteTaskStore implements LocalTaskStore {
   }
 }
 
-/** For lists. Runs that the released version stored contain their large parts. */
+/** A run without its large parts, for lists. Runs stored by the first release still contain them. */
 function light(run: Run): Run {
   return { ...run, spec: lightSpec(run.spec, () => '') }
 }

@@ -28,7 +28,7 @@ export interface Candidate {
   tryBeMaster(remembered: number): Promise<Acquired | null>
   /**
    * Calls `wake` when it is worth trying at once; otherwise there is one try per second. Returns the function that
-   * ends this.
+   * unsubscribes.
    */
   onChance?(wake: () => void): () => void
 }
@@ -72,7 +72,7 @@ export interface WorkNodeDriver extends BaseNodeDriver {
   clusterNow(): number
   /** Sum of all jumps of the cluster's clock since this node started, ms. */
   readonly steppedMs: number
-  /** The part of `steppedMs` that the last master has taken into account, ms. The next master does so with the rest. */
+  /** The part of `steppedMs` by which the last master has corrected start times, ms. The next one applies the rest. */
   readonly followedMs: number
   /** How long this node has been in contact with the cluster state without a break or a jump of its clock, ms. */
   readonly watchedMs: number
@@ -85,8 +85,8 @@ export interface WorkNodeDriver extends BaseNodeDriver {
   /** Asks the master to give this node's work to others. Resolves when none is left, or when the signal is aborted. */
   drain(signal: AbortSignal): Promise<void>
   /**
-   * Cancels what is still open of work that others have taken over. Resolves when all its results have arrived, or when
-   * the signal is aborted.
+   * Cancels the requests in flight of work that other nodes have taken over. Resolves when all results have arrived, or
+   * when the signal is aborted.
    */
   cancelOpen(signal: AbortSignal): Promise<void>
   /** The machine is about to sleep: stops sending at once. */
@@ -112,7 +112,9 @@ export interface Carried {
   /** Applies the newest manifest. Work that is not in it is ended. */
   obey(manifest: Manifest, order: Applied): void
   obeyStops(stops: HeartbeatReply['stops']): void
-  /** Receives which results of this process the cluster state has. `sentAt`: when that was requested, monotonic ms. */
+  /**
+   * Takes note of which results the cluster state has accepted. `sentAt`: when the heartbeat was sent, monotonic ms.
+   */
   hearAccepted(accepted: HeartbeatReply['accepted'], sentAt: number): void
   /** Uploads results to the cluster state. Called once a second, and after `onSample`. */
   upload(): Promise<void>
@@ -120,7 +122,7 @@ export interface Carried {
   extendLease(untilMs: number): void
   /** The clocks of this machine stood still for a while (sleep). */
   rejoin(): void
-  /** Cancels what is still open of work that others have taken over; its results are delivered. */
+  /** Cancels the requests in flight of work that other nodes have taken over. The results are still delivered. */
   cancelOpen(): void
   /** Ends all work at once. */
   kill(): Promise<void>
@@ -147,10 +149,10 @@ export interface NodeIdentity {
   name: string
   /** Random, new at each start. */
   boot: string
-  /** By the clock of its machine, ms since the epoch. */
+  /** When the process started, by the clock of its machine, ms since the epoch. */
   startedAt?: number
   role: NodeInfo['role']
-  /** In elections; 0: never becomes master. */
+  /** Priority in elections; 0: never becomes master. */
   priority: number
   version: string
   /** Version of Node.js. */
@@ -222,13 +224,13 @@ export interface MasterDeps {
   cluster: ClusterState
   tasks: TaskStore
   term: Term
-  /** The working side of the same node: a master makes load too. */
+  /** The working side of the same node: a master generates load too. */
   workDriver: WorkNodeDriver
   strategy: Strategy
   version: string
   /** Also judge runs in which the load generator was saturated. */
   allowSaturated: boolean
-  /** What a node gets that joins while a run is going on. */
+  /** How much load a node gets when it joins during a run. */
   rebalance: Rebalance
   limits: Pick<NodeLimits, 'stopAtErrors'>
   /**

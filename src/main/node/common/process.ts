@@ -37,8 +37,8 @@ function isYounger(boot: string, other: string): boolean {
 }
 
 /**
- * Two heartbeats of a living process are at least this far apart, ms. Delayed last heartbeats of a dead one arrive
- * together.
+ * Another process counts as alive only if two of its heartbeats are seen at least this far apart, ms. The delayed last
+ * heartbeats of a dead process arrive together.
  */
 const APART_MS = 400
 
@@ -90,5 +90,5 @@ export class DuplicateIdDetector {
   }
 }
 
-/** Message of a process that has stopped for this reason. */
+/** Message of a process that has stopped because another one uses its id. */
 export const ID_TAKEN = msg('node.idTakenStopped')

@@ -3,7 +3,7 @@
  * wake-ups during a round cause one more round. Rounds never overlap.
  */
 export interface RoundsOptions {
-  /** A function is called after each round. */
+  /** Longest wait for the next round, ms. If it is a function, it is called after each round. */
   everyMs: number | (() => number)
   signal: AbortSignal
   /** Minimum pause after a round, ms. Wake-ups wait for its end. */

@@ -21,8 +21,8 @@ import type { EndedRuns } from './ended-runs.ts'
 import { ManifestWriter } from './manifest-writer.ts'
 
 /**
- * After a task store has accepted a report, it is not sent again for this long, ms: the list of pending tasks may be
- * older.
+ * A report that the task store has accepted is not sent again for this long, ms. The list of pending tasks may have
+ * been read before the report, and so still contain the command.
  */
 const REPORT_AGAIN_MS = 3000
 
@@ -106,7 +106,7 @@ export class Distributor {
     })
   }
 
-  /** What the previous master saved of a run contains only the id of its task. */
+  /** Reads the tasks of runs taken over from the previous master, which saved only the task ids. */
   async #loadTasks(): Promise<void> {
     for (const manager of this.#runs.active.values())
       manager.task ??= await this.#deps.tasks.task(manager.run.state.run.taskId)
@@ -248,7 +248,9 @@ export class Distributor {
       await this.#report(task, { type: 'rate-changed', ...runOf(task), ...ratesOf(task) })
   }
 
-  /** False again after a while: a store that still lists the command by then has lost the report. */
+  /**
+   * True only for `REPORT_AGAIN_MS` after the report: a store that still lists the command then has lost the report.
+   */
   #hasReported({ id, revision }: Task): boolean {
     const reported = this.#reported.get(id)
     return reported?.revision === revision && this.#deps.monotonic() - reported.at < REPORT_AGAIN_MS

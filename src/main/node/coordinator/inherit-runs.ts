@@ -12,7 +12,7 @@ export interface InheritedRuns {
   wholes: Map<string, WholeRun>
   /** Ids of runs that have ended. */
   ended: string[]
-  /** Ids of the runs of a task with several scenarios of which some are missing. They cannot be continued. */
+  /** Ids of runs that cannot be continued, because their task has several scenarios and one of its runs is missing. */
   lost: string[]
 }
 

@@ -29,8 +29,8 @@ export class ManifestWriter {
   }
 
   /**
-   * Epoch and revision of the manifests in force if this master wrote them; zeros before that, as no node can follow it
-   * yet.
+   * Epoch and revision of the manifests in force. Both are 0 until this master has written its first manifests, because
+   * no node can follow it before that.
    */
   get stamp(): Stamp {
     return this.#isOurs ? { epoch: this.#deps.term.lease.epoch, revision: this.#revision } : { epoch: 0, revision: 0 }

@@ -138,7 +138,8 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
   }
 
   /**
-   * With many nodes there is always news. Without a pause, checking all nodes for each of them would take all the time.
+   * With many nodes, notifications arrive constantly. Without a pause between rounds, the master would spend all its
+   * time checking the nodes.
    */
   protected get restMs(): number {
     return Math.min(MOST_REST_MS, Math.floor(this.clusterNodes.size * REST_MS_PER_NODE))

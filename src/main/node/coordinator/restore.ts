@@ -23,7 +23,8 @@ export async function restoreLost(
   snapshot: Snapshot,
   deps: RestoreDeps,
 ): Promise<Snapshot | null> {
-  // There was a newer term. Its master knows more, or it was this node and the reply to its request was lost.
+  // Restore nothing if there was a newer term, because its master knew more. A blank state is the exception: that term
+  // may have been this node's own attempt, whose reply was lost.
   const isBlank = snapshot.revision === 0 && snapshot.aggregates.length === 0
   if (memory === null || (snapshot.epoch > rememberedEpoch && !isBlank)) return snapshot
   const lost = memory.runs.filter((run) => isLost(run, snapshot))
@@ -56,7 +57,7 @@ export async function restoreLost(
 /** All samples are read from the start: after data loss their positions may have changed. */
 const FROM_THE_START = ''
 
-/** Sample numbers only rise, so the side that has counted more is newer. */
+/** Whether the stored run is missing or older than the remembered one. The copy with more samples counted is newer. */
 function isLost({ run, aggregate }: RememberedRun, { aggregates }: Snapshot): boolean {
   const stored = aggregates.find(({ runId }) => runId === run.id)
   if (stored === undefined) return true

@@ -25,7 +25,7 @@ interface Hooks {
 
 /**
  * Adds the nodes' samples to the counts of the runs, closes seconds, commits what all screens show, and ends runs. It
- * has a loop of its own, so that many results cannot delay commands, nor commands results.
+ * has a loop of its own, so that results and commands cannot delay each other.
  */
 export class ResultProcessor {
   readonly #deps: MasterDeps
@@ -56,8 +56,8 @@ export class ResultProcessor {
       this.#readAgain()
       throw error
     })
-    // If the cluster state has lost data, manifests may be lost that all nodes wait for. A new term starts from what is
-    // left.
+    // A lower revision means that the cluster state has lost data, possibly manifests that all nodes are waiting for.
+    // End the term, so that a new one starts from what is left.
     if (!polled.ok || polled.value.revision < revision) return term.fenced()
     const { cursor, results, intents } = polled.value
     this.#cursor = cursor
@@ -76,7 +76,8 @@ export class ResultProcessor {
   }
 
   /**
-   * Reads samples that arrived before their run was active: nodes executed it already when the cluster state lost it.
+   * Reads from the start again, to get samples that arrived before their run was active on this master. That happens
+   * when the cluster state loses a run that nodes are executing.
    */
   #readSkipped(): void {
     this.#cursor = ''
@@ -110,7 +111,7 @@ export class ResultProcessor {
     this.#wholes.delete(id)
   }
 
-  /** The same command as a user's. If the task store is unreachable, it is tried again with the next second. */
+  /** Stops a run with the same command as a user. If the task store is unreachable, this is retried a second later. */
   async #stop({ id: runId, taskId }: Run): Promise<void> {
     await this.#deps.tasks.change(taskId, { type: 'stop', runId }).catch(() => undefined)
   }

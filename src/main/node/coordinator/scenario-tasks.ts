@@ -6,8 +6,8 @@ import type { Task } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
 
 /**
- * The task store for the master: each scenario of a task is an ordinary task too. Nothing is stored of the runs of single
- * scenarios, because the run of the whole contains their results. Only the whole reports its state. A stop of one
+ * The task store for the master: each scenario of a task is an ordinary task too. The runs of single scenarios are not
+ * stored, because the run of the whole contains their results. Only the whole reports its state. A stop of one
  * scenario, for example because a threshold failed, stops the whole.
  */
 export function withScenarioTasks(store: TaskStore): TaskStore {

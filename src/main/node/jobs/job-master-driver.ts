@@ -120,7 +120,7 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
   }
 }
 
-/** For a piece that counts as done but cannot be read: forged or damaged. */
+/** The outcome of a piece that counts as done, but whose stored outcome is forged or damaged. */
 const LOST: PieceOutcome = { ok: false, ...texts({ why: msg('job.resultDamaged') }) }
 
 /** Writes the manifests of nodes that work on jobs, in one commit and only if something in them has changed. */

@@ -35,7 +35,7 @@ export const NOTHING_SEEN: MastershipSeen = {
   lastMaster: null,
 }
 
-/** Candidates of a lower rank wait no longer than this rank. */
+/** Limits the wait of a candidate: those ranked further down wait as long as one with this rank. */
 const LAST_RANK = 20
 
 /**
@@ -95,8 +95,8 @@ function canLead({ role, priority }: Pick<Self, 'role' | 'priority'>): boolean {
  * In how many ms a candidate should send its next heartbeat at the latest; Infinity if the usual interval will do.
  *
  * Without sentinels, each candidate counts its wait from the heartbeat that showed no master. For the best one to go
- * first, all must learn this within one step of the race. So they ask more often while the lock can expire: the last
- * renewal took place at most one heartbeat before it was seen.
+ * first, all must learn this within `raceStepMs` of each other. So they send heartbeats more often when the lock is
+ * about to expire. That starts one heartbeat early, because a renewal is seen up to one heartbeat late.
  */
 export function nextHeartbeatInMs(
   { reply, unrenewedSince }: MastershipSeen,
@@ -143,8 +143,8 @@ export function choose(
 }
 
 /**
- * A lock that is not renewed expires by itself, except after the cluster's clock was set back: then it would stay for
- * long.
+ * Takes over a lock that has not been renewed for twice its duration. It normally expires by itself, but would last
+ * much longer if the cluster's clock was set back.
  */
 function takeOver(
   { unrenewedSince }: MastershipSeen,
@@ -243,7 +243,7 @@ export class MasterCandidate {
     this.#barred = barred
   }
 
-  /** Calls `wake` when it is worth trying. Returns the function that ends this. */
+  /** Calls `wake` when it is worth trying. Returns the function that unsubscribes. */
   onChance(wake: () => void): () => void {
     this.#wake = wake
     return () => {

@@ -31,11 +31,11 @@ export async function leaveInOrder({ cluster, worker, term, timings }: Leaving, 
     })
     if (!signal.aborted) await within(LAST_COUNTS_MS, signal, (until) => worker.cancelOpen(until))
   } catch {
-    // Unreachable: the other nodes will notice its silence.
+    // The cluster state is unreachable. The other nodes will notice this node's silence.
   }
 }
 
-/** Runs a step whose signal is aborted after this time, or with the given one. */
+/** Runs a step with a signal that is aborted after `ms`, or when `signal` is. */
 async function within(ms: number, signal: AbortSignal, step: (until: AbortSignal) => Promise<void>): Promise<void> {
   const late = new AbortController()
   const timer = setTimeout(() => late.abort(), ms)

@@ -31,7 +31,8 @@ export type Effect =
 export interface SentinelConfig {
   sentinelId: string
   /**
-   * How many sentinels the cluster should have. The majority is of these, or of the registered ones if they are more.
+   * How many sentinels the cluster should have. A majority is counted from this number, or from the number of
+   * registered sentinels if that is higher.
    */
   configured: number
 }
@@ -217,9 +218,9 @@ function withoutEffects(memory: SentinelMemory): Step {
 /** One poll of the cluster state. Times are of the sentinel's monotonic clock, ms. */
 export interface Poll {
   view: SentinelView
-  /** When the request was sent. What the reply reports as unchanged was so until then at least. */
+  /** When the request was sent. A value that the reply shows unchanged had not changed by this time. */
   askedAt: number
-  /** When the reply arrived. What the reply reports as changed had changed by then. */
+  /** When the reply arrived. A value that the reply shows changed had changed by this time. */
   at: number
   /** A number that rises as long as the master's control loop works; null: unknown. */
   progress: number | null
@@ -248,8 +249,8 @@ export const POLL_MS = 500
 /** A sentinel that has not polled for this long does not know what has happened since, ms. */
 const OUTDATED_MS = POLL_MS + OWN_PAUSE_MS
 /**
- * A master that does not renew its lock is down after `DOWN_MS`. This is the time if the lock is free, which is shorter
- * because it is certain that there is no master, ms.
+ * If the lock is free, the master counts as down this long after its last renewal, ms. That is shorter than `DOWN_MS`,
+ * which applies while the lock is held, because it is certain that there is no master.
  */
 const FREE_AFTER_MS = 1000
 /** A master that renews its lock but makes no progress for this long is stuck, ms. */

@@ -102,7 +102,7 @@ export class SentinelDriver implements BaseNodeDriver {
       }),
     ])
     const { id, boot } = this.#deps.identity
-    await this.#deps.cluster.leave(id, boot).catch(() => undefined) // unreachable: the others will notice its silence
+    await this.#deps.cluster.leave(id, boot).catch(() => undefined) // on failure, the others notice its silence
   }
 
   async sendNodeInfo(): Promise<void> {

@@ -16,7 +16,7 @@ export interface Succession {
 /** The reason against a node; null: none. */
 type Objection = (sighting: Sighting) => Message | null
 
-/** An objection that is dropped if every node has one. It is then only mentioned: `despite`. */
+/** An objection that is dropped if it rules out every node. With `despite`, its message is worded as a remark. */
 type Preference = (sighting: Sighting, despite?: '' | '.despite') => Message | null
 
 const DEPUTIES = 3
@@ -24,8 +24,8 @@ const MAX_CPU_PERCENT = 80
 const MAX_MEMORY_PERCENT = 90
 
 /**
- * Without these a node is never elected, even if none is left. Nodes of another major protocol version could not
- * understand it.
+ * A node that fails one of these is never elected, even if no other is left. That includes another major protocol
+ * version, because the other nodes could not understand such a master.
  */
 const REQUIREMENTS: readonly Objection[] = [
   ({ info }) => (info.role === 'auto' ? null : msg(`succession.${info.role}`)),

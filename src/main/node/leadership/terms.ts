@@ -50,7 +50,7 @@ async function nextTerm(
       everyMs: TRY_EVERY_MS,
       signal: AbortSignal.any([signal, waiting.signal]),
       subscribe: (wake) => candidate.onChance?.(wake) ?? cluster.watch('master', wake),
-      onError: () => undefined, // unreachable: tried again in the next round
+      onError: () => undefined, // cluster state unreachable: tried again in the next round
     },
   )
   return term
@@ -87,7 +87,7 @@ class HeldTerm implements Term {
   async leave(): Promise<void> {
     this.#over.abort()
     if (this.#deadline !== null) clearTimeout(this.#deadline)
-    await this.#options.cluster.release(this.lease).catch(() => undefined) // unreachable: the lease expires by itself
+    await this.#options.cluster.release(this.lease).catch(() => undefined) // on failure, the lease just expires
   }
 
   #holdFrom(askedAt: number): void {

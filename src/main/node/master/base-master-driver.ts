@@ -47,7 +47,7 @@ export abstract class BaseMasterDriver {
     return rounds(
       async () => {
         const members = await cluster.members()
-        // The cluster state has lost the term of a newer master. No node would follow this one.
+        // A node knows a newer epoch, which the cluster state has lost. End the term: nodes would not follow it.
         if (members.some(({ info }) => info.maxEpoch > term.lease.epoch)) return term.fenced()
         this.clusterNodes.update(members, monotonic())
         this.distributeNow()

@@ -130,7 +130,7 @@ export class ClusterNodes {
     return true
   }
 
-  /** Counts that the work of this node had to be given to others. */
+  /** Records a loss of this node: its work had to be given to others. See `FLAPPING`. */
   countLoss(id: string): void {
     const since = this.readAt - FLAPPING.quarantineMs
     this.#losses.set(id, [...(this.#losses.get(id) ?? []).filter((at) => at > since), this.readAt])

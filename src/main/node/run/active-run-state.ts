@@ -81,7 +81,7 @@ export interface Part extends ShareHolder {
   readonly asked: Share
   /** When it was asked to get ready, cluster clock, ms. */
   readonly askedAt: number
-  /** The fraction of all arrivals that it should get even if others have to give some up; null: only free ones. */
+  /** The fraction of all arrivals that it should get, even at the expense of others; null: it gets only free shares. */
   readonly goal: number | null
   /** Its first arrivals are due at this instant of the run, ms. */
   readonly fromMs: number
@@ -134,12 +134,12 @@ export interface FreedShare {
   readonly atMs: number
 }
 
-/** How many nodes an event names that took over a share. */
+/** Most nodes that an event lists by name as having taken over a share. */
 const MOST_NAMES = 3
 /** How long a finished run waits for the samples of a node that was given up, ms. */
 const WAITS_FOR_LOST_MS = 10_000
 
-/** The same with fields that can be written, for the code that builds a state before a run is managed. */
+/** `ActiveRunState` with writable fields, for the code that builds or changes a state. */
 export type Draft = Writable<Omit<ActiveRunState, 'parts'>> & { parts: Writable<Part>[] }
 type Writable<T> = { -readonly [K in keyof T]: T[K] }
 
@@ -277,7 +277,7 @@ export function isBack({ standing, lostAtMs, lastTaken, shareAssignments }: Part
   )
 }
 
-/** Whether a node that executed load and was given up lately may still be alive. */
+/** Whether a node that executed load and was recently given up may still be alive. */
 export function mayReturn(
   { standing, lastTaken, isGone, lostAtMs, report, shareAssignments }: Part,
   elapsedMs: number,
@@ -377,8 +377,8 @@ function isReceived({ writtenIn }: ProfileChange, report: Stamp | null): boolean
 }
 
 /**
- * How a share that a node gave up was taken over by those that gained one: what is left of it, and the event that names
- * them; null: none took any of it.
+ * Finds the nodes in `gained` that took over parts of a freed share. Returns what is left of the share, and an event
+ * that names these nodes. The event is null if no node took any of it.
  */
 export function handedOver(
   freed: FreedShare,

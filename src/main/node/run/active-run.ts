@@ -88,7 +88,7 @@ export class ActiveRun {
   readonly #onChange: () => void
   readonly #runLeaseMs: number
   #version = 0
-  /** Number of samples taken from all nodes, and when the last one was new. */
+  /** Number of samples counted from all nodes, and when that number last changed. */
   #progress = { taken: 0, at: -Infinity }
 
   /**
@@ -101,7 +101,7 @@ export class ActiveRun {
     this.#runLeaseMs = runLeaseMs
   }
 
-  /** As it is stored. */
+  /** The state that is saved for the next master. */
   get state(): ActiveRunState {
     return this.#state
   }
@@ -154,9 +154,10 @@ export class ActiveRun {
   }
 
   /**
-   * Uses the start time that a node already follows, for all nodes. The previous master sent it but could not save it,
-   * or it was lost. Returns false if no node has a start time. Shares that no manifest contained yet take effect after
-   * `leadMs`: earlier arrivals were sent by nodes with shares that are not known any more.
+   * Uses the start time that a node already follows, for all nodes. This happens if the previous master sent a start
+   * time but could not save it, or the saved one was lost. Returns false if no node has a start time. Shares that no
+   * manifest contained yet take effect after `leadMs`: earlier arrivals were sent by nodes with shares that are not
+   * known any more.
    */
   adoptStart(now: number, leadMs: number): boolean {
     const startAt = activeParts(this.#state).find(({ report }) => report?.startAt !== undefined)?.report?.startAt
@@ -340,13 +341,13 @@ export class ActiveRun {
     this.#set(part, { lastTaken: true, stoppedDirectly })
   }
 
-  /** The run is stopped because more requests failed than the master allows; fractions. */
+  /** Adds the event that the run is stopped because too many requests failed. `errorRate` and `limit` are 0 … 1. */
   reportErrorLimit(atMs: number, errorRate: number, limit: number): void {
     this.#report(atMs, 'error-limit', { errorRate, limit })
     this.#changed()
   }
 
-  /** Some seconds of a node are missing for good. */
+  /** Adds the event that a node's samples for these seconds will never arrive. */
   reportGap(part: Part, fromMs: number, toMs: number): void {
     this.#report(fromMs, 'gap', { node: part.name, fromMs, toMs })
   }
@@ -560,7 +561,7 @@ export class ActiveRun {
     return events
   }
 
-  /** Events that could not be committed. */
+  /** Takes back events that could not be committed, so that the next commit includes them. */
   putBack(events: readonly RunEvent[]): void {
     this.#state.events = [...events, ...this.#state.events]
   }

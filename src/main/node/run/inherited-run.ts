@@ -62,9 +62,7 @@ function followManifests(active: Draft, manifests: readonly Manifest[], now: num
 
 type Part = Draft['parts'][number]
 
-/**
- * Whether a joining node was given its first share in the saved state only. In the manifests it is still getting ready.
- */
+/** Whether a joining node has its first share only in the saved state. In the manifests it is still getting ready. */
 function joinsUnwritten({ standing, shareAssignments }: Part): boolean {
   return (
     standing === 'in' &&

@@ -46,7 +46,7 @@ export class Round {
     this.#runs = [...view.runs]
   }
 
-  /** Adds a run that was opened in this round, so that the next ones leave it its part of the nodes' limits. */
+  /** Adds a run that was opened in this round, so that its rate counts against the nodes' limits for later runs. */
   include(run: ActiveRunState): void {
     this.#runs.push(run)
     this.#rates.clear()
@@ -63,15 +63,15 @@ export class Round {
     return (this.#usable ??= this.nodes.usable().filter(({ id, boot }) => !settings.of(id, boot).drained))
   }
 
-  /** Those of them that have not taken part in a run yet. A restarted node counts as new. */
+  /** Usable nodes that have not taken part in this run yet. A restarted node counts as new. */
   newFor({ parts }: ActiveRunState): NodeInfo[] {
     const known = new Set(parts.map(bootKey))
     return this.usable().filter(({ id, boot }) => !known.has(bootKey({ nodeId: id, boot })))
   }
 
   /**
-   * Nodes that have begun a run in which they do not take part, also silent ones: the cluster state has lost who
-   * executes it.
+   * Nodes, including silent ones, that have begun this run but are not among its parts. That happens when the cluster
+   * state has lost the record of who executes the run.
    */
   executingUnlisted({ run, parts }: ActiveRunState): NodeInfo[] {
     const known = new Set(parts.map(bootKey))
@@ -131,7 +131,7 @@ export class Round {
   }
 }
 
-/** Highest rate of a scenario while another one of the same task sends load. They can follow each other. */
+/** Highest rate of a scenario while another one of the same task sends load. The two need not overlap in time. */
 function peakDuring(load: LoadPlan, other: LoadPlan, fromMs: number): number {
   if (load.model === 'closed' || other.model === 'closed') return peakOf(load, fromMs)
   const beginsMs = instantOf(other.profile, 0.5)

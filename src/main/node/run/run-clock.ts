@@ -13,15 +13,15 @@ const STEP_MS = 100
  */
 const DRIFT_MS = 500
 /**
- * Oldest possible age of a report when the master reads it, ms: heartbeat interval, network, and time between two
- * looks.
+ * Oldest possible age of a report when the master reads it, ms: heartbeat interval, network, and time between two reads
+ * of the member list.
  */
 const REPORT_AGE_MS = 2000
 /** If no node reports a run's elapsed time within this time, the master relies on its own clock, ms. */
 const WAIT_FOR_REPORT_MS = 4000
 /**
- * When several heartbeats of a node count as undelayed, ms: they span at least `lastMs`, are at least `apartMs` apart,
- * and their delays differ by at most `waysMs`.
+ * A series of heartbeats counts as undelayed if they span at least `lastMs`, are at least `apartMs` apart, and their
+ * delays differ by at most `waysMs`.
  */
 const BEATS = { lastMs: 1500, apartMs: 500, waysMs: 500 }
 
@@ -96,8 +96,8 @@ export class RunClock {
   }
 
   /**
-   * If this node executes the run, its own clock decides. Otherwise the reports of nodes that do, even from before
-   * this term.
+   * Corrects the start time by this node's own clock if it executes the run. Otherwise uses the reports of the nodes
+   * that execute it, even reports from before this term.
    */
   #correct(run: ActiveRun, reportedMs: number): void {
     const { state } = run
@@ -136,7 +136,7 @@ export class RunClock {
   }
 
   /**
-   * Whether a report was delayed: it has the known start time, but by that the run must be further than reported. If
+   * Whether a report was delayed: its start time is the known one, but its elapsed time is too small for that start. If
    * the clock was set instead, later reports will have another start time.
    */
   #isDelayed(run: ActiveRun, { startAt, elapsedMs }: Progress): boolean {

@@ -23,8 +23,8 @@ import { fromStored, toStored, type StoredState } from './stored-state.ts'
 import type { ScenarioRun } from './whole-run.ts'
 
 /**
- * A node that has not received a manifest within this time has stopped sending, ms: twice the time after which a silent
- * node is given up.
+ * A node that has not received a manifest within this time has stopped sending, ms. It is more than twice the default
+ * time after which a silent node is given up.
  */
 const RECEIVED_WITHIN_MS = 30_000
 
@@ -129,7 +129,8 @@ export class RunManager implements ScenarioRun {
   // ── Commands and steps, once in each round of distribution ──
 
   /**
-   * The number of a command is not enough to recognise it: a task store restored from an older copy uses numbers again.
+   * Applies a change of rate, unless it is applied already. The rate is compared as well as the command's number,
+   * because a task store restored from an older copy uses numbers again.
    */
   changeRate({ revision, wantedRate }: Task, round: Round): void {
     const { state } = this.run

@@ -83,8 +83,8 @@ export class RunResults {
   }
 
   /**
-   * Closes complete seconds. Returns their number, and their points without empty ones at the end, when only responses
-   * were awaited.
+   * Closes complete seconds. Returns their number and their points. Empty seconds after the end of sending get no
+   * point.
    */
   closeSeconds(now: number): { seconds: number; points: Point[] } {
     const { state } = this.#run
@@ -281,7 +281,7 @@ export class Collector {
     return !isMissing || now - this.#firstSeenAt(second, now) >= LATE_AFTER_MS
   }
 
-  /** When the first sample of this second or a later one arrived. A new master counts from its own first look. */
+  /** When the first sample of this second or a later one arrived. A new master counts from its first check. */
   #firstSeenAt(second: number, now: number): number {
     const times = [...this.#firstAt].filter(([other]) => other >= second).map(([, at]) => at)
     if (times.length === 0) this.#firstAt.set(second, now)

@@ -125,7 +125,7 @@ export class RunShares {
     const { orderMs, moveMs } = round.leadTimes(state)
     const moment = { nowMs, soonMs: nowMs + orderMs, plannedMs: nowMs + moveMs }
     const movingAtMs = movingUntil(state, nowMs)
-    // A later change is no planned move: it waits for arrivals that a node has sent in advance.
+    // A change further ahead than the longest move is not a move: it waits out arrivals that a node sent early.
     const moveAtMs = nextMoveAt(movingAtMs > nowMs + LONGEST_MOVE_MS ? 0 : movingAtMs, moment)
     if (this.#mayRelease(state, round) && moveAtMs !== null)
       run.releaseDrained((part) => round.isDrained(part), round.now)
@@ -137,7 +137,7 @@ export class RunShares {
     if (this.#isWorthReporting(deficit, state, nowMs)) run.setDeficit(deficit, round.now)
   }
 
-  /** If all nodes that execute the run are drained, they wait for a node that is getting ready. */
+  /** Whether drained nodes may leave now. If all are drained, they wait briefly for a node that is getting ready. */
   #mayRelease(state: ActiveRunState, round: Round): boolean {
     const joining = state.parts.filter((part) => part.standing === 'joining' && !round.isDrained(part))
     if (hasLasting(state, round) || joining.length === 0 || joining.some(isReady)) {
@@ -175,7 +175,7 @@ function missingFraction(state: ActiveRunState, round: Round): number {
   return activeParts(state).length > 0 && !hasLasting(state, round) ? 1 : state.deficit
 }
 
-/** Whether a node executes the run that is not about to leave it. */
+/** Whether the run has an executing node that is not about to leave. */
 function hasLasting({ parts }: ActiveRunState, round: Round): boolean {
   return parts.some((part) => part.standing === 'in' && !round.isDrained(part))
 }

@@ -55,7 +55,7 @@ function getReady(run: ActiveRun, round: Round): boolean {
   return parts.length > 0 && parts.length === state.sharers && parts.every((part) => isReadyNow(part, round))
 }
 
-/** If no node can execute the run, all stay, so that the run ends with their reasons. */
+/** Removes nodes that cannot execute the run. If none can, all stay, so that the run ends with their reasons. */
 function removeUnable(run: ActiveRun, round: Round): void {
   const parts = activeParts(run.state)
   const unable = parts.flatMap((part) => {

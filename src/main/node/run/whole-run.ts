@@ -39,7 +39,7 @@ export interface ScenarioRun {
 
 /** What the master saves of the whole each second. The scenario runs that have not ended are saved by themselves. */
 type SavedWhole = ScenariosState & {
-  /** Masters of earlier releases take the run for ended, because they cannot continue it. */
+  /** Makes masters of earlier releases treat the run as ended, because they cannot continue it. */
   active: { run: { endedAt: number } }
   /** Number of samples counted in each scenario run, to compare two copies of the state. */
   collector: { taken: Record<string, number> }
@@ -92,8 +92,8 @@ export class WholeRun {
   }
 
   /**
-   * Continues the run of a whole from what the previous master committed. `scenarioRun` returns the run of a scenario, if
-   * it is not part of that. Null: the run of one of them is lost.
+   * Continues the run of a whole from what the previous master committed. `scenarioRun` is called for each scenario
+   * that was not saved with the whole. Returns null if the run of a scenario is lost.
    */
   static restore(
     { revision, cursor, state }: Snapshot['aggregates'][number],
@@ -251,7 +251,7 @@ export function endedScenario({ name, state, summary }: ScenarioState): Scenario
   return { scenario: name, aggregate, view, savedState: JSON.stringify({ ...state, summary }), revision: 0, summary }
 }
 
-/** Reads what was saved of a scenario run by itself. */
+/** Parses the separately saved state of a scenario run. */
 export function savedScenario(name: string, savedState: string): ScenarioState {
   const { summary, ...state } = JSON.parse(savedState) as SavedScenario
   return { name, state, ...(summary === undefined ? {} : { summary }) }
@@ -264,7 +264,7 @@ function endedState({ scenario, savedState }: ScenarioRun): string {
   return JSON.stringify({ name: scenario, state: { version, run, load, lane, nodes, events, aggregate }, summary })
 }
 
-/** The saved state of a scenario run is JSON already. */
+/** A scenario run that has not ended, as JSON. Its saved state is JSON already, so it is inserted as it is. */
 function activeState({ scenario, savedState }: ScenarioRun): string {
   return `{"name":${JSON.stringify(scenario)},"state":${savedState}}`
 }

@@ -51,7 +51,7 @@ export function isSettled({ shareAssignments }: ShareHolder, ms: number): boolea
   return last === undefined || (last.confirmedMs !== null && last.confirmedMs <= ms)
 }
 
-/** The assignments of a node after one of these steps. */
+/** The functions below return a node's new assignments, and do not change the old ones. */
 type Assignments = readonly ShareAssignment[]
 
 /** The first share of a node that has executed nothing yet. */

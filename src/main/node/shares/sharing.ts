@@ -14,7 +14,7 @@ export interface Sharer extends ShareHolder {
   cap: number
   /** `takes`: may get more; `keeps`: keeps its share and gets no more; `yields`: gives up its share. */
   mode: 'takes' | 'keeps' | 'yields'
-  /** The fraction that it should get even if others have to give some up; null: only free ones. */
+  /** The fraction that it should get, even at the expense of others; null: it gets only free shares. */
   goal: number | null
 }
 
@@ -98,7 +98,7 @@ function overCap(sharers: readonly Sharer[], { soonMs }: Moment): ShareChange[] 
   })
 }
 
-/** Takes from all nodes in proportion to their shares. Only while no other share is moving. */
+/** Makes room for nodes with a goal: shrinks the other shares in proportion. Does nothing while a share is moving. */
 function givenForGoals(
   sharers: readonly Sharer[],
   meant: readonly Share[],
@@ -164,7 +164,7 @@ function handedOut(pieces: Share, sharers: readonly Sharer[], meant: readonly Sh
   return changes
 }
 
-/** First to nodes with a goal, for which others have made room, then by weight. */
+/** Divides `total` among the nodes: first to those with a goal, for which others have made room, then by weight. */
 function amountsOf(
   total: number,
   sharers: readonly Sharer[],

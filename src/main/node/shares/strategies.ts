@@ -11,7 +11,7 @@ const GIBIBYTE = 2 ** 30
 
 /**
  * The default: idle CPU of all cores, less where memory is short. A fully busy node still gets a little, so that no
- * share is 0. A node that has not measured itself yet counts as idle as the others are on average.
+ * share is 0. A node that has not measured itself yet gets the average idle CPU of the others.
  */
 export const byCapacity: Strategy = (nodes) => {
   const measured = nodes.filter(({ unmeasured }) => unmeasured !== true).map(idleOf)

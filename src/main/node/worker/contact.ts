@@ -139,7 +139,7 @@ export class ContactStreak {
     this.#beat = beat
   }
 
-  /** Breaks the streak after the machine slept: nobody knows for how long. */
+  /** Breaks the streak after the machine slept: it was out of contact for an unknown time. */
   break(): void {
     this.#since = null
   }

@@ -36,7 +36,7 @@ export class MemberDriver implements WorkNodeDriver {
   readonly #streak: ContactStreak
   readonly #candidate: MasterCandidate
   readonly #duplicateId: DuplicateIdDetector
-  /** Assumes half a load until the first measurement. */
+  /** Assumes 50 % CPU usage until the first measurement. */
   #vitals: Vitals = {
     cpuPercent: 50,
     memoryPercent: 0,
@@ -57,14 +57,14 @@ export class MemberDriver implements WorkNodeDriver {
   /** Offset of the cluster's clock before a jump that is not measured exactly yet; null: there was none. */
   #offsetBefore: number | null = null
   #settings = NO_SETTINGS
-  /** When a master was last known whose manifest this node follows, monotonic ms. */
+  /** When this node last had a master and a confirmed manifest, or no work, monotonic ms. */
   #confirmedAt: number
   #parked = false
   /** When a sleep of the machine was detected, monotonic ms. Replies to earlier requests are ignored. */
   #wokeAt = -Infinity
   /** Whether the cluster's clock is known exactly enough. */
   #hasTime = true
-  /** Runs must be synchronised again as soon as it is. */
+  /** Whether runs must be synchronised again as soon as the cluster's clock is known. */
   #mustRejoin = false
   #inexact = 0
   #leaving = false
@@ -167,8 +167,9 @@ export class MemberDriver implements WorkNodeDriver {
   }
 
   /**
-   * Counts from the last heartbeat, not from its reply: the lease does, too. A heartbeat without a reply is repeated
-   * sooner, so that an outage of the cluster state takes no more of the lease than it lasts.
+   * Time until the next heartbeat. Like the lease, it counts from when the last one was sent, not from its reply. An
+   * unanswered heartbeat is repeated sooner, so that the lease is renewed as soon as an outage of the cluster state
+   * ends.
    */
   #untilHeartbeatMs(): number {
     const {
@@ -328,7 +329,7 @@ export class MemberDriver implements WorkNodeDriver {
     this.#heartbeatNow()
   }
 
-  /** A master that still renews its lease has followed the earlier jumps of the clock. */
+  /** When a master renews its lease, all jumps of the clock so far count as corrected by it (`followedMs`). */
   #noteMaster(master: HeartbeatReply['master']): void {
     const renewal = master === null ? this.#renewal : `${master.epoch} ${master.renews}`
     if (renewal !== this.#renewal) this.followedMs = this.steppedMs
@@ -348,8 +349,8 @@ export class MemberDriver implements WorkNodeDriver {
   }
 
   /**
-   * Measures the clock again until the result is exact. Nodes that join a run start by it, and would keep an error
-   * until the end of the run.
+   * Measures the clock again until the result is exact. A node that joins a run computes the start time from it, so an
+   * error would last until the end of the run.
    */
   #settle(): void {
     if (this.#clock.best.errorMs > EXACT_MS && ++this.#inexact < TRIES) return this.#heartbeatNow()

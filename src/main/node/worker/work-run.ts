@@ -237,8 +237,8 @@ export class WorkRun {
   }
 
   /**
-   * A stop lies at most a few seconds ahead, or at the instant when another node takes the share. The limit protects
-   * against a cluster clock that was set.
+   * When to stop, ms of the run: at most a few seconds from now, or when another node takes the share. This limit
+   * guards against a jump of the cluster's clock.
    */
   #stopOf({ stopAtMs, shareFromMs }: Assignment): number {
     const wantedMs = stopAtMs ?? 0
