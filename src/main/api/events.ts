@@ -54,10 +54,11 @@ export class EventHub {
   }
 }
 
-/** Sends notices to the user, each text only once. */
+/** Sends notices to the user, without repeating them. */
 export class NoticeBoard {
   readonly #hub: EventHub
-  readonly #sent = new Set<string>()
+  /** The last text that was sent with each id. A notice without an id is stored under its text. */
+  readonly #sent = new Map<string, string>()
 
   constructor(hub: EventHub) {
     this.#hub = hub
@@ -65,8 +66,10 @@ export class NoticeBoard {
 
   /** A new notice replaces an earlier one with the same `id`. */
   notify(level: Notice['level'], text: Text, more: Partial<Pick<Notice, 'id' | 'isBrief'>> = {}): void {
-    if (this.#sent.has(english(text))) return
-    this.#sent.add(english(text))
+    const words = english(text)
+    const key = more.id ?? words
+    if (this.#sent.get(key) === words) return
+    this.#sent.set(key, words)
     this.#hub.emit('notice', {
       id: `notice-${this.#sent.size}`,
       ...more,

@@ -29,7 +29,8 @@ const ALL_POINTS = 10_000_000
 export function runCommands(parts: Parts, stops: Stops): Pick<Api, RunCommand> {
   const { tasks, live } = parts
   return {
-    'run.list': async (filter) => (await list(parts, filter)).map(masked),
+    'run.list': async ({ live: onlyLive = false, ...filter }) =>
+      newestFirst(onlyLive ? liveRuns(parts, filter) : await allRuns(parts, filter), filter).map(masked),
     'run.get': async ({ id }) => {
       const view = (await viewOf(parts, id)) ?? unknown(id)
       return maskedView({ ...view, run: { ...view.run, spec: await tasks.whole(view.run.spec) } })
@@ -67,8 +68,19 @@ async function bundleOf(parts: Parts, id: string): Promise<RunBundle> {
   return { schema: BUNDLE_SCHEMA, run: masked(run), summary }
 }
 
-/** Newest first. Live runs are shown in their current state, even if the store could not save them. */
-async function list({ tasks, live }: Parts, filter: RunFilter): Promise<Run[]> {
+function newestFirst(runs: Run[], { limit = DEFAULT_LIMIT }: RunFilter): Run[] {
+  return runs.sort((a, b) => b.startedAt - a.startedAt).slice(0, limit)
+}
+
+function liveRuns({ live }: Parts, filter: RunFilter): Run[] {
+  return live
+    .views()
+    .map(({ run }) => run)
+    .filter((run) => matchesFilter(run, filter))
+}
+
+/** Live runs are shown in their current state, even if the store could not save them. */
+async function allRuns({ tasks, live }: Parts, filter: RunFilter): Promise<Run[]> {
   const stored = await tasks.runs(filter)
   const current = new Map(live.views().map(({ run }) => [run.id, run]))
   const runs = stored.map((run) => (run.endedAt === null ? (current.get(run.id) ?? run) : run))
@@ -76,7 +88,7 @@ async function list({ tasks, live }: Parts, filter: RunFilter): Promise<Run[]> {
   const unstored = [...current.values()].filter(
     (run) => run.endedAt === null && !known.has(run.id) && matchesFilter(run, filter),
   )
-  return [...unstored, ...runs].sort((a, b) => b.startedAt - a.startedAt).slice(0, filter.limit ?? DEFAULT_LIMIT)
+  return [...unstored, ...runs]
 }
 
 async function viewOf(parts: Parts, id: string): Promise<RunView | null> {

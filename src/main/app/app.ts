@@ -171,7 +171,7 @@ async function openContext(options: AppOptions): Promise<Context> {
   const { hub, board } = options.events ?? newEvents()
   const opened = await openBackend({
     storePath: options.memoryStore === true ? ':memory:' : storePathOf(options.dataDir),
-    onNotice: (text, level = 'warn') => board.notify(level, text),
+    onNotice: (text, level = 'warn', id) => board.notify(level, text, id === undefined ? {} : { id }),
     ...redisOf(options),
     ...(options.patience === undefined ? {} : { patience: options.patience }),
   })

@@ -153,7 +153,7 @@ class ChangeableApp implements App {
     const { config, isFromSettings } = await this.#configure()
     if (!isFromSettings)
       throw new AppError('conflict', msg('cluster.setOutside'), { hint: msg('cluster.startWithout') })
-    const runs = await this.#app.api['run.list']({ limit: RECENT_RUNS })
+    const runs = await this.#app.api['run.list']({ live: true })
     if (runs.some(({ endedAt }) => endedAt === null))
       throw new AppError('conflict', msg('cluster.runActive'), { hint: msg('cluster.waitForRun') })
     if (config.redis !== null) await (await connectToCluster(config.redis, () => undefined)).close()
@@ -177,6 +177,3 @@ class ChangeableApp implements App {
     return (this.#app.api[name] as (input: unknown) => Promise<unknown>)(input)
   }
 }
-
-/** How many recent runs are searched for a live one. */
-const RECENT_RUNS = 50

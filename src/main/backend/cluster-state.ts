@@ -229,8 +229,8 @@ export type Guarded<T = 'done'> =
   | { ok: true; value: T }
   | { ok: false; fenced: { epoch: number; nodeId: string } | null }
 
-/** Shows a message to the user. `bad`: needs attention. */
-export type Notify = (text: Text, level?: 'info' | 'warn' | 'bad') => void
+/** Shows a message to the user. `bad`: needs attention. It replaces an earlier message with the same `id`. */
+export type Notify = (text: Text, level?: 'info' | 'warn' | 'bad', id?: string) => void
 
 /**
  * What sentinels share, as atomic operations: opinions on the master, candidates, votes, and elected nodes. Sentinels

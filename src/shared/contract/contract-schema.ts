@@ -97,6 +97,7 @@ export const inputSchemas = {
     text: z.string().max(200).optional(),
     tag: z.string().max(200).optional(),
     baseline: z.boolean().optional(),
+    live: z.boolean().optional(),
   }),
   'run.get': byId,
   'run.points': z.strictObject({

@@ -49,7 +49,8 @@ export interface Api {
     allow?: string[]
   }): Promise<TryResult>
 
-  'run.list'(input: RunFilter): Promise<Run[]>
+  /** Newest first. `live`: only the runs of this app or its cluster that are in progress or have just ended. */
+  'run.list'(input: RunFilter & { live?: boolean }): Promise<Run[]>
   /** Works for running and finished runs. While it is running, the view shows the last closed second. */
   'run.get'(input: { id: string }): Promise<RunView>
   /** The seconds after `afterMs`: all of them, or the first `limit`. A day has 86,400, so read a long run in pages. */

@@ -2,6 +2,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { createApp, type App } from '../../../src/main/app/app.ts'
+import { readRunMetrics } from '../../../src/main/api/http/metrics.ts'
 import { runCommands } from '../../../src/main/api/run-commands.ts'
 import { openSqliteTaskStore } from '../../../src/main/backend/sqlite/task-store.ts'
 import { BUNDLE_SCHEMA } from '../../../src/shared/results/run-bundle.ts'
@@ -167,4 +168,27 @@ test('the oldest of many runs can be opened', async () => {
   const live = { view: () => null, summary: () => null }
   const api = runCommands({ tasks, live } as unknown as Parameters<typeof runCommands>[0], {} as never)
   expect((await api['run.get']({ id: 'r0' })).run.id).toBe('r0')
+})
+
+test('/metrics shows a run in progress, however many runs have started since', async () => {
+  const app = await createApp({ entries, memoryStore: true })
+  onTestFinished(() => app.close())
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`
+  const { id } = await app.api['task.create']({
+    spec: { name: 'soak', request: { url }, load: { rate: 1, duration: '1h' } },
+  })
+  const soak = (await app.api['task.start']({ id })).runId
+  await until('the run', async () => (await app.api['run.list']({}))[0]?.status === 'running')
+  const bundle = JSON.parse(written)
+  for (let index = 1; index <= 60; index++) {
+    const [newer, startedAt] = [`newer-${index}`, Date.now() + index]
+    const run = { ...bundle.run, id: newer, startedAt, endedAt: startedAt + 1 }
+    const summary = {
+      ...bundle.summary,
+      run: { ...bundle.summary.run, id: newer, startedAt: new Date(startedAt).toISOString() },
+    }
+    await app.api['run.import']({ text: JSON.stringify({ ...bundle, run, summary }) })
+  }
+  expect((await readRunMetrics(app.api)).split(`stampede_in_flight{run="${soak}"`)).toHaveLength(2)
+  expect((await app.api['run.list']({ live: true })).map((run) => run.id)).toEqual([soak])
 })

@@ -4,7 +4,7 @@ import { metricsText, type MetricFamily } from './metrics-text.ts'
 
 /** How long the counters of a run can still be read after its end, ms. Prometheus reads them every 15 s to 5 min. */
 const SHOWN_AFTER_END_MS = 10 * 60_000
-/** How many of the newest runs are read. An older run has no metrics, even if it is still in progress. */
+/** How many of the newest runs are read from the store, in addition to the live ones. */
 const MOST_RUNS = 50
 
 interface RunMetric extends Pick<MetricFamily, 'name' | 'help'> {
@@ -56,9 +56,16 @@ export const QUANTILES: readonly [label: string, value: (totals: RunTotals) => n
 
 /** Reads the runs in progress, and those that have just ended. */
 export async function readRunMetrics(api: Pick<Api, 'app.capabilities' | 'run.list' | 'run.get'>): Promise<string> {
-  const [{ version }, runs] = await Promise.all([api['app.capabilities']({}), api['run.list']({ limit: MOST_RUNS })])
-  const shown = runs.filter(({ endedAt }) => endedAt === null || endedAt > Date.now() - SHOWN_AFTER_END_MS)
-  const views = await Promise.all(shown.map(({ id }) => api['run.get']({ id })))
+  const [{ version }, newest, live] = await Promise.all([
+    api['app.capabilities']({}),
+    api['run.list']({ limit: MOST_RUNS }),
+    api['run.list']({ live: true }),
+  ])
+  const shown = [...newest, ...live].filter(
+    ({ endedAt }) => endedAt === null || endedAt > Date.now() - SHOWN_AFTER_END_MS,
+  )
+  const ids = new Set(shown.map(({ id }) => id))
+  const views = await Promise.all([...ids].map((id) => api['run.get']({ id })))
   return metricsText(runMetrics(views, version))
 }
 

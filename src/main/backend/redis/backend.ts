@@ -110,6 +110,8 @@ const REMIND_MS = 60_000
 const SHORT_MS = 5000
 /** An outage shorter than this needs no message when it is over, ms. */
 const UNSEEN_MS = 1000
+/** The id of all messages about an outage, so that each replaces the one before. */
+const OUTAGE_NOTICE = 'redis-outage'
 
 /**
  * Reports that Redis is not available: at once with the reason, again when the reason changes, once a minute, and when
@@ -148,6 +150,8 @@ export class Outage {
       this.#saidAt === null
         ? msg('redis.waiting', { reason })
         : msg('redis.waitingFor', { time: inSeconds(now - this.#since), reason }),
+      'warn',
+      OUTAGE_NOTICE,
     )
     this.#reason = message
     this.#saidAt = now
@@ -157,7 +161,7 @@ export class Outage {
   over(): void {
     const lastedMs = this.#since === null ? 0 : this.#now() - this.#since
     if (this.#saidAt !== null || lastedMs >= UNSEEN_MS)
-      this.#notify(msg('redis.back', { label: this.#label, time: inSeconds(lastedMs) }), 'info')
+      this.#notify(msg('redis.back', { label: this.#label, time: inSeconds(lastedMs) }), 'info', OUTAGE_NOTICE)
     this.#since = this.#saidAt = null
     this.#reason = ''
   }

@@ -8,7 +8,7 @@ import { readCondition } from './conditions.ts'
 import { namesIn, piecesOf, replaced, valueAt } from './expressions.ts'
 import { pauseOf, type Pause } from './pauses.ts'
 import type { Scenario, Script } from './script.ts'
-import { listIn, type ScriptValues } from './values.ts'
+import { listsIn, type ScriptValues } from './values.ts'
 
 /** Reads the steps of scenarios: which requests an iteration sends, and in which order. */
 
@@ -31,6 +31,21 @@ const METHODS = new Set(['get', 'post', 'put', 'patch', 'delete', 'head', 'optio
 /** Loops whose requests differ in each repetition are written out, up to this number of requests. */
 const MOST_WRITTEN_OUT = 50
 const MOST_REPETITIONS = 1000
+
+interface Loop {
+  body: readonly unknown[]
+  /** The names of the variables for the number of the repetition, and for the element of the list. */
+  index: string
+  element: string
+  /** For notes. */
+  place: string
+}
+
+/** Without `to` itself. */
+interface Range {
+  from: number
+  to: number
+}
 
 interface Context {
   script: Script
@@ -156,38 +171,72 @@ export class FlowReader {
   }
 
   #loop(step: Foreign): FlowPart[] {
-    const body = list(step['loop'])
     const { notes, script, values } = this.#context
-    const place = `${this.#scenario}: loop`
-    const [index, element] = [text(step['loopValue']) ?? '$loopCount', text(step['loopElement']) ?? '$loopElement']
-    const over = typeof step['over'] === 'string' ? listIn(script.config['variables'], step['over']) : step['over']
-    if (typeof step['over'] === 'string' && over === undefined) {
+    const loop: Loop = {
+      body: list(step['loop']),
+      index: text(step['loopValue']) ?? '$loopCount',
+      element: text(step['loopElement']) ?? '$loopElement',
+      place: `${this.#scenario}: loop`,
+    }
+    const { body, index, element, place } = loop
+    const { over } = step
+    const lists = typeof over === 'string' ? listsIn(script.config['variables'], over) : undefined
+    if (typeof over === 'string' && lists === undefined) {
       // The list comes from a response, so the loop runs once, with the first element.
-      notes.skip(`${place} over ${step['over']}`, 'first-element')
-      return this.#repeated(1, withLoopValues(body, { [element]: `{{ ${step['over']}[0] }}`, [index]: 0 }))
+      notes.skip(`${place} over ${over}`, 'first-element')
+      return this.#repeated(1, withLoopValues(body, { [element]: `{{ ${over}[0] }}`, [index]: 0 }))
     }
     if (step['whileTrue'] !== undefined) {
       notes.skip(`${place} whileTrue ${text(step['whileTrue'])}`, 'once-per-iteration')
       return this.#repeated(1, withLoopValues(body, { [element]: 0, [index]: 0 }))
     }
-    const elements = Array.isArray(over) ? (over as unknown[]) : null
-    const { from, to } = elements === null ? this.#countOf(step, values) : { from: 0, to: elements.length }
+    if (lists !== undefined) return this.#loopOverOneOf(loop, lists)
+    if (Array.isArray(over)) return this.#loopOverOneOf(loop, [over])
+    return this.#countedLoop(loop, this.#countOf(step, values), null)
+  }
+
+  /** Each iteration goes through one of the lists, chosen at random. */
+  #loopOverOneOf(loop: Loop, lists: readonly unknown[][]): FlowPart[] {
+    const over = (elements: unknown[]): FlowPart[] =>
+      this.#countedLoop(loop, { from: 0, to: elements.length }, elements)
+    const all = lists.flat()
+    if (lists.length === 1) return over(all)
+    if (all.length * loop.body.length > MOST_WRITTEN_OUT)
+      return this.#loopAtRandom(loop, { from: 0, to: Math.ceil(all.length / lists.length) }, all)
+    const choose = lists.map((elements) => ({ do: over(elements) }))
+    // Do not attach a later pause to the last request of only one of the lists.
+    this.#last = null
+    return choose.every((choice) => choice.do.length === 0) ? [] : [{ choose }]
+  }
+
+  /** @param elements null if the loop only counts. */
+  #countedLoop(loop: Loop, { from, to }: Range, elements: readonly unknown[] | null): FlowPart[] {
+    const { body, index, element } = loop
+    const count = to - from
     const used = namesIn(body)
     const differs = [...used].some((name) => [index, element].some((one) => name === one || name.startsWith(`${one}.`)))
-    if (!differs) return this.#repeated(to - from, body)
-    const count = to - from
-    if (count * Math.max(1, body.length) <= MOST_WRITTEN_OUT)
-      return Array.from({ length: Math.max(0, count) }, (_, i) => {
-        const value = elements === null ? from + i : elements[i]
-        return this.#parts(withLoopValues(body, { [index]: from + i, [element]: value }))
-      }).flat()
+    if (!differs) return this.#repeated(count, body)
+    if (count * Math.max(1, body.length) > MOST_WRITTEN_OUT) return this.#loopAtRandom(loop, { from, to }, elements)
+    return Array.from({ length: Math.max(0, count) }, (_, i) => {
+      const value = elements === null ? from + i : elements[i]
+      return this.#parts(withLoopValues(body, { [index]: from + i, [element]: value }))
+    }).flat()
+  }
+
+  /** For loops that are too long to write out: each repetition draws its index and element. */
+  #loopAtRandom(
+    { body, index, element, place }: Loop,
+    { from, to }: Range,
+    elements: readonly unknown[] | null,
+  ): FlowPart[] {
+    const { notes, values } = this.#context
     notes.skip(place, 'at-random')
     const number = `{{ $randomNumber(${from}, ${to - 1}) }}`
     const drawn = elements === null ? number : `{{ ${values.defineList(elements)} }}`
-    return this.#repeated(count, withLoopValues(body, { [index]: number, [element]: drawn }))
+    return this.#repeated(to - from, withLoopValues(body, { [index]: number, [element]: drawn }))
   }
 
-  #countOf(step: Foreign, values: ScriptValues): { from: number; to: number } {
+  #countOf(step: Foreign, values: ScriptValues): Range {
     const written = values.fixed(text(step['count']) ?? '')?.trim() ?? ''
     const [, from, to] = /^(\d+)\s*-\s*(\d+)$/.exec(written) ?? []
     if (from !== undefined) return { from: Number(from), to: Number(to) }

@@ -1,4 +1,4 @@
-import { list, member, record, text, type Foreign } from '../common/foreign.ts'
+import { member, record, text, type Foreign } from '../common/foreign.ts'
 import { VariableNames } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { jsonTextOf, pickOf, templateOf, type Part } from '../common/template-parts.ts'
@@ -224,15 +224,13 @@ function generatedBy(expression: string): string | null {
   return `int ${from} ${to}`
 }
 
-/** The elements of a list that a loop goes through; undefined if the script does not contain them. */
-export function listIn(variables: unknown, name: string): readonly unknown[] | undefined {
+/**
+ * The lists that a loop over a variable can go through; undefined if the script does not contain them. Artillery gives
+ * each virtual user one element of a variable, so a variable that is a list of lists offers several.
+ */
+export function listsIn(variables: unknown, name: string): unknown[][] | undefined {
   const { base, path } = splitName(name)
   const value = valueAt(member(variables, base), path)
-  const [first, ...others] = list(value)
-  // Artillery gives each virtual user one element of a variable, so a list that holds a single list is unwrapped.
-  return Array.isArray(first) && others.length === 0
-    ? (first as unknown[])
-    : Array.isArray(value)
-      ? list(value)
-      : undefined
+  if (!Array.isArray(value)) return undefined
+  return path === '' && value.length > 0 && value.every(Array.isArray) ? value : [value]
 }

@@ -118,6 +118,24 @@ describe('the flow of an Artillery scenario', () => {
     expect(skippedOf(imported)).toEqual({})
   })
 
+  it('gives each user one of the lists of a variable to loop over', async () => {
+    const flow = [{ loop: [{ get: '/orders/{{ $loopElement }}' }], over: 'ids' }]
+    const one = await importFlow(flow, { variables: { ids: [[1, 2]] } })
+    expect(one.spec.steps!.map(({ name }) => name)).toEqual(['GET /orders/1', 'GET /orders/2'])
+    const several = await importFlow(flow, { variables: { ids: [[1, 2], [3]] } })
+    expect(several.spec.flow).toEqual([
+      { choose: [{ do: ['GET /orders/1', 'GET /orders/2'] }, { do: ['GET /orders/3'] }] },
+    ])
+    expect(skippedOf(several)).toEqual({})
+  })
+
+  it('draws the elements at random if the lists of a loop are too long to write out', async () => {
+    const ids = Array.from({ length: 500 }, (_, index) => [index, index + 500])
+    const imported = await importFlow([{ loop: [{ get: '/{{ $loopElement }}' }], over: 'ids' }], { variables: { ids } })
+    expect(imported.spec.flow).toEqual([{ repeat: 2, do: [imported.spec.steps![0]!.name] }])
+    expect(skippedOf(imported)).toEqual({ 'scenario 1: loop': 'at-random' })
+  })
+
   it('names loops that it cannot repeat exactly', async () => {
     const imported = await importFlow([
       login,
