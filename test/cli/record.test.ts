@@ -109,10 +109,12 @@ test('names the requests that are not part of the task, and ids that other users
     cwd: folder.path,
   })
   expect(imported.code).toBe(0)
-  expect(imported.stderr).toContain('what they save will be missing:\n  {"text":"Hello"}\n4 requests, 2 left out.')
+  expect(imported.stderr).toContain(
+    'the data that they create will be missing:\n  {"text":"Hello"}\n4 requests, 2 left out.',
+  )
   expect(imported.stderr).toMatch(/as another user \(--user NAME\):\n {2}4 GET \/api\/stock.*: warehouse_id +12\n/)
   expect(imported.stderr).toContain(
-    'Not in the task, though they can save something:\n  POST /api/orders: "coupon" was in no response this time (recorded: c0upon-8f21ad) (2 times)\n',
+    'Not in the task, although they can change data:\n  POST /api/orders: "coupon" was in no response this time (recorded: c0upon-8f21ad) (2 times)\n',
   )
 })
 

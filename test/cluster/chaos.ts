@@ -34,7 +34,7 @@ let masterships = 0
 let faults = 0
 let virtualMs = 0
 const failed: Outcome[] = []
-const unhealed: Outcome[] = []
+const unrecovered: Outcome[] = []
 const failOvers: number[] = []
 const converged: number[] = []
 
@@ -51,11 +51,13 @@ function onOutcome(outcome: Outcome): void {
   failOvers.push(...outcome.failOvers)
   if (outcome.convergedInMs !== null) converged.push(outcome.convergedInMs)
   if (outcome.broken.length > 0) failed.push(outcome)
-  else if (outcome.missed.length > 0) unhealed.push(outcome)
+  else if (outcome.missed.length > 0) unrecovered.push(outcome)
   for (const what of outcome.broken) console.log(`seed ${outcome.seed} GUARANTEE BROKEN: ${what}`)
   for (const what of outcome.missed) console.log(`seed ${outcome.seed} not recovered: ${what}`)
   if (played % 1000 === 0)
-    console.log(`${played} played, ${failed.length} broken, ${unhealed.length} not healed, ${secondsSince(began)} s`)
+    console.log(
+      `${played} schedules, ${failed.length} broke a guarantee, ${unrecovered.length} did not recover, ${secondsSince(began)} s`,
+    )
 }
 
 function report(): void {
@@ -64,7 +66,7 @@ function report(): void {
   )
   console.log(`time without a master: ${percentiles(failOvers)}`)
   console.log(`recovery after the last fault: ${percentiles(converged)}`)
-  console.log(`not recovered in time, or not completely: ${unhealed.length}${seedsOf(unhealed)}`)
+  console.log(`not recovered in time, or not completely: ${unrecovered.length}${seedsOf(unrecovered)}`)
   console.log(
     failed.length === 0 ? 'all guarantees held' : `guarantees were broken by ${failed.length} seeds${seedsOf(failed)}`,
   )

@@ -238,7 +238,7 @@ function addRecord(program: Command, _entries: Entries, done: (code: number) => 
   const command = program
     .command('record')
     .argument('<url>')
-    .description('record a visit to a site in a browser, and create a task file that runs it as many users')
+    .description('record a visit to a site in a browser, and create a task file that many virtual users can run')
     .option('-o, --output <task.yaml>', 'output file', 'recording.yaml')
     .option('--browser <path>', 'Chromium, Chrome or Edge (default: one that is installed)')
     .option('--headless', 'without a window: another program controls the browser')

@@ -15,7 +15,7 @@ const MOST_OF_RESULT = 5000
 
 /**
  * The text with which a site refuses a request that it has accepted in the recording; null if there is none.
- * @param saves whether the request can save something.
+ * @param saves whether the request can change data.
  */
 export function refusalIn(recorded: Answer, live: Answer, saves: boolean): string | null {
   // The browser has not kept the recorded page.
@@ -52,7 +52,7 @@ const LOGIN_PATH = /(?:^|[/_.-])(?:log-?in|log-?on|sign-?in)(?![a-z])/i
 /**
  * Where a site redirects instead of to the recorded page: to the login, or back to the form, without naming what was
  * saved. Null: it redirects as recorded.
- * @param saves whether the request can save something.
+ * @param saves whether the request can change data.
  */
 export function otherRedirect(recorded: URL, live: URL, saves: boolean): string | null {
   const isLogin = LOGIN_PATH.test(live.pathname) && !LOGIN_PATH.test(recorded.pathname)

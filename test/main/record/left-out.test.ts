@@ -13,7 +13,7 @@ const entry = (method: string, url: string, status: number) => ({
   response: { status, headers: [], content: {} },
 })
 
-test('names the requests that are not part of the task, first those that can save something', async () => {
+test('names the requests that are not part of the task, first those that can change data', async () => {
   const coupons = ['c0upon-8f21ad']
   const site = await startSite(({ asked }) => {
     if (asked === 'GET /api/coupon') return { json: { coupon: coupons.pop() ?? null } }
@@ -47,7 +47,7 @@ test('names the requests that are not part of the task, first those that can sav
   ])
 })
 
-test('leaves out requests that only wait for news', async () => {
+test('leaves out long-polling requests', async () => {
   const site = await startSite(() => ({ json: { news: [] } }))
   const visitor = new Visitor()
   await visitor.send('GET', `${site}/socket.io/?EIO=4&transport=polling&t=QAdQqQP`)

@@ -212,7 +212,7 @@ describe('the flow of a task', () => {
 })
 
 describe('extracted values in a flow', () => {
-  const MAYBE = /^"id" can be missing here, because not every way through the flow extracts it\./
+  const MAYBE = /^"id" can be missing here, because not every path through the flow extracts it\./
   const at = 'steps[3].request.url'
 
   it.each<[string, unknown[]]>([

@@ -100,7 +100,7 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
     import('../../record/player.ts'),
   ])
   const as = credentials === null ? '' : ` as ${credentials.name}`
-  print(`Sending the requests once more${as}, to find the values that change. What they save is saved again.`)
+  print(`Sending the requests once more${as}, to find the values that change. Data that they create is created again.`)
   const insecure = flags.insecure === true
   const correlated = await correlateRecording(readRecording(recording), {
     credentials,
@@ -185,7 +185,7 @@ function printReview(recorded: RecordedTask, users: string | null, output?: stri
   const [, other] = recorded.users
   if (socketMessages.length > 0)
     print(
-      'WARNING: the page sent these messages over a WebSocket. They are not part of the task, so what they save will be missing:',
+      'WARNING: the page sent these messages over a WebSocket. They are not part of the task, so the data that they create will be missing:',
     )
   for (const message of socketMessages.slice(0, MOST_MESSAGES)) print(`  ${message}`)
   if (socketMessages.length > MOST_MESSAGES) print(`  and ${socketMessages.length - MOST_MESSAGES} more`)
@@ -211,18 +211,20 @@ function printReview(recorded: RecordedTask, users: string | null, output?: stri
   if (different.length > 0) print('Responses that differ from the recorded ones (now / recorded); check these steps:')
   for (const line of different) print(`  ${line}`)
   if (replacing.length > 0)
-    print('WARNING: these requests send a whole document as recorded. Users undo what others have saved:')
+    print(
+      'WARNING: these requests send a whole document as recorded. Virtual users will overwrite each other’s changes:',
+    )
   for (const line of replacing) print(`  ${line}`)
   printList('The recording is very large. Only the beginning of these responses was searched for values:', shortened)
   printList(
-    'Not in the task, though they can save something:',
+    'Not in the task, although they can change data:',
     leftOutRequests.filter(canSave).map((one) => `${one.request}: ${reasonFor(one)}`),
   )
   printList(
     'Left out:',
     leftOutRequests
       .filter((one) => !canSave(one))
-      .map((one) => `${one.reason === 'limit' ? 'requests that only read' : one.request}: ${reasonFor(one)}`),
+      .map((one) => `${one.reason === 'limit' ? 'some GET requests' : one.request}: ${reasonFor(one)}`),
   )
   if (users !== null) print(`Add more users to ${users}, which contains the passwords.`)
   if (output !== undefined) print(`Wrote ${output}. Run it: stampede run ${output}`)
@@ -254,7 +256,7 @@ function reasonFor({ reason, value }: LeftOutRequest): string {
     case 'gone':
       return 'it asked for something that no longer exists'
     case 'waits':
-      return 'the server waited for a long time, probably for news'
+      return 'the response took very long, probably because of long polling'
     case 'limit':
       return `a task has at most ${MAX_STEPS} steps`
     case 'unanswered':

@@ -115,7 +115,7 @@ export const nodeText = {
       '若 Redis 未恢复，工作节点将立即停止。 | 若 Redis 未恢复，工作节点将在 1 秒后停止。 | 若 Redis 未恢复，工作节点将在 {n} 秒后停止。',
   },
   'banner.stopped': {
-    en: 'Workers that cannot reach Redis either have stopped. They continue when it is back.',
+    en: 'Workers without a connection to Redis have stopped. They continue when it is back.',
     'zh-CN': '同样无法连接 Redis 的工作节点已停止，Redis 恢复后将继续。',
   },
   'banner.stopQueued': {

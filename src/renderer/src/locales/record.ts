@@ -3,7 +3,7 @@ export const recordText = {
   'record.title': { en: 'Record a site', 'zh-CN': '录制网站' },
   'record.record': { en: 'Record', 'zh-CN': '录制' },
   'record.what': {
-    en: 'Stampede opens the site in a browser window and records what you do there. Your visit becomes a task that can run as many users.',
+    en: 'Stampede opens the site in a browser window and records what you do there. Your visit becomes a task that many virtual users can run.',
     'zh-CN': 'Stampede 会在浏览器窗口中打开网站，并录制你的操作。这次访问会成为一个任务，可以模拟多个用户运行。',
   },
   'record.address': { en: 'Address of the site', 'zh-CN': '网站地址' },
@@ -53,7 +53,7 @@ export const recordText = {
     'zh-CN': '网站的每个请求都会成为一个步骤。图片、脚本和其他网站不会录制。',
   },
   'record.full': {
-    en: 'A task has at most {most} steps. Requests that only read are left out.',
+    en: 'A task has at most {most} steps. Some GET requests are left out.',
     'zh-CN': '一个任务最多有 {most} 个步骤，只读取数据的请求会被省略。',
   },
 
@@ -117,15 +117,15 @@ export const recordText = {
     'zh-CN': '压测将以 {users} 登录。可以在编辑器的“数据”选项卡中添加更多用户。',
   },
   'review.socketMessages': {
-    en: 'The page sent these messages over a WebSocket. They are not part of the task, so what they save will be missing.',
+    en: 'The page sent these messages over a WebSocket. They are not part of the task, so the data that they create will be missing.',
     'zh-CN': '页面通过 WebSocket 发送了以下消息。它们不在任务中，因此压测时不会保存这些消息要写入的数据。',
   },
   'review.replacing': {
-    en: 'These requests send a whole document as recorded, for example all settings. So users undo what others have saved.',
+    en: 'These requests send a whole document as recorded, for example all settings. Virtual users will overwrite each other’s changes.',
     'zh-CN': '这些请求会按录制时的内容发送整个文档（例如全部设置），因此用户会撤销其他人保存的更改。',
   },
   'review.shortened': {
-    en: 'The recording is very large. Only the beginning of long responses was searched for values, for example of these.',
+    en: 'The recording is very large. Values were searched only in the first part of long responses, such as these.',
     'zh-CN': '录制内容非常大。对于较长的响应，只在其开头部分查找了值，例如以下响应。',
   },
   'review.different': {
@@ -139,13 +139,16 @@ export const recordText = {
   },
   'review.leftOut.gone': { en: 'it asked for something that no longer exists', 'zh-CN': '请求的内容已不存在' },
   'review.leftOut.waits': {
-    en: 'the server waited for a long time, probably for news',
+    en: 'the response took very long, probably because of long polling',
     'zh-CN': '服务器等待了很久，可能是在等待新消息',
   },
   'review.leftOut.limit': { en: 'a task has at most {most} steps', 'zh-CN': '一个任务最多有 {most} 个步骤' },
   'review.leftOut.unanswered': { en: 'there was no response in the recording', 'zh-CN': '录制中没有响应' },
   'review.leftOut.otherSite': { en: 'it goes to another site', 'zh-CN': '发往其他网站' },
-  'record.importRemoved': { en: 'The task of the plain import was deleted.', 'zh-CN': '已删除普通导入创建的任务。' },
+  'record.importRemoved': {
+    en: 'The task that was imported without dynamic values was deleted.',
+    'zh-CN': '已删除普通导入创建的任务。',
+  },
   'review.stepAndMore': { en: '{step} and {n} more | {step} and {n} more', 'zh-CN': '{step}，另有 {n} 处' },
   'review.and': { en: ' and ', 'zh-CN': ' 和 ' },
 } as const

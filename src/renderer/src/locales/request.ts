@@ -3,7 +3,7 @@ export const requestText = {
   'import.choose': { en: 'Choose requests…', 'zh-CN': '选择请求…' },
   'import.findValues': { en: 'Find dynamic values', 'zh-CN': '查找动态值' },
   'import.findValuesHint': {
-    en: 'Tokens, ids and logins are taken from the responses, so that the task can run as many users.',
+    en: 'Tokens, ids and logins are taken from the responses, so that many virtual users can run the task.',
     'zh-CN': '令牌、ID 和登录信息会取自响应，使任务可以模拟多个用户。',
   },
   'import.title': { en: 'Import from {from}', 'zh-CN': '从 {from} 导入' },

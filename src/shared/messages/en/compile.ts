@@ -10,7 +10,7 @@ export const compile = {
   'compile.importAtTop': "Import the module at the top of the file: import … from '…'.",
   'compile.tooComplex': '{file} is too large to find out where it waits for responses.',
   'compile.useOriginals':
-    'Run the original files instead of a bundle, and give libraries results instead of functions that send requests.',
+    'Run the original files instead of a bundle. Do not pass functions that send requests to libraries; pass their results.',
   'compile.cannotWait': '{call} has to wait, which is not possible in {place}.',
   'place.generator': 'a generator function',
   'place.setter': 'a setter',

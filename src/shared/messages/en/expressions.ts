@@ -90,7 +90,7 @@ export const expressions = {
   'threshold.over100': '{metric} cannot exceed 100 %.',
   'threshold.percentRange': 'Write a limit from 0% to 100%.',
   'threshold.countInvalid': '{value} is neither a number nor a rate.',
-  'threshold.countExample': 'Write {metric}{operator}1000 for a number in all, or {metric}{operator}50/s for a rate.',
+  'threshold.countExample': 'Write {metric}{operator}1000 for a total, or {metric}{operator}50/s for a rate.',
   'threshold.rateOfTarget': '{value} is not a part of the target rate, in percent.',
   'threshold.rateExample': 'To limit the rate itself, write iterations{operator}{limit}.',
   'threshold.wholeRunOnly': '{metric} applies to the whole run, not to a step or transaction.',

@@ -84,7 +84,7 @@ export const imports = {
   'imports.skipped.static': 'A static file; select it to import it.',
   'imports.skipped.other-host': 'It is sent to another site; select it to import it.',
   'imports.skipped.websocket': 'A WebSocket needs a task of its own.',
-  'imports.skipped.local': 'The browser responds to it itself.',
+  'imports.skipped.local': 'The browser handles it without a server.',
   'imports.skipped.tunnel': 'A tunnel through a proxy, whose content was not recorded.',
   'imports.skipped.preflight': 'Only browsers send such preflight requests.',
   'imports.skipped.unanswered': 'It got no response when it was recorded.',
@@ -109,7 +109,7 @@ export const imports = {
     'This host has no value, so {server} is used. Give it with --env {name}=VALUE, or set the server with --server URL.',
   'imports.skipped.no-number': 'No value yet, so {value} is used. Give it with --env {name}=VALUE.',
   'imports.skipped.other-group':
-    'Another thread group sets this value while the test runs, which scenarios cannot share.',
+    'Another thread group sets this value while the test runs, but scenarios cannot share values.',
   'imports.skipped.first-bytes':
     'Its response is complete with the first bytes, not when the server closes the connection.',
   'imports.skipped.least-rate': 'The lowest rate is {least}/s, which is used.',

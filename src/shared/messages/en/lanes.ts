@@ -37,7 +37,7 @@ export const lanes = {
   'http2Failure.alpn': 'the server does not support HTTP/2 (ALPN)',
   'connection.serverDoesNotRead': 'the server sends requests but does not read the responses',
   'http2Failure.setting': 'invalid setting',
-  'http2Failure.interimEnds': 'interim head that ends the response',
+  'http2Failure.interimEnds': 'interim response that ends the stream',
   'http2Failure.interim': 'more than {most} interim responses',
   'http2Failure.secondHead': 'second head within a response',
   'http2Failure.headMissing': 'response without response headers',

@@ -57,7 +57,7 @@ export const redis = {
   'redis.failed': 'Redis at {label} failed: {what}.',
   'redis.step.skipped': 'not tested',
   'redis.step.dns': '{addresses}',
-  'redis.step.literal': 'not needed, the address is a number',
+  'redis.step.literal': 'not needed, the host is an IP address',
   'redis.step.tcp': '{host}:{port} in {time}',
   'redis.step.tls': '{protocol}, the certificate expires in {days} days',
   'redis.step.tls-soon.cure': 'Renew the certificate of the server in time.',

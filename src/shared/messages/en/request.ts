@@ -3,7 +3,7 @@ import { common } from './common.ts'
 
 /** Messages about the request of a task: URL, headers, body, authorization, TLS and proxy. */
 export const request = {
-  'auth.digest': 'Digest needs a number from the server before each request',
+  'auth.digest': 'Digest needs a nonce from the server before each request',
   'auth.ntlm': 'NTLM signs each connection',
   'auth.negotiate': 'Negotiate needs a ticket of a domain',
   'auth.kerberos': 'Kerberos needs a ticket of a domain',

@@ -114,7 +114,7 @@ export const task = {
   'flow.tooLong': 'One iteration can send {count} requests.',
   'flow.shorten': 'At most {most} are allowed. Repeat less often, or let the run execute more iterations.',
   'flow.conditionEarly': 'No earlier step extracts "{name}".',
-  'variable.maybeMissing': '"{name}" can be missing here, because not every way through the flow extracts it.',
+  'variable.maybeMissing': '"{name}" can be missing here, because not every path through the flow extracts it.',
   'variable.extractAlways': "Extract it before, or put this step into a block with if: 'step.{name} exists'.",
   'extract.notObject': 'extract must be an object of names and expressions, not {value}.',
   'extract.tooMany': 'More than {most} values are extracted from one response.',
