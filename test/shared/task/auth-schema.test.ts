@@ -39,7 +39,7 @@ describe('auth settings', () => {
   it('report each problem by its path and without secrets', () => {
     expect(read({ type: 'digest' }).problems).toEqual([
       expect.stringMatching(
-        /^auth.type: Digest needs a number.*not supported. Use one of: basic, bearer, api-key, oauth2/,
+        /^auth.type: Digest needs a nonce.*not supported. Use one of: basic, bearer, api-key, oauth2/,
       ),
     ])
     expect(read({ type: 'ntlm' }).problems[0]).toMatch(/NTLM signs each connection/)

@@ -126,7 +126,7 @@ describe('thresholds', () => {
     ['"login: p95<300ms', 'is not a valid threshold.', 'login: p95<300ms'],
     ['login: p95<300', 'is not a valid time.', 'p95<300ms'],
     ['requests>5%', 'is neither a number nor a rate.', 'requests>50/s'],
-    ['iterations>3000/min', 'is neither a number nor a rate.', 'iterations>1000 for a number'],
+    ['iterations>3000/min', 'is neither a number nor a rate.', 'iterations>1000 for a total'],
     [`requests>${'9'.repeat(40)}`, 'is neither a number nor a rate.', 'requests>1000'],
     ['rate>=50/s', 'is not a part of the target rate', 'iterations>=50/s'],
     ['login: iterations>5', 'iterations applies to the whole run', 'login: requests>1000'],
