@@ -58,8 +58,10 @@ export class FlowReader {
   readonly calls: Call[] = []
   readonly #context: Context
   readonly #names = new StepNames()
-  /** The request to which the next pause belongs. */
-  #last: Call | null = null
+  /** The request to which the next pause belongs. No single request is the last one of a loop. */
+  #last: Call | 'loop' | null = null
+  /** The place of a pause after a loop. It is reported if another request follows. */
+  #lostPause: string | null = null
   #scenario = ''
   #cookies: Foreign = {}
   #once: StepSpec['once'] = undefined
@@ -72,6 +74,7 @@ export class FlowReader {
   read(scenario: Scenario, once?: StepSpec['once']): FlowPart[] {
     const { notes } = this.#context
     ;[this.#scenario, this.#once, this.#last, this.#cookies] = [scenario.name, once, null, {}]
+    this.#lostPause = null
     if (scenario.engine !== 'http') {
       notes.skip(`${scenario.name}: ${scenario.engine}`, 'not-http')
       return []
@@ -85,7 +88,7 @@ export class FlowReader {
   /** Removes a pause at the end. It delays no request, and only matters if the number of virtual users is limited. */
   #endWithoutPause(): void {
     const { notes, script } = this.#context
-    if (this.#last === null || this.#last.pause.mostMs === 0) return
+    if (this.#last === null || this.#last === 'loop' || this.#last.pause.mostMs === 0) return
     this.#last.pause = { leastMs: 0, mostMs: 0 }
     const isLimited = [script.config, ...list(script.config['phases'])].some(
       (one) => member(one, 'maxVusers') !== undefined,
@@ -143,6 +146,8 @@ export class FlowReader {
     }
     this.calls.push(call)
     this.#last = call
+    if (this.#lostPause !== null) this.#context.notes.skip(this.#lostPause, 'pause-after-loop')
+    this.#lostPause = null
     const parts = byChance(name, Number(request['probability'] ?? 100))
     return condition === true ? parts : [{ if: condition, do: parts }]
   }
@@ -162,7 +167,9 @@ export class FlowReader {
     const { notes, script, thinkTime, values } = this.#context
     if (!thinkTime) return []
     const pause = pauseOf(step, script.config, values)
-    if (pause === null) notes.skip(`${this.#scenario}: think ${text(step['think'])}`, 'pause-unknown')
+    const place = `${this.#scenario}: think ${text(step['think'])}`
+    if (pause === null) notes.skip(place, 'pause-unknown')
+    else if (this.#last === 'loop') this.#lostPause = place
     else if (this.#last !== null) {
       const { leastMs, mostMs } = this.#last.pause
       this.#last.pause = { leastMs: leastMs + pause.leastMs, mostMs: mostMs + pause.mostMs }
@@ -205,7 +212,7 @@ export class FlowReader {
       return this.#loopAtRandom(loop, { from: 0, to: Math.ceil(all.length / lists.length) }, all)
     const choose = lists.map((elements) => ({ do: over(elements) }))
     // Do not attach a later pause to the last request of only one of the lists.
-    this.#last = null
+    this.#last = 'loop'
     return choose.every((choice) => choice.do.length === 0) ? [] : [{ choose }]
   }
 
@@ -249,7 +256,7 @@ export class FlowReader {
   #repeated(count: number, body: readonly unknown[]): FlowPart[] {
     const parts = this.#parts(body)
     // Do not attach a later pause to the last request of the loop, where it would be repeated.
-    if (count > 1) this.#last = null
+    if (count > 1 && parts.length > 0) this.#last = 'loop'
     if (parts.length === 0 || count < 1) return []
     return count === 1 ? parts : [{ repeat: Math.min(count, MOST_REPETITIONS), do: parts }]
   }

@@ -196,6 +196,7 @@ export const imports = {
     'Its length depends on the responses. The next scenario begins after {length}, which is an estimate.',
   'imports.skipped.number-unknown': 'Its value is only known when it is executed; {value} is used.',
   'imports.skipped.pause-unknown': 'The length of this pause is only known when it is executed.',
+  'imports.skipped.pause-after-loop': 'A pause after a loop is left out.',
   'imports.skipped.last-pause': 'The pause at the end does not count for the limit of virtual users.',
   'imports.skipped.first-element': 'The list comes from a response; only its first element is used.',
   'imports.skipped.not-strict': 'It does not decide whether the test passes.',

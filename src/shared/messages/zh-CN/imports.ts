@@ -180,6 +180,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.serial': '其时长取决于响应。下一个场景在 {length} 后开始，该时长为估计值。',
   'imports.skipped.number-unknown': '其值只有执行时才知道；此处使用 {value}。',
   'imports.skipped.pause-unknown': '停顿的长度只有执行时才知道。',
+  'imports.skipped.pause-after-loop': '循环之后的停顿不会导入。',
   'imports.skipped.last-pause': '结尾的停顿不计入虚拟用户的上限。',
   'imports.skipped.first-element': '列表来自响应；只使用第一个元素。',
   'imports.skipped.not-strict': '它不决定测试是否通过。',

@@ -170,6 +170,12 @@ describe('the flow of an Artillery scenario', () => {
     expect(spec.steps!.map(({ thinkTime }) => thinkTime)).toEqual(['1.4s-1.6s', '1s-3s', undefined])
   })
 
+  it('reports a pause between a loop and the next request, which it cannot keep', async () => {
+    const loop = { loop: [a], count: 3 }
+    expect(skippedOf(await importFlow([loop, { think: 2 }, b]))).toEqual({ 'scenario 1: think 2': 'pause-after-loop' })
+    expect(skippedOf(await importFlow([{ think: 1 }, loop, { think: 2 }]))).toEqual({})
+  })
+
   it('names all code, and imports the rest', async () => {
     const imported = await importScript({
       config: { processor: './code.js', plugins: { expect: {}, fuzzer: {} } },
