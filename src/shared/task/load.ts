@@ -303,7 +303,7 @@ function warmedUp(profile: LoadProfile, warmupMs: number): LoadProfile {
   }
 }
 
-/** Puts a time without load in front of the profile. */
+/** Delays the profile: the rate is 0 for the first `waitMs`. */
 function after(profile: LoadProfile, waitMs: number): LoadProfile {
   if (waitMs === 0) return profile
   const { startRate, pieces } = profile

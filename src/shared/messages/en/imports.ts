@@ -112,7 +112,7 @@ export const imports = {
     'Another thread group sets this value while the test runs, but scenarios cannot share values.',
   'imports.skipped.first-bytes':
     'Its response is complete with the first bytes, not when the server closes the connection.',
-  'imports.skipped.least-rate': 'The lowest rate is {least}/s, which is used.',
+  'imports.skipped.least-rate': 'This rate is too low, so the lowest possible one is used: {least}/s.',
   'imports.skipped.several-servers': 'Its values name several servers. All requests are sent to {server}.',
   'imports.skipped.file-part': 'A file that cannot be read from here; add it to the task.',
   'imports.skipped.body-file':

@@ -112,7 +112,7 @@ describe('auth flags', () => {
       ]),
     )
     expect(await problems({ auth: 'digest' })).toEqual([
-      expect.stringMatching(/^--auth: Digest needs a number.*not supported/),
+      expect.stringMatching(/^--auth: Digest needs a nonce.*not supported/),
     ])
   })
 })
