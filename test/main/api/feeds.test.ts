@@ -64,7 +64,7 @@ test('LostNodes reports a lost worker once, and its return once', () => {
     'warn: w1 sent no heartbeat. Other nodes take over the load.',
   ])
   expect(textsOf(nodes, [row('w1', 2, lost), row('w2', 8)])).toEqual([])
-  expect(textsOf(nodes, [row('w1', 3), row('w2', 9)])).toEqual(['info: w1 sends heartbeats again.'])
+  expect(textsOf(nodes, [row('w1', 3), row('w2', 9)])).toEqual(['info: Heartbeats arrive again from w1.'])
 })
 
 test('LostNodes does not report sentinels, this node, or nodes that were dead from the start', () => {

@@ -61,7 +61,7 @@ export const api = {
   'api.makeSmaller': 'Make it smaller.',
   'api.notJson': 'The body is not valid JSON.',
   'node.lostTakenOver': '{names} sent no heartbeat. Other nodes take over the load.',
-  'node.back': '{names} sends heartbeats again.',
+  'node.back': 'Heartbeats arrive again from {names}.',
   'run.notStored': 'This run is not stored yet.',
   'run.tryAgain': 'Try again in a moment.',
   'run.noResult': 'This run has no result yet, because it has not ended.',

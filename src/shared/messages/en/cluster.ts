@@ -41,7 +41,7 @@ export const cluster = {
   'run.storeFailed': 'The run "{name}" continues, but it is not stored: {reason}',
   'run.storeBack': 'The run "{name}" is stored again, without a gap.',
   'node.notReady': 'The node was not ready in time.',
-  'node.namedNotReady': '{names} was not ready in time.',
+  'node.namedNotReady': '{names} did not get ready in time.',
   'node.drained': 'The node is drained.',
   'node.joinsLater': 'The node is not ready yet. The run starts without it; the node gets its share when it is ready.',
   'node.ignoresCommands': 'The node does not respond to commands.',
