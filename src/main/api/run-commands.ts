@@ -80,14 +80,12 @@ function liveRuns({ live }: Parts, filter: RunFilter): Run[] {
 }
 
 /** Live runs are shown in their current state, even if the store could not save them. */
-async function allRuns({ tasks, live }: Parts, filter: RunFilter): Promise<Run[]> {
-  const stored = await tasks.runs(filter)
-  const current = new Map(live.views().map(({ run }) => [run.id, run]))
+async function allRuns(parts: Parts, filter: RunFilter): Promise<Run[]> {
+  const stored = await parts.tasks.runs(filter)
+  const current = new Map(parts.live.views().map(({ run }) => [run.id, run]))
   const runs = stored.map((run) => (run.endedAt === null ? (current.get(run.id) ?? run) : run))
   const known = new Set(stored.map(({ id }) => id))
-  const unstored = [...current.values()].filter(
-    (run) => run.endedAt === null && !known.has(run.id) && matchesFilter(run, filter),
-  )
+  const unstored = liveRuns(parts, filter).filter((run) => run.endedAt === null && !known.has(run.id))
   return [...unstored, ...runs]
 }
 

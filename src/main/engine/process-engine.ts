@@ -21,7 +21,7 @@ const MEMORY_SHARE = 0.5
 const MOST_HEAP_MB = 2048
 
 /**
- * Executes each run in a restricted process of its own, because its script may not be trustworthy.
+ * Executes each run in a restricted process of its own, because its script is untrusted code.
  * @param allowedHosts see `createEngine`.
  */
 export function createProcessEngine(

@@ -19,15 +19,15 @@ import type { TypedValues } from './typed-values.ts'
  */
 
 /** A request that takes this much longer than in the recording counts as a long poll, ms. */
-const NEWS_MS = 10_000
-/** The most values of one request for which `#tryOthers` tries an alternative. */
+const LONG_POLL_MS = 10_000
+/** When a request fails, `#tryOthers` tries alternatives for at most this many of its values. */
 const MOST_TRIES = 8
 
 export interface Correlation {
   steps: Step[]
-  /** Requests that are left out: long polls, and those with a value that no response contained in the replay. */
+  /** Requests that are left out, because they are long polls or need a value that the replay did not return. */
   lost: Step[]
-  /** Texts that the user has entered and that are always the same, by the name of their variable. */
+  /** Typed texts that every iteration sends unchanged, keyed by variable name. */
   texts: ReadonlyMap<string, string>
   drawn: DrawnValues
 }
@@ -103,7 +103,7 @@ class Playing {
     const start = Date.now()
     await this.#send(step)
     const { method, isPage, durationMs } = step.request
-    step.isLeftOut = method === 'GET' && !isPage && Date.now() - start > durationMs + NEWS_MS
+    step.isLeftOut = method === 'GET' && !isPage && Date.now() - start > durationMs + LONG_POLL_MS
     if (step.isLeftOut) return
     const passwords = step.values.filter(({ origin }) => origin === 'password')
     this.entered.isLoggedIn ||= passwords.length > 0

@@ -3,9 +3,9 @@ import { escaped } from '../imports/common/extractions.ts'
 import { headerOf, type Answer, type RecordedRequest } from './recorded-request.ts'
 import type { Step } from './recorded-step.ts'
 
-/** If a visit has more requests than a task can have steps, requests that only read are left out. */
+/** If a visit has more requests than a task can have steps, some GET requests are left out. */
 
-/** Most requests that are sent once more, to find out which of them give values to others. */
+/** At most this many requests are replayed to find out which of them return values that others need. */
 export const MOST_SENT = 1000
 
 /** Keeps the most needed requests in their order. @param givesValue whether a later request needs a value from it. */

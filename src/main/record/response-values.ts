@@ -33,12 +33,12 @@ const MOST_SEARCHED = 2 * 2 ** 20
 /** Longest response that consists of a random value, in characters. */
 const MOST_OF_RANDOM = 500
 /** A request that took longer than this may be a long poll, ms. */
-const NEWS_MS = 1000
+const LONG_POLL_MS = 1000
 /** Rank of an id in the response to what was saved. */
 const SAVED = 2
 /** Matches any user name. The backslash is doubled, because the pattern is part of a quoted expression. */
 const ANY_NAME = '[\\\\w.@%-]+'
-/** The most words of one value that are searched for. */
+/** At most this many words of one value are searched for. */
 const MOST_WORDS = 100
 /** Shortest text of a text area that is found within a longer value. */
 const LEAST_KEPT = 4
@@ -90,9 +90,11 @@ export class ResponseValues {
       const expression = this.#written(source)
       const live = this.#liveOf(source)
       if (live === null || (beside !== undefined && !this.#isSameThing(from.live!, beside))) continue
-      // A value beside a drawn text should have changed too. Only an id may not, if it is counted per user.
+      // The text next to this value changed in the replay, so the value should have changed too. An id is the
+      // exception, because some sites number objects separately for each user.
       if (live === text && source.entered !== undefined && !isIdPlace(place)) continue
-      // Do not extract an unchanged value by its position in a list: other users can have another element there.
+      // The value was the same in the replay, and only its position in a list identifies it. Other users can have a
+      // different element at that position, so do not extract it.
       if (live === text && isByPlace === true && !this.#isToken(text)) continue
       if (
         live === text &&
@@ -387,7 +389,7 @@ function latestOf(holders: readonly Step[]): Step[] {
 
 /** Whether the first step is a long poll whose response arrived only after the second step was sent. */
 function isLater({ request: { at, durationMs, isPage } }: Step, { request }: Step): boolean {
-  return !isPage && durationMs > NEWS_MS && at + durationMs > request.at
+  return !isPage && durationMs > LONG_POLL_MS && at + durationMs > request.at
 }
 
 /**

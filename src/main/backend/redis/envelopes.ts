@@ -6,12 +6,11 @@ import { bytesFromJson, bytesToJson } from '../../../shared/base64.ts'
 import { AppError, TranslatableError, reasonOf } from '../../../shared/errors.ts'
 import type { Notify } from '../cluster-state.ts'
 
-/** Most places that are reported, so that forged entries under ever-changing keys cannot fill the memory or the log. */
-const REMEMBERED = 1000
 /**
- * This many refused entries are unlikely to be an accident, so the user is warned. The next warning comes at ten times
- * as many.
+ * Refused entries are reported for at most this many keys, so that forged entries cannot fill the memory or the log.
  */
+const REMEMBERED = 1000
+/** The user is warned after this many refused entries, and again each time their number has grown tenfold. */
 const ALARM_AT = 10
 
 /**

@@ -20,7 +20,10 @@ const MOST_ATTEMPTS = 5
 const KEPT_POINTS = 200_000
 /** Old runs are deleted when Redis uses more than this fraction of `maxmemory`. */
 const NEARLY_FULL = 0.8
-/** Most runs deleted at a time. If other programs have filled Redis, even deleting all runs would not help. */
+/**
+ * At most this many runs are deleted at a time. If other programs have filled Redis, even deleting all runs would not
+ * help.
+ */
 const DELETED_AT_ONCE = 20
 /** Points or events read at once. */
 const PAGE = 2000

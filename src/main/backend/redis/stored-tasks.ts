@@ -10,8 +10,8 @@ import { deletedShape, taskShape } from './shapes.ts'
 import { pairsOf, textOf, type RedisSpace } from './space.ts'
 
 /**
- * Most attempts at a change, which is retried if another process has written meanwhile. This many conflicts in a row
- * mean that something is wrong.
+ * A change is retried if another process has written meanwhile, up to this number of attempts. This many conflicts in a
+ * row mean that something is wrong.
  */
 const ATTEMPTS = 100
 const WANTS: ReadonlySet<Task['status']> = new Set(['pending-run', 'pending-rate-change', 'pending-stop'])

@@ -100,7 +100,7 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
     import('../../record/player.ts'),
   ])
   const as = credentials === null ? '' : ` as ${credentials.name}`
-  print(`Sending the requests once more${as}, to find the values that change. Data that they create is created again.`)
+  print(`Sending the requests once more${as}, to find the values that change. This changes data, as the visit did.`)
   const insecure = flags.insecure === true
   const correlated = await correlateRecording(readRecording(recording), {
     credentials,

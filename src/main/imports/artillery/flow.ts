@@ -41,7 +41,7 @@ interface Loop {
   place: string
 }
 
-/** Without `to` itself. */
+/** From `from` up to, but not including, `to`. */
 interface Range {
   from: number
   to: number
@@ -58,9 +58,9 @@ export class FlowReader {
   readonly calls: Call[] = []
   readonly #context: Context
   readonly #names = new StepNames()
-  /** The request to which the next pause belongs. No single request is the last one of a loop. */
+  /** The request to which the next pause belongs; `loop` directly after a loop, where a pause cannot be kept. */
   #last: Call | 'loop' | null = null
-  /** The place of a pause after a loop. It is reported if another request follows. */
+  /** Names a pause that was left out after a loop. It is reported only if another request follows. */
   #lostPause: string | null = null
   #scenario = ''
   #cookies: Foreign = {}

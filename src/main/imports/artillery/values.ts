@@ -225,8 +225,8 @@ function generatedBy(expression: string): string | null {
 }
 
 /**
- * The lists that a loop over a variable can go through; undefined if the script does not contain them. Artillery gives
- * each virtual user one element of a variable, so a variable that is a list of lists offers several.
+ * The lists that a loop over this variable can use; undefined if the script does not define the variable as a list. For
+ * `[[1, 2], [3]]` these are `[1, 2]` and `[3]`, because Artillery gives each virtual user one element at random.
  */
 export function listsIn(variables: unknown, name: string): unknown[][] | undefined {
   const { base, path } = splitName(name)

@@ -3,7 +3,7 @@ import { decode, detectEncoding } from '../../../shared/task/encoding.ts'
 import type { DataEncoding } from '../../../shared/task/task.ts'
 import type { ImportNotes, ImportOptions, ReadFile } from './notes.ts'
 
-/** The most segments at the end of a path that are tried. */
+/** At most this many segments at the end of a path are tried. */
 const MOST_FOLDERS = 5
 const MOST_BYTES_PER_CHARACTER = 4
 

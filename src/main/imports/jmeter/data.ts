@@ -12,7 +12,7 @@ import type { PlanValues } from './values.ts'
 
 /** Data files, and other elements that set variables once per iteration. */
 
-/** The most rows of generated numbers, such as one for each virtual user. */
+/** Limit for the rows of generated numbers, such as one row for each virtual user. */
 const MOST_NUMBERS = 1000
 /** Enough of a file to see what its values are like. */
 const EXAMPLE_CHARACTERS = 10_000

@@ -102,7 +102,8 @@ export class GroupSteps {
       (i, isKnown): RequestSpec => converterOf(drafts[i]!.element).request(this.#sourceOf(drafts[i]!, isKnown)),
     )
     const steps = drafts.map((draft, i): StepSpec => {
-      // JMeter pauses before a request, a task after it. The last step gets the pause of the next iteration's first.
+      // JMeter pauses before a request, but a task pauses after it. So the pause before the first request is moved to
+      // the last step.
       const next = drafts[i + 1] ?? drafts.find(({ name }) => !once.has(name))!
       const extract = skeleton[i]!.extract!
       const asserted = checksIn(draft.scope, values, notes)

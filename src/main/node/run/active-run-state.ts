@@ -134,7 +134,7 @@ export interface FreedShare {
   readonly atMs: number
 }
 
-/** Most nodes that an event lists by name as having taken over a share. */
+/** When nodes take over a share, the event names at most this many of them. */
 const MOST_NAMES = 3
 /** How long a finished run waits for the samples of a node that was given up, ms. */
 const WAITS_FOR_LOST_MS = 10_000

@@ -20,9 +20,9 @@ export interface SourceModule {
   missingSemicolons: readonly number[]
   getterNames: ReadonlySet<string>
   awaits: boolean
-  /** What the module imports, by specifier. A string value is the specifier of a built-in module. */
+  /** The imported modules, keyed by the path in the `import`. For a built-in module, the value is just its name. */
   imports: Map<string, SourceModule | string>
-  /** The variables that identifiers refer to. Global names are not included. */
+  /** Maps each identifier to the variable that it refers to. Global names are not included. */
   variables: Map<AnyNode, Variable>
   /** Where global names are used. */
   globalNames: Identifier[]

@@ -117,8 +117,9 @@ export function createSelection(form: TaskForm) {
   }
 
   /**
-   * Converts the path of a field in the selected scenario and request to its path in the task. The prefix `task.`
-   * selects the field of the whole task instead of the scenario's field of the same name.
+   * Returns where a form field is stored in the task. For example, `request.url` becomes `steps[2].request.url` while
+   * the third step is selected. A path that begins with `task.` always means the task itself, even if a scenario is
+   * selected.
    */
   function taskPath(path: string): string {
     if (path.startsWith('task.')) return path.slice('task.'.length)
