@@ -13,7 +13,7 @@ const GOALS = { masterPercent: 60, redisPercent: 20, scriptUs: 20 }
 const PROCESSES = 2
 const SETTLE_SECONDS = 15
 /** One core can simulate at most this many complete nodes. Larger fleets only simulate their messages. */
-const MOST_WHOLE = 1000
+const MAX_WHOLE = 1000
 
 interface Fleet {
   workers: number
@@ -28,7 +28,7 @@ export async function fleet(bench: Bench): Promise<Row[]> {
   const rows: Row[] = []
   for (const workers of sizes)
     rows.push(
-      ...(await measureFleet(bench, { workers, perLink: workers > MOST_WHOLE ? 10 : 1, goals: workers === 1000 })),
+      ...(await measureFleet(bench, { workers, perLink: workers > MAX_WHOLE ? 10 : 1, goals: workers === 1000 })),
     )
   return rows
 }
@@ -56,7 +56,7 @@ async function measureFleet(bench: Bench, { workers, perLink, goals }: Fleet): P
     const members = Array.from({ length: PROCESSES }, (_, index) =>
       started(
         bench.cores.server,
-        workers > MOST_WHOLE ? 'light-workers.ts' : 'workers.ts',
+        workers > MAX_WHOLE ? 'light-workers.ts' : 'workers.ts',
         String(index * each),
         String(each),
         String(perLink),
@@ -115,7 +115,7 @@ function rowsOf(workers: number, windows: Second[], goals: boolean, costs: Scrip
     windows.map((window) => (100 * of(window)) / window.master.wallSeconds)
   const shown = windows.flatMap(({ master }) => master.shownAfterMs)
   const { totals } = windows.at(-1)?.master as MasterFigures
-  const note = `${windows.reduce((all, { master }) => all + master.points, 0)} seconds shown in ${windows.length} s; ${totals.planned - totals.started - totals.dropped} arrivals unaccounted for${workers > MOST_WHOLE ? '; workers reduced to what they say' : ''}`
+  const note = `${windows.reduce((all, { master }) => all + master.points, 0)} seconds shown in ${windows.length} s; ${totals.planned - totals.started - totals.dropped} arrivals unaccounted for${workers > MAX_WHOLE ? '; workers reduced to what they say' : ''}`
   return [
     plainRow(
       `${what}: master`,

@@ -14,7 +14,7 @@ const {
   SUMMARY,
 } = process.env
 /** GitHub accepts 65,536 characters. */
-const MOST_CHARACTERS = 60_000
+const MAX_CHARACTERS = 60_000
 const PER_PAGE = 100
 
 interface Comment {
@@ -42,7 +42,7 @@ async function findComment(mark: string): Promise<Comment | undefined> {
 
 try {
   const mark = `<!-- stampede: ${NAME?.replace(/[^\w. ]+/g, '-')} -->`
-  const body = `${mark}\n${readFileSync(SUMMARY!, 'utf8').slice(0, MOST_CHARACTERS)}`
+  const body = `${mark}\n${readFileSync(SUMMARY!, 'utf8').slice(0, MAX_CHARACTERS)}`
   const known = await findComment(mark)
   if (known === undefined) await request('POST', `issues/${NUMBER}/comments`, { body })
   else await request('PATCH', `issues/comments/${known.id}`, { body })

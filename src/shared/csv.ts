@@ -157,7 +157,7 @@ export interface CsvHeader {
 /** Number of rows that are examined to find the column names. */
 const LOOKED_AT = 50
 /** Maximum number of title rows above the column names. */
-const MOST_ABOVE = 10
+const MAX_ABOVE = 10
 const HEAD_CHARACTERS = 65_536
 /** The line `sep=;` that Excel writes first. In a parsed row the delimiter itself is already removed. */
 const SEPARATOR_LINE = /^\s*"?sep=(.)"?\s*(?:[\r\n]|$)/i
@@ -189,8 +189,7 @@ export function detectDelimiter(text: string): Delimiter {
 export function readHeader(rows: readonly string[][], { columns, header }: CsvOptions): CsvHeader {
   const first = [SEPARATOR_ROW, TYPE_ROW].some((line) => line.test(rows[0]?.join('') ?? '')) ? 1 : 0
   if (columns !== undefined) {
-    const named =
-      header === undefined ? rows.slice(0, MOST_ABOVE).findIndex((row) => isSame(namesIn(row), columns)) : -1
+    const named = header === undefined ? rows.slice(0, MAX_ABOVE).findIndex((row) => isSame(namesIn(row), columns)) : -1
     if (named < 0)
       return { columns: [...columns], lead: header === true ? first + 1 : first, left: [], header: header === true }
     return { columns: [...columns], lead: named + 1, left: between(first, named), header: undefined }
@@ -230,7 +229,7 @@ function rowsAbove(rows: readonly string[][]): number {
   const { width } = commonWidth(rows.map(filledWidth))
   const isTitle = (row: readonly string[]): boolean => row.filter((cell) => cell !== '').length * 2 <= width
   const above = rows.findIndex((row) => !isTitle(row))
-  if (width < 2 || above < 1 || above > MOST_ABOVE) return 0
+  if (width < 2 || above < 1 || above > MAX_ABOVE) return 0
   const [names = [], ...values] = rows.slice(above)
   const looksLikeNames = names.slice(0, width).every((name) => /^[\p{L}_]/u.test(name)) && new Set(names).size >= width
   const isPhrase = width > 2 && rows.slice(0, above).some((row) => row.some((cell) => /\s/.test(cell)))

@@ -6,7 +6,7 @@ import type { SimulatedUser } from './simulated-user.ts'
 /** With only these faults no node is lost, so virtual users keep their progress when they move to another node. */
 const ORDERLY: ReadonlySet<Fault> = new Set<Fault>(['rate', 'join', 'drain', 'slow', 'stop-start', 'wall-clock'])
 /** A trustworthy result may lack 5% of its iterations. The other 5% allow for users being counted once a second. */
-const MOST_MISSING = 0.1
+const MAX_MISSING = 0.1
 
 /**
  * Compares what the virtual users of the last run have executed with its plan, and with its verdict.
@@ -33,7 +33,7 @@ export async function checkUsers(
   const what = `${sent.length} of ${Math.round(planned)} iterations were executed`
   // Real engines report short pauses of their process as their own delay. Simulated ones do not.
   const wasPaused = injected.some(({ fault }) => fault === 'stop')
-  if (sent.length < planned * (1 - MOST_MISSING) && !wasPaused && summary.verdict !== 'not-trustworthy')
+  if (sent.length < planned * (1 - MAX_MISSING) && !wasPaused && summary.verdict !== 'not-trustworthy')
     invariants.breaks(`${what}, but the verdict is ${summary.verdict}`)
   if (user.load !== 'iterations') return
   const { planned: counted, lost } = summary.ledger

@@ -15,7 +15,7 @@ import type { Outcome } from './lane-driver.ts'
 
 /** Tests the gRPC lane against faulty servers. The lane does not interpret messages, so these are plain texts. */
 
-const MOST_CUTS = 60
+const MAX_CUTS = 60
 const peer = new Http2Peer()
 const read = await readProto(SHOP_PROTO)
 beforeAll(() => peer.listen())
@@ -61,7 +61,7 @@ describe.each(GRPC_RESPONSES)('gRPC lane given $name', (response) => {
   it('has the same outcome when it arrives in two parts, split at any byte', async () => {
     const driver = drive(response.streams)
     const { length } = response.script(1)
-    const step = Math.max(1, Math.floor(length / MOST_CUTS))
+    const step = Math.max(1, Math.floor(length / MAX_CUTS))
     for (let at = 1; at < length; at += step) {
       peer.behave(response.script, response.afterwards ?? null, { mode: 'split', at })
       expectOutcome(await exchange(driver), response)

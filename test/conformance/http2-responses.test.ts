@@ -8,7 +8,7 @@ import type { Outcome } from './lane-driver.ts'
 /** Errors that a truncated response may cause. */
 const CUT_SHORT = ['eof', 'protocol', 'reset']
 /** Maximum number of places at which a long response is cut. */
-const MOST_CUTS = 120
+const MAX_CUTS = 120
 
 const peer = new Http2Peer()
 beforeAll(() => peer.listen())
@@ -38,7 +38,7 @@ async function expectRecovery(driver: LaneDriver, { request }: Http2ResponseCase
 }
 
 function cutsOf(length: number): number[] {
-  const step = Math.max(1, Math.floor(length / MOST_CUTS))
+  const step = Math.max(1, Math.floor(length / MAX_CUTS))
   return Array.from({ length: Math.ceil((length - 1) / step) }, (_, i) => 1 + i * step)
 }
 

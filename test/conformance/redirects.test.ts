@@ -4,7 +4,7 @@ import { FaultyServer } from './faulty-server.ts'
 import { withRedirects } from '../../src/main/engine/iteration/create-iteration-lane.ts'
 import { createHttp1Lane } from '../../src/main/engine/transport/http1/http1-lane.ts'
 import type { LaneOptions } from '../../src/main/engine/transport/common/lane.ts'
-import { MOST_LANES } from '../../src/main/engine/transport/common/surplus-lanes.ts'
+import { MAX_LANES } from '../../src/main/engine/transport/common/surplus-lanes.ts'
 import { LaneDriver } from './lane-driver.ts'
 import type { LaneMaker } from './lane-driver.ts'
 
@@ -157,10 +157,10 @@ describe('lane that follows redirects', () => {
     let hosts = 0
     near.respondTo = () => [to(`http://h${++hosts}.localhost:${far.port}/`)]
     far.behave(GOOD)
-    for (let n = 0; n < MOST_LANES + 50; n++) expect(await driver.send()).toMatchObject({ result: 200 })
+    for (let n = 0; n < MAX_LANES + 50; n++) expect(await driver.send()).toMatchObject({ result: 200 })
     near.respondTo = null
     driver.lane.tick(performance.now())
-    expect(driver.lane.connections).toBe(MOST_LANES)
+    expect(driver.lane.connections).toBe(MAX_LANES)
   })
 
   it('reads the responses of other servers like those of the first', async () => {

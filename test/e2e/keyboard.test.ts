@@ -6,7 +6,7 @@ import { open, type Host } from './host.ts'
 
 /** Generous, because the test machine can be busy. */
 const TIMEOUT = { timeout: 20_000 }
-const MOST_TABS = 80
+const MAX_TABS = 80
 
 let server: Server
 let url: string
@@ -58,12 +58,12 @@ function ringIsVisible(page: Page): Promise<string | null> {
 
 /** Presses Tab until the element has the focus. Every element on the way must show its focus. */
 async function tabTo(page: Page, wanted: string, key: 'Tab' | 'Shift+Tab' = 'Tab'): Promise<void> {
-  for (let tabs = 0; tabs < MOST_TABS; tabs++) {
+  for (let tabs = 0; tabs < MAX_TABS; tabs++) {
     await page.keyboard.press(key)
     expect.soft(await ringIsVisible(page), 'the focus is not visible').toBeNull()
     if (await page.evaluate((selector) => document.activeElement?.matches(selector) === true, wanted)) return
   }
-  throw new Error(`${wanted} is not reached after pressing Tab ${MOST_TABS} times.`)
+  throw new Error(`${wanted} is not reached after pressing Tab ${MAX_TABS} times.`)
 }
 
 /** Presses Enter on the focused button and chooses a file in the dialog that it opens, which is added to `dialogs`. */

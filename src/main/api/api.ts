@@ -54,7 +54,10 @@ function withValidInput<C extends CommandName>(name: C, command: Api[C]): Api[C]
  * The commands that a short command line call can send to a cluster without joining it. They are those of the api, with
  * the same checks.
  */
-export type Orders = Pick<Api, 'task.start' | 'task.stop' | 'task.setRate' | 'node.list' | 'node.drain' | 'node.resume'>
+export type ClientApi = Pick<
+  Api,
+  'task.start' | 'task.stop' | 'task.setRate' | 'node.list' | 'node.drain' | 'node.resume'
+>
 
 type Parts = Pick<
   ApiParts,
@@ -65,7 +68,7 @@ type Parts = Pick<
   admit: (spec: TaskSpec) => Promise<void>
 }
 
-export function createOrders(parts: Parts): Orders {
+export function createClientApi(parts: Parts): ClientApi {
   const tasks = taskCommands(parts, new Stops(parts), parts.admit)
   const nodes = nodeCommands(parts, new ClusterWatch(parts.cluster, parts.thisNode))
   return {

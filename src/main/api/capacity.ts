@@ -11,7 +11,7 @@ import {
   answer,
   capacityThresholds,
   failed,
-  holding,
+  testingRateText,
   loadAtRate,
   stopped,
 } from '../../shared/results/capacity.ts'
@@ -109,7 +109,7 @@ function firstView(
     holds: [],
     rate,
     bounds,
-    sentence: holding(rate ?? 0, rateUnit(spec)),
+    sentence: testingRateText(rate ?? 0, rateUnit(spec)),
   }
 }
 
@@ -191,7 +191,7 @@ class CapacityRun {
       p99: null,
       errorRate: null,
     }
-    this.#update({ rate, holds: [...this.#view.holds, hold], sentence: holding(rate, this.#view.unit) })
+    this.#update({ rate, holds: [...this.#view.holds, hold], sentence: testingRateText(rate, this.#view.unit) })
     const { summary, cutShort } = await this.#end(taskId, runId)
     if (summary === null) {
       this.#stopped = true

@@ -31,7 +31,7 @@ export function clusterCommands(
       data: parts.data(),
     }),
     'cluster.get': async () => {
-      await watch.look()
+      await watch.refresh()
       return { ...watch.view(), queuedStops: stops.queued }
     },
     'cluster.changeOver': async () => {
@@ -54,29 +54,29 @@ export function nodeCommands(
   }
   return {
     'node.list': async () => {
-      await watch.look()
+      await watch.refresh()
       return watch.rows()
     },
-    'node.drain': async ({ id }) => request({ op: 'drain', nodeId: loadNode(await known(watch, id)).info.id }),
-    'node.resume': async ({ id }) => request({ op: 'resume', nodeId: loadNode(await known(watch, id)).info.id }),
+    'node.drain': async ({ id }) => request({ op: 'drain', nodeId: loadNode(await existingNode(watch, id)).info.id }),
+    'node.resume': async ({ id }) => request({ op: 'resume', nodeId: loadNode(await existingNode(watch, id)).info.id }),
     'node.setPriority': async ({ id, priority }) =>
-      request({ op: 'set-priority', nodeId: loadNode(await known(watch, id)).info.id, value: priority }),
+      request({ op: 'set-priority', nodeId: loadNode(await existingNode(watch, id)).info.id, value: priority }),
     'node.makeMaster': async ({ id, reason }) =>
       request({
         op: 'make-master',
-        nodeId: candidate(await known(watch, id)).info.id,
+        nodeId: candidate(await existingNode(watch, id)).info.id,
         ...(reason === undefined || reason === '' ? {} : { reason }),
       }),
     'node.markLost': async ({ id }) => {
-      const { state } = await known(watch, id)
+      const { state } = await existingNode(watch, id)
       if (state === 'lost') watch.forget(id)
       return request({ op: 'mark-lost', nodeId: id })
     },
   }
 }
 
-async function known(watch: ClusterWatch, id: string): Promise<NodeRow> {
-  await watch.look()
+async function existingNode(watch: ClusterWatch, id: string): Promise<NodeRow> {
+  await watch.refresh()
   const row = watch.rows().find(({ info }) => info.id === id)
   if (row === undefined) throw new AppError('not-found', msg('node.unknown', { id }))
   return row
@@ -136,11 +136,11 @@ async function measuredRates({ tasks }: Parts): Promise<Pick<Capabilities, 'meas
       null,
     )
   const measuredRate = highest(({ verdict }) => verdict !== 'not-trustworthy')
-  const mostRate = highest(isAtItsEnd)
+  const mostRate = highest(wasCpuBound)
   return { measuredRate, mostRate: mostRate !== null && mostRate >= (measuredRate ?? 0) ? mostRate : null }
 }
 
 /** Whether the run missed its rate because the generator used all of the CPU, not because other programs did. */
-function isAtItsEnd({ sentence, headline }: Run): boolean {
+function wasCpuBound({ sentence, headline }: Run): boolean {
   return sentence?.key === 'verdict.generator.cpu' && headline !== null && isShortOfTarget(headline)
 }

@@ -23,7 +23,7 @@ export interface ThisNode {
 }
 
 /** Number of former nodes whose names are remembered. */
-const MOST_FORMER = 1000
+const MAX_FORMER = 1000
 
 type Clocks = { now: () => number; monotonic: () => number }
 
@@ -65,8 +65,8 @@ export class ClusterWatch {
    * Reads the state once; concurrent callers share the read. Never throws: a failure is visible in the view as
    * `connected: false`.
    */
-  async look(): Promise<void> {
-    this.#looking ??= this.#see().finally(() => (this.#looking = null))
+  async refresh(): Promise<void> {
+    this.#looking ??= this.#read().finally(() => (this.#looking = null))
     return this.#looking
   }
 
@@ -135,22 +135,22 @@ export class ClusterWatch {
     this.#removed.delete(id)
     this.#former.set(id, info)
     const oldest = this.#former.keys().next().value
-    if (this.#former.size > MOST_FORMER && oldest !== undefined) this.#former.delete(oldest)
+    if (this.#former.size > MAX_FORMER && oldest !== undefined) this.#former.delete(oldest)
   }
 
-  async #see(): Promise<void> {
+  async #read(): Promise<void> {
     try {
       const [nodes, lease] = await Promise.all([this.#cluster.nodes(), this.#cluster.master()])
-      this.#take(nodes, lease)
+      this.#update(nodes, lease)
     } catch {
       this.#connected = false
     }
   }
 
-  #take(nodes: readonly NodeInfo[], lease: Lease | null): void {
+  #update(nodes: readonly NodeInfo[], lease: Lease | null): void {
     const now = this.#clocks.monotonic()
     this.#renewedAt += this.#members.startReading(now)
-    for (const info of nodes) this.#takeNode(info)
+    for (const info of nodes) this.#updateNode(info)
     const listed = new Set(nodes.map(({ id }) => id))
     for (const { id } of this.#members.all()) if (!listed.has(id)) this.#noteMissing(id)
     if (lease !== null && (lease.epoch !== this.#lease?.epoch || lease.renews !== this.#lease.renews))
@@ -164,7 +164,7 @@ export class ClusterWatch {
     this.#contactAt = this.#clocks.now()
   }
 
-  #takeNode(info: NodeInfo): void {
+  #updateNode(info: NodeInfo): void {
     const former = this.#former.get(info.id)
     const isFormer = this.#members.find(info.id) === null && former?.boot === info.boot && former.beat === info.beat
     if (isFormer) return // it has sent nothing since it was removed from the list

@@ -6,7 +6,7 @@ import type { EventName, Events, Notice } from '../../shared/contract/contract.t
 export type On = <E extends EventName>(event: E, listener: (fact: Events[E]) => void) => () => void
 
 /** How many notices are kept for later listeners. */
-const STANDING_NOTICES = 20
+const MAX_KEPT_NOTICES = 20
 
 /**
  * Delivers events to listeners in this process; the bridges (IPC and HTTP) forward them to clients. An error in a
@@ -45,7 +45,7 @@ export class EventHub {
     if (notice.isBrief === true) return
     this.#notices.set(notice.id, notice)
     const oldest = this.#notices.keys().next().value
-    if (this.#notices.size > STANDING_NOTICES && oldest !== undefined) this.#notices.delete(oldest)
+    if (this.#notices.size > MAX_KEPT_NOTICES && oldest !== undefined) this.#notices.delete(oldest)
   }
 
   /** Whether anybody listens. Events that are expensive to produce are skipped otherwise. */
@@ -55,7 +55,7 @@ export class EventHub {
 }
 
 /** Sends notices to the user, without repeating them. */
-export class NoticeBoard {
+export class NoticeSender {
   readonly #hub: EventHub
   /** The last text that was sent with each id. A notice without an id is stored under its text. */
   readonly #sent = new Map<string, string>()

@@ -3,7 +3,7 @@ import { msg } from '../../shared/messages/en/api.ts'
 import type { Api, Events, NodeRow, Notice } from '../../shared/contract/contract.ts'
 import { decorated } from '../../shared/decorated.ts'
 import type { Task } from '../../shared/task/task.ts'
-import { ProvenNodes } from '../../shared/cluster/membership.ts'
+import { ConfirmedNodes } from '../../shared/cluster/membership.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
@@ -52,7 +52,7 @@ export function feedRuns(live: Pick<LiveRuns, 'view' | 'summary' | 'points' | 'w
  * Wraps a task store and calls `changed` after each stored change of a task, whether a user's command or the master
  * made it.
  */
-export function announcing(store: TaskStore, changed: (taskId: string) => void): TaskStore {
+export function withChangeListener(store: TaskStore, changed: (taskId: string) => void): TaskStore {
   const announced = async <T extends { id: string }>(change: Promise<T>): Promise<T> => {
     const task = await change
     changed(task.id)
@@ -113,7 +113,7 @@ const READ_NODES_EVERY_MS = 1000
 /** Longer interval while no run is active. The screen with the nodes requests the state itself. */
 const REST_MS = 5000
 
-type Fact = 'node:changed' | 'cluster:changed'
+type ClusterEvent = 'node:changed' | 'cluster:changed'
 
 /**
  * Emits the state of the nodes and of the master, and notices about lost nodes: at once when a node joins or leaves,
@@ -127,8 +127,8 @@ export function feedCluster(
 ): () => void {
   let rested = 0
   const lost = new LostNodes()
-  const sent = new Map<Fact, string>()
-  const emitChange = <F extends Fact>(fact: F, news: Events[F], alike = JSON.stringify(news)): void => {
+  const sent = new Map<ClusterEvent, string>()
+  const emitChange = <F extends ClusterEvent>(fact: F, news: Events[F], alike = JSON.stringify(news)): void => {
     if (sent.get(fact) !== alike) hub.emit(fact, news)
     sent.set(fact, alike)
   }
@@ -153,14 +153,14 @@ export function feedCluster(
 }
 
 /** More nodes than this are reported as a number. */
-const MOST_NAMED = 3
+const MAX_NAMED = 3
 
 /**
  * Reports workers that are lost, and those that are back, once each. Only nodes that were alive while this process
  * watched count as lost: a node that died before stays registered for a while.
  */
 export class LostNodes {
-  readonly #proven = new ProvenNodes()
+  readonly #proven = new ConfirmedNodes()
   readonly #lost = new Set<string>()
 
   news(rows: readonly NodeRow[]): Notice[] {
@@ -185,9 +185,9 @@ function noticeOf(rows: readonly NodeRow[], level: Notice['level'], text: Text):
 }
 
 function namesOf(rows: readonly NodeRow[]): Text {
-  const more = rows.length - MOST_NAMED
+  const more = rows.length - MAX_NAMED
   const names = rows
-    .slice(0, MOST_NAMED)
+    .slice(0, MAX_NAMED)
     .map(({ info }) => info.name)
     .join(', ')
   return more > 0 ? msg('node.namesAndMore', { names, count: more }) : names

@@ -36,7 +36,7 @@ export interface ApiParts {
   tasks: TaskStore
   /** The settings of this machine. They are not shared with a cluster. */
   settings: Pick<TaskStore, 'setting' | 'setSetting'>
-  secrets: SecretKeeper
+  secrets: SecretStore
   cluster: Pick<ClusterState, 'nodes' | 'master' | 'request' | 'stop' | 'sentinels'>
   live: Pick<LiveRuns, 'view' | 'views' | 'summary' | 'points'>
   capabilities: Omit<Capabilities, 'measuredRate' | 'mostRate' | 'data' | 'recording'>
@@ -119,7 +119,7 @@ export interface Visit {
  * Stores the password of Redis and the secret of the cluster: in the keychain of the system, or in a file that only
  * this user may read. The settings can write them, but only the code that connects to the cluster reads them.
  */
-export interface SecretKeeper {
+export interface SecretStore {
   readonly place: 'keychain' | 'file'
   get(name: SecretName): Promise<string | null>
   /** Null deletes it. */

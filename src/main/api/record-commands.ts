@@ -10,7 +10,7 @@ import type { ApiParts, Visit } from './parts.ts'
 
 type RecordCommand = Extract<keyof Api, `record.${string}`>
 
-/** Least time between two events, ms. */
+/** Minimum time between two events, ms. */
 const EVENT_EVERY_MS = 250
 
 /**

@@ -27,7 +27,7 @@ const MEDIA: Record<ExportFormat, [ending: string, type: string]> = {
   hgrm: ['hgrm', 'text/plain'],
 }
 /** Limit for reading the baselines of one task; there is normally only one. */
-const MOST_BASELINES = 1000
+const MAX_BASELINES = 1000
 
 /** Commands on finished runs. */
 export function resultCommands(parts: Parts): Pick<Api, ResultCommand> {
@@ -65,7 +65,7 @@ async function report(parts: Parts, id: string, format: ExportFormat, language: 
 async function setBaseline(parts: Parts, id: string, on: boolean): Promise<Run> {
   const { run } = await resultOf(parts, id)
   if (run === null) throw new AppError('conflict', msg('run.notStored'), { hint: msg('run.tryAgain') })
-  const former = await parts.tasks.runs({ taskId: run.taskId, baseline: true, limit: MOST_BASELINES })
+  const former = await parts.tasks.runs({ taskId: run.taskId, baseline: true, limit: MAX_BASELINES })
   for (const other of former) if (other.id !== id) await parts.tasks.annotateRun(other.id, { baseline: false })
   return parts.tasks.annotateRun(id, { baseline: on })
 }

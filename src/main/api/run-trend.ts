@@ -10,7 +10,7 @@ const RUNS = 50
  * Limit for the length of all runs together, because every second of them is read. A run that no longer fits is left out,
  * but shorter ones after it are read. The newest two are always read, and do not count.
  */
-const MOST_MS = 24 * 3_600_000
+const MAX_MS = 24 * 3_600_000
 
 /** Compares the newest finished runs of a task. Other work of this process goes on meanwhile. */
 export async function readTrend(
@@ -28,7 +28,7 @@ export async function readTrend(
 
 /** @param runs newest first. */
 function withinLimit(runs: readonly Run[]): Run[] {
-  let leftMs = MOST_MS
+  let leftMs = MAX_MS
   return runs
     .filter(({ headline }) => headline !== null)
     .filter(({ headline }, i) => {

@@ -38,7 +38,7 @@ export class Stops {
       await this.#deliver(id)
       return { queued: false }
     } catch (error) {
-      if (!isOutOfReach(error)) throw error
+      if (!isUnreachable(error)) throw error
       this.#queue(id)
       return { queued: true }
     }
@@ -57,7 +57,7 @@ export class Stops {
       return (await this.#parts.tasks.tasks()).filter(({ status }) => isLive(status))
     } catch (error) {
       const known = this.#parts.live.views().filter(({ run }) => run.endedAt === null)
-      if (!isOutOfReach(error) || known.length === 0) throw error
+      if (!isUnreachable(error) || known.length === 0) throw error
       return known.map(({ run }) => ({ id: run.taskId }))
     }
   }
@@ -72,7 +72,7 @@ export class Stops {
 
   /** A command that the store cannot save, for example because its disk is full, is sent to the workers directly. */
   async #withoutStore(error: unknown, id: string): Promise<null> {
-    if (!isOutOfReach(error)) throw error
+    if (!isUnreachable(error)) throw error
     const task = await this.#parts.tasks.task(id)
     if (task === null) throw new AppError('not-found', msg('task.unknown', { id }))
     await stopWorkers(this.#parts.cluster, task, task.revision + 1)
@@ -95,7 +95,7 @@ export class Stops {
 
   async #deliverQueued(): Promise<void> {
     for (const id of this.#queued) {
-      const left = await this.#deliver(id).then(() => false, isOutOfReach)
+      const left = await this.#deliver(id).then(() => false, isUnreachable)
       if (!left) this.#queued.delete(id)
     }
     if (this.#queued.size > 0) return
@@ -116,6 +116,6 @@ export async function stopWorkers(
   await Promise.all(partIds(id, spec).map((taskId) => cluster.stop({ taskId, orderNo })))
 }
 
-function isOutOfReach(error: unknown): boolean {
+function isUnreachable(error: unknown): boolean {
   return error instanceof AppError && error.code === 'store-unavailable'
 }

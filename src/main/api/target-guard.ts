@@ -1,6 +1,6 @@
 import { msg } from '../../shared/messages/en/api.ts'
 import { AppError, problem } from '../../shared/errors.ts'
-import { isAllowed, isFree, type Resolve } from '../../shared/task/allowed-hosts.ts'
+import { isAllowed, isPrivateTarget, type Resolve } from '../../shared/task/allowed-hosts.ts'
 import { reachedHosts, type ReachedHost } from '../../shared/task/route.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 
@@ -46,7 +46,7 @@ export function nodeGuard(
 /** The first host that the task connects to without permission, or null if there is none. */
 async function forbidden(spec: TaskSpec, allowed: readonly string[], resolve: Resolve): Promise<ReachedHost | null> {
   for (const reached of reachedHosts(spec))
-    if (!isAllowed(reached.host, allowed) && !(await isFree(reached.host, resolve))) return reached
+    if (!isAllowed(reached.host, allowed) && !(await isPrivateTarget(reached.host, resolve))) return reached
   return null
 }
 

@@ -7,9 +7,9 @@ import { msg } from '../../shared/messages/en/cluster.ts'
 import { english } from '../../shared/messages/message.ts'
 import type { RunView } from '../../shared/results/run.ts'
 import { createApi } from '../api/api.ts'
-import { EventHub, NoticeBoard, type On } from '../api/events.ts'
-import { announcing, feedCluster, feedRuns, feedTasks } from '../api/feeds.ts'
-import type { ApiParts, SecretKeeper } from '../api/parts.ts'
+import { EventHub, NoticeSender, type On } from '../api/events.ts'
+import { withChangeListener, feedCluster, feedRuns, feedTasks } from '../api/feeds.ts'
+import type { ApiParts, SecretStore } from '../api/parts.ts'
 import { applyRetention, readSettings } from '../api/settings.ts'
 import { guardTargets, nodeGuard } from '../api/target-guard.ts'
 import { openBackend, type Backend } from '../backend/open/backend.ts'
@@ -20,7 +20,7 @@ import { dataDirOf } from '../config/sources.ts'
 import type { ClusterConfig } from '../config/cluster.ts'
 import type { DemoTarget } from '../demo.ts'
 import type { NodeNotice } from '../node/common/driver.ts'
-import { demandScripts } from '../node/worker/admission.ts'
+import { checkScriptsAllowed } from '../node/worker/admission.ts'
 import { VERSION } from '../version.ts'
 import { BackgroundWork, endRuns, endSearches } from './ending.ts'
 import { Limits } from './limits.ts'
@@ -53,7 +53,7 @@ export interface AppOptions extends OwnNodeOptions {
   /** Waits for the Redis of the cluster; by default it is tried once. */
   patience?: Patience
   /** Where events and notices go, if they must outlive this instance of the app. */
-  events?: { hub: EventHub; board: NoticeBoard }
+  events?: { hub: EventHub; board: NoticeSender }
   /** Joins the cluster of the settings while the app runs. */
   changeOver?: () => Promise<void>
   host?: Capabilities['host']
@@ -109,7 +109,7 @@ export async function createApp(options: AppOptions): Promise<App> {
     dataDir: dataDirOf(options.dataDir),
     isTemporary: options.memoryStore === true,
     admit: async (spec, runId) => {
-      if (!context.ownRuns.has(runId)) demandScripts({ allowScripts: config?.allowScripts === true }, spec)
+      if (!context.ownRuns.has(runId)) checkScriptsAllowed({ allowScripts: config?.allowScripts === true }, spec)
       await nodeGuard(() => allowedHosts(runId))(spec)
     },
     allowedHosts,
@@ -150,13 +150,13 @@ export async function createApp(options: AppOptions): Promise<App> {
 interface Context {
   options: AppOptions
   hub: EventHub
-  board: NoticeBoard
+  board: NoticeSender
   backend: Backend
   /** The tasks of the backend. Each change is announced to the screens. */
   tasks: TaskStore
   /** Work that the app waits for when it closes. */
   background: BackgroundWork
-  secrets: SecretKeeper
+  secrets: SecretStore
   settings: () => Promise<Settings>
   ownRuns: OwnRuns
   /** The tasks to remove when the app closes; null if tasks are kept. */
@@ -181,7 +181,7 @@ async function openContext(options: AppOptions): Promise<Context> {
   const { discardTask } = backend
   const temporary = options.temporaryTasks === true && discardTask !== null ? new TemporaryTasks(discardTask) : null
   const watched = ownRuns.watching(temporary?.watching(backend.tasks) ?? backend.tasks)
-  const tasks = announcing(watched, (id) => hub.emit('task:changed', { id }))
+  const tasks = withChangeListener(watched, (id) => hub.emit('task:changed', { id }))
   const secrets = secretsIn(options)
   const settings = (): Promise<Settings> => readSettings({ settings: backend.local, secrets })
   const allowedHosts = async (runId?: string): Promise<string[]> => [
@@ -308,14 +308,14 @@ async function keepCluster(): Promise<never> {
   throw new AppError('conflict', msg('cluster.fixed'), { hint: msg('cluster.restart') })
 }
 
-function newEvents(): { hub: EventHub; board: NoticeBoard } {
+function newEvents(): { hub: EventHub; board: NoticeSender } {
   const hub = new EventHub()
-  return { hub, board: new NoticeBoard(hub) }
+  return { hub, board: new NoticeSender(hub) }
 }
 
 export type { Cipher, NodeNotice, TaskStore }
 
-function capabilitiesOf(host: Capabilities['host'], { place }: SecretKeeper): ApiParts['capabilities'] {
+function capabilitiesOf(host: Capabilities['host'], { place }: SecretStore): ApiParts['capabilities'] {
   return {
     version: VERSION,
     host,
@@ -327,7 +327,7 @@ function capabilitiesOf(host: Capabilities['host'], { place }: SecretKeeper): Ap
 }
 
 /** Closes the runs of processes that died as aborted, with the results recorded so far, and tells the user. */
-async function closeOrphanedRuns({ local }: Backend, board: NoticeBoard): Promise<void> {
+async function closeOrphanedRuns({ local }: Backend, board: NoticeSender): Promise<void> {
   try {
     const { length } = await local.closeOrphans()
     if (length > 0)

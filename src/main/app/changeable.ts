@@ -3,7 +3,7 @@ import { msg } from '../../shared/messages/en/cluster.ts'
 import { setTimeout } from 'node:timers/promises'
 import type { Api, CommandName } from '../../shared/contract/contract.ts'
 import { AppError, explanationOf } from '../../shared/errors.ts'
-import { EventHub, NoticeBoard } from '../api/events.ts'
+import { EventHub, NoticeSender } from '../api/events.ts'
 import type { Patience } from '../backend/cluster-state.ts'
 import { delayBefore } from '../backend/redis/backend.ts'
 import { resolveCluster, type ClusterConfig } from '../config/cluster.ts'
@@ -28,7 +28,7 @@ export interface ChangeableOptions extends Omit<AppOptions, 'cluster' | 'events'
  */
 export async function createChangeableApp(options: ChangeableOptions): Promise<App> {
   const hub = new EventHub()
-  const events = { hub, board: new NoticeBoard(hub) }
+  const events = { hub, board: new NoticeSender(hub) }
   let changeOver = async (): Promise<void> => undefined
   const { patience, ...others } = options
   const open = (cluster: ClusterConfig, waits?: Patience): Promise<App> =>
@@ -92,7 +92,7 @@ async function openFirst(
   { config, isFromSettings }: Configured,
   { mayStartAlone, patience }: ChangeableOptions,
   open: (config: ClusterConfig, waits?: Patience) => Promise<App>,
-  board: NoticeBoard,
+  board: NoticeSender,
 ): Promise<App> {
   try {
     return await open(config, isFromSettings ? undefined : patience)

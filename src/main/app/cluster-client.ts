@@ -1,7 +1,7 @@
 import type { Text } from '../../shared/messages/message.ts'
 import { ulid } from 'ulid'
 import type { NodeInfo } from '../../shared/cluster/cluster.ts'
-import { listen } from '../../shared/cluster/membership.ts'
+import { checkHeartbeats } from '../../shared/cluster/membership.ts'
 import { QUIET_MS } from '../../shared/cluster/timings.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
@@ -9,7 +9,7 @@ import { msg as taskMsg } from '../../shared/messages/en/task.ts'
 import { hasStageSteps } from '../../shared/task/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { ConnectionStep } from '../../shared/contract/contract.ts'
-import { createOrders, type Orders } from '../api/api.ts'
+import { createClientApi, type ClientApi } from '../api/api.ts'
 import { guardTargets } from '../api/target-guard.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
@@ -25,7 +25,7 @@ export interface ClusterClient {
   /** Warnings about this Redis. */
   notices: Text[]
   /** The commands of the api, with the same checks. */
-  orders: Orders
+  api: ClientApi
   close(): Promise<void>
 }
 
@@ -40,7 +40,7 @@ export async function connectToCluster(
 ): Promise<ClusterClient> {
   const { openRedisBackend } = await import('../backend/redis/backend.ts')
   const { cluster, tasks, link } = await openRedisBackend({ ...redis, name: 'stampede-command' }, { onNotice })
-  const orders = createOrders({
+  const api = createClientApi({
     cluster,
     tasks,
     live: NOTHING_FOLLOWED,
@@ -55,7 +55,7 @@ export async function connectToCluster(
     await cluster.close()
     link.close()
   }
-  return { cluster, tasks, address: link.label, notices: link.notices, orders, close }
+  return { cluster, tasks, address: link.label, notices: link.notices, api, close }
 }
 
 /** A short command ends before the run does, so it cannot execute a teardown. */
@@ -84,14 +84,14 @@ export async function probeCluster({
 }
 
 /** The live nodes of a cluster, and the difference between its clock and the local one. */
-export interface Survey {
+export interface ClusterStatus {
   nodes: NodeInfo[]
   /** How far the clock of this machine is ahead of that of Redis, ms; null if Redis does not report its time. */
   aheadMs: number | null
 }
 
 /** Reads the state of a cluster without writing anything. Throws AppError if Redis cannot be used. */
-export async function surveyCluster({ namespace, secret, ...login }: RedisAccess): Promise<Survey> {
+export async function readClusterStatus({ namespace, secret, ...login }: RedisAccess): Promise<ClusterStatus> {
   const [{ connectRedis }, { RedisClusterState }] = await Promise.all([
     import('../backend/redis/connection.ts'),
     import('../backend/redis/cluster-state.ts'),
@@ -99,8 +99,8 @@ export async function surveyCluster({ namespace, secret, ...login }: RedisAccess
   const link = await connectRedis({ ...login, name: 'stampede-doctor' })
   const cluster = new RedisClusterState(link, { namespace, secret })
   try {
-    const { alive: nodes } = await listen(() => cluster.nodes(), QUIET_MS)
-    return { nodes, aheadMs: await aheadOf(() => link.commands.time()) }
+    const { alive: nodes } = await checkHeartbeats(() => cluster.nodes(), QUIET_MS)
+    return { nodes, aheadMs: await clockOffsetOf(() => link.commands.time()) }
   } finally {
     await cluster.close()
     link.close()
@@ -108,7 +108,7 @@ export async function surveyCluster({ namespace, secret, ...login }: RedisAccess
 }
 
 /** Compares the clocks at the middle of the shortest of five round trips. */
-async function aheadOf(ask: () => Promise<unknown>): Promise<number | null> {
+async function clockOffsetOf(ask: () => Promise<unknown>): Promise<number | null> {
   let [best, shortest]: [number | null, number] = [null, Infinity]
   for (let i = 0; i < 5; i++) {
     const sentAt = Date.now()

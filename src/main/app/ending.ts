@@ -1,5 +1,5 @@
 import type { NodeInfo } from '../../shared/cluster/cluster.ts'
-import { listen } from '../../shared/cluster/membership.ts'
+import { checkHeartbeats } from '../../shared/cluster/membership.ts'
 import { NEXT_HEARTBEAT_MS } from '../../shared/cluster/timings.ts'
 import type { Api } from '../../shared/contract/contract.ts'
 import type { Backend } from '../backend/open/backend.ts'
@@ -59,7 +59,7 @@ async function hasOthers({ mode, cluster }: Backend, thisNode: string): Promise<
   const others = async (): Promise<NodeInfo[]> =>
     (await cluster.nodes()).filter(({ id, role }) => id !== thisNode && role !== 'sentinel')
   try {
-    return (await listen(others, NEXT_HEARTBEAT_MS)).alive.length > 0
+    return (await checkHeartbeats(others, NEXT_HEARTBEAT_MS)).alive.length > 0
   } catch {
     return true // not reachable, so nodes can be neither counted nor stopped
   }

@@ -4,7 +4,7 @@ import type { TaskStore } from '../backend/task-store.ts'
 import { withStageResults, type Stages } from './stage-results.ts'
 
 /** How many completed summaries are kept in memory; older ones are read from the store. */
-const MOST_RUNS = 20
+const MAX_RUNS = 20
 
 /**
  * Adds results to runs that have ended: the checks and metrics of `setup()` and `teardown()`, which are executed
@@ -43,7 +43,7 @@ export class LateResults {
     const complete = withStageResults(summary, stages)
     if (complete === summary) return
     this.#summaries.set(runId, complete)
-    for (const id of [...this.#summaries.keys()].slice(0, -MOST_RUNS)) this.#summaries.delete(id)
+    for (const id of [...this.#summaries.keys()].slice(0, -MAX_RUNS)) this.#summaries.delete(id)
     // The master reports problems of the store.
     await this.#tasks.closeRun(runId, complete).catch(() => undefined)
     for (const listener of this.#listeners) listener(runId)

@@ -16,7 +16,7 @@ import { startSentinel } from '../node/leadership/sentinel.ts'
 import { createVitals } from '../system/vitals.ts'
 import { VERSION } from '../version.ts'
 import { DeliveredResults, infoMetric } from './node-metrics.ts'
-import { settledId } from './settled-id.ts'
+import { resolveNodeId } from './node-id.ts'
 
 /** A process that only takes part in a cluster. It has no screens, and stores nothing but its id. */
 export interface Member {
@@ -111,7 +111,7 @@ async function join(
   const parts = await awaitRedisBackend(redis, { onNotice: notify }, { until, notify })
   const { cluster, tasks, link } = parts
   const [nodeId, boot, taken] = [claimNodeId(dataDir, kind), newBoot(), Promise.withResolvers<void>()]
-  const id = await settledId({ cluster, nodeId, boot, onNotice })
+  const id = await resolveNodeId({ cluster, nodeId, boot, onNotice })
   const vitals = createVitals({ detailAfterMs: 0 })
   const { info, metrics, close } = start({
     parts,

@@ -99,12 +99,12 @@ async function idOf(
   boot: string,
 ): Promise<Pick<NodeId, 'id' | 'release'>> {
   if (backend.mode === 'local' || isTemporary) return { id: ulid(), release: () => undefined }
-  const [{ claimNodeId }, { settledId }] = await Promise.all([
+  const [{ claimNodeId }, { resolveNodeId }] = await Promise.all([
     import('../backend/node-file.ts'),
-    import('./settled-id.ts'),
+    import('./node-id.ts'),
   ])
   const nodeId = claimNodeId(dataDir, 'node')
-  const id = await settledId({
+  const id = await resolveNodeId({
     cluster: backend.cluster,
     nodeId,
     boot,

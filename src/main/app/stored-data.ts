@@ -2,7 +2,7 @@ import type { Text } from '../../shared/messages/message.ts'
 import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Capabilities } from '../../shared/contract/contract.ts'
-import type { SecretKeeper } from '../api/parts.ts'
+import type { SecretStore } from '../api/parts.ts'
 import { readSettings } from '../api/settings.ts'
 import { SealedSecrets, SecretFile, type Cipher } from '../backend/secrets.ts'
 import { openSqliteTaskStore } from '../backend/sqlite/task-store.ts'
@@ -11,7 +11,7 @@ import { dataDirOf } from '../config/sources.ts'
 import type { StoredCluster } from '../config/cluster.ts'
 
 /** Storage for the password of Redis and the secret of the cluster. */
-export function secretsIn({ dataDir, cipher }: { dataDir?: string; cipher?: Cipher }): SecretKeeper {
+export function secretsIn({ dataDir, cipher }: { dataDir?: string; cipher?: Cipher }): SecretStore {
   const folder = dataDirOf(dataDir)
   return cipher === undefined
     ? new SecretFile(join(folder, 'secrets.json'))
@@ -34,7 +34,7 @@ export function openTasks(dataDir: string | undefined): TaskStore {
  */
 export async function readStoredCluster(
   storePath: string,
-  secrets: SecretKeeper,
+  secrets: SecretStore,
 ): Promise<{ cluster: StoredCluster | null; allowedHosts: string[]; notices: Text[] }> {
   try {
     const store = openSqliteTaskStore(storePath)

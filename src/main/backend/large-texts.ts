@@ -6,7 +6,7 @@ export function hashOf(text: string): string {
 }
 
 /** More than the largest task can contain. */
-const MOST_CHARACTERS = 2 ** 25
+const MAX_CHARACTERS = 2 ** 25
 
 /** A cache of the texts used last, by hash, because a run asks for the same ones repeatedly. */
 export class RecentTexts {
@@ -26,7 +26,7 @@ export class RecentTexts {
     this.#texts.set(hash, text)
     this.#characters += text.length
     for (const [oldest, { length }] of this.#texts) {
-      if (this.#characters <= MOST_CHARACTERS) return
+      if (this.#characters <= MAX_CHARACTERS) return
       this.#texts.delete(oldest)
       this.#characters -= length
     }

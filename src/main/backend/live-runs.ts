@@ -46,9 +46,9 @@ class Follower {
 
   constructor(cluster: ClusterState) {
     this.#cluster = cluster
-    this.#stopWatching = cluster.watch('live', () => void this.#look())
-    this.#timer = setInterval(() => void this.#look(), LOOK_EVERY_MS).unref()
-    void this.#look()
+    this.#stopWatching = cluster.watch('live', () => void this.#refresh())
+    this.#timer = setInterval(() => void this.#refresh(), LOOK_EVERY_MS).unref()
+    void this.#refresh()
   }
 
   view(runId: string): RunView | null {
@@ -74,18 +74,18 @@ class Follower {
     this.#listeners.clear()
   }
 
-  async #look(): Promise<void> {
+  async #refresh(): Promise<void> {
     this.#again = true
     if (this.#looking) return
     this.#looking = true
     while (this.#again) {
       this.#again = false
-      await this.#take().catch(() => undefined) // on failure, the last views stay until the next read
+      await this.#readViews().catch(() => undefined) // on failure, the last views stay until the next read
     }
     this.#looking = false
   }
 
-  async #take(): Promise<void> {
+  async #readViews(): Promise<void> {
     const before = this.#runs
     const views = (await this.#cluster.views()).filter(({ run }) => run.scenarioOf === undefined)
     const next = new Map(

@@ -142,7 +142,7 @@ export function unfinishedRun(): AppError {
   return new AppError('conflict', msg('run.stillRunning'), { hint: msg('task.stopFirst') })
 }
 
-/** Most runs in a list, unless the filter has a limit. */
+/** Maximum number of runs in a list, unless the filter has a limit. */
 const DEFAULT_LIMIT = 200
 /** Runs read at once. */
 const PAGE = 200

@@ -37,7 +37,7 @@ export interface NodeConfig {
   maxRate: number | null
   /** Longest run that this node accepts, ms; null: no limit. */
   maxDurationMs: number | null
-  /** Most iterations of one run that this node has waiting or in flight; null: the limit of the task. */
+  /** Maximum number of iterations of one run that this node has waiting or in flight; null: the limit of the task. */
   maxInFlight: number | null
   /** As master: stop a run when the error rate of the last seconds' iterations exceeds this, 0 … 1; null: never. */
   stopAtErrors: number | null

@@ -21,7 +21,7 @@ export interface SharedRows {
 }
 
 /** Maximum number of cached blocks. With the cache, rows that are read in order are parsed only once. */
-const MOST_BLOCKS = 1024
+const MAX_BLOCKS = 1024
 
 /** Reads rows of a data file by number. Its memory is limited, however large the file. */
 export class RowTable {
@@ -31,7 +31,7 @@ export class RowTable {
 
   constructor(shared: SharedRows) {
     this.shared = shared
-    this.#blocks = Array.from({ length: Math.min(MOST_BLOCKS, Math.max(1, shared.starts.length - 1)) }, () => ({
+    this.#blocks = Array.from({ length: Math.min(MAX_BLOCKS, Math.max(1, shared.starts.length - 1)) }, () => ({
       number: -1,
       rows: [],
     }))

@@ -19,7 +19,7 @@ import {
   encodingNotes,
   isRagged,
   lineProblem,
-  MOST_NAMED,
+  MAX_NAMED,
   notTextProblem,
   objectOf,
   raggedProblems,
@@ -68,7 +68,7 @@ const HEAD_BYTES = 131_072
 /**
  * A row is held in memory when it is read. A longer one is most likely caused by a stray quote or missing line ends.
  */
-const MOST_ROW_BYTES = 4 * 1_048_576
+const MAX_ROW_BYTES = 4 * 1_048_576
 
 /**
  * Reads a data file once from start to end, in limited memory, and returns its format, the offsets of its rows and its
@@ -191,7 +191,7 @@ class Scan {
     const text = this.#decoder.decode(chunk, { stream: true })
     this.#unreadable.look(text, line)
     const { start, startLine } = this.#scanner
-    if (start >= 0 && this.#bytes - start > MOST_ROW_BYTES && this.#problems.length === 0)
+    if (start >= 0 && this.#bytes - start > MAX_ROW_BYTES && this.#problems.length === 0)
       this.#problems.push(longProblem(this.#options.at, startLine))
     if (this.#delimiter === null && this.#problems.length === 0) this.#readLines(text)
   }
@@ -243,7 +243,7 @@ class Scan {
     if (this.#seen++ < this.#header.lead) return void this.#leadLines.push(line)
     this.#index.add(start)
     if (this.#delimiter === null) this.#lineNumbers.push(line)
-    else if (this.#ragged.length < MOST_NAMED && isRagged(cells, filled, this.#header.columns.length))
+    else if (this.#ragged.length < MAX_NAMED && isRagged(cells, filled, this.#header.columns.length))
       this.#ragged.push({ line, cells })
   }
 
@@ -253,7 +253,7 @@ class Scan {
     const objects = lines.filter((line) => line.trim() !== '').map(objectOf)
     for (const object of objects) if (object !== null) addColumns(this.#keys, object)
     const wrong = objects.flatMap((object, i) => (object === null ? [this.#lineNumbers[i] ?? 1] : []))
-    this.#problems.push(...wrong.slice(0, MOST_NAMED).map((line) => lineProblem(this.#options.at, line)))
+    this.#problems.push(...wrong.slice(0, MAX_NAMED).map((line) => lineProblem(this.#options.at, line)))
     this.#lineNumbers = []
   }
 
@@ -280,7 +280,7 @@ class Unreadable {
     if (places.length === 0 && this.#count === 0) return
     this.#count += places.length
     this.#beyondAscii += text.match(/[^\0-\x7f]/g)?.length ?? 0
-    for (const place of places.slice(0, MOST_NAMED - this.lines.length)) this.lines.push(line + lineAt(text, place) - 1)
+    for (const place of places.slice(0, MAX_NAMED - this.lines.length)) this.lines.push(line + lineAt(text, place) - 1)
   }
 
   /** Whether most non-ASCII characters are unreadable. That means a wrong encoding, not a few damaged bytes. */
@@ -306,12 +306,12 @@ function refused(problems: Problem[]): AppError {
  * once.
  */
 const known = new Map<string, ScannedFile>()
-const MOST_KNOWN = 8
+const MAX_KNOWN = 8
 
 type Seen = Pick<ScannedFile, 'bytes' | 'changedAt'>
 
 export function keepScanned(path: string, spec: Partial<DataSpec>, scanned: ScannedFile): void {
-  if (known.size >= MOST_KNOWN) known.delete(known.keys().next().value!)
+  if (known.size >= MAX_KNOWN) known.delete(known.keys().next().value!)
   known.set(keyOf(path, spec, scanned), scanned)
 }
 

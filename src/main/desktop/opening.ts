@@ -5,7 +5,7 @@ import { dialog } from 'electron'
 import { parseDeepLink, type Opened } from '../../shared/contract/deep-link.ts'
 import { AppError } from '../../shared/errors.ts'
 import { textOfFile } from '../../shared/imports/file-text.ts'
-import { MOST_RUN_BYTES, OPENABLE } from '../../shared/imports/openable-files.ts'
+import { MAX_RUN_BYTES, OPENABLE } from '../../shared/imports/openable-files.ts'
 import { CHANNELS } from '../../shared/contract/desktop-channels.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
 import { ownWindows } from './window.ts'
@@ -49,7 +49,7 @@ export class Opening {
     const name = basename(path)
     if (!/\.stampede$/i.test(name))
       this.#add({ kind: 'file', name, text: await textOfFile(await openAsBlob(path), name) })
-    else if (size <= MOST_RUN_BYTES) this.#add({ kind: 'file', name, text: await readFile(path, 'utf8') })
+    else if (size <= MAX_RUN_BYTES) this.#add({ kind: 'file', name, text: await readFile(path, 'utf8') })
   }
 
   /** Lets the user choose files. @param kinds label of the file types in the dialog. */

@@ -6,7 +6,7 @@ import { readWindowState, SMALLEST, writeWindowState } from './window-state.ts'
 /** Colour `bg` of both themes, shown until the page has painted, so that the window does not flash. */
 const BACKGROUND = { dark: '#0D1014', light: '#F4F5F7' }
 
-const MOST_RELOADS_A_MINUTE = 3
+const MAX_RELOADS_A_MINUTE = 3
 
 /** Opens the main window at its last position, and shows it when it is ready. */
 export function openWindow(on: On, statePath: string): BrowserWindow {
@@ -43,7 +43,7 @@ function reloadAfterCrash(window: BrowserWindow): void {
     if (reason === 'clean-exit' || window.isDestroyed()) return
     const now = Date.now()
     reloads = [...reloads.filter((at) => now - at < 60_000), now]
-    if (reloads.length <= MOST_RELOADS_A_MINUTE) window.webContents.reload()
+    if (reloads.length <= MAX_RELOADS_A_MINUTE) window.webContents.reload()
   })
 }
 

@@ -6,7 +6,7 @@ import { threadRights } from '../system/rights.ts'
 import { createThreadEngine } from './engine.ts'
 import type { EnginePlan, EngineRun } from './plan.ts'
 import { clockLead } from './process-messages.ts'
-import type { ProcessCommand, ProcessGiven, ProcessReport, ScriptCommand, ScriptReport } from './process-messages.ts'
+import type { ProcessCommand, ProcessInput, ProcessReport, ScriptCommand, ScriptReport } from './process-messages.ts'
 import { prepareThread } from './script/prepare-thread.ts'
 import { ThreadSupply } from './threads/thread-supply.ts'
 
@@ -24,7 +24,7 @@ let run: EngineRun | null = null
 /** Difference between the monotonic clocks of this process and the node, ms. */
 let clockDifference = 0
 
-async function prepare(plan: EnginePlan, given: ProcessGiven): Promise<void> {
+async function prepare(plan: EnginePlan, given: ProcessInput): Promise<void> {
   clockDifference = clockLead() - given.clockLead
   const entries = { thread: new URL(given.thread), ticker: new URL(given.ticker) }
   const supply = new ThreadSupply(entries, {

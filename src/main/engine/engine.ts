@@ -130,7 +130,7 @@ interface Lanes {
 }
 
 /** What all threads get. */
-type ThreadGiven = Pick<ThreadPlan, 'data' | 'allowedHosts' | 'script'>
+type SharedPlan = Pick<ThreadPlan, 'data' | 'allowedHosts' | 'script'>
 
 /** How often threads that execute a script are checked. */
 const WATCH_MS = 1000
@@ -162,7 +162,7 @@ class ThreadedRun implements EngineRun {
   #hasBegun = false
   #over = false
 
-  constructor(plan: EnginePlan, lanes: Lanes, given: ThreadGiven, tokens: TokenRenewer | null, supply: ThreadSupply) {
+  constructor(plan: EnginePlan, lanes: Lanes, given: SharedPlan, tokens: TokenRenewer | null, supply: ThreadSupply) {
     this.#plan = plan
     this.#script = given.script
     this.#tokens = tokens
@@ -246,12 +246,12 @@ class ThreadedRun implements EngineRun {
     await this.#terminate()
   }
 
-  #start(supply: ThreadSupply, part: ThreadPart & ThreadGiven & Pick<ThreadPlan, 'token'>, index: number): Worker {
+  #start(supply: ThreadSupply, part: ThreadPart & SharedPlan & Pick<ThreadPlan, 'token'>, index: number): Worker {
     const { worker, ticker } = supply.provide(part.load.model === 'open')
     if (ticker !== null) this.#tickers.push(ticker.worker)
     worker.on('message', (report: ThreadReport) => this.#receive(index, report))
-    worker.on('error', (error: Error) => this.#break(index, msg('thread.failed', { reason: reasonOf(error) })))
-    worker.on('exit', () => this.#break(index, msg('thread.ended')))
+    worker.on('error', (error: Error) => this.#failThread(index, msg('thread.failed', { reason: reasonOf(error) })))
+    worker.on('exit', () => this.#failThread(index, msg('thread.ended')))
     const plan: ThreadPlan = {
       ...part,
       ...(this.#stepLanes === undefined ? {} : { stepLanes: this.#stepLanes }),
@@ -306,7 +306,7 @@ class ThreadedRun implements EngineRun {
     this.#watch = { silence, startAt, timer: setInterval(() => void check(), WATCH_MS).unref() }
   }
 
-  #break(index: number, what: Text): void {
+  #failThread(index: number, what: Text): void {
     if (this.#ended[index] === true) return
     this.#fail(
       new AppError(

@@ -18,7 +18,7 @@ import type { LaneChoice } from './transport/common/lane-choice.ts'
 /** The fraction of this machine's memory that a run may use; the rest is left for the node and other programs. */
 const MEMORY_SHARE = 0.5
 /** Limit of the heap of an engine thread, MB. In Electron, no heap can exceed 4 GB. */
-const MOST_HEAP_MB = 2048
+const MAX_HEAP_MB = 2048
 
 /**
  * Executes each run in a restricted process of its own, because its script is untrusted code.
@@ -43,7 +43,7 @@ export function createProcessEngine(
           thread: entries.thread.href,
           ticker: entries.ticker.href,
           allowedHosts: hosts,
-          heapMb: Math.min(MOST_HEAP_MB, Math.round(memoryMb / threads)),
+          heapMb: Math.min(MAX_HEAP_MB, Math.round(memoryMb / threads)),
           memoryMb,
           clockLead: clockLead(),
         },

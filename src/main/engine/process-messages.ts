@@ -16,7 +16,7 @@ import type { EnginePlan, EngineRun } from './plan.ts'
 
 export type ProcessCommand =
   /** Sent first, and only once. */
-  | { type: 'plan'; plan: EnginePlan; given: ProcessGiven }
+  | { type: 'plan'; plan: EnginePlan; given: ProcessInput }
   /** Instants are those of the node's monotonic clock. */
   | { type: 'begin'; startAt: number; fromMs: number | undefined }
   | { type: 'lease'; untilMs: number }
@@ -24,7 +24,7 @@ export type ProcessCommand =
   | { type: 'share'; share: Share; fromMs: number; progress: UserProgress[] }
   | { type: 'stop'; atMs: number; graceMs: number }
 
-export interface ProcessGiven {
+export interface ProcessInput {
   /** URLs of the scripts of the threads. */
   thread: string
   ticker: string

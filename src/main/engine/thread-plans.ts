@@ -17,7 +17,7 @@ const USERS_PER_THREAD = 50
 
 /** Open model: expected service time, used to estimate how many connections to open before the start. */
 const EXPECTED_SERVICE_SECONDS = 0.02
-const MOST_WARM_CONNECTIONS = 200
+const MAX_WARM_CONNECTIONS = 200
 
 /** Number of engine threads for a plan: as requested, or by rate and cores; never more than connections. */
 export function threadsFor(
@@ -82,7 +82,7 @@ export function warmConnections({
     load.model === 'closed'
       ? new ActiveUsers(load, share).at(0)
       : Math.max(1, Math.ceil(peakRate(load) * measure(share) * EXPECTED_SERVICE_SECONDS))
-  return Math.min(wanted, maxConnections, maxInFlight, MOST_WARM_CONNECTIONS)
+  return Math.min(wanted, maxConnections, maxInFlight, MAX_WARM_CONNECTIONS)
 }
 
 /**

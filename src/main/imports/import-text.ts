@@ -12,12 +12,12 @@ import { readDocument } from './common/read-document.ts'
  */
 
 /** At most this many requests are offered for selection. */
-const MOST_OFFERED = 2000
+const MAX_OFFERED = 2000
 /** Formats that contain the load and the thresholds as well. */
 const WITH_LOAD: ReadonlySet<ImportFormat> = new Set(['k6', 'jmeter', 'artillery', 'taurus'])
 
 /** What only the command line can provide. */
-export interface Surroundings extends Pick<ImportOptions, 'readPart' | 'location'> {
+export interface CommandLineOptions extends Pick<ImportOptions, 'readPart' | 'location'> {
   /** Text of the file that holds the configuration of an Artillery script. */
   config?: string | undefined
   /** Reads the data file of a Postman collection. Not called for other formats. */
@@ -31,7 +31,7 @@ export interface Surroundings extends Pick<ImportOptions, 'readPart' | 'location
 export async function importText(
   { format, text, ...given }: ImportInput,
   readFile?: ReadFile,
-  { config, readData, ...around }: Surroundings = {},
+  { config, readData, ...around }: CommandLineOptions = {},
 ): Promise<Imported> {
   const content = withoutFence(withLines(text.replace(/^\ufeff/, '')))
   if (content.trim() === '') throw refusal(msg('data.empty'), msg('file.chooseAnother'))
@@ -81,7 +81,7 @@ function importedOf(
   { spec, notes, requests, chosen, servers, namedEnvironments }: Found,
 ): Imported {
   const offered = Object.entries({ requests, chosen, servers, namedEnvironments }).flatMap(([name, list]) =>
-    list === undefined ? [] : [[name, [...new Set(list)].slice(0, MOST_OFFERED)] as const],
+    list === undefined ? [] : [[name, [...new Set(list)].slice(0, MAX_OFFERED)] as const],
   )
   return {
     format,

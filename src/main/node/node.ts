@@ -22,7 +22,7 @@ import type {
 import { ID_TAKEN } from './common/process.ts'
 import { rounds } from './common/rounds.ts'
 import { STRESS, stressDrivers, type DriverKit } from './drivers.ts'
-import { leaveInOrder } from './leadership/leaving.ts'
+import { leaveGracefully } from './leadership/leaving.ts'
 import { terms } from './leadership/terms.ts'
 import { restoreLost, withAllEvents } from './coordinator/restore.ts'
 import { withScenarioTasks } from './coordinator/scenario-tasks.ts'
@@ -83,7 +83,7 @@ export interface RunningNode {
 }
 
 /** How long to wait before restoring lost state is tried again, ms. */
-const AGAIN_MS = 250
+const RETRY_MS = 250
 export const NO_LIMITS: NodeLimits = { maxRate: null, maxDurationMs: null, maxInFlight: null, stopAtErrors: null }
 
 /**
@@ -129,20 +129,21 @@ export function startNode(options: NodeOptions): RunningNode {
     ...machine,
     onIdTaken,
   })
-  const mastership = new Mastership(options, common, kit, worker)
-  const going = Promise.all([worker.run(ending.signal), mastership.run(ending.signal)])
+  const masterRole = new MasterRole(options, common, kit, worker)
+  const running = Promise.all([worker.run(ending.signal), masterRole.run(ending.signal)])
   return {
     get info() {
       return worker.info
     },
     async close(hurry = new AbortController().signal) {
-      if (!ending.signal.aborted) await leaveInOrder({ cluster, worker, term: () => mastership.term, timings }, hurry)
+      if (!ending.signal.aborted)
+        await leaveGracefully({ cluster, worker, term: () => masterRole.term, timings }, hurry)
       ending.abort()
-      await going
+      await running
     },
     suspend() {
       worker.suspend()
-      mastership.term?.fenced()
+      masterRole.term?.fenced()
     },
     resume: () => worker.resume(),
   }
@@ -171,7 +172,7 @@ function withoutRepeats(notify: (notice: NodeNotice) => void): (notice: NodeNoti
 }
 
 /** Runs a master driver whenever this node is master. All driver names are checked before anything starts. */
-class Mastership {
+class MasterRole {
   /** The current term; null: this node is not master. */
   term: Term | null = null
   readonly #createDriver: (term: Term) => MasterDriver
@@ -250,7 +251,7 @@ class Mastership {
         snapshot = await this.#snapshotOf(term)
         done.abort()
       },
-      { ...trying, everyMs: AGAIN_MS },
+      { ...trying, everyMs: RETRY_MS },
     )
     return snapshot
   }

@@ -1,5 +1,5 @@
 import { isWellKnown, GOOGLE } from './encode-well-known.ts'
-import { MOST_DEPTH, wireTypeOf, KIND, camelCase } from './schema.ts'
+import { MAX_DEPTH, wireTypeOf, KIND, camelCase } from './schema.ts'
 import type { MessageType, Schema, Field } from './schema.ts'
 import { WireError, WireReader, BYTES } from './wire.ts'
 
@@ -16,7 +16,7 @@ export function decodeMessage(
   unset: 'left out' | 'null' = 'left out',
   depth = 0,
 ): unknown {
-  if (depth > MOST_DEPTH) throw new WireError(`it is more than ${MOST_DEPTH} levels deep`)
+  if (depth > MAX_DEPTH) throw new WireError(`it is more than ${MAX_DEPTH} levels deep`)
   const inner = (content: Uint8Array, other: MessageType): unknown =>
     decodeMessage(content, other, schema, unset, depth + 1)
   const fields = fieldsOf(bytes, type, inner, unset === 'null')

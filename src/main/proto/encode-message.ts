@@ -3,7 +3,7 @@ import { didYouMean, show } from '../../shared/suggest.ts'
 import { enumWriter, scalarWriter, MessageError } from './encode-scalar.ts'
 import type { WriteValue } from './encode-scalar.ts'
 import { wellKnownWriter } from './encode-well-known.ts'
-import { KIND, MOST_DEPTH, wireTypeOf } from './schema.ts'
+import { KIND, MAX_DEPTH, wireTypeOf } from './schema.ts'
 import type { Field, MessageType, Schema } from './schema.ts'
 import { BYTES, WireWriter } from './wire.ts'
 
@@ -52,7 +52,7 @@ class Compiler {
     let made: WriteValue | null = null
     const write: WriteValue = (value, writer) => {
       made ??= wellKnownWriter(type, this.#schema, (other) => this.message(other)) ?? this.#fields(type)
-      if (++this.#depth > MOST_DEPTH) this.#tooDeep()
+      if (++this.#depth > MAX_DEPTH) this.#tooDeep()
       made(value, writer)
       this.#depth--
     }
@@ -62,7 +62,7 @@ class Compiler {
 
   #tooDeep(): never {
     this.#depth = 0
-    throw new MessageError(msg('proto.tooDeep', { most: MOST_DEPTH }))
+    throw new MessageError(msg('proto.tooDeep', { most: MAX_DEPTH }))
   }
 
   #fields(type: MessageType): WriteValue {

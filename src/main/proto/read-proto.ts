@@ -9,8 +9,8 @@ import { KIND } from './schema.ts'
 import { WireWriter, VARINT, BYTES } from './wire.ts'
 
 /** Limits for one task; a whole repository of .proto files has a few hundred. */
-const MOST_FILES = 1000
-const MOST_BYTES = 32 * 1024 * 1024
+const MAX_FILES = 1000
+const MAX_BYTES = 32 * 1024 * 1024
 
 export type ReadProto = { ok: true; descriptor: string } | { ok: false; problem: Problem }
 
@@ -81,8 +81,8 @@ function describe(library: Protobuf, sources: readonly ProtoSource[], find: Find
       if (done.has(next.place)) continue
       done.add(next.place)
       bytes += next.text.length
-      if (done.size > MOST_FILES || bytes > MOST_BYTES)
-        return refuse(msg('proto.tooManyFiles', { name: next.name, most: MOST_FILES }), msg('proto.oneService'))
+      if (done.size > MAX_FILES || bytes > MAX_BYTES)
+        return refuse(msg('proto.tooManyFiles', { name: next.name, most: MAX_FILES }), msg('proto.oneService'))
       const { imports = [], weakImports = [] } = parse(library, next, root)
       for (const name of [...imports, ...weakImports]) {
         if (known.has(name)) continue

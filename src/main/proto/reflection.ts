@@ -16,8 +16,8 @@ export const REFLECTION_METHODS = ['v1', 'v1alpha'].map(
 export const ASKED = { file: 3, symbol: 4, services: 7 } as const
 
 /** Limits for the description of a server. */
-export const MOST_DESCRIBED_FILES = 500
-export const MOST_DESCRIBED_BYTES = 16 * 1024 * 1024
+export const MAX_DESCRIBED_FILES = 500
+export const MAX_DESCRIBED_BYTES = 16 * 1024 * 1024
 
 export interface ReflectionResponse {
   /** FileDescriptorProtos. */
@@ -70,7 +70,7 @@ export async function collectFiles(
   for (const name of wanted) {
     if (files.has(name)) continue
     const bytes = [...files.values()].reduce((sum, { length }) => sum + length, 0)
-    if (wanted.size > MOST_DESCRIBED_FILES || bytes > MOST_DESCRIBED_BYTES) return null
+    if (wanted.size > MAX_DESCRIBED_FILES || bytes > MAX_DESCRIBED_BYTES) return null
     add(await fetchFile(name))
   }
   const writer = new WireWriter()

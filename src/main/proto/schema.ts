@@ -89,7 +89,7 @@ export function wireTypeOf(kind: number): number {
 }
 
 /** Limit of nested messages; deeper ones are refused. */
-export const MOST_DEPTH = 100
+export const MAX_DEPTH = 100
 
 /**
  * The services and messages of a FileDescriptorSet (google/protobuf/descriptor.proto). Names are resolved like in
@@ -168,7 +168,7 @@ export class Schema {
   }
 
   #message(bytes: Uint8Array, scope: string, proto3: boolean, depth: number): void {
-    if (depth > MOST_NESTED) throw new WireError('types within types without end')
+    if (depth > MAX_NESTED) throw new WireError('types within types without end')
     const [fields, nested, enums]: Buffer[][] = [[], [], []]
     let [name, isEntry] = ['', false]
     readFields(bytes, {
@@ -310,7 +310,7 @@ interface MethodRow {
 }
 
 const REPEATED = 3
-const MOST_NESTED = 32
+const MAX_NESTED = 32
 const UNPACKABLE = new Set<number>([KIND.string, KIND.bytes, KIND.message, KIND.group])
 
 /** Passes each field that has an entry in `known` to that function, and skips the others. */

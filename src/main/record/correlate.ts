@@ -21,7 +21,7 @@ import type { TypedValues } from './typed-values.ts'
 /** A request that takes this much longer than in the recording counts as a long poll, ms. */
 const LONG_POLL_MS = 10_000
 /** When a request fails, `#tryOthers` tries alternatives for at most this many of its values. */
-const MOST_TRIES = 8
+const MAX_TRIES = 8
 
 export interface Correlation {
   steps: Step[]
@@ -202,7 +202,7 @@ class Playing {
     for (const [i, value] of step.values.entries()) {
       // Keep values that the site has accepted before: a wrong token could end the session.
       const other = this.#accepted.has(nameAndValue(value.place)) ? null : this.#otherWay(value, step)
-      if (other === null || tries++ >= MOST_TRIES) continue
+      if (other === null || tries++ >= MAX_TRIES) continue
       step.values[i] = other
       await this.#send(step)
       if (isAsRecorded(step)) return this.entered.drawn.remove(value.place.value)

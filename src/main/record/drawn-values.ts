@@ -20,7 +20,7 @@ const UUID = /(?<![\da-f-])(?!0{8}-0{4})[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}
 /** Fields whose ids are part of the site's configuration, so they stay as recorded. */
 const CONFIGURED = /client|tenant|app(?:lication)?_?id|api_?key|site_?key/i
 /** Shorter texts (codes), links and documents are sent as recorded. */
-const LEAST_TEXT = 4
+const MIN_TEXT = 4
 const FIXED_TEXT = /^\s*(?:[{[<]|[a-z][a-z\d+.-]*:\/\/)/i
 /** Fields with the addresses of people who exist already. */
 const RECIPIENT =
@@ -53,7 +53,7 @@ export class DrawnValues {
    */
   addText(recorded: string, field: string, user: { recorded: string; live: string }): Drawn | undefined {
     if (this.#fixed.has(recorded)) return undefined
-    if (recorded.length < LEAST_TEXT || !/\p{L}{2}/u.test(recorded) || FIXED_TEXT.test(recorded)) return undefined
+    if (recorded.length < MIN_TEXT || !/\p{L}{2}/u.test(recorded) || FIXED_TEXT.test(recorded)) return undefined
     if (RECIPIENT.test(field) && recorded.includes('@')) return undefined
     const name = /^[^\s@]+(?=@[^\s@]+$)/.exec(recorded)?.[0] ?? recorded
     const [start, end] = [`${name}${/\s/.test(name) ? ' ' : ''}`, recorded.slice(name.length)]
@@ -140,6 +140,6 @@ export function idsIn(text: string): { id: string; at: number }[] {
 export function isSlug(value: string, text: string): boolean {
   const letters = (one: string): string => one.toLowerCase().replace(/[^\p{L}\d]+/gu, '')
   return (
-    value.length >= LEAST_TEXT && value !== text && /^[\p{Ll}\d_-]+$/u.test(value) && letters(value) === letters(text)
+    value.length >= MIN_TEXT && value !== text && /^[\p{Ll}\d_-]+$/u.test(value) && letters(value) === letters(text)
   )
 }

@@ -9,9 +9,9 @@ import type { TypedValue, TypedValues } from './typed-values.ts'
 /** The values that do not come from the site: what the user has entered, times, and ids that the page makes. */
 
 /** Shortest typed text that is searched for within a longer value. */
-const LEAST_PART = 6
+const MIN_PART = 6
 /** Shortest drawn text that is replaced within another typed text. */
-const LEAST_NAMED = 4
+const MIN_NAMED = 4
 /** A time counts as that of the request if it differs by less than this, ms. */
 const NEAR_MS = 60_000
 /** These headers are kept, because sites can serve different pages to different browsers and languages. */
@@ -70,7 +70,7 @@ export class EnteredValues {
       ({ at: typedAt, value }) => typedAt <= at + 50 && value.length <= place.value.length,
     )
     const texts = typed.flatMap(({ value }) =>
-      value.length >= LEAST_PART || typed.some((other) => areJoined(value, other.value, place.value))
+      value.length >= MIN_PART || typed.some((other) => areJoined(value, other.value, place.value))
         ? writingsOf(value)
         : [],
     )
@@ -215,7 +215,7 @@ export class EnteredValues {
   /** A typed text that contains a drawn text, such as `(name=Miller)` in a search. */
   #withNewTexts(place: Place): PlaceValue | null {
     for (const text of this.drawn.texts.toSorted((one, other) => other.length - one.length)) {
-      const [at] = text.length < LEAST_NAMED ? [] : placesOfWord(place.value, text)
+      const [at] = text.length < MIN_NAMED ? [] : placesOfWord(place.value, text)
       if (at === undefined) continue
       const { name, live } = this.drawn.get(text)!
       const [before, after] = [place.value.slice(0, at), place.value.slice(at + text.length)]
@@ -237,13 +237,13 @@ export class EnteredValues {
 
 /** Names of the ids that pages make for new things, and for requests that must not count twice. */
 const OF_NEW = /^(?:_?id|u?uid|guid|key)$|idempot|(?:request|mutation|transaction|message|operation)[-_]?id$/i
-const LEAST_RANDOM = 10
+const MIN_RANDOM = 10
 /** A long hexadecimal id. It can have too few letters for `isRandomText`. */
 const HEXADECIMAL = /^(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{16,}$/
 
 function isNewId({ name, value }: Place): boolean {
   const isRandom = HEXADECIMAL.test(value) || isRandomText(value)
-  return OF_NEW.test(name) && value.length >= LEAST_RANDOM && /^[\w-]+$/.test(value) && isRandom
+  return OF_NEW.test(name) && value.length >= MIN_RANDOM && /^[\w-]+$/.test(value) && isRandom
 }
 
 /** Whether a value contains two texts side by side, such as a first and a last name. */

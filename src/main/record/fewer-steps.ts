@@ -6,7 +6,7 @@ import type { Step } from './recorded-step.ts'
 /** If a visit has more requests than a task can have steps, some GET requests are left out. */
 
 /** At most this many requests are replayed to find out which of them return values that others need. */
-export const MOST_SENT = 1000
+export const MAX_SENT = 1000
 
 /** Keeps the most needed requests in their order. @param givesValue whether a later request needs a value from it. */
 export function mostNeeded<T extends { request: RecordedRequest }>(
@@ -27,7 +27,7 @@ export function mostNeeded<T extends { request: RecordedRequest }>(
 }
 
 /** Number of requests for elements of the same list that are kept. */
-const MOST_OF_ROW = 3
+const MAX_OF_ROW = 3
 
 /** Some pages request each element of a list separately. Keeps only the first few: the list can become shorter. */
 export function withoutRows(steps: readonly Step[]): Step[] {
@@ -42,12 +42,12 @@ export function withoutRows(steps: readonly Step[]): Step[] {
     if (at < 0) return true
     const row = parts.with(at, '').join('/')
     counts.set(row, (counts.get(row) ?? 0) + 1)
-    return counts.get(row)! <= MOST_OF_ROW
+    return counts.get(row)! <= MAX_OF_ROW
   })
 }
 
 /** Length of the responses in which lists are searched, in characters. Pages ask for the elements soon after the list. */
-const MOST_OF_LISTS = 2 * 2 ** 20
+const MAX_OF_LISTS = 2 * 2 ** 20
 
 /** The lists in the latest JSON responses. */
 class Lists {
@@ -58,7 +58,7 @@ class Lists {
     if (!/^\s*[{[]/.test(response.body) || !response.body.includes('[')) return
     this.#responses.push(response)
     this.#length += response.body.length
-    while (this.#length > MOST_OF_LISTS && this.#responses.length > 1)
+    while (this.#length > MAX_OF_LISTS && this.#responses.length > 1)
       this.#length -= this.#responses.shift()!.body.length
   }
 

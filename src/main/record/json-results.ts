@@ -6,7 +6,7 @@ import type { Answer } from './recorded-request.ts'
 
 const RESULT = /^(?:ok|success(?:ful)?|succeeded|valid|saved|accepted|routed|result)$/i
 /** Longer responses are not checked: in them, fields with these names are data rather than the result. */
-const MOST_OF_RESULT = 2000
+const MAX_OF_RESULT = 2000
 
 /** Whether a JSON response contains errors, as in GraphQL (`errors`) and JSON-RPC (`error`). */
 export function hasErrors(answer: Answer): boolean {
@@ -44,7 +44,7 @@ function isError({ path: [name], value }: Leaf): boolean {
 }
 
 function resultLeaves(answer: Answer): Leaf[] {
-  return answer.body.length > MOST_OF_RESULT
+  return answer.body.length > MAX_OF_RESULT
     ? []
     : answer.json.leaves.filter(({ path, value }) => typeof value === 'boolean' && RESULT.test(String(path.at(-1))))
 }

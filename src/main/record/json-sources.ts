@@ -13,7 +13,7 @@ const OTHERS_ID = /[a-z\d](?:_id|_key|_no|_number|Id|ID|Key|Number)$/
 export const NO_ID = /max|min|last|next|prev|total|count/i
 /** Texts by which a user recognizes a thing in a list. */
 const TITLE = /name|title|label|caption|subject|summary|slug|code/i
-const MOST_TITLE = 80
+const MAX_TITLE = 80
 /** Fields that say what kind of object it is. An id such as `post-5` does so too. */
 const KIND = /type|kind|^_?id$/i
 /** Words that say nothing about the thing. */
@@ -74,7 +74,7 @@ function titleIn({ path, value }: Leaf, json: JsonValues, at: number): [key: str
       typeof text === 'string' &&
       text !== '' &&
       text !== value &&
-      text.length <= MOST_TITLE &&
+      text.length <= MAX_TITLE &&
       TITLE.test(key) &&
       json.with(text).filter((leaf) => leaf.path.at(-1) === key).length === 1
     )

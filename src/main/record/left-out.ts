@@ -41,6 +41,6 @@ export function foreignRequests(
 }
 
 /** Puts the requests that may change data first. */
-export function bySaving(requests: readonly LeftOutRequest[]): LeftOutRequest[] {
+export function writesFirst(requests: readonly LeftOutRequest[]): LeftOutRequest[] {
   return [...requests.filter(canSave), ...requests.filter((one) => !canSave(one))]
 }

@@ -15,14 +15,14 @@ import { answerOf, type Answer } from './recorded-request.ts'
 export type Play = (request: RequestSpec) => Promise<Answer | null>
 
 /** A long timeout, because only one request is sent at a time and none can be repeated. */
-const PATIENCE = '30s'
+const TIMEOUT = '30s'
 /** Longer responses are cut. */
-const MOST_BODY = 4 * 2 ** 20
+const MAX_BODY = 4 * 2 ** 20
 
 /** Plays requests as one user: with the engine that later sends the load, and with the cookies of the responses. */
 export function createPlayer(transport: Partial<TransportSpec> = {}): Play {
   const jar = new CookieJar()
-  const decoder = new ContentDecoder(MOST_BODY)
+  const decoder = new ContentDecoder(MAX_BODY)
   return async (request) => {
     const url = new URL(request.url)
     const site: CookieSite = {
@@ -37,14 +37,14 @@ export function createPlayer(transport: Partial<TransportSpec> = {}): Play {
     const spec = requireTaskSpec({
       load: { connections: 1, requests: 1 },
       request: { ...request, headers: { ...headers, ...(cookie === '' ? {} : { cookie }) } },
-      transport: { timeout: PATIENCE, ...transport, follow: false },
+      transport: { timeout: TIMEOUT, ...transport, follow: false },
     })
     const compiled = compileRequest(spec, { seed: 1, data: new Map(), token: () => '' })
     const { lane } = await decideLane(spec, compiled)
     const outcome = await exchangeOnce(await loadLane(lane), compiled, {
       timeoutMs: parseDuration(spec.transport.timeout) ?? 10_000,
       keepAlive: false,
-      maxBodyBytes: MOST_BODY,
+      maxBodyBytes: MAX_BODY,
       maxHeadBytes: WHOLE_HEAD_BYTES,
     })
     if (!outcome.ok) return null

@@ -12,9 +12,9 @@ import { pauseOf } from '../imports/formats/har-entries.ts'
 import { basicLogin, type Credentials } from './credentials.ts'
 import { correlate } from './correlate.ts'
 import type { DrawnValues } from './drawn-values.ts'
-import { isGone, mostNeeded, MOST_SENT, withoutRows } from './fewer-steps.ts'
+import { isGone, mostNeeded, MAX_SENT, withoutRows } from './fewer-steps.ts'
 import { resultChecks } from './json-results.ts'
-import { bySaving, foreignRequests, lostRequest } from './left-out.ts'
+import { writesFirst, foreignRequests, lostRequest } from './left-out.ts'
 import { pausesOf } from './pauses.ts'
 import type { Play } from './player.ts'
 import { entriesOf, recordedRequests, type RecordedRequest } from './recorded-request.ts'
@@ -56,7 +56,7 @@ export function readRecording(document: unknown): Recording {
   const sent = withoutPolls(requests)
   const needed = mostNeeded(
     sent.map((request) => ({ request })),
-    MOST_SENT,
+    MAX_SENT,
   ).map(({ request }) => request)
   const typed = typedValues(document, requests)
   return {
@@ -162,7 +162,7 @@ export function taskOf(
 ): RecordedTask {
   const reviewed = reviewOf(steps, choices, users)
   const tooMany = late.map((request) => ({ request: labelOf(request), reason: 'limit' as const }))
-  const leftOut = bySaving([...lost.map(lostRequest), ...tooMany, ...foreign])
+  const leftOut = writesFirst([...lost.map(lostRequest), ...tooMany, ...foreign])
   const data = dataOf(users, reviewed.columns)
   const used = usedVariables(steps, reviewed)
   const vars = [...texts].filter(([name]) => used.has(`vars.${name}`))

@@ -9,9 +9,9 @@ const PASSWORD_FIELD = /<input\b[^>]*\btype=["']?password\b/i
 /** Splits a page or a script into phrases. */
 const BETWEEN = /[<>"\r\n;]+|\\n|(?<!\w)'|'(?!\w)/
 /** Longer texts are code or data. */
-const MOST_PHRASE = 300
+const MAX_PHRASE = 300
 /** Longer responses are pages that show more than the result. */
-const MOST_OF_RESULT = 5000
+const MAX_OF_RESULT = 5000
 
 /**
  * The text with which a site refuses a request that it has accepted in the recording; null if there is none.
@@ -30,7 +30,7 @@ export function refusalIn(recorded: Answer, live: Answer, saves: boolean): strin
 export function acceptedChecks(recorded: Answer, live: Answer): string[] {
   const answers = [recorded, live]
   const isResult = ({ status, body, json }: Answer): boolean =>
-    status < 300 && body !== '' && body.length <= MOST_OF_RESULT && !json.isJson
+    status < 300 && body !== '' && body.length <= MAX_OF_RESULT && !json.isJson
   if (!answers.every(isResult)) return []
   const others = new Set(phrasesOf(live, SUCCESS))
   const phrase = clearest(phrasesOf(recorded, SUCCESS).filter((one) => others.has(one) && !/\d/.test(one)))
@@ -74,7 +74,7 @@ function phrasesOf({ body }: Answer, words: RegExp): string[] {
   return body
     .split(BETWEEN)
     .map((phrase) => phrase.trim())
-    .filter((phrase) => phrase.length <= MOST_PHRASE && words.test(phrase))
+    .filter((phrase) => phrase.length <= MAX_PHRASE && words.test(phrase))
 }
 
 /** Removes words with digits before phrases are compared, because drawn texts and tokens differ each time. */

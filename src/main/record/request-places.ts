@@ -33,7 +33,7 @@ export interface Place {
 
 /** A part of a longer value. Its name is the word before it, such as `FEED` in `FEED:3`. */
 export function partAt(place: Place, at: number, value: string): Place {
-  const [before = '', word] = /([a-z\d]*)[^a-z\d]*$/i.exec(place.value.slice(Math.max(0, at - MOST_BEFORE), at)) ?? []
+  const [before = '', word] = /([a-z\d]*)[^a-z\d]*$/i.exec(place.value.slice(Math.max(0, at - MAX_BEFORE), at)) ?? []
   // In decoded Base64 such as `ada:3`, the word before is another value and not a name.
   const isName = word !== undefined && /[a-z]/i.test(word) && (place.encoding === undefined || /["=]/.test(before))
   const name = isName ? word : place.name
@@ -47,8 +47,8 @@ const OF_BROWSER =
 const ANY_PAGE = 'text/html,*/*;q=0.8'
 /** A thing with its id, such as `party,3`. */
 const NAMES_THING = /^[a-z][\w.]*[,:/#]\d+$/i
-/** The most characters before a part that are kept in `before`. */
-const MOST_BEFORE = 40
+/** Maximum number of characters before a part that are kept in `before`. */
+const MAX_BEFORE = 40
 
 /** Splits a request into its places, and writes it again with other values in them. */
 export class RequestPlaces {

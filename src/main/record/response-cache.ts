@@ -13,7 +13,7 @@ export class ResponseCache<T> {
 }
 
 /** Length of the bodies whose values are kept, in characters. */
-const MOST_KEPT = 3 * 2 ** 20
+const MAX_KEPT = 3 * 2 ** 20
 
 /**
  * Caches values such as parsed JSON for the most recently used responses. Caching them for all responses of a long
@@ -35,7 +35,7 @@ export class Recent<T> {
     const value = make()
     this.#length += length
     for (const [old, one] of this.#kept) {
-      if (this.#length <= MOST_KEPT) break
+      if (this.#length <= MAX_KEPT) break
       this.#kept.delete(old)
       this.#length -= one.length
     }

@@ -7,7 +7,7 @@ import { newIdSources } from './new-ids.ts'
 import { ownSources } from './own-objects.ts'
 import { partAt, type Place } from './request-places.ts'
 import { isOfUser } from './json-sources.ts'
-import { extracted, gives, isDistinct, isLong, sourcesOf } from './sources.ts'
+import { extracted, yieldsValue, isDistinct, isLong, sourcesOf } from './sources.ts'
 import { source, type Searched, type Source } from './source.ts'
 import { isWord } from './text.ts'
 import { isIdPlace, occursIn, textAreaSources } from './text-sources.ts'
@@ -29,9 +29,9 @@ interface Candidate extends Source {
 }
 
 /** Length of the responses that are searched for a short value. */
-const MOST_SEARCHED = 2 * 2 ** 20
+const MAX_SEARCHED = 2 * 2 ** 20
 /** Longest response that consists of a random value, in characters. */
-const MOST_OF_RANDOM = 500
+const MAX_OF_RANDOM = 500
 /** A request that took longer than this may be a long poll, ms. */
 const LONG_POLL_MS = 1000
 /** Rank of an id in the response to what was saved. */
@@ -39,11 +39,11 @@ const SAVED = 2
 /** Matches any user name. The backslash is doubled, because the pattern is part of a quoted expression. */
 const ANY_NAME = '[\\\\w.@%-]+'
 /** At most this many words of one value are searched for. */
-const MOST_WORDS = 100
+const MAX_WORDS = 100
 /** Shortest text of a text area that is found within a longer value. */
-const LEAST_KEPT = 4
+const MIN_KEPT = 4
 /** Only this many of the latest pages with a text area are searched for the one that a request sends. */
-const MOST_OPEN_FORMS = 10
+const MAX_OPEN_FORMS = 10
 
 /** Finds the values of requests in the responses to earlier ones. */
 export class ResponseValues {
@@ -129,7 +129,7 @@ export class ResponseValues {
     if (!/^(?:form|part)$/.test(place.where) || this.#entered.drawn.get(place.value) !== undefined) return null
     const before = this.#steps.indexOf(step)
     const pages = this.#holdersOf('</textarea').filter((from) => this.#steps.indexOf(from) < before)
-    for (const from of pages.slice(-MOST_OPEN_FORMS).toReversed()) {
+    for (const from of pages.slice(-MAX_OPEN_FORMS).toReversed()) {
       const { response } = from.request
       const [source] = from.live === null || from.isLeftOut ? [] : textAreaSources(place, response.body)
       const text = source === undefined ? null : extracted(response, source.expression)
@@ -137,7 +137,7 @@ export class ResponseValues {
       // Browsers send line breaks in another form.
       const kept = [text, text.replace(/\r?\n/g, '\r\n')].find((one) => place.value.includes(one)) ?? ''
       const live = extracted(from.live!, source!.expression)
-      if (kept.length < LEAST_KEPT || live === null) return null
+      if (kept.length < MIN_KEPT || live === null) return null
       const part = { ...partAt(place, place.value.indexOf(kept), kept), name: place.name }
       return this.#extracted(part, { step: from, expression: source!.expression, live })
     }
@@ -167,7 +167,7 @@ export class ResponseValues {
     const ids = [...place.value.matchAll(/%[\da-f]{2}|[a-z\d]*\d[a-z\d]*/gi)]
     return [...tokens, ...ids]
       .filter(([word]) => word !== place.value && !word.startsWith('%'))
-      .slice(0, MOST_WORDS)
+      .slice(0, MAX_WORDS)
       .map(({ 0: word, index }) => partAt(place, index, word))
   }
 
@@ -183,7 +183,7 @@ export class ResponseValues {
     if (!/^[\w.-]{8,200}$/.test(text)) return false
     const plain = lettersOf(text)
     return this.#steps.slice(0, this.#steps.indexOf(step)).some(({ request, live }) => {
-      if (live === null || request.response.body.length > MOST_OF_RANDOM) return false
+      if (live === null || request.response.body.length > MAX_OF_RANDOM) return false
       const at = request.response.json.leaves.findIndex(
         ({ value }) => value !== text && lettersOf(String(value)) === plain,
       )
@@ -255,7 +255,7 @@ export class ResponseValues {
   /** The sources of a value. Each is only checked when it is needed, because that reads the whole response. */
   *#found(place: Place, step: Step, isToken = this.#isToken(place.value)): Generator<Candidate> {
     for (const source of this.#candidates(place, step, isToken))
-      if (gives(source.from.request.response, source, place.value)) yield source
+      if (yieldsValue(source.from.request.response, source, place.value)) yield source
   }
 
   /** The most certain sources first; of equal ones the latest response. */
@@ -383,7 +383,7 @@ function lettersOf(text: string): string {
 /** Short values can stand in each of many long responses. Then only the latest are searched. */
 function latestOf(holders: readonly Step[]): Step[] {
   let length = 0
-  const first = holders.findLastIndex(({ request }) => (length += request.response.body.length) > MOST_SEARCHED)
+  const first = holders.findLastIndex(({ request }) => (length += request.response.body.length) > MAX_SEARCHED)
   return holders.slice(first < 0 ? 0 : Math.min(first + 1, holders.length - 1))
 }
 

@@ -22,8 +22,8 @@ export interface Reviewed {
 
 /** Columns of every user. */
 export const OF_USERS: readonly string[] = ['name', 'password']
-const MOST_SHOWN = 500
-const MOST_ITEMS = 1000
+const MAX_SHOWN = 500
+const MAX_ITEMS = 1000
 
 /**
  * @param choices by id of the item. The items and their ids do not depend on the choices.
@@ -53,7 +53,7 @@ export function reviewOf(
   )
   const pieces = new Map<PlaceValue, readonly Piece[] | undefined>()
   const columns = new Map<string, string>()
-  const items = [...groups.values()].slice(0, MOST_ITEMS).map((places, i): ReviewItem => {
+  const items = [...groups.values()].slice(0, MAX_ITEMS).map((places, i): ReviewItem => {
     const { value } = places[0]!
     const choicesOfItem = choicesOf(value)
     const as = choices.get(String(i)) ?? choicesOfItem[0]!
@@ -108,7 +108,7 @@ function choicesOf({ origin }: PlaceValue): ValueChoice[] {
 
 /** Long texts are cut. */
 export function shortened(text: string): string {
-  return text.length > MOST_SHOWN ? `${text.slice(0, MOST_SHOWN)}…` : text
+  return text.length > MAX_SHOWN ? `${text.slice(0, MAX_SHOWN)}…` : text
 }
 
 function freeName(base: string, taken: readonly string[]): string {

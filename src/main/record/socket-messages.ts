@@ -5,8 +5,8 @@ import { isSocket, type RecordedEntry, type RecordedRequest } from './recorded-r
 import type { TypedValues } from './typed-values.ts'
 
 /** Longest part of a message that is shown, in characters. */
-const MOST_SHOWN = 100
-const LEAST_TEXT = 3
+const MAX_SHOWN = 100
+const MIN_TEXT = 3
 /** Sent by libraries to open a connection and to keep it open. */
 const KEEP_ALIVE = /^\P{L}*(?:probe)?$|^.{0,80}\b(?:ping|pong|heartbeat|keep-?alive)\b.{0,40}$/iu
 /** Messages that only subscribe or authenticate, and change no data. */
@@ -37,7 +37,7 @@ export function socketMessages(
   const secrets = secretsOf(log, password?.value ?? '')
   const sites = new Set(requests.map(({ url }) => siteOf(url)))
   const entered = [user, password, ...texts].flatMap((one) =>
-    one === null || one.value.length < LEAST_TEXT ? [] : [one.value, JSON.stringify(one.value).slice(1, -1)],
+    one === null || one.value.length < MIN_TEXT ? [] : [one.value, JSON.stringify(one.value).slice(1, -1)],
   )
   const messages = entries
     .flatMap(messagesOf)
@@ -48,7 +48,7 @@ export function socketMessages(
   const similar = new Map<string, string>()
   for (const message of shown) {
     const line = shownText(message, secrets)
-    const kind = line.replace(/\d+/g, '').slice(0, MOST_SHOWN / 2)
+    const kind = line.replace(/\d+/g, '').slice(0, MAX_SHOWN / 2)
     if (!similar.has(kind)) similar.set(kind, line)
   }
   return [...similar.values()]
@@ -70,7 +70,7 @@ function secretsOf(log: Foreign, password: string): string[] {
     .map(record)
     .flatMap(({ type, value }) => (type === 'password' ? [text(value) ?? ''] : []))
   return [...new Set([password, ...typed])]
-    .filter((one) => one.length >= LEAST_TEXT)
+    .filter((one) => one.length >= MIN_TEXT)
     .toSorted((one, other) => other.length - one.length)
     .flatMap((one) => [JSON.stringify(one).slice(1, -1), percentEncoded(one)])
 }
@@ -96,5 +96,5 @@ function shownText({ text: sent }: Message, secrets: readonly string[]): string 
   if (sent === null) return 'binary data'
   const masked = secrets.reduce((one, secret) => one.replaceAll(secret, MASK), maskBody(sent))
   const line = masked.replace(/\s+/g, ' ').trim()
-  return line.length > MOST_SHOWN ? `${line.slice(0, MOST_SHOWN)}…` : line
+  return line.length > MAX_SHOWN ? `${line.slice(0, MAX_SHOWN)}…` : line
 }

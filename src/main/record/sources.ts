@@ -10,7 +10,7 @@ import { source, type Searched, type Source } from './source.ts'
 import {
   besideSources,
   escapedFieldSources,
-  MOST_FIELDS,
+  MAX_FIELDS,
   onlySources,
   optionSources,
   textAreaSources,
@@ -20,7 +20,7 @@ import {
 /** Finds the sources of values. Each expression is evaluated by the code that later extracts the value in a load test. */
 
 /** Longest value whose sources are kept, in characters. */
-const MOST_CACHED = 100
+const MAX_CACHED = 100
 
 /** Whether a value is long enough for a token. */
 export function isLong(value: string): boolean {
@@ -49,10 +49,10 @@ export function extracted(answer: Answer, expression: string): string | null {
 
 /** Cached extractors with a regular expression. Each runs on many responses, and compiling is slower than running. */
 const patterns = new Map<string, Extractor>()
-const MOST_PATTERNS = 200
+const MAX_PATTERNS = 200
 
 function extract({ exchange }: Answer, expression: string): string | null {
-  if (patterns.size >= MOST_PATTERNS) patterns.clear()
+  if (patterns.size >= MAX_PATTERNS) patterns.clear()
   try {
     const extractor =
       patterns.get(expression) ?? compileExtractors({ value: expression }, 'extract', new JsonReader())[0]!
@@ -64,7 +64,7 @@ function extract({ exchange }: Answer, expression: string): string | null {
 }
 
 /** Whether a source gives a value in this response. */
-export function gives(answer: Answer, { expression }: Source, value: string): boolean {
+export function yieldsValue(answer: Answer, { expression }: Source, value: string): boolean {
   return extracted(answer, expression) === value
 }
 
@@ -72,7 +72,7 @@ export function gives(answer: Answer, { expression }: Source, value: string): bo
 const foundSources = new ResponseCache<Source[]>()
 
 /**
- * The expressions that could give a text for a place. Not all do: see `gives`.
+ * The expressions that could give a text for a place. Not all do: see `yieldsValue`.
  * @param path of the request that the response belongs to.
  */
 export function sourcesOf(place: Place, searched: Searched, answer: Answer, path: string): Source[] {
@@ -80,7 +80,7 @@ export function sourcesOf(place: Place, searched: Searched, answer: Answer, path
   const ownPath = where === 'path' ? searched.path : ''
   const key = JSON.stringify([where, name, before, value, within === undefined, searched.isToken, ownPath])
   const search = (): Source[] => searchSources(place, searched, answer, path)
-  return value.length > MOST_CACHED ? search() : foundSources.of(answer, key, search)
+  return value.length > MAX_CACHED ? search() : foundSources.of(answer, key, search)
 }
 
 function searchSources(place: Place, searched: Searched, answer: Answer, path: string): Source[] {
@@ -107,7 +107,7 @@ function fieldSources({ where, name, within }: Place, searched: Searched, { body
   const value = searched.text
   const isField = (where === 'form' || where === 'part') && within === undefined
   if (name === '' || !body.includes('<') || (!isField && value === '')) return []
-  const place = htmlValues(body, 'input', name, MOST_FIELDS).indexOf(value)
+  const place = htmlValues(body, 'input', name, MAX_FIELDS).indexOf(value)
   if (place >= 0) return [source(1, { source: 'input', name, which: place + 1 })]
   if (!isField) return []
   const named = { name }

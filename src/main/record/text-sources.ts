@@ -13,14 +13,14 @@ import { source, type Searched, type Source } from './source.ts'
 /** Where a value stands in HTML, in a script or in other text. */
 
 /** Fields with the same name are searched up to this number. */
-export const MOST_FIELDS = 50
+export const MAX_FIELDS = 50
 /** Longest text before a value that an expression contains, and how many places with the value are tried. */
-const MOST_BEFORE = 90
-const MOST_PLACES = 20
-/** Most characters between a value and the text beside it. */
-const MOST_BESIDE = 2000
+const MAX_BEFORE = 90
+const MAX_PLACES = 20
+/** Maximum number of characters between a value and the text beside it. */
+const MAX_BESIDE = 2000
 /** Longest text before a value that can name it. */
-const MOST_LEAD = 200
+const MAX_LEAD = 200
 const WORD_BEFORE = /[\w-]*\W{1,4}$/
 /** Between an id and the first text of the same record, as in `addRow(8, {"subject": "A trip"`. */
 const IN_RECORD = /^["'\\]*,[^()<>}\]]{0,40}$/
@@ -94,10 +94,10 @@ export function besideSources(place: Place, { text: value, isToken, entered }: S
     const at = enteredPlaces.of(answer, text, () => placeOfText(body, text, true))
     if (at === null) return []
     return (['before', 'after'] as const).flatMap((side): Source[] => {
-      const [from, to] = side === 'before' ? [at.start - MOST_BESIDE, at.start] : [at.end, at.end + MOST_BESIDE]
+      const [from, to] = side === 'before' ? [at.start - MAX_BESIDE, at.start] : [at.end, at.end + MAX_BESIDE]
       const around = body.slice(Math.max(0, from), to)
       const leads = [...around.matchAll(values)].flatMap(({ index }) => {
-        const before = around.slice(Math.max(0, index - MOST_LEAD), index)
+        const before = around.slice(Math.max(0, index - MAX_LEAD), index)
         const name = nameBefore(before)
         // The record can contain the text several times.
         const [toText = ''] = around.slice(index + value.length).split(text, 1)
@@ -238,7 +238,7 @@ function tagSources(value: string, { body }: Answer): Source[] {
     const held = decodeHTMLAttribute(name?.[1] ?? name?.[2] ?? '')
     if (held === '' || !decodeHTMLAttribute(tag).includes(value)) return []
     const element = kind!.toLowerCase() as 'input' | 'meta'
-    const at = htmlValues(body, element, held, MOST_FIELDS).indexOf(value)
+    const at = htmlValues(body, element, held, MAX_FIELDS).indexOf(value)
     return at < 0 ? [] : [source(4, { source: element, name: held, which: at + 1 })]
   })
 }
@@ -254,7 +254,7 @@ function placesIn(body: string, text: string): number[] {
   const places: number[] = []
   for (
     let at = body.indexOf(text);
-    at >= 0 && at < SEARCHED && places.length < MOST_PLACES;
+    at >= 0 && at < SEARCHED && places.length < MAX_PLACES;
     at = body.indexOf(text, at + 1)
   )
     if (!/\w/.test(body[at + text.length] ?? '')) places.push(at)
@@ -274,9 +274,9 @@ function describedBy(rank: number, body: string, { at, length: size, isEncoded }
   const end = body[at + size] ?? ''
   const rest = /[\w\s]/.test(end) || end === '' ? '([\\w-]+)' : `([^${escaped(end)}<>\\s]*)`
   const sources: Source[] = []
-  for (let length = Math.max(least, 6); length <= MOST_BEFORE; length *= 2) {
+  for (let length = Math.max(least, 6); length <= MAX_BEFORE; length *= 2) {
     let from = Math.max(0, at - length)
-    while (from > 0 && at - from < MOST_BEFORE && /\w/.test(body[from]!) && /\w/.test(body[from - 1]!)) from--
+    while (from > 0 && at - from < MAX_BEFORE && /\w/.test(body[from]!) && /\w/.test(body[from - 1]!)) from--
     const before = escaped(body.slice(from, at))
       .replace(/\s+/g, '\\s+')
       .replace(/[\da-f]{8,}|\d+/g, (run) => (/\d/.test(run) ? '\\w+' : run))

@@ -7,7 +7,7 @@ import { MAX_STEPS } from '../../shared/task/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { Recorder } from './browser/recorder.ts'
 import type { Credentials } from './credentials.ts'
-import { MOST_SENT } from './fewer-steps.ts'
+import { MAX_SENT } from './fewer-steps.ts'
 import { createPlayer } from './player.ts'
 import { recordSite, type RecordedBrowser } from './record-site.ts'
 import { entriesOf, sentEntries } from './recorded-request.ts'
@@ -94,7 +94,7 @@ export class Visit {
     if (entries.length === this.#view.requests.length) return
     this.#update({
       requests: entries
-        .slice(0, MOST_SENT)
+        .slice(0, MAX_SENT)
         .map(({ entry: { method, written, status } }) => ({ method, url: written, status })),
       isFull: entries.length > MAX_STEPS,
     })

@@ -8,8 +8,8 @@ import type { Step } from './recorded-step.ts'
  */
 
 /** A body with fewer values counts as a form, not as a whole document. */
-const LEAST_LEAVES = 20
-const LEAST_SHARE = 0.6
+const MIN_LEAVES = 20
+const MIN_SHARE = 0.6
 
 export function sendsWholeDocument(steps: readonly Step[], i: number): boolean {
   const { request, values } = steps[i]!
@@ -22,8 +22,8 @@ export function sendsWholeDocument(steps: readonly Step[], i: number): boolean {
     .slice(0, i)
     .findLast(({ request: earlier }) => earlier.method === 'GET' && earlier.url.pathname === url.pathname)
   const known = new Set(read?.request.response.json.leaves.map(written))
-  const sent = known.size < LEAST_LEAVES ? [] : leavesOf(body.text).map(written)
-  return sent.length >= LEAST_LEAVES && sent.filter((leaf) => known.has(leaf)).length >= sent.length * LEAST_SHARE
+  const sent = known.size < MIN_LEAVES ? [] : leavesOf(body.text).map(written)
+  return sent.length >= MIN_LEAVES && sent.filter((leaf) => known.has(leaf)).length >= sent.length * MIN_SHARE
 }
 
 /** The path and the value, without list positions, because new elements can shift them. */

@@ -12,7 +12,7 @@ import { maskUrl } from '../../shared/task/masking.ts'
 import { reportWords, type ReportWords } from './page/view.ts'
 
 const MARKS = { passed: '✅', failed: '❌', 'no-thresholds': '⬜', 'not-trustworthy': '⚠️' } as const
-const MOST_ERRORS = 5
+const MAX_ERRORS = 5
 
 /** The run as a comment for a pull request: verdict, thresholds, figures and errors. */
 export function markdownOf(summary: Summary, baseline: Comparison | null, language: Language): string {
@@ -122,7 +122,7 @@ function errorRows({ errors }: Summary, words: ReportWords, language: Language):
   return table(
     [words('report.error'), words('report.count'), words('report.first')],
     errors
-      .slice(0, MOST_ERRORS)
+      .slice(0, MAX_ERRORS)
       .map((group) => [
         plain(errorLabel(group, translateField(language, group, 'message'), words)),
         count(group.count),

@@ -13,7 +13,7 @@ import { FEW_FOR_ANY, pooledSeconds } from './pooled-seconds.ts'
 const FEW_FOR_P99 = 100
 
 /** If the run covered less than this part of its last second, that second is too short to give a rate. */
-const LEAST_SHARE = 0.2
+const MIN_SHARE = 0.2
 
 export type Column = (number | null)[]
 
@@ -185,7 +185,7 @@ function untilEnd(points: readonly ChartPoint[], spanMs: number, endMs: number):
   const point = points[last]
   if (point === undefined) return points
   const share = Math.min((endMs - point.atMs + spanMs) / spanMs, 1)
-  if (share < LEAST_SHARE) return points.slice(0, Math.max(last, 1))
+  if (share < MIN_SHARE) return points.slice(0, Math.max(last, 1))
   const whole = { ...point, completed: point.completed / share, failed: point.failed / share }
   return [...points.slice(0, last), whole]
 }

@@ -9,11 +9,11 @@ export interface ErrorBar {
   total: number
 }
 
-const LEAST_PX = 5
+const MIN_PX = 5
 
 /** Bars of at least 5 px width, each with the mean rate of failures in its period. `spanMs`: length of one point. */
 export function errorBars(points: readonly ChartPoint[], msPerPx: number, spanMs = 1000): ErrorBar[] {
-  const widthMs = Math.max(Math.ceil((LEAST_PX * msPerPx) / spanMs), 1) * spanMs
+  const widthMs = Math.max(Math.ceil((MIN_PX * msPerPx) / spanMs), 1) * spanMs
   const bars = new Map<number, { bar: ErrorBar; seen: number }>()
   for (const point of points) {
     const index = Math.floor((point.atMs - spanMs) / widthMs)

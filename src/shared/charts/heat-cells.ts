@@ -12,14 +12,14 @@ export interface HeatCell {
 
 /** Colour tokens of the scale, from few to many responses. */
 export const HEAT_STOPS = ['heat-0', 'heat-1', 'heat-2', 'heat-3', 'heat-4']
-const LEAST_PX = 3
+const MIN_PX = 3
 
 /**
  * The cells for a list of points in order of time. Several seconds share a column if a single one would be narrower
  * than 3 px. `pointMs`: length of one point.
  */
 export function heatCells(points: readonly ChartPoint[], msPerPx: number, pointMs = 1000): HeatCell[] {
-  const spanMs = Math.max(Math.ceil((LEAST_PX * msPerPx) / pointMs), 1) * pointMs
+  const spanMs = Math.max(Math.ceil((MIN_PX * msPerPx) / pointMs), 1) * pointMs
   const [first, last] = [points[0], points.at(-1)]
   if (first === undefined || last === undefined) return []
   const from = columnOf(first.atMs, pointMs, spanMs)

@@ -40,7 +40,7 @@ export function sightingsOf(nodes: ReadonlyMap<string, SeenNode>, at: number): S
 }
 
 /** Reads the list twice, to tell which nodes have sent a heartbeat in between. `signal` ends the wait early. */
-export async function listen(
+export async function checkHeartbeats(
   read: () => Promise<readonly NodeInfo[]>,
   forMs: number,
   signal?: AbortSignal,
@@ -57,7 +57,7 @@ export async function listen(
  * The nodes that have sent a heartbeat since the observer first saw them. Being listed does not prove that a node is
  * alive, because a dead node stays in the list for a while.
  */
-export class ProvenNodes {
+export class ConfirmedNodes {
   readonly #first = new Map<string, SeenNode>()
   readonly #alive = new Set<string>()
 

@@ -16,7 +16,7 @@ export type UserRange = Pick<UserProgress, 'first' | 'end'>
 type CountedLoad = ClosedLoad & { requests: number }
 
 /** More iterations than a virtual user can execute in a millisecond, even on loopback. */
-const MOST_ROUNDS_PER_MS = 64
+const MAX_ROUNDS_PER_MS = 64
 
 export function isCounted(load: LoadPlan): load is CountedLoad {
   return load.model === 'closed' && load.requests !== null
@@ -45,7 +45,7 @@ export function initialProgress({ connections, requests }: ClosedLoad): UserProg
  * iteration numbers are then skipped, but none is used twice.
  */
 export function unknownProgress(load: ClosedLoad, share: Share, atMs: number): UserProgress[] {
-  const round = Math.ceil(Math.max(0, atMs) * MOST_ROUNDS_PER_MS)
+  const round = Math.ceil(Math.max(0, atMs) * MAX_ROUNDS_PER_MS)
   return usersIn(share, load.connections).map((range) => ({ ...range, round, left: load.requests ?? Infinity }))
 }
 

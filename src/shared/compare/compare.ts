@@ -81,7 +81,7 @@ const LATENCY_FLOOR = 0.03
 const RATE_FLOOR = 0.01
 const ERROR_FLOOR = 0.0005
 /** Upper limit for the noise, which could otherwise be Infinity. JSON cannot store that. */
-const MOST_NOISE = 100
+const MAX_NOISE = 100
 /** Target rates that differ by more than this share count as different loads. */
 const SAME_RATE = 0.05
 
@@ -261,7 +261,7 @@ function delayOf(metric: Metric, { generatorDelay }: Summary): number {
 function withDelay(noise: number, from: number, value: number, [before, now]: readonly [number, number]): number {
   if (before === 0 && now === 0) return noise
   if (value >= from) return noise + now / from
-  return Math.min((1 + noise) / Math.max(0, 1 - before / from) - 1, MOST_NOISE)
+  return Math.min((1 + noise) / Math.max(0, 1 - before / from) - 1, MAX_NOISE)
 }
 
 /** For latency the interval is symmetric on a logarithmic scale: −6 % corresponds to +6.4 %. */

@@ -28,11 +28,11 @@ export interface Seconds {
 }
 
 /** With fewer blocks their variation cannot be estimated. */
-const LEAST_BLOCKS = 6
+const MIN_BLOCKS = 6
 /** Longer blocks are tried as long as there are at least so many of them. */
 const ENOUGH_BLOCKS = 12
 /** A percentile is evaluated only if at least so many responses are above it (below it, for low percentiles). */
-const LEAST_BEYOND = 40
+const MIN_BEYOND = 40
 /**
  * Quantile of the normal distribution for a two-sided 99.5 % interval. With it, all figures of a comparison are rated
  * correctly in 19 of 20 cases.
@@ -65,7 +65,7 @@ export function secondsOf(points: readonly Point[]): Seconds {
  * Null if there is too little data. `p`: 0–1.
  */
 export function percentileNoise(one: Seconds, other: Seconds, p: number): number | null {
-  if ([one, other].some(({ whole }) => whole.responses * Math.min(p, 1 - p) < LEAST_BEYOND)) return null
+  if ([one, other].some(({ whole }) => whole.responses * Math.min(p, 1 - p) < MIN_BEYOND)) return null
   const interval = differenceInterval(one, other, ({ whole }) => {
     const q = quantile(whole, p)
     return (block) => (beyond(block, q) - (1 - p) * block.responses) / whole.responses
@@ -162,7 +162,7 @@ function contributions({ each }: Seconds, contribution: Contribution, seconds: n
  */
 function lengthsFor(seconds: number): number[] {
   const first = lengthFor(seconds)
-  if (seconds / first < LEAST_BLOCKS) return []
+  if (seconds / first < MIN_BLOCKS) return []
   return [first, 2 * first, 4 * first].filter((length, i) => i === 0 || seconds / length >= ENOUGH_BLOCKS)
 }
 

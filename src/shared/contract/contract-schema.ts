@@ -1,7 +1,7 @@
 import { msg } from '../messages/en/api.ts'
 import { z } from 'zod'
 import { AppError, inputError } from '../errors.ts'
-import { MOST_OF_DATA_FILE } from '../imports/data-files.ts'
+import { MAX_OF_DATA_FILE } from '../imports/data-files.ts'
 import { plainInput } from '../plain-input.ts'
 import { priority, redisTest, settingsChange } from './settings-schema.ts'
 import { field, readRate } from '../task/task-fields.ts'
@@ -153,7 +153,7 @@ export const inputSchemas = {
     environments: z.array(z.string().max(MAX_ENVIRONMENT)).max(20).optional(),
     environment: z.string().max(200).optional(),
     dataFiles: z
-      .array(z.strictObject({ name: z.string().max(1000), text: z.string().max(MOST_OF_DATA_FILE) }))
+      .array(z.strictObject({ name: z.string().max(1000), text: z.string().max(MAX_OF_DATA_FILE) }))
       .max(20)
       .optional(),
   }),

@@ -11,7 +11,7 @@ export interface RecordingView {
    */
   state: 'recording' | 'recorded' | 'correlating' | 'ready' | 'failed'
   /**
-   * The requests that can become steps, in order and at most `MOST_SENT`. Static files, other sites and requests
+   * The requests that can become steps, in order and at most `MAX_SENT`. Static files, other sites and requests
    * without a response are left out.
    */
   requests: { method: string; url: string; status: number }[]

@@ -8,11 +8,11 @@ export interface FileBeside {
 }
 
 /** An import reads only this many characters of a data file, because a plan needs only the names of its columns. */
-export const MOST_OF_DATA_FILE: number = 2 ** 20
+export const MAX_OF_DATA_FILE: number = 2 ** 20
 
 /** Cuts each data file to the beginning that an import needs. */
 export function startsOf(files: readonly FileBeside[]): FileBeside[] {
-  return files.map(({ name, text }) => ({ name, text: text.slice(0, MOST_OF_DATA_FILE) }))
+  return files.map(({ name, text }) => ({ name, text: text.slice(0, MAX_OF_DATA_FILE) }))
 }
 
 /** Whether a file holds rows for a task, by its name. */

@@ -2,7 +2,7 @@ import { translate, translateField } from '../locales/translate.ts'
 import type { Language, MessageData, Translatable } from '../messages/message.ts'
 
 /** At most this many items are listed for one reason. */
-const MOST_LISTED = 8
+const MAX_LISTED = 8
 /** Reasons that are grouped by key alone, because their sentences differ only in the variable given as an example. */
 const MISSING = /\.(?:no-value|no-property)$/
 
@@ -16,7 +16,7 @@ export function notesByReason(
   )
   return [...groups.values()].map((items) => {
     const names = items.map((item) => translateField(language, item, 'what'))
-    const more = names.length > MOST_LISTED ? `, +${names.length - MOST_LISTED}` : ''
-    return { what: names.slice(0, MOST_LISTED).join(', ') + more, sentence: translate(language, items[0]!.sentence) }
+    const more = names.length > MAX_LISTED ? `, +${names.length - MAX_LISTED}` : ''
+    return { what: names.slice(0, MAX_LISTED).join(', ') + more, sentence: translate(language, items[0]!.sentence) }
   })
 }

@@ -20,4 +20,4 @@ export const OPENABLE = [
 ]
 
 /** Limit for the file of a stored run. The file of a run of 24 hours is smaller. */
-export const MOST_RUN_BYTES: number = 200 * 2 ** 20
+export const MAX_RUN_BYTES: number = 200 * 2 ** 20

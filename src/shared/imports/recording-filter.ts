@@ -50,7 +50,7 @@ export function hasResponses(text: string): boolean {
 
 const STATIC_TYPE = /^(?:image|font|audio|video)\/|css|javascript|ecmascript|wasm|octet-stream|font/i
 /** Limit for one response body, in characters. A load test searches less than that for values. */
-const MOST_OF_BODY = 2 ** 21
+const MAX_OF_BODY = 2 ** 21
 /**
  * Limit for all response bodies together. Each body may use a part of what is left, so that later ones keep at least
  * their beginning. Bodies that are cut for this reason get the field `_isShortened`.
@@ -78,7 +78,7 @@ export class RecordingFilter {
   /** Length of the current response so far. */
   #length = 0
   /** Limit of the current response, and what is left for all further ones. */
-  #limit = MOST_OF_BODY
+  #limit = MAX_OF_BODY
   #left = ALL_BODIES.most
   /** The previous chunk ended with a backslash that escapes the next character. */
   #escaped = false
@@ -111,7 +111,7 @@ export class RecordingFilter {
         if (this.#string === 'type') this.#type += text.slice(at, end === -1 ? text.length : end - 1)
         const cut = this.#string === 'body' ? this.#endOfBody(text, at, end === -1 ? text.length : end - 1) : -1
         if (cut !== -1) {
-          kept.push(text.slice(from, cut), this.#limit < MOST_OF_BODY ? '","_isShortened":true' : '"')
+          kept.push(text.slice(from, cut), this.#limit < MAX_OF_BODY ? '","_isShortened":true' : '"')
           from = -1
           this.#string = 'dropped'
         }
@@ -169,7 +169,7 @@ export class RecordingFilter {
     if (this.#string === 'type') this.#type = ''
     if (this.#string !== 'body') return
     this.#left -= Math.min(this.#length, this.#limit)
-    this.#limit = Math.min(MOST_OF_BODY, Math.max(ALL_BODIES.leastOfEach, Math.floor(this.#left * ALL_BODIES.part)))
+    this.#limit = Math.min(MAX_OF_BODY, Math.max(ALL_BODIES.leastOfEach, Math.floor(this.#left * ALL_BODIES.part)))
     this.#length = 0
   }
 

@@ -14,11 +14,11 @@ export interface ZippedFile {
 const END_OF_DIRECTORY = 0x06054b50
 const DIRECTORY_ENTRY = 0x02014b50
 /** Size of the end-of-directory record with the longest possible comment. */
-const MOST_END_BYTES = 22 + 65_535
+const MAX_END_BYTES = 22 + 65_535
 
 /** Null if the file is truncated or damaged. */
 export async function filesInZip(zip: Blob): Promise<ZippedFile[] | null> {
-  const last = await viewOf(zip.slice(Math.max(0, zip.size - MOST_END_BYTES)))
+  const last = await viewOf(zip.slice(Math.max(0, zip.size - MAX_END_BYTES)))
   let end = last.byteLength - 22
   while (end >= 0 && last.getUint32(end, true) !== END_OF_DIRECTORY) end -= 1
   if (end < 0) return null

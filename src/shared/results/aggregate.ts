@@ -55,7 +55,7 @@ export interface Measured {
   delay: GeneratorDelay
   /** The steps and transactions, in the order of `total.steps`. */
   parts: readonly MeasuredPart[]
-  /** The most requests of one iteration. */
+  /** Maximum number of requests of one iteration. */
   mostRequests: number
   timedChecks: readonly TimedCheck[]
   basis: RateBasis
@@ -91,7 +91,7 @@ export class RunAggregate implements MeasuredRun {
   /** Labels of the checks; null for a script, whose tallies contain the names of its checks and steps. */
   readonly #expressions: string[] | null
   readonly #parts: MeasuredPart[] | null
-  /** The most requests of one iteration; null for a script. */
+  /** Maximum number of requests of one iteration; null for a script. */
   readonly #declaredRequests: number | null
   #load: LoadPlan
   readonly #timedChecks: TimedCheck[]
@@ -359,7 +359,7 @@ export class RunAggregate implements MeasuredRun {
     return Math.max(0, this.atMs - this.#load.warmupMs) / 1000
   }
 
-  /** The most requests of one iteration. A script has no such limit, so this is the mean. */
+  /** Maximum number of requests of one iteration. A script has no such limit, so this is the mean. */
   get #mostRequests(): number {
     const { requests, completed } = this.#total.counts
     return this.#declaredRequests ?? Math.ceil(requests / Math.max(1, completed))

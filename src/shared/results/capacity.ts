@@ -167,7 +167,7 @@ export function capacityThresholds(expressions: readonly string[]): string[] {
  * Message while a rate is being tested.
  * @param perSecond this rate, in iterations per second.
  */
-export function holding(perSecond: number, unit: RateUnit): Message {
+export function testingRateText(perSecond: number, unit: RateUnit): Message {
   return msg('capacity.holding', { rate: rate(perSecond, unit) })
 }
 
@@ -176,7 +176,7 @@ export function answer(
   { holds, failsAt, limitedBy }: CapacityBounds,
   { holds: tried, unit }: Pick<CapacityView, 'holds' | 'unit'>,
 ): Message {
-  if (limitedBy === 'generator') return generatorFirst(holds, tried, unit)
+  if (limitedBy === 'generator') return generatorLimitText(holds, tried, unit)
   if (holds === null) return msg('capacity.none', { rate: rate(tried.at(-1)?.rate ?? null, unit) })
   if (failsAt === null) return msg('capacity.ceiling', { holds: rate(holds, unit) })
   return msg('capacity.found', { holds: rate(holds, unit), failsAt: rate(failsAt, unit) })
@@ -192,7 +192,7 @@ export function failed(reason: Text): Message {
   return msg('capacity.failed', { reason })
 }
 
-function generatorFirst(holds: number | null, tried: readonly CapacityHold[], unit: RateUnit): Message {
+function generatorLimitText(holds: number | null, tried: readonly CapacityHold[], unit: RateUnit): Message {
   const gave = rate(tried.at(-1)?.rate ?? null, unit)
   return holds === null
     ? msg('capacity.generator.none', { rate: gave })

@@ -41,12 +41,14 @@ export function longestProblem({
   fromMs,
   toMs,
 }: Pick<Evidence, 'health' | 'fromMs' | 'toMs'>): LongestProblem | null {
-  return hadLastingProblems(health, fromMs, toMs) ? longestOf(lasting(health, toMs - fromMs), fromMs, toMs) : null
+  return hadLastingProblems(health, fromMs, toMs)
+    ? longestOf(lastingProblems(health, toMs - fromMs), fromMs, toMs)
+    : null
 }
 
 /** Whether any generator had problems for at least one second and more than 5 % of the run. */
 export function hadLastingProblems(health: readonly HealthRange[], fromMs: number, toMs: number): boolean {
-  const covered = coveredMs(lasting(health, toMs - fromMs), fromMs, toMs)
+  const covered = coveredMs(lastingProblems(health, toMs - fromMs), fromMs, toMs)
   return covered >= 1000 && covered > SIGNIFICANT_SHARE * (toMs - fromMs)
 }
 
@@ -70,7 +72,7 @@ function thresholdInDoubt(evidence: Evidence): Message | null {
   const first = thresholds.find(({ withoutDelay }) => withoutDelay !== undefined)
   if (first === undefined) return null
   const figures = shownThreshold(first)
-  const node = disturbedNode(evidence)
+  const node = nodeWithBusyCpu(evidence)
   return node === null ? msg('verdict.doubt', figures) : msg('verdict.doubt.others', { ...figures, node })
 }
 
@@ -79,7 +81,7 @@ function percentileInDoubt(evidence: Evidence): Message | null {
   const name = firstDelayedPercentile(totals, ownDelay)
   if (name === null) return null
   const figures = { name, value: latency(totals[name]), delay: latency(ownDelay[name]) }
-  const node = disturbedNode(evidence)
+  const node = nodeWithBusyCpu(evidence)
   return node === null ? msg('verdict.doubt.figure', figures) : msg('verdict.doubt.figure.others', { ...figures, node })
 }
 
@@ -87,7 +89,7 @@ function percentileInDoubt(evidence: Evidence): Message | null {
  * The node whose CPU was used by other programs, if that was the main problem. This case has its own message, because
  * the user can close those programs.
  */
-function disturbedNode({ health, fromMs, toMs }: Evidence): string | null {
+function nodeWithBusyCpu({ health, fromMs, toMs }: Evidence): string | null {
   const worst = longestOf(health, fromMs, toMs)
   return worst?.others === true ? worst.node : null
 }
@@ -96,7 +98,7 @@ function disturbedNode({ health, fromMs, toMs }: Evidence): string | null {
  * Problems long enough to affect the verdict: at least 3 s without interruption, or the whole run if it is shorter.
  * Running out of ports or sockets always counts, because each affected request was never sent.
  */
-function lasting(health: readonly HealthRange[], runMs: number): HealthRange[] {
+function lastingProblems(health: readonly HealthRange[], runMs: number): HealthRange[] {
   return health.filter(
     ({ kind, atMs, untilMs }) =>
       kind === 'ports' || kind === 'sockets' || untilMs - atMs >= Math.min(LASTING_MS, runMs),

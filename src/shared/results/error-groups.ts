@@ -2,8 +2,8 @@ import type { ErrorSample, ErrorTally } from './sample.ts'
 import type { ErrorGroup } from './summary.ts'
 
 /** Limit for groups of failures, so that a target that returns a new message each time cannot exhaust the memory. */
-const MOST_GROUPS = 200
-const MOST_SAMPLES = 5
+const MAX_GROUPS = 200
+const MAX_SAMPLES = 5
 
 /** The group that counts all failures beyond a limit of groups. */
 export const REMAINDER = { kind: 'other', status: 0, message: 'other' } as const
@@ -34,7 +34,7 @@ export class ErrorGroups {
   keep(samples: readonly ErrorSample[]): void {
     for (const sample of samples) {
       const group = this.#groups.get(errorKey(sample))
-      if (group !== undefined && group.samples.length < MOST_SAMPLES) group.samples.push(sample)
+      if (group !== undefined && group.samples.length < MAX_SAMPLES) group.samples.push(sample)
     }
   }
 
@@ -52,7 +52,7 @@ export class ErrorGroups {
   }
 
   #open(group: ErrorGroup): ErrorGroup {
-    const full = this.#groups.size >= MOST_GROUPS
+    const full = this.#groups.size >= MAX_GROUPS
     const { messages: _, ...plain } = group
     const opened: ErrorGroup = full ? { ...plain, ...REMAINDER } : group
     const key = errorKey(opened)

@@ -16,8 +16,8 @@ export interface Finding {
 /** A figure is reported if it differs from its usual value by more than this factor. */
 const NOTABLE = 1.3
 /** Times (ms) and counts below this are ignored, because they vary by chance. */
-const LEAST_MS = 2
-const MOST_FINDINGS = 8
+const MIN_MS = 2
+const MAX_FINDINGS = 8
 
 /**
  * Compares a second with the median of the others. The response time comes first, then the largest differences.
@@ -48,9 +48,9 @@ export function explainSecond(second: Point, others: readonly ChartPoint[]): Fin
   return [
     response,
     ...findings
-      .filter(({ value, usual: before }) => value >= LEAST_MS && value > before * NOTABLE)
+      .filter(({ value, usual: before }) => value >= MIN_MS && value > before * NOTABLE)
       .toSorted((one, other) => factorOf(other) - factorOf(one))
-      .slice(0, MOST_FINDINGS),
+      .slice(0, MAX_FINDINGS),
     ...(isLower ? [rate] : []),
   ]
 }
@@ -64,7 +64,7 @@ function nodesOf({ nodes }: Point): Finding[] {
 
 /** Ratio of the value to its usual value. */
 function factorOf({ value, usual }: Finding): number {
-  return value / Math.max(usual, LEAST_MS)
+  return value / Math.max(usual, MIN_MS)
 }
 
 function median(values: number[]): number {

@@ -1,7 +1,7 @@
 import type { FoundStep, Tally } from './sample.ts'
 
 /** Limit for the distinct names of each kind. Results with further names are added up under one shared name. */
-export const MOST_NAMES = 100
+export const MAX_NAMES = 100
 
 /**
  * The requests, groups and checks of a script. Their names are only known during the run, and each thread and node can
@@ -74,7 +74,7 @@ class Places {
   }
 
   #newPlace(name: string): number {
-    if (this.#places.size >= MOST_NAMES && name !== this.#others) return this.of(this.#others)
+    if (this.#places.size >= MAX_NAMES && name !== this.#others) return this.of(this.#others)
     const shown = this.#clean(name)
     const place = shown === name ? this.#add(name) : this.of(shown)
     this.#places.set(name, place)

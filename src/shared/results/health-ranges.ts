@@ -15,7 +15,7 @@ export interface HealthRange extends Translatable {
 }
 
 /** When this limit is reached, the latest range of a node is extended instead of adding a new one. */
-const MOST_RANGES = 500
+const MAX_RANGES = 500
 
 /** Joins the problems that generators report each second into continuous ranges. */
 export class HealthRanges {
@@ -31,12 +31,12 @@ export class HealthRanges {
     const begun: HealthRange[] = []
     for (const { kind, ...description } of problems) {
       const latest = this.#latest.get(`${kind} ${node}`)
-      if (latest !== undefined && (latest.untilMs >= second * 1000 || this.#ranges.length >= MOST_RANGES)) {
+      if (latest !== undefined && (latest.untilMs >= second * 1000 || this.#ranges.length >= MAX_RANGES)) {
         latest.untilMs = Math.max(latest.untilMs, (second + 1) * 1000)
         delete latest.others
         delete latest.messages
         Object.assign(latest, description)
-      } else if (this.#ranges.length < MOST_RANGES) {
+      } else if (this.#ranges.length < MAX_RANGES) {
         begun.push(this.#open({ node, kind, atMs: second * 1000, untilMs: (second + 1) * 1000, ...description }))
       }
     }

@@ -1,6 +1,6 @@
 import { arrivalsBetween, cumulative, jumpsBetween, plannedTotal, type LoadPlan, type OpenLoad } from '../task/load.ts'
 import { sendingEndMs } from '../task/run-rates.ts'
-import { scarceData, taskLoad } from '../task/task-load.ts'
+import { limitingData, taskLoad } from '../task/task-load.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { MissingUsers, type SavedMissingUsers } from './missing-users.ts'
 import type { Sample } from './sample.ts'
@@ -126,7 +126,7 @@ export class LoadComparison {
     const { load } = taskLoad(this.#task)
     if (load.model === 'open' || load.requests === null) return
     // The warm-up uses unique rows as well.
-    const missing = Math.min(load.requests - afterWarmup, (scarceData(this.#task)?.rows ?? Infinity) - this.#reported)
+    const missing = Math.min(load.requests - afterWarmup, (limitingData(this.#task)?.rows ?? Infinity) - this.#reported)
     this.#shortfall = Shortfall.of(Math.max(0, missing))
   }
 

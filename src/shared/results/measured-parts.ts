@@ -9,7 +9,7 @@ import type { TallyTotal } from './tally-total.ts'
 export interface MeasuredPart {
   name: string
   transaction?: true
-  /** The most requests of one execution: 1 unless it is a transaction. */
+  /** Maximum number of requests of one execution: 1 unless it is a transaction. */
   most: number
 }
 

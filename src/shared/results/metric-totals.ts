@@ -1,4 +1,4 @@
-import { MOST_NAMES } from './found-names.ts'
+import { MAX_NAMES } from './found-names.ts'
 import type { Histogram } from './histogram.ts'
 import type { MetricTally, Tally } from './sample.ts'
 import { readValues, ValueHistogram } from './value-histogram.ts'
@@ -31,7 +31,7 @@ export interface MetricTotal extends MetricKind {
 export class MetricTotals {
   readonly #metrics = new Map<string, MetricTotal>()
 
-  /** Metrics beyond the limit of {@link MOST_NAMES} are not recorded. */
+  /** Metrics beyond the limit of {@link MAX_NAMES} are not recorded. */
   record(kind: MetricKind, value: number, atMs: number): void {
     const metric = this.#metrics.get(kind.name) ?? this.#add(kind)
     if (metric === null) return
@@ -83,7 +83,7 @@ export class MetricTotals {
   }
 
   #add({ name, type, isTime }: MetricKind): MetricTotal | null {
-    if (this.#metrics.size >= MOST_NAMES) return null
+    if (this.#metrics.size >= MAX_NAMES) return null
     const metric: MetricTotal = {
       name,
       type,

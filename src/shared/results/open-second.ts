@@ -5,7 +5,7 @@ import { heatOf } from './heat.ts'
 import { Histogram, type Cells } from './histogram.ts'
 import type { ErrorTally, HealthKind, Sample, Tally } from './sample.ts'
 import { addSteps, encodedSteps, readSteps, type StepTotal, clearSteps } from './step-total.ts'
-import { MOST_NODES_PER_POINT, MOST_STEPS_PER_POINT, type Point, type StepPoint } from './summary.ts'
+import { MAX_NODES_PER_POINT, MAX_STEPS_PER_POINT, type Point, type StepPoint } from './summary.ts'
 import { addCounts, addStatuses, noCounts, type Counts } from './tally-total.ts'
 
 /** A closed second: the point for the charts, and the histograms for the results of the last few seconds. */
@@ -55,9 +55,9 @@ type Generators = Pick<Point, 'inFlight' | 'queued' | 'connections' | 'cpuPercen
 type Row = Point['nodes'][number]
 
 /** Limit for groups of failures per second. The groups of the whole run have a higher limit. */
-const MOST_ERRORS = 50
+const MAX_ERRORS = 50
 /** Rows of nodes above one of these limits are kept first. */
-const TROUBLE = { cpuPercent: 90, loopLagMs: 20, lagMs: 5 }
+const NOTABLE_ABOVE = { cpuPercent: 90, loopLagMs: 20, lagMs: 5 }
 const TIMED = ['response', 'service', 'lag'] as const
 
 const nodeLag = new Histogram()
@@ -174,7 +174,7 @@ export class OpenSecond {
   #addSteps(steps: Tally['steps'] = [], places: readonly number[] = []): void {
     const shown = steps
       .map((step, i) => ({ step, place: places[i] ?? i }))
-      .filter(({ place }) => place < MOST_STEPS_PER_POINT)
+      .filter(({ place }) => place < MAX_STEPS_PER_POINT)
     this.#steps = shown.reduce((most, { place }) => Math.max(most, place + 1), this.#steps)
     addSteps(
       this.times.steps,
@@ -260,7 +260,7 @@ function rowOf(id: string, { tally, warmup, vitals }: Sample, lag: Cells): Row {
 /** Sorts failures by frequency; those beyond the limit are counted together as `other`. */
 export function mostFrequent(errors: readonly ErrorTally[]): ErrorTally[] {
   const sorted = errors.toSorted((a, b) => b.count - a.count)
-  const rest = sorted.splice(MOST_ERRORS).reduce((all, { count }) => all + count, 0)
+  const rest = sorted.splice(MAX_ERRORS).reduce((all, { count }) => all + count, 0)
   return rest === 0 ? sorted : [...sorted, { ...REMAINDER, count: rest }]
 }
 
@@ -269,16 +269,16 @@ export function mostFrequent(errors: readonly ErrorTally[]): ErrorTally[] {
  * every second.
  */
 export function mostRelevant(nodes: readonly Row[]): Row[] {
-  if (nodes.length <= MOST_NODES_PER_POINT) return [...nodes]
+  if (nodes.length <= MAX_NODES_PER_POINT) return [...nodes]
   const trouble = ({ cpuPercent, loopLagMs, lagP99 }: Row): boolean =>
-    cpuPercent > TROUBLE.cpuPercent || loopLagMs > TROUBLE.loopLagMs || (lagP99 ?? 0) > TROUBLE.lagMs
+    cpuPercent > NOTABLE_ABOVE.cpuPercent || loopLagMs > NOTABLE_ABOVE.loopLagMs || (lagP99 ?? 0) > NOTABLE_ABOVE.lagMs
   return nodes
     .toSorted((a, b) => Number(trouble(b)) - Number(trouble(a)) || (a.id < b.id ? -1 : 1))
-    .slice(0, MOST_NODES_PER_POINT)
+    .slice(0, MAX_NODES_PER_POINT)
 }
 
 /** How many sets of histograms are kept for reuse. */
-const MOST_SPARE = 3
+const MAX_SPARE = 3
 
 /** The seconds of a run that are not closed yet. A closed second passes its histograms on to a later one. */
 export class OpenSeconds {
@@ -316,7 +316,7 @@ export class OpenSeconds {
     const open = this.of(frame.second)
     const merged = open.close(frame)
     this.#open.delete(frame.second)
-    if (this.#spare.length < MOST_SPARE) this.#spare.push(open.times)
+    if (this.#spare.length < MAX_SPARE) this.#spare.push(open.times)
     return merged
   }
 

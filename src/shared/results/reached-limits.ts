@@ -3,7 +3,7 @@ import type { Sample } from './sample.ts'
 import type { Point } from './summary.ts'
 
 /** A limit is reported only if it held iterations back for more than this share of the run. */
-const LEAST_SHARE = 0.05
+const MIN_SHARE = 0.05
 /**
  * The connection limit counts as reached from this share on, because it is divided among nodes and threads, which do
  * not all reach their parts at once.
@@ -67,7 +67,7 @@ export class ReachedLimits {
   /** @param atMs progress of the run. */
   limits(load: LoadPlan, atMs: number): HoldingLimits {
     if (load.model === 'closed') return { connections: null, iterations: null, ofNode: null }
-    const isLasting = (seconds: number): boolean => seconds > 0 && seconds * 1000 > LEAST_SHARE * (atMs - load.warmupMs)
+    const isLasting = (seconds: number): boolean => seconds > 0 && seconds * 1000 > MIN_SHARE * (atMs - load.warmupMs)
     return {
       connections: isLasting(this.#waitingSeconds) ? load.maxConnections : null,
       iterations: isLasting(this.#droppingSeconds) ? load.maxInFlight : null,

@@ -5,7 +5,7 @@ import type { RequestBody } from './sample-request.ts'
 import type { Summary } from './summary.ts'
 
 /** Limit for a body, in characters. */
-const MOST_CHARACTERS = 4096
+const MAX_CHARACTERS = 4096
 
 export function requestBodies(spec: TaskSpec): RequestBody[] {
   const shared = shareableSpec(spec)
@@ -18,7 +18,7 @@ export function requestBodies(spec: TaskSpec): RequestBody[] {
       step: name,
       method: request.method,
       url: request.url,
-      body: bodyText(request).slice(0, MOST_CHARACTERS),
+      body: bodyText(request).slice(0, MAX_CHARACTERS),
     }))
     .filter(({ body }) => body !== '')
 }

@@ -29,9 +29,9 @@ export interface Distribution {
  * Limit for the nodes in one {@link Point}. A point is stored for every second, so its size must not grow with the
  * cluster.
  */
-export const MOST_NODES_PER_POINT = 50
+export const MAX_NODES_PER_POINT = 50
 /** Limit for the steps in one {@link Point}; only the first ones are included. */
-export const MOST_STEPS_PER_POINT = 20
+export const MAX_STEPS_PER_POINT = 20
 
 export interface Point {
   /** End of the second, in ms since the start of the run: 1000, 2000, … */
@@ -77,7 +77,7 @@ export interface Point {
   /** Kinds of generator problems in this second. Charts hatch the periods in which there are any. */
   problems: HealthKind[]
   /**
-   * One element per node, at most {@link MOST_NODES_PER_POINT}. If there are more nodes, those with problems come
+   * One element per node, at most {@link MAX_NODES_PER_POINT}. If there are more nodes, those with problems come
    * first.
    */
   nodes: {
@@ -89,7 +89,7 @@ export interface Point {
     lagP99: number | null
   }[]
   /**
-   * One element per step in the order of the task, at most {@link MOST_STEPS_PER_POINT}; missing for a task without
+   * One element per step in the order of the task, at most {@link MAX_STEPS_PER_POINT}; missing for a task without
    * steps.
    */
   steps?: StepPoint[] | undefined

@@ -21,7 +21,7 @@ const SIGNIFICANT_SHARE = 0.05
 /** The verdict mentions timeouts above this share of the responses, because so many can change p99. */
 const NOTICEABLE_SHARE = 0.01
 /** At most so many lost nodes are named; the others are only counted. */
-const MOST_NAMES = 3
+const MAX_NAMES = 3
 
 /**
  * The verdict of a finished run. The checks are ordered so that each one makes those after it meaningless: an
@@ -76,8 +76,9 @@ function withoutFailure(evidence: Evidence, stopped: boolean): Judged {
       sentence: doneSentence(evidence, stopped),
       tone: fallsShort(evidence) ? 'warn' : 'plain',
     }
-  if (fallsShort(evidence)) return { verdict: 'passed', sentence: bound('verdict.passed', evidence), tone: 'warn' }
-  const sentence = passing('verdict.passed', thresholds)
+  if (fallsShort(evidence))
+    return { verdict: 'passed', sentence: shortOfRateText('verdict.passed', evidence), tone: 'warn' }
+  const sentence = passedThresholdsText('verdict.passed', thresholds)
   return {
     verdict: 'passed',
     sentence: stopped ? msg('verdict.stopped', { at: elapsed(toMs), sentence }) : sentence,
@@ -113,7 +114,7 @@ export function verdictAfter(
   )
   if (!isChanged) return same
   if (verdict === 'passed' || sentence.key.startsWith('verdict.failed')) {
-    const after = failed.length > 0 ? crossed(failed) : passing('verdict.passed', thresholds)
+    const after = failed.length > 0 ? failedThresholdsText(failed) : passedThresholdsText('verdict.passed', thresholds)
     return { verdict: failed.length > 0 ? 'failed' : 'passed', reason: after.text, sentence: after }
   }
   // A script without responses is judged by its thresholds too, but the sentence does not name them.
@@ -151,7 +152,7 @@ export function liveVerdict(evidence: Evidence): { sentence: Message; tone: Tone
       sentence: msg('live.failing', { ...shownThreshold(failing), since: elapsed(failing.failingSinceMs) }),
       tone: 'bad',
     }
-  if (fallsShort(evidence)) return { sentence: bound('live', evidence), tone: 'warn' }
+  if (fallsShort(evidence)) return { sentence: shortOfRateText('live', evidence), tone: 'warn' }
   const [pending, ...others] = thresholds.filter((threshold) => threshold.pending === true)
   if (pending !== undefined)
     return {
@@ -163,7 +164,7 @@ export function liveVerdict(evidence: Evidence): { sentence: Message; tone: Tone
     }
   return thresholds.length === 0
     ? { sentence: msg('live.running'), tone: 'plain' }
-    : { sentence: passing('live.passing', thresholds), tone: 'ok' }
+    : { sentence: passedThresholdsText('live.passing', thresholds), tone: 'ok' }
 }
 
 /** Shows the problem of the generator if there is a lasting one, because the user can do something about it now. */
@@ -191,8 +192,8 @@ function missingUsers(when: 'verdict' | 'live', { missingUsers: fraction, lost: 
 }
 
 function namesOf(nodes: readonly string[]): string {
-  const more = nodes.length - MOST_NAMES
-  return [...nodes.slice(0, MOST_NAMES), ...(more > 0 ? [`+${more}`] : [])].join(', ')
+  const more = nodes.length - MAX_NAMES
+  return [...nodes.slice(0, MAX_NAMES), ...(more > 0 ? [`+${more}`] : [])].join(', ')
 }
 
 /**
@@ -230,7 +231,7 @@ function isGeneratorFault({ errors, heldBack, totals }: Evidence): boolean {
 }
 
 /** Message for a run short of its target rate: the target was too slow, or a limit of the task was too low. */
-function bound(key: 'verdict.passed' | 'verdict.done' | 'live', evidence: Evidence): Message {
+function shortOfRateText(key: 'verdict.passed' | 'verdict.done' | 'live', evidence: Evidence): Message {
   const { limits } = evidence
   const figures = rates(evidence)
   if (limits.connections !== null)
@@ -258,14 +259,14 @@ function failedSentence(evidence: Evidence): Message {
   const figures = { ...shownThreshold(first), ...rates(evidence) }
   if (limits.connections !== null)
     return msg('verdict.failed.connections', { ...figures, connections: count(limits.connections) })
-  if (!fallsShort(evidence)) return crossed(failed)
+  if (!fallsShort(evidence)) return failedThresholdsText(failed)
   if (limits.ofNode !== null) return msg('verdict.failed.node-limit', { ...figures, iterations: count(limits.ofNode) })
   return limits.iterations === null
     ? msg('verdict.failed.bound', figures)
     : msg('verdict.failed.iterations', { ...figures, iterations: count(limits.iterations) })
 }
 
-function crossed(failed: readonly JudgedThreshold[]): Message {
+function failedThresholdsText(failed: readonly JudgedThreshold[]): Message {
   const figures = shownThreshold(failed.find(({ value }) => value !== null) ?? failed[0]!)
   return failed.length === 1
     ? msg('verdict.failed', figures)
@@ -274,12 +275,12 @@ function crossed(failed: readonly JudgedThreshold[]): Message {
 
 function doneSentence(evidence: Evidence, stopped: boolean): Message {
   const { totals, toMs } = evidence
-  if (fallsShort(evidence)) return bound('verdict.done', evidence)
+  if (fallsShort(evidence)) return shortOfRateText('verdict.done', evidence)
   const figures = { p99: latency(totals.p99), errors: percent(totals.errorRate) }
   return stopped ? msg('verdict.aborted', { ...figures, at: elapsed(toMs) }) : msg('verdict.done', figures)
 }
 
-function passing(key: 'verdict.passed' | 'live.passing', thresholds: readonly JudgedThreshold[]): Message {
+function passedThresholdsText(key: 'verdict.passed' | 'live.passing', thresholds: readonly JudgedThreshold[]): Message {
   const [only, ...others] = thresholds
   return only !== undefined && others.length === 0
     ? msg(`${key}.one`, { expression: shownThreshold(only).expression })

@@ -18,7 +18,7 @@ export function isAllowed(host: string, allowed: readonly string[]): boolean {
 }
 
 /** Whether a host needs no confirmation: it is `localhost`, or it has addresses and all of them are private. */
-export async function isFree(host: string, resolve: Resolve): Promise<boolean> {
+export async function isPrivateTarget(host: string, resolve: Resolve): Promise<boolean> {
   if (host === 'localhost' || host.endsWith('.localhost')) return true
   if (isAddress(host)) return isPrivateAddress(host)
   const addresses = await resolve(host).catch(() => [])

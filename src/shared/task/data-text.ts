@@ -32,9 +32,9 @@ export interface DataRows {
   notes: Problem[]
 }
 
-const MOST_COLUMNS = 1000
+const MAX_COLUMNS = 1000
 /** At most so many rows are named in problems. */
-export const MOST_NAMED = 5
+export const MAX_NAMED = 5
 
 /**
  * Reads a data file from its bytes and detects its encoding. All code that reads a data file as a whole uses this
@@ -76,8 +76,8 @@ export function readDataText(format: 'csv' | 'jsonl', text: string, path: string
 /** Checks the column names: not too many, none empty or repeated, each usable in a template variable. */
 export function columnProblems(columns: readonly string[], path: string): Problem[] {
   const refused = (message: Text, hint: Text): Problem[] => [problem(path, message, hint)]
-  if (columns.length > MOST_COLUMNS)
-    return refused(msg('data.tooManyColumns', { most: MOST_COLUMNS.toLocaleString('en') }), msg('data.checkDelimiter'))
+  if (columns.length > MAX_COLUMNS)
+    return refused(msg('data.tooManyColumns', { most: MAX_COLUMNS.toLocaleString('en') }), msg('data.checkDelimiter'))
   const blank = columns.findIndex((name) => name.trim() === '')
   if (blank >= 0) return refused(msg('data.columnUnnamed', { column: blank + 1 }), msg('data.columnsFromHeader'))
   const twin = columns.find((name, i) => columns.indexOf(name) !== i)
@@ -94,7 +94,7 @@ function isColumnName(name: string): boolean {
 
 /** Adds the keys of a later JSON line to the columns. Keys that no variable can name are left out. */
 export function addColumns(columns: Set<string>, object: Record<string, unknown>): void {
-  for (const key in object) if (!columns.has(key) && columns.size < MOST_COLUMNS && isColumnName(key)) columns.add(key)
+  for (const key in object) if (!columns.has(key) && columns.size < MAX_COLUMNS && isColumnName(key)) columns.add(key)
 }
 
 /** Reports the first rows that have more or fewer values than there are columns. `line` is the line in the file. */
@@ -104,7 +104,7 @@ export function raggedProblems(
   path: string,
 ): Problem[] {
   return ragged
-    .slice(0, MOST_NAMED)
+    .slice(0, MAX_NAMED)
     .map(({ line, cells }) =>
       problem(
         path,
@@ -168,7 +168,7 @@ export function encodingNotes(encoding: DataEncoding, path: string): Problem[] {
 /** @param lines of the unreadable characters, in ascending order. */
 export function unreadableNotes(lines: readonly number[], path: string): Problem[] {
   return [...new Set(lines)]
-    .slice(0, MOST_NAMED)
+    .slice(0, MAX_NAMED)
     .map((line) =>
       problem(path, msg('data.bytesInvalid', { line: line.toLocaleString('en') }), msg('data.saveAllAsUtf8')),
     )
@@ -208,7 +208,7 @@ function readTable(written: string, delimiter: Delimiter, path: string, options:
   if (values.numbers.length === 0) return { ok: false, problems: [emptyProblem(path, 'rows')] }
   const ragged = values.numbers
     .filter((row) => isRagged(rows[row]!.length, filledWidth(rows[row]!), columns.length))
-    .slice(0, MOST_NAMED)
+    .slice(0, MAX_NAMED)
     .map((row) => ({ line: lineOf(row), cells: rows[row]!.length }))
   const problems = [...columnProblems(columns, path), ...raggedProblems(ragged, header, path)]
   if (problems.length > 0) return { ok: false, problems }
@@ -228,7 +228,7 @@ function readLinesText(text: string, path: string): DataText {
   const objects = lines.flatMap((line, i) => (line.trim() === '' ? [] : [{ line: i + 1, object: objectOf(line) }]))
   if (objects.length === 0) return { ok: false, problems: [emptyProblem(path, 'file')] }
   const problems = objects.flatMap(({ line, object }) => (object === null ? [lineProblem(path, line)] : []))
-  if (problems.length > 0) return { ok: false, problems: problems.slice(0, MOST_NAMED) }
+  if (problems.length > 0) return { ok: false, problems: problems.slice(0, MAX_NAMED) }
   const written = objects.map(({ object }) => object!)
   const hasSpaces = written.some((object) => Object.keys(object).some((key) => key.includes(' ')))
   const rows = hasSpaces ? written.map(withoutSpacesInKeys) : written

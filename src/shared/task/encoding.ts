@@ -25,7 +25,7 @@ const MARKS: [bytes: number[], encoding: DataEncoding][] = [
  * In Chinese text at least this share of the non-ASCII characters are common ones; in other text far fewer are, by
  * chance.
  */
-const EVERYDAY_SHARE = 0.5
+const COMMON_CHARACTER_SHARE = 0.5
 /** The replacement character, which the decoder inserts for invalid bytes. */
 const UNREADABLE = '\ufffd'
 
@@ -102,15 +102,15 @@ function readAsUtf8(bytes: Uint8Array): { sound: number; broken: number } {
 /** Level 1 of GB 2312, its 3,755 most common characters, has lead bytes B0–D7 and trail bytes from A1 on. */
 function isChinese(bytes: Uint8Array): boolean {
   let characters = 0
-  let everyday = 0
+  let common = 0
   for (let i = 0; i < bytes.length; i++) {
     if (bytes[i]! < 0x80) continue
     characters++
     const [lead, trail] = [bytes[i]!, bytes[i + 1] ?? 0]
-    if (lead >= 0xb0 && lead <= 0xd7 && trail >= 0xa1) everyday++
+    if (lead >= 0xb0 && lead <= 0xd7 && trail >= 0xa1) common++
     if (trail >= 0x40) i++
   }
-  return characters > 0 && everyday / characters >= EVERYDAY_SHARE
+  return characters > 0 && common / characters >= COMMON_CHARACTER_SHARE
 }
 
 /**

@@ -60,7 +60,7 @@ export interface Near {
 export type Which = number | 'last' | 'random'
 
 /** Later matches are not considered. */
-export const MOST_MATCHES = 10_000
+export const MAX_MATCHES = 10_000
 
 /** `problem.path` is empty; the caller fills in the path of the expression. */
 export type ParsedExtraction = { ok: true; extraction: Extraction } | { ok: false; problem: Problem }
@@ -171,13 +171,13 @@ function suffixOf(which: Which): string {
 function parseWhich(text: string): Which | null {
   const word = text.toLowerCase()
   if (word === 'last' || word === 'random') return word
-  return /^[1-9]\d{0,4}$/.test(word) && Number(word) <= MOST_MATCHES ? Number(word) : null
+  return /^[1-9]\d{0,4}$/.test(word) && Number(word) <= MAX_MATCHES ? Number(word) : null
 }
 
 function whichProblem(value: string): ParsedExtraction {
   return refuse(
     msg('extract.whichInvalid', { value: show(value) }),
-    msg('extract.whichExample', { most: MOST_MATCHES.toLocaleString('en') }),
+    msg('extract.whichExample', { most: MAX_MATCHES.toLocaleString('en') }),
   )
 }
 

@@ -8,8 +8,8 @@ import type { FlowPart, StepSpec, TaskSpec } from './task.ts'
 
 /** Checks the flow of a task against its steps, and determines which extracted values each step can use. */
 
-/** The most requests that one iteration can send, redirects not counted. */
-const MOST_REQUESTS = 1000
+/** Maximum number of requests that one iteration can send, redirects not counted. */
+const MAX_REQUESTS = 1000
 
 /** Extracted values at one place of a flow. */
 export interface ExtractedValues {
@@ -108,12 +108,12 @@ function unusedStep(name: string, i: number): Problem {
 
 function lengthProblems(flow: readonly FlowPart[]): Problem[] {
   const most = sumOfFlow(flow, 'most', () => 1)
-  if (most > MOST_REQUESTS)
+  if (most > MAX_REQUESTS)
     return [
       problem(
         'flow',
         msg('flow.tooLong', { count: most.toLocaleString('en') }),
-        msg('flow.shorten', { most: MOST_REQUESTS.toLocaleString('en') }),
+        msg('flow.shorten', { most: MAX_REQUESTS.toLocaleString('en') }),
       ),
     ]
   return sumOfFlow(flow, 'least', () => 1) === 0

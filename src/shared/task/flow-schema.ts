@@ -13,12 +13,12 @@ import { isRecord } from '../records.ts'
  * send requests in parallel. `flow-problems.ts` checks it against the steps.
  */
 
-const MOST_LEVELS = 10
+const MAX_LEVELS = 10
 /** Limit for the names of steps in a flow. The same step counts each time. */
-const MOST_STEPS = 1000
-const MOST_CHOICES = 100
-const MOST_TRANSACTIONS = 100
-const MOST_REPETITIONS = 1000
+const MAX_STEPS = 1000
+const MAX_CHOICES = 100
+const MAX_TRANSACTIONS = 100
+const MAX_REPETITIONS = 1000
 
 /** The fields of each kind of block. The first one determines the kind. */
 const BLOCKS = {
@@ -45,10 +45,10 @@ export const flowField = field(readFlow, {
 function readFlow(value: unknown, refuse: Refuse): FlowPart[] | undefined {
   const flow = readParts(value, [], refuse)
   if (flow === undefined) return undefined
-  if (stepsIn(flow).length > MOST_STEPS)
-    return refuse(msg('flow.tooManySteps', { most: MOST_STEPS }), msg('flow.useRepeat'))
-  return transactionsIn(flow).length > MOST_TRANSACTIONS
-    ? refuse(msg('flow.tooManyTransactions', { most: MOST_TRANSACTIONS }), msg('flow.sameName'))
+  if (stepsIn(flow).length > MAX_STEPS)
+    return refuse(msg('flow.tooManySteps', { most: MAX_STEPS }), msg('flow.useRepeat'))
+  return transactionsIn(flow).length > MAX_TRANSACTIONS
+    ? refuse(msg('flow.tooManyTransactions', { most: MAX_TRANSACTIONS }), msg('flow.sameName'))
     : flow
 }
 
@@ -69,7 +69,7 @@ function readPart(part: unknown, path: Path, refuse: Refuse): FlowPart | undefin
   if (typeof part === 'number') return String(part)
   if (!isRecord(part)) return refuse(msg('flow.notPart', { value: show(part) }), msg('flow.example'), path)
   const level = path.filter((key) => key === 'do' || key === 'else').length + 1
-  if (level > MOST_LEVELS) return refuse(msg('flow.tooDeep', { most: MOST_LEVELS }), msg('flow.nestLess'), path)
+  if (level > MAX_LEVELS) return refuse(msg('flow.tooDeep', { most: MAX_LEVELS }), msg('flow.nestLess'), path)
   return readBlock(part, path, refuse)
 }
 
@@ -127,14 +127,14 @@ function refuseUnknown(
 
 /** Returns a number, or a range such as `2-5`. */
 function readRepeat(value: unknown, path: Path, refuse: Refuse): number | string | undefined {
-  const example = msg('flow.repeatExample', { most: MOST_REPETITIONS })
+  const example = msg('flow.repeatExample', { most: MAX_REPETITIONS })
   const match =
     typeof value === 'string' || typeof value === 'number'
       ? /^(\d+)(?:\s*-\s*(\d+))?$/.exec(String(value).trim())
       : null
   const least = Number(match?.[1])
   const most = Number(match?.[2] ?? least)
-  if (match === null || most > MOST_REPETITIONS || Math.max(least, most) === 0)
+  if (match === null || most > MAX_REPETITIONS || Math.max(least, most) === 0)
     return refuse(msg('flow.repeatInvalid', { value: show(value) }), example, path)
   if (least > most) return refuse(msg('flow.repeatReversed', { range: `${least}-${most}` }), example, path)
   return least === most ? least : `${least}-${most}`
@@ -149,8 +149,8 @@ function readCondition(value: unknown, path: Path, refuse: Refuse): string | und
 function readChoices(value: unknown, path: Path, refuse: Refuse): FlowChoice[] | undefined {
   if (!Array.isArray(value) || value.length === 0)
     return refuse(msg('flow.notList', { value: show(value) }), msg('flow.chooseExample'), path)
-  if (value.length > MOST_CHOICES)
-    return refuse(msg('flow.tooManyChoices', { most: MOST_CHOICES }), msg('flow.fewerChoices'), path)
+  if (value.length > MAX_CHOICES)
+    return refuse(msg('flow.tooManyChoices', { most: MAX_CHOICES }), msg('flow.fewerChoices'), path)
   const choices = value.flatMap((choice: unknown, i) => readChoice(choice, [...path, i], refuse) ?? [])
   return choices.every((choice) => choice.do.length === 0) && choices.length === value.length
     ? refuse(msg('flow.choiceEmpty'), msg('flow.chooseExample'), path)

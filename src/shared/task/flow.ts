@@ -12,7 +12,7 @@ export function transactionsIn(parts: readonly FlowPart[]): string[] {
   return [...new Set(transactionBlocks(parts).map(({ transaction }) => transaction))]
 }
 
-/** The most requests that one execution of a transaction sends. */
+/** Maximum number of requests that one execution of a transaction sends. */
 export function mostRequestsOf(name: string, parts: readonly FlowPart[]): number {
   const blocks = transactionBlocks(parts).filter(({ transaction }) => transaction === name)
   return Math.max(...blocks.map((block) => sumOfFlow(block.do, 'most', () => 1)))

@@ -44,7 +44,7 @@ export function exampleOf(word: string): string | null {
   return near === null ? null : GENERATED_EXAMPLES[names.indexOf(near)]!
 }
 
-const MOST_CHARACTERS = 10_000
+const MAX_CHARACTERS = 10_000
 const DAY_MS = 86_400_000
 const FARTHEST_MS = 365_250 * DAY_MS
 const STEPS_MS = [DAY_MS, 3_600_000, 60_000, 1000]
@@ -107,10 +107,10 @@ function parseRandomText(kind: 'string' | 'digits', rest: string[]): ParsedGener
   const [written = '', given, ...others] = rest
   const length = others.length === 0 && /^\d{1,9}$/.test(written) ? Number(written) : 0
   const isPlain = given === undefined
-  if (length >= 1 && length <= MOST_CHARACTERS && (isPlain || (kind === 'string' && given !== '')))
+  if (length >= 1 && length <= MAX_CHARACTERS && (isPlain || (kind === 'string' && given !== '')))
     return accept(isPlain ? { kind, length } : { kind: 'string', length, characters: charactersOf(given) })
   return refuse(
-    msg('variable.lengthInvalid', { variable: `{{${kind}}}`, most: MOST_CHARACTERS.toLocaleString('en') }),
+    msg('variable.lengthInvalid', { variable: `{{${kind}}}`, most: MAX_CHARACTERS.toLocaleString('en') }),
     kind === 'string' ? msg('variable.stringExample') : msg('variable.digitsExample'),
   )
 }

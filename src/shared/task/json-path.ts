@@ -43,7 +43,7 @@ const FILTER_START = /\[\s*\?\s*(\()?\s*/y
 const COMPARISON =
   /\s*(?:(==|!=|<=|>=|<|>)\s*("(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|-?\d+(?:\.\d+)?|true|false|null))?\s*(&&\s*)?/uy
 const FILTER_END = /\s*(\))?\s*\]/y
-const MOST_STEPS = 64
+const MAX_STEPS = 64
 
 /** Parses a path at the start of a text; `rest` is the text after it. */
 export function parseJsonPath(text: string): ParsedJsonPath {
@@ -54,7 +54,7 @@ export function parseJsonPath(text: string): ParsedJsonPath {
     // In `..name`, the second dot is read as the start of `.name`.
     const from = isDeep ? at + (text[at + 2] === '[' ? 2 : 1) : at
     const found = stepAt(text, from)
-    if (found === null || steps.length >= MOST_STEPS) return { ok: false, ...refusal(text, at) }
+    if (found === null || steps.length >= MAX_STEPS) return { ok: false, ...refusal(text, at) }
     if (isDeep) steps.push(DEEP)
     steps.push(found.step)
     at = found.end
@@ -75,7 +75,7 @@ function filterAt(text: string, start: number): { step: Filter; end: number } | 
   const [, bracket] = FILTER_START.exec(text) ?? [null]
   const where: Condition[] = []
   let at = bracket === null ? -1 : FILTER_START.lastIndex
-  while (text[at] === '@' && where.length < MOST_STEPS) {
+  while (text[at] === '@' && where.length < MAX_STEPS) {
     const path = parseJsonPath(text.slice(at))
     // `..` and filters are refused inside a condition, because they would take quadratic time.
     if (!path.ok || path.path.steps.some((step) => step === DEEP || (typeof step === 'object' && step !== ALL)))

@@ -7,7 +7,7 @@ import { parseTemplate } from './template-text.ts'
 import type { AuthSpec, DataSpec, TaskSpec, RequestSpec, ScenarioSpec, TransportSpec } from './task.ts'
 import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
 import { maskAllValues, masksIn, objectOf, ofEach, unmaskedValues, type Plain } from './masked-values.ts'
-import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl, type Spares } from './masking.ts'
+import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl, type IsVisible } from './masking.ts'
 import { hasMasks, maskColumns, unmaskColumns } from './secret-columns.ts'
 import { secretsOfScenario, secretsOfTask, type Secrets } from './stored-scenario.ts'
 
@@ -221,9 +221,9 @@ export function shareableSpec(spec: TaskSpec): TaskSpec {
 }
 
 /** The fields of a task or scenario that may contain secrets. */
-type Secretive = Pick<Partial<TaskSpec>, 'request' | 'steps' | 'auth' | 'transport' | 'vars' | 'draw'>
+type FieldsWithSecrets = Pick<Partial<TaskSpec>, 'request' | 'steps' | 'auth' | 'transport' | 'vars' | 'draw'>
 
-function shareableWorkload({ request, steps, auth, transport, vars, draw }: Secretive): Secretive {
+function shareableWorkload({ request, steps, auth, transport, vars, draw }: FieldsWithSecrets): FieldsWithSecrets {
   return {
     ...(request === undefined ? {} : { request: shareableRequest(request) }),
     ...(steps === undefined
@@ -258,7 +258,7 @@ function shareableRequest({ descriptor: _, ...given }: RequestSpec): RequestSpec
 }
 
 /** Masks the values whose names suggest a secret. */
-function maskRequest(request: RequestSpec, spares?: Spares): RequestSpec {
+function maskRequest(request: RequestSpec, spares?: IsVisible): RequestSpec {
   const { url, headers, body, send, message, form, multipart } = request
   const maskFields = (fields: RequestSpec['headers'], mask: typeof maskNamed): RequestSpec['headers'] =>
     ofEach(fields, (value, name) =>
@@ -297,7 +297,7 @@ export function archivedSpec(spec: TaskSpec): TaskSpec {
   }
 }
 
-function archivedWorkload({ request, steps, vars, draw }: Secretive): Secretive {
+function archivedWorkload({ request, steps, vars, draw }: FieldsWithSecrets): FieldsWithSecrets {
   const maskValue = (value: string, name: string): string => maskNamed(name, value, hasVariable)
   return {
     ...(request === undefined ? {} : { request: archivedRequest(request) }),

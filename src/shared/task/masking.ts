@@ -20,8 +20,8 @@ export function maskHead(head: string, limit: number): string {
 }
 
 /** Whether a value stays visible although its name suggests a secret. */
-export type Spares = (value: string) => boolean
-const NOTHING: Spares = () => false
+export type IsVisible = (value: string) => boolean
+const NOTHING: IsVisible = () => false
 
 /** Masks the password and the values of secret query parameters in a URL. */
 export function maskUrl(url: string, spares = NOTHING): string {

@@ -2,8 +2,8 @@ import { cumulative, plannedTotal, type LoadProfile } from './load.ts'
 
 type Piece = LoadProfile['pieces'][number]
 
-/** The past of a profile with more than MOST_PIECES pieces is merged; the last KEPT_PIECES are left unchanged. */
-const MOST_PIECES = 128
+/** The past of a profile with more than MAX_PIECES pieces is merged; the last KEPT_PIECES are left unchanged. */
+const MAX_PIECES = 128
 const KEPT_PIECES = 64
 
 /** The end of a piece, or the start of the profile. */
@@ -24,7 +24,7 @@ interface Border {
  * or after `toMs` (instants that can still be requested).
  */
 export function withPastSummedUp(profile: LoadProfile, fromMs: number, toMs: number): LoadProfile {
-  if (profile.pieces.length <= MOST_PIECES) return profile
+  if (profile.pieces.length <= MAX_PIECES) return profile
   const borders = bordersOf(profile)
   const from = borders.find(({ ms }) => ms >= fromMs)
   const last = borders.findLast(({ index, ms }) => ms <= toMs && index <= profile.pieces.length - KEPT_PIECES)

@@ -14,7 +14,7 @@ import { defined, isRecord } from '../records.ts'
  * with the fields that it shares with the others. Problems are reported where the field was written.
  */
 
-const MOST_SCENARIOS = 20
+const MAX_SCENARIOS = 20
 const NAME_CHARACTERS = 100
 
 export const scenarioObject = z.strictObject({
@@ -27,7 +27,7 @@ export const scenarioRecord = z
   .record(z.string(), scenarioObject)
   .meta({
     minProperties: 1,
-    maxProperties: MOST_SCENARIOS,
+    maxProperties: MAX_SCENARIOS,
     description:
       'Several workloads that run at the same time, by name. Each has its own load, and uses the fields of the task that it lacks.',
   })
@@ -126,11 +126,11 @@ export function scenarioListProblems(task: Fields): Problem[] {
   if (scenarios === null) return []
   const names = Object.keys(task['scenarios'] as Fields)
   if (names.length === 0) return [problem('scenarios', msg('scenario.none'), msg('scenario.example'))]
-  if (names.length > MOST_SCENARIOS)
+  if (names.length > MAX_SCENARIOS)
     return [
       problem(
         'scenarios',
-        msg('scenario.tooMany', { most: MOST_SCENARIOS, count: names.length }),
+        msg('scenario.tooMany', { most: MAX_SCENARIOS, count: names.length }),
         msg('scenario.split'),
       ),
     ]

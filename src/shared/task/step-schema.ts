@@ -17,17 +17,17 @@ import { defined, isRecord } from '../records.ts'
 
 const MAX_EXTRACTS = 50
 const MAX_WEIGHT = 1_000_000
-const MOST_FILES_AT_ONCE = 100
+const MAX_FILES_AT_ONCE = 100
 const THINK_EXAMPLE = msg('step.pauseExample')
 const EXTRACT_EXAMPLE = msg('step.extractExample')
 
 export const embeddedObject = z.strictObject({
   match: z.string().meta({ description: 'Only files whose whole URL matches this regular expression.' }).optional(),
   exclude: z.string().meta({ description: 'Not the files whose whole URL matches.' }).optional(),
-  parallel: field(readCount(1, MOST_FILES_AT_ONCE), {
+  parallel: field(readCount(1, MAX_FILES_AT_ONCE), {
     type: 'integer',
     minimum: 1,
-    maximum: MOST_FILES_AT_ONCE,
+    maximum: MAX_FILES_AT_ONCE,
     description: 'How many files are requested at the same time. Default: 6.',
   }).optional(),
   onFailure: z

@@ -152,7 +152,7 @@ function longestPauseMs({ thinkTime }: StepSpec): number {
   return parseThinkTime(thinkTime ?? '0ms')?.mostMs ?? 0
 }
 
-/** The most requests that one iteration sends, without redirects. A script has no such limit. */
+/** Maximum number of requests that one iteration sends, without redirects. A script has no such limit. */
 export function mostRequests(spec: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): number {
   return spec.steps === undefined ? 1 : highestSum(spec, () => 1)
 }

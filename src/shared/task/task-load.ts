@@ -15,18 +15,18 @@ import type { LoadPlan, LoadProfile, OpenLoad } from './load.ts'
 import type { TaskSpec } from './task.ts'
 
 /** The data in `unique` mode that runs out first. */
-export interface ScarceData {
+export interface LimitingData {
   name: string
   rows: number
 }
 
 /** Null if the task uses no data in `unique` mode. */
-export function scarceData(spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 'steps'>): ScarceData | null {
+export function limitingData(spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 'steps'>): LimitingData | null {
   const used = new Set(dataUsed(spec))
   const unique = Object.entries(spec.data ?? {}).flatMap(([name, { mode, rows }]) =>
     mode === 'unique' && rows !== undefined && used.has(name) ? [{ name, rows }] : [],
   )
-  return unique.reduce<ScarceData | null>(
+  return unique.reduce<LimitingData | null>(
     (least, data) => (least === null || data.rows < least.rows ? data : least),
     null,
   )
@@ -40,17 +40,17 @@ export function taskLoad(
   spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 'steps' | 'stepOrder' | 'flow' | 'load'> & {
     transport: Pick<TaskSpec['transport'], 'timeout'>
   },
-): { load: LoadPlan; endsWith: ScarceData | null } {
+): { load: LoadPlan; endsWith: LimitingData | null } {
   const load = compileLoad(spec.load, parseDuration(spec.transport.timeout) ?? undefined, longestThinkMs(spec))
-  const scarce = scarceData(spec)
-  if (scarce === null) return { load, endsWith: null }
+  const limiting = limitingData(spec)
+  if (limiting === null) return { load, endsWith: null }
   if (load.model === 'closed')
-    return (load.requests ?? Infinity) <= scarce.rows
+    return (load.requests ?? Infinity) <= limiting.rows
       ? { load, endsWith: null }
-      : { load: { ...load, requests: scarce.rows }, endsWith: scarce }
-  return plannedTotal(load.profile) <= scarce.rows
+      : { load: { ...load, requests: limiting.rows }, endsWith: limiting }
+  return plannedTotal(load.profile) <= limiting.rows
     ? { load, endsWith: null }
-    : { load: { ...load, profile: endAfter(load.profile, scarce.rows) }, endsWith: scarce }
+    : { load: { ...load, profile: endAfter(load.profile, limiting.rows) }, endsWith: limiting }
 }
 
 /**
@@ -59,7 +59,7 @@ export function taskLoad(
  */
 export function changedProfile(spec: TaskSpec, profile: LoadProfile, atMs: number, rate: number): LoadProfile {
   const { requests = Infinity } = spec.load
-  const rows = scarceData(spec)?.rows ?? Infinity
+  const rows = limitingData(spec)?.rows ?? Infinity
   const planned = Math.min(requests, rows) === Infinity ? null : taskLoad(spec).load
   if (planned?.model !== 'open') return withRate(profile, atMs, rate)
   const changed = withRate(profile, atMs, rate, profileDuration(planned.profile))

@@ -8,7 +8,7 @@ import { profileDuration, type LoadPlan } from './load.ts'
 import { protocolOf } from './protocol.ts'
 import { likelyMethod } from './request-schema.ts'
 import { readTaskUrl } from './target-url.ts'
-import { taskLoad, type ScarceData } from './task-load.ts'
+import { taskLoad, type LimitingData } from './task-load.ts'
 import { maskVariables } from './masking.ts'
 import type { RequestSpec, TaskSpec } from './task.ts'
 
@@ -96,7 +96,7 @@ function rowsWarning(spec: TaskSpec): Problem | false {
   )
 }
 
-function endOf(spec: TaskSpec): { load: LoadPlan | null; endsWith: ScarceData | null } {
+function endOf(spec: TaskSpec): { load: LoadPlan | null; endsWith: LimitingData | null } {
   try {
     return taskLoad(spec)
   } catch {

@@ -57,7 +57,7 @@ export const DRAWN = 'draw'
 type ParsedVariable = { ok: true; part: TemplatePart } | { ok: false; message: Text; hint: Text }
 
 const EXPRESSION = new RegExp(EXPRESSIONS.source, 'y')
-const MOST_VARIABLES = 100
+const MAX_VARIABLES = 100
 const LITERAL = msg('variable.literalBraces')
 
 export function hasVariables(text: string): boolean {
@@ -77,8 +77,8 @@ export function parseTemplate(text: string, known?: KnownNames): ParsedTemplate 
     if (at > from) parts.push(text.slice(from, at))
     parts.push(parsed.part)
     from = EXPRESSION.lastIndex
-    if (parts.length > MOST_VARIABLES * 2)
-      return { ok: false, message: msg('variable.tooMany', { most: MOST_VARIABLES }), hint: msg('variable.useFewer') }
+    if (parts.length > MAX_VARIABLES * 2)
+      return { ok: false, message: msg('variable.tooMany', { most: MAX_VARIABLES }), hint: msg('variable.useFewer') }
   }
   if (from < text.length) parts.push(text.slice(from))
   return { ok: true, parts: joined(parts) }

@@ -16,7 +16,7 @@ const MAX_TIMEOUT_MS = 600_000
 const MAX_PEM = 262_144
 /** The limit of OpenSSL, in characters. */
 const MAX_PASSPHRASE = 1024
-const LEAST_AGE_MS = 1000
+const MIN_AGE_MS = 1000
 const MAX_AGE_MS = 86_400_000
 const MAX_RULES = 100
 const RULES_META = { type: ['array', 'string'], items: { type: 'string' }, minItems: 1 }
@@ -36,7 +36,7 @@ export const transportObject = z
     ).optional(),
     keepAlive: z.boolean().meta({ description: 'Use connections for several requests. Default: true.' }).optional(),
     connectionAge: field(
-      readDuration(LEAST_AGE_MS, MAX_AGE_MS),
+      readDuration(MIN_AGE_MS, MAX_AGE_MS),
       durationMeta(
         'Replace connections that are older than this, with a new DNS lookup. Default: connections stay open.',
         ['30s'],

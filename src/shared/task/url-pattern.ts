@@ -23,8 +23,8 @@ const WHOLE: [kind: string, pattern: RegExp][] = [
 ]
 /** Versions of an API such as `v1` or `v2.1`, which are kept. */
 const VERSION = /^v\d{1,3}(\.\d{1,3}){0,3}$/i
-const LEAST_HEX = 8
-const LEAST_TOKEN = 20
+const MIN_HEX = 8
+const MIN_TOKEN = 20
 
 /** Accepts a whole URL, or a path with its query. Credentials and the fragment are removed. */
 export function urlPattern(url: string): string {
@@ -80,12 +80,12 @@ function wordPattern(word: string): string {
 }
 
 function isHex(text: string): boolean {
-  return text.length >= LEAST_HEX && /^[0-9a-f]+$/i.test(text) && /\d/.test(text)
+  return text.length >= MIN_HEX && /^[0-9a-f]+$/i.test(text) && /\d/.test(text)
 }
 
 /** Whether a text looks like a random token: long, with frequent changes between letters, capitals and digits. */
 function isToken(text: string): boolean {
-  if (text.length < LEAST_TOKEN || !/^[\w+=%-]+(\.[\w-]+){0,2}$/.test(text)) return false
+  if (text.length < MIN_TOKEN || !/^[\w+=%-]+(\.[\w-]+){0,2}$/.test(text)) return false
   const changes = text.match(/[a-z][A-Z0-9]|[A-Z0-9][a-z]|[A-Z]\d|\d[A-Z]/g)?.length ?? 0
   return /\d/.test(text) && changes >= text.length / 5
 }

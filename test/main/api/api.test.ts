@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { createOrders } from '../../../src/main/api/api.ts'
+import { createClientApi } from '../../../src/main/api/api.ts'
 import { MemoryClusterState } from '../../../src/main/backend/memory/cluster-state.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
@@ -10,7 +10,7 @@ import { MemoryTaskStore } from '../../cluster/memory-task-store.ts'
 function createCommands(isAllowed: boolean) {
   const setups: string[] = []
   const [tasks, cluster] = [new MemoryTaskStore(() => 0), new MemoryClusterState()]
-  const commands = createOrders({
+  const commands = createClientApi({
     tasks,
     cluster,
     live: { view: () => null, views: () => [] },

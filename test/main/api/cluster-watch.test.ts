@@ -48,7 +48,7 @@ class Scene {
       }
       if (this.lease !== null && this.masterLives && this.reachable)
         this.lease = { ...this.lease, renews: this.lease.renews + 1 }
-      if (looking) await this.watch.look()
+      if (looking) await this.watch.refresh()
     }
   }
 
@@ -133,11 +133,11 @@ describe('nodes', () => {
   test('are not lost because the state was not read or could not be reached', async () => {
     await scene.pass(60, false)
     scene.listed.set('w2', { ...scene.listed.get('w2')!, beat: 5 }) // an old value: the next heartbeat changes it
-    await scene.watch.look()
+    await scene.watch.refresh()
     scene.reachable = false
     await scene.pass(30)
     scene.reachable = true
-    await scene.watch.look()
+    await scene.watch.refresh()
     expect(scene.watch.rows().map(({ state }) => state)).toEqual(['ok', 'ok', 'ok'])
   })
 })

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { EventHub, NoticeBoard } from '../../../src/main/api/events.ts'
+import { EventHub, NoticeSender } from '../../../src/main/api/events.ts'
 import { Outage } from '../../../src/main/backend/redis/backend.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import { msg } from '../../../src/shared/messages/en/common.ts'
@@ -11,7 +11,7 @@ function watchedBoard() {
   const hub = new EventHub()
   const notices: Notice[] = []
   hub.on('notice', (notice) => notices.push(notice))
-  return { board: new NoticeBoard(hub), notices }
+  return { board: new NoticeSender(hub), notices }
 }
 
 describe('notices', () => {

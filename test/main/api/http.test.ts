@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { EventHub } from '../../../src/main/api/events.ts'
 import { startHttp, type HttpServer } from '../../../src/main/api/http/server.ts'
 import { keptSession } from '../../../src/main/api/http/sign-in.ts'
-import type { SecretKeeper } from '../../../src/main/api/parts.ts'
+import type { SecretStore } from '../../../src/main/api/parts.ts'
 import type { Api } from '../../../src/shared/contract/contract.ts'
 import type { Run, RunView } from '../../../src/shared/results/run.ts'
 import { AppError } from '../../../src/shared/errors.ts'
@@ -185,7 +185,7 @@ describe('authentication', () => {
 
   test('a kept session stays valid after a restart for a week', async () => {
     const stored = new Map<string, string | null>()
-    const secrets: SecretKeeper = {
+    const secrets: SecretStore = {
       place: 'file',
       get: async (name) => stored.get(name) ?? null,
       set: async (name, value) => void stored.set(name, value),

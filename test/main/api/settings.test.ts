@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import type { ApiParts, SecretKeeper } from '../../../src/main/api/parts.ts'
+import type { ApiParts, SecretStore } from '../../../src/main/api/parts.ts'
 import type { ProbeOptions } from '../../../src/main/backend/redis/probe.ts'
 import { applyRetention, settingsCommands } from '../../../src/main/api/settings.ts'
 import { openSqliteTaskStore } from '../../../src/main/backend/sqlite/task-store.ts'
@@ -16,7 +16,7 @@ beforeEach(() => {
   store = openSqliteTaskStore(':memory:')
   storedSecrets = new Map()
   testedConnections = []
-  const secrets: SecretKeeper = {
+  const secrets: SecretStore = {
     place: 'keychain',
     get: async (name) => storedSecrets.get(name) ?? null,
     set: async (name, value) => void (value === null ? storedSecrets.delete(name) : storedSecrets.set(name, value)),

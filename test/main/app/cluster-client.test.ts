@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { connectToCluster, surveyCluster } from '../../../src/main/app/cluster-client.ts'
+import { connectToCluster, readClusterStatus } from '../../../src/main/app/cluster-client.ts'
 import { connectRedis, serverFacts } from '../../../src/main/backend/redis/connection.ts'
 import { openRedisClusterState } from '../../../src/main/backend/redis/cluster-state.ts'
 import { nodeOf, specOf } from '../../contract/fixtures.ts'
@@ -13,8 +13,8 @@ beforeAll(async () => {
 })
 afterAll(() => redis.stop())
 
-test('surveyCluster writes nothing, lists only living nodes and compares the clocks', async () => {
-  expect(await surveyCluster({ address: redis.url, ...cluster })).toMatchObject({
+test('readClusterStatus writes nothing, lists only living nodes and compares the clocks', async () => {
+  expect(await readClusterStatus({ address: redis.url, ...cluster })).toMatchObject({
     nodes: [],
     aheadMs: expect.closeTo(0, -2),
   })
@@ -28,7 +28,7 @@ test('surveyCluster writes nothing, lists only living nodes and compares the clo
     100,
   )
   await expect.poll(() => state.nodes()).toHaveLength(2)
-  const { nodes } = await surveyCluster({ address: redis.url, ...cluster })
+  const { nodes } = await readClusterStatus({ address: redis.url, ...cluster })
   clearInterval(beating)
   expect(nodes.map(({ id }) => id)).toEqual(['here'])
   await state.close()
@@ -40,7 +40,7 @@ test('server facts that Redis does not reveal are null', async () => {
   const link = await connectRedis(user)
   expect(await serverFacts(link.commands)).toMatchObject({ version: null, policy: null })
   link.close()
-  expect((await surveyCluster({ ...user, ...cluster })).aheadMs).toBeNull()
+  expect((await readClusterStatus({ ...user, ...cluster })).aheadMs).toBeNull()
   const factsFrom = (info: string) => serverFacts({ info: async () => info })
   expect(await factsFrom('redis_version:\r\nmaxmemory_policy:\r\n')).toEqual({
     name: 'Redis',
@@ -68,7 +68,7 @@ test('a command that does not wait for the run refuses a task with a setup or te
     { name: 'list', request },
   ]
   const { id } = await client.tasks.create({ ...spec, request, steps })
-  await expect(client.orders['task.start']({ id })).rejects.toMatchObject({
+  await expect(client.api['task.start']({ id })).rejects.toMatchObject({
     code: 'conflict',
     message: 'The task has steps for setup or teardown, which this command cannot execute.',
   })

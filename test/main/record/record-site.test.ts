@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { MOST_REQUESTS } from '../../../src/main/record/browser/recorder.ts'
+import { MAX_REQUESTS } from '../../../src/main/record/browser/recorder.ts'
 import { recordSite } from '../../../src/main/record/record-site.ts'
 
 const SITE = 'http://127.0.0.1/'
@@ -132,12 +132,12 @@ test('records each static file once, so that they do not use up the limit, and e
       wallTime: 1,
     })
   const { log } = await recorded(browser, () => {
-    for (let page = 0; page <= MOST_REQUESTS; page++) {
+    for (let page = 0; page <= MAX_REQUESTS; page++) {
       send(`page ${page}`, `pages/${page}`, 'Document')
       send(`style ${page}`, 'site.css', 'Stylesheet')
     }
   })
   const urls = log.entries.map(({ request }) => request.url.slice(SITE.length))
   expect(urls.slice(0, 3)).toEqual(['pages/0', 'site.css', 'pages/1'])
-  expect([urls.length, urls.at(-1)]).toEqual([MOST_REQUESTS + 1, `pages/${MOST_REQUESTS - 1}`])
+  expect([urls.length, urls.at(-1)]).toEqual([MAX_REQUESTS + 1, `pages/${MAX_REQUESTS - 1}`])
 })

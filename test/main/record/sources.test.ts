@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { answerOf } from '../../../src/main/record/recorded-request.ts'
-import { gives, isDistinct, sourcesOf } from '../../../src/main/record/sources.ts'
+import { yieldsValue, isDistinct, sourcesOf } from '../../../src/main/record/sources.ts'
 
 test.each(['BFrQ/MNxwfPvStJu&x', '/fm3schLAqNV8YBc', '1d557849ff', '20261224002236', '997dd2301b9d60caf74ac1ea'])(
   '%s is a token or an id',
@@ -42,7 +42,7 @@ test('takes a field from a text area and from a list with single quotes', () => 
   const valueOf = (name: string, value: string) => {
     const place = { where: 'form', name, value, before: `${name}=`, raw: value } as const
     const searched = { text: value, path: '/', isToken: false, entered: [], isEntered: () => false }
-    return sourcesOf(place, searched, page, '/new').find((source) => gives(page, source, value))?.rank
+    return sourcesOf(place, searched, page, '/new').find((source) => yieldsValue(page, source, value))?.rank
   }
   expect(valueOf('to', 'David Lin <david@site.test>')).toBe(1)
   expect(valueOf('tree_id', '7')).toBe(1)

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { listen, Membership, ProvenNodes } from '../../../src/shared/cluster/membership.ts'
+import { checkHeartbeats, Membership, ConfirmedNodes } from '../../../src/shared/cluster/membership.ts'
 import { nodeOf } from '../../contract/fixtures.ts'
 
 /** Reads the list at these times. `beats`: heartbeat number of the node at each reading. */
@@ -47,17 +47,17 @@ test('listening finds the nodes that send a heartbeat meanwhile', async () => {
     [nodeOf('dead'), nodeOf('alive')],
     [nodeOf('dead'), nodeOf('alive', { beat: 2 }), nodeOf('new')],
   ]
-  const { alive, silent } = await listen(async () => lists.shift() ?? [], 1)
+  const { alive, silent } = await checkHeartbeats(async () => lists.shift() ?? [], 1)
   expect([alive, silent].map((nodes) => nodes.map(({ id }) => id))).toEqual([['alive', 'new'], ['dead']])
 })
 
 test('listening ends with its signal', async () => {
-  const { silent } = await listen(async () => [nodeOf('a')], 600_000, AbortSignal.abort())
+  const { silent } = await checkHeartbeats(async () => [nodeOf('a')], 600_000, AbortSignal.abort())
   expect(silent).toHaveLength(1)
 })
 
 test('a node is proven alive by its first new heartbeat', () => {
-  const proven = new ProvenNodes()
+  const proven = new ConfirmedNodes()
   for (const beat of [4, 4, 5, 5]) {
     proven.read([nodeOf('dead'), nodeOf('alive', { beat })])
     expect([proven.has('dead'), proven.has('alive')]).toEqual([false, beat === 5])

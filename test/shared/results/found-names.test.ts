@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { RunAggregate } from '../../../src/shared/results/aggregate.ts'
-import { MOST_NAMES } from '../../../src/shared/results/found-names.ts'
+import { MAX_NAMES } from '../../../src/shared/results/found-names.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'
 import { TallyTotal } from '../../../src/shared/results/tally-total.ts'
 import { compileLoad } from '../../../src/shared/task/load.ts'
@@ -94,12 +94,12 @@ describe('results with names that are only known during the run', () => {
   it('add up everything beyond the limit under one name', () => {
     const total = new TallyTotal()
     const names = (from, prefix) =>
-      Object.fromEntries(Array.from({ length: MOST_NAMES }, (_, i) => [`${prefix}${from + i}`, step(1)]))
+      Object.fromEntries(Array.from({ length: MAX_NAMES }, (_, i) => [`${prefix}${from + i}`, step(1)]))
     total.add(found(names(0, 'get ')))
-    total.add(found({ 'get 7': step(5), '[checkout]': step(1), ...names(MOST_NAMES, 'get ') }))
-    expect(total.names.steps).toHaveLength(MOST_NAMES + 2)
+    total.add(found({ 'get 7': step(5), '[checkout]': step(1), ...names(MAX_NAMES, 'get ') }))
+    expect(total.names.steps).toHaveLength(MAX_NAMES + 2)
     expect(total.steps[7].requests).toBe(6)
     expect(total.names.steps.at(-1)).toEqual({ name: 'other requests' })
-    expect(total.steps.at(-1)).toMatchObject({ requests: MOST_NAMES, response: { count: MOST_NAMES } })
+    expect(total.steps.at(-1)).toMatchObject({ requests: MAX_NAMES, response: { count: MAX_NAMES } })
   })
 })

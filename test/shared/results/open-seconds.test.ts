@@ -3,7 +3,7 @@ import { bytesFromJson, bytesToJson } from '../../../src/shared/base64.ts'
 import { Histogram, readCells } from '../../../src/shared/results/histogram.ts'
 import { type MergedSecond, type SavedSecond, OpenSeconds } from '../../../src/shared/results/open-second.ts'
 import type { Sample, StepTally } from '../../../src/shared/results/sample.ts'
-import { MOST_NODES_PER_POINT, MOST_STEPS_PER_POINT } from '../../../src/shared/results/summary.ts'
+import { MAX_NODES_PER_POINT, MAX_STEPS_PER_POINT } from '../../../src/shared/results/summary.ts'
 import { cpu, sample, tally, times } from '../samples.ts'
 
 const frame = { second: 4, warmup: false, target: 10 }
@@ -65,7 +65,7 @@ describe('OpenSeconds', () => {
     expect(point.steps?.map(({ heat }) => Array.from(heat)[1])).toEqual([7, 4])
     expect(
       closeWith([['a', withSteps(...Array.from({ length: 40 }, () => stepTally(1, 1000)))]]).point.steps,
-    ).toHaveLength(MOST_STEPS_PER_POINT)
+    ).toHaveLength(MAX_STEPS_PER_POINT)
   })
 
   it('does not mix steps with the previous second, and leaves them out if there are none', () => {
@@ -132,7 +132,7 @@ describe('OpenSeconds', () => {
     ])
     const { point } = closeWith(fleet)
     expect(point.completed).toBe(1000)
-    expect(point.nodes).toHaveLength(MOST_NODES_PER_POINT)
+    expect(point.nodes).toHaveLength(MAX_NODES_PER_POINT)
     expect(point.nodes.slice(0, 2).map(({ id }) => id)).toEqual(['node-0777', 'node-0000'])
     expect(JSON.stringify(point).length).toBeLessThan(20_000)
   })

@@ -1,7 +1,7 @@
 import { BlockList, isIPv6 } from 'node:net'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { isAllowed, isFree, isPrivateAddress } from '../../../src/shared/task/allowed-hosts.ts'
+import { isAllowed, isPrivateTarget, isPrivateAddress } from '../../../src/shared/task/allowed-hosts.ts'
 
 const PRIVATE = new BlockList()
 for (const [network, prefix] of [
@@ -91,7 +91,7 @@ describe('allowed hosts', () => {
     ['203.0.113.1', false],
     ['::1', true],
   ])('%s needs no permission: %s', async (host, free) => {
-    expect(await isFree(host, resolve)).toBe(free)
+    expect(await isPrivateTarget(host, resolve)).toBe(free)
   })
 
   it('can be given by name or as a domain with a wildcard', () => {

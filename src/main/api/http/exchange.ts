@@ -45,7 +45,7 @@ const STATUS: Record<AppErrorCode, number> = {
 }
 
 /** Higher body limits for commands that receive whole files: up to 32 Mi characters, or a run with all its points. */
-const MOST_BYTES = new Map([
+const MAX_BYTES = new Map([
   ['import.parse', 2 ** 26],
   ['run.import', 2 ** 28],
   ['record.read', 2 ** 27],
@@ -53,7 +53,7 @@ const MOST_BYTES = new Map([
 ])
 
 /** Size limit of the sign-in form, bytes. */
-const MOST_OF_FORM = 4096
+const MAX_OF_FORM = 4096
 
 /** Handles one HTTP request. */
 export class HttpExchange {
@@ -93,7 +93,7 @@ export class HttpExchange {
   }
 
   async #signIn(): Promise<void> {
-    const form = await readBounded(this.#request, MOST_OF_FORM)
+    const form = await readBounded(this.#request, MAX_OF_FORM)
     if (form === null || !this.#server.signIn.admit(this.#response, form))
       return this.#askToSignIn(msg('page.wrongLink'))
   }
@@ -137,7 +137,7 @@ export class HttpExchange {
       return this.#text(JSON.stringify(openApi()), 'application/json')
     }
     if (!this.#methodIs('POST')) return
-    const body = await readJson(this.#request, MOST_BYTES.get(name))
+    const body = await readJson(this.#request, MAX_BYTES.get(name))
     if (!body.ok) return this.#refuse(body.status, 'bad-input', body.message, body.hint)
     try {
       const { api } = this.#server

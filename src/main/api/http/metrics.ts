@@ -5,7 +5,7 @@ import { metricsText, type MetricFamily } from './metrics-text.ts'
 /** How long the counters of a run can still be read after its end, ms. Prometheus reads them every 15 s to 5 min. */
 const SHOWN_AFTER_END_MS = 10 * 60_000
 /** How many of the newest runs are read from the store, in addition to the live ones. */
-const MOST_RUNS = 50
+const MAX_RUNS = 50
 
 interface RunMetric extends Pick<MetricFamily, 'name' | 'help'> {
   value: (totals: RunTotals) => number | null
@@ -58,7 +58,7 @@ export const QUANTILES: readonly [label: string, value: (totals: RunTotals) => n
 export async function readRunMetrics(api: Pick<Api, 'app.capabilities' | 'run.list' | 'run.get'>): Promise<string> {
   const [{ version }, newest, live] = await Promise.all([
     api['app.capabilities']({}),
-    api['run.list']({ limit: MOST_RUNS }),
+    api['run.list']({ limit: MAX_RUNS }),
     api['run.list']({ live: true }),
   ])
   const shown = [...newest, ...live].filter(

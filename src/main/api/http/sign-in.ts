@@ -1,6 +1,6 @@
 import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import type { SecretKeeper } from '../parts.ts'
+import type { SecretStore } from '../parts.ts'
 
 /** One week, so that a browser is still signed in after a restart. */
 const COOKIE_SECONDS = 7 * 24 * 3600
@@ -68,7 +68,7 @@ export class SignIn {
  * Returns the session of earlier starts, so that open pages reconnect by themselves when the console is started again. It
  * is renewed after a week, and not kept if the folder is not writable.
  */
-export async function keptSession(secrets: SecretKeeper, now = Date.now()): Promise<string> {
+export async function keptSession(secrets: SecretStore, now = Date.now()): Promise<string> {
   const [secret, since] = (await secrets.get('console-session'))?.split(' ') ?? []
   if (secret !== undefined && now - Number(since) < COOKIE_SECONDS * 1000) return secret
   const fresh = newSecret()

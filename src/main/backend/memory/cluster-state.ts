@@ -51,7 +51,7 @@ export class MemoryClusterState implements ClusterState {
     epoch: () => this.#epoch,
     holder: () => this.#holder(),
     nodes: () => [...this.#nodes.values()],
-    depose: () => (this.#lease = null),
+    revoke: () => (this.#lease = null),
     guarded: (lease, step) => this.#guarded(lease, step),
     notify: () => this.#notifyOfMaster(),
   })
@@ -86,7 +86,7 @@ export class MemoryClusterState implements ClusterState {
       incarnation: this.#incarnation,
       master: holder && { nodeId: holder.nodeId, epoch: holder.epoch, renews: holder.renews },
       epoch: this.#epoch,
-      ...this.#ordersOf(info, applied),
+      ...this.#manifestOf(info, applied),
       stops: [...this.#stops.values()],
       accepted: this.#results.accepted(info.id, info.boot),
       election: this.sentinels.election,
@@ -136,7 +136,7 @@ export class MemoryClusterState implements ClusterState {
     if (holder !== null && !(holder.epoch === stale?.epoch && holder.renews === stale.renews))
       return { acquired: false, holder: { ...holder } }
     if (!this.sentinels.allows(nodeId)) return { acquired: false, holder: null }
-    this.sentinels.followed()
+    this.sentinels.masterChosen()
     const former = this.#epoch
     this.#epoch = nextEpoch(Math.max(this.#epoch, claimed), Math.floor(this.#now()))
     this.#lease = { nodeId, epoch: this.#epoch, token, renews: 0 }
@@ -189,9 +189,9 @@ export class MemoryClusterState implements ClusterState {
   async commit(lease: Lease, commit: Commit): Promise<Guarded<'done' | 'conflict' | { alive: string }>> {
     return this.#guarded(lease, () => {
       if (commit.expectRevision !== this.#revision || commit.revision <= this.#revision) return 'conflict'
-      const alive = commit.removed.find(({ nodeId, boot, beat }) => this.#hasMoved(nodeId, boot, beat))
+      const alive = commit.removed.find(({ nodeId, boot, beat }) => this.#hasNewHeartbeat(nodeId, boot, beat))
       if (alive !== undefined) return { alive: alive.nodeId }
-      this.#take(commit)
+      this.#apply(commit)
       return 'done'
     })
   }
@@ -271,7 +271,7 @@ export class MemoryClusterState implements ClusterState {
   }
 
   /** A manifest is for one boot: a restarted node never gets the one of its previous process. */
-  #ordersOf(info: NodeInfo, applied: Applied): Pick<HeartbeatReply, 'manifest' | 'confirmed'> {
+  #manifestOf(info: NodeInfo, applied: Applied): Pick<HeartbeatReply, 'manifest' | 'confirmed'> {
     const manifest = this.#manifests.get(info.id)
     if (manifest === undefined || manifest.boot !== info.boot) return { manifest: null, confirmed: false }
     const confirmed = manifest.epoch === applied.epoch && manifest.revision === applied.revision
@@ -284,12 +284,12 @@ export class MemoryClusterState implements ClusterState {
   }
 
   /** Whether a node that is to be removed as lost has sent a heartbeat since. */
-  #hasMoved(nodeId: string, boot: string, beat: number): boolean {
+  #hasNewHeartbeat(nodeId: string, boot: string, beat: number): boolean {
     const node = this.#nodes.get(nodeId)
     return node !== undefined && (node.boot !== boot || node.beat !== beat)
   }
 
-  #take(commit: Commit): void {
+  #apply(commit: Commit): void {
     for (const { nodeId } of commit.removed) this.#remove(nodeId)
     this.#manifests.clear()
     for (const manifest of commit.manifests) this.#manifests.set(manifest.nodeId, manifest)

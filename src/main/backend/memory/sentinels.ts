@@ -14,13 +14,13 @@ import {
 } from '../cluster-state.ts'
 
 /** What sentinels need from the cluster state in memory. */
-interface Mastership {
+interface MasterLock {
   now(): number
   epoch(): number
   holder(): Lease | null
   nodes(): NodeInfo[]
   /** Takes the lock from the master. */
-  depose(): void
+  revoke(): void
   guarded<T>(lease: Lease, step: () => T): Guarded<T>
   /** Notifies nodes and sentinels. */
   notify(): void
@@ -28,7 +28,7 @@ interface Mastership {
 
 /** The rules of the sentinels as plain functions, in memory. */
 export class MemorySentinels implements SentinelState {
-  readonly #mastership: Mastership
+  readonly #lock: MasterLock
   readonly #seen = new Map<string, number>()
   readonly #opinions = new Map<string, { epoch: number; until: number }>()
   readonly #records: ElectionRecord[] = []
@@ -37,24 +37,24 @@ export class MemorySentinels implements SentinelState {
   #term = 0
   #election: Election | null = null
 
-  constructor(mastership: Mastership) {
-    this.#mastership = mastership
+  constructor(lock: MasterLock) {
+    this.#lock = lock
   }
 
   async watch(sentinelId: string): Promise<SentinelView> {
-    const now = this.#mastership.now()
+    const now = this.#lock.now()
     this.#seen.set(sentinelId, now)
     for (const [id, at] of this.#seen) if (now - at > SENTINEL_TIMES.registered) this.#seen.delete(id)
-    const holder = this.#mastership.holder()
-    const epoch = this.#mastership.epoch()
+    const holder = this.#lock.holder()
+    const epoch = this.#lock.epoch()
     return {
       now,
       epoch,
       master: holder && { nodeId: holder.nodeId, epoch: holder.epoch, renews: holder.renews },
-      nodes: this.#mastership.nodes(),
+      nodes: this.#lock.nodes(),
       registered: this.#seen.size,
       alive: this.alive,
-      down: this.#downOf(epoch),
+      down: this.#countDownVotes(epoch),
       term: this.#term,
       candidate: this.#candidate && {
         sentinelId: this.#candidate.sentinelId,
@@ -66,19 +66,19 @@ export class MemorySentinels implements SentinelState {
   }
 
   async opinion(sentinelId: string, epoch: number, down: boolean): Promise<{ down: number }> {
-    if (down) this.#opinions.set(sentinelId, { epoch, until: this.#mastership.now() + SENTINEL_TIMES.opinion })
+    if (down) this.#opinions.set(sentinelId, { epoch, until: this.#lock.now() + SENTINEL_TIMES.opinion })
     else this.#opinions.delete(sentinelId)
-    return { down: this.#downOf(epoch) }
+    return { down: this.#countDownVotes(epoch) }
   }
 
   async stand(sentinelId: string, claimed: number, epoch: number): Promise<{ term: number } | null> {
-    const now = this.#mastership.now()
-    if (epoch !== this.#mastership.epoch() || this.election !== null) return null
+    const now = this.#lock.now()
+    if (epoch !== this.#lock.epoch() || this.election !== null) return null
     if (this.#candidate !== null && now - this.#candidate.at < SENTINEL_TIMES.candidacy) return null
     this.#term = Math.max(this.#term + 1, claimed + 1, Math.floor(now))
     this.#candidate = { sentinelId, term: this.#term, epoch, at: now }
     this.#votes = new Set([sentinelId])
-    this.#mastership.notify()
+    this.#lock.notify()
     return { term: this.#term }
   }
 
@@ -92,16 +92,16 @@ export class MemorySentinels implements SentinelState {
     const isCandidate =
       this.#candidate?.sentinelId === sentinelId && this.#candidate.term === term && this.#candidate.epoch === epoch
     const all = Math.max(configured, this.#seenWithin(SENTINEL_TIMES.registered))
-    if (!isCandidate || epoch !== this.#mastership.epoch() || this.#votes.size <= all / 2) return 'refused'
-    if (this.#mastership.holder()?.epoch === epoch) this.#mastership.depose()
+    if (!isCandidate || epoch !== this.#lock.epoch() || this.#votes.size <= all / 2) return 'refused'
+    if (this.#lock.holder()?.epoch === epoch) this.#lock.revoke()
     this.#candidate = null
     this.#publish({ kind: 'election', by: sentinelId, epoch, term, deputies, considered })
     return 'done'
   }
 
   async handover(lease: Lease, deputies: string[], considered: Considered[], reason?: Text): Promise<Guarded> {
-    return this.#mastership.guarded(lease, () => {
-      this.#mastership.depose()
+    return this.#lock.guarded(lease, () => {
+      this.#lock.revoke()
       this.#publish({
         kind: 'handover',
         by: lease.nodeId,
@@ -121,7 +121,7 @@ export class MemorySentinels implements SentinelState {
 
   /** The current result of an election; null: none. */
   get election(): Election | null {
-    return this.#election !== null && this.#mastership.now() - this.#election.at < SENTINEL_TIMES.election
+    return this.#election !== null && this.#lock.now() - this.#election.at < SENTINEL_TIMES.election
       ? this.#election
       : null
   }
@@ -134,28 +134,28 @@ export class MemorySentinels implements SentinelState {
   allows(nodeId: string): boolean {
     if (this.election === null) return true
     const rank = this.election.deputies.indexOf(nodeId)
-    return rank >= 0 && this.#mastership.now() >= this.election.at + rank * SENTINEL_TIMES.deputyStep
+    return rank >= 0 && this.#lock.now() >= this.election.at + rank * SENTINEL_TIMES.deputyStep
   }
 
   /** To be called when a node has become master. */
-  followed(): void {
+  masterChosen(): void {
     this.#election = null
   }
 
   #publish(record: Omit<ElectionRecord, 'at'>): void {
-    const at = this.#mastership.now()
+    const at = this.#lock.now()
     this.#election = { deputies: record.deputies, at, epoch: record.epoch, term: record.term }
     this.#records.push({ ...record, considered: record.considered.slice(0, KEPT_CONSIDERED), at })
     if (this.#records.length > KEPT_ELECTIONS) this.#records.shift()
-    this.#mastership.notify()
+    this.#lock.notify()
   }
 
-  #downOf(epoch: number): number {
-    const now = this.#mastership.now()
+  #countDownVotes(epoch: number): number {
+    const now = this.#lock.now()
     return [...this.#opinions.values()].filter((opinion) => opinion.epoch === epoch && now < opinion.until).length
   }
 
   #seenWithin(ms: number): number {
-    return [...this.#seen.values()].filter((at) => this.#mastership.now() - at <= ms).length
+    return [...this.#seen.values()].filter((at) => this.#lock.now() - at <= ms).length
   }
 }

@@ -28,19 +28,19 @@ export class RunCopies {
   readonly #stopWatching: () => void
   readonly #timer: NodeJS.Timeout
   #work: Promise<void> = Promise.resolve()
-  #complained = false
+  #hasReportedFailure = false
 
   constructor(parts: RunCopiesParts) {
     this.#parts = parts
     this.#stopWatching = parts.live.watch((runId) => this.#see(runId))
-    this.#timer = setInterval(() => this.#lookAgain(), RETRY_MS).unref()
+    this.#timer = setInterval(() => this.#checkAgain(), RETRY_MS).unref()
   }
 
   /** Saves the runs that have ended, and stops. */
   async close(): Promise<void> {
     this.#stopWatching()
     clearInterval(this.#timer)
-    this.#lookAgain()
+    this.#checkAgain()
     await this.#work
   }
 
@@ -50,7 +50,7 @@ export class RunCopies {
     if (this.#hasEnded(runId)) this.#queue(runId)
   }
 
-  #lookAgain(): void {
+  #checkAgain(): void {
     for (const runId of this.#seen) if (this.#hasEnded(runId)) this.#queue(runId)
   }
 
@@ -74,14 +74,14 @@ export class RunCopies {
     if (run !== null && summary !== null)
       await local
         .keepRun({ ...run, spec: archivedSpec(await tasks.whole(run.spec)) }, summary)
-        .catch((error: unknown) => this.#complain(error))
+        .catch((error: unknown) => this.#reportFailure(error))
     this.#kept.add(runId)
     this.#seen.delete(runId)
   }
 
-  #complain(error: unknown): never {
-    if (!this.#complained) this.#parts.onNotice(msg('store.runsNotCopied', { reason: reasonOf(error) }))
-    this.#complained = true
+  #reportFailure(error: unknown): never {
+    if (!this.#hasReportedFailure) this.#parts.onNotice(msg('store.runsNotCopied', { reason: reasonOf(error) }))
+    this.#hasReportedFailure = true
     throw error
   }
 }

@@ -74,7 +74,7 @@ export async function awaitRedisBackend(
       outage.over()
       return parts
     } catch (error) {
-      if (!mayPass(error)) throw error
+      if (!mayBeTemporary(error)) throw error
       until.throwIfAborted()
       outage.failed(error)
     }
@@ -92,7 +92,7 @@ export function delayBefore(attempt: number, random: () => number = Math.random)
  * certificate, because a change may be under way. Errors that this process finds itself, such as a different secret,
  * have no `cause` and are permanent.
  */
-function mayPass(error: unknown): error is AppError {
+function mayBeTemporary(error: unknown): error is AppError {
   return (
     error instanceof AppError &&
     error.code === 'cannot-start' &&
@@ -102,7 +102,7 @@ function mayPass(error: unknown): error is AppError {
 }
 
 /** How often the same problem is reported again, ms. */
-const REMIND_MS = 60_000
+const REPORT_AGAIN_MS = 60_000
 /**
  * Outages up to this length are not reported, ms: a restart or failover takes no longer. Failed heartbeats are reported
  * by the node itself.
@@ -123,7 +123,7 @@ export class Outage {
   readonly #quietMs: number
   readonly #now: () => number
   #since: number | null = null
-  #saidAt: number | null = null
+  #reportedAt: number | null = null
   #reason = ''
 
   /** `quietMs`: how long an outage must last before it is reported. */
@@ -143,26 +143,26 @@ export class Outage {
     const { message } = error
     const now = this.#now()
     this.#since ??= now
-    const isNews = message !== this.#reason || this.#saidAt === null || now - this.#saidAt >= REMIND_MS
-    if (now - this.#since < this.#quietMs || !isNews) return
+    const isNew = message !== this.#reason || this.#reportedAt === null || now - this.#reportedAt >= REPORT_AGAIN_MS
+    if (now - this.#since < this.#quietMs || !isNew) return
     const reason = explanationOf(error)
     this.#notify(
-      this.#saidAt === null
+      this.#reportedAt === null
         ? msg('redis.waiting', { reason })
         : msg('redis.waitingFor', { time: inSeconds(now - this.#since), reason }),
       'warn',
       OUTAGE_NOTICE,
     )
     this.#reason = message
-    this.#saidAt = now
+    this.#reportedAt = now
   }
 
   /** To be called when Redis works again. */
   over(): void {
     const lastedMs = this.#since === null ? 0 : this.#now() - this.#since
-    if (this.#saidAt !== null || lastedMs >= UNSEEN_MS)
+    if (this.#reportedAt !== null || lastedMs >= UNSEEN_MS)
       this.#notify(msg('redis.back', { label: this.#label, time: inSeconds(lastedMs) }), 'info', OUTAGE_NOTICE)
-    this.#since = this.#saidAt = null
+    this.#since = this.#reportedAt = null
     this.#reason = ''
   }
 }

@@ -78,7 +78,7 @@ export interface RedisClusterOptions {
 const SCHEMA = 1
 /** Reply instead of a manifest that the node has already applied. */
 const SAME = '='
-/** Most samples per run that one poll returns. */
+/** Maximum number of samples per run that one poll returns. */
 const SAMPLES_AT_ONCE = 5000
 
 /**
@@ -112,7 +112,7 @@ export class RedisClusterState implements ClusterState {
   readonly #leaseTtlMs: number
   readonly #monotonic: () => number
   readonly #onNotice: Notify
-  #lastNews = ''
+  #lastContent = ''
   #warned = false
 
   constructor(link: RedisLink, options: RedisClusterOptions) {
@@ -139,7 +139,7 @@ export class RedisClusterState implements ClusterState {
   }
 
   async open(): Promise<void> {
-    const [incarnation, schema] = listOf(await this.#space.run(open, [this.#fresh()])).map(textOf)
+    const [incarnation, schema] = listOf(await this.#space.run(open, [this.#newDataSetName()])).map(textOf)
     const where = msg('redis.namespaceAt', { namespace: this.#space.namespace, label: this.#space.label })
     if (Number(schema) > SCHEMA)
       throw new AppError('cannot-start', msg('redis.newerVersion', { namespace: where }), {
@@ -158,9 +158,9 @@ export class RedisClusterState implements ClusterState {
       info.id,
       info.boot,
       sealed,
-      this.#fresh(),
+      this.#newDataSetName(),
       stampOf({ ...applied, boot: info.boot }),
-      this.#isNews(info) ? '1' : '',
+      this.#hasChanged(info) ? '1' : '',
       SENTINEL_TIMES.alive,
       listens ? '1' : '',
       info.beat,
@@ -223,7 +223,7 @@ export class RedisClusterState implements ClusterState {
         claimed,
         token,
         this.#leaseTtlMs,
-        this.#fresh(),
+        this.#newDataSetName(),
         stale?.epoch ?? '',
         stale?.renews ?? '',
         SENTINEL_TIMES.deputyStep,
@@ -353,7 +353,7 @@ export class RedisClusterState implements ClusterState {
   }
 
   /** Name for a new data set. It contains the fingerprint of the secret. */
-  #fresh(): string {
+  #newDataSetName(): string {
     return `${this.#envelopes.keyId}.${randomUUID()}`
   }
 
@@ -361,14 +361,14 @@ export class RedisClusterState implements ClusterState {
    * Whether a heartbeat contains more than a new number. If not, the others need no notification, because the master
    * polls anyway.
    */
-  #isNews({ boot, drained, priority, work }: NodeInfo): boolean {
+  #hasChanged({ boot, drained, priority, work }: NodeInfo): boolean {
     // `startAt` is measured again with each heartbeat, so a change of it is ignored.
-    const news = JSON.stringify([boot, drained, priority, work], (name, value: unknown) =>
+    const content = JSON.stringify([boot, drained, priority, work], (name, value: unknown) =>
       name === 'startAt' ? undefined : value,
     )
-    const isNews = news !== this.#lastNews
-    this.#lastNews = news
-    return isNews
+    const hasChanged = content !== this.#lastContent
+    this.#lastContent = content
+    return hasChanged
   }
 
   /**

@@ -62,14 +62,14 @@ export class Vault {
 
   #refuse(purpose: Purpose, place: string, why: Text): null {
     this.#refused += 1
-    if (this.#refused === this.#alarmAt) this.#alarm()
+    if (this.#refused === this.#alarmAt) this.#warn()
     if (this.#reported.has(place) || this.#reported.size >= REMEMBERED) return null
     this.#reported.add(place)
     this.#onNotice(msg('redis.entryIgnored', { what: purpose, place: place.slice(0, 100), reason: why }))
     return null
   }
 
-  #alarm(): void {
+  #warn(): void {
     this.#alarmAt *= 10
     this.#onNotice(msg('redis.entriesRefused', { count: this.#refused }), 'bad')
   }

@@ -15,7 +15,7 @@ import { script } from './script.ts'
 import { eventShape, pointShape, runShape, summaryShape } from './shapes.ts'
 import { listOf, pairsOf, textOf, type RedisSpace } from './space.ts'
 
-const MOST_ATTEMPTS = 5
+const MAX_ATTEMPTS = 5
 /** More points than the longest run has. */
 const KEPT_POINTS = 200_000
 /** Old runs are deleted when Redis uses more than this fraction of `maxmemory`. */
@@ -54,7 +54,7 @@ export class StoredRuns {
 
   /** Tries again with the current data if another process has written at the same time. */
   async annotate(id: string, notes: Partial<Run>): Promise<Run> {
-    for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+    for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       const sealed = textOf(await this.#space.ask((redis) => redis.hget(this.#keyOf(id), 'run')))
       const run = this.#open(id, [sealed, null])
       if (run === null || sealed === null) throw unknownRun(id)

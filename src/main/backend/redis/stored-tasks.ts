@@ -14,7 +14,7 @@ import { pairsOf, textOf, type RedisSpace } from './space.ts'
  * row mean that something is wrong.
  */
 const ATTEMPTS = 100
-const WANTS: ReadonlySet<Task['status']> = new Set(['pending-run', 'pending-rate-change', 'pending-stop'])
+const PENDING: ReadonlySet<Task['status']> = new Set(['pending-run', 'pending-rate-change', 'pending-stop'])
 
 /** A deleted task that can still be restored. */
 interface Deleted {
@@ -23,7 +23,7 @@ interface Deleted {
 }
 
 /** The current state of a task id: a task, a deleted task, or neither. */
-export interface Standing {
+export interface TaskSlot {
   task: Task | null
   deleted: Deleted | null
 }
@@ -58,11 +58,11 @@ export class StoredTasks {
   async pending(): Promise<Task[]> {
     return pairsOf(await this.#space.run(pendingTasks))
       .flatMap(([id, sealed]) => this.#open(id, textOf(sealed)) ?? [])
-      .filter(({ status }) => WANTS.has(status))
+      .filter(({ status }) => PENDING.has(status))
   }
 
   /** `decide` may be called several times. If it throws, nothing is changed. */
-  async change(id: string, decide: (now: Standing) => Standing): Promise<Standing> {
+  async change(id: string, decide: (now: TaskSlot) => TaskSlot): Promise<TaskSlot> {
     for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
       const read = textOf(await this.#space.ask((redis) => redis.hget(this.#keyOf('tasks'), id)))
       const known = this.#openDeleted(
@@ -93,7 +93,7 @@ export class StoredTasks {
   }
 
   /** Stores large texts separately, unless a node is present that cannot find them there. */
-  async #written(id: string, { task, deleted }: Standing): Promise<Standing> {
+  async #written(id: string, { task, deleted }: TaskSlot): Promise<TaskSlot> {
     return {
       task: task && { ...task, spec: await this.#texts.keep(task.spec, id) },
       deleted: deleted && {
@@ -103,12 +103,12 @@ export class StoredTasks {
     }
   }
 
-  async #swap(id: string, read: string, { task, deleted }: Standing): Promise<boolean> {
+  async #swap(id: string, read: string, { task, deleted }: TaskSlot): Promise<boolean> {
     const outcome = await this.#space.run(swapTask, [
       id,
       read === '' ? '' : createHash('sha1').update(read).digest('hex'),
       task === null ? '' : this.#vault.seal('task', `store/task/${id}`, task),
-      task !== null && WANTS.has(task.status) ? '1' : '',
+      task !== null && PENDING.has(task.status) ? '1' : '',
       deleted === null ? '' : this.#vault.seal('task', `store/deleted/${id}`, deleted),
     ])
     return outcome === 'done'
@@ -127,7 +127,7 @@ export class StoredTasks {
   }
 }
 
-function textsOf({ task, deleted }: Standing): string[] {
+function textsOf({ task, deleted }: TaskSlot): string[] {
   return [task, deleted?.task].flatMap((one) => (one == null ? [] : hashesIn(one.spec)))
 }
 

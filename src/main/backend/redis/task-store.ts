@@ -19,7 +19,7 @@ import { Envelopes, Vault } from './envelopes.ts'
 import { RedisLargeTexts } from './large-texts.ts'
 import { RedisSpace, textOf } from './space.ts'
 import { StoredRuns } from './stored-runs.ts'
-import { StoredTasks, type Standing } from './stored-tasks.ts'
+import { StoredTasks, type TaskSlot } from './stored-tasks.ts'
 
 interface RedisTaskStoreOptions {
   /** The same as for the cluster state. */
@@ -28,7 +28,7 @@ interface RedisTaskStoreOptions {
   now?: () => number
 }
 
-/** Most messages kept for the user. */
+/** Maximum number of messages kept for the user. */
 const KEPT_NOTICES = 20
 
 /**
@@ -74,8 +74,8 @@ class RedisTaskStore implements ClusterTaskStore {
   }
 
   async update(id: string, spec: TaskSpec): Promise<Task> {
-    const task = await this.#write(id, (standing) => {
-      const former = idle(id, standing, 'changed')
+    const task = await this.#write(id, (slot) => {
+      const former = idle(id, slot, 'changed')
       return { ...former, spec, revision: former.revision + 1, updatedAt: this.#now() }
     })
     return { ...task, spec }
@@ -83,9 +83,9 @@ class RedisTaskStore implements ClusterTaskStore {
 
   async delete(id: string): Promise<void> {
     const now = this.#now()
-    await this.#tasks.change(id, (standing) => ({
+    await this.#tasks.change(id, (slot) => ({
       task: null,
-      deleted: { task: idle(id, standing, 'deleted'), deletedAt: now },
+      deleted: { task: idle(id, slot, 'deleted'), deletedAt: now },
     }))
     await this.#tasks.purge(now - UNDO_MS)
   }
@@ -99,13 +99,13 @@ class RedisTaskStore implements ClusterTaskStore {
   }
 
   async restore(id: string): Promise<Task> {
-    const task = await this.#write(id, (standing) => standing.task ?? existingTask(id, standing.deleted?.task ?? null))
+    const task = await this.#write(id, (slot) => slot.task ?? existingTask(id, slot.deleted?.task ?? null))
     return { ...task, spec: await this.whole(task.spec) }
   }
 
   async putBack(task: Task): Promise<void> {
-    await this.#tasks.change(task.id, (standing) =>
-      standing.deleted === null && (standing.task?.revision ?? 0) < task.revision ? { task, deleted: null } : standing,
+    await this.#tasks.change(task.id, (slot) =>
+      slot.deleted === null && (slot.task?.revision ?? 0) < task.revision ? { task, deleted: null } : slot,
     )
   }
 
@@ -202,8 +202,8 @@ class RedisTaskStore implements ClusterTaskStore {
   /** Nothing to close: the caller owns the connection. */
   async close(): Promise<void> {}
 
-  async #write(id: string, decide: (standing: Standing) => Task): Promise<Task> {
-    const { task } = await this.#tasks.change(id, (standing) => ({ task: decide(standing), deleted: null }))
+  async #write(id: string, decide: (slot: TaskSlot) => Task): Promise<Task> {
+    const { task } = await this.#tasks.change(id, (slot) => ({ task: decide(slot), deleted: null }))
     return existingTask(id, task)
   }
 
@@ -212,6 +212,6 @@ class RedisTaskStore implements ClusterTaskStore {
   }
 }
 
-function idle(id: string, { task }: Standing, what: 'changed' | 'deleted'): Task {
+function idle(id: string, { task }: TaskSlot, what: 'changed' | 'deleted'): Task {
   return idleTask(existingTask(id, task), what)
 }

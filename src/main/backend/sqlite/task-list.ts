@@ -3,8 +3,8 @@ import { lightSpec } from '../../../shared/task/large-texts.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import { taskOf, type SqliteDatabase } from './database.ts'
 
-/** Most characters of specs that stay in memory. Further tasks are parsed each time. */
-const MOST_CHARACTERS = 2 ** 24
+/** Maximum number of characters of specs that stay in memory. Further tasks are parsed each time. */
+const MAX_CHARACTERS = 2 ** 24
 
 /** Tasks that are parsed at once, in a few ms. Other work of this process goes on in between. */
 const SLICE = 200
@@ -60,7 +60,7 @@ export class SqliteTaskList {
 
   #keep(tasks: readonly ParsedTask[]): void {
     let characters = 0
-    const kept = tasks.filter((one) => (characters += one.characters) <= MOST_CHARACTERS)
+    const kept = tasks.filter((one) => (characters += one.characters) <= MAX_CHARACTERS)
     this.#known = new Map(kept.map((one) => [one.task.id, one]))
   }
 }

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process'
 import { readdir, readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 import { bytes, count, latency } from '../../../shared/format.ts'
-import type { Survey } from '../../app/cluster-client.ts'
+import type { ClusterStatus } from '../../app/cluster-client.ts'
 import { Container, memoryLimit } from '../../system/container.ts'
 import { VERSION } from '../../version.ts'
 import type { ClusterFlags } from '../input/cluster-flags.ts'
@@ -34,7 +34,7 @@ function lineOf({ name, ok, value, warning = false, cure }: Check): string {
 async function redis(flags: ClusterFlags): Promise<Check[]> {
   const cluster = await clusterOf(flags)
   if (cluster.redis === null) return []
-  const { probeCluster, surveyCluster } = await import('../../app/cluster-client.ts')
+  const { probeCluster, readClusterStatus } = await import('../../app/cluster-client.ts')
   const steps = (await probeCluster(cluster.redis)).map(({ step, state, detail, hint }) => ({
     name: `redis ${step}`,
     ok: state !== 'failed',
@@ -43,8 +43,8 @@ async function redis(flags: ClusterFlags): Promise<Check[]> {
     ...(hint === null ? {} : { cure: translate('en', hint) }),
   }))
   if (steps.some(({ ok }) => !ok)) return steps
-  const survey = await surveyCluster(cluster.redis)
-  return [...steps, ...versionChecks(survey, { version: VERSION }), clockCheck(survey)]
+  const status = await readClusterStatus(cluster.redis)
+  return [...steps, ...versionChecks(status, { version: VERSION }), clockCheck(status)]
 }
 
 async function versions(): Promise<Check> {
@@ -144,7 +144,7 @@ const APART_MS = 1000
 const NAMED = 5
 
 /** Checks that all nodes run the same version of Stampede and of Node.js. */
-export function versionChecks({ nodes }: Pick<Survey, 'nodes'>, own: { version: string }): Check[] {
+export function versionChecks({ nodes }: Pick<ClusterStatus, 'nodes'>, own: { version: string }): Check[] {
   if (nodes.length === 0) return [{ name: 'nodes', ok: true, value: 'no node is in the cluster at the moment' }]
   return [
     sameOn(
@@ -163,7 +163,7 @@ export function versionChecks({ nodes }: Pick<Survey, 'nodes'>, own: { version: 
 }
 
 /** Sentinels do not measure their clock offset, and a node that has just joined has not measured it yet. */
-export function clockCheck({ nodes, aheadMs }: Survey): Check {
+export function clockCheck({ nodes, aheadMs }: ClusterStatus): Check {
   const clocks = [
     { name: 'this machine', aheadMs },
     ...nodes.map(({ name, rttMs, clockOffsetMs }) => ({ name, aheadMs: rttMs > 0 ? -clockOffsetMs : null })),

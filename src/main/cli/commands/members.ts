@@ -111,7 +111,7 @@ class WorkerStatus implements StatusSource {
   async #runs(): Promise<string[]> {
     const work = (this.#member.info()?.work ?? []).map(wholeWork)
     const running = new Set(work.filter(({ phase }) => phase !== 'stop').map(({ runId }) => runId))
-    for (const { runId, taskId } of work) if (!this.#names.has(runId)) await this.#learn(runId, taskId)
+    for (const { runId, taskId } of work) if (!this.#names.has(runId)) await this.#loadName(runId, taskId)
     const before = this.#running
     this.#running = running
     const started = [...running]
@@ -121,7 +121,7 @@ class WorkerStatus implements StatusSource {
     return [...started, ...ended]
   }
 
-  async #learn(runId: string, taskId: string): Promise<void> {
+  async #loadName(runId: string, taskId: string): Promise<void> {
     this.#names.set(runId, (await this.#member.tasks.task(taskId))?.spec.name ?? runId)
   }
 

@@ -31,7 +31,7 @@ export async function nodes(flags: NodesFlags): Promise<number> {
   const withinMs = parseWait(flags.timeout, '--timeout')
   return withCluster(flags, 'stampede nodes', async (client) => {
     client.notices.forEach(warn)
-    if (wanted > 0) await waitForWorkers(client.orders, wanted, withinMs)
+    if (wanted > 0) await waitForWorkers(client.api, wanted, withinMs)
     const facts = await readNodes(client)
     process.stdout.write(flags.json === true ? `${JSON.stringify(facts)}\n` : render(facts))
   })
@@ -172,7 +172,7 @@ function clusterSentence({ address, master, nodes }: ClusterFacts): string {
     workers === 0
       ? `There is no load node at ${address}.`
       : `${workers === 1 ? '1 load node' : `${workers} load nodes`} at ${address}.`
-  return `${size} ${leadership(master, workers)} ${watching(sentinels)}`
+  return `${size} ${leadership(master, workers)} ${sentinelsText(sentinels)}`
 }
 
 function leadership(master: ClusterFacts['master'], workers: number): string {
@@ -180,7 +180,7 @@ function leadership(master: ClusterFacts['master'], workers: number): string {
   return workers === 0 ? 'Add one: stampede worker --redis …' : 'There is no master at the moment.'
 }
 
-function watching(sentinels: number): string {
+function sentinelsText(sentinels: number): string {
   switch (sentinels) {
     case 0:
       return 'There are no sentinels, so only the priority decides who replaces a failed master. To consider the load as well, start 3: stampede sentinel --redis …'
@@ -245,13 +245,13 @@ async function changeNode(
   return withCluster(flags, `stampede ${op}`, async (client) => {
     const {
       info: { id, name },
-    } = onlyOne(await client.orders['node.list']({}), wanted, {
+    } = onlyOne(await client.api['node.list']({}), wanted, {
       idOf: ({ info }) => info.id,
       names: ({ info }) => [info.name],
       kind: 'node',
       list: 'stampede nodes',
     })
-    await client.orders[`node.${op}`]({ id })
+    await client.api[`node.${op}`]({ id })
     const done = await waitUntil(client, id, isDone, withinMs)
     if (flags.json === true) process.stdout.write(`${JSON.stringify({ nodeId: id, name, op, done })}\n`)
     else
@@ -270,7 +270,7 @@ async function waitUntil(
 ): Promise<boolean> {
   const deadline = performance.now() + withinMs
   for (;;) {
-    const row = (await client.orders['node.list']({})).find(({ info }) => info.id === id)
+    const row = (await client.api['node.list']({})).find(({ info }) => info.id === id)
     if (row === undefined) throw new AppError('not-found', 'The node has left the cluster.')
     if (row.state === 'lost')
       throw new AppError('cannot-start', `${row.info.name} sends no more heartbeats.`, {

@@ -40,7 +40,7 @@ export interface RecordFlags extends ReplayFlags {
 const PASSWORD_VARIABLE = 'STAMPEDE_RECORD_PASSWORD'
 const USERS = 'users.csv'
 /** Limit of a recording with its responses, in characters. */
-const MOST_OF_RECORDING = 2 ** 28
+const MAX_OF_RECORDING = 2 ** 28
 
 /** `stampede record`: records a visit in a browser, and writes it as a task file. */
 export async function record(given: string, flags: RecordFlags): Promise<number> {
@@ -48,7 +48,7 @@ export async function record(given: string, flags: RecordFlags): Promise<number>
   if (!target.ok) throw new AppError('bad-input', target.message, { hint: target.hint })
   for (const file of [flags.output, ...(flags.har === undefined ? [] : [flags.har])]) requireFree(file)
   const credentials = await otherUser(flags)
-  const [{ findBrowser }, { openBrowser }, { MOST_REQUESTS }, { recordSite }] = await Promise.all([
+  const [{ findBrowser }, { openBrowser }, { MAX_REQUESTS }, { recordSite }] = await Promise.all([
     import('../../record/browser/find-browser.ts'),
     import('../../record/browser/open-browser.ts'),
     import('../../record/browser/recorder.ts'),
@@ -61,7 +61,7 @@ export async function record(given: string, flags: RecordFlags): Promise<number>
     open: () => openBrowser({ path, headless: flags.headless === true, insecure: flags.insecure === true }),
     until: firstSignal(),
     opened: ({ address }, recorder) => {
-      void recorder.full.then(() => print(`The recording ends here, because it has ${MOST_REQUESTS} requests.`))
+      void recorder.full.then(() => print(`The recording ends here, because it has ${MAX_REQUESTS} requests.`))
       print(
         flags.headless === true
           ? `Recording. Control the browser at ${address}, then press Ctrl-C here.`
@@ -79,9 +79,7 @@ export async function importRecording(source: string, flags: ReplayFlags): Promi
   const credentials = await otherUser(flags)
   collectGarbageEarly()
   const file = await openAsBlob(source)
-  const recording: unknown = JSON.parse(
-    await textOfFile(file, basename(source), MOST_OF_RECORDING, { responses: true }),
-  )
+  const recording: unknown = JSON.parse(await textOfFile(file, basename(source), MAX_OF_RECORDING, { responses: true }))
   return writeRecorded(recording, credentials, flags)
 }
 
@@ -172,13 +170,13 @@ const ORIGINS: Record<ReviewItem['origin'], string> = {
   lost: 'as recorded; the page did not offer it again',
   fixed: 'as recorded',
 }
-const MOST_LEFT_OUT = 50
-const MOST_UNSURE = 10
-const MOST_MESSAGES = 10
+const MAX_LEFT_OUT = 50
+const MAX_UNSURE = 10
+const MAX_MESSAGES = 10
 /** Widths of the first column, of the name of a field in it, and of a value. */
 const WIDTH = 56
-const MOST_NAME = 20
-const MOST_VALUE = 24
+const MAX_NAME = 20
+const MAX_VALUE = 24
 
 function printReview(recorded: RecordedTask, users: string | null, output?: string): void {
   const { spec, review, different, replacing = [], leftOutRequests, socketMessages = [], shortened = [] } = recorded
@@ -187,8 +185,8 @@ function printReview(recorded: RecordedTask, users: string | null, output?: stri
     print(
       'WARNING: the page sent these messages over a WebSocket. They are not part of the task, so the data that they create will be missing:',
     )
-  for (const message of socketMessages.slice(0, MOST_MESSAGES)) print(`  ${message}`)
-  if (socketMessages.length > MOST_MESSAGES) print(`  and ${socketMessages.length - MOST_MESSAGES} more`)
+  for (const message of socketMessages.slice(0, MAX_MESSAGES)) print(`  ${message}`)
+  if (socketMessages.length > MAX_MESSAGES) print(`  and ${socketMessages.length - MAX_MESSAGES} more`)
   const steps = spec.steps?.length ?? 0
   const leftOut = leftOutRequests.length
   print(`${steps} requests${leftOut === 0 ? '' : `, ${leftOut} left out`}. Values that differ for each user:`)
@@ -196,7 +194,7 @@ function printReview(recorded: RecordedTask, users: string | null, output?: stri
   for (const item of items) {
     const { value, from, origin } = item
     const source = from === undefined ? ORIGINS[origin] : `${ORIGINS[origin]} ${from.step}: ${from.expression}`
-    print(`${pad(placesOf(item), WIDTH)}  ${pad(fit(value.replace(/\s+/g, ' '), MOST_VALUE), MOST_VALUE)}  ${source}`)
+    print(`${pad(placesOf(item), WIDTH)}  ${pad(fit(value.replace(/\s+/g, ' '), MAX_VALUE), MAX_VALUE)}  ${source}`)
   }
   if (items.length === 0) print('  none')
   const unsure = review.filter(({ canBelongToUser }) => canBelongToUser)
@@ -206,8 +204,8 @@ function printReview(recorded: RecordedTask, users: string | null, output?: stri
         ? 'Ids that are sent as recorded. If each user has others, send the requests as another user (--user NAME):'
         : `Ids that are sent as recorded, though the responses to ${other.name} had other texts. Each user may need others:`,
     )
-  for (const item of unsure.slice(0, MOST_UNSURE)) print(`${pad(placesOf(item), WIDTH)}  ${item.value}`)
-  if (unsure.length > MOST_UNSURE) print(`  and ${unsure.length - MOST_UNSURE} more`)
+  for (const item of unsure.slice(0, MAX_UNSURE)) print(`${pad(placesOf(item), WIDTH)}  ${item.value}`)
+  if (unsure.length > MAX_UNSURE) print(`  and ${unsure.length - MAX_UNSURE} more`)
   if (different.length > 0) print('Responses that differ from the recorded ones (now / recorded); check these steps:')
   for (const line of different) print(`  ${line}`)
   if (replacing.length > 0)
@@ -233,15 +231,15 @@ function printReview(recorded: RecordedTask, users: string | null, output?: stri
 function printList(title: string, requests: readonly string[]): void {
   if (requests.length > 0) print(title)
   const lines = Map.groupBy(requests, (line) => line)
-  for (const [line, { length }] of [...lines].slice(0, MOST_LEFT_OUT))
+  for (const [line, { length }] of [...lines].slice(0, MAX_LEFT_OUT))
     print(`  ${line}${length === 1 ? '' : ` (${length} times)`}`)
-  if (lines.size > MOST_LEFT_OUT) print(`  and ${lines.size - MOST_LEFT_OUT} more`)
+  if (lines.size > MAX_LEFT_OUT) print(`  and ${lines.size - MAX_LEFT_OUT} more`)
 }
 
 /** The first place where a value is used, with its field, and the number of other places. Omits the URL's query. */
 function placesOf({ name, places }: ReviewItem): string {
   const { step, place } = places[0]!
-  const field = name !== '' && place.endsWith(`: ${name}`) ? `: ${fit(name, MOST_NAME)}` : ''
+  const field = name !== '' && place.endsWith(`: ${name}`) ? `: ${fit(name, MAX_NAME)}` : ''
   const request = field === '' ? place : place.slice(0, -name.length - 2)
   const rest = `${field}${places.length === 1 ? '' : ` and ${places.length - 1} more`}`
   return fit(`  ${step} ${request.replace(/\?.*/s, '')}`, WIDTH - rest.length) + rest

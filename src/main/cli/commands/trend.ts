@@ -15,7 +15,7 @@ export interface TrendFlags extends StoreFlags {
   color?: boolean
 }
 
-const MOST_RUNS = 200
+const MAX_RUNS = 200
 const MARKS = { worse: '✕', better: '✓' } as const
 /** Marks a run that cannot be compared with the newest one. */
 const OTHER = '≠'
@@ -24,9 +24,9 @@ const WIDTHS: Record<TrendMetric, number> = { p50: 11, p95: 11, p99: 11, rate: 1
 /** `stampede trend`: the figures of a task from run to run, and since when they are worse or better. */
 export async function trend(task: string, flags: TrendFlags): Promise<number> {
   const limit = Number(flags.limit)
-  if (!Number.isInteger(limit) || limit < 1 || limit > MOST_RUNS)
+  if (!Number.isInteger(limit) || limit < 1 || limit > MAX_RUNS)
     throw new AppError('bad-input', `--limit: "${flags.limit}" is not a valid number of runs.`, {
-      hint: `Write a whole number from 1 to ${MOST_RUNS}, e.g. --limit 50.`,
+      hint: `Write a whole number from 1 to ${MAX_RUNS}, e.g. --limit 50.`,
     })
   const found = await withStore(flags, async (store) => {
     const named = await readTrend(store, { taskName: task, limit })

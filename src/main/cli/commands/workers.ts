@@ -1,4 +1,4 @@
-import { ProvenNodes } from '../../../shared/cluster/membership.ts'
+import { ConfirmedNodes } from '../../../shared/cluster/membership.ts'
 import type { Api, NodeRow } from '../../../shared/contract/contract.ts'
 import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { AppError } from '../../../shared/errors.ts'
@@ -9,7 +9,7 @@ export const LOOK_EVERY_MS = 250
 /** Default time to wait for the workers, ms. */
 const DEFAULT_WAIT_MS = 60_000
 /** How many missing workers are named. */
-const MOST_NAMED = 5
+const MAX_NAMED = 5
 
 type List = Pick<Api, 'node.list'>
 
@@ -70,7 +70,7 @@ export function parseWait(value: string | undefined, flag: string): number {
 
 /** Which load nodes are ready, and why the others are not. */
 class Readiness {
-  readonly #proven = new ProvenNodes()
+  readonly #proven = new ConfirmedNodes()
   #rows: NodeRow[] = []
 
   update(rows: NodeRow[]): void {
@@ -100,11 +100,11 @@ class Readiness {
 }
 
 function tooFew(wanted: number, withinMs: number, { ready, others }: Readiness): AppError {
-  const more = others.length - MOST_NAMED
+  const more = others.length - MAX_NAMED
   const missing =
     others.length === 0
       ? ''
-      : ` Not ready: ${others.slice(0, MOST_NAMED).join(', ')}${more > 0 ? ` and ${more} more` : ''}.`
+      : ` Not ready: ${others.slice(0, MAX_NAMED).join(', ')}${more > 0 ? ` and ${more} more` : ''}.`
   const there =
     ready.length === 0 ? 'none is' : ready.length === 1 ? `only ${ready[0]!} is` : `only ${ready.length} are`
   return new AppError(

@@ -6,12 +6,12 @@ import { AppError } from '../../../shared/errors.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import type { ReadPart } from '../../imports/common/notes.ts'
-import { MOST_OF_RECORDING, reasonOf } from './named-files.ts'
+import { MAX_OF_RECORDING, reasonOf } from './named-files.ts'
 
 /** Reads what is to be imported: a file, standard input or a URL, and the other files of an OpenAPI document. */
 
 const DOWNLOAD_TIMEOUT_MS = 60_000
-const MOST_DOWNLOADED_BYTES = 32 * 2 ** 20
+const MAX_DOWNLOADED_BYTES = 32 * 2 ** 20
 
 export function isUrl(source: string): boolean {
   return /^https?:\/\//i.test(source)
@@ -20,7 +20,7 @@ export function isUrl(source: string): boolean {
 /** Reads a file, which may be compressed. Throws AppError `bad-input`. @param source its path, or `-`. */
 export async function readSource(source: string): Promise<string> {
   if (source === '-') return textOfFile(new Blob([await buffer(process.stdin)]), 'Standard input')
-  return textOfFile(await blobOf(source), basename(source), MOST_OF_RECORDING)
+  return textOfFile(await blobOf(source), basename(source), MAX_OF_RECORDING)
 }
 
 /** A pipe, as in `import <(command)`, has no size and can be read only once. */
@@ -58,7 +58,7 @@ async function download(url: string): Promise<string> {
     const chunks: Uint8Array<ArrayBuffer>[] = []
     let size = 0
     for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array<ArrayBuffer>>) {
-      if ((size += chunk.length) > MOST_DOWNLOADED_BYTES) throw new Error('it is larger than 32 MiB')
+      if ((size += chunk.length) > MAX_DOWNLOADED_BYTES) throw new Error('it is larger than 32 MiB')
       chunks.push(chunk)
     }
     if (!ok) throw new Error(`the server responds with ${status}`)

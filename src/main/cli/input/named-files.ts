@@ -4,7 +4,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { MAX_BODY_BYTES } from '../../../shared/task/body-schema.ts'
 
 /** Limit for a recording without its responses, in characters: about 50,000 requests. */
-export const MOST_OF_RECORDING = 2 ** 27
+export const MAX_OF_RECORDING = 2 ** 27
 
 /** Reads a file named by a flag. Throws AppError `bad-input`. */
 export async function readBytes(path: string, flag: string): Promise<Buffer> {

@@ -27,7 +27,7 @@ export interface StoreAccess {
    */
   cluster: ClusterClient['cluster'] | null
   /** Sends commands to the cluster; null for this machine. */
-  commands: ClusterClient['orders'] | null
+  commands: ClusterClient['api'] | null
 }
 
 /** Opens the task store of the cluster, or of this machine if no cluster is configured, for one command. */
@@ -40,7 +40,7 @@ export async function withAccess<T>(flags: StoreFlags, use: (access: StoreAccess
     ...(await hostsOfSettings(flags)),
   ])
   try {
-    return await use({ store: client.tasks, cluster: client.cluster, commands: client.orders })
+    return await use({ store: client.tasks, cluster: client.cluster, commands: client.api })
   } finally {
     await client.close()
   }
@@ -180,7 +180,7 @@ async function runInFile(path: string): Promise<RunSource> {
 }
 
 /** The newest run of the same task is looked for among this many runs. */
-const MOST_RUNS = 1000
+const MAX_RUNS = 1000
 
 /**
  * Reads the run for `--baseline`. `last` is the newest finished run of a task with this name; anything else is a run or a
@@ -196,7 +196,7 @@ export async function readBaseline(
     runs: (filter: RunFilter) => api['run.list'](filter),
     run: (id: string) => api['run.get']({ id }).then(({ run }) => run, orNone),
     runsEndingWith: async (ending: string) =>
-      (await api['run.list']({ limit: MOST_RUNS }))
+      (await api['run.list']({ limit: MAX_RUNS }))
         .map(({ id }) => id)
         .filter((id) => id.toLowerCase().endsWith(ending.toLowerCase())),
     summary: (id: string) => api['run.summary']({ id }).catch(orNone),
@@ -206,7 +206,7 @@ export async function readBaseline(
     return null
   }
   if (wanted !== 'last') return readRun(wanted, store)
-  const last = (await api['run.list']({ limit: MOST_RUNS })).find(
+  const last = (await api['run.list']({ limit: MAX_RUNS })).find(
     (run) => run.taskName === taskName && run.status === 'finished',
   )
   if (last !== undefined) return readRun(last.id, store)

@@ -13,7 +13,7 @@ import { encodingNotes, unknownEncodingProblem, unreadableNotes } from '../../..
 import { decode, detectEncoding, unreadableIn } from '../../../shared/task/encoding.ts'
 import { TASK_SCHEMA } from '../../../shared/task/task.ts'
 import { keepDigitsOfTask } from '../../imports/common/yaml-numbers.ts'
-import { MOST_OF_RECORDING, readBytes, readNamed } from './named-files.ts'
+import { MAX_OF_RECORDING, readBytes, readNamed } from './named-files.ts'
 import type { RunFlags } from './run-flags.ts'
 import { isRecord } from '../../../shared/records.ts'
 
@@ -175,7 +175,7 @@ export function savedText(bytes: Uint8Array, source: string, notes: Problem[]): 
 async function taskIn(bytes: Uint8Array, source: string, flags: RunFlags, notes: Problem[]): Promise<RawTask> {
   const name = source === '-' ? 'standard input' : source
   const content = isPacked(bytes)
-    ? await textOfFile(new Blob([bytes as BlobPart]), basename(name), MOST_OF_RECORDING)
+    ? await textOfFile(new Blob([bytes as BlobPart]), basename(name), MAX_OF_RECORDING)
     : savedText(bytes, name, notes)
   if (isK6Script(content)) {
     const task = { script: source === '-' ? 'stdin.js' : resolve(source), [SCRIPT_TEXT]: content }
@@ -217,7 +217,7 @@ export function folderOf(target: Target): string {
 
 /** Limit of YAML aliases, more than any task needs. It stops files whose aliases expand exponentially. */
 const MAX_ALIASES = 100
-const MOST_PROBLEMS = 5
+const MAX_PROBLEMS = 5
 const IN_QUOTES = 'Put it in quotes'
 
 type Code = YAMLError['code']
@@ -284,7 +284,7 @@ export async function readYaml(text: string, source: string): Promise<unknown> {
   })
   if (problems.length > 0)
     throw new AppError('bad-input', `${source} is not valid YAML or JSON:`, {
-      problems: problems.slice(0, MOST_PROBLEMS),
+      problems: problems.slice(0, MAX_PROBLEMS),
     })
   keepDigitsOfTask(document, visit)
   return valueOf(document, source)

@@ -57,7 +57,7 @@ function stateText(
 
 /** A start is explained if it takes longer than this, ms. */
 const SLOW_START_MS = 3000
-const MOST_NAMED = 5
+const MAX_NAMED = 5
 
 /** Names the nodes that a run is waiting for if its start takes long, and again when they change. */
 export function startNotices(
@@ -83,8 +83,8 @@ export function startNotices(
 }
 
 function waitingText(names: readonly string[], language: Language): string {
-  const more = names.length - MOST_NAMED
-  const shown = names.slice(0, MOST_NAMED).join(', ')
+  const more = names.length - MAX_NAMED
+  const shown = names.slice(0, MAX_NAMED).join(', ')
   if (language === 'en') return `Waiting until these nodes are ready: ${shown}${more > 0 ? ` and ${more} more` : ''}.`
   return `正在等待 ${shown}${more > 0 ? ` 等 ${names.length} 个节点` : ''} 就绪。`
 }

@@ -78,7 +78,7 @@ export function renderSummary(
     ...summary.events
       .filter(isPrinted)
       .map((event, index) => row(index === 0 ? 'events' : '', eventLine(event, language))),
-    row('sender', sender(summary, word, paint)),
+    row('sender', generatorLine(summary, word, paint)),
     row('lane', summary.run.lane),
     '',
   ]
@@ -228,12 +228,12 @@ function p99Of({ responseTime }: Summary['steps'][number]): number {
 }
 
 /** Steps and checks that are shown. Result files contain all. */
-const MOST_ROWS = 50
+const MAX_ROWS = 50
 
-/** Returns the first `MOST_ROWS` items according to `compare`, in their original order. */
+/** Returns the first `MAX_ROWS` items according to `compare`, in their original order. */
 function mostImportant<T>(all: T[], compare: (one: T, other: T) => number): T[] {
-  if (all.length <= MOST_ROWS) return all
-  const important = new Set(all.toSorted(compare).slice(0, MOST_ROWS))
+  if (all.length <= MAX_ROWS) return all
+  const important = new Set(all.toSorted(compare).slice(0, MAX_ROWS))
   return all.filter((one) => important.has(one))
 }
 
@@ -292,7 +292,7 @@ function checkRows({ checks }: Summary, row: Row, paint: Paint): string[] {
   return rows.map((text, index) => row(index === 0 ? 'checks' : '', text))
 }
 
-function sender(summary: Summary, word: (word: Word) => string, paint: Paint): string {
+function generatorLine(summary: Summary, word: (word: Word) => string, paint: Paint): string {
   const cpu = Math.max(0, ...summary.points.map((point) => point.cpuPercent))
   const state = summary.health.ok ? paint('green', `✓ ${word('keptUp')}`) : paint('yellow', `▲ ${word('gaveWay')}`)
   const own = summary.generatorDelay?.p99 ?? 0

@@ -17,7 +17,7 @@ import { MAX_COLLECTED_HEAD, SEARCHED_BODY_BYTES } from '../transport/common/res
 import { compileExtractors, type Extractor } from './extractor.ts'
 import { chosen, FlowProgram } from './flow-program.ts'
 import type { Iteration, Kept } from './iteration.ts'
-import { MOST_AT_ONCE } from './parallel-steps.ts'
+import { MAX_AT_ONCE } from './parallel-steps.ts'
 
 /** The steps of a task, compiled once per thread. */
 export interface CompiledSteps {
@@ -248,7 +248,7 @@ function embeddedFilesOf({ embedded }: StepSpec): EmbeddedFiles | null {
   const {
     match,
     exclude,
-    parallel = MOST_AT_ONCE,
+    parallel = MAX_AT_ONCE,
     onFailure,
     cache,
     revalidate,

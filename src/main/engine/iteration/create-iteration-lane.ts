@@ -12,7 +12,7 @@ import type { CompiledSteps, StepSources } from './compile-steps.ts'
 import { IterationLane } from './iteration-lane.ts'
 import type { IterationOptions } from './iteration-lane.ts'
 import type { Iteration, IterationSink } from './iteration.ts'
-import { MOST_AT_ONCE } from './parallel-steps.ts'
+import { MAX_AT_ONCE } from './parallel-steps.ts'
 import { StepRequests } from './step-requests.ts'
 
 /** The compiled steps of a task, and what builds their requests. */
@@ -57,7 +57,7 @@ export async function createIterationLane(
 ): Promise<IterationLane> {
   const compiled = { ...prepared, maxBodyBytes: Math.max(prepared.maxBodyBytes, leastBodyBytes) }
   const targets = dividesConnections ? new Set(compiled.steps.map(({ request }) => keyOf(request))).size : 1
-  const mostAtOnce = (step: number): number => (lanes[step] === 'http2' ? Infinity : MOST_AT_ONCE)
+  const mostAtOnce = (step: number): number => (lanes[step] === 'http2' ? Infinity : MAX_AT_ONCE)
   const files = filesAtOnce(compiled)
   const toSteps = laneOptions(
     options,
@@ -90,12 +90,12 @@ export async function createIterationLane(
   })
 }
 
-/** The most files of a page that are requested at the same time; 0: none. */
+/** Maximum number of files of a page that are requested at the same time; 0: none. */
 function filesAtOnce({ steps }: CompiledSteps): number {
   return Math.max(0, ...steps.map(({ embedded }) => embedded?.parallel ?? 0))
 }
 
-/** The most requests that an iteration has at once. */
+/** Maximum number of requests that an iteration has at once. */
 function mostParallel({ program }: CompiledSteps, mostAtOnce: (step: number) => number): number {
   const groups = program?.groups ?? []
   return Math.max(1, ...groups.map((steps) => Math.min(steps.length, Math.max(...steps.map(mostAtOnce)))))

@@ -3,7 +3,7 @@ import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { inputError } from '../../../shared/errors.ts'
 import { javaScriptText } from '../../../shared/javascript-text.ts'
-import { MOST_MATCHES, parseExtraction, formatExtraction } from '../../../shared/task/extraction.ts'
+import { MAX_MATCHES, parseExtraction, formatExtraction } from '../../../shared/task/extraction.ts'
 import type { Extraction, Near, Which } from '../../../shared/task/extraction.ts'
 import { formatJsonPath } from '../../../shared/task/json-path.ts'
 import { parseTemplate } from '../../../shared/task/template-text.ts'
@@ -140,7 +140,7 @@ function finderOf(
 
 /** Searches only as far as the choice requires. */
 function choosing(find: FindAll, { which }: { which: Which }, seed: number): Extractor['find'] {
-  const most = typeof which === 'number' ? which : MOST_MATCHES
+  const most = typeof which === 'number' ? which : MAX_MATCHES
   return (exchange, _, n) => own(chosen(find(exchange, most), which, seed, n) ?? null)
 }
 
@@ -166,7 +166,7 @@ function nearest(
     if (place === null) return null
     const matches =
       side === 'before'
-        ? find(html.slice(Math.max(0, place.start - NEAR), place.start), MOST_MATCHES)
+        ? find(html.slice(Math.max(0, place.start - NEAR), place.start), MAX_MATCHES)
         : find(html.slice(place.end, place.end + NEAR), 1)
     return own(matches.at(-1) ?? null)
   }

@@ -2,7 +2,7 @@ import { headerValues } from '../transport/common/response-head.ts'
 import type { PageFile } from './page-files.ts'
 
 /** Limit of a cache; the oldest file is removed. */
-const MOST_FILES = 1000
+const MAX_FILES = 1000
 /** Without an explicit lifetime, browsers keep a file for this part of its age (RFC 9111 §4.2.2). */
 const PART_OF_AGE = 0.1
 
@@ -40,7 +40,7 @@ export class FileCache {
     ]
     const freshUntil = nowMs + lifetimeOf(field, nowMs)
     if (conditions.length === 0 && freshUntil <= nowMs) return
-    if (this.#files.size >= MOST_FILES) this.#files.delete(this.#files.keys().next().value!)
+    if (this.#files.size >= MAX_FILES) this.#files.delete(this.#files.keys().next().value!)
     this.#files.set(url, { freshUntil, conditions, files })
   }
 

@@ -93,7 +93,7 @@ class IterationRecorder implements IterationSink {
 
   sent({ dueAt, sentAt: before, stepDueAt, stepSentAt }: Iteration, sentAt: number, bytes: number): void {
     if (before === 0) return this.#recorder.sent(dueAt, sentAt, bytes)
-    this.#recorder.further(dueAt, sentAt, bytes)
+    this.#recorder.sentFurther(dueAt, sentAt, bytes)
     // Redirects are part of their step.
     if (stepSentAt === 0) this.#recorder.tallyFor(dueAt).lag.record(micros(sentAt - stepDueAt))
   }
@@ -140,7 +140,7 @@ class IterationRecorder implements IterationSink {
   }
 
   fileSent({ dueAt }: Iteration, sentAt: number, bytes: number): void {
-    this.#recorder.further(dueAt, sentAt, bytes)
+    this.#recorder.sentFurther(dueAt, sentAt, bytes)
   }
 
   fileResponded({ dueAt }: Iteration, status: number): void {

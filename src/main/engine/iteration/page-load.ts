@@ -5,7 +5,7 @@ import { redirectedRequest } from './redirects.ts'
 /** Conditional headers apply to one file only, so the requests for the files that it loads do not inherit them. */
 const CONDITION = /^if-/i
 /** Limit of files per page, because a page can name any number of them. */
-const MOST_FILES = 1000
+const MAX_FILES = 1000
 
 /** A file that is still to be requested, or is being requested. */
 export interface FileRequest extends PageFile {
@@ -28,7 +28,7 @@ export class PageLoad {
   add(files: readonly PageFile[], from: CompiledRequest, depth: number): void {
     const headers = from.headers.filter(([name]) => !CONDITION.test(name))
     for (const file of files) {
-      if (this.#known.has(file.url) || this.#known.size >= MOST_FILES) continue
+      if (this.#known.has(file.url) || this.#known.size >= MAX_FILES) continue
       this.#known.add(file.url)
       this.waiting.push({ ...file, request: redirectedRequest({ ...from, headers }, 303, file.url), depth, load: this })
     }

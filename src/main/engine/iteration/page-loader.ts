@@ -11,7 +11,7 @@ import { filesOfPage, filesOfStyle, type PageFile } from './page-files.ts'
 import { PageLoad, type FileRequest } from './page-load.ts'
 
 /** Frames in frames, and style sheets that import others, are followed this far, as in JMeter. */
-const MOST_DEPTH = 5
+const MAX_DEPTH = 5
 const REFUSED = new Set(['failure.hostForbidden', 'failure.redirectForbidden'])
 
 export interface PageLoaderParts {
@@ -138,7 +138,7 @@ export class PageLoader {
     from: CompiledRequest,
     { wants }: EmbeddedFiles,
   ): void {
-    if (depth < MOST_DEPTH && !load.isOver)
+    if (depth < MAX_DEPTH && !load.isOver)
       load.add(
         files.filter(({ url }) => wants(url)),
         from,

@@ -24,9 +24,9 @@ const ZSTD: Coding = { decode: zlib.zstdDecompressSync, end: ZSTD_e_end, flush: 
 
 const FIELD = /\ncontent-encoding:([^\r\n]*)/gi
 /** More codings than this are treated as an attack, as curl does. */
-const MOST_CODINGS = 5
+const MAX_CODINGS = 5
 /** One call may return this many times `maxBytes`; what is beyond that is cut off. */
-const ROOM = 4
+const MAX_OUTPUT_FACTOR = 4
 
 /**
  * Undoes the Content-Encoding of responses that are examined, whether or not the request asked for one. Returns at most
@@ -76,7 +76,7 @@ export class ContentDecoder {
       .map((name) => name.trim().toLowerCase())
     const codings = named.filter((name) => name !== '' && name !== 'identity')
     // A body with an unknown coding is left unchanged.
-    this.#codings = codings.length <= MOST_CODINGS && codings.every((name) => KNOWN.has(name)) ? codings.reverse() : []
+    this.#codings = codings.length <= MAX_CODINGS && codings.every((name) => KNOWN.has(name)) ? codings.reverse() : []
   }
 
   #undo(coding: Coding, bytes: Buffer, isCut: boolean): Buffer {
@@ -87,7 +87,7 @@ export class ContentDecoder {
   /** Returns null when the output exceeds the limit. */
   #decoded(coding: Coding, bytes: Buffer, finishFlush: number): Buffer | null {
     try {
-      return coding.decode(bytes, { maxOutputLength: this.#maxBytes * ROOM, finishFlush })
+      return coding.decode(bytes, { maxOutputLength: this.#maxBytes * MAX_OUTPUT_FACTOR, finishFlush })
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') return null
       throw error

@@ -20,7 +20,7 @@ const SAMPLE_HEAD_CHARACTERS = 2048
 /** Arrivals with a smaller delay count as on time, µs. */
 const NOTICEABLE_US = 1000
 
-const MOST_CACHED_MESSAGES = 200
+const MAX_CACHED_MESSAGES = 200
 
 export interface RecorderOptions {
   checks: Checks
@@ -142,19 +142,19 @@ export class Recorder implements LaneSink {
   redirected(bytes: number): void {
     // It is not known which iteration sent it, so a few requests around the end of the warm-up may be counted on
     // the wrong side.
-    this.#further(this.tallyFor(this.lastSentAt), bytes)
+    this.#sentFurther(this.tallyFor(this.lastSentAt), bytes)
   }
 
   resent(dueAt: number, bytes: number): void {
     const tally = this.tallyFor(dueAt)
     tally.resent++
-    this.#further(tally, bytes)
+    this.#sentFurther(tally, bytes)
   }
 
   /** An iteration sends a further request. */
-  further(dueAt: number, sentAt: number, bytes: number): void {
+  sentFurther(dueAt: number, sentAt: number, bytes: number): void {
     this.lastSentAt = sentAt
-    this.#further(this.tallyFor(dueAt), bytes)
+    this.#sentFurther(this.tallyFor(dueAt), bytes)
   }
 
   /** Records the time of an iteration that can send several requests. */
@@ -273,7 +273,7 @@ export class Recorder implements LaneSink {
     if (droppedMetrics !== undefined) for (const kind of droppedMetrics) tally.metrics.record(kind, count, 0)
   }
 
-  #further(tally: LiveTally, bytes: number): void {
+  #sentFurther(tally: LiveTally, bytes: number): void {
     tally.requests++
     tally.bytesSent += bytes
   }
@@ -326,7 +326,7 @@ export class Recorder implements LaneSink {
     const text = english(message)
     const known = this.#cleanMessages.get(text)
     if (known !== undefined) return known
-    if (this.#cleanMessages.size >= MOST_CACHED_MESSAGES) this.#cleanMessages.clear()
+    if (this.#cleanMessages.size >= MAX_CACHED_MESSAGES) this.#cleanMessages.clear()
     const clean = mapText(message, this.#options.scrubMessage ?? this.scrub)
     this.#cleanMessages.set(text, clean)
     return clean

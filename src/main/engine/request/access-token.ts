@@ -18,7 +18,7 @@ export interface AccessToken {
 
 const MAX_REASON = 200
 /** Upper limit of the timeout for a token request, because the start of a run waits for the token. */
-const MOST_TIMEOUT_MS = 10_000
+const MAX_TIMEOUT_MS = 10_000
 const HINT = msg('token.check')
 
 /**
@@ -26,7 +26,7 @@ const HINT = msg('token.check')
  * certificates, connection rules). Throws AppError `cannot-start` with a message that contains no secret.
  */
 export async function fetchToken(spec: TaskSpec, auth: OAuth2Spec): Promise<AccessToken> {
-  const timeoutMs = Math.min(MOST_TIMEOUT_MS, parseDuration(spec.transport.timeout) ?? MOST_TIMEOUT_MS)
+  const timeoutMs = Math.min(MAX_TIMEOUT_MS, parseDuration(spec.transport.timeout) ?? MAX_TIMEOUT_MS)
   const request = compileRequest(tokenTask(spec, auth))
   const refuse = (reason: Text): AppError =>
     new AppError(

@@ -1,5 +1,5 @@
 import { isIP } from 'node:net'
-import { isAllowed, isFree, proxyTo } from '../../../shared/task/allowed-hosts.ts'
+import { isAllowed, isPrivateTarget, proxyTo } from '../../../shared/task/allowed-hosts.ts'
 import { reachedHosts } from '../../../shared/task/route.ts'
 import type { TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
@@ -69,13 +69,13 @@ function routesOf({ resolve, connectTo }: TransportSpec): Pick<CompiledRequest, 
  */
 export function mayReachFor(spec: TaskSpec, allowedHosts: readonly string[]): MayReach {
   const allowed = [...reachedHosts(spec).flatMap(({ host }) => sameSite(host)), ...allowedHosts]
-  return async (host, resolve) => isAllowed(host, allowed) || isFree(host, resolve)
+  return async (host, resolve) => isAllowed(host, allowed) || isPrivateTarget(host, resolve)
 }
 
 /** Like {@link mayReachFor}, for the files of pages. A host in the task does not also allow its subdomains. */
 export function mayLoadFor(spec: TaskSpec, allowedHosts: readonly string[]): MayReach {
   const allowed = [...reachedHosts(spec).map(({ host }) => host), ...allowedHosts]
-  return async (host, resolve) => isAllowed(host, allowed) || isFree(host, resolve)
+  return async (host, resolve) => isAllowed(host, allowed) || isPrivateTarget(host, resolve)
 }
 
 /**

@@ -6,7 +6,7 @@ import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import {
   collectFiles,
-  MOST_DESCRIBED_BYTES,
+  MAX_DESCRIBED_BYTES,
   readReflection,
   REFLECTION_METHODS,
   reflectionRequest,
@@ -30,7 +30,7 @@ import type { ValueSources } from './variables.ts'
 const OK = 0
 const UNIMPLEMENTED = 12
 const LONGEST_MS = 5_000
-const CURE = msg('grpc.giveProto')
+const HINT = msg('grpc.giveProto')
 const CALL: GrpcCall = { streams: true, show: (bytes) => bytes }
 
 /** Completes a task: for gRPC without a descriptor, the server is asked for one. Rejects with AppError. */
@@ -68,8 +68,8 @@ async function reflect(target: Target): Promise<Buffer> {
     if (first !== null) return collect(target, method, first)
   }
   throw new AppError('bad-input', msg('grpc.noReflection', { host: placeOf(spec) }), {
-    hint: CURE,
-    problems: [problem('request.descriptor', msg('grpc.serverNoReflection'), CURE)],
+    hint: HINT,
+    problems: [problem('request.descriptor', msg('grpc.serverNoReflection'), HINT)],
   })
 }
 
@@ -90,13 +90,13 @@ async function fetchFiles({ spec, headers }: Target, method: string, body: Buffe
   const outcome = await exchangeOnce(await loadLane('grpc'), request, {
     timeoutMs,
     keepAlive: false,
-    maxBodyBytes: MOST_DESCRIBED_BYTES,
+    maxBodyBytes: MAX_DESCRIBED_BYTES,
   })
   if (!outcome.ok)
     throw new AppError(
       'cannot-start',
       msg('grpc.reflectionFailed', { host: placeOf(spec), reason: textOf(outcome.error, 'message') }),
-      { hint: msg('grpc.isRunning', { hint: CURE }) },
+      { hint: msg('grpc.isRunning', { hint: HINT }) },
     )
   const { grpc, body: response } = outcome.response
   if (grpc?.code === UNIMPLEMENTED) return null
@@ -127,7 +127,7 @@ function filesIn(spec: TaskSpec, response: Buffer): Buffer[] {
 
 function unusable(spec: TaskSpec, why: Text): AppError {
   return new AppError('cannot-start', msg('grpc.descriptionInvalid', { host: placeOf(spec), reason: why }), {
-    hint: CURE,
+    hint: HINT,
   })
 }
 

@@ -14,9 +14,9 @@ export interface FoundSecrets {
 }
 
 /** Shorter values are often settings, whatever their name: `USE_AUTH=true`. */
-const LEAST_LENGTH = 8
+const MIN_LENGTH = 8
 /** A setup can return thousands of values, and each secret makes the search slower. */
-const MOST_OF_SETUP = 100
+const MAX_OF_SETUP = 100
 const SHORT_FOR_PASSWORD = /(?:^|_)(?:pass|pw)(?:$|_)/i
 const URL_START = /^[a-z][\w+.-]*:\/\//
 const PATH_OR_HOST = /^(?:\/[\w./-]*|(?:localhost|\d{1,3}(?:\.\d{1,3}){3}|[a-z\d.-]+\.[a-z]{2,})(?::\d+)?)$/
@@ -45,7 +45,7 @@ export function secretsOfScript({
 /** @param data what the setup of a script or of steps has produced. */
 export function secretsOfSetup(data: unknown): FoundSecrets {
   const texts = textsIn(data, '').filter((one) => !isAddress(one))
-  const first = (found: typeof texts): string[] => found.slice(0, MOST_OF_SETUP).map(([, value]) => value)
+  const first = (found: typeof texts): string[] => found.slice(0, MAX_OF_SETUP).map(([, value]) => value)
   return {
     certain: first(texts.filter(isNamedAsSecret)),
     possible: first(texts.filter(([, value]) => TOKEN.test(value))),
@@ -66,7 +66,7 @@ function isAddress([name, value]: readonly [string, string]): boolean {
 }
 
 function isNamedAsSecret([name, value]: readonly [string, string]): boolean {
-  return value.length >= LEAST_LENGTH && (maskNamed(name, '') === MASK || SHORT_FOR_PASSWORD.test(name))
+  return value.length >= MIN_LENGTH && (maskNamed(name, '') === MASK || SHORT_FOR_PASSWORD.test(name))
 }
 
 /** The password of a URL, and the values of its secret parameters. */

@@ -22,11 +22,11 @@ type Sources = Pick<
 >
 
 /** Shorter secrets would match unrelated text. */
-const LEAST_LENGTH = 4
+const MIN_LENGTH = 4
 /** Minimum length of values that count as secrets only because of their name, such as a cookie. */
-const LEAST_NAMED = 8
+const MIN_NAMED = 8
 /** At most this many secrets are taken from the data files, and from each request body. */
-const MOST_OF_DATA = 100
+const MAX_OF_DATA = 100
 /** Only the beginning of a body is searched for secrets, because this happens during the run. */
 const SEARCHED_CHARACTERS = 16_384
 
@@ -51,7 +51,7 @@ export function secretStepValues({ auth, steps = [] }: Pick<Sources, 'auth' | 's
 /** For the secrets of one iteration. A text that was extracted `as json` is also found without its quotes. */
 export function scrubberOfValues(values: readonly (string | null | undefined)[]): Scrub {
   return scrubberFor(() =>
-    values.map((value) => value?.replace(/^"(.*)"$/s, '$1') ?? '').filter(({ length }) => length >= LEAST_NAMED),
+    values.map((value) => value?.replace(/^"(.*)"$/s, '$1') ?? '').filter(({ length }) => length >= MIN_NAMED),
   )
 }
 
@@ -68,9 +68,7 @@ function scrubberFor(secrets: () => string[], token: () => string = () => ''): S
 
 /** Longest first, so that a secret that contains another one is removed whole. */
 function spellingsOf(secrets: readonly string[]): Spellings[] {
-  const texts = secrets
-    .filter(({ length }) => length >= LEAST_LENGTH)
-    .flatMap((secret) => [secret, ...inBase64(secret)])
+  const texts = secrets.filter(({ length }) => length >= MIN_LENGTH).flatMap((secret) => [secret, ...inBase64(secret)])
   return [...new Set(texts)].sort((a, b) => b.length - a.length).map((secret) => new Spellings(secret))
 }
 
@@ -82,7 +80,7 @@ function inBase64(secret: string): string[] {
     return text.slice(Math.ceil((before * 8) / 6), Math.floor(((before + bytes.length) * 8) / 6))
   })
   return [...shared, ...shared.map((text) => text.replaceAll('+', '-').replaceAll('/', '_'))].filter(
-    ({ length }) => length >= LEAST_NAMED,
+    ({ length }) => length >= MIN_NAMED,
   )
 }
 
@@ -111,12 +109,12 @@ function secretsOf({
   return [
     ...Object.values(env),
     ...found.flatMap(({ certain, possible }) => [...certain, ...possible]),
-    ...Object.values(data).flatMap(secretValues).slice(0, MOST_OF_DATA),
+    ...Object.values(data).flatMap(secretValues).slice(0, MAX_OF_DATA),
     constant(transport.passphrase ?? ''),
     ...fields,
     ...basic,
     ...proxySecrets(transport.proxy),
-    ...named.filter(({ length }) => length >= LEAST_NAMED),
+    ...named.filter(({ length }) => length >= MIN_NAMED),
   ]
 }
 
@@ -137,7 +135,7 @@ function namedIn({ headers, url, form = {}, multipart = [], body, message, send 
   return [
     ...fields,
     ...credentials,
-    ...inBody.slice(0, MOST_OF_DATA).flatMap((value) => [value, unescape(value.replaceAll('+', ' '))]),
+    ...inBody.slice(0, MAX_OF_DATA).flatMap((value) => [value, unescape(value.replaceAll('+', ' '))]),
     ...query.filter(([name]) => maskNamed(name, '') === MASK).map(([, value]) => value),
   ]
 }

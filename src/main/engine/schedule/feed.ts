@@ -41,7 +41,7 @@ export interface Overflow {
  * lane would refuse them too. Dropping millions per second one by one would keep the thread from reading responses and
  * commands.
  */
-const MOST_SINGLE_DROPS = 256
+const MAX_SINGLE_DROPS = 256
 
 /** Open model: iterations start at their instants, however slowly the target responds. */
 export class OpenFeed implements Feed {
@@ -71,7 +71,7 @@ export class OpenFeed implements Feed {
       const { n } = schedule
       schedule.markStarted()
       if (this.#startIteration(due, n)) drops = 0
-      else if (++drops % MOST_SINGLE_DROPS === 0) this.#dropBefore(Math.min(nowMs, beforeMs))
+      else if (++drops % MAX_SINGLE_DROPS === 0) this.#dropBefore(Math.min(nowMs, beforeMs))
     }
   }
 

@@ -6,13 +6,13 @@ import type { ScriptSocket, SocketEvents, SocketReply, SocketRequest } from '../
 import { binary } from '../request/variable-places.ts'
 import { LaneFailure, timeoutsOf } from '../transport/common/failure.ts'
 import { isCloseCode } from '../transport/websocket/websocket-frames.ts'
-import { MOST_BODY_BYTES } from './script-targets.ts'
+import { MAX_BODY_BYTES } from './script-targets.ts'
 
 /** How long to wait for the server's part of the closing handshake. */
 const CLOSING_MS = 1000
 const GOING_AWAY = 1001
 /** If a server refuses a WebSocket, the script gets this much of the response body, as in k6. */
-const MOST_REFUSAL_BYTES = 1024
+const MAX_REFUSAL_BYTES = 1024
 
 /** The server's response does not open a WebSocket. */
 export class HandshakeFailure extends Error {}
@@ -145,7 +145,7 @@ function optionsOf(connection: Socket, request: SocketRequest): Options {
     headers: Object.fromEntries(request.headers.map(([name, value]) => [name, binary(value)])),
     handshakeTimeout: request.timeoutMs,
     closeTimeout: CLOSING_MS,
-    maxPayload: MOST_BODY_BYTES,
+    maxPayload: MAX_BODY_BYTES,
     // No compression context is kept between messages, as in k6: it would take memory for each socket.
     perMessageDeflate: request.compresses
       ? { clientNoContextTakeover: true, serverNoContextTakeover: true, threshold: 0 }
@@ -165,10 +165,10 @@ async function textOf(response: IncomingMessage): Promise<string> {
   try {
     for await (const chunk of response) {
       body = Buffer.concat([body, chunk as Buffer])
-      if (body.length >= MOST_REFUSAL_BYTES) break
+      if (body.length >= MAX_REFUSAL_BYTES) break
     }
   } catch {
     // The connection was closed early. The status is known all the same.
   }
-  return body.toString('utf8', 0, MOST_REFUSAL_BYTES)
+  return body.toString('utf8', 0, MAX_REFUSAL_BYTES)
 }

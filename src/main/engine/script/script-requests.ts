@@ -14,10 +14,10 @@ import { compiledOf, flawOfMethod, textOfHeaders, textOfRequest } from './reques
 import type { HeaderText } from './request-text.ts'
 import { KEPT_CONNECTION, Reply, ResponseHead } from './script-reply.ts'
 import type { ReplyTimes } from './script-reply.ts'
-import { MOST_BODY_BYTES, ScriptTargets } from './script-targets.ts'
+import { MAX_BODY_BYTES, ScriptTargets } from './script-targets.ts'
 import type { KnownUrl, ScriptTarget, ScriptTargetsParts } from './script-targets.ts'
 
-const NOBODY = (): void => {}
+const NO_CALLBACK = (): void => {}
 
 /** A request of a script until its response is complete. Reused; the lanes know it by its slot. */
 export class ScriptExchange<User = unknown> {
@@ -44,7 +44,7 @@ export class ScriptExchange<User = unknown> {
   opening = KEPT_CONNECTION
   /** Bytes of the response. */
   received = 0
-  resolve: (reply: ScriptReply) => void = NOBODY
+  resolve: (reply: ScriptReply) => void = NO_CALLBACK
 
   constructor(slot: number) {
     this.slot = slot
@@ -74,7 +74,7 @@ export class ScriptRequests<User> implements RequestSource {
   readonly #targets: ScriptTargets
   readonly #exchanges: ScriptExchange<User>[] = []
   readonly #free: ScriptExchange<User>[] = []
-  readonly #decoder = new ContentDecoder(MOST_BODY_BYTES)
+  readonly #decoder = new ContentDecoder(MAX_BODY_BYTES)
   readonly #response: CollectedResponse = { status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
   /** Times of the connection that was opened in this call; its first request is sent in the same call. */
   #opened = KEPT_CONNECTION
@@ -260,7 +260,7 @@ export class ScriptRequests<User> implements RequestSource {
 
   #release(exchange: ScriptExchange<User>): void {
     exchange.user = null
-    exchange.resolve = NOBODY
+    exchange.resolve = NO_CALLBACK
     this.#free.push(exchange)
   }
 }

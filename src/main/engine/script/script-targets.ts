@@ -55,14 +55,14 @@ export interface ScriptTargetsParts {
   perUser: number | null
 }
 
-const MOST_URLS = 1000
+const MAX_URLS = 1000
 /** The default timeout of k6. */
 const USUAL_TIMEOUT_MS = 60_000
 /** Upper bound for the timeout of a lane, because the timers of Node cannot wait longer than 2^31 ms. */
 const LONGEST_TIMEOUT_MS = 2 ** 30
 /** Larger responses are cut off. */
-export const MOST_BODY_BYTES = 64 * 1024 * 1024
-const MOST_HEAD_BYTES = 65_536
+export const MAX_BODY_BYTES = 64 * 1024 * 1024
+const MAX_HEAD_BYTES = 65_536
 
 /** One lane for each target of a script, created when the script first sends to it. */
 export class ScriptTargets {
@@ -102,7 +102,7 @@ export class ScriptTargets {
     const targets = this.#targets.get(url.origin) ?? new Map<number, ScriptTarget>()
     this.#targets.set(url.origin, targets)
     const known: KnownUrl = { origin: url.origin, path: url.pathname + url.search, names: new Map(), targets }
-    if (this.#urls.size >= MOST_URLS) this.#urls.clear()
+    if (this.#urls.size >= MAX_URLS) this.#urls.clear()
     this.#urls.set(text, known)
     return known
   }
@@ -165,8 +165,8 @@ export class ScriptTargets {
       timeoutMs,
       keepAlive,
       connectsPerTurn,
-      maxBodyBytes: MOST_BODY_BYTES,
-      maxHeadBytes: MOST_HEAD_BYTES,
+      maxBodyBytes: MAX_BODY_BYTES,
+      maxHeadBytes: MAX_HEAD_BYTES,
       mayReach,
       forbidden: hostForbidden,
       ...(connectionAgeMs === undefined ? {} : { connectionAgeMs }),

@@ -24,7 +24,7 @@ const SECOND_MS = 1000
 /** The lane may notice a timeout this much later. */
 const TIMEOUT_MARGIN_MS = 1000
 /** The thread wakes every 25 ms, so a gap longer than this means that it was suspended. */
-const STOOD_STILL_MS = 1500
+const SUSPENDED_AFTER_MS = 1500
 
 export interface ThreadRunParts {
   plan: Pick<ThreadPlan, 'load' | 'share' | 'seed'>
@@ -253,7 +253,7 @@ export class ThreadRun {
     this.#isOverloaded = false
     const nowMs = now - this.#startedAt
     const mayStart = this.#lease.holds(now)
-    if (!mayStart || (now - this.#passAt > STOOD_STILL_MS && this.#lease.isLimited)) this.#feed.skip(nowMs)
+    if (!mayStart || (now - this.#passAt > SUSPENDED_AFTER_MS && this.#lease.isLimited)) this.#feed.skip(nowMs)
     // After `exec.test.abort()`, start nothing more. The stop from the master would arrive a second or more later.
     if (this.#parts.recorder.failure?.endsRun === true) this.#feed.limit(nowMs)
     this.#passAt = now

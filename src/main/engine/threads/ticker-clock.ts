@@ -23,7 +23,7 @@ const CLOSE_ENOUGH_MS = 0.01
 const MARGIN_MS = 2
 /** Share of a core that may be used for spinning, and how much unused spinning time can be saved up, ms. */
 const SPIN_SHARE = 0.1
-const MOST_SAVED_MS = 50
+const MAX_SAVED_MS = 50
 
 /**
  * Decides how to wait for the next instant. Where waits end only on clock ticks, a thread is exact only if it sleeps
@@ -47,7 +47,7 @@ export class WaitPlanner {
     if (tickMs === 0) return leftMs - lateMs > CLOSE_ENOUGH_MS ? { sleepMs: leftMs - lateMs } : 'tick'
     const passedMs = now - this.#calledAt
     this.#calledAt = now
-    this.#savedMs = Math.min(MOST_SAVED_MS, this.#savedMs + SPIN_SHARE * passedMs - (this.#spins ? passedMs : 0))
+    this.#savedMs = Math.min(MAX_SAVED_MS, this.#savedMs + SPIN_SHARE * passedMs - (this.#spins ? passedMs : 0))
     this.#spins = leftMs > CLOSE_ENOUGH_MS && leftMs <= Math.min(tickMs + MARGIN_MS, this.#savedMs)
     if (this.#spins) return 'spin'
     if (leftMs <= CLOSE_ENOUGH_MS) return 'tick'

@@ -11,23 +11,23 @@ import type { LaneChoice, LaneName } from './common/lane-choice.ts'
 /** The protocol that a server chose with ALPN, or why it could not be asked. */
 export type ProbedProtocol = { protocol: 'h2' | 'http/1.1' } | { failure: Text }
 
-const SPOKEN = { tcp: 'TCP', websocket: 'WebSocket', grpc: 'gRPC' }
+const PROTOCOL_NAMES = { tcp: 'TCP', websocket: 'WebSocket', grpc: 'gRPC' }
 
 /**
  * Chooses the lane of a task, once per task. The reason is shown to the user.
- * @param spoken the protocol chosen by the server, for a task that {@link needsProbe}.
+ * @param protocolName the protocol chosen by the server, for a task that {@link needsProbe}.
  */
-export function chooseLane(spec: TaskSpec, spoken: ProbedProtocol | null = null): LaneChoice {
+export function chooseLane(spec: TaskSpec, protocolName: ProbedProtocol | null = null): LaneChoice {
   const { transport } = spec
   const protocol = protocolOf(spec.request.url)
-  if (protocol !== 'http') return choice(protocol, msg('lane.scheme', { schemes: SPOKEN[protocol] }))
+  if (protocol !== 'http') return choice(protocol, msg('lane.scheme', { schemes: PROTOCOL_NAMES[protocol] }))
   if (transport.protocol === 'http2') return choice('http2', msg('lane.http2Wanted'))
   if (transport.protocol === 'http1') return choice('http1', msg('lane.http1Wanted'))
   if (transport.proxy !== undefined) return choice('http1', msg('lane.proxy'))
   if (transport.follow) return choice('http1', msg('lane.http1Redirects'))
-  if (spoken === null) return choice('http1', msg('lane.plain'))
-  if ('failure' in spoken) return choice('http1', msg('lane.http1Unknown', { reason: spoken.failure }))
-  if (spoken.protocol === 'h2') return choice('http2', msg('lane.http2Supported'))
+  if (protocolName === null) return choice('http1', msg('lane.plain'))
+  if ('failure' in protocolName) return choice('http1', msg('lane.http1Unknown', { reason: protocolName.failure }))
+  if (protocolName.protocol === 'h2') return choice('http2', msg('lane.http2Supported'))
   return choice('http1', msg('lane.http2Unsupported'))
 }
 

@@ -99,7 +99,7 @@ class GrpcReader implements ResponseReader {
       result.text = textOf(result.code, `HTTP ${statusText(status)}`)
     }
     if (this.failure === null && result.code === -1) this.refuse(msg('grpcFailure.statusMissing'))
-    else if (result.code === 0) this.judgeGood()
+    else if (result.code === 0) this.checkCompleteness()
     return this.failure
   }
 
@@ -144,7 +144,7 @@ class GrpcReader implements ResponseReader {
     this.previousAt = now
   }
 
-  private judgeGood(): void {
+  private checkCompleteness(): void {
     if (this.prefixLength > 0) this.refuse(msg('grpcFailure.incomplete'))
     else if (!this.call.streams && this.result.messages === 0) this.refuse(msg('grpcFailure.missing'))
   }

@@ -3,7 +3,7 @@ import type { CompiledRequest, CompiledMessage, RequestSource } from './common/c
 import type { Dial } from './common/dial.ts'
 import type { Failure } from './common/failure.ts'
 import type { LaneOptions, LaneSink, Lane } from './common/lane.ts'
-import { GOES_ON, DelimiterFinder, compilePattern } from './common/pattern.ts'
+import { INCOMPLETE, DelimiterFinder, compilePattern } from './common/pattern.ts'
 import type { Address } from './common/resolver.ts'
 import { SerialLane } from './common/serial-lane.ts'
 import type { SerialOwner } from './common/serial-lane.ts'
@@ -104,7 +104,7 @@ class TcpConnection extends SerialSocket {
     this.collector?.addBody(bytes, 0, end < 0 ? count : end)
     if (end === WRONG) this.broken({ kind: 'protocol', message: msg('tcpFailure.unexpected') })
     // Unexpected bytes after the response would be mistaken for the next one, so the connection is not reused.
-    else if (end !== GOES_ON) this.completed(NO_STATUS, end === count && this.message.payload !== null)
+    else if (end !== INCOMPLETE) this.completed(NO_STATUS, end === count && this.message.payload !== null)
   }
 
   protected ending(): Failure {
@@ -158,14 +158,14 @@ class TcpConnection extends SerialSocket {
 /** Finds the end of the expected response in bytes that may be cut anywhere. One per connection. */
 interface ResponseFinder {
   start(sent: Buffer): void
-  /** Searches `[start, end)`. Returns the offset after the response, or {@link GOES_ON} or {@link WRONG}. */
+  /** Searches `[start, end)`. Returns the offset after the response, or {@link INCOMPLETE} or {@link WRONG}. */
   find(bytes: Uint8Array, start: number, end: number): number
 }
 /** The bytes can no longer become the expected response. */
 const WRONG = -2
 
 /** Limit of bytes searched for a regular expression. */
-const MOST_MATCHED_BYTES = 16_384
+const MAX_MATCHED_BYTES = 16_384
 
 /** Returns null when no response is expected. */
 function responseFinder({ expect }: CompiledMessage): ResponseFinder | null {
@@ -200,7 +200,7 @@ class LengthFinder implements ResponseFinder {
   find(_bytes: Uint8Array, start: number, end: number): number {
     const next = Math.min(end, start + this.left)
     this.left -= next - start
-    return this.left === 0 ? next : GOES_ON
+    return this.left === 0 ? next : INCOMPLETE
   }
 }
 
@@ -217,7 +217,7 @@ class EchoFinder implements ResponseFinder {
     const next = Math.min(end, start + this.sent.length - this.at)
     if (this.sent.compare(bytes, start, next, this.at, this.at + next - start) !== 0) return WRONG
     this.at += next - start
-    return this.at === this.sent.length ? next : GOES_ON
+    return this.at === this.sent.length ? next : INCOMPLETE
   }
 }
 
@@ -237,6 +237,6 @@ class PatternFinder implements ResponseFinder {
   find(bytes: Uint8Array, start: number, end: number): number {
     this.text += Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).toString('latin1')
     if (this.pattern.test(this.text)) return end
-    return this.text.length < MOST_MATCHED_BYTES ? GOES_ON : WRONG
+    return this.text.length < MAX_MATCHED_BYTES ? INCOMPLETE : WRONG
   }
 }

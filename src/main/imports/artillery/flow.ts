@@ -29,8 +29,8 @@ export interface Call {
 
 const METHODS = new Set(['get', 'post', 'put', 'patch', 'delete', 'head', 'options'])
 /** Loops whose requests differ in each repetition are written out, up to this number of requests. */
-const MOST_WRITTEN_OUT = 50
-const MOST_REPETITIONS = 1000
+const MAX_WRITTEN_OUT = 50
+const MAX_REPETITIONS = 1000
 
 interface Loop {
   body: readonly unknown[]
@@ -208,7 +208,7 @@ export class FlowReader {
       this.#countedLoop(loop, { from: 0, to: elements.length }, elements)
     const all = lists.flat()
     if (lists.length === 1) return over(all)
-    if (all.length * loop.body.length > MOST_WRITTEN_OUT)
+    if (all.length * loop.body.length > MAX_WRITTEN_OUT)
       return this.#loopAtRandom(loop, { from: 0, to: Math.ceil(all.length / lists.length) }, all)
     const choose = lists.map((elements) => ({ do: over(elements) }))
     // Do not attach a later pause to the last request of only one of the lists.
@@ -223,7 +223,7 @@ export class FlowReader {
     const used = namesIn(body)
     const differs = [...used].some((name) => [index, element].some((one) => name === one || name.startsWith(`${one}.`)))
     if (!differs) return this.#repeated(count, body)
-    if (count * Math.max(1, body.length) > MOST_WRITTEN_OUT) return this.#loopAtRandom(loop, { from, to }, elements)
+    if (count * Math.max(1, body.length) > MAX_WRITTEN_OUT) return this.#loopAtRandom(loop, { from, to }, elements)
     return Array.from({ length: Math.max(0, count) }, (_, i) => {
       const value = elements === null ? from + i : elements[i]
       return this.#parts(withLoopValues(body, { [index]: from + i, [element]: value }))
@@ -258,7 +258,7 @@ export class FlowReader {
     // Do not attach a later pause to the last request of the loop, where it would be repeated.
     if (count > 1 && parts.length > 0) this.#last = 'loop'
     if (parts.length === 0 || count < 1) return []
-    return count === 1 ? parts : [{ repeat: Math.min(count, MOST_REPETITIONS), do: parts }]
+    return count === 1 ? parts : [{ repeat: Math.min(count, MAX_REPETITIONS), do: parts }]
   }
 
   /** Only single requests can be sent in parallel. */

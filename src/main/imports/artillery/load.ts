@@ -6,8 +6,8 @@ import type { ScriptValues } from './values.ts'
 
 /** The phases of a test script as stages. Each arrival of a virtual user is an iteration. */
 
-const LEAST_RATE = 0.1
-const MOST_STAGES = 1000
+const MIN_RATE = 0.1
+const MAX_STAGES = 1000
 
 interface Phase {
   seconds: number
@@ -27,7 +27,7 @@ export function loadOf(config: Foreign, values: ScriptValues, notes: ImportNotes
   const limits = limitsOf(config, written, values)
   if (others.length > 0 || only.from !== only.to) return { stages: stagesOf(phases), ...limits }
   const { seconds, from, count } = only
-  if (from < LEAST_RATE) return { connections: 1, requests: Math.max(1, Math.round(count ?? from * seconds)) }
+  if (from < MIN_RATE) return { connections: 1, requests: Math.max(1, Math.round(count ?? from * seconds)) }
   return { rate: from, ...(count === undefined ? { duration: `${seconds}s` } : { requests: count }), ...limits }
 }
 
@@ -62,10 +62,10 @@ function stagesOf(phases: readonly Phase[]): StageSpec[] {
     if ((stages.at(-1)?.target ?? 0) !== from) stages.push({ duration: '0s', target: from })
     stages.push({ duration: `${seconds}s`, target: to })
   }
-  return stages.slice(0, MOST_STAGES)
+  return stages.slice(0, MAX_STAGES)
 }
 
-/** The most virtual users and connections at a time. */
+/** Maximum number of virtual users and connections at a time. */
 function limitsOf(config: Foreign, phases: readonly Foreign[], values: ScriptValues): Partial<LoadSpec> {
   const users = [config, ...phases].flatMap((one) => values.number(one['maxVusers']) ?? [])
   const pool = values.number(member(config['http'], 'pool'))

@@ -11,7 +11,7 @@ import { piecesOf, splitName, valueAt, wholeExpression } from './expressions.ts'
  * in the host, and in the load. Lists become values that are drawn for each iteration.
  */
 
-const MOST_LEVELS = 10
+const MAX_LEVELS = 10
 
 /** How a value is inserted into JSON: as a string, as JSON text, or by the type that it has during the run. */
 type Kind = 'text' | 'json' | 'unknown'
@@ -80,7 +80,7 @@ export class ScriptValues {
 
   /** The text with all variables replaced; null if a value is only known during the run, or never. */
   fixed(written: string, level = 0): string | null {
-    if (level > MOST_LEVELS) return null
+    if (level > MAX_LEVELS) return null
     const texts = piecesOf(written).map((piece) =>
       typeof piece === 'string' ? piece : this.#fixedExpression(piece.expression, level + 1),
     )

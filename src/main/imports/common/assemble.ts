@@ -13,7 +13,7 @@ import { labelIn, Selection } from './selection.ts'
 /** Builds one task from the requests found in a file: a single request, or several steps. */
 
 /** Larger than the limit of a task, because some requests may turn out to be invalid. */
-const MOST_REQUESTS = 2 * MAX_STEPS
+const MAX_REQUESTS = 2 * MAX_STEPS
 const MAX_NAME = 100
 /** Default load for several steps; low, because nothing is known about the target. */
 const FLOW_LOAD = { rate: 10, duration: '30s' }
@@ -60,8 +60,8 @@ export function assemble(found: readonly FoundRequest[], around: Around, notes: 
 
 /** Leaves out the requests above the limit of an import, and reports them. */
 export function withinLimit<T>(found: readonly T[], nameOf: (one: T) => string, notes: ImportNotes): T[] {
-  for (const one of found.slice(MOST_REQUESTS)) notes.skip(nameOf(one), 'too-many', { most: MAX_STEPS })
-  return found.slice(0, MOST_REQUESTS)
+  for (const one of found.slice(MAX_REQUESTS)) notes.skip(nameOf(one), 'too-many', { most: MAX_STEPS })
+  return found.slice(0, MAX_REQUESTS)
 }
 
 /** Returns the name of a task from a title in a file, or nothing if the title is empty. */

@@ -4,8 +4,8 @@ import type { DataEncoding } from '../../../shared/task/task.ts'
 import type { ImportNotes, ImportOptions, ReadFile } from './notes.ts'
 
 /** At most this many segments at the end of a path are tried. */
-const MOST_FOLDERS = 5
-const MOST_BYTES_PER_CHARACTER = 4
+const MAX_FOLDERS = 5
+const MAX_BYTES_PER_CHARACTER = 4
 
 /** Finds the files that an imported file refers to: beside it and below its folder. */
 export class FilesBeside {
@@ -39,7 +39,7 @@ export class FilesBeside {
   startOf(written: string, most = 65_536, encoding?: DataEncoding): string {
     const opened = fileNamed(written, this.#opened)
     if (opened !== undefined) return opened.text.slice(0, most).replace(/^\ufeff/, '')
-    const length = most * MOST_BYTES_PER_CHARACTER
+    const length = most * MAX_BYTES_PER_CHARACTER
     const [bytes] = candidatesFor(written).flatMap((path) => this.#read(path, length) ?? [])
     if (bytes === undefined) return ''
     return decode(bytes, encoding ?? detectEncoding(bytes, bytes.length < length) ?? 'utf-8').slice(0, most)
@@ -77,7 +77,7 @@ function candidatesFor(written: string): string[] {
   const names = withSlashes(written)
     .split('/')
     .filter((name) => !/^(?:|\.|~|[a-z]:)$/i.test(name))
-  const last = names.slice(Math.max(names.lastIndexOf('..') + 1, names.length - MOST_FOLDERS))
+  const last = names.slice(Math.max(names.lastIndexOf('..') + 1, names.length - MAX_FOLDERS))
   const ends = last.map((_, i) => last.slice(i).join('/'))
   return [...new Set([...(isBelow(written) && written !== '' ? [withSlashes(written)] : []), ...ends])]
 }

@@ -66,7 +66,7 @@ export type PlainReason = {
 }[SkippedKey]
 
 /** At most this many items are listed for one reason; the rest is only counted. */
-const MOST_NAMED = 25
+const MAX_NAMED = 25
 
 /** Collects what an import took over and what it left out. Everything left out is reported, and only once. */
 export class ImportNotes {
@@ -100,7 +100,7 @@ export class ImportNotes {
     const sentence = messageOf(`imports.skipped.${key}`, values)
     const named = this.#named.get(key) ?? 0
     this.#named.set(key, named + 1)
-    if (named < MOST_NAMED) this.#skipped.push({ ...texts({ what: shown }), sentence })
+    if (named < MAX_NAMED) this.#skipped.push({ ...texts({ what: shown }), sentence })
     else this.#unnamed.set(key, { n: (this.#unnamed.get(key)?.n ?? 0) + 1, sentence })
   }
 

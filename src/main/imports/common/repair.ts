@@ -13,7 +13,7 @@ export type Draft = Omit<Partial<TaskSpec>, 'steps' | 'flow' | 'data' | 'transpo
   transport?: object
 }
 
-const MOST_ATTEMPTS = 200
+const MAX_ATTEMPTS = 200
 
 /**
  * Leaves out whatever a task cannot hold, and reports it, so that one odd request does not stop an import. Null if no
@@ -21,7 +21,7 @@ const MOST_ATTEMPTS = 200
  */
 export function repaired(draft: Draft, notes: ImportNotes): Draft | null {
   let current = draft
-  for (let attempt = 0; attempt < MOST_ATTEMPTS && current.steps.length > 0; attempt += 1) {
+  for (let attempt = 0; attempt < MAX_ATTEMPTS && current.steps.length > 0; attempt += 1) {
     const parsed = parseTaskSpec(written(current))
     if (parsed.ok) return current
     current = without(current, parsed.problems[0]!, notes)

@@ -161,10 +161,10 @@ export function siteOf({ hostname }: URL): string {
 
 /** Longest pause, so that an iteration ends in reasonable time. */
 export const MAX_PAUSE_MS = 10_000
-const LEAST_PAUSE_MS = 100
+const MIN_PAUSE_MS = 100
 
 /** The time between two recorded requests as a think time; null if it is too short. */
 export function pauseOf(ms: number): string | null {
-  const pause = Math.round(Math.min(ms, MAX_PAUSE_MS) / LEAST_PAUSE_MS) * LEAST_PAUSE_MS
-  return pause < LEAST_PAUSE_MS ? null : formatDuration(pause)
+  const pause = Math.round(Math.min(ms, MAX_PAUSE_MS) / MIN_PAUSE_MS) * MIN_PAUSE_MS
+  return pause < MIN_PAUSE_MS ? null : formatDuration(pause)
 }

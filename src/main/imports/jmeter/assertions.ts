@@ -156,7 +156,7 @@ function headerCheck(text: string, kind: number): string | null {
 
 /** Every status, so that any pattern can be written as ranges. */
 const STATUSES = Array.from({ length: 500 }, (_, i) => 100 + i)
-const MOST_RANGES = 20
+const MAX_RANGES = 20
 
 function statusChecks(patterns: string[], kind: number): (string | null)[] {
   const isAny = (kind & OR) !== 0
@@ -170,7 +170,7 @@ function statusChecks(patterns: string[], kind: number): (string | null)[] {
   const others = STATUSES.filter((status) => !fits(status))
   if (others.length === 1) return [`status != ${others[0]}`]
   const ranges = rangesOf(STATUSES.filter(fits))
-  if (ranges.length === 0 || ranges.length > MOST_RANGES) return [null]
+  if (ranges.length === 0 || ranges.length > MAX_RANGES) return [null]
   return [ranges.length === 1 && /^\d+$/.test(ranges[0]!) ? `status == ${ranges[0]}` : `status in ${ranges.join(',')}`]
 }
 

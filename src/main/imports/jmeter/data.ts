@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { parseCsv, writeCsv, type Delimiter } from '../../../shared/csv.ts'
-import { MOST_OF_DATA_FILE } from '../../../shared/imports/data-files.ts'
+import { MAX_OF_DATA_FILE } from '../../../shared/imports/data-files.ts'
 import type { DataSpec } from '../../../shared/task/task.ts'
 import { columnsOf, dataName, DELIMITERS, headerIn, type DataSets } from '../common/data-sets.ts'
 import type { FilesBeside } from '../common/files-beside.ts'
@@ -13,7 +13,7 @@ import type { PlanValues } from './values.ts'
 /** Data files, and other elements that set variables once per iteration. */
 
 /** Limit for the rows of generated numbers, such as one row for each virtual user. */
-const MOST_NUMBERS = 1000
+const MAX_NUMBERS = 1000
 /** Enough of a file to see what its values are like. */
 const EXAMPLE_CHARACTERS = 10_000
 
@@ -119,13 +119,13 @@ export class PlanData {
 
   /** The number of the virtual user, from 1. Iterations take the rows in turn, and so do the users. */
   userNumber(users: number, isOnce: boolean): string {
-    if (isOnce || users > MOST_NUMBERS) return 'seq'
+    if (isOnce || users > MAX_NUMBERS) return 'seq'
     return this.#numbers(`user_of_${users}`, users, (row) => row + 1)
   }
 
   /** How many iterations the virtual user has begun. */
   userIteration({ users, iterations }: GroupSize): string {
-    if (users === 1 || iterations > MOST_NUMBERS) return 'seq'
+    if (users === 1 || iterations > MAX_NUMBERS) return 'seq'
     return this.#numbers(`iteration_of_${users}`, iterations, (row) => Math.floor(row / users) + 1)
   }
 
@@ -159,7 +159,7 @@ export class PlanData {
       rows === iterations
     )
       return 'seq'
-    if (rows < 1 || rows > MOST_NUMBERS || digits === undefined || isInLoop(element)) {
+    if (rows < 1 || rows > MAX_NUMBERS || digits === undefined || isInLoop(element)) {
       this.#notes.skip(element.place, 'counter')
       return 'seq'
     }
@@ -185,9 +185,9 @@ export class PlanData {
       : isUnique
         ? { mode: 'unique' as const }
         : {}
-    const evened = this.#evenedRows(element, columns)
+    const normalized = this.#normalizedRows(element, columns)
     this.data[name] =
-      evened === null
+      normalized === null
         ? {
             csv: path,
             ...mode,
@@ -195,7 +195,7 @@ export class PlanData {
             ...(encoding === undefined ? {} : { encoding }),
             ...this.#columnsFor(element, columns),
           }
-        : { csv: path, ...mode, content: writeCsv(evened, ',') }
+        : { csv: path, ...mode, content: writeCsv(normalized, ',') }
     this.#known.set(element, name)
     return name
   }
@@ -216,13 +216,13 @@ export class PlanData {
    * values. A task cannot. For such a file, this returns a header and the rows as JMeter reads them. It returns null if
    * the file needs no change or is too large.
    */
-  #evenedRows(element: PlanElement, given: readonly string[]): string[][] | null {
-    const text = this.#textOf(element, MOST_OF_DATA_FILE)
+  #normalizedRows(element: PlanElement, given: readonly string[]): string[][] | null {
+    const text = this.#textOf(element, MAX_OF_DATA_FILE)
     const rows = this.#rowsIn(element, text)
     const asTask = parseCsv(text, this.#delimiterOf(element)).rows
     const skipped = given.length === 0 || element.properties.flag('ignoreFirstLine') ? 1 : 0
     // The beginning of a large file is one character shorter if it had a byte order mark.
-    const isLarge = text.length >= MOST_OF_DATA_FILE - 1
+    const isLarge = text.length >= MAX_OF_DATA_FILE - 1
     const values = rows.slice(skipped, isLarge ? -1 : undefined)
     const isAlike = values.every(
       (row, i) => row.length === asTask[0]?.length && isDeepStrictEqual(row, asTask[skipped + i]),

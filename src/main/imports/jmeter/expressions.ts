@@ -4,7 +4,7 @@
 export type Piece = string | { variable: string } | { call: string; given: string[]; written: string }
 
 /** Longer variables and calls stay text, so that no text takes quadratic time. */
-const MOST_CHARACTERS = 10_000
+const MAX_CHARACTERS = 10_000
 
 export function piecesOf(text: string): Piece[] {
   const pieces: Piece[] = []
@@ -38,7 +38,7 @@ function unescaped(text: string): string {
 function endOf(text: string, start: number): number | null {
   let [braces, brackets] = [0, 0]
   const isCall = text.startsWith('${__', start)
-  for (let at = start; at < Math.min(text.length, start + MOST_CHARACTERS); at += 1) {
+  for (let at = start; at < Math.min(text.length, start + MAX_CHARACTERS); at += 1) {
     const sign = text[at]
     if (sign === '\\') at += 1
     else if (sign === '{') braces += 1

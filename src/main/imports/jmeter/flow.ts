@@ -36,13 +36,13 @@ export interface PlanParts {
   isExtracted: (name: string) => boolean
 }
 
-const MOST_REPETITIONS = 1000
-/** The most values of a loop over variables. */
-const MOST_VALUES = 20
-/** The most elements that are executed in a random order. */
-const MOST_SHUFFLED = 10
-/** The most requests of a loop that waits for a value. */
-const MOST_WAITING = 200
+const MAX_REPETITIONS = 1000
+/** Maximum number of values of a loop over variables. */
+const MAX_VALUES = 20
+/** Maximum number of elements that are executed in a random order. */
+const MAX_SHUFFLED = 10
+/** Maximum number of requests of a loop that waits for a value. */
+const MAX_WAITING = 200
 /** A condition on a counter, such as `${count} % 10 == 0`, also within a function that evaluates it. */
 const EVERY_NTH = /^(?:\$\{__\w+\()?\s*\$\{[^{}]+\}\s*%\s*(\d+)\s*===?\s*\d+\s*(?:,?\)\})?$/
 
@@ -172,7 +172,7 @@ export class FlowReader {
       this.#loops = Math.round(loops)
       return parts
     }
-    return loops === 1 ? parts : [{ repeat: Math.min(Math.round(loops), MOST_REPETITIONS), do: parts }]
+    return loops === 1 ? parts : [{ repeat: Math.min(Math.round(loops), MAX_REPETITIONS), do: parts }]
   }
 
   /** @param parts what the loop repeats. */
@@ -191,7 +191,7 @@ export class FlowReader {
     const setting = (name: string): string => element.properties.text(`ForeachController.${name}`).trim()
     const source = firstOfLoop(element, values)!
     const [, input = '', first] = /^(.*_)(\d+)$/s.exec(source)!
-    const last = Math.min(Number(first) + MOST_VALUES - 1, values.number(setting('endIndex'), Infinity))
+    const last = Math.min(Number(first) + MAX_VALUES - 1, values.number(setting('endIndex'), Infinity))
     const numbered = Array.from(
       { length: Math.max(0, last - Number(first) + 1) },
       (_, i) => input + (Number(first) + i),
@@ -218,7 +218,7 @@ export class FlowReader {
     const check = condition === null ? null : this.#conditionText(condition)
     if (check === null) return this.#noted(element, 'once-per-iteration', parts)
     const requests = sumOfFlow(parts, 'most', () => 1)
-    const most = Math.max(1, Math.floor(MOST_WAITING / requests))
+    const most = Math.max(1, Math.floor(MAX_WAITING / requests))
     this.#parts.notes.skip(element.place, 'at-most', { most })
     return [{ repeat: most, do: [{ if: check, do: parts }] }]
   }
@@ -273,7 +273,7 @@ export class FlowReader {
 
   #randomOrder(element: PlanElement, scope: readonly PlanElement[]): FlowPart[] {
     const lists = this.#branches(element, scope).map(({ parts }) => parts)
-    return lists.length > MOST_SHUFFLED ? this.#noted(element, 'in-order', lists.flat()) : inRandomOrder(lists)
+    return lists.length > MAX_SHUFFLED ? this.#noted(element, 'in-order', lists.flat()) : inRandomOrder(lists)
   }
 
   /** Chooses one child by weight. Each child has a row with its name, its weight and whether it is enabled. */

@@ -9,7 +9,7 @@ import { wordOf } from '../common/template-parts.ts'
 export type FunctionValue = { text: string } | { variable: string }
 
 /** Where a function is used. */
-export interface Surroundings {
+export interface FunctionContext {
   plan: string
   group: string
   sampler: string
@@ -33,7 +33,7 @@ const SHIFT = /^([+-]?)P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/i
 /**
  * Null if a task has nothing like it. @param given the arguments; null for one whose value is only known during the run.
  */
-export function functionValue(name: string, given: readonly (string | null)[], at: Surroundings): Translated | null {
+export function functionValue(name: string, given: readonly (string | null)[], at: FunctionContext): Translated | null {
   const [first = '', second = '', third = '', fourth = '', fifth = ''] = given.map((one) => one ?? undefined)
   if (given.includes(null)) return null
   switch (name) {

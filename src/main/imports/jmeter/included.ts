@@ -6,8 +6,8 @@ import { readXml, type XmlNode } from './xml.ts'
 
 /** Puts the elements of other plans where include controllers refer to them, as if the plan contained them itself. */
 
-const MOST_LEVELS = 5
-const MOST_FILES = 200
+const MAX_LEVELS = 5
+const MAX_FILES = 200
 
 /** Where other plans come from. */
 interface Sources {
@@ -25,7 +25,7 @@ export function withIncluded(document: XmlNode, sources: Sources): { document: X
     const path = properties.text('IncludeController.includepath').trim()
     const place = node.attributes['testname'] ?? node.tag
     if (!sources.canRead) sources.notes.skip(`${place}: ${path}`, 'file-part')
-    const bytes = sources.canRead && texts.length < MOST_FILES ? sources.files.upload(path, place) : null
+    const bytes = sources.canRead && texts.length < MAX_FILES ? sources.files.upload(path, place) : null
     if (bytes === null) return null
     const text = bytes.toString('utf8')
     texts.push(text)
@@ -40,7 +40,7 @@ export function withIncluded(document: XmlNode, sources: Sources): { document: X
     const children = node.children.flatMap((child, i): XmlNode[] => {
       const before = node.children[i - 1]
       const isIncluded = child.tag === 'hashTree' && before?.tag === 'IncludeController'
-      if (!isIncluded || before.attributes['enabled'] === 'false' || level > MOST_LEVELS) return [filled(child, level)]
+      if (!isIncluded || before.attributes['enabled'] === 'false' || level > MAX_LEVELS) return [filled(child, level)]
       const other = read(before)
       return [other === null ? child : filled({ ...child, children: elementsIn(other) }, level + 1)]
     })

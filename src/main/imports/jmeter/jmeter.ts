@@ -27,10 +27,10 @@ import { readXml } from './xml.ts'
  * without an equivalent are reported and left out.
  */
 
-const MOST_SCENARIOS = 20
+const MAX_SCENARIOS = 20
 const PROPERTY_FILES = ['jmeter.properties', 'user.properties', 'test.properties']
 /** Bytes of a file with texts or properties. */
-const MOST_TEXT = 1_048_576
+const MAX_TEXT = 1_048_576
 /** Variables in texts and in scripts, as they are written in XML. */
 const USED = /\$\{([^${}()]+)\}|vars\.get\w*\(\s*(?:["']|&quot;|&apos;|&#3[49];)([^"'&]+)/g
 
@@ -52,7 +52,7 @@ export function parseJMeter(written: string, options: ImportOptions): Found {
     isSet: settersIn(text),
     given: new Map(Object.entries(givenValues(options.environments))),
     property: (name) => properties.get(name),
-    textOf: (path) => files.startOf(path, MOST_TEXT),
+    textOf: (path) => files.startOf(path, MAX_TEXT),
   })
   defineVariables(plan, values)
   defineByScripts(plan, values)
@@ -118,7 +118,7 @@ function settersIn(text: string): (name: string) => boolean {
 /** The properties in files beside the plan, if the plan uses any. JMeter gets these files with `-q`. */
 function propertiesBeside(text: string, files: FilesBeside): ReadonlyMap<string, string> {
   if (!/\$\{__(?:P|property)\(|image_parser">true/.test(text)) return new Map()
-  const lines = PROPERTY_FILES.flatMap((path) => files.startOf(path, MOST_TEXT).split(/\r?\n/))
+  const lines = PROPERTY_FILES.flatMap((path) => files.startOf(path, MAX_TEXT).split(/\r?\n/))
   return new Map(
     lines.flatMap((line) => {
       const [, name, value = ''] = /^\s*([^#!\s=:][^\s=:]*)\s*[=:\s]\s*(.*?)\s*$/.exec(line) ?? []
@@ -173,8 +173,8 @@ function groupsOf(
   const areAllOnce = enabled.every((group) => isOnce(group) || preparing.includes(group))
   const once = enabled.filter((group) => isOnce(group) || (!areAllOnce && preparing.includes(group)))
   const main = enabled.filter((group) => !once.includes(group))
-  for (const { name } of main.slice(MOST_SCENARIOS)) notes.skip(name, 'too-many-groups', { most: MOST_SCENARIOS })
-  if (main.length > 0) return { groups: main.slice(0, MOST_SCENARIOS), once }
+  for (const { name } of main.slice(MAX_SCENARIOS)) notes.skip(name, 'too-many-groups', { most: MAX_SCENARIOS })
+  if (main.length > 0) return { groups: main.slice(0, MAX_SCENARIOS), once }
   return { groups: groups.length > 0 ? once.slice(0, 1) : [plan], once: [] }
 }
 

@@ -15,7 +15,7 @@ import type { PlanValues } from './values.ts'
 /** The duration that is used if the load of the plan has no end. */
 const ENDLESS = '5m'
 /** The lowest rate of a task. Slower starts use virtual users. */
-const LEAST_RATE = 0.1
+const MIN_RATE = 0.1
 
 /** The highest rate of iterations that the timers allow. */
 export interface TimedRate {
@@ -73,7 +73,7 @@ export function loadOf(
   if (timed !== null && !(isOnce && timed.isFirstFree))
     return { load: rateLoad(timed, users, { seconds, iterations }, notes), ...whole }
   const ramp = isOnce && waitForAll(inside.samplers[0], users, values) ? 0 : setting('ramp_time')
-  if (isOnce && ramp > 1 && (seconds === 0 || seconds >= ramp) && users / ramp >= LEAST_RATE)
+  if (isOnce && ramp > 1 && (seconds === 0 || seconds >= ramp) && users / ramp >= MIN_RATE)
     return { load: { rate: rounded(users / ramp), duration: inSeconds(ramp) }, ...whole }
   const load = {
     connections: users,
@@ -91,8 +91,8 @@ function rateLoad(
   notes: ImportNotes,
 ): LoadSpec {
   if (Array.isArray(rate)) return { ...withoutStages(rate), connections: users }
-  if (rate < LEAST_RATE) notes.skip(`${rounded(rate * 60)}/min`, 'least-rate', { least: LEAST_RATE })
-  const constant = Math.max(LEAST_RATE, rounded(rate))
+  if (rate < MIN_RATE) notes.skip(`${rounded(rate * 60)}/min`, 'least-rate', { least: MIN_RATE })
+  const constant = Math.max(MIN_RATE, rounded(rate))
   if (iterations !== Infinity && (seconds === 0 || iterations / constant <= seconds))
     return { rate: constant, requests: iterations, connections: users }
   return { rate: constant, duration: seconds > 0 ? inSeconds(seconds) : ENDLESS, connections: users }

@@ -19,8 +19,8 @@ const NOTHING: Locals = { texts: new Map(), lists: new Map(), functions: new Map
 
 const QUOTED = String.raw`(?:"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')`
 const NOW = String.raw`(?:new (?:java\.util\.)?Date\(\)|(?:java\.time\.)?(?:LocalDate|LocalDateTime|ZonedDateTime|Instant)\.now\(\))`
-const MOST_CHARACTERS = 5000
-const MOST_LEVELS = 20
+const MAX_CHARACTERS = 5000
+const MAX_LEVELS = 20
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz'
 
 /** Each rule translates a whole expression. The quotes are removed from its arguments. */
@@ -67,7 +67,7 @@ const AROUND =
 
 /** Null if the expression cannot be translated. */
 export function textOfExpression(code: string, locals: Locals = NOTHING, level = 0): string | null {
-  if (code.length > MOST_CHARACTERS || level > MOST_LEVELS) return null
+  if (code.length > MAX_CHARACTERS || level > MAX_LEVELS) return null
   const written = code.trim()
   const range = /["']/.test(written) ? null : randomRange(withNumbers(written, locals))
   if (range !== null) return randomText(range)

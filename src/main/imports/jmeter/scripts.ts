@@ -18,7 +18,7 @@ export interface PlainScript {
 }
 
 const SCRIPT = /^(?:JSR223|BeanShell|BSF)/
-const MOST_CHARACTERS = 5000
+const MAX_CHARACTERS = 5000
 const QUOTED = String.raw`(?:"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')`
 const BODY = String.raw`(?:prev|SampleResult|ctx\.getPreviousResult\(\))\.(?:getResponseDataAsString\(\)|responseDataAsString)`
 const STATUS = String.raw`(?:prev|SampleResult|ctx\.getPreviousResult\(\))\.(?:getResponseCode\(\)|responseCode)`
@@ -69,7 +69,7 @@ class ScriptReader {
   readonly #bodies = new Set<string>()
 
   read(code: string): PlainScript | null {
-    const statements = code.length > MOST_CHARACTERS ? null : statementsOf(withoutGenerators(code))
+    const statements = code.length > MAX_CHARACTERS ? null : statementsOf(withoutGenerators(code))
     return statements?.every((statement) => this.#accepts(statement)) === true ? this.#found : null
   }
 

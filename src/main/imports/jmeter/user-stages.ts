@@ -10,7 +10,7 @@ interface Point {
   value: number
 }
 
-const MOST_STAGES = 1000
+const MAX_STAGES = 1000
 
 /** Null for an ordinary thread group, and for one without stages. All durations are in seconds. */
 export function groupStages(group: PlanElement, values: PlanValues): LoadSpec | null {
@@ -83,7 +83,7 @@ export function rateStagesOf(rows: readonly string[][], values: PlanValues, unit
     if ((stages.at(-1)?.target ?? 0) !== from) stages.push({ duration: '0s', target: from })
     stages.push({ duration: `${Math.max(0, values.number(duration)) * unit}s`, target: to })
   }
-  return stages.slice(0, MOST_STAGES)
+  return stages.slice(0, MAX_STAGES)
 }
 
 function rounded(value: number): number {
@@ -93,7 +93,7 @@ function rounded(value: number): number {
 /** Rises to a number in equal steps, or evenly without steps, and holds it. */
 function inSteps(target: number, steps: number, ramp: number, hold: number): Point[] {
   const points: Point[] = [{ at: 0, value: 0 }]
-  const count = ramp === 0 ? 0 : Math.min(steps, MOST_STAGES / 2 - 2)
+  const count = ramp === 0 ? 0 : Math.min(steps, MAX_STAGES / 2 - 2)
   for (let step = 1; step <= count; step += 1) {
     const value = (target * step) / count
     points.push({ at: (ramp * (step - 1)) / count, value }, { at: (ramp * step) / count, value })
@@ -144,13 +144,13 @@ function steppingCourse(number: (name: string, otherwise?: number) => number): P
   const move = (seconds: number, value: number): void =>
     void points.push({ at: (at += seconds), value: (users = value) })
   move(ramp, Math.min(all, number('Start users count burst') || batch))
-  while (users < all && batch > 0 && points.length < MOST_STAGES / 3) {
+  while (users < all && batch > 0 && points.length < MAX_STAGES / 3) {
     move(period, users)
     move(ramp, Math.min(all, users + batch))
   }
   move(number('flighttime'), users)
   const [leaving, interval] = [number('Stop users count', all), number('Stop users period')]
-  while (users > 0 && leaving > 0 && points.length < MOST_STAGES - 2) {
+  while (users > 0 && leaving > 0 && points.length < MAX_STAGES - 2) {
     move(0, Math.max(0, users - leaving))
     if (users > 0) move(interval, users)
   }

@@ -2,7 +2,7 @@ import type { ImportNotes } from '../common/notes.ts'
 import { encoded, templateOf, type Part } from '../common/template-parts.ts'
 import { VariableNames } from '../common/names.ts'
 import { piecesOf, type Piece } from './expressions.ts'
-import { functionValue, type Surroundings } from './functions.ts'
+import { functionValue, type FunctionContext } from './functions.ts'
 import { textOfExpression } from './script-values.ts'
 
 /**
@@ -10,10 +10,10 @@ import { textOfExpression } from './script-values.ts'
  * in the host, and in the load.
  */
 
-const MOST_LEVELS = 10
+const MAX_LEVELS = 10
 
 /** What is known besides the variables. */
-export interface PlanSurroundings {
+export interface PlanContext {
   /** Whether anything in the plan may set a variable, even if it cannot be imported. */
   isSet: (name: string) => boolean
   /** Properties and variables to which the user gives a value for this import. */
@@ -25,7 +25,7 @@ export interface PlanSurroundings {
 }
 
 /** Where a text is used. */
-export interface Place extends Surroundings {
+export interface Place extends FunctionContext {
   /** The variable of the task that stands for one of the plan, without braces; null if the plan defines none here. */
   variable: (name: string) => string | null
   /** Some values of a variable that comes from a data file. */
@@ -46,16 +46,16 @@ export class PlanValues {
   readonly #several = new Map<string, string>()
   readonly #names = new VariableNames()
   readonly #notes: ImportNotes
-  readonly #surroundings: PlanSurroundings
+  readonly #context: PlanContext
 
-  constructor(notes: ImportNotes, surroundings: PlanSurroundings) {
+  constructor(notes: ImportNotes, context: PlanContext) {
     this.#notes = notes
-    this.#surroundings = surroundings
+    this.#context = context
   }
 
   /** Adds a user defined variable. A later one replaces one with the same name. */
   define(name: string, text: string): void {
-    const { given } = this.#surroundings
+    const { given } = this.#context
     if (name.trim() !== '') this.#defined.set(name.trim(), given.get(name.trim()) ?? text)
   }
 
@@ -90,7 +90,7 @@ export class PlanValues {
 
   /** The text with all variables replaced; null if a value is only known during the run, or never. */
   fixed(text: string, level = 0): string | null {
-    if (level > MOST_LEVELS) return null
+    if (level > MAX_LEVELS) return null
     const pieces = piecesOf(text).map((piece) =>
       typeof piece === 'string' ? piece : this.#fixedPiece(piece, level + 1),
     )
@@ -119,13 +119,13 @@ export class PlanValues {
   /** The text that a property stands for; undefined if it has no value. */
   #propertyOf({ call, given }: Extract<Piece, { call: string }>): string | undefined {
     const [name = ''] = given
-    const { given: fromUser, property } = this.#surroundings
+    const { given: fromUser, property } = this.#context
     return fromUser.get(name) ?? property(name) ?? (call === 'P' ? given[1] : given[2])
   }
 
   /** The property without a value, or with an empty one, on which a text depends; null if there is none. */
   missingProperty(text: string, level = 0): string | null {
-    for (const piece of level > MOST_LEVELS ? [] : piecesOf(text)) {
+    for (const piece of level > MAX_LEVELS ? [] : piecesOf(text)) {
       if (typeof piece === 'string') continue
       const isProperty = 'call' in piece && (piece.call === 'P' || piece.call === 'property')
       const written = 'variable' in piece ? this.#defined.get(piece.variable) : this.#propertyOf(piece)
@@ -174,7 +174,7 @@ export class PlanValues {
   }
 
   #parts(piece: Exclude<Piece, string>, place: Place, level: number): Part[] {
-    if (level > MOST_LEVELS) return []
+    if (level > MAX_LEVELS) return []
     if ('variable' in piece) return this.#variable(piece.variable, place, level)
     const { call, given, written } = piece
     if (call === 'P' || call === 'property') {
@@ -182,7 +182,7 @@ export class PlanValues {
       if (shared !== null) return [{ variable: shared }]
       if (this.#shared.has(given[0] ?? '')) this.#notes.skip(written, 'other-group')
       const otherwise = this.#propertyOf(piece)
-      return otherwise === undefined || this.#surroundings.given.has(given[0] ?? '')
+      return otherwise === undefined || this.#context.given.has(given[0] ?? '')
         ? [this.#fromUser(given[0] ?? '')]
         : this.parts(otherwise, place, level)
     }
@@ -234,7 +234,7 @@ export class PlanValues {
   }
 
   #textOfFile(path: string, level: number): string | null {
-    return this.#surroundings.textOf(this.fixed(path, level) ?? '') || null
+    return this.#context.textOf(this.fixed(path, level) ?? '') || null
   }
 
   #variable(name: string, place: Place, level: number): Part[] {
@@ -251,7 +251,7 @@ export class PlanValues {
     const written = this.#defined.get(name)
     if (written === undefined) {
       // JMeter sends a variable that the plan does not define as it is written.
-      if (this.#surroundings.isSet(name)) return this.#unknown(`\${${name}}`)
+      if (this.#context.isSet(name)) return this.#unknown(`\${${name}}`)
       this.#notes.take('undefined', { name: `\${${name}}` })
       return [`\${${name}}`]
     }
@@ -271,7 +271,7 @@ export class PlanValues {
   /** A property that the user sets when starting JMeter. */
   #fromUser(name: string): Part {
     const ours = this.nameOf(name)
-    const value = this.#surroundings.given.get(name)
+    const value = this.#context.given.get(name)
     if (value === undefined) this.#notes.skip(`\${__P(${name})}`, 'no-property', { name: ours })
     this.env[ours] ??= value ?? ''
     return { variable: `env.${ours}` }
@@ -295,4 +295,10 @@ function textOfScript({ call, given }: Extract<Piece, { call: string }>): string
   return textOfExpression((code.includes('${') ? code.replace(/\\([,\\$])/g, '$1') : code).replace(/;\s*$/, ''))
 }
 
-const NOWHERE: Surroundings = { plan: '', group: '', sampler: '', userNumber: () => 'seq', userIteration: () => 'seq' }
+const NOWHERE: FunctionContext = {
+  plan: '',
+  group: '',
+  sampler: '',
+  userNumber: () => 'seq',
+  userIteration: () => 'seq',
+}

@@ -9,8 +9,8 @@ import { readDocument } from '../common/read-document.ts'
  * the references are changed to point there. Only relative paths are followed, so a document cannot name a host.
  */
 
-const MOST_FILES = 10_000
-const MOST_CHARACTERS = 32 * 2 ** 20
+const MAX_FILES = 10_000
+const MAX_CHARACTERS = 32 * 2 ** 20
 const FILES = 'x-files'
 
 interface Joined {
@@ -41,8 +41,8 @@ export async function withOtherFiles(document: Foreign, read: ReadPart | undefin
     } catch (error) {
       unreadable.set(path, (error as Error).message.replace(/\.$/, ''))
     }
-    if (files.size + unreadable.size > MOST_FILES || characters > MOST_CHARACTERS)
-      throw refusal(msg('openapi.tooManyFiles', { most: MOST_FILES.toLocaleString('en') }), msg('file.exportLess'))
+    if (files.size + unreadable.size > MAX_FILES || characters > MAX_CHARACTERS)
+      throw refusal(msg('openapi.tooManyFiles', { most: MAX_FILES.toLocaleString('en') }), msg('file.exportLess'))
   }
   for (const { holder, file } of references) {
     const [written = '', pointer = ''] = holder.$ref.split('#')

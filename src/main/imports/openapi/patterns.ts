@@ -5,8 +5,8 @@ import { RegExpParser, type AST } from '@eslint-community/regexpp'
  * foreign file could take forever.
  */
 
-const MOST_CHARACTERS = 5000
-const MOST_STEPS = 50_000
+const MAX_CHARACTERS = 5000
+const MAX_STEPS = 50_000
 /** The first of these that a character class allows is used. */
 const PREFERRED = 'aA1!'
 const OTHERS = [...'bcdefghijklmnopqrstuvwxyzBCDEFGHIJKLMNOPQRSTUVWXYZ234567890-_.+@#$%&*/:;,=?~^|\\"\'`()[]{}<> ']
@@ -46,7 +46,7 @@ class Writer {
   }
 
   #add(element: AST.Element): void {
-    if (this.#text.length > MOST_CHARACTERS || (this.#steps += 1) > MOST_STEPS) throw new RangeError('too long')
+    if (this.#text.length > MAX_CHARACTERS || (this.#steps += 1) > MAX_STEPS) throw new RangeError('too long')
     if (element.type === 'Character') this.#text += String.fromCodePoint(element.value)
     else if (element.type === 'Group' || element.type === 'CapturingGroup') this.write(element.alternatives)
     else if (element.type === 'Quantifier') this.#repeat(element)

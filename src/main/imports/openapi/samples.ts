@@ -19,11 +19,11 @@ export interface Sampled {
 
 /** How many levels of a body get their optional properties. If the body becomes too large, the next number is tried. */
 const OPTIONAL_DEPTHS = [5, 2, 1, 0]
-const MOST_VALUES = 1000
+const MAX_VALUES = 1000
 /** A body with only required properties may be larger, for example for a list of 4,096 numbers. */
-const MOST_REQUIRED_VALUES = 5000
-const MOST_DEPTH = 30
-const MOST_LENGTH = 5000
+const MAX_REQUIRED_VALUES = 5000
+const MAX_DEPTH = 30
+const MAX_LENGTH = 5000
 /** Limits for XML, because schemas can refer to each other endlessly. */
 const XML_LIMITS = { depth: 8, references: 5000 }
 
@@ -79,11 +79,7 @@ export class Samples {
     if (holder['schema'] === undefined) return undefined
     const given = schema.example !== undefined
     for (const optionalDepth of OPTIONAL_DEPTHS) {
-      const attempt = {
-        optionalDepth,
-        valuesLeft: optionalDepth === 0 ? MOST_REQUIRED_VALUES : MOST_VALUES,
-        around: [],
-      }
+      const attempt = { optionalDepth, valuesLeft: optionalDepth === 0 ? MAX_REQUIRED_VALUES : MAX_VALUES, around: [] }
       const value = this.#valueOf(schema, name, attempt)
       if (attempt.valuesLeft < 0) continue
       if (value === undefined) return undefined
@@ -124,7 +120,7 @@ export class Samples {
     if (type === 'integer' || type === 'number') return numberFor(schema)
     if (type === undefined) return undefined
     if (type !== 'object' && type !== 'array') return textFor(schema, name)
-    if (attempt.around.length >= MOST_DEPTH) return undefined
+    if (attempt.around.length >= MAX_DEPTH) return undefined
     if (attempt.around.some((outer) => outer.isSameAs(schema))) return undefined
     attempt.around.push(schema)
     const value = type === 'array' ? this.#listOf(schema, name, attempt) : this.#objectOf(schema, attempt)
@@ -157,7 +153,7 @@ export class Samples {
     const written = schema.all('items').filter((one) => !Array.isArray(one))
     const first = list(schema.get('prefixItems') ?? schema.get('items'))
     const least = Math.max(number(schema.get('minItems')) ?? 0, first.length)
-    const length = Math.min(Math.max(1, least), number(schema.get('maxItems')) ?? Infinity, MOST_REQUIRED_VALUES)
+    const length = Math.min(Math.max(1, least), number(schema.get('maxItems')) ?? Infinity, MAX_REQUIRED_VALUES)
     const items: unknown[] = []
     for (let index = 0; index < length && attempt.valuesLeft >= 0; index += 1) {
       const item = index < first.length ? this.schemaOf(first[index]) : this.schemaOf(...written)
@@ -214,7 +210,7 @@ function numberFor(schema: Schema): number {
 
 function textFor(schema: Schema, name: string): string {
   const [format, pattern] = [text(schema.get('format')), text(schema.get('pattern'))]
-  const minLength = Math.min(number(schema.get('minLength')) ?? 0, MOST_LENGTH)
+  const minLength = Math.min(number(schema.get('minLength')) ?? 0, MAX_LENGTH)
   const limits = { type: 'string', minLength, maxLength: number(schema.get('maxLength')) }
   const plain = text(fromSampler(limits)) ?? ''
   const formatted = text(member(FORMATS, format ?? '') ?? fromSampler({ ...limits, format })) ?? plain

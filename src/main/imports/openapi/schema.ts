@@ -2,7 +2,7 @@ import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import type { OpenApiDocument } from './document.ts'
 
 /** Schemas that combine more parts than this are read only in part. */
-const MOST_PARTS = 200
+const MAX_PARTS = 200
 
 /**
  * A JSON schema together with the schemas that it includes: its `$ref`, all of `allOf`, and one alternative of `oneOf`
@@ -25,7 +25,7 @@ export class Schema {
   }
 
   #add(part: Foreign, isBase = false): void {
-    if (this.#seen.has(part) || this.#seen.size >= MOST_PARTS) return
+    if (this.#seen.has(part) || this.#seen.size >= MAX_PARTS) return
     this.#seen.add(part)
     const reference = text(part['$ref'])
     if (reference !== undefined) {

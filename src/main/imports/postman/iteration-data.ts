@@ -1,5 +1,5 @@
 import { AppError } from '../../../shared/errors.ts'
-import { MOST_OF_DATA_FILE, rowsFormatOf, type FileBeside } from '../../../shared/imports/data-files.ts'
+import { MAX_OF_DATA_FILE, rowsFormatOf, type FileBeside } from '../../../shared/imports/data-files.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { readDataText } from '../../../shared/task/data-text.ts'
 import { dataName, type DataSets } from '../common/data-sets.ts'
@@ -13,7 +13,7 @@ export function declareData(file: FileBeside | undefined, variables: PostmanVari
   if (file === undefined) return {}
   const format = rowsFormatOf(file.name)
   // Only the beginning of a large file is available, so drop the last line, which may be incomplete.
-  const text = file.text.length < MOST_OF_DATA_FILE ? file.text : file.text.slice(0, file.text.lastIndexOf('\n'))
+  const text = file.text.length < MAX_OF_DATA_FILE ? file.text : file.text.slice(0, file.text.lastIndexOf('\n'))
   const read = readDataText(format, text, file.name)
   if (!read.ok)
     throw new AppError('bad-input', msg('postman.dataInvalid', { name: file.name }), { problems: read.problems })

@@ -194,7 +194,7 @@ function lengthCheck(of: ScriptValue, operator: Comparison, length: number): str
 
 /** Whether a text or a list contains a value. */
 export function containing(whole: ScriptValue, part: ScriptValue): ScriptValue | null {
-  if (whole.is === 'fixed' && Array.isArray(whole.value)) return amongst(part, whole.value as unknown[])
+  if (whole.is === 'fixed' && Array.isArray(whole.value)) return isOneOf(part, whole.value as unknown[])
   const written = part.is === 'fixed' ? text(part.value) : undefined
   if (written === undefined) return null
   if (whole.is === 'fixed') return known((text(whole.value) ?? '').includes(written))
@@ -212,7 +212,7 @@ export function containing(whole: ScriptValue, part: ScriptValue): ScriptValue |
 }
 
 /** Whether a value is one of several. Statuses become `status in …`, other values a regular expression. */
-export function amongst(value: ScriptValue, choices: readonly unknown[]): ScriptValue | null {
+export function isOneOf(value: ScriptValue, choices: readonly unknown[]): ScriptValue | null {
   if (value.is === 'fixed') return known(choices.includes(value.value))
   const statuses = choices.map((one) => (value.is === 'reason' ? statusOf(String(one)) : Number(one)))
   if ((value.is === 'status' || value.is === 'reason') && statuses.every(Number.isInteger))

@@ -39,7 +39,7 @@ export class Names {
   }
 }
 
-const MOST_NESTED = 40
+const MAX_NESTED = 40
 
 /** Finds the values of expressions without executing them. Null stands for whatever is unknown. */
 export class ScriptEvaluator {
@@ -54,7 +54,7 @@ export class ScriptEvaluator {
   }
 
   valueOf(node: Expression | Super, names: Names): ScriptValue | null {
-    if (this.#depth >= MOST_NESTED) return null
+    if (this.#depth >= MAX_NESTED) return null
     this.#depth += 1
     try {
       return this.#valueOf(node, names)
@@ -90,7 +90,7 @@ export class ScriptEvaluator {
           ? sandboxCall(this.#sandbox, `new ${node.callee.name}`, this.#given(node.arguments, names))
           : null
       case 'ChainExpression':
-        return unheld(this.valueOf(node.expression, names))
+        return optionalMember(this.valueOf(node.expression, names))
       case 'ParenthesizedExpression':
         return this.valueOf(node.expression, names)
       case 'AwaitExpression':
@@ -197,7 +197,7 @@ export class ScriptEvaluator {
     given: readonly (ScriptValue | null)[],
     names: Names,
   ): ScriptValue | null {
-    if (this.#depth >= MOST_NESTED / 2) return null
+    if (this.#depth >= MAX_NESTED / 2) return null
     const inner = new Names(names)
     node.params.forEach((parameter, i) => this.bind(parameter, i < given.length ? given[i]! : NOTHING, inner))
     return this.#execute(node.body, inner)
@@ -288,7 +288,7 @@ export class ScriptEvaluator {
       if (values.every(({ is }) => is === 'json')) return { is: 'either', values }
     }
     // `json && json.token` is the token.
-    if (operator === '&&' && second.is === 'json' && isInside(second, first)) return unheld(second)
+    if (operator === '&&' && second.is === 'json' && isInside(second, first)) return optionalMember(second)
     const other = truth(second)
     if (condition === null || other === null) return null
     const found = operator === '&&' ? both(condition, other) : either(condition, other)
@@ -307,7 +307,7 @@ export class ScriptEvaluator {
 }
 
 /** A member that is read in a way that throws no error, as in `json.user?.id`. */
-function unheld(value: ScriptValue | null): ScriptValue | null {
+function optionalMember(value: ScriptValue | null): ScriptValue | null {
   return value?.is === 'json' ? { ...value, holder: undefined } : value
 }
 

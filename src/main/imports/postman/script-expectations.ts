@@ -1,7 +1,7 @@
 import { formatJsonPath, parseJsonPath } from '../../../shared/task/json-path.ts'
 import { isOfKind, JSON_KINDS, type JsonKind } from '../../../shared/task/json-test.ts'
 import {
-  amongst,
+  isOneOf,
   both,
   compared,
   containing,
@@ -173,7 +173,7 @@ function methodCondition(
       return first.is === 'fixed' && first.value instanceof RegExp ? conditionOf(matching(subject, first.value)) : null
     case 'oneOf':
       return first.is === 'fixed' && Array.isArray(first.value)
-        ? conditionOf(amongst(subject, first.value as unknown[]))
+        ? conditionOf(isOneOf(subject, first.value as unknown[]))
         : null
     case 'status':
       return subject.is === 'status' ? equality(subject, first) : null

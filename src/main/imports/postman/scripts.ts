@@ -37,7 +37,7 @@ export interface ScriptResult {
 /** Names of variables that a script sets. */
 const SET = /\bset(?:\w*Variable)?\(\s*(["'`])(.+?)\1/g
 /** At most this many lines are named for one script. */
-const MOST_LINES = 8
+const MAX_LINES = 8
 
 export class CollectionScripts {
   readonly #variables: PostmanVariables
@@ -142,9 +142,9 @@ function withAuth(request: RequestSpec, auth: AuthSpec, variables: PostmanVariab
 
 /** The script and the lines with code in it. */
 function placeOf({ place, listen }: ScriptEvent, lines: readonly number[]) {
-  const shown = lines.slice(0, MOST_LINES).join(', ')
+  const shown = lines.slice(0, MAX_LINES).join(', ')
   return msg(lines.length === 1 ? 'postman.line' : 'postman.lines', {
     place: `${place}: ${listen}`,
-    lines: lines.length > MOST_LINES ? `${shown}, …` : shown,
+    lines: lines.length > MAX_LINES ? `${shown}, …` : shown,
   })
 }

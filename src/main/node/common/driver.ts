@@ -173,13 +173,13 @@ export interface NodeNotice {
 
 /** Limits that this node sets for itself. The master cannot override them. */
 export interface NodeLimits {
-  /** Most arrivals per second; null: no limit. */
+  /** Maximum number of arrivals per second; null: no limit. */
   maxRate: number | null
   /** Longest run that it accepts, ms; null: no limit. */
   maxDurationMs: number | null
   /**
-   * Most iterations of one run that wait or are in flight. Further ones are dropped and counted. Null: the limit of the
-   * task.
+   * Maximum number of iterations of one run that wait or are in flight. Further ones are dropped and counted. Null: the
+   * limit of the task.
    */
   maxInFlight: number | null
   /** Whether it executes tasks with a script. Default: true. */

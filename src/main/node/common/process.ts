@@ -8,8 +8,8 @@ import type { HeartbeatReply, LastHeartbeat } from '../../backend/cluster-state.
  * find large parts of a task that are stored apart (`redis/large-texts.ts`).
  */
 export const PROTOCOL = { major: 1, minor: 1 }
-/** From this minor version on, nodes understand a load profile whose past is summed up in one piece. */
-export const KNOWS_SUMMED_PAST = 1
+/** From this minor version on, nodes understand a load profile whose past is merged into one piece. */
+export const MINOR_WITH_MERGED_PAST = 1
 
 /** One process of a node. After a restart the node has the same id and another boot. */
 export interface Boot {
@@ -26,31 +26,31 @@ export function newBoot(): string {
   return ulid()
 }
 
-const ORDERED = /^[0-9A-HJKMNP-TV-Z]{26}$/
+const SORTABLE_BOOT = /^[0-9A-HJKMNP-TV-Z]{26}$/
 
 /**
  * Whether `boot` was started after `other`; false if one of them is from the first release. Between machines this
  * compares their clocks, but every node gets the same result.
  */
-function isYounger(boot: string, other: string): boolean {
-  return ORDERED.test(boot) && ORDERED.test(other) && boot > other
+function isNewerBoot(boot: string, other: string): boolean {
+  return SORTABLE_BOOT.test(boot) && SORTABLE_BOOT.test(other) && boot > other
 }
 
 /**
  * Another process counts as alive only if two of its heartbeats are seen at least this far apart, ms. The delayed last
  * heartbeats of a dead process arrive together.
  */
-const APART_MS = 400
+const MIN_HEARTBEAT_GAP_MS = 400
 
 /**
  * `sole`: no other process uses this id. `unsure`: another process sent one heartbeat; it may have ended since.
  * `taken`: the other process is alive, and this one has to stop.
  */
-export type Standing = 'sole' | 'unsure' | 'taken'
+export type IdStatus = 'sole' | 'unsure' | 'taken'
 
 /**
  * Detects another living process with the id of this node, as after copying its data folder or its machine. Nodes claim
- * their id at the start (`settledId`). So this only happens if the other process is of the first release, which
+ * their id at the start (`resolveNodeId`). So this only happens if the other process is of the first release, which
  * claims nothing, or if this one was cut off for so long that it counted as dead. If both have this detector, the newer
  * process continues.
  */
@@ -71,9 +71,9 @@ export class DuplicateIdDetector {
   }
 
   /** Evaluates a heartbeat's reply that arrived at `at`, monotonic ms. */
-  check({ other = null, now }: Pick<HeartbeatReply, 'other' | 'now'>, at: number): Standing {
+  check({ other = null, now }: Pick<HeartbeatReply, 'other' | 'now'>, at: number): IdStatus {
     const seen =
-      other !== null && this.#seenAt !== null && other.at > this.#seenAt && !isYounger(this.#boot, other.boot)
+      other !== null && this.#seenAt !== null && other.at > this.#seenAt && !isNewerBoot(this.#boot, other.boot)
         ? other
         : null
     this.#seenAt = now
@@ -81,7 +81,7 @@ export class DuplicateIdDetector {
       this.#other = { boot: seen.boot, beat: seen.beat, since: at, last: at }
     if (this.#other === null) return 'sole'
     if (seen !== null) {
-      if (seen.beat !== this.#other.beat && at - this.#other.since >= APART_MS) return 'taken'
+      if (seen.beat !== this.#other.beat && at - this.#other.since >= MIN_HEARTBEAT_GAP_MS) return 'taken'
       this.#other.last = at
     }
     if (at - this.#other.last <= QUIET_MS) return 'unsure'

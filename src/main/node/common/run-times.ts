@@ -7,13 +7,13 @@ export interface LeadTimes {
   /** From the moment when all nodes are ready to the first arrival. */
   startMs: number
   /** For a change of rate, a stop, and load that no node executes now. */
-  orderMs: number
+  commandMs: number
   /** For a share that moves between two live nodes: one gives it up, acknowledges that, then the other gets it. */
   moveMs: number
 }
 
-const ALONE: LeadTimes = { startMs: 10, orderMs: 50, moveMs: 50 }
-const TOGETHER: LeadTimes = { startMs: 1000, orderMs: 300, moveMs: 3000 }
+const ONE_NODE: LeadTimes = { startMs: 10, commandMs: 50, moveMs: 50 }
+const SEVERAL_NODES: LeadTimes = { startMs: 1000, commandMs: 300, moveMs: 3000 }
 /** A manifest is assumed to arrive within this many round trips of the slowest node. */
 const ROUND_TRIPS = 5
 /**
@@ -27,12 +27,12 @@ export const LONGEST_MOVE_MS = LEADS_PER_MOVE * LONGEST_LEAD_MS
 
 /** `nodes`: those that execute the run; `self`: the master's own node. */
 export function leadTimes(nodes: readonly Pick<NodeInfo, 'id' | 'rttMs'>[], self: string): LeadTimes {
-  if (nodes.every(({ id }) => id === self)) return ALONE
+  if (nodes.every(({ id }) => id === self)) return ONE_NODE
   const leadMs = Math.min(LONGEST_LEAD_MS, ROUND_TRIPS * Math.max(...nodes.map(({ rttMs }) => rttMs)))
   return {
-    startMs: Math.max(TOGETHER.startMs, leadMs),
-    orderMs: Math.max(TOGETHER.orderMs, leadMs),
-    moveMs: Math.max(TOGETHER.moveMs, LEADS_PER_MOVE * leadMs),
+    startMs: Math.max(SEVERAL_NODES.startMs, leadMs),
+    commandMs: Math.max(SEVERAL_NODES.commandMs, leadMs),
+    moveMs: Math.max(SEVERAL_NODES.moveMs, LEADS_PER_MOVE * leadMs),
   }
 }
 

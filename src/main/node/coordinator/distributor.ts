@@ -10,8 +10,15 @@ import { isLive } from '../../../shared/task/transition.ts'
 import type { MasterDeps } from '../common/driver.ts'
 import { bootKey } from '../common/process.ts'
 import type { ClusterNodes } from '../master/cluster-nodes.ts'
+import { ManifestCommits } from '../master/manifest-commits.ts'
 import type { NodeSettings } from '../master/node-commands.ts'
-import { executingParts, fractionOf, openedRun, partOf, type ActiveRunState } from '../run/active-run-state.ts'
+import {
+  executingParticipants,
+  fractionOf,
+  openedRun,
+  participantOf,
+  type ActiveRunState,
+} from '../run/active-run-state.ts'
 import type { ActiveRun } from '../run/active-run.ts'
 import { Round } from '../run/round.ts'
 import type { RunClock } from '../run/run-clock.ts'
@@ -47,9 +54,10 @@ export class Distributor {
   readonly #nodes: ClusterNodes
   readonly #settings: NodeSettings
   readonly #runs: Runs
+  readonly #commits: ManifestCommits
   readonly #manifests: ManifestWriter
   /** All runs of this term, including ended ones: an outdated command must not start one of them again. */
-  readonly #known: Set<string>
+  readonly #seenRunIds: Set<string>
   /** Revision of the last command per task that was reported as carried out, and when, monotonic ms. */
   readonly #reported = new Map<string, { revision: number; at: number }>()
 
@@ -58,18 +66,19 @@ export class Distributor {
     this.#nodes = nodes
     this.#settings = settings
     this.#runs = runs
-    this.#manifests = new ManifestWriter(deps, nodes, settings)
-    this.#known = new Set([...runs.active.keys(), ...runs.wholes.keys()])
+    this.#commits = new ManifestCommits(deps)
+    this.#manifests = new ManifestWriter(this.#commits, nodes, settings)
+    this.#seenRunIds = new Set([...runs.active.keys(), ...runs.wholes.keys()])
   }
 
   /** Revision of the manifests in force. */
   get revision(): number {
-    return this.#manifests.revision
+    return this.#commits.revision
   }
 
   /** The highest revision that was ever tried, and the manifests as last written. */
-  get memory(): ManifestWriter['memory'] {
-    return this.#manifests.memory
+  get memory(): ManifestCommits['memory'] {
+    return this.#commits.memory
   }
 
   /** One round. `pending`: tasks with a command to carry out. */
@@ -78,7 +87,7 @@ export class Distributor {
     await this.#loadTasks()
     const round = this.#round()
     for (const task of pending) await this.#apply(task, round)
-    const runs = this.#steerable()
+    const runs = this.#changeableRuns()
     for (const run of runs) run.readReports(round)
     this.#stopOutdated(round)
     if ((await this.#giveUpLost(round)) === 'fenced') return
@@ -99,7 +108,7 @@ export class Distributor {
       nodes: this.#nodes,
       settings: this.#settings,
       rebalance,
-      stamp: this.#manifests.stamp,
+      stamp: this.#commits.stamp,
       strategy,
       self: workDriver.info.id,
       runs: this.#all().map(({ state }) => state),
@@ -116,7 +125,7 @@ export class Distributor {
   /**
    * Runs that can be changed. A change takes effect at an instant of the run, so the run's elapsed time must be known.
    */
-  #steerable(): RunManager[] {
+  #changeableRuns(): RunManager[] {
     return [...this.#runs.active.values()].filter(({ run }) => this.#runs.clock.isSynced(run))
   }
 
@@ -125,7 +134,7 @@ export class Distributor {
    * older copy.
    */
   #stopOutdated(round: Round): void {
-    for (const manager of this.#steerable())
+    for (const manager of this.#changeableRuns())
       if (manager.task !== null && manager.task.runId !== manager.run.state.run.id) manager.stop(manager.task, round)
   }
 
@@ -137,9 +146,9 @@ export class Distributor {
       if (task.status === 'pending-run') return this.#start(task, round)
       return isLive(task.status) ? this.#endOrphaned(task) : undefined
     }
-    if (whole !== undefined) note(whole, task)
+    if (whole !== undefined) keepNewest(whole, task)
     for (const { manager, command } of commands) {
-      note(manager, command)
+      keepNewest(manager, command)
       if (!this.#runs.clock.isSynced(manager.run)) continue
       if (command.status === 'pending-rate-change') manager.changeRate(command, round)
       if (command.status === 'pending-stop') manager.stop(command, round)
@@ -159,12 +168,12 @@ export class Distributor {
     if (
       task.runId === null ||
       round.usable().length === 0 ||
-      this.#known.has(task.runId) ||
-      [task.runId, ...partIds(task.runId, task.spec)].some((runId) => ended.standing(runId) !== null)
+      this.#seenRunIds.has(task.runId) ||
+      [task.runId, ...partIds(task.runId, task.spec)].some((runId) => ended.status(runId) !== null)
     )
       return
     for (const other of active.values()) if (isRunOf(other.run.state.run, task)) other.task = task
-    this.#known.add(task.runId)
+    this.#seenRunIds.add(task.runId)
     try {
       const managers = partsOf(task).map((part) => this.#open(part, task.runId!, round))
       const whole = hasScenarios(task.spec) ? this.#openWhole(task, task.runId, managers) : null
@@ -175,7 +184,7 @@ export class Distributor {
       for (const manager of managers) active.set(manager.run.state.run.id, manager)
     } catch (error) {
       if (!(error instanceof AppError) || error.code !== 'bad-input') {
-        this.#known.delete(task.runId)
+        this.#seenRunIds.delete(task.runId)
         throw error // cluster state or task store unreachable: tried again
       }
       await this.#deps.tasks.change(task.id, {
@@ -204,11 +213,11 @@ export class Distributor {
    * term has stored the end of the run already, the task store has lost data: a new term starts from what is left.
    */
   async #endOrphaned(task: Task): Promise<void> {
-    const standing = this.#runs.ended.standing(task.runId ?? '')
-    if (standing === 'on-its-way') return
+    const status = this.#runs.ended.status(task.runId ?? '')
+    if (status === 'pending') return
     const now = await this.#deps.tasks.task(task.id)
     if (now?.revision !== task.revision || now.status !== task.status) return
-    if (standing === 'stored' || this.#known.has(task.runId ?? '')) return this.#deps.term.fenced()
+    if (status === 'stored' || this.#seenRunIds.has(task.runId ?? '')) return this.#deps.term.fenced()
     const hasBegun = task.status !== 'pending-stop' || (await this.#deps.tasks.run(task.runId ?? '')) !== null
     const reason = hasBegun ? msg('run.lost') : msg('run.notBegun')
     await this.#deps.tasks.change(task.id, { type: 'aborted', ...runOf(task), ...texts({ reason }) })
@@ -219,20 +228,22 @@ export class Distributor {
    */
   async #giveUpLost(round: Round): Promise<'done' | 'fenced'> {
     for (;;) {
-      const executing = new Set(this.#steerable().flatMap(({ run }) => executingParts(run.state).map(bootKey)))
+      const executing = new Set(
+        this.#changeableRuns().flatMap(({ run }) => executingParticipants(run.state).map(bootKey)),
+      )
       const lost = this.#nodes.lost().filter((node) => executing.has(bootKey(node)))
       if (lost.length === 0) return 'done'
       const outcome = await this.#manifests.write(this.#all(), lost)
       if (outcome === 'fenced') return outcome
-      if (outcome !== 'done') this.#nodes.acquit(outcome.alive)
+      if (typeof outcome === 'object') this.#nodes.acquit(outcome.alive)
       else this.#markLost(lost, round)
     }
   }
 
   #markLost(lost: readonly { nodeId: string; boot: string }[], { now }: Round): void {
     const keys = new Set(lost.map(bootKey))
-    for (const { run } of this.#steerable())
-      for (const part of executingParts(run.state)) if (keys.has(bootKey(part))) run.lose(part, now)
+    for (const { run } of this.#changeableRuns())
+      for (const node of executingParticipants(run.state)) if (keys.has(bootKey(node))) run.giveUp(node, now)
     for (const { nodeId } of lost) this.#nodes.countLoss(nodeId)
   }
 
@@ -272,7 +283,7 @@ export class Distributor {
 }
 
 /** Notes the newest version of a task. The list of pending tasks may be older. */
-function note(run: { task: Task | null }, task: Task): void {
+function keepNewest(run: { task: Task | null }, task: Task): void {
   if (task.revision >= (run.task?.revision ?? 0)) run.task = task
 }
 
@@ -282,8 +293,8 @@ function isRunOf({ taskId }: Run, { id }: Task): boolean {
 
 /** Whether all nodes follow the command. */
 function isCarriedOut({ manager, command }: { manager: RunManager; command: Task }): boolean {
-  const { order, orderNo, wantedRate } = manager.run.state
-  if (order !== null) return false
+  const { command: pendingCommand, orderNo, wantedRate } = manager.run.state
+  if (pendingCommand !== null) return false
   return command.status !== 'pending-rate-change' || (orderNo >= command.revision && wantedRate === command.wantedRate)
 }
 
@@ -302,11 +313,11 @@ function firstStateOf({ scenario, task }: TaskPart, wholeId: string, round: Roun
   const state = { ...opened, run: { ...opened.run, ...scenarioOf } }
   const nodes = round.usable()
   const shares = round.firstShares(nodes, state)
-  const parts = nodes
-    .map((node, index) => partOf(node, shares[index] ?? [], round.now))
-    .filter((part) => fractionOf(part) > 0)
-  if (parts.length === 0) throw new AppError('bad-input', msg('run.noCapacity'))
-  return { ...state, parts, sharers: parts.length }
+  const participants = nodes
+    .map((node, index) => participantOf(node, shares[index] ?? [], round.now))
+    .filter((participant) => fractionOf(participant) > 0)
+  if (participants.length === 0) throw new AppError('bad-input', msg('run.noCapacity'))
+  return { ...state, participants, dividedAmong: participants.length }
 }
 
 function runOf({ runId }: Task): { runId?: string } {

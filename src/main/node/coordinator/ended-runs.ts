@@ -13,9 +13,9 @@ const RETRY_MS = 5000
  * it. `lost`: some of its data is missing, so that it cannot be continued.
  */
 type Ended =
-  | { standing: 'stored'; at: number }
-  | { standing: 'inherited' | 'lost' }
-  | { standing: 'unstored'; archive: RunArchive }
+  | { status: 'stored'; at: number }
+  | { status: 'inherited' | 'lost' }
+  | { status: 'unstored'; archive: RunArchive }
 
 /** Runs that have ended. The cluster state keeps them for a while, the task store permanently. */
 export class EndedRuns {
@@ -26,26 +26,26 @@ export class EndedRuns {
   /** `inherited`: runs that had already ended when this term began. `lost`: runs that cannot be continued. */
   constructor(deps: MasterDeps, inherited: readonly string[], lost: readonly string[] = []) {
     this.#deps = deps
-    for (const runId of inherited) this.#runs.set(runId, { standing: 'inherited' })
-    for (const runId of lost) this.#runs.set(runId, { standing: 'lost' })
+    for (const runId of inherited) this.#runs.set(runId, { status: 'inherited' })
+    for (const runId of lost) this.#runs.set(runId, { status: 'lost' })
   }
 
   /** Whether the result of a run is stored or still has to be stored. Null: this term knows of no end of the run. */
-  standing(runId: string): 'on-its-way' | 'stored' | null {
+  status(runId: string): 'pending' | 'stored' | null {
     const run = this.#runs.get(runId)
-    return run === undefined ? null : run.standing === 'stored' ? 'stored' : 'on-its-way'
+    return run === undefined ? null : run.status === 'stored' ? 'stored' : 'pending'
   }
 
   add(runId: string, archive: RunArchive, isStored: boolean): void {
-    this.#runs.set(runId, isStored ? this.#stored() : { standing: 'unstored', archive })
+    this.#runs.set(runId, isStored ? this.#stored() : { status: 'unstored', archive })
   }
 
   /** Stores results that are missing in the task store, and removes old runs from the cluster state. */
-  async tidy(): Promise<void> {
+  async storeAndCleanUp(): Promise<void> {
     for (const [runId, run] of [...this.#runs])
-      if (run.standing === 'inherited') this.#runs.set(runId, await this.#inherit(runId))
+      if (run.status === 'inherited') this.#runs.set(runId, await this.#inherit(runId))
     await this.#retry()
-    await this.#forget()
+    await this.#removeOld()
   }
 
   async #inherit(runId: string): Promise<Ended> {
@@ -63,28 +63,28 @@ export class EndedRuns {
     const archive = new RunArchive(run, tasks, onNotice)
     const events = live.events.slice((await tasks.events(runId)).length)
     const isStored = (await archive.append(points, events)) && (await archive.close(summary, endReportOf(summary)))
-    return isStored ? this.#stored() : { standing: 'unstored', archive }
+    return isStored ? this.#stored() : { status: 'unstored', archive }
   }
 
   async #retry(): Promise<void> {
     if (this.#deps.now() < this.#retryAt) return
     for (const [runId, run] of this.#runs) {
-      if (run.standing !== 'unstored') continue
+      if (run.status !== 'unstored') continue
       this.#retryAt = this.#deps.now() + RETRY_MS
       if (!(await run.archive.retry())) return
       this.#runs.set(runId, this.#stored())
     }
   }
 
-  async #forget(): Promise<void> {
+  async #removeOld(): Promise<void> {
     for (const [runId, run] of [...this.#runs]) {
-      if (run.standing !== 'lost' && (run.standing !== 'stored' || this.#deps.now() - run.at < REMEMBERED_MS)) continue
+      if (run.status !== 'lost' && (run.status !== 'stored' || this.#deps.now() - run.at < REMEMBERED_MS)) continue
       await this.#deps.cluster.forget(runId)
       this.#runs.delete(runId)
     }
   }
 
   #stored(): Ended {
-    return { standing: 'stored', at: this.#deps.now() }
+    return { status: 'stored', at: this.#deps.now() }
   }
 }

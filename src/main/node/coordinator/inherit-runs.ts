@@ -26,20 +26,20 @@ export function inheritRuns(deps: MasterDeps, onChange: () => void): InheritedRu
     else inherited.active.set(saved.runId, manager)
   }
   for (const saved of aggregates.filter(({ state }) => isWhole(state))) inheritWhole(saved, inherited, deps)
-  return withoutRest(inherited)
+  return withoutOrphanedScenarios(inherited)
 }
 
 /** Moves scenario runs to the lost ones if the run of the whole does not exist or cannot be continued. */
-function withoutRest({ active, wholes, ended, lost }: InheritedRuns): InheritedRuns {
-  const isRest = (runId: string): boolean => {
+function withoutOrphanedScenarios({ active, wholes, ended, lost }: InheritedRuns): InheritedRuns {
+  const isOrphaned = (runId: string): boolean => {
     const whole = wholeOf(runId)
     return whole !== null && !wholes.has(whole.id) && !ended.includes(whole.id)
   }
   return {
-    active: new Map([...active].filter(([runId]) => !isRest(runId))),
+    active: new Map([...active].filter(([runId]) => !isOrphaned(runId))),
     wholes,
-    ended: ended.filter((runId) => !isRest(runId)),
-    lost: [...lost, ...[...active.keys(), ...ended].filter(isRest)],
+    ended: ended.filter((runId) => !isOrphaned(runId)),
+    lost: [...lost, ...[...active.keys(), ...ended].filter(isOrphaned)],
   }
 }
 

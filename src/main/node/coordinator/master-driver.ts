@@ -16,7 +16,7 @@ import { ResultProcessor } from './result-processor.ts'
 const REMEMBER_EVERY_MS = 5000
 /** Pause between two rounds per node, ms: 100 ms for a thousand nodes. */
 const REST_MS_PER_NODE = 0.1
-const MOST_REST_MS = 200
+const MAX_REST_MS = 200
 
 /**
  * The master's side of load testing, for one term. It continues from what the previous master committed. When the term
@@ -142,7 +142,7 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
    * time checking the nodes.
    */
   protected get restMs(): number {
-    return Math.min(MOST_REST_MS, Math.floor(this.clusterNodes.size * REST_MS_PER_NODE))
+    return Math.min(MAX_REST_MS, Math.floor(this.clusterNodes.size * REST_MS_PER_NODE))
   }
 
   #processResults(signal: AbortSignal): Promise<void> {

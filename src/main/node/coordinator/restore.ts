@@ -28,8 +28,8 @@ export async function restoreLost(
   const isBlank = snapshot.revision === 0 && snapshot.aggregates.length === 0
   if (memory === null || (snapshot.epoch > rememberedEpoch && !isBlank)) return snapshot
   const lost = memory.runs.filter((run) => isLost(run, snapshot))
-  const hasLostOrders = (memory.manifests[0]?.revision ?? 0) > snapshot.revision
-  if (lost.length === 0 && !hasLostOrders) return snapshot
+  const hasLostManifests = (memory.manifests[0]?.revision ?? 0) > snapshot.revision
+  if (lost.length === 0 && !hasLostManifests) return snapshot
   const running = new Set(memory.runs.map(({ task }) => task.id)) // `memory.runs` has newer versions of these
   for (const task of memory.tasks) if (!running.has(task.id)) await deps.tasks.putBack(task)
   for (const run of lost) if (!(await putBack(run, snapshot, deps))) return null
@@ -49,7 +49,7 @@ export async function restoreLost(
   }))
   return {
     ...snapshot,
-    manifests: hasLostOrders ? memory.manifests : snapshot.manifests,
+    manifests: hasLostManifests ? memory.manifests : snapshot.manifests,
     aggregates: [...kept, ...restored],
   }
 }
@@ -57,7 +57,10 @@ export async function restoreLost(
 /** All samples are read from the start: after data loss their positions may have changed. */
 const FROM_THE_START = ''
 
-/** Whether the stored run is missing or older than the remembered one. The copy with more samples counted is newer. */
+/**
+ * Whether the stored run is missing or older than the remembered one. The copy that has counted more samples is the
+ * newer one.
+ */
 function isLost({ run, aggregate }: RememberedRun, { aggregates }: Snapshot): boolean {
   const stored = aggregates.find(({ runId }) => runId === run.id)
   if (stored === undefined) return true

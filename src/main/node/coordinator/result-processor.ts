@@ -64,8 +64,9 @@ export class ResultProcessor {
     if (intents.length > 0) this.#hooks.onCommands(intents)
     if (!this.#add(results)) this.#readAgain()
     for (const run of [...this.#runs.values()]) await this.#advance(run)
-    for (const whole of [...this.#wholes.values()]) if (whole.hasNews || whole.isOver) await this.#advanceWhole(whole)
-    await this.#ended.tidy()
+    for (const whole of [...this.#wholes.values()])
+      if (whole.hasChanges || whole.isOver) await this.#advanceWhole(whole)
+    await this.#ended.storeAndCleanUp()
   }
 
   /** Adds all samples to their runs. False if some numbers were skipped. */

@@ -1,12 +1,12 @@
 import { texts } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { JobPart, Manifest, NodeInfo, Share } from '../../../shared/cluster/cluster.ts'
-import type { Commit, Job, JobStanding, PieceOutcome } from '../../backend/cluster-state.ts'
+import type { Job, JobStanding, PieceOutcome } from '../../backend/cluster-state.ts'
 import type { MasterDeps, MasterDriver } from '../common/driver.ts'
 import { bootKey } from '../common/process.ts'
 import { rounds } from '../common/rounds.ts'
-import type { ClusterNodes } from '../master/cluster-nodes.ts'
 import { BaseMasterDriver } from '../master/base-master-driver.ts'
+import { ManifestCommits } from '../master/manifest-commits.ts'
 import { NodeCommands, NodeSettings } from '../master/node-commands.ts'
 import { firstShares } from '../shares/sharing.ts'
 import type { Strategy } from '../shares/strategies.ts'
@@ -32,7 +32,8 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
   readonly #plan: JobPlan
   readonly #nodeCommands: NodeCommands
   readonly #shares: JobShares
-  readonly #manifests: JobManifests
+  readonly #settings: NodeSettings
+  readonly #manifests: ManifestCommits
   /** Null before jobs were first read: until then no work may be taken from a node. */
   #open: JobStanding[] | null = null
 
@@ -43,10 +44,10 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
       strategy,
     } = deps
     this.#plan = plan
-    const settings = new NodeSettings(snapshot.manifests)
-    this.#nodeCommands = new NodeCommands(deps, this.clusterNodes, settings)
+    this.#settings = new NodeSettings(snapshot.manifests)
+    this.#nodeCommands = new NodeCommands(deps, this.clusterNodes, this.#settings)
     this.#shares = new JobShares(strategy, snapshot.manifests)
-    this.#manifests = new JobManifests(deps, this.clusterNodes, settings)
+    this.#manifests = new ManifestCommits(deps)
   }
 
   /** Nothing to remember: jobs are only in the cluster state. */
@@ -71,9 +72,11 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
         const asked = await cluster.intents(term.lease)
         if (!asked.ok) return term.fenced()
         this.#nodeCommands.add(asked.value)
-        const ours = (await cluster.jobs.all()).filter(({ kind, finished }) => kind === this.#plan.kind && !finished)
-        for (const { id } of ours.filter(({ pieces, done }) => done >= pieces)) await this.#conclude(id)
-        this.#open = ours.filter(({ pieces, done }) => done < pieces)
+        const unfinished = (await cluster.jobs.all()).filter(
+          ({ kind, finished }) => kind === this.#plan.kind && !finished,
+        )
+        for (const { id } of unfinished.filter(({ pieces, done }) => done >= pieces)) await this.#conclude(id)
+        this.#open = unfinished.filter(({ pieces, done }) => done < pieces)
         this.distributeNow()
       },
       {
@@ -97,7 +100,7 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
           this.#open.map(({ id }) => id),
           this.clusterNodes.usable(),
         )
-        await this.#manifests.write((nodeId) => this.#shares.partsOf(nodeId), this.clusterNodes.lost())
+        await this.#writeManifests()
       },
       { ...this.every(signal), subscribe: this.distributions },
     )
@@ -105,6 +108,24 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
 
   protected get restMs(): number {
     return REST_MS
+  }
+
+  /** Also removes lost nodes from the cluster, unless one of them turns out to be alive. */
+  async #writeManifests(): Promise<void> {
+    const contents = this.clusterNodes
+      .known()
+      .map(({ id: nodeId, boot }) => ({
+        nodeId,
+        boot,
+        orders: this.#settings.of(nodeId, boot),
+        jobs: this.#shares.partsOf(nodeId),
+      }))
+    const outcome = await this.#manifests.write(
+      JSON.stringify(contents),
+      (header) => contents.map((content) => ({ ...content, ...header, assignments: [] })),
+      this.clusterNodes.lost(),
+    )
+    if (typeof outcome === 'object') this.clusterNodes.acquit(outcome.alive)
   }
 
   async #conclude(jobId: string): Promise<void> {
@@ -123,47 +144,6 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
 /** The outcome of a piece that counts as done, but whose stored outcome is forged or damaged. */
 const LOST: PieceOutcome = { ok: false, ...texts({ why: msg('job.resultDamaged') }) }
 
-/** Writes the manifests of nodes that work on jobs, in one commit and only if something in them has changed. */
-class JobManifests {
-  readonly #deps: Pick<MasterDeps, 'cluster' | 'term'>
-  readonly #nodes: ClusterNodes
-  readonly #settings: NodeSettings
-  #revision: number
-  /** Each attempt uses a new number, because the result of a failed one may be unknown. */
-  #attempt: number
-  #written = ''
-
-  constructor(deps: Pick<MasterDeps, 'cluster' | 'term'>, nodes: ClusterNodes, settings: NodeSettings) {
-    this.#deps = deps
-    this.#nodes = nodes
-    this.#settings = settings
-    this.#revision = deps.term.snapshot.revision
-    this.#attempt = this.#revision
-  }
-
-  /**
-   * `partsOf`: the parts that a node has to do. `removed`: lost nodes to remove from the cluster, unless one turns out
-   * to be alive.
-   */
-  async write(partsOf: (nodeId: string) => JobPart[], removed: Commit['removed']): Promise<void> {
-    const { cluster, term } = this.#deps
-    const wanted = this.#nodes
-      .known()
-      .map(({ id: nodeId, boot }) => ({ nodeId, boot, orders: this.#settings.of(nodeId, boot), jobs: partsOf(nodeId) }))
-    const outline = JSON.stringify(wanted)
-    if (outline === this.#written && removed.length === 0) return
-    const revision = ++this.#attempt
-    const { epoch, token } = term.lease
-    const manifests = wanted.map((manifest): Manifest => ({ ...manifest, epoch, token, revision, assignments: [] }))
-    const committed = await cluster.commit(term.lease, { expectRevision: this.#revision, revision, manifests, removed })
-    if (committed.ok && typeof committed.value === 'object') return this.#nodes.acquit(committed.value.alive)
-    // If another master has written, start a new term from the current state.
-    if (!committed.ok || committed.value === 'conflict') return term.fenced()
-    this.#revision = revision
-    this.#written = outline
-  }
-}
-
 /**
  * Divides each job among all available nodes by the strategy's weights, again when the nodes change. Nodes skip pieces
  * that are done. Unlike with load, shares may overlap for a while: a piece that is done twice counts once.
@@ -176,9 +156,9 @@ class JobShares {
   /** `manifests`: of the previous master. Their division stays as long as the nodes are the same. */
   constructor(strategy: Strategy, manifests: readonly Manifest[]) {
     this.#strategy = strategy
-    const carrying = manifests.filter(({ jobs = [] }) => jobs.length > 0)
-    this.#nodes = keyOf(carrying)
-    for (const { nodeId, jobs = [] } of carrying)
+    const withJobs = manifests.filter(({ jobs = [] }) => jobs.length > 0)
+    this.#nodes = keyOf(withJobs)
+    for (const { nodeId, jobs = [] } of withJobs)
       for (const { jobId, share } of jobs) this.#of(jobId).set(nodeId, share)
   }
 

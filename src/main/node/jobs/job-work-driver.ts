@@ -37,8 +37,8 @@ class AssignedJobs implements Carried {
   readonly #jobs: JobState
   readonly #work: JobWork
   readonly #hooks: CarriedHooks
-  readonly #parts = new Map<string, JobPart>()
-  #resting = false
+  readonly #parts = new Map<string, AssignedPieces>()
+  #isPaused = false
 
   constructor(jobs: JobState, work: JobWork, hooks: CarriedHooks) {
     this.#jobs = jobs
@@ -84,10 +84,10 @@ class AssignedJobs implements Carried {
   }
 
   extendLease(untilMs: number): void {
-    const resting = untilMs === 0
-    if (resting === this.#resting) return
-    this.#resting = resting
-    for (const part of this.#parts.values()) part.rest(resting)
+    const isPaused = untilMs === 0
+    if (isPaused === this.#isPaused) return
+    this.#isPaused = isPaused
+    for (const part of this.#parts.values()) part.setPaused(isPaused)
   }
 
   rejoin(): void {
@@ -104,32 +104,32 @@ class AssignedJobs implements Carried {
     this.#parts.clear()
   }
 
-  #partOf(jobId: string): JobPart {
-    const part = this.#parts.get(jobId) ?? new JobPart(jobId, this.#work, this.#jobs, this.#hooks)
-    if (!this.#parts.has(jobId)) part.rest(this.#resting)
+  #partOf(jobId: string): AssignedPieces {
+    const part = this.#parts.get(jobId) ?? new AssignedPieces(jobId, this.#work, this.#jobs, this.#hooks)
+    if (!this.#parts.has(jobId)) part.setPaused(this.#isPaused)
     this.#parts.set(jobId, part)
     return part
   }
 }
 
 /** Pause before a failed step is tried again, ms. */
-const AGAIN_MS = 1000
+const RETRY_MS = 1000
 
 /** The pieces of one job that belong to one node. */
-class JobPart {
+class AssignedPieces {
   readonly #jobId: string
   readonly #work: JobWork
   readonly #jobs: JobState
   readonly #hooks: Pick<CarriedHooks, 'onChange' | 'onTrouble'>
   readonly #ended = new AbortController()
-  readonly #inHand = new Set<number>()
+  readonly #inProgress = new Set<number>()
   readonly #done = new Set<number>()
   #job: Job | null = null
   /** Pieces still to be done, in order. */
   #queue: number[] = []
   #share: Share = []
-  #learning = false
-  #resting = false
+  #isLoading = false
+  #isPaused = false
 
   constructor(jobId: string, work: JobWork, jobs: JobState, hooks: Pick<CarriedHooks, 'onChange' | 'onTrouble'>) {
     this.#jobId = jobId
@@ -140,7 +140,7 @@ class JobPart {
 
   /** Whether pieces are in progress or still to be done. */
   get isBusy(): boolean {
-    return !this.#ended.signal.aborted && (this.#learning || this.#inHand.size > 0 || this.#queue.length > 0)
+    return !this.#ended.signal.aborted && (this.#isLoading || this.#inProgress.size > 0 || this.#queue.length > 0)
   }
 
   /**
@@ -150,13 +150,13 @@ class JobPart {
   setShare(share: Share): void {
     if (JSON.stringify(share) === JSON.stringify(this.#share)) return
     this.#share = share
-    if (!this.#learning) void this.#learn()
+    if (!this.#isLoading) void this.#loadProgress()
   }
 
-  /** `resting`: the node has lost contact with the cluster; no new pieces are started. */
-  rest(resting: boolean): void {
-    this.#resting = resting
-    this.#fill()
+  /** No new pieces are started while the node has no contact with the cluster. */
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused
+    this.#startPieces()
   }
 
   end(): void {
@@ -164,43 +164,43 @@ class JobPart {
   }
 
   /** Reads which pieces are done already, by any node. */
-  async #learn(): Promise<void> {
-    this.#learning = true
-    this.#job ??= (await this.#again(() => this.#jobs.job(this.#jobId))) ?? null
-    for (const piece of (await this.#again(() => this.#jobs.delivered(this.#jobId))) ?? []) this.#done.add(piece)
-    this.#learning = false
-    this.#queue = this.#owned().filter((piece) => !this.#done.has(piece) && !this.#inHand.has(piece))
-    this.#fill()
+  async #loadProgress(): Promise<void> {
+    this.#isLoading = true
+    this.#job ??= (await this.#withRetries(() => this.#jobs.job(this.#jobId))) ?? null
+    for (const piece of (await this.#withRetries(() => this.#jobs.delivered(this.#jobId))) ?? []) this.#done.add(piece)
+    this.#isLoading = false
+    this.#queue = this.#ownPieces().filter((piece) => !this.#done.has(piece) && !this.#inProgress.has(piece))
+    this.#startPieces()
   }
 
-  #fill(): void {
+  #startPieces(): void {
     while (
-      this.#inHand.size < (this.#work.parallel ?? 1) &&
-      !this.#learning &&
-      !this.#resting &&
+      this.#inProgress.size < (this.#work.parallel ?? 1) &&
+      !this.#isLoading &&
+      !this.#isPaused &&
       !this.#ended.signal.aborted
     ) {
       const piece = this.#queue.shift()
       if (piece === undefined || this.#job === null) break
-      this.#inHand.add(piece)
-      void this.#bring(this.#job, piece).then(() => {
-        this.#inHand.delete(piece)
-        this.#fill()
+      this.#inProgress.add(piece)
+      void this.#doAndDeliver(this.#job, piece).then(() => {
+        this.#inProgress.delete(piece)
+        this.#startPieces()
       })
     }
     if (!this.isBusy) this.#hooks.onChange()
   }
 
-  #owned(): number[] {
+  #ownPieces(): number[] {
     if (this.#job?.kind !== this.#work.kind) return []
     return Array.from({ length: this.#job.pieces }, (_, piece) => piece).filter((piece) => owns(this.#share, piece + 1))
   }
 
   /** Does a piece and delivers its outcome, unless it was interrupted. */
-  async #bring(job: Job, piece: number): Promise<void> {
+  async #doAndDeliver(job: Job, piece: number): Promise<void> {
     const outcome = await this.#outcomeOf(job, piece)
     const deliver = (what: PieceOutcome): Promise<boolean | undefined> =>
-      this.#again(() => this.#jobs.deliver(job.id, piece, what))
+      this.#withRetries(() => this.#jobs.deliver(job.id, piece, what))
     if ((await deliver(outcome)) === undefined)
       await deliver({ ok: false, ...texts({ why: msg('job.resultTooLarge') }) })
     this.#done.add(piece)
@@ -215,14 +215,14 @@ class JobPart {
   }
 
   /** Repeats a step until it succeeds. Returns undefined if this part has ended, and if the step can never succeed. */
-  async #again<T>(step: () => Promise<T>): Promise<T | undefined> {
+  async #withRetries<T>(step: () => Promise<T>): Promise<T | undefined> {
     while (!this.#ended.signal.aborted) {
       try {
         return await step()
       } catch (error) {
         this.#hooks.onTrouble(error)
         if (error instanceof AppError && error.code === 'bad-input') return undefined
-        await new Promise((resolve) => setTimeout(resolve, AGAIN_MS))
+        await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
       }
     }
     return undefined

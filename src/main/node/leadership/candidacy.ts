@@ -11,7 +11,7 @@ import { byScore } from './succession.ts'
  * safety of the cluster does not depend on this: the lease guarantees that there is only one master. It determines how
  * soon the cluster gets a master, and how good a one, without all candidates trying at once.
  */
-export interface MastershipSeen {
+export interface MasterObservation {
   /** Highest epoch known. */
   maxEpoch: number
   /** From the last heartbeat's reply; null: there was none yet. */
@@ -19,18 +19,18 @@ export interface MastershipSeen {
   /** When that heartbeat was sent. All times here are of this node's monotonic clock, ms. */
   askedAt: number
   /** Since when there has been no master; null: there is one. */
-  vacantSince: number | null
+  noMasterSince: number | null
   /** Since when the master's lock has not been renewed. */
   unrenewedSince: number
   /** The last known master. */
   lastMaster: string | null
 }
 
-export const NOTHING_SEEN: MastershipSeen = {
+export const NO_OBSERVATION: MasterObservation = {
   maxEpoch: 0,
   reply: null,
   askedAt: 0,
-  vacantSince: null,
+  noMasterSince: null,
   unrenewedSince: 0,
   lastMaster: null,
 }
@@ -43,12 +43,12 @@ const LAST_RANK = 20
  * no contact itself does not count.
  */
 export function recordHeartbeat(
-  before: MastershipSeen,
+  before: MasterObservation,
   reply: HeartbeatReply,
   askedAt: number,
   at: number,
   timings: Timings,
-): MastershipSeen {
+): MasterObservation {
   const maxEpoch = Math.max(before.maxEpoch, reply.epoch, reply.master?.epoch ?? 0)
   if (at - askedAt > OWN_PAUSE_MS) return { ...before, maxEpoch }
   const wasOutOfContact = askedAt - before.askedAt > timings.heartbeatMs + OWN_PAUSE_MS
@@ -58,14 +58,14 @@ export function recordHeartbeat(
     maxEpoch,
     reply,
     askedAt,
-    vacantSince: reply.master === null ? ((wasOutOfContact ? null : before.vacantSince) ?? at) : null,
+    noMasterSince: reply.master === null ? ((wasOutOfContact ? null : before.noMasterSince) ?? at) : null,
     unrenewedSince: isUnrenewed ? before.unrenewedSince : at,
     lastMaster: reply.master?.nodeId ?? before.lastMaster,
   }
 }
 
 /** The properties of a node that matter when a master is chosen. */
-export interface Self {
+export interface CandidateInfo {
   id: string
   role: NodeInfo['role']
   priority: number
@@ -76,18 +76,18 @@ export interface Self {
    */
   remembered: number
   /** Whether this process has tried to become master before. */
-  tried: boolean
+  hasTried: boolean
 }
 
 export type Choice =
   /** `stale`: a lock that is no longer renewed and is to be taken over. */
-  | { go: true; stale?: StaleLease }
+  | { shouldTry: true; stale?: StaleLease }
   /** When to decide again. Null: only after another heartbeat. */
-  | { go: false; inMs: number | null }
+  | { shouldTry: false; inMs: number | null }
 
-const NOT_NOW: Choice = { go: false, inMs: null }
+const NOT_NOW: Choice = { shouldTry: false, inMs: null }
 
-function canLead({ role, priority }: Pick<Self, 'role' | 'priority'>): boolean {
+function canLead({ role, priority }: Pick<CandidateInfo, 'role' | 'priority'>): boolean {
   return role === 'auto' && priority > 0
 }
 
@@ -99,7 +99,7 @@ function canLead({ role, priority }: Pick<Self, 'role' | 'priority'>): boolean {
  * about to expire. That starts one heartbeat early, because a renewal is seen up to one heartbeat late.
  */
 export function nextHeartbeatInMs(
-  { reply, unrenewedSince }: MastershipSeen,
+  { reply, unrenewedSince }: MasterObservation,
   at: number,
   { leaseTtlMs, heartbeatMs, raceStepMs }: Timings,
 ): number {
@@ -109,22 +109,22 @@ export function nextHeartbeatInMs(
 }
 
 /** Whether the decision depends on the other nodes, so that their list has to be read. */
-export function dependsOnOthers(seen: MastershipSeen, self: Pick<Self, 'id' | 'tried'>): boolean {
-  return seen.reply !== null && (seen.reply.master === null || isOurs(seen.reply.master, self))
+export function dependsOnOthers(seen: MasterObservation, self: Pick<CandidateInfo, 'id' | 'hasTried'>): boolean {
+  return seen.reply !== null && (seen.reply.master === null || isOwnLock(seen.reply.master, self))
 }
 
 /**
  * The lock is in this node's own name, although it is not master: left from its last term, or from an attempt whose
  * reply was lost.
  */
-function isOurs({ nodeId }: { nodeId: string }, { id, tried }: Pick<Self, 'id' | 'tried'>): boolean {
-  return tried && nodeId === id
+function isOwnLock({ nodeId }: { nodeId: string }, { id, hasTried }: Pick<CandidateInfo, 'id' | 'hasTried'>): boolean {
+  return hasTried && nodeId === id
 }
 
 /** `nodes`: all nodes of the cluster. */
 export function choose(
-  seen: MastershipSeen,
-  self: Self,
+  seen: MasterObservation,
+  self: CandidateInfo,
   nodes: readonly Sighting[],
   at: number,
   timings: Timings,
@@ -133,13 +133,13 @@ export function choose(
   if (reply === null || !canLead(self)) return NOT_NOW
   // The information is too old, e.g. from before an outage. There may be a master by now.
   if (at - seen.askedAt > timings.heartbeatMs + OWN_PAUSE_MS) return NOT_NOW
-  if (reply.master !== null && isOurs(reply.master, self))
-    return { go: true, stale: { epoch: reply.master.epoch, renews: reply.master.renews } }
+  if (reply.master !== null && isOwnLock(reply.master, self))
+    return { shouldTry: true, stale: { epoch: reply.master.epoch, renews: reply.master.renews } }
   if (reply.master !== null) return takeOver(seen, reply.master, at, timings)
-  if (reply.election !== null) return reply.election.deputies.includes(self.id) ? { go: true } : NOT_NOW
+  if (reply.election !== null) return reply.election.deputies.includes(self.id) ? { shouldTry: true } : NOT_NOW
   const newest = Math.max(seen.maxEpoch, ...nodes.map(({ info }) => info.maxEpoch))
-  if (self.remembered > 0 && self.remembered >= newest) return { go: true }
-  return whenVacantFor(waitOf(seen, reply, self, nodes, newest, timings), seen, at)
+  if (self.remembered > 0 && self.remembered >= newest) return { shouldTry: true }
+  return afterWaiting(waitOf(seen, reply, self, nodes, newest, timings), seen, at)
 }
 
 /**
@@ -147,54 +147,55 @@ export function choose(
  * much longer if the cluster's clock was set back.
  */
 function takeOver(
-  { unrenewedSince }: MastershipSeen,
+  { unrenewedSince }: MasterObservation,
   { epoch, renews }: StaleLease,
   at: number,
   { leaseTtlMs }: Timings,
 ): Choice {
   const left = unrenewedSince + 2 * leaseTtlMs - at
-  return left <= 0 ? { go: true, stale: { epoch, renews } } : { go: false, inMs: left }
+  return left <= 0 ? { shouldTry: true, stale: { epoch, renews } } : { shouldTry: false, inMs: left }
 }
 
 /** How long there must have been no master before this node tries, ms. */
 function waitOf(
-  seen: MastershipSeen,
-  reply: NonNullable<MastershipSeen['reply']>,
-  self: Self,
+  seen: MasterObservation,
+  reply: NonNullable<MasterObservation['reply']>,
+  self: CandidateInfo,
   nodes: readonly Sighting[],
   newest: number,
   { sentinelGraceMs, raceStepMs }: Timings,
 ): number {
-  const race = rankOf(seen, self, nodes) * raceStepMs
+  const staggerMs = rankOf(seen, self, nodes) * raceStepMs
   // The cluster state has lost epochs that nodes know of. Their last master may be about to restore its data.
   const hasLostEpochs = newest > reply.epoch
   // In a new cluster there has been no master yet, so sentinels have none to replace.
   const isLeftToSentinels = reply.sentinels > 0 && reply.epoch > 0
-  return hasLostEpochs || isLeftToSentinels ? sentinelGraceMs + race : race
+  return hasLostEpochs || isLeftToSentinels ? sentinelGraceMs + staggerMs : staggerMs
 }
 
-function whenVacantFor(waitMs: number, { vacantSince }: MastershipSeen, at: number): Choice {
-  const left = (vacantSince ?? at) + waitMs - at
-  return left <= 0 ? { go: true } : { go: false, inMs: left }
+function afterWaiting(waitMs: number, { noMasterSince }: MasterObservation, at: number): Choice {
+  const left = (noMasterSince ?? at) + waitMs - at
+  return left <= 0 ? { shouldTry: true } : { shouldTry: false, inMs: left }
 }
 
 /**
  * How many nodes go first: all that would be better masters, and the previous master if it is alive, as it may know
  * what the cluster state has lost.
  */
-function rankOf({ lastMaster }: MastershipSeen, self: Self, nodes: readonly Sighting[]): number {
-  const rivals = nodes.filter(({ info, silentMs }) => {
+function rankOf({ lastMaster }: MasterObservation, self: CandidateInfo, nodes: readonly Sighting[]): number {
+  const otherCandidates = nodes.filter(({ info, silentMs }) => {
     return info.id !== self.id && canLead(info) && info.protocol.major === PROTOCOL.major && silentMs < QUIET_MS
   })
   return Math.min(
     LAST_RANK,
-    rivals.filter(({ info }) => info.id === lastMaster || (self.id !== lastMaster && byScore(info, self) < 0)).length,
+    otherCandidates.filter(({ info }) => info.id === lastMaster || (self.id !== lastMaster && byScore(info, self) < 0))
+      .length,
   )
 }
 
 export interface CandidateDeps {
   cluster: ClusterState
-  self: () => Omit<Self, 'remembered' | 'tried'>
+  self: () => Omit<CandidateInfo, 'remembered' | 'hasTried'>
   timings: Timings
   /** Monotonic clock, ms. */
   monotonic: () => number
@@ -203,10 +204,10 @@ export interface CandidateDeps {
 /** Tries to become master for one node: follows the heartbeats' replies and tries when it is this node's turn. */
 export class MasterCandidate {
   readonly #deps: CandidateDeps
-  #seen = NOTHING_SEEN
+  #seen = NO_OBSERVATION
   #nodes: ReadonlyMap<string, SeenNode> = new Map()
-  #barred = false
-  #tried = false
+  #isDisabled = false
+  #hasTried = false
   #wake: () => void = () => undefined
   #timer: NodeJS.Timeout | undefined
 
@@ -238,9 +239,9 @@ export class MasterCandidate {
     this.#seen = { ...this.#seen, maxEpoch: Math.max(this.#seen.maxEpoch, epoch) }
   }
 
-  /** While barred, the node does not try: it is about to leave or to sleep. */
-  bar(barred: boolean): void {
-    this.#barred = barred
+  /** A node that is about to leave or to sleep is disabled: it does not try to become master. */
+  setDisabled(isDisabled: boolean): void {
+    this.#isDisabled = isDisabled
   }
 
   /** Calls `wake` when it is worth trying. Returns the function that unsubscribes. */
@@ -255,18 +256,18 @@ export class MasterCandidate {
   /** One attempt, if it is this node's turn. `remembered`: epoch of the last term of this process, 0: none. */
   async tryBeMaster(remembered: number): Promise<Acquired | null> {
     const { cluster, self, timings, monotonic } = this.#deps
-    const me = { ...self(), remembered, tried: this.#tried }
-    if (this.#barred || !canLead(me)) return null
+    const me = { ...self(), remembered, hasTried: this.#hasTried }
+    if (this.#isDisabled || !canLead(me)) return null
     const nodes = dependsOnOthers(this.#seen, me) ? this.#sightings(await cluster.nodes()) : []
     const choice = choose(this.#seen, me, nodes, monotonic(), timings)
-    if (!choice.go) return this.#later(choice.inMs)
+    if (!choice.shouldTry) return this.#retryIn(choice.inMs)
     const claimed = Math.max(this.maxEpoch, remembered, ...nodes.map(({ info }) => info.maxEpoch))
-    this.#tried = true
+    this.#hasTried = true
     const reply = await cluster.acquire(me.id, claimed, randomUUID(), choice.stale)
     return reply.acquired ? reply : null
   }
 
-  #later(inMs: number | null): null {
+  #retryIn(inMs: number | null): null {
     clearTimeout(this.#timer)
     if (inMs !== null) this.#timer = setTimeout(() => this.#wake(), inMs)
     return null

@@ -1,11 +1,11 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { listen } from '../../../shared/cluster/membership.ts'
+import { checkHeartbeats } from '../../../shared/cluster/membership.ts'
 import { NEXT_HEARTBEAT_MS, type Timings } from '../../../shared/cluster/timings.ts'
 import type { ClusterState } from '../../backend/cluster-state.ts'
 import type { Term, WorkNodeDriver } from '../common/driver.ts'
 import { succession } from './succession.ts'
 
-export interface Leaving {
+export interface LeaveOptions {
   cluster: ClusterState
   worker: WorkNodeDriver
   /** The current term; null: this node is not master. */
@@ -21,7 +21,10 @@ const LAST_COUNTS_MS = 2000
  * Requests that get no response in time are cancelled, so that they are counted. Resolves when that is done, when the
  * signal is aborted, or at once if there is no other node.
  */
-export async function leaveInOrder({ cluster, worker, term, timings }: Leaving, signal: AbortSignal): Promise<void> {
+export async function leaveGracefully(
+  { cluster, worker, term, timings }: LeaveOptions,
+  signal: AbortSignal,
+): Promise<void> {
   try {
     if (!(await hasOthers(cluster, worker.info.id))) return
     await within(timings.leaveMs, signal, async (until) => {
@@ -51,7 +54,7 @@ async function hasOthers(cluster: ClusterState, id: string): Promise<boolean> {
 }
 
 async function handOver(cluster: ClusterState, term: Term, id: string, signal: AbortSignal): Promise<void> {
-  const { alive, silent } = await listen(() => cluster.nodes(), NEXT_HEARTBEAT_MS, signal)
+  const { alive, silent } = await checkHeartbeats(() => cluster.nodes(), NEXT_HEARTBEAT_MS, signal)
   if (signal.aborted || term.signal.aborted) return
   const { deputies, considered } = succession(
     [...alive.map((info) => ({ info, silentMs: 0 })), ...silent.map((info) => ({ info, silentMs: Infinity }))],

@@ -11,9 +11,9 @@ import { succession, type Succession } from './succession.ts'
  * decide who becomes master and when, the lease guarantees that there is only one.
  */
 export type Observation =
-  | { type: 'seen'; poll: Poll }
-  /** How many sentinels find the master of this epoch down. `chance`: a new random number in [0, 1). */
-  | { type: 'opinions'; down: number; at: number; chance: number }
+  | { type: 'seen'; poll: SentinelPoll }
+  /** How many sentinels find the master of this epoch down. `random`: a new random number in [0, 1). */
+  | { type: 'opinions'; down: number; at: number; random: number }
   /** The term of this sentinel's candidacy; null: refused. */
   | { type: 'candidacy'; term: number | null; at: number }
   /** Votes for this sentinel; null: the term is over. */
@@ -23,8 +23,8 @@ export type Effect =
   | { type: 'opinion'; epoch: number; down: boolean }
   | { type: 'stand'; claimed: number; epoch: number }
   | { type: 'vote'; term: number }
-  /** `news`: message for the user after the election. */
-  | { type: 'elect'; proposal: Proposal; news: Text }
+  /** `notice`: message for the user after the election. */
+  | { type: 'elect'; proposal: Proposal; notice: Text }
   | { type: 'poll-again'; inMs: number }
   | { type: 'notify'; text: Text }
 
@@ -47,12 +47,12 @@ export interface SentinelMemory {
   /** The newest candidate, and when it was first seen. */
   candidacy: { term: number; sentinelId: string; since: number } | null
   /** When this sentinel will become a candidate; null: it does not intend to. */
-  standAt: number | null
+  runForElectionAt: number | null
   /** Highest term known. */
   highestTerm: number
 }
 
-export interface Step {
+export interface Decision {
   memory: SentinelMemory
   effects: Effect[]
 }
@@ -62,7 +62,7 @@ const JITTER_MS = 300
 /** A candidate that has not won by then is ignored, ms. */
 const CANDIDACY_MS = 1500
 /** Pause between two polls while votes are collected, ms. */
-const SOON_MS = 100
+const VOTE_POLL_MS = 100
 
 export const NEW_SENTINEL: SentinelMemory = {
   watched: null,
@@ -70,7 +70,7 @@ export const NEW_SENTINEL: SentinelMemory = {
   reportedDown: null,
   voted: { term: 0, sentinelId: '' },
   candidacy: null,
-  standAt: null,
+  runForElectionAt: null,
   highestTerm: 0,
 }
 
@@ -78,7 +78,7 @@ export function majorityOf(configured: number, registered: number): number {
   return Math.floor(Math.max(configured, registered) / 2) + 1
 }
 
-export function step(memory: SentinelMemory, observation: Observation, config: SentinelConfig): Step {
+export function step(memory: SentinelMemory, observation: Observation, config: SentinelConfig): Decision {
   switch (observation.type) {
     case 'seen':
       return afterPoll(memory, observation.poll)
@@ -93,7 +93,7 @@ export function step(memory: SentinelMemory, observation: Observation, config: S
   }
 }
 
-function afterPoll(before: SentinelMemory, poll: Poll): Step {
+function afterPoll(before: SentinelMemory, poll: SentinelPoll): Decision {
   if (isOutdated(poll)) return { memory: before, effects: [] }
   const seen = withPoll(before.watched, poll)
   const verdict = masterStateOf(seen, poll.view)
@@ -104,7 +104,7 @@ function afterPoll(before: SentinelMemory, poll: Poll): Step {
     watched: seen,
     view: poll.view,
     reportedDown: isDown ? epoch : null,
-    standAt: isDown ? before.standAt : null,
+    runForElectionAt: isDown ? before.runForElectionAt : null,
   }
   const effects = noticesOf(before, poll, verdict)
   if (isDown) effects.push({ type: 'opinion', epoch, down: true })
@@ -113,7 +113,7 @@ function afterPoll(before: SentinelMemory, poll: Poll): Step {
 }
 
 /** Takes note of the current term and candidate. */
-function withCandidacy(memory: SentinelMemory, { view: { term, candidate, epoch }, at }: Poll): SentinelMemory {
+function withCandidacy(memory: SentinelMemory, { view: { term, candidate, epoch }, at }: SentinelPoll): SentinelMemory {
   const highestTerm = Math.max(memory.highestTerm, term)
   if (candidate === null || candidate.epoch !== epoch) return { ...memory, highestTerm, candidacy: null }
   const isKnown = memory.candidacy?.term === candidate.term && memory.candidacy.sentinelId === candidate.sentinelId
@@ -124,7 +124,7 @@ function withCandidacy(memory: SentinelMemory, { view: { term, candidate, epoch 
   }
 }
 
-function noticesOf(before: SentinelMemory, poll: Poll, verdict: 'up' | 'down' | 'stuck'): Effect[] {
+function noticesOf(before: SentinelMemory, poll: SentinelPoll, verdict: 'up' | 'down' | 'stuck'): Effect[] {
   const { epoch, master } = poll.view
   const notices: Effect[] = []
   if (before.watched !== null && hasPaused(before.watched, poll))
@@ -141,51 +141,56 @@ function noticesOf(before: SentinelMemory, poll: Poll, verdict: 'up' | 'down' | 
 /** If a majority finds the master down, votes for the current candidate, or becomes one if there is none. */
 function afterOpinions(
   memory: SentinelMemory,
-  { down, at, chance }: Extract<Observation, { type: 'opinions' }>,
+  { down, at, random }: Extract<Observation, { type: 'opinions' }>,
   config: SentinelConfig,
-): Step {
+): Decision {
   const { view, reportedDown, candidacy } = memory
   if (view === null || reportedDown !== view.epoch || isStale(memory, at)) return withoutEffects(memory)
   if (down < majorityOf(config.configured, view.registered) || view.election !== null)
-    return withoutEffects({ ...memory, standAt: null })
-  if (candidacy !== null && at - candidacy.since < CANDIDACY_MS) return support({ ...memory, standAt: null }, candidacy)
-  return campaign(memory, at, chance)
+    return withoutEffects({ ...memory, runForElectionAt: null })
+  if (candidacy !== null && at - candidacy.since < CANDIDACY_MS)
+    return voteFor({ ...memory, runForElectionAt: null }, candidacy)
+  return becomeCandidate(memory, at, random)
 }
 
 /** Votes for a candidate, which may be this sentinel itself. The reply to a vote says how many votes there are. */
-function support(memory: SentinelMemory, { term, sentinelId }: { term: number; sentinelId: string }): Step {
+function voteFor(memory: SentinelMemory, { term, sentinelId }: { term: number; sentinelId: string }): Decision {
   const { voted } = memory
   const mayVote = term > voted.term || (term === voted.term && sentinelId === voted.sentinelId)
-  const soon: Effect = { type: 'poll-again', inMs: SOON_MS }
+  const soon: Effect = { type: 'poll-again', inMs: VOTE_POLL_MS }
   return mayVote
     ? { memory: { ...memory, voted: { term, sentinelId } }, effects: [{ type: 'vote', term }, soon] }
     : { memory, effects: [soon] }
 }
 
-function campaign(memory: SentinelMemory, at: number, chance: number): Step {
+function becomeCandidate(memory: SentinelMemory, at: number, random: number): Decision {
   // If no node could be elected, wait for the lock to expire.
-  if (successionOf(memory).deputies.length === 0) return withoutEffects({ ...memory, standAt: null })
-  const standAt = memory.standAt ?? at + chance * JITTER_MS
-  if (at < standAt) return { memory: { ...memory, standAt }, effects: [{ type: 'poll-again', inMs: standAt - at }] }
+  if (successionOf(memory).deputies.length === 0) return withoutEffects({ ...memory, runForElectionAt: null })
+  const runForElectionAt = memory.runForElectionAt ?? at + random * JITTER_MS
+  if (at < runForElectionAt)
+    return { memory: { ...memory, runForElectionAt }, effects: [{ type: 'poll-again', inMs: runForElectionAt - at }] }
   const claimed = Math.max(memory.highestTerm, memory.voted.term)
-  return { memory: { ...memory, standAt: null }, effects: [{ type: 'stand', claimed, epoch: memory.view?.epoch ?? 0 }] }
+  return {
+    memory: { ...memory, runForElectionAt: null },
+    effects: [{ type: 'stand', claimed, epoch: memory.view?.epoch ?? 0 }],
+  }
 }
 
 function afterCandidacy(
   memory: SentinelMemory,
   { term, at }: Extract<Observation, { type: 'candidacy' }>,
   { sentinelId }: SentinelConfig,
-): Step {
-  if (term === null) return { memory, effects: [{ type: 'poll-again', inMs: SOON_MS }] }
+): Decision {
+  if (term === null) return { memory, effects: [{ type: 'poll-again', inMs: VOTE_POLL_MS }] }
   const candidacy = { term, sentinelId, since: at }
-  return support({ ...memory, highestTerm: Math.max(memory.highestTerm, term), candidacy }, candidacy)
+  return voteFor({ ...memory, highestTerm: Math.max(memory.highestTerm, term), candidacy }, candidacy)
 }
 
 function afterVotes(
   memory: SentinelMemory,
   { term, votes, at }: Extract<Observation, { type: 'votes' }>,
   config: SentinelConfig,
-): Step {
+): Decision {
   const { view, candidacy } = memory
   if (view === null || candidacy?.term !== term || candidacy.sentinelId !== config.sentinelId || isStale(memory, at))
     return withoutEffects(memory)
@@ -193,10 +198,10 @@ function afterVotes(
   const { sentinelId, configured } = config
   const next = successionOf(memory)
   if (next.deputies.length === 0) return withoutEffects(memory)
-  const news = msg('sentinel.elected', { name: next.deputies[0] ?? '', epoch: view.epoch, votes, term })
+  const notice = msg('sentinel.elected', { name: next.deputies[0] ?? '', epoch: view.epoch, votes, term })
   return {
     memory,
-    effects: [{ type: 'elect', proposal: { sentinelId, configured, term, epoch: view.epoch, ...next }, news }],
+    effects: [{ type: 'elect', proposal: { sentinelId, configured, term, epoch: view.epoch, ...next }, notice }],
   }
 }
 
@@ -211,12 +216,12 @@ function isStale({ watched: seen }: SentinelMemory, at: number): boolean {
   return seen === null || at - seen.polledAt > OUTDATED_MS
 }
 
-function withoutEffects(memory: SentinelMemory): Step {
+function withoutEffects(memory: SentinelMemory): Decision {
   return { memory, effects: [] }
 }
 
 /** One poll of the cluster state. Times are of the sentinel's monotonic clock, ms. */
-export interface Poll {
+export interface SentinelPoll {
   view: SentinelView
   /** When the request was sent. A value that the reply shows unchanged had not changed by this time. */
   askedAt: number
@@ -257,7 +262,7 @@ const FREE_AFTER_MS = 1000
 const STUCK_AFTER_MS = 2 * DOWN_MS
 
 /** Whether a poll is too old to use, because the reply took long or this process paused. */
-function isOutdated(poll: Poll): boolean {
+function isOutdated(poll: SentinelPoll): boolean {
   return poll.at - poll.askedAt > OUTDATED_MS
 }
 
@@ -265,7 +270,7 @@ function isOutdated(poll: Poll): boolean {
  * Whether so much time has passed since the last poll that every silence must be measured anew (as in Redis Sentinel's
  * TILT mode).
  */
-function hasPaused(before: Watched, poll: Poll): boolean {
+function hasPaused(before: Watched, poll: SentinelPoll): boolean {
   return poll.askedAt - before.polledAt > OUTDATED_MS
 }
 
@@ -273,7 +278,7 @@ function hasPaused(before: Watched, poll: Poll): boolean {
  * Adds a poll. Silence counts from the last poll that showed a change, so a pause of this sentinel is not held against
  * others.
  */
-function withPoll(before: Watched | null, poll: Poll): Watched {
+function withPoll(before: Watched | null, poll: SentinelPoll): Watched {
   const known = before === null || hasPaused(before, poll) ? null : before
   return {
     polledAt: poll.askedAt,
@@ -282,7 +287,11 @@ function withPoll(before: Watched | null, poll: Poll): Watched {
   }
 }
 
-function watchedMaster(before: WatchedMaster | null, steady: boolean, { view, at, progress }: Poll): WatchedMaster {
+function watchedMaster(
+  before: WatchedMaster | null,
+  steady: boolean,
+  { view, at, progress }: SentinelPoll,
+): WatchedMaster {
   const { epoch, master } = view
   const same = before?.epoch === epoch ? before : null
   // An expired lock counts like one that is not renewed: the silence goes on.

@@ -142,7 +142,7 @@ export class SentinelDriver implements BaseNodeDriver {
     switch (effect.type) {
       case 'opinion': {
         const { down } = await sentinels.opinion(id, effect.epoch, effect.down)
-        return effect.down ? { type: 'opinions', down, at: monotonic(), chance: random() } : null
+        return effect.down ? { type: 'opinions', down, at: monotonic(), random: random() } : null
       }
       case 'stand':
         return {
@@ -153,7 +153,7 @@ export class SentinelDriver implements BaseNodeDriver {
       case 'vote':
         return { type: 'votes', term: effect.term, votes: await sentinels.vote(id, effect.term), at: monotonic() }
       case 'elect':
-        if ((await sentinels.elect(effect.proposal)) === 'done') this.#notify('info', effect.news)
+        if ((await sentinels.elect(effect.proposal)) === 'done') this.#notify('info', effect.notice)
         return null
       case 'poll-again':
         this.#pollAgain(effect.inMs)

@@ -13,13 +13,13 @@ export interface Succession {
   considered: Considered[]
 }
 
-/** The reason against a node; null: none. */
-type Objection = (sighting: Sighting) => Message | null
+/** Returns why a node cannot be master; null if it meets the requirement. */
+type Requirement = (sighting: Sighting) => Message | null
 
-/** An objection that is dropped if it rules out every node. With `despite`, its message is worded as a remark. */
+/** A requirement that is dropped if no node meets it. With `despite`, its message is worded as a remark. */
 type Preference = (sighting: Sighting, despite?: '' | '.despite') => Message | null
 
-const DEPUTIES = 3
+const SUCCESSORS = 3
 const MAX_CPU_PERCENT = 80
 const MAX_MEMORY_PERCENT = 90
 
@@ -27,7 +27,7 @@ const MAX_MEMORY_PERCENT = 90
  * A node that fails one of these is never elected, even if no other is left. That includes another major protocol
  * version, because the other nodes could not understand such a master.
  */
-const REQUIREMENTS: readonly Objection[] = [
+const REQUIREMENTS: readonly Requirement[] = [
   ({ info }) => (info.role === 'auto' ? null : msg(`succession.${info.role}`)),
   ({ info }) => (info.priority > 0 ? null : msg('succession.priority-0')),
   ({ info }) =>
@@ -52,33 +52,33 @@ const PREFERENCES: readonly Preference[] = [
 
 /**
  * Ranks the nodes that could be the next master: by higher priority, then less busy CPU in classes of 10 %, then
- * smaller id. `deposed`: the master to replace, which is excluded. The result does not depend on the order of the
+ * smaller id. `replacedId`: the master to replace, which is excluded. The result does not depend on the order of the
  * sightings.
  */
-export function succession(sightings: readonly Sighting[], deposed: string | null): Succession {
+export function succession(sightings: readonly Sighting[], replacedId: string | null): Succession {
   const requirements = [
     ...REQUIREMENTS,
-    ({ info }: Sighting) => (info.id === deposed ? msg('succession.deposed') : null),
+    ({ info }: Sighting) => (info.id === replacedId ? msg('succession.deposed') : null),
   ]
   const ordered = sightings.toSorted((a, b) => byScore(a.info, b.info))
-  const able = ordered.filter((sighting) => objection(requirements, sighting) === null)
-  const preferences = attainablePreferences(able)
-  const ranked = able.filter((sighting) => objection(preferences, sighting) === null)
+  const eligible = ordered.filter((sighting) => firstFailure(requirements, sighting) === null)
+  const preferences = satisfiablePreferences(eligible)
+  const ranked = eligible.filter((sighting) => firstFailure(preferences, sighting) === null)
   const passedOver = ordered.filter((sighting) => !ranked.includes(sighting))
   return {
-    deputies: ranked.slice(0, DEPUTIES).map(({ info }) => info.id),
+    deputies: ranked.slice(0, SUCCESSORS).map(({ info }) => info.id),
     considered: [
       ...ranked.map((sighting, index) => withReasons(sighting, index === 0, placeOf(sighting, index))),
       ...passedOver.map((sighting) =>
-        withReasons(sighting, false, [objection([...requirements, ...preferences], sighting)]),
+        withReasons(sighting, false, [firstFailure([...requirements, ...preferences], sighting)]),
       ),
     ],
   }
 }
 
-function attainablePreferences(able: readonly Sighting[]): readonly Preference[] {
+function satisfiablePreferences(eligible: readonly Sighting[]): readonly Preference[] {
   const kept = [...PREFERENCES]
-  while (kept.length > 0 && !able.some((sighting) => objection(kept, sighting) === null)) kept.pop()
+  while (kept.length > 0 && !eligible.some((sighting) => firstFailure(kept, sighting) === null)) kept.pop()
   return kept
 }
 
@@ -92,9 +92,9 @@ function withReasons(
 }
 
 /** The first reason that applies. */
-function objection(objections: readonly Objection[], sighting: Sighting): Message | null {
-  for (const object of objections) {
-    const why = object(sighting)
+function firstFailure(rules: readonly Requirement[], sighting: Sighting): Message | null {
+  for (const rule of rules) {
+    const why = rule(sighting)
     if (why !== null) return why
   }
   return null
@@ -112,10 +112,10 @@ function cpuClass(info: Scored): number {
 }
 
 function placeOf(sighting: Sighting, index: number): Message[] {
-  const key = index === 0 ? 'succession.first' : index < DEPUTIES ? 'succession.deputy' : 'succession.place'
-  const despite = PREFERENCES.map((object) => object(sighting, '.despite')).filter((reason) => reason !== null)
+  const key = index === 0 ? 'succession.first' : index < SUCCESSORS ? 'succession.deputy' : 'succession.place'
+  const despite = PREFERENCES.map((rule) => rule(sighting, '.despite')).filter((reason) => reason !== null)
   const score = {
-    n: index < DEPUTIES ? index : index + 1,
+    n: index < SUCCESSORS ? index : index + 1,
     priority: sighting.info.priority,
     cpu: Math.round(sighting.info.cpuPercent),
   }

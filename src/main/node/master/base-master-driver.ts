@@ -1,7 +1,7 @@
 import type { Acquired } from '../../backend/cluster-state.ts'
 import type { MasterDeps } from '../common/driver.ts'
 import { rounds, type RoundsOptions } from '../common/rounds.ts'
-import { ClusterNodes, FormerSilence } from './cluster-nodes.ts'
+import { ClusterNodes, SilenceBeforeTerm } from './cluster-nodes.ts'
 
 const ROUND_MS = 500
 
@@ -17,7 +17,7 @@ export abstract class BaseMasterDriver {
 
   constructor(deps: MasterDeps) {
     this.deps = deps
-    const former = new FormerSilence(deps.term.snapshot.heard, deps.workDriver)
+    const former = new SilenceBeforeTerm(deps.term.snapshot.heard, deps.workDriver)
     this.clusterNodes = new ClusterNodes(deps.timings, (info) => former.of(info))
   }
 

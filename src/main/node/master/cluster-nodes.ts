@@ -7,8 +7,8 @@ import { bootKey, PROTOCOL } from '../common/process.ts'
 
 /** A node that was lost this often within this time gets no load for a while. */
 const FLAPPING = { losses: 3, withinMs: 60_000, quarantineMs: 300_000 }
-/** Most previous boots that are remembered. */
-const REMEMBERED = 10_000
+/** Maximum number of previous boots that are remembered. */
+const MAX_PREVIOUS_BOOTS = 10_000
 
 /**
  * `alive`: sent a heartbeat recently. `silent`: not recently, but may still be sending load. `lost`: certainly sends
@@ -22,7 +22,7 @@ interface Listed {
   /** Since when it is missing from the member list, monotonic ms; null: it is listed. */
   missingSince: number | null
   /** A user has declared it dead. */
-  writtenOff: boolean
+  isDeclaredDead: boolean
 }
 
 /** The nodes as the master sees them, and which of them may be given load. */
@@ -66,7 +66,7 @@ export class ClusterNodes {
   update(members: readonly Member[], at: number): void {
     const pauseMs = this.#membership.startReading(at)
     this.#watchedSince = (this.#watchedSince ?? at) + pauseMs
-    for (const member of members) this.#see(member)
+    for (const member of members) this.#record(member)
     const listed = new Set(members.map(({ info }) => info.id))
     for (const info of this.#membership.all()) if (!listed.has(info.id)) this.#noteMissing(info, at)
   }
@@ -119,14 +119,15 @@ export class ClusterNodes {
   /** Treats a node as alive again, because the cluster state has received a newer heartbeat from it. */
   acquit(id: string): void {
     this.#membership.confirm(id)
-    Object.assign(this.#listed.get(id) ?? {}, { writtenOff: false })
+    const listed = this.#listed.get(id)
+    if (listed !== undefined) listed.isDeclaredDead = false
   }
 
   /** Declares a node dead on a user's command. Returns false, and does nothing, if the node is not silent. */
   writeOff(id: string): boolean {
     const listed = this.#listed.get(id)
     if (listed === undefined || this.#membership.silentMs(id) < this.#timings.goneAfterMs) return false
-    listed.writtenOff = true
+    listed.isDeclaredDead = true
     return true
   }
 
@@ -136,7 +137,7 @@ export class ClusterNodes {
     this.#losses.set(id, [...(this.#losses.get(id) ?? []).filter((at) => at > since), this.readAt])
   }
 
-  #see({ info, connected }: Member): void {
+  #record({ info, connected }: Member): void {
     const before = this.#membership.find(info.id)
     if (before !== null && this.#isOutdated(info, before)) return
     if (before !== null && before.boot !== info.boot) {
@@ -153,8 +154,8 @@ export class ClusterNodes {
     if (hasChanged || this.#isMissing(info.id)) this.version += 1
     this.#membership.see(info, before === null ? this.#silentBefore(info) : 0)
     this.#gone.delete(bootKey({ nodeId: info.id, boot: info.boot }))
-    const writtenOff = isSilent && this.#listed.get(info.id)?.writtenOff === true
-    this.#listed.set(info.id, { connected, missingSince: null, writtenOff })
+    const isDeclaredDead = isSilent && this.#listed.get(info.id)?.isDeclaredDead === true
+    this.#listed.set(info.id, { connected, missingSince: null, isDeclaredDead })
   }
 
   /**
@@ -183,14 +184,14 @@ export class ClusterNodes {
     this.#listed.delete(id)
     this.#gone.add(bootKey({ nodeId: id, boot }))
     const oldest = this.#gone.values().next().value
-    if (this.#gone.size > REMEMBERED && oldest !== undefined) this.#gone.delete(oldest)
+    if (this.#gone.size > MAX_PREVIOUS_BOOTS && oldest !== undefined) this.#gone.delete(oldest)
   }
 
   #presenceOf({ id }: NodeInfo): Exclude<Presence, 'gone'> {
     const silentMs = this.#membership.silentMs(id)
     if (silentMs < this.#timings.goneAfterMs) return 'alive'
-    const { connected, writtenOff } = this.#listed.get(id) ?? { connected: null, writtenOff: false }
-    return silentMs > this.#timings.lostAfterMs || connected === false || writtenOff ? 'lost' : 'silent'
+    const { connected, isDeclaredDead } = this.#listed.get(id) ?? { connected: null, isDeclaredDead: false }
+    return silentMs > this.#timings.lostAfterMs || connected === false || isDeclaredDead ? 'lost' : 'silent'
   }
 
   #isMissing(id: string): boolean {
@@ -213,9 +214,9 @@ function isWorker({ role, protocol }: NodeInfo): boolean {
 /**
  * How long nodes had been silent before this term began, so that a new master does not wait for them from zero again.
  * This is the only place where a decision on who is alive depends on time stamps. They all come from the clock of the
- * cluster state, and count only as far back as this node has been in unbroken contact with it (`ContactStreak`).
+ * cluster state, and count only as far back as this node has been in unbroken contact with it (`UnbrokenContact`).
  */
-export class FormerSilence {
+export class SilenceBeforeTerm {
   readonly #lastHeartbeats: ReadonlyMap<string, LastHeartbeat>
   readonly #worker: Pick<WorkNodeDriver, 'clusterNow' | 'watchedMs' | 'info'>
 

@@ -44,15 +44,15 @@ export interface ActiveRunState {
   /** When sending stops, ms of the run; null: at the end of the load profile. */
   readonly stopAtMs: number | null
   /** When the current master took over the run, ms of the run. */
-  readonly ledSinceMs: number
-  readonly parts: readonly Part[]
-  readonly order: PendingCommand | null
+  readonly masterSinceMs: number
+  readonly participants: readonly Participant[]
+  readonly command: PendingCommand | null
   /**
    * The last changes of the load profile. A node that receives one late has followed the previous profile until then.
    */
   readonly changes: readonly ProfileChange[]
   /** Number of nodes among which the first shares were divided. */
-  readonly sharers: number
+  readonly dividedAmong: number
   /** Shares that nodes gave up and no other has taken yet. */
   readonly freed: readonly FreedShare[]
   /** Fraction of all arrivals that no node can execute, as last reported to the user. */
@@ -63,8 +63,8 @@ export interface ActiveRunState {
   readonly events: readonly RunEvent[]
 }
 
-/** One process of a node in a run, and what it executes of the run. A restarted node gets a new part. */
-export interface Part extends ShareHolder {
+/** A node that takes part in a run, and what it executes. After a restart, the node is a new participant. */
+export interface Participant extends ShareHolder {
   /** The node's id, followed by a number if the node was restarted during the run. Used in the run's counts. */
   readonly id: string
   readonly nodeId: string
@@ -74,14 +74,17 @@ export interface Part extends ShareHolder {
    * `in`: executes its share. `joining`: gets ready while the run goes on. `leaving`: gives up its share, finishes what
    * it has begun and sends its last samples. `out`: no longer takes part; nothing is expected from it.
    */
-  readonly standing: 'in' | 'joining' | 'leaving' | 'out'
+  readonly status: 'in' | 'joining' | 'leaving' | 'out'
   /** The shares that were assigned to it. */
   readonly shareAssignments: ShareHolder['shareAssignments']
-  /** The share for which it gets ready while joining. */
-  readonly asked: Share
+  /** The share that it prepares for while it is joining. */
+  readonly plannedShare: Share
   /** When it was asked to get ready, cluster clock, ms. */
-  readonly askedAt: number
-  /** The fraction of all arrivals that it should get, even at the expense of others; null: it gets only free shares. */
+  readonly invitedAt: number
+  /**
+   * The fraction of all arrivals that it should get, even if other nodes must give some up. Null: it gets only shares
+   * that no node has.
+   */
   readonly goal: number | null
   /** Its first arrivals are due at this instant of the run, ms. */
   readonly fromMs: number
@@ -89,8 +92,11 @@ export interface Part extends ShareHolder {
   readonly report: WorkReport | null
   /** How far the run was in the node's last heartbeat, ms; null: unknown. States of older releases do not have it. */
   readonly lastHeartbeatMs?: number | null
-  /** Arrivals of the whole run that it may have executed too early, because a lower rate reached it late. */
-  readonly executed: number
+  /**
+   * If a lower rate reached the node late, it has sent too fast. It may then have executed its share up to this arrival
+   * number.
+   */
+  readonly sentAhead: number
   /**
    * How far its virtual users have got, including those that it gave up. It is missing if they have no fixed number of
    * iterations.
@@ -99,9 +105,9 @@ export interface Part extends ShareHolder {
   /** How far the users of its newest share had got when the share was assigned. */
   readonly assignedProgress?: UserProgress[]
   /** Number of its last sample that was counted; 0: none. */
-  readonly taken: number
+  readonly countedSamples: number
   /** Whether its final sample was counted. */
-  readonly lastTaken: boolean
+  readonly hasFinalSample: boolean
   /** Whether its final sample says that a user stopped the node directly. States of older releases do not have it. */
   readonly stoppedDirectly?: boolean
   /** When the node was given up as lost, ms of the run; null: it was not, or it is back. */
@@ -135,12 +141,14 @@ export interface FreedShare {
 }
 
 /** When nodes take over a share, the event names at most this many of them. */
-const MOST_NAMES = 3
+const MAX_NAMED_NODES = 3
 /** How long a finished run waits for the samples of a node that was given up, ms. */
-const WAITS_FOR_LOST_MS = 10_000
+const WAIT_FOR_LOST_NODE_MS = 10_000
 
 /** `ActiveRunState` with writable fields, for the code that builds or changes a state. */
-export type Draft = Writable<Omit<ActiveRunState, 'parts'>> & { parts: Writable<Part>[] }
+export type WritableRunState = Writable<Omit<ActiveRunState, 'participants'>> & {
+  participants: Writable<Participant>[]
+}
 type Writable<T> = { -readonly [K in keyof T]: T[K] }
 
 /** A run that no node takes part in yet. Throws AppError `bad-input` for a load without an end. */
@@ -155,11 +163,11 @@ export function openedRun(task: Task, runId: string, now: number, wall: number =
     openedAt: now,
     startAt: 0,
     stopAtMs: null,
-    ledSinceMs: 0,
-    parts: [],
-    order: { kind: 'start', revision: null },
+    masterSinceMs: 0,
+    participants: [],
+    command: { kind: 'start', revision: null },
     changes: [],
-    sharers: 0,
+    dividedAmong: 0,
     freed: [],
     deficit: 0,
     staged: [],
@@ -172,40 +180,48 @@ export function openedRun(task: Task, runId: string, now: number, wall: number =
 
 export type NewNode = Pick<NodeInfo, 'id' | 'boot' | 'name'>
 
-/** The part of a node that executes a share from the start. */
-export function partOf({ id, boot, name }: NewNode, share: Share, askedAt: number): Part {
+/** A participant that executes a share from the start. */
+export function participantOf({ id, boot, name }: NewNode, share: Share, invitedAt: number): Participant {
   return {
     id,
     nodeId: id,
     boot,
     name,
-    standing: 'in',
+    status: 'in',
     shareAssignments: firstAssignment(share),
-    asked: share,
-    askedAt,
+    plannedShare: share,
+    invitedAt,
     goal: null,
     fromMs: 0,
     report: null,
     lastHeartbeatMs: null,
-    executed: 0,
-    taken: 0,
-    lastTaken: false,
+    sentAhead: 0,
+    countedSamples: 0,
+    hasFinalSample: false,
     lostAtMs: null,
     isGone: false,
   }
 }
 
-/** The part of a node that joins while the run goes on. */
-export function joinerOf(
-  { parts }: Pick<ActiveRunState, 'parts'>,
+/** A participant that joins after the run has begun. */
+export function joiningParticipantOf(
+  { participants }: Pick<ActiveRunState, 'participants'>,
   node: NewNode,
-  asked: Share,
+  plannedShare: Share,
   goal: number | null,
-  askedAt: number,
-): Part {
-  const former = parts.filter(({ nodeId }) => nodeId === node.id).length
+  invitedAt: number,
+): Participant {
+  const former = participants.filter(({ nodeId }) => nodeId === node.id).length
   const [id, name] = former === 0 ? [node.id, node.name] : [`${node.id}.${former + 1}`, `${node.name} (${former + 1})`]
-  return { ...partOf(node, [], askedAt), id, name, standing: 'joining', shareAssignments: [], asked, goal }
+  return {
+    ...participantOf(node, [], invitedAt),
+    id,
+    name,
+    status: 'joining',
+    shareAssignments: [],
+    plannedShare,
+    goal,
+  }
 }
 
 /** Time since the start of the run, whole ms; 0 before the start. */
@@ -218,8 +234,8 @@ export function hasBegun({ startAt }: Pick<ActiveRunState, 'startAt'>): boolean 
 }
 
 /** Whether a user's stop has reached a node without the master, as with `stop --all`. */
-export function wasStoppedDirectly({ parts }: ActiveRunState): boolean {
-  return parts.some(({ stoppedDirectly }) => stoppedDirectly === true)
+export function wasStoppedDirectly({ participants }: ActiveRunState): boolean {
+  return participants.some(({ stoppedDirectly }) => stoppedDirectly === true)
 }
 
 /** Converts a fraction of all arrivals to the current rate per second. */
@@ -228,21 +244,21 @@ export function perSecond({ load, startAt }: ActiveRunState, fraction: number, n
 }
 
 /** When the last planned move of a share takes place, ms of the run; 0: none is planned. */
-export function movingUntil({ parts }: ActiveRunState, nowMs: number): number {
-  return Math.max(0, ...parts.map(latestFromMs).filter((fromMs) => fromMs > nowMs))
+export function movingUntil({ participants }: ActiveRunState, nowMs: number): number {
+  return Math.max(0, ...participants.map(latestFromMs).filter((fromMs) => fromMs > nowMs))
 }
 
-/** Parts that execute the run now. */
-export function activeParts({ parts }: ActiveRunState): Part[] {
-  return parts.filter(({ standing }) => standing === 'in' || standing === 'leaving')
+/** Participants that execute the run now. */
+export function activeParticipants({ participants }: ActiveRunState): Participant[] {
+  return participants.filter(({ status }) => status === 'in' || status === 'leaving')
 }
 
 /** Fraction of all arrivals that a node executes, 0 … 1. */
-export function fractionOf(part: Part): number {
-  return part.standing === 'in' || part.standing === 'leaving' ? measure(latestShare(part)) : 0
+export function fractionOf(participant: Participant): number {
+  return participant.status === 'in' || participant.status === 'leaving' ? measure(latestShare(participant)) : 0
 }
 
-export function isReady({ report }: Part): boolean {
+export function isReady({ report }: Participant): boolean {
   return report?.phase === 'armed'
 }
 
@@ -252,7 +268,10 @@ export function hasProblem(report: WorkReport | null): boolean {
 }
 
 /** Whether a report contains anything new. */
-export function isNews({ report: known }: Part, { epoch, revision, phase, lane, problem }: WorkReport): boolean {
+export function hasChanged(
+  { report: known }: Participant,
+  { epoch, revision, phase, lane, problem }: WorkReport,
+): boolean {
   return (
     known === null ||
     known.epoch !== epoch ||
@@ -264,12 +283,15 @@ export function isNews({ report: known }: Part, { epoch, revision, phase, lane, 
 }
 
 /** Whether a node that was given up is alive and has acknowledged that it has no share. */
-export function isBack({ standing, lostAtMs, lastTaken, shareAssignments }: Part, report: WorkReport): boolean {
+export function isBack(
+  { status, lostAtMs, hasFinalSample, shareAssignments }: Participant,
+  report: WorkReport,
+): boolean {
   const writtenIn = shareAssignments.at(-1)?.writtenIn ?? null
   return (
-    standing === 'out' &&
+    status === 'out' &&
     lostAtMs !== null &&
-    !lastTaken &&
+    !hasFinalSample &&
     !hasProblem(report) &&
     report.phase !== 'stop' &&
     writtenIn !== null &&
@@ -279,17 +301,17 @@ export function isBack({ standing, lostAtMs, lastTaken, shareAssignments }: Part
 
 /** Whether a node that executed load and was recently given up may still be alive. */
 export function mayReturn(
-  { standing, lastTaken, isGone, lostAtMs, report, shareAssignments }: Part,
+  { status, hasFinalSample, isGone, lostAtMs, report, shareAssignments }: Participant,
   elapsedMs: number,
 ): boolean {
   return (
-    standing === 'out' &&
-    !lastTaken &&
+    status === 'out' &&
+    !hasFinalSample &&
     !isGone &&
     lostAtMs !== null &&
     shareAssignments.length > 0 &&
     !hasProblem(report) &&
-    elapsedMs - lostAtMs < WAITS_FOR_LOST_MS
+    elapsedMs - lostAtMs < WAIT_FOR_LOST_NODE_MS
   )
 }
 
@@ -297,15 +319,16 @@ export function mayReturn(
  * Whether the master stopped waiting for a node that was slow or silent while it joined. Such a node keeps preparing, so
  * that it can join later if the other nodes cannot send all of the load.
  */
-export function mayJoinLater({ standing, lostAtMs, shareAssignments, report }: Part): boolean {
-  return standing === 'out' && lostAtMs !== null && shareAssignments.length === 0 && !hasProblem(report)
+export function mayJoinLater({ status, lostAtMs, shareAssignments, report }: Participant): boolean {
+  return status === 'out' && lostAtMs !== null && shareAssignments.length === 0 && !hasProblem(report)
 }
 
-/** Whether everything that can come from this part has arrived. */
-export function isDone(state: ActiveRunState, part: Part): boolean {
-  if (part.lastTaken || part.standing === 'out' || part.standing === 'joining') return true
+/** Whether no more samples are expected from this participant. */
+export function isDone(state: ActiveRunState, participant: Participant): boolean {
+  if (participant.hasFinalSample || participant.status === 'out' || participant.status === 'joining') return true
   return (
-    part.report?.phase === 'stop' && (part.report.problem !== undefined || !hasBegun(state) || hasSentAllSamples(part))
+    participant.report?.phase === 'stop' &&
+    (participant.report.problem !== undefined || !hasBegun(state) || hasSentAllSamples(participant))
   )
 }
 
@@ -313,8 +336,8 @@ export function isDone(state: ActiveRunState, part: Part): boolean {
  * Whether all samples have arrived from a node that ended without a final one, because it was stopped before it began
  * or while it restarted after a sleep.
  */
-export function hasSentAllSamples({ report, taken }: Part): boolean {
-  return report?.phase === 'stop' && report.samples !== undefined && taken >= report.samples
+export function hasSentAllSamples({ report, countedSamples }: Participant): boolean {
+  return report?.phase === 'stop' && report.samples !== undefined && countedSamples >= report.samples
 }
 
 /**
@@ -324,7 +347,7 @@ export function awaitsNodes(state: ActiveRunState): boolean {
   return (
     !hasBegun(state) &&
     state.phase === 'prepare' &&
-    state.parts.every(({ standing, report }) => standing === 'out' && report?.problem === undefined)
+    state.participants.every(({ status, report }) => status === 'out' && report?.problem === undefined)
   )
 }
 
@@ -332,16 +355,17 @@ export function awaitsNodes(state: ActiveRunState): boolean {
  * Whether a node that was given up may still follow an older manifest, because the previous master could not write the
  * new one.
  */
-export function mayFollowOldManifest({ standing, lastTaken, shareAssignments }: Part): boolean {
-  return standing === 'out' && !lastTaken && shareAssignments.at(-1)?.confirmedMs === null
+export function mayFollowOldManifest({ status, hasFinalSample, shareAssignments }: Participant): boolean {
+  return status === 'out' && !hasFinalSample && shareAssignments.at(-1)?.confirmedMs === null
 }
 
-/** Parts whose nodes may be executing load of this run. */
-export function executingParts(state: ActiveRunState): Part[] {
+/** Participants that may still be sending load. */
+export function executingParticipants(state: ActiveRunState): Participant[] {
   if (!hasBegun(state)) return []
-  return state.parts.filter(
-    (part) =>
-      ((part.standing === 'in' || part.standing === 'leaving') && !isDone(state, part)) || mayFollowOldManifest(part),
+  return state.participants.filter(
+    (participant) =>
+      ((participant.status === 'in' || participant.status === 'leaving') && !isDone(state, participant)) ||
+      mayFollowOldManifest(participant),
   )
 }
 
@@ -350,21 +374,31 @@ export function executingParts(state: ActiveRunState): Part[] {
  * by the new load profile. Returns the instant of the run, ms, before which its arrivals must not be given to other
  * nodes: at most the end of the load profile. `sentMs`: the node has sent nothing after this instant.
  */
-export function aheadUntil({ load, changes }: ActiveRunState, part: Part, nowMs: number, sentMs = nowMs): number {
+export function aheadUntil(
+  { load, changes }: ActiveRunState,
+  participant: Participant,
+  nowMs: number,
+  sentMs = nowMs,
+): number {
   if (load.model === 'closed') return nowMs
-  const unknown = changes.filter((change) => !isReceived(change, part.report))
-  const executed = Math.max(part.executed, executedBy(unknown, sentMs))
+  const unknown = changes.filter((change) => !isReceived(change, participant.report))
+  const executed = Math.max(participant.sentAhead, executedBy(unknown, sentMs))
   return Math.max(nowMs, Math.min(instantOf(load.profile, executed), profileDuration(load.profile)))
 }
 
 /**
- * Arrivals of the whole run that a node may have executed too early, when this report first shows that it follows a new
- * load profile. `sentMs`: until this instant, it can have followed the previous one.
+ * The new value of {@link Participant.sentAhead}. It rises if this report is the first to confirm a new load profile.
+ * `sentMs`: the node may have followed the previous profile until this instant.
  */
-export function executedAhead({ load, changes }: ActiveRunState, part: Part, report: Stamp, sentMs: number): number {
-  if (load.model === 'closed' || part.shareAssignments.length === 0) return part.executed
-  const received = changes.filter((change) => !isReceived(change, part.report) && isReceived(change, report))
-  return Math.max(part.executed, executedBy(received, sentMs))
+export function executedAhead(
+  { load, changes }: ActiveRunState,
+  participant: Participant,
+  report: Stamp,
+  sentMs: number,
+): number {
+  if (load.model === 'closed' || participant.shareAssignments.length === 0) return participant.sentAhead
+  const received = changes.filter((change) => !isReceived(change, participant.report) && isReceived(change, report))
+  return Math.max(participant.sentAhead, executedBy(received, sentMs))
 }
 
 /** Arrivals of the whole run that were due by this instant according to the load profiles before these changes. */
@@ -385,15 +419,15 @@ export function handedOver(
   gained: readonly { name: string; share: Share }[],
   nowMs: number,
 ): { left: FreedShare; event: RunEvent | null } {
-  const takers = gained
+  const receivers = gained
     .map(({ name, share }) => ({ name, share: common(share, freed.share) }))
     .filter(({ share }) => share.length > 0)
-  if (takers.length === 0) return { left: freed, event: null }
-  const more = takers.length - MOST_NAMES
-  const names = [...takers.slice(0, MOST_NAMES).map(({ name }) => name), ...(more > 0 ? [`+${more}`] : [])]
-  const share = takers.reduce((sum, taker) => sum + measure(taker.share), 0)
+  if (receivers.length === 0) return { left: freed, event: null }
+  const more = receivers.length - MAX_NAMED_NODES
+  const names = [...receivers.slice(0, MAX_NAMED_NODES).map(({ name }) => name), ...(more > 0 ? [`+${more}`] : [])]
+  const share = receivers.reduce((sum, receiver) => sum + measure(receiver.share), 0)
   return {
-    left: { ...freed, share: takers.reduce((left, taker) => without(left, taker.share), freed.share) },
+    left: { ...freed, share: receivers.reduce((left, receiver) => without(left, receiver.share), freed.share) },
     // The event never comes before the release of the share, even if the clock was corrected in between.
     event: {
       atMs: Math.max(nowMs, freed.atMs),

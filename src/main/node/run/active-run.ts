@@ -36,7 +36,7 @@ import {
 } from '../shares/assignments.ts'
 import type { ShareChange } from '../shares/sharing.ts'
 import {
-  activeParts,
+  activeParticipants,
   aheadUntil,
   awaitsNodes,
   elapsedOf,
@@ -48,16 +48,16 @@ import {
   hasSentAllSamples,
   isBack,
   isDone,
-  isNews,
-  joinerOf,
+  hasChanged,
+  joiningParticipantOf,
   mayFollowOldManifest,
   mayJoinLater,
   mayReturn,
   perSecond,
   type ActiveRunState,
-  type Draft,
+  type WritableRunState,
   type NewNode,
-  type Part,
+  type Participant,
   type PendingCommand,
 } from './active-run-state.ts'
 
@@ -74,7 +74,7 @@ const ABANDONED_AFTER_MS = 15_000
 /** A change that a node has reported reaches its engine threads within this time, ms. */
 const REACHES_THREADS_MS = 200
 /** Tolerance when a share is compared with its goal, as shares have a limited resolution. */
-const MET = 1e-9
+const SHARE_TOLERANCE = 1e-9
 
 type Outcome = Extract<TaskReport, { type: 'finished' | 'failed' | 'aborted' }>
 
@@ -84,19 +84,19 @@ type Outcome = Extract<TaskReport, { type: 'finished' | 'failed' | 'aborted' }>
  * made from {@link assignmentOf}. `now` is always the cluster's clock.
  */
 export class ActiveRun {
-  readonly #state: Draft
+  readonly #state: WritableRunState
   readonly #onChange: () => void
   readonly #runLeaseMs: number
   #version = 0
   /** Number of samples counted from all nodes, and when that number last changed. */
-  #progress = { taken: 0, at: -Infinity }
+  #progress = { samples: 0, at: -Infinity }
 
   /**
    * `onChange`: called after each change that screens should show and the next master should know. `runLeaseMs`: how
    * long a node may send load after a heartbeat.
    */
   constructor(state: ActiveRunState, onChange: () => void = () => undefined, runLeaseMs: number = TIMINGS.runLeaseMs) {
-    this.#state = { ...state, parts: state.parts.map((part) => ({ ...part })) }
+    this.#state = { ...state, participants: state.participants.map((participant) => ({ ...participant })) }
     this.#onChange = onChange
     this.#runLeaseMs = runLeaseMs
   }
@@ -114,33 +114,39 @@ export class ActiveRun {
   // ── Until the start ──
 
   /** Adds nodes without a share. Before the start, {@link divide} gives them one. */
-  recruit(nodes: readonly NewNode[], now: number): void {
+  addNodes(nodes: readonly NewNode[], now: number): void {
     if (nodes.length === 0) return
     for (const node of nodes)
-      this.#state.parts.push({
-        ...joinerOf(this.#state, node, [], null, now),
-        standing: 'in',
+      this.#state.participants.push({
+        ...joiningParticipantOf(this.#state, node, [], null, now),
+        status: 'in',
         shareAssignments: firstAssignment([]),
       })
-    this.#state.sharers = 0
+    this.#state.dividedAmong = 0
     this.#changed()
   }
 
-  /** Divides all arrivals anew before the start. `shares`: for each active part. */
+  /** Divides all arrivals again before the start. `shares`: one for each active participant. */
   divide(shares: readonly Share[]): void {
-    const parts = activeParts(this.#state)
-    this.#state.sharers = parts.length
-    parts.forEach((part, index) => {
+    const participants = activeParticipants(this.#state)
+    this.#state.dividedAmong = participants.length
+    participants.forEach((participant, index) => {
       const share = shares[index] ?? []
-      if (!isSame(share, latestShare(part))) this.#set(part, { shareAssignments: firstAssignment(share) })
+      if (!isSame(share, latestShare(participant))) this.#set(participant, { shareAssignments: firstAssignment(share) })
     })
   }
 
   /** Lets the run begin without a late node, which joins with its intended share when it is ready. */
-  postpone(part: Part, now: number): void {
-    const goal = fractionOf(part)
-    this.#set(part, { standing: 'joining', asked: latestShare(part), goal, shareAssignments: [], askedAt: now })
-    this.#report(0, 'node-lost', { node: part.name, share: goal }, msg('node.joinsLater'))
+  postpone(participant: Participant, now: number): void {
+    const goal = fractionOf(participant)
+    this.#set(participant, {
+      status: 'joining',
+      plannedShare: latestShare(participant),
+      goal,
+      shareAssignments: [],
+      invitedAt: now,
+    })
+    this.#report(0, 'node-lost', { node: participant.name, share: goal }, msg('node.joinsLater'))
     this.#changed()
   }
 
@@ -148,7 +154,7 @@ export class ActiveRun {
   begin(now: number, leadMs: number, wall: number = Date.now()): void {
     this.#startAt(Math.ceil(now) + leadMs)
     this.#state.run = { ...this.#state.run, startedAt: wall + leadMs }
-    const assigned = activeParts(this.#state).reduce((sum, part) => sum + fractionOf(part), 0)
+    const assigned = activeParticipants(this.#state).reduce((sum, participant) => sum + fractionOf(participant), 0)
     this.setDeficit(Math.max(0, 1 - assigned), now)
     this.#changed()
   }
@@ -160,19 +166,19 @@ export class ActiveRun {
    * known any more.
    */
   adoptStart(now: number, leadMs: number): boolean {
-    const startAt = activeParts(this.#state).find(({ report }) => report?.startAt !== undefined)?.report?.startAt
+    const startAt = activeParticipants(this.#state).find(({ report }) => report?.startAt !== undefined)?.report?.startAt
     if (startAt === undefined) return false
     this.#startAt(startAt)
     const fromMs = elapsedOf(this.#state, now) + leadMs
-    for (const part of this.#state.parts)
-      if (part.shareAssignments.every(({ writtenIn }) => writtenIn === null))
-        this.#set(part, { shareAssignments: part.shareAssignments.map((each) => ({ ...each, fromMs })) })
+    for (const participant of this.#state.participants)
+      if (participant.shareAssignments.every(({ writtenIn }) => writtenIn === null))
+        this.#set(participant, { shareAssignments: participant.shareAssignments.map((each) => ({ ...each, fromMs })) })
     this.#changed()
     return true
   }
 
   #startAt(startAt: number): void {
-    Object.assign(this.#state, { phase: 'run', startAt, order: NEW_START } satisfies Partial<ActiveRunState>)
+    Object.assign(this.#state, { phase: 'run', startAt, command: NEW_START } satisfies Partial<ActiveRunState>)
   }
 
   // ── Commands of the user ──
@@ -194,8 +200,8 @@ export class ActiveRun {
       const profile = load.arrivals === 'poisson' ? withEarlierTotal(changed, before, atMs) : changed
       state.load = withProfile(spec, load, profile)
       state.changes = [...state.changes, { atMs, before, writtenIn: null }].slice(-KEPT_CHANGES)
-      state.order = { kind: 'rate', toRate: rate, revision: null }
-      this.#stage(atMs, 'rate-changed', { from: rateAt(before, atMs), to: rate })
+      state.command = { kind: 'rate', toRate: rate, revision: null }
+      this.#reportWhenWritten(atMs, 'rate-changed', { from: rateAt(before, atMs), to: rate })
     }
     this.#changed()
   }
@@ -212,64 +218,70 @@ export class ActiveRun {
     // If the stop reaches all nodes before the start, none of them begins.
     state.stopAtMs = hasBegun(state) ? Math.max(0, Math.round(now - state.startAt) + leadMs) : 0
     state.run = { ...state.run, status: 'stopping' }
-    state.order = { kind: 'stop', revision: null }
-    this.#stage(elapsedOf(state, now), 'stop-requested', {})
+    state.command = { kind: 'stop', revision: null }
+    this.#reportWhenWritten(elapsedOf(state, now), 'stop-requested', {})
     this.#changed()
   }
 
-  /** Parts that have not carried out the last command yet. `epoch`: of the current master. */
-  waitingFor(epoch: number): Part[] {
-    const { order, parts } = this.#state
-    return order === null ? [] : parts.filter((part) => part.standing === 'in' && !hasCarriedOut(part, order, epoch))
+  /** Participants that have not carried out the last command yet. `epoch`: of the current master. */
+  waitingFor(epoch: number): Participant[] {
+    const { command, participants } = this.#state
+    return command === null
+      ? []
+      : participants.filter((participant) => participant.status === 'in' && !hasCarriedOut(participant, command, epoch))
   }
 
   /**
    * Completes a start or a change of rate once all nodes have carried it out. A stop is complete with the last samples.
    */
   confirmCommand(epoch: number): void {
-    const { order, phase, run } = this.#state
-    if (order === null || order.kind === 'stop' || order.revision === null || phase === 'prepare') return
+    const { command, phase, run } = this.#state
+    if (command === null || command.kind === 'stop' || command.revision === null || phase === 'prepare') return
     if (this.waitingFor(epoch).length > 0) return
-    if (order.kind === 'start') this.#state.run = { ...run, status: 'running' }
-    this.#state.order = null
+    if (command.kind === 'start') this.#state.run = { ...run, status: 'running' }
+    this.#state.command = null
     this.#changed()
   }
 
   // ── Manifests ──
 
   /**
-   * Parts that must be in the manifests. This includes nodes that were given up: if they are still alive, they must
-   * stop.
+   * Participants that must be in the manifests. This includes nodes that were given up: if they are still alive, they
+   * must stop.
    */
-  assignedParts(): Part[] {
-    return this.#state.parts.filter((part) => part.standing !== 'out' || !part.lastTaken)
+  assignedParticipants(): Participant[] {
+    return this.#state.participants.filter((participant) => participant.status !== 'out' || !participant.hasFinalSample)
   }
 
   /** What a node has to do. `isRemoved`: as it will be when the node has been removed from the cluster. */
-  assignmentOf(part: Part, isRemoved = false): Assignment {
-    if (isRemoved) return this.assignmentOf(withoutShare(this.#state, part))
+  assignmentOf(participant: Participant, isRemoved = false): Assignment {
+    if (isRemoved) return this.assignmentOf(withoutShare(this.#state, participant))
     const { run, load, orderNo, startAt } = this.#state
-    const former = hasBegun(this.#state) ? formerShare(part, -Infinity) : []
+    const former = hasBegun(this.#state) ? formerShare(participant, -Infinity) : []
     return {
       taskId: run.taskId,
       runId: run.id,
       orderNo,
       spec: run.spec,
       load,
-      share: part.standing === 'joining' ? part.asked : latestShare(part),
-      shareFromMs: latestFromMs(part),
+      share: participant.status === 'joining' ? participant.plannedShare : latestShare(participant),
+      shareFromMs: latestFromMs(participant),
       ...(former.length === 0 ? {} : { former }),
-      ...(part.assignedProgress === undefined ? {} : { users: part.assignedProgress }),
+      ...(participant.assignedProgress === undefined ? {} : { users: participant.assignedProgress }),
       startAt,
-      ...phaseOf(this.#state, part),
+      ...phaseOf(this.#state, participant),
     }
   }
 
-  /** To be called when the manifests of this stamp are in force: adds the events of their changes. */
-  written(stamp: Stamp): void {
+  /**
+   * Call this after the manifests with this stamp were written. Their changes are now in force, so their events are
+   * added.
+   */
+  markWritten(stamp: Stamp): void {
     const state = this.#state
-    for (const part of state.parts) this.#set(part, { shareAssignments: asWritten(part, stamp) })
-    if (state.order?.revision === null) state.order = { ...state.order, revision: stamp.revision }
+    for (const participant of state.participants)
+      this.#set(participant, { shareAssignments: asWritten(participant, stamp) })
+    if (state.command?.revision === null) state.command = { ...state.command, revision: stamp.revision }
     if (state.changes.some(({ writtenIn }) => writtenIn === null))
       state.changes = state.changes.map((change) => ({ ...change, writtenIn: change.writtenIn ?? stamp }))
     if (state.staged.length === 0) return
@@ -280,34 +292,39 @@ export class ActiveRun {
 
   // ── Reports and samples of the nodes ──
 
-  receiveReport(part: Part, report: WorkReport, now: number): void {
+  receiveReport(participant: Participant, report: WorkReport, now: number): void {
     const nowMs = elapsedOf(this.#state, now)
-    if (isNews(part, report)) {
-      const appliedByMs = Math.min(this.#sentUntil(part, nowMs), (report.elapsedMs ?? Infinity) + REACHES_THREADS_MS)
-      this.#set(part, { executed: executedAhead(this.#state, part, report, appliedByMs), report })
+    if (hasChanged(participant, report)) {
+      const appliedByMs = Math.min(
+        this.#sentUntil(participant, nowMs),
+        (report.elapsedMs ?? Infinity) + REACHES_THREADS_MS,
+      )
+      this.#set(participant, { sentAhead: executedAhead(this.#state, participant, report, appliedByMs), report })
       this.#changed()
     }
     // Right after a sleep, a node does not know how far the run is, but it may go on.
     const { elapsedMs } = report
-    this.#set(part, {
-      lastHeartbeatMs: elapsedMs === undefined ? null : Math.max(part.lastHeartbeatMs ?? 0, elapsedMs),
+    this.#set(participant, {
+      lastHeartbeatMs: elapsedMs === undefined ? null : Math.max(participant.lastHeartbeatMs ?? 0, elapsedMs),
     })
     if (!hasBegun(this.#state) || this.#state.phase === 'prepare') return
-    this.noteUsers(part, report.users, now)
-    this.#acknowledge(part, report, nowMs)
-    if (isBack(part, report) && !this.#isOverdue(now)) this.#regain(part, nowMs)
+    this.noteUsers(participant, report.users, now)
+    this.#acknowledge(participant, report, nowMs)
+    if (isBack(participant, report) && !this.#isOverdue(now)) this.#takeBack(participant, nowMs)
   }
 
-  #acknowledge(part: Part, stamp: Stamp, nowMs: number): void {
-    this.#set(part, { shareAssignments: asAcknowledged(part, stamp, this.#aheadUntil(part, nowMs), nowMs) })
+  #acknowledge(participant: Participant, stamp: Stamp, nowMs: number): void {
+    this.#set(participant, {
+      shareAssignments: asAcknowledged(participant, stamp, this.#aheadUntil(participant, nowMs), nowMs),
+    })
   }
 
-  #aheadUntil(part: Part, nowMs: number): number {
-    return aheadUntil(this.#state, part, nowMs, this.#sentUntil(part, nowMs))
+  #aheadUntil(participant: Participant, nowMs: number): number {
+    return aheadUntil(this.#state, participant, nowMs, this.#sentUntil(participant, nowMs))
   }
 
   /** Until when the node may have sent load since its last heartbeat, ms of the run. */
-  #sentUntil({ lastHeartbeatMs }: Part, nowMs: number): number {
+  #sentUntil({ lastHeartbeatMs }: Participant, nowMs: number): number {
     return Math.min(nowMs, (lastHeartbeatMs ?? Infinity) + this.#runLeaseMs)
   }
 
@@ -315,30 +332,30 @@ export class ActiveRun {
    * Notes how far the virtual users of a node have got, so that another node can continue their iterations.
    * @param progress undefined if the node does not know.
    */
-  noteUsers(part: Part, progress: readonly UserProgress[] | undefined, now: number): void {
+  noteUsers(participant: Participant, progress: readonly UserProgress[] | undefined, now: number): void {
     if (!isCounted(this.#state.load)) return
     const nowMs = elapsedOf(this.#state, now)
-    if (progress === undefined) this.#loseTrack(part, formerShare(part, nowMs), nowMs)
-    else this.#addProgress(part, progress)
+    if (progress === undefined) this.#skipUsersAhead(participant, formerShare(participant, nowMs), nowMs)
+    else this.#addProgress(participant, progress)
   }
 
   /** For users that leave a node without a final report. They skip ahead, so that no iteration number is used twice. */
-  #loseTrack(part: Part, share: Share, nowMs: number): void {
+  #skipUsersAhead(participant: Participant, share: Share, nowMs: number): void {
     const { load } = this.#state
     if (!isCounted(load) || !hasBegun(this.#state)) return
-    this.#addProgress(part, unknownProgress(load, share, Math.max(nowMs, latestFromMs(part))))
+    this.#addProgress(participant, unknownProgress(load, share, Math.max(nowMs, latestFromMs(participant))))
   }
 
-  #addProgress(part: Part, progress: readonly UserProgress[]): void {
-    this.#set(part, { progress: mergeProgress([...(part.progress ?? []), ...progress]) })
+  #addProgress(participant: Participant, progress: readonly UserProgress[]): void {
+    this.#set(participant, { progress: mergeProgress([...(participant.progress ?? []), ...progress]) })
   }
 
-  countSample(part: Part, seq: number): void {
-    this.#set(part, { taken: seq })
+  countSample(participant: Participant, seq: number): void {
+    this.#set(participant, { countedSamples: seq })
   }
 
-  countLastSample(part: Part, stoppedDirectly = false): void {
-    this.#set(part, { lastTaken: true, stoppedDirectly })
+  countLastSample(participant: Participant, stoppedDirectly = false): void {
+    this.#set(participant, { hasFinalSample: true, stoppedDirectly })
   }
 
   /** Adds the event that the run is stopped because too many requests failed. `errorRate` and `limit` are 0 … 1. */
@@ -348,72 +365,74 @@ export class ActiveRun {
   }
 
   /** Adds the event that a node's samples for these seconds will never arrive. */
-  reportGap(part: Part, fromMs: number, toMs: number): void {
-    this.#report(fromMs, 'gap', { node: part.name, fromMs, toMs })
+  reportGap(participant: Participant, fromMs: number, toMs: number): void {
+    this.#report(fromMs, 'gap', { node: participant.name, fromMs, toMs })
   }
 
   // ── Nodes that come and go while the run goes on ──
 
   /** Asks nodes to get ready while the run goes on. Each gets a share when it is ready. */
-  invite(nodes: readonly { node: NewNode; asked: Share; goal: number | null }[], now: number): void {
+  invite(nodes: readonly { node: NewNode; plannedShare: Share; goal: number | null }[], now: number): void {
     if (nodes.length === 0) return
-    for (const { node, asked, goal } of nodes) this.#state.parts.push(joinerOf(this.#state, node, asked, goal, now))
+    for (const { node, plannedShare, goal } of nodes)
+      this.#state.participants.push(joiningParticipantOf(this.#state, node, plannedShare, goal, now))
     this.#changed()
   }
 
   /** Gives a node a second chance to join; see {@link mayJoinLater}. */
-  inviteAgain(part: Part, now: number): void {
-    this.#set(part, { standing: 'joining', lostAtMs: null, askedAt: now })
+  inviteAgain(participant: Participant, now: number): void {
+    this.#set(participant, { status: 'joining', lostAtMs: null, invitedAt: now })
     this.#changed()
   }
 
   /** Drained nodes start leaving. */
-  releaseDrained(isDrained: (part: Part) => boolean, now: number): void {
+  releaseDrained(isDrained: (participant: Participant) => boolean, now: number): void {
     const atMs = elapsedOf(this.#state, now)
-    for (const part of this.#state.parts) {
-      if (part.standing === 'in' && !part.lastTaken && isDrained(part)) {
-        this.#free(part.name, latestShare(part), atMs)
-        this.#set(part, { standing: 'leaving', goal: null })
-      } else if (part.standing === 'joining' && isDrained(part)) this.#set(part, { standing: 'out' })
+    for (const participant of this.#state.participants) {
+      if (participant.status === 'in' && !participant.hasFinalSample && isDrained(participant)) {
+        this.#free(participant.name, latestShare(participant), atMs)
+        this.#set(participant, { status: 'leaving', goal: null })
+      } else if (participant.status === 'joining' && isDrained(participant)) this.#set(participant, { status: 'out' })
     }
   }
 
   /** Leaving nodes are out of the run once their final sample has arrived. */
-  removeLeft(now: number): void {
-    for (const part of this.#state.parts) {
-      if (part.standing !== 'leaving' || !isDone(this.#state, part)) continue
-      this.#set(part, { standing: 'out' })
-      this.#stage(elapsedOf(this.#state, now), 'node-drained', { node: part.name, share: 0 })
+  finishLeaving(now: number): void {
+    for (const participant of this.#state.participants) {
+      if (participant.status !== 'leaving' || !isDone(this.#state, participant)) continue
+      this.#set(participant, { status: 'out' })
+      this.#reportWhenWritten(elapsedOf(this.#state, now), 'node-drained', { node: participant.name, share: 0 })
     }
   }
 
   /** Gives a node up: it is out of the run until it sends reports again. */
-  lose(part: Part, now: number, reason?: Text): void {
+  giveUp(participant: Participant, now: number, reason?: Text): void {
     const atMs = elapsedOf(this.#state, now)
-    if (part.standing === 'out') return mayFollowOldManifest(part) ? this.#takeShare(part, atMs) : undefined
-    const share = fractionOf(part)
-    if (share > 0 && hasBegun(this.#state)) this.#free(part.name, latestShare(part), atMs)
-    this.#set(part, { standing: 'out', lostAtMs: atMs, goal: null })
-    this.#takeShare(part, atMs)
-    this.#report(atMs, 'node-lost', { node: part.name, share }, reason)
+    if (participant.status === 'out')
+      return mayFollowOldManifest(participant) ? this.#takeShare(participant, atMs) : undefined
+    const share = fractionOf(participant)
+    if (share > 0 && hasBegun(this.#state)) this.#free(participant.name, latestShare(participant), atMs)
+    this.#set(participant, { status: 'out', lostAtMs: atMs, goal: null })
+    this.#takeShare(participant, atMs)
+    this.#report(atMs, 'node-lost', { node: participant.name, share }, reason)
     this.#changed()
   }
 
-  #takeShare(part: Part, atMs: number): void {
-    this.#loseTrack(part, mayExecute(part, atMs), atMs)
-    this.#set(part, { shareAssignments: asGivenUp(part, atMs, this.#aheadUntil(part, atMs)) })
+  #takeShare(participant: Participant, atMs: number): void {
+    this.#skipUsersAhead(participant, mayExecute(participant, atMs), atMs)
+    this.#set(participant, { shareAssignments: asGivenUp(participant, atMs, this.#aheadUntil(participant, atMs)) })
   }
 
   /** Takes back a node that was given up and is alive. It has no share at first. */
-  #regain(part: Part, atMs: number): void {
-    this.#set(part, { standing: 'in', lostAtMs: null })
-    this.#report(atMs, 'node-joined', { node: part.name, share: 0 })
+  #takeBack(participant: Participant, atMs: number): void {
+    this.#set(participant, { status: 'in', lostAtMs: null })
+    this.#report(atMs, 'node-joined', { node: participant.name, share: 0 })
     this.#changed()
   }
 
   /** Whether the process of a node has ended, so that it cannot come back. */
-  noteGone(part: Part, isGone: boolean): void {
-    this.#set(part, { isGone })
+  noteGone(participant: Participant, isGone: boolean): void {
+    this.#set(participant, { isGone })
   }
 
   /**
@@ -421,9 +440,11 @@ export class ActiveRun {
    * slow, for example because other programs use their CPU.
    */
   giveUpOverdue(now: number): void {
-    const taken = this.#state.parts.reduce((sum, part) => sum + part.taken, 0)
-    if (taken !== this.#progress.taken) this.#progress = { taken, at: now }
-    if (this.#isOverdue(now)) for (const part of this.#state.parts) if (!isDone(this.#state, part)) this.lose(part, now)
+    const samples = this.#state.participants.reduce((sum, participant) => sum + participant.countedSamples, 0)
+    if (samples !== this.#progress.samples) this.#progress = { samples, at: now }
+    if (this.#isOverdue(now))
+      for (const participant of this.#state.participants)
+        if (!isDone(this.#state, participant)) this.giveUp(participant, now)
   }
 
   #isOverdue(now: number): boolean {
@@ -443,34 +464,36 @@ export class ActiveRun {
   /** Removes assignments that can no longer be in force. */
   forgetPastShares(now: number): void {
     const nowMs = elapsedOf(this.#state, now)
-    for (const part of this.#state.parts) {
-      const writtenIn = part.shareAssignments.at(-1)?.writtenIn ?? null
+    for (const participant of this.#state.participants) {
+      const writtenIn = participant.shareAssignments.at(-1)?.writtenIn ?? null
       // A node that sent its final sample must have received its last manifest, even if no acknowledgement arrives.
-      if (part.lastTaken && part.standing !== 'in' && writtenIn !== null) this.#acknowledge(part, writtenIn, nowMs)
-      this.#set(part, { shareAssignments: withoutPast(part, nowMs) })
+      if (participant.hasFinalSample && participant.status !== 'in' && writtenIn !== null)
+        this.#acknowledge(participant, writtenIn, nowMs)
+      this.#set(participant, { shareAssignments: withoutPast(participant, nowMs) })
     }
   }
 
-  /** Assigns new shares. `parts`: those to which the indexes of the changes refer. */
-  assign(parts: readonly Part[], changes: readonly ShareChange[], now: number): void {
+  /** Assigns new shares. The `index` of a change is a position in `participants`. */
+  assign(participants: readonly Participant[], changes: readonly ShareChange[], now: number): void {
     const nowMs = elapsedOf(this.#state, now)
     const gained: { name: string; share: Share }[] = []
     for (const { index, share, fromMs } of changes) {
-      const part = parts[index]!
-      const before = latestShare(part)
-      this.#set(part, { shareAssignments: withShare(part, share, fromMs) })
-      if (part.standing === 'joining') {
-        this.#set(part, { standing: 'in', fromMs })
-        this.#stage(fromMs, 'node-joined', { node: part.name, share: fractionOf(part) })
+      const participant = participants[index]!
+      const before = latestShare(participant)
+      this.#set(participant, { shareAssignments: withShare(participant, share, fromMs) })
+      if (participant.status === 'joining') {
+        this.#set(participant, { status: 'in', fromMs })
+        this.#reportWhenWritten(fromMs, 'node-joined', { node: participant.name, share: fractionOf(participant) })
       }
       const [more, less] = [without(share, before), without(before, share)]
-      if (more.length > 0) gained.push({ name: part.name, share: more })
-      if (less.length > 0 && part.standing === 'in' && !this.#state.parts.some(({ goal }) => goal !== null))
-        this.#free(part.name, less, nowMs)
+      if (more.length > 0) gained.push({ name: participant.name, share: more })
+      if (less.length > 0 && participant.status === 'in' && !this.#state.participants.some(({ goal }) => goal !== null))
+        this.#free(participant.name, less, nowMs)
     }
-    this.#passOnProgress(changes.map(({ index }) => parts[index]!))
-    for (const part of parts)
-      if (part.goal !== null && fractionOf(part) >= part.goal - MET) this.#set(part, { goal: null })
+    this.#passOnProgress(changes.map(({ index }) => participants[index]!))
+    for (const participant of participants)
+      if (participant.goal !== null && fractionOf(participant) >= participant.goal - SHARE_TOLERANCE)
+        this.#set(participant, { goal: null })
     this.#state.freed = this.#state.freed
       .map((freed) => {
         const { left, event } = handedOver(freed, gained, nowMs)
@@ -481,12 +504,12 @@ export class ActiveRun {
   }
 
   /** Lets the virtual users of new shares continue where they stopped on other nodes. */
-  #passOnProgress(changed: readonly Part[]): void {
-    const { load, parts } = this.#state
+  #passOnProgress(changed: readonly Participant[]): void {
+    const { load, participants } = this.#state
     if (!isCounted(load) || changed.length === 0) return
-    const all = mergeProgress(parts.flatMap(({ progress = [] }) => progress))
-    for (const part of changed)
-      this.#set(part, { assignedProgress: progressOf(all, usersIn(latestShare(part), load.connections)) })
+    const all = mergeProgress(participants.flatMap(({ progress = [] }) => progress))
+    for (const participant of changed)
+      this.#set(participant, { assignedProgress: progressOf(all, usersIn(latestShare(participant), load.connections)) })
   }
 
   #free(node: string, share: Share, atMs: number): void {
@@ -497,7 +520,7 @@ export class ActiveRun {
   setDeficit(deficit: number, now: number): void {
     if (deficit === this.#state.deficit) return
     this.#state.deficit = deficit
-    this.#stage(elapsedOf(this.#state, now), 'deficit', { perSecond: perSecond(this.#state, deficit, now) })
+    this.#reportWhenWritten(elapsedOf(this.#state, now), 'deficit', { perSecond: perSecond(this.#state, deficit, now) })
   }
 
   // ── The end ──
@@ -505,32 +528,36 @@ export class ActiveRun {
   /** Whether the run is over: nothing more will arrive, and no node is getting ready to continue it. */
   isOver(now: number): boolean {
     const state = this.#state
-    const { parts, phase, load, stopAtMs } = state
-    if (!parts.every((part) => isDone(state, part))) return false
+    const { participants, phase, load, stopAtMs } = state
+    if (!participants.every((participant) => isDone(state, participant))) return false
     if (awaitsNodes(state)) return now - state.openedAt >= PREPARE_LIMIT_MS
     if (!hasBegun(state)) return true
     const elapsedMs = elapsedOf(state, now)
-    if (parts.some((part) => mayReturn(part, elapsedMs))) return false
+    if (participants.some((participant) => mayReturn(participant, elapsedMs))) return false
     if (phase === 'stop' || elapsedMs >= sendingEndMs(load, stopAtMs)) return true
-    if (parts.some(({ standing, lastTaken, report }) => standing === 'in' && (lastTaken || hasProblem(report))))
+    if (
+      participants.some(
+        ({ status, hasFinalSample, report }) => status === 'in' && (hasFinalSample || hasProblem(report)),
+      )
+    )
       return true
-    const lastLossMs = Math.max(state.ledSinceMs, ...parts.map(({ lostAtMs }) => lostAtMs ?? 0))
-    return !parts.some(({ standing }) => standing === 'joining') && elapsedMs - lastLossMs >= ABANDONED_AFTER_MS
+    const lastLossMs = Math.max(state.masterSinceMs, ...participants.map(({ lostAtMs }) => lostAtMs ?? 0))
+    return !participants.some(({ status }) => status === 'joining') && elapsedMs - lastLossMs >= ABANDONED_AFTER_MS
   }
 
   /** The final state of the run and its task. A run fails only if no node could execute it. */
   outcome(): Outcome {
-    const { parts, phase } = this.#state
-    const hasEnded = parts.some(({ lastTaken }) => lastTaken)
-    if (hasEnded || (phase === 'stop' && (!hasBegun(this.#state) || parts.some(hasSentAllSamples)))) {
-      const failed = parts.find(
-        ({ standing, lastTaken, report }) => standing === 'in' && !lastTaken && hasProblem(report),
+    const { participants, phase } = this.#state
+    const hasEnded = participants.some(({ hasFinalSample }) => hasFinalSample)
+    if (hasEnded || (phase === 'stop' && (!hasBegun(this.#state) || participants.some(hasSentAllSamples)))) {
+      const failed = participants.find(
+        ({ status, hasFinalSample, report }) => status === 'in' && !hasFinalSample && hasProblem(report),
       )
       return failed === undefined ? { type: 'finished' } : failedBy(failed)
     }
-    const failed = parts.find(({ report }) => hasProblem(report))
+    const failed = participants.find(({ report }) => hasProblem(report))
     if (failed !== undefined) return failedBy(failed)
-    const names = parts.map(({ name }) => name).join(', ')
+    const names = participants.map(({ name }) => name).join(', ')
     return hasBegun(this.#state)
       ? { type: 'aborted', ...texts({ reason: msg('node.silent', { names }) }) }
       : { type: 'failed', ...texts({ reason: msg('node.namedNotReady', { names }) }) }
@@ -538,16 +565,17 @@ export class ActiveRun {
 
   end(summary: Summary): void {
     this.#state.run = endedRun(this.#state.run, summary)
-    this.#state.order = null
+    this.#state.command = null
   }
 
   // ── Clock and events ──
 
-  /** The cluster's clock was set, so the start of the run on it has changed. The run itself does not move. */
+  /** Adjusts the stored times after the cluster's clock has jumped. The elapsed time of the run stays the same. */
   moveStart(byMs: number): void {
     this.#state.openedAt += byMs
     if (hasBegun(this.#state)) this.#state.startAt += byMs
-    for (const part of this.#state.parts) this.#set(part, { askedAt: part.askedAt + byMs })
+    for (const participant of this.#state.participants)
+      this.#set(participant, { invitedAt: participant.invitedAt + byMs })
   }
 
   addEvent(event: RunEvent): void {
@@ -572,12 +600,12 @@ export class ActiveRun {
   }
 
   /** Adds an event when the next manifests are in force. */
-  #stage(atMs: number, kind: RunEvent['kind'], detail: RunEvent['detail']): void {
+  #reportWhenWritten(atMs: number, kind: RunEvent['kind'], detail: RunEvent['detail']): void {
     this.#state.staged = [...this.#state.staged, { atMs, kind, detail }]
   }
 
-  #set(part: Part, changes: Partial<Part>): void {
-    Object.assign(part, changes)
+  #set(participant: Participant, changes: Partial<Participant>): void {
+    Object.assign(participant, changes)
   }
 
   #changed(): void {
@@ -588,38 +616,45 @@ export class ActiveRun {
 
 const NEW_START: PendingCommand = { kind: 'start', revision: null }
 
-function hasCarriedOut({ report, lastTaken }: Part, { kind, revision }: PendingCommand, epoch: number): boolean {
-  if (lastTaken) return true
+function hasCarriedOut(
+  { report, hasFinalSample }: Participant,
+  { kind, revision }: PendingCommand,
+  epoch: number,
+): boolean {
+  if (hasFinalSample) return true
   if (report === null || revision === null || report.epoch !== epoch || report.revision < revision) return false
   if (kind === 'start') return report.phase === 'run' || report.phase === 'drain' || report.phase === 'stop'
   return kind === 'rate' || report.phase === 'stop'
 }
 
-function phaseOf({ phase, stopAtMs }: ActiveRunState, part: Part): Pick<Assignment, 'phase' | 'stopAtMs'> {
+function phaseOf(
+  { phase, stopAtMs }: ActiveRunState,
+  participant: Participant,
+): Pick<Assignment, 'phase' | 'stopAtMs'> {
   if (phase === 'stop') return { phase: 'stop', stopAtMs }
-  switch (part.standing) {
+  switch (participant.status) {
     case 'in':
       return { phase, stopAtMs }
     case 'joining':
       return { phase: 'prepare', stopAtMs }
     case 'leaving':
-      return { phase: 'stop', stopAtMs: latestFromMs(part) + AFTER_LAST_MS }
+      return { phase: 'stop', stopAtMs: latestFromMs(participant) + AFTER_LAST_MS }
     case 'out':
-      if (phase === 'run' && mayJoinLater(part)) return { phase: 'prepare', stopAtMs }
-      return part.lostAtMs === null || part.shareAssignments.length === 0 || phase === 'prepare'
+      if (phase === 'run' && mayJoinLater(participant)) return { phase: 'prepare', stopAtMs }
+      return participant.lostAtMs === null || participant.shareAssignments.length === 0 || phase === 'prepare'
         ? { phase: 'stop', stopAtMs: 0 }
         : { phase, stopAtMs }
     default:
-      return part.standing satisfies never
+      return participant.status satisfies never
   }
 }
 
-/** The part as it will be when its node has been removed from the cluster. */
-function withoutShare({ phase }: ActiveRunState, part: Part): Part {
-  const last = { share: [], fromMs: latestFromMs(part), confirmedMs: null, writtenIn: null }
-  return { ...part, standing: 'out', lostAtMs: 0, shareAssignments: phase === 'prepare' ? [] : [last] }
+/** The participant as it will be when its node has been removed from the cluster. */
+function withoutShare({ phase }: ActiveRunState, participant: Participant): Participant {
+  const last = { share: [], fromMs: latestFromMs(participant), confirmedMs: null, writtenIn: null }
+  return { ...participant, status: 'out', lostAtMs: 0, shareAssignments: phase === 'prepare' ? [] : [last] }
 }
 
-function failedBy({ report }: Part): Outcome {
+function failedBy({ report }: Participant): Outcome {
   return { type: 'failed', ...texts({ reason: report?.problem === undefined ? '' : explanationOf(report.problem) }) }
 }

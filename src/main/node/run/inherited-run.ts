@@ -5,12 +5,18 @@ import type { RunEvent } from '../../../shared/results/summary.ts'
 import { profileDuration, rateAt } from '../../../shared/task/load.ts'
 import { bootKey, type Boot } from '../common/process.ts'
 import { firstAssignment, fromManifest, isBefore, mayExecute, type Stamp } from '../shares/assignments.ts'
-import { elapsedOf, hasBegun, joinerOf, type ActiveRunState, type Draft } from './active-run-state.ts'
+import {
+  elapsedOf,
+  hasBegun,
+  joiningParticipantOf,
+  type ActiveRunState,
+  type WritableRunState,
+} from './active-run-state.ts'
 
 type WrittenAssignment = Assignment & Boot & { stamp: Stamp }
 
 /** The new master. */
-interface Successor {
+interface NewMaster {
   /** Cluster clock, ms. */
   now: number
   /** Name of its node. */
@@ -27,45 +33,48 @@ export function inheritRun(
   saved: ActiveRunState,
   savedAt: number,
   manifests: readonly Manifest[],
-  { now, node, epoch }: Successor,
+  { now, node, epoch }: NewMaster,
 ): ActiveRunState {
-  const active: Draft = { ...saved, parts: saved.parts.map((part) => ({ ...part })) }
+  const active: WritableRunState = {
+    ...saved,
+    participants: saved.participants.map((participant) => ({ ...participant })),
+  }
   followManifests(active, manifests, now)
   // The node may receive the request only now, so its time to get ready starts again.
-  for (const part of active.parts) if (part.standing === 'joining') part.askedAt = now
+  for (const participant of active.participants) if (participant.status === 'joining') participant.invitedAt = now
   const atMs = elapsedOf(active, now)
   const detail = { node, epoch, afterMs: Math.max(0, Math.round(now - savedAt)) }
-  return { ...active, ledSinceMs: atMs, events: [...active.events, { atMs, kind: 'master-changed', detail }] }
+  return { ...active, masterSinceMs: atMs, events: [...active.events, { atMs, kind: 'master-changed', detail }] }
 }
 
-function followManifests(active: Draft, manifests: readonly Manifest[], now: number): void {
+function followManifests(active: WritableRunState, manifests: readonly Manifest[], now: number): void {
   const written = manifests.flatMap(({ nodeId, boot, epoch, revision, assignments }) =>
     assignments
       .filter(({ runId }) => runId === active.run.id)
       .map((assignment): WrittenAssignment => ({ ...assignment, nodeId, boot, stamp: { epoch, revision } })),
   )
   inheritChanges(active, written[0])
-  if (active.order !== null) active.order = { ...active.order, revision: null }
-  for (const part of active.parts) {
-    if (joinsUnwritten(part)) part.standing = 'joining'
-    part.shareAssignments = part.shareAssignments.filter((assignment) => assignment.writtenIn !== null)
+  if (active.command !== null) active.command = { ...active.command, revision: null }
+  for (const participant of active.participants) {
+    if (isJoinUnwritten(participant)) participant.status = 'joining'
+    participant.shareAssignments = participant.shareAssignments.filter((assignment) => assignment.writtenIn !== null)
   }
   if (written.length === 0)
-    return active.parts.every(({ shareAssignments }) => shareAssignments.length === 0)
+    return active.participants.every(({ shareAssignments }) => shareAssignments.length === 0)
       ? backToPreparation(active)
       : undefined
-  const known = new Map(active.parts.map((part) => [bootKey(part), part]))
+  const known = new Map(active.participants.map((participant) => [bootKey(participant), participant]))
   inheritCommands(active, written, known)
-  for (const each of written) inheritPart(active, each, known.get(bootKey(each)), now)
-  if (hasBegun(active)) inheritLeavings(active, manifests)
+  for (const each of written) inheritParticipant(active, each, known.get(bootKey(each)), now)
+  if (hasBegun(active)) inheritDepartures(active, manifests)
 }
 
-type Part = Draft['parts'][number]
+type Participant = WritableRunState['participants'][number]
 
 /** Whether a joining node has its first share only in the saved state. In the manifests it is still getting ready. */
-function joinsUnwritten({ standing, shareAssignments }: Part): boolean {
+function isJoinUnwritten({ status, shareAssignments }: Participant): boolean {
   return (
-    standing === 'in' &&
+    status === 'in' &&
     shareAssignments.length > 0 &&
     shareAssignments.every(({ writtenIn, fromMs }) => writtenIn === null && fromMs > 0)
   )
@@ -75,23 +84,26 @@ function joinsUnwritten({ standing, shareAssignments }: Part): boolean {
  * Handles nodes whose manifest no longer contains the run: the previous master had their final sample, but could not
  * save that.
  */
-function inheritLeavings(active: Draft, manifests: readonly Manifest[]): void {
+function inheritDepartures(active: WritableRunState, manifests: readonly Manifest[]): void {
   const silent = new Map(
     manifests
       .filter(({ assignments }) => assignments.every(({ runId }) => runId !== active.run.id))
       .map((manifest) => [bootKey(manifest), manifest]),
   )
-  for (const part of active.parts) {
-    const [manifest, writtenIn] = [silent.get(bootKey(part)), part.shareAssignments.at(-1)?.writtenIn ?? null]
+  for (const participant of active.participants) {
+    const [manifest, writtenIn] = [
+      silent.get(bootKey(participant)),
+      participant.shareAssignments.at(-1)?.writtenIn ?? null,
+    ]
     if (
-      (part.standing !== 'in' && part.standing !== 'leaving') ||
+      (participant.status !== 'in' && participant.status !== 'leaving') ||
       manifest === undefined ||
       writtenIn === null ||
       isBefore(manifest, writtenIn)
     )
       continue
-    Object.assign(part, {
-      standing: 'leaving',
+    update(participant, {
+      status: 'leaving',
       goal: null,
       shareAssignments: [
         { share: [], fromMs: 0, confirmedMs: 0, writtenIn: { epoch: manifest.epoch, revision: manifest.revision } },
@@ -103,7 +115,7 @@ function inheritLeavings(active: Draft, manifests: readonly Manifest[]): void {
 /**
  * A change of the load profile is saved before the manifests are written. Keeps it only if the manifests contain it.
  */
-function inheritChanges(active: Draft, newest: WrittenAssignment | undefined): void {
+function inheritChanges(active: WritableRunState, newest: WrittenAssignment | undefined): void {
   const isWritten = newest !== undefined && JSON.stringify(newest.load) === JSON.stringify(active.load)
   if (isWritten) {
     active.changes = active.changes.map((change) => ({ ...change, writtenIn: change.writtenIn ?? newest.stamp }))
@@ -114,18 +126,21 @@ function inheritChanges(active: Draft, newest: WrittenAssignment | undefined): v
 }
 
 /** Goes back to before the start, because no manifest of this run was ever written. */
-function backToPreparation(active: Draft): void {
-  for (const part of active.parts)
-    if (part.standing === 'in' || part.standing === 'joining')
-      Object.assign(part, { standing: 'in', shareAssignments: firstAssignment(part.asked) })
+function backToPreparation(active: WritableRunState): void {
+  for (const participant of active.participants)
+    if (participant.status === 'in' || participant.status === 'joining')
+      update(participant, { status: 'in', shareAssignments: firstAssignment(participant.plannedShare) })
   if (active.phase === 'run')
-    Object.assign(active, { phase: 'prepare', startAt: 0, order: { kind: 'start', revision: null } })
+    update(active, { phase: 'prepare', startAt: 0, command: { kind: 'start', revision: null } })
 }
 
-function inheritCommands(active: Draft, written: readonly WrittenAssignment[], known: ReadonlyMap<string, Part>): void {
+function inheritCommands(
+  active: WritableRunState,
+  written: readonly WrittenAssignment[],
+  known: ReadonlyMap<string, Participant>,
+): void {
   const executed = written.filter(
-    (each) =>
-      (known.get(bootKey(each))?.standing ?? 'joining') === 'in' && (active.phase === 'stop' || !isLeaving(each)),
+    (each) => (known.get(bootKey(each))?.status ?? 'joining') === 'in' && (active.phase === 'stop' || !isLeaving(each)),
   )
   const { orderNo, load } = written[0]!
   const phases = new Set(executed.map(({ phase }) => phase))
@@ -137,7 +152,7 @@ function inheritCommands(active: Draft, written: readonly WrittenAssignment[], k
         ? 'stop'
         : active.phase
   const before: ActiveRunState = { ...active }
-  Object.assign(active, {
+  update(active, {
     orderNo,
     load,
     phase,
@@ -146,7 +161,7 @@ function inheritCommands(active: Draft, written: readonly WrittenAssignment[], k
   active.stopAtMs = phase === 'stop' ? (executed[0]?.stopAtMs ?? active.stopAtMs) : null
   if (phase === 'stop') active.run = { ...active.run, status: 'stopping' }
   else if (active.run.status === 'stopping') active.run = { ...active.run, status: 'running' }
-  noteUnsaved(active, before, written[0]!.stamp)
+  addUnsavedCommands(active, before, written[0]!.stamp)
 }
 
 /** Whether a node has to stop because its share was taken away. That is not a stop of the run. */
@@ -155,10 +170,10 @@ function isLeaving({ phase, share }: Assignment): boolean {
 }
 
 /** Adds commands that were written to the manifests, but not saved by the previous master. */
-function noteUnsaved(active: Draft, before: ActiveRunState, writtenIn: Stamp): void {
-  if (active.phase === 'prepare') active.order = { kind: 'start', revision: null }
-  else if (active.phase === 'stop') active.order = { kind: 'stop', revision: null }
-  else if (active.order?.kind === 'stop') active.order = null
+function addUnsavedCommands(active: WritableRunState, before: ActiveRunState, writtenIn: Stamp): void {
+  if (active.phase === 'prepare') active.command = { kind: 'start', revision: null }
+  else if (active.phase === 'stop') active.command = { kind: 'stop', revision: null }
+  else if (active.command?.kind === 'stop') active.command = null
   if (active.phase === 'stop' && before.phase !== 'stop') addEvent(active, active.stopAtMs ?? 0, 'stop-requested', {})
   if (
     active.load.model === 'closed' ||
@@ -170,40 +185,45 @@ function noteUnsaved(active: Draft, before: ActiveRunState, writtenIn: Stamp): v
     rateAt(profile, profileDuration(profile) - 1),
   )
   if (active.phase !== 'run' || from === undefined || to === undefined || active.orderNo <= before.orderNo) return
-  active.order ??= { kind: 'rate', toRate: to, revision: null }
+  active.command ??= { kind: 'rate', toRate: to, revision: null }
   active.wantedRate = to
   const atMs = profileDuration(active.load.profile) - (active.load.profile.pieces.at(-1)?.durationMs ?? 0)
   active.changes = [...active.changes, { atMs, before: before.load.profile, writtenIn }]
   addEvent(active, atMs, 'rate-changed', { from, to })
 }
 
-function addEvent(active: Draft, atMs: number, kind: RunEvent['kind'], detail: RunEvent['detail']): void {
+function addEvent(active: WritableRunState, atMs: number, kind: RunEvent['kind'], detail: RunEvent['detail']): void {
   active.events = [...active.events, { atMs, kind, detail }]
 }
 
-function inheritPart(active: Draft, written: WrittenAssignment, known: Part | undefined, now: number): void {
-  const part: Part =
+function inheritParticipant(
+  active: WritableRunState,
+  written: WrittenAssignment,
+  known: Participant | undefined,
+  now: number,
+): void {
+  const participant: Participant =
     known ??
-    joinerOf(
+    joiningParticipantOf(
       active,
       { id: written.nodeId, boot: written.boot, name: written.nodeId },
       written.share,
       null,
       active.openedAt,
     )
-  if (known === undefined) active.parts.push(part)
+  if (known === undefined) active.participants.push(participant)
   if (!hasBegun(active)) {
-    if (part.standing === 'in') part.shareAssignments = firstAssignment(written.share, written.stamp)
+    if (participant.status === 'in') participant.shareAssignments = firstAssignment(written.share, written.stamp)
     return
   }
   if (written.phase === 'prepare') return
-  if (part.standing === 'joining') Object.assign(part, { standing: 'in', fromMs: written.shareFromMs })
-  if (part.standing === 'in' && written.phase === 'stop' && active.phase === 'run') part.standing = 'leaving'
-  if (written.users === undefined) delete part.assignedProgress
-  else part.assignedProgress = written.users
-  if (isKnown(part, written)) return
-  if (wasGivenUp(written)) skipUsersAhead(active, part, now)
-  part.shareAssignments = fromManifest(written.share, written.former ?? [], written.shareFromMs, written.stamp)
+  if (participant.status === 'joining') update(participant, { status: 'in', fromMs: written.shareFromMs })
+  if (participant.status === 'in' && written.phase === 'stop' && active.phase === 'run') participant.status = 'leaving'
+  if (written.users === undefined) delete participant.assignedProgress
+  else participant.assignedProgress = written.users
+  if (isKnown(participant, written)) return
+  if (wasGivenUp(written)) skipUsersAhead(active, participant, now)
+  participant.shareAssignments = fromManifest(written.share, written.former ?? [], written.shareFromMs, written.stamp)
 }
 
 /**
@@ -218,22 +238,22 @@ function wasGivenUp({ phase, share, former }: Assignment): boolean {
  * The virtual users of a lost node may have got further than its last report says. They continue with iteration numbers
  * that cannot have been used.
  */
-function skipUsersAhead(active: Draft, part: Part, now: number): void {
+function skipUsersAhead(active: WritableRunState, participant: Participant, now: number): void {
   if (!isCounted(active.load)) return
-  const reportedMs = part.lastHeartbeatMs ?? 0
+  const reportedMs = participant.lastHeartbeatMs ?? 0
   const skipped = unknownProgress(
     active.load,
-    mayExecute(part, reportedMs),
+    mayExecute(participant, reportedMs),
     Math.max(reportedMs, elapsedOf(active, now)),
   )
-  part.progress = mergeProgress([...(part.progress ?? []), ...skipped])
+  participant.progress = mergeProgress([...(participant.progress ?? []), ...skipped])
 }
 
 /**
  * Whether the saved state contains the share of this manifest. It is then kept, because it also says whether the node still
  * executes an older share.
  */
-function isKnown({ shareAssignments }: Part, { share, shareFromMs, stamp }: WrittenAssignment): boolean {
+function isKnown({ shareAssignments }: Participant, { share, shareFromMs, stamp }: WrittenAssignment): boolean {
   const last = shareAssignments.at(-1)
   return (
     last !== undefined &&
@@ -242,4 +262,9 @@ function isKnown({ shareAssignments }: Part, { share, shareFromMs, stamp }: Writ
     last.fromMs === shareFromMs &&
     isSame(last.share, share)
   )
+}
+
+/** Like `Object.assign`, but the names and types of the fields are checked. */
+function update<T extends object>(target: T, changes: Partial<NoInfer<T>>): void {
+  Object.assign(target, changes)
 }

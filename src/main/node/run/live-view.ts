@@ -3,7 +3,15 @@ import type { RunNode, RunView } from '../../../shared/results/run.ts'
 import { planOf } from '../../../shared/results/run-view.ts'
 import { judgeLive, metricsOf, streamOf } from '../../../shared/results/summarize.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
-import { activeParts, elapsedOf, fractionOf, hasBegun, isReady, perSecond, type Part } from './active-run-state.ts'
+import {
+  activeParticipants,
+  elapsedOf,
+  fractionOf,
+  hasBegun,
+  isReady,
+  perSecond,
+  type Participant,
+} from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 import type { RunResults } from './run-results.ts'
 
@@ -18,7 +26,7 @@ export function latestEvents(events: readonly RunEvent[]): Pick<RunState, 'event
   return { events: events.slice(before), ...(before === 0 ? {} : { eventsBefore: before }) }
 }
 
-interface Moment {
+interface ViewContext {
   events: readonly RunEvent[]
   /** Cluster clock, ms. */
   now: number
@@ -27,9 +35,13 @@ interface Moment {
 }
 
 /** Everything that screens show of an active run, except its points. */
-export function liveViewOf(run: ActiveRun, { aggregate, queued }: RunResults, { events, now, epoch }: Moment): RunView {
+export function liveViewOf(
+  run: ActiveRun,
+  { aggregate, queued }: RunResults,
+  { events, now, epoch }: ViewContext,
+): RunView {
   const { state } = run
-  const nodes = state.parts.map(nodeOf)
+  const nodes = state.participants.map(nodeOf)
   const verdict = hasBegun(state)
     ? judgeLive(aggregate, { nodes, events }, queued)
     : { sentence: { key: 'verdict.starting', params: {} }, tone: 'pending' as const }
@@ -37,7 +49,7 @@ export function liveViewOf(run: ActiveRun, { aggregate, queued }: RunResults, { 
     run: state.run,
     ...planOf(state.load),
     elapsedMs: elapsedOf(state, now),
-    lane: state.parts.find(({ report }) => report?.lane !== undefined)?.report?.lane ?? null,
+    lane: state.participants.find(({ report }) => report?.lane !== undefined)?.report?.lane ?? null,
     ...verdict,
     thresholds: aggregate.thresholds(),
     totals: aggregate.totals(),
@@ -55,24 +67,27 @@ export function liveViewOf(run: ActiveRun, { aggregate, queued }: RunResults, { 
   }
 }
 
-function nodeOf(part: Part): RunNode {
+function nodeOf(participant: Participant): RunNode {
   return {
-    id: part.id,
-    name: part.name,
-    share: fractionOf(part),
-    phase: part.report?.phase ?? null,
-    lostAtMs: part.lostAtMs,
+    id: participant.id,
+    name: participant.name,
+    share: fractionOf(participant),
+    phase: participant.report?.phase ?? null,
+    lostAtMs: participant.lostAtMs,
   }
 }
 
 function pendingOf(run: ActiveRun, epoch: number): RunView['pending'] {
-  const { order, parts, phase } = run.state
-  if (order === null) return null
-  const late = phase === 'prepare' ? activeParts(run.state).filter((part) => !isReady(part)) : run.waitingFor(epoch)
+  const { command, participants, phase } = run.state
+  if (command === null) return null
+  const late =
+    phase === 'prepare'
+      ? activeParticipants(run.state).filter((participant) => !isReady(participant))
+      : run.waitingFor(epoch)
   return {
-    order: order.kind,
+    order: command.kind,
     waitingFor: late.map(({ name }) => name),
-    of: parts.filter(({ standing }) => standing === 'in').length,
-    ...(order.toRate === undefined ? {} : { toRate: order.toRate }),
+    of: participants.filter(({ status }) => status === 'in').length,
+    ...(command.toRate === undefined ? {} : { toRate: command.toRate }),
   }
 }

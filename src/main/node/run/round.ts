@@ -8,7 +8,7 @@ import type { ClusterNodes } from '../master/cluster-nodes.ts'
 import type { Stamp } from '../shares/assignments.ts'
 import { firstShares } from '../shares/sharing.ts'
 import type { Strategy } from '../shares/strategies.ts'
-import { elapsedOf, fractionOf, type ActiveRunState, type Part } from './active-run-state.ts'
+import { elapsedOf, fractionOf, type ActiveRunState, type Participant } from './active-run-state.ts'
 
 interface RoundView {
   /** Cluster clock, ms. */
@@ -64,17 +64,17 @@ export class Round {
   }
 
   /** Usable nodes that have not taken part in this run yet. A restarted node counts as new. */
-  newFor({ parts }: ActiveRunState): NodeInfo[] {
-    const known = new Set(parts.map(bootKey))
+  newFor({ participants }: ActiveRunState): NodeInfo[] {
+    const known = new Set(participants.map(bootKey))
     return this.usable().filter(({ id, boot }) => !known.has(bootKey({ nodeId: id, boot })))
   }
 
   /**
-   * Nodes, including silent ones, that have begun this run but are not among its parts. That happens when the cluster
-   * state has lost the record of who executes the run.
+   * Nodes, including silent ones, that have begun this run but are not among its participants. That happens when the
+   * cluster state has lost the record of who executes the run.
    */
-  executingUnlisted({ run, parts }: ActiveRunState): NodeInfo[] {
-    const known = new Set(parts.map(bootKey))
+  executingUnlisted({ run, participants }: ActiveRunState): NodeInfo[] {
+    const known = new Set(participants.map(bootKey))
     return this.nodes
       .known()
       .filter(
@@ -84,7 +84,7 @@ export class Round {
       )
   }
 
-  isDrained({ nodeId, boot }: Part): boolean {
+  isDrained({ nodeId, boot }: Participant): boolean {
     return this.#view.settings.of(nodeId, boot).drained || this.nodes.find(nodeId, boot)?.drained === true
   }
 
@@ -99,10 +99,10 @@ export class Round {
   }
 
   /** How far in the future a change must take effect, given the nodes that execute this run or are joining it. */
-  leadTimes({ parts }: ActiveRunState): LeadTimes {
-    const nodes = parts
-      .filter(({ standing }) => standing !== 'out')
-      .flatMap((part) => this.nodes.find(part.nodeId, part.boot) ?? [])
+  leadTimes({ participants }: ActiveRunState): LeadTimes {
+    const nodes = participants
+      .filter(({ status }) => status !== 'out')
+      .flatMap((participant) => this.nodes.find(participant.nodeId, participant.boot) ?? [])
     return leadTimes(nodes, this.#view.self)
   }
 
@@ -110,7 +110,11 @@ export class Round {
   cap({ id, maxRate }: NodeInfo, run: ActiveRunState): number {
     const peak = peakOf(run.load, elapsedOf(run, this.now))
     if (maxRate === null || peak === 0) return 1
-    const own = run.parts.reduce((sum, part) => sum + (part.nodeId === id ? fractionOf(part) : 0), 0) * peak
+    const own =
+      run.participants.reduce(
+        (sum, participant) => sum + (participant.nodeId === id ? fractionOf(participant) : 0),
+        0,
+      ) * peak
     return Math.min(1, Math.max(0, maxRate - (this.#ratesByNode(run).get(id) ?? 0) + own) / peak)
   }
 
@@ -124,7 +128,8 @@ export class Round {
       const isSibling = scenarioOf !== undefined && run.run.scenarioOf?.runId === scenarioOf.runId
       const nowMs = elapsedOf(run, this.now)
       const peak = isSibling ? peakDuring(run.load, load, nowMs) : peakOf(run.load, nowMs)
-      for (const part of run.parts) rates.set(part.nodeId, (rates.get(part.nodeId) ?? 0) + fractionOf(part) * peak)
+      for (const participant of run.participants)
+        rates.set(participant.nodeId, (rates.get(participant.nodeId) ?? 0) + fractionOf(participant) * peak)
     }
     this.#rates.set(key, rates)
     return rates

@@ -84,15 +84,15 @@ export class RunArchive {
   async #attempt(step: () => Promise<void>): Promise<boolean> {
     try {
       await step()
-      this.#recover()
+      this.#reportRecovery()
       return true
     } catch (error) {
-      this.#complain(error)
+      this.#reportFailure(error)
       return false
     }
   }
 
-  #complain(error: unknown): void {
+  #reportFailure(error: unknown): void {
     if (this.#failing) return
     this.#failing = true
     this.#notify({
@@ -102,7 +102,7 @@ export class RunArchive {
     })
   }
 
-  #recover(): void {
+  #reportRecovery(): void {
     if (!this.#failing) return
     this.#failing = false
     this.#notify({

@@ -2,7 +2,7 @@ import type { WorkReport } from '../../../shared/cluster/cluster.ts'
 import type { WorkNodeDriver } from '../common/driver.ts'
 import { bootKey } from '../common/process.ts'
 import type { ClusterNodes } from '../master/cluster-nodes.ts'
-import { hasBegun, type Part } from './active-run-state.ts'
+import { hasBegun, type Participant } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 
 /** A difference above this means that a clock was set, not that it was measured badly, ms. */
@@ -23,18 +23,18 @@ const WAIT_FOR_REPORT_MS = 4000
  * A series of heartbeats counts as undelayed if they span at least `lastMs`, are at least `apartMs` apart, and their
  * delays differ by at most `waysMs`.
  */
-const BEATS = { lastMs: 1500, apartMs: 500, waysMs: 500 }
+const UNDELAYED = { lastMs: 1500, apartMs: 500, waysMs: 500 }
 
 type Worker = Pick<WorkNodeDriver, 'steppedMs' | 'followedMs' | 'clusterNow' | 'hasTime' | 'elapsed'>
 
-/** A run, and the least elapsed time that its samples prove, ms; -Infinity: there are no samples. */
-interface Counted {
+/** A run, and the start of its newest second that has a sample, ms; -Infinity: there are no samples. */
+interface RunWithProgress {
   run: ActiveRun
   reportedMs: number
 }
 
 /** The elapsed time of a run that a node reported, and when the report was read, monotonic ms. */
-interface Beat {
+interface ElapsedReport {
   elapsedMs: number
   at: number
 }
@@ -44,7 +44,7 @@ interface Progress extends Required<Pick<WorkReport, 'startAt' | 'elapsedMs'>> {
    * Whether this report was not evaluated before, and certainly sent in this term: its node follows a manifest of this
    * master. The age of other reports is unknown. They only prove that the run was this far.
    */
-  isNews: boolean
+  isNew: boolean
   /**
    * Whether it was not delayed: several reports arrived at the intervals at which they were sent. Two alone could both
    * be delayed.
@@ -66,7 +66,7 @@ export class RunClock {
   /** Since when a report on the elapsed time is awaited, monotonic ms. */
   readonly #askedSince = new WeakMap<ActiveRun, number>()
   /** The last report of each process, and the first of the undelayed reports before it. */
-  readonly #latest = new Map<string, Beat & { beat: number; first: Beat; isFresh: boolean }>()
+  readonly #latest = new Map<string, ElapsedReport & { beat: number; first: ElapsedReport; isFresh: boolean }>()
   #followedMs: number
 
   /** `epoch`: of this term. */
@@ -85,7 +85,7 @@ export class RunClock {
     return this.#monotonic() - (this.#askedSince.get(run) ?? Infinity) > WAIT_FOR_REPORT_MS
   }
 
-  follow(runs: Iterable<Counted>): void {
+  follow(runs: Iterable<RunWithProgress>): void {
     if (!this.#worker.hasTime()) return
     const steppedMs = this.#worker.steppedMs - this.#followedMs
     this.#followedMs += steppedMs
@@ -104,7 +104,7 @@ export class RunClock {
     const elapsedMs = this.#worker.elapsed(state.run.id)
     if (elapsedMs !== null) return move(run, this.#worker.clusterNow() - elapsedMs - state.startAt)
     if (!this.#askedSince.has(run)) this.#askedSince.set(run, this.#monotonic())
-    const reports = state.parts.flatMap((part) => this.#progressFrom(run, part) ?? [])
+    const reports = state.participants.flatMap((participant) => this.#progressFrom(run, participant) ?? [])
     this.#applyReports(run, reports)
     // The run is at least as far as its reports and samples, whatever the clock says.
     const leastMs = Math.max(reportedMs, ...reports.map((each) => each.elapsedMs))
@@ -119,19 +119,19 @@ export class RunClock {
     const now = this.#worker.clusterNow()
     const { startAt: known } = run.state
     const isKnown = this.#known.has(run)
-    const start = middleOf(
+    const start = medianOf(
       reports
-        .filter(({ isNews, startAt, elapsedMs }) => isNews && isWithin(now - startAt, elapsedMs))
+        .filter(({ isNew, startAt, elapsedMs }) => isNew && isPlausible(now - startAt, elapsedMs))
         .map(({ startAt }) => startAt),
     )
     if (start !== null && (!isKnown || Math.abs(start - known) > DRIFT_MS)) move(run, start - known)
     const fresh = reports
-      .filter((each) => each.isNews && each.isFresh && !this.#isDelayed(run, each))
+      .filter((each) => each.isNew && each.isFresh && !this.#isDelayed(run, each))
       .map(({ elapsedMs }) => elapsedMs)
     if (start !== null) this.#known.add(run)
     if (isKnown || start !== null || fresh.length === 0) return
     const elapsedMs = Math.max(...fresh)
-    if (!isWithin(this.#elapsed(run), elapsedMs)) move(run, now - elapsedMs - REPORT_AGE_MS / 4 - known)
+    if (!isPlausible(this.#elapsed(run), elapsedMs)) move(run, now - elapsedMs - REPORT_AGE_MS / 4 - known)
     this.#known.add(run)
   }
 
@@ -143,25 +143,25 @@ export class RunClock {
     return Math.abs(startAt - run.state.startAt) <= DRIFT_MS && this.#elapsed(run) > elapsedMs + REPORT_AGE_MS
   }
 
-  #progressFrom({ state: { run } }: ActiveRun, part: Part): Progress | null {
-    const info = this.#nodes.find(part.nodeId, part.boot)
+  #progressFrom({ state: { run } }: ActiveRun, participant: Participant): Progress | null {
+    const info = this.#nodes.find(participant.nodeId, participant.boot)
     const { startAt, elapsedMs, epoch } = info?.work.find(({ runId }) => runId === run.id) ?? {}
     if (info === null || startAt === undefined || elapsedMs === undefined) return null
-    if (epoch !== this.#epoch) return { startAt, elapsedMs, isNews: false, isFresh: false }
-    const key = `${run.id} ${bootKey(part)}`
+    if (epoch !== this.#epoch) return { startAt, elapsedMs, isNew: false, isFresh: false }
+    const key = `${run.id} ${bootKey(participant)}`
     const before = this.#latest.get(key)
-    if (before?.beat === info.beat) return { startAt, elapsedMs, isNews: false, isFresh: before.isFresh }
+    if (before?.beat === info.beat) return { startAt, elapsedMs, isNew: false, isFresh: before.isFresh }
     const beat = { elapsedMs, at: this.#monotonic() }
     const first =
       before !== undefined &&
-      beat.at - before.at >= BEATS.apartMs &&
+      beat.at - before.at >= UNDELAYED.apartMs &&
       isInStep(before, beat) &&
       isInStep(before.first, beat)
         ? before.first
         : beat
-    const isFresh = beat.at - first.at >= BEATS.lastMs
+    const isFresh = beat.at - first.at >= UNDELAYED.lastMs
     this.#latest.set(key, { ...beat, beat: info.beat, first, isFresh })
-    return { startAt, elapsedMs, isNews: true, isFresh }
+    return { startAt, elapsedMs, isNew: true, isFresh }
   }
 
   #elapsed({ state }: ActiveRun): number {
@@ -169,16 +169,16 @@ export class RunClock {
   }
 }
 
-function isInStep(before: Beat, beat: Beat): boolean {
-  return Math.abs(beat.at - before.at - (beat.elapsedMs - before.elapsedMs)) <= BEATS.waysMs
+function isInStep(before: ElapsedReport, beat: ElapsedReport): boolean {
+  return Math.abs(beat.at - before.at - (beat.elapsedMs - before.elapsedMs)) <= UNDELAYED.waysMs
 }
 
 /** Whether a run that was reported at `reportedMs` can be at `elapsedMs` now. */
-function isWithin(elapsedMs: number, reportedMs: number): boolean {
+function isPlausible(elapsedMs: number, reportedMs: number): boolean {
   return elapsedMs >= reportedMs - STEP_MS && elapsedMs <= reportedMs + REPORT_AGE_MS
 }
 
-function middleOf(values: number[]): number | null {
+function medianOf(values: number[]): number | null {
   return values.sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? null
 }
 

@@ -61,7 +61,7 @@ export class RunCommits {
    * Adds what this process remembers from its own last term. Returns the task as it was then; null: nothing is
    * remembered.
    */
-  recall(state: string): Task | null {
+  restoreFromMemory(state: string): Task | null {
     const former = this.#deps.former?.runs.find(({ run }) => run.id === this.#runId)
     if (former === undefined) return null
     this.#remembered = former.aggregate.points

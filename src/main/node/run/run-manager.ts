@@ -7,7 +7,7 @@ import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import type { Task, TaskReport } from '../../../shared/task/task.ts'
 import type { Snapshot } from '../../backend/cluster-state.ts'
 import type { MasterDeps, RememberedRun } from '../common/driver.ts'
-import { KNOWS_SUMMED_PAST } from '../common/process.ts'
+import { MINOR_WITH_MERGED_PAST } from '../common/process.ts'
 import { elapsedOf, fractionOf, movingUntil, wasStoppedDirectly, type ActiveRunState } from './active-run-state.ts'
 import { ActiveRun } from './active-run.ts'
 import { inheritRun } from './inherited-run.ts'
@@ -87,7 +87,7 @@ export class RunManager implements ScenarioRun {
       epoch: term.lease.epoch,
     })
     const manager = new RunManager(active, deps, onChange, { saved, revision, cursor })
-    manager.task = manager.#commits.recall(state)
+    manager.task = manager.#commits.restoreFromMemory(state)
     return manager
   }
 
@@ -135,7 +135,7 @@ export class RunManager implements ScenarioRun {
   changeRate({ revision, wantedRate }: Task, round: Round): void {
     const { state } = this.run
     const isApplied = state.orderNo >= revision && state.wantedRate === wantedRate
-    if (wantedRate === null || isApplied || state.phase !== 'run' || state.order?.kind === 'start') return
+    if (wantedRate === null || isApplied || state.phase !== 'run' || state.command?.kind === 'start') return
     this.run.changeRate(wantedRate, revision, round.now, this.#rateLeadMs(round), this.#settledMs(round))
   }
 
@@ -147,24 +147,25 @@ export class RunManager implements ScenarioRun {
   #rateLeadMs(round: Round): number {
     const { state } = this.run
     const nowMs = elapsedOf(state, round.now)
-    return Math.max(round.leadTimes(state).orderMs, movingUntil(state, nowMs) - nowMs)
+    return Math.max(round.leadTimes(state).commandMs, movingUntil(state, nowMs) - nowMs)
   }
 
   /**
-   * Until this instant of the run, ms, all seconds are closed and every living node has received every change. The load
-   * profile before it can be summed up; 0 if a node of the first release takes part, which needs the whole profile.
+   * The instant of the run, ms, before which the pieces of the load profile can be merged into one: all earlier seconds
+   * are closed, and every live node has received every change. Returns 0 if a node of the first release takes part,
+   * because it needs the complete profile.
    */
   #settledMs(round: Round): number {
     const { state } = this.run
-    const canSumUp = state.parts.every(
-      ({ standing, nodeId, boot }) =>
-        standing === 'out' || (round.nodes.find(nodeId, boot)?.protocol.minor ?? 0) >= KNOWS_SUMMED_PAST,
+    const canSumUp = state.participants.every(
+      ({ status, nodeId, boot }) =>
+        status === 'out' || (round.nodes.find(nodeId, boot)?.protocol.minor ?? 0) >= MINOR_WITH_MERGED_PAST,
     )
     return canSumUp ? Math.min(this.#results.aggregate.atMs, elapsedOf(state, round.now) - RECEIVED_WITHIN_MS) : 0
   }
 
   stop({ revision }: Task, round: Round): void {
-    this.run.stop(revision, round.now, round.leadTimes(this.run.state).orderMs)
+    this.run.stop(revision, round.now, round.leadTimes(this.run.state).commandMs)
   }
 
   readReports(round: Round): void {
@@ -198,7 +199,7 @@ export class RunManager implements ScenarioRun {
     return seconds
   }
 
-  /** Least elapsed time of the run that its samples prove, ms: start of the newest second with a sample. */
+  /** Start of the newest second that has a sample, ms of the run. The run has lasted at least this long. */
   get reportedMs(): number {
     return this.#results.reportedMs
   }
@@ -225,7 +226,7 @@ export class RunManager implements ScenarioRun {
     if (wasStopped) this.#reportStop()
     for (const event of this.#results.takeEvents()) this.run.addEvent(event)
     const outcome = this.run.outcome()
-    const { parts, events } = this.run.state
+    const { participants, events } = this.run.state
     const summary = resultOf(
       { ...this.#stateWithoutResults(), events: [...this.#events, ...events] },
       this.#results.aggregate,
@@ -234,7 +235,7 @@ export class RunManager implements ScenarioRun {
         status: outcome.type,
         ...(outcome.type === 'failed' ? { failure: textOf(outcome, 'reason') } : {}),
         allowSaturated: this.#deps.allowSaturated,
-        complete: !wasStopped && parts.every((part) => part.lastTaken),
+        complete: !wasStopped && participants.every((participant) => participant.hasFinalSample),
       },
     )
     this.run.end(summary)
@@ -304,13 +305,17 @@ export class RunManager implements ScenarioRun {
   }
 
   #stateWithoutResults(): Omit<RunState, 'aggregate'> {
-    const { run, load, parts } = this.run.state
+    const { run, load, participants } = this.run.state
     return {
       version: this.#deps.version,
       run,
       load,
-      lane: parts.find(({ report }) => report?.lane !== undefined)?.report?.lane?.lane ?? '',
-      nodes: parts.map((part) => ({ id: part.id, name: part.name, share: fractionOf(part) })),
+      lane: participants.find(({ report }) => report?.lane !== undefined)?.report?.lane?.lane ?? '',
+      nodes: participants.map((participant) => ({
+        id: participant.id,
+        name: participant.name,
+        share: fractionOf(participant),
+      })),
       events: this.#events,
     }
   }

@@ -3,12 +3,12 @@ import { msg } from '../../../shared/messages/en/cluster.ts'
 import { OWN_PAUSE_MS } from '../../../shared/cluster/timings.ts'
 import { isBefore } from '../shares/assignments.ts'
 import {
-  activeParts,
+  activeParticipants,
   hasBegun,
   isDone,
   mayFollowOldManifest,
   type ActiveRunState,
-  type Part,
+  type Participant,
 } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 import type { Round } from './round.ts'
@@ -20,7 +20,7 @@ import type { Round } from './round.ts'
 export class RunReports {
   readonly #lostAfterMs: number
   /** Since when a node has not acknowledged its newest manifest, monotonic ms. */
-  readonly #unacknowledgedSince = new Map<Part, number>()
+  readonly #unacknowledgedSince = new Map<Participant, number>()
   /** When the nodes were last checked, monotonic ms. Waiting times start again after a pause of this process. */
   #readAt = -Infinity
 
@@ -33,45 +33,48 @@ export class RunReports {
     const at = round.nodes.readAt
     if (at - this.#readAt > OWN_PAUSE_MS) this.#unacknowledgedSince.clear()
     this.#readAt = at
-    run.recruit(round.executingUnlisted(run.state), round.now)
-    for (const part of run.state.parts) this.#readPart(run, part, round)
+    run.addNodes(round.executingUnlisted(run.state), round.now)
+    for (const participant of run.state.participants) this.#readParticipant(run, participant, round)
   }
 
-  #readPart(run: ActiveRun, part: Part, round: Round): void {
+  #readParticipant(run: ActiveRun, participant: Participant, round: Round): void {
     const { state } = run
-    const node = round.nodes.find(part.nodeId, part.boot)
+    const node = round.nodes.find(participant.nodeId, participant.boot)
     const report = node?.work.find(({ runId }) => runId === state.run.id)
     if (report !== undefined) {
-      if (part.report === null || isBefore(part.report, report)) this.#unacknowledgedSince.delete(part)
-      run.receiveReport(part, report, round.now)
+      if (participant.report === null || isBefore(participant.report, report))
+        this.#unacknowledgedSince.delete(participant)
+      run.receiveReport(participant, report, round.now)
     }
-    const presence = round.nodes.presenceOf(part.nodeId, part.boot)
-    if (part.standing === 'out' || part.lastTaken) {
-      if (hasBegun(state) && mayFollowOldManifest(part) && presence === 'gone') run.lose(part, round.now)
+    const presence = round.nodes.presenceOf(participant.nodeId, participant.boot)
+    if (participant.status === 'out' || participant.hasFinalSample) {
+      if (hasBegun(state) && mayFollowOldManifest(participant) && presence === 'gone')
+        run.giveUp(participant, round.now)
       return
     }
     const problem = report?.problem
-    if (hasBegun(state) && problem !== undefined && canContinueWithout(state, part, round))
-      return run.lose(part, round.now, textOf(problem, 'message'))
-    if (isDone(state, part) && part.standing !== 'joining') return
-    run.noteGone(part, presence === 'gone')
-    if (presence !== 'alive') this.#unacknowledgedSince.delete(part)
-    if (presence === 'gone' || (presence === 'lost' && isExpendable(state, part))) run.lose(part, round.now)
-    else if (presence === 'alive' && this.#ignoresManifests(part, round))
-      run.lose(part, round.now, msg('node.ignoresCommands'))
+    if (hasBegun(state) && problem !== undefined && canContinueWithout(state, participant, round))
+      return run.giveUp(participant, round.now, textOf(problem, 'message'))
+    if (isDone(state, participant) && participant.status !== 'joining') return
+    run.noteGone(participant, presence === 'gone')
+    if (presence !== 'alive') this.#unacknowledgedSince.delete(participant)
+    if (presence === 'gone' || (presence === 'lost' && canDoWithout(state, participant)))
+      run.giveUp(participant, round.now)
+    else if (presence === 'alive' && this.#ignoresManifests(participant, round))
+      run.giveUp(participant, round.now, msg('node.ignoresCommands'))
   }
 
   /**
    * Whether a node sends heartbeats but has acknowledged no manifest for long. The replies do not reach it, so its
    * lease has ended and it sends no load.
    */
-  #ignoresManifests(part: Part, { stamp }: Round): boolean {
-    if (part.report === null || !isBefore(part.report, stamp)) {
-      this.#unacknowledgedSince.delete(part)
+  #ignoresManifests(participant: Participant, { stamp }: Round): boolean {
+    if (participant.report === null || !isBefore(participant.report, stamp)) {
+      this.#unacknowledgedSince.delete(participant)
       return false
     }
-    const since = this.#unacknowledgedSince.get(part) ?? this.#readAt
-    this.#unacknowledgedSince.set(part, since)
+    const since = this.#unacknowledgedSince.get(participant) ?? this.#readAt
+    this.#unacknowledgedSince.set(participant, since)
     return this.#readAt - since > this.#lostAfterMs
   }
 }
@@ -79,14 +82,17 @@ export class RunReports {
 /**
  * Whether the run can do without this node. If it is the only one, it is waited for, because it may come back in time.
  */
-function isExpendable(state: ActiveRunState, part: Part): boolean {
-  return part.standing === 'joining' || (!hasBegun(state) && activeParts(state).some((other) => other !== part))
+function canDoWithout(state: ActiveRunState, participant: Participant): boolean {
+  return (
+    participant.status === 'joining' ||
+    (!hasBegun(state) && activeParticipants(state).some((other) => other !== participant))
+  )
 }
 
 /** Whether other nodes execute the run, or could. */
-function canContinueWithout(state: ActiveRunState, part: Part, round: Round): boolean {
+function canContinueWithout(state: ActiveRunState, participant: Participant, round: Round): boolean {
   return (
-    activeParts(state).some((other) => other !== part && other.report?.problem === undefined) ||
+    activeParticipants(state).some((other) => other !== participant && other.report?.problem === undefined) ||
     round.newFor(state).length > 0
   )
 }

@@ -2,10 +2,10 @@ import { isCounted } from '../../../shared/cluster/user-progress.ts'
 import { RunAggregate } from '../../../shared/results/aggregate.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
-import { scarceData, taskLoad } from '../../../shared/task/task-load.ts'
+import { limitingData, taskLoad } from '../../../shared/task/task-load.ts'
 import type { Poll } from '../../backend/cluster-state.ts'
 import { bootKey } from '../common/process.ts'
-import { elapsedOf, fractionOf, isDone, wasStoppedDirectly, type Part } from './active-run-state.ts'
+import { elapsedOf, fractionOf, isDone, wasStoppedDirectly, type Participant } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 
 export type Result = Poll['results'][number]
@@ -21,7 +21,7 @@ export class RunResults {
   readonly #run: ActiveRun
   readonly #aggregate: RunAggregate
   readonly #collector: Collector
-  #bySource = new Map<string, Part>()
+  #bySource = new Map<string, Participant>()
   /** Version of the run that the aggregate has followed. */
   #followed = -1
   /** Requests that wait for a connection, from the last sample. */
@@ -45,7 +45,7 @@ export class RunResults {
     this.#followed = version
     this.#aggregate.setLoad(state.load)
     if (state.stopAtMs !== null) this.#aggregate.stop(state.stopAtMs)
-    for (const { id, lostAtMs } of state.parts) {
+    for (const { id, lostAtMs } of state.participants) {
       if (lostAtMs !== null) this.#aggregate.loseNode(id, lostAtMs)
       else if ((this.#aggregate.nodes().get(id)?.lostAtMs ?? null) !== null) this.#aggregate.regainNode(id)
     }
@@ -60,20 +60,20 @@ export class RunResults {
 
   /** False if sample numbers before it were skipped. {@link readAgain} may find them. */
   add(result: Result, now: number): boolean {
-    const part = this.#partOf(result)
-    const taken = part === undefined ? null : this.#collector.take(result, now)
-    if (taken === 'hole') return false
-    if (part === undefined || taken === null) return true
+    const participant = this.#participantOf(result)
+    const accepted = participant === undefined ? null : this.#collector.accept(result, now)
+    if (accepted === 'hole') return false
+    if (participant === undefined || accepted === null) return true
     const { sample, seq } = result
-    this.#run.countSample(part, seq)
-    if (taken.gap !== null) {
-      this.aggregate.markGap(part.id)
-      this.#run.reportGap(part, taken.gap.from * 1000, taken.gap.to * 1000)
+    this.#run.countSample(participant, seq)
+    if (accepted.gap !== null) {
+      this.aggregate.markGap(participant.id)
+      this.#run.reportGap(participant, accepted.gap.from * 1000, accepted.gap.to * 1000)
     }
-    this.aggregate.add(part.id, sample)
+    this.aggregate.add(participant.id, sample)
     this.queued = sample.queued
-    this.#run.noteUsers(part, sample.users?.progress, now)
-    if (sample.last) this.#run.countLastSample(part, sample.stoppedDirectly)
+    this.#run.noteUsers(participant, sample.users?.progress, now)
+    if (sample.last) this.#run.countLastSample(participant, sample.stoppedDirectly)
     return true
   }
 
@@ -88,10 +88,10 @@ export class RunResults {
    */
   closeSeconds(now: number): { seconds: number; points: Point[] } {
     const { state } = this.#run
-    const sources = state.parts.map((part) => ({
-      source: bootKey(part),
-      done: isDone(state, part),
-      fromSecond: Math.floor(part.fromMs / 1000),
+    const sources = state.participants.map((participant) => ({
+      source: bootKey(participant),
+      done: isDone(state, participant),
+      fromSecond: Math.floor(participant.fromMs / 1000),
     }))
     const points = this.#collector
       .complete(sources, now)
@@ -110,7 +110,9 @@ export class RunResults {
     // Without a stop, there are two reasons for missing iterations: the unique rows ran out, or users were lost with a node.
     const isUnfinished = isShort && isCounted(state.load) && !wasStoppedDirectly(state)
     const endedEarly =
-      isShort && !isUnfinished && state.parts.some(({ standing, lastTaken }) => standing === 'in' && lastTaken)
+      isShort &&
+      !isUnfinished &&
+      state.participants.some(({ status, hasFinalSample }) => status === 'in' && hasFinalSample)
     if (endedEarly) this.aggregate.stop(reportedMs)
     this.aggregate.end(elapsedOf(state, now))
     if (isUnfinished) this.#explainMissing(reportedMs)
@@ -121,10 +123,10 @@ export class RunResults {
   #explainMissing(atMs: number): void {
     const { spec } = this.#run.state.run
     this.aggregate.countUnexecuted()
-    const scarce = scarceData(spec)
+    const limiting = limitingData(spec)
     const hasEvent = taskLoad(spec).endsWith !== null
-    if (scarce !== null && !hasEvent && this.aggregate.ledger().planned < (spec.load.requests ?? 0))
-      this.#run.addEvent({ atMs, kind: 'rows-limited', detail: { data: scarce.name, rows: scarce.rows } })
+    if (limiting !== null && !hasEvent && this.aggregate.ledger().planned < (spec.load.requests ?? 0))
+      this.#run.addEvent({ atMs, kind: 'rows-limited', detail: { data: limiting.name, rows: limiting.rows } })
   }
 
   /** Whether virtual users have executed the number of iterations with which their run ends. */
@@ -135,7 +137,7 @@ export class RunResults {
 
   /** New events from thresholds, load generators and counts, with names of nodes instead of ids. */
   takeEvents(): RunEvent[] {
-    const names = new Map(this.#run.state.parts.map(({ id, name }) => [id, name]))
+    const names = new Map(this.#run.state.participants.map(({ id, name }) => [id, name]))
     return this.aggregate.takeEvents().map((event) => {
       const name = names.get(String(event.detail['node']))
       return name === undefined ? event : { ...event, detail: { ...event.detail, node: name } }
@@ -146,9 +148,10 @@ export class RunResults {
     return { aggregate: this.aggregate.serialize(), collector: this.#collector.save() }
   }
 
-  #partOf(result: Result): Part | undefined {
-    const { parts } = this.#run.state
-    if (this.#bySource.size !== parts.length) this.#bySource = new Map(parts.map((part) => [bootKey(part), part]))
+  #participantOf(result: Result): Participant | undefined {
+    const { participants } = this.#run.state
+    if (this.#bySource.size !== participants.length)
+      this.#bySource = new Map(participants.map((participant) => [bootKey(participant), participant]))
     return this.#bySource.get(bootKey(result))
   }
 
@@ -157,12 +160,12 @@ export class RunResults {
    * that have reported.
    */
   #reportedFraction(second: number): number {
-    const { load, parts } = this.#run.state
+    const { load, participants } = this.#run.state
     if (load.model === 'closed' || load.arrivals !== 'poisson') return 1
-    const reported = parts.filter((part) => this.#collector.newestOf(bootKey(part)) >= second)
+    const reported = participants.filter((participant) => this.#collector.newestOf(bootKey(participant)) >= second)
     return Math.min(
       1,
-      reported.reduce((sum, part) => sum + (part.lastTaken ? 1 : fractionOf(part)), 0),
+      reported.reduce((sum, participant) => sum + (participant.hasFinalSample ? 1 : fractionOf(participant)), 0),
     )
   }
 
@@ -176,7 +179,7 @@ export class RunResults {
 /** How long a second stays open for samples that are missing, ms. */
 const LATE_AFTER_MS = 3000
 
-/** Whether more samples are expected from a part of a run. */
+/** A node as the collector sees it: which samples are still expected from it. */
 export interface SampleSource {
   /** The process of a node that numbers the samples, see `process.ts`. */
   source: string
@@ -219,7 +222,7 @@ export class Collector {
    * or never measured. `hole`: not taken, because sample numbers before it were skipped. {@link readAgain} shows
    * whether they exist.
    */
-  take(result: Result, now: number): { gap: { from: number; to: number } | null } | 'hole' | null {
+  accept(result: Result, now: number): { gap: { from: number; to: number } | null } | 'hole' | null {
     const { seq, sample, gapBefore } = result
     const source = bootKey(result)
     const last = this.#state.taken[source] ?? 0
@@ -253,8 +256,8 @@ export class Collector {
   }
 
   /** Returns the seconds that are complete now, in order. Each is returned once. */
-  complete(parts: readonly SampleSource[], now: number): number[] {
-    const waitedFor = parts.filter(({ done }) => !done)
+  complete(participants: readonly SampleSource[], now: number): number[] {
+    const waitedFor = participants.filter(({ done }) => !done)
     const last = this.endMs / 1000 - 1
     const seconds: number[] = []
     while (this.#state.next <= last && this.#isComplete(this.#state.next, waitedFor, now)) {

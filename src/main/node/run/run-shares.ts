@@ -5,38 +5,38 @@ import { cut, onGrid, WHOLE } from '../../../shared/cluster/share.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
 import { bootKey } from '../common/process.ts'
 import { LONGEST_MOVE_MS } from '../common/run-times.ts'
-import { nextMoveAt, nextShares, type Sharer } from '../shares/sharing.ts'
+import { nextMoveAt, nextShares, type SharingNode } from '../shares/sharing.ts'
 import {
-  activeParts,
+  activeParticipants,
   elapsedOf,
   fractionOf,
   isReady,
   mayJoinLater,
   movingUntil,
   type ActiveRunState,
-  type Part,
+  type Participant,
 } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 import type { Round } from './round.ts'
 
 /**
- * How long a joining node may take to get ready, ms. If it reports that it is getting ready, `READY_AT_LAST_MS`
+ * How long a joining node may take to get ready, ms. If it reports that it is getting ready, `READY_IF_PREPARING_MS`
  * applies.
  */
 const READY_WITHIN_MS = 10_000
-const READY_AT_LAST_MS = 60_000
+const READY_IF_PREPARING_MS = 60_000
 /** Minimum time between two rounds in which nodes give up load for joining ones, ms. */
 const REBALANCE_EVERY_MS = 5000
 /** If less of the run is left, no node joins any more, ms. */
-const WORTH_JOINING_MS = 3000
+const MIN_REMAINING_TO_JOIN_MS = 3000
 /** How long the last drained nodes of a run keep their load until another node is ready for it, ms. */
 const KEPT_WHEN_DRAINED_MS = 3000
 /** How many nodes join at a time to take load that no node executes. */
-const MOST_JOINERS = 8
+const MAX_JOINING_NODES = 8
 /** How long load must be without a node before this is reported, ms: often another node is about to take it. */
 const REPORT_DEFICIT_AFTER_MS = 2000
 /** Smaller changes of the deficit are not reported. */
-const WORTH_REPORTING = 0.005
+const MIN_DEFICIT_CHANGE = 0.005
 
 /**
  * Decides who executes what while a run goes on: lets nodes join, takes shares from leaving nodes, and gives free ones
@@ -54,7 +54,7 @@ export class RunShares {
   #allDrainedSince: number | null = null
 
   next(run: ActiveRun, round: Round): void {
-    this.#letJoin(run, round)
+    this.#inviteNodes(run, round)
     this.#move(run, round)
   }
 
@@ -62,24 +62,30 @@ export class RunShares {
    * Invites nodes to take load that no node executes. With `rebalance: on-join` they also get their part of the rest. A
    * node gets its share only when it is ready.
    */
-  #letJoin(run: ActiveRun, round: Round): void {
+  #inviteNodes(run: ActiveRun, round: Round): void {
     const { state } = run
-    for (const part of state.parts)
-      if (part.standing === 'joining' && (part.report?.problem !== undefined || hasTakenTooLong(part, round)))
-        run.lose(
-          part,
+    for (const participant of state.participants)
+      if (
+        participant.status === 'joining' &&
+        (participant.report?.problem !== undefined || hasTakenTooLong(participant, round))
+      )
+        run.giveUp(
+          participant,
           round.now,
-          part.report?.problem === undefined ? msg('node.notReady') : textOf(part.report.problem, 'message'),
+          participant.report?.problem === undefined
+            ? msg('node.notReady')
+            : textOf(participant.report.problem, 'message'),
         )
     const missing = missingFraction(state, round)
     if (missing > 0 && state.phase === 'run')
-      for (const part of state.parts) if (canJoinAgain(part, state, round)) run.inviteAgain(part, round.now)
+      for (const participant of state.participants)
+        if (canJoinAgain(participant, state, round)) run.inviteAgain(participant, round.now)
     if (!this.#isWorthJoining(state, missing, round)) return
     const nodes = round.newFor(state)
     if (missing > 0) {
-      const asked = cut(WHOLE, missing)[0]
+      const plannedShare = cut(WHOLE, missing)[0]
       run.invite(
-        nodes.slice(0, MOST_JOINERS).map((node) => ({ node, asked, goal: null })),
+        nodes.slice(0, MAX_JOINING_NODES).map((node) => ({ node, plannedShare, goal: null })),
         round.now,
       )
     } else if (round.rebalance === 'on-join' && nodes.length > 0) this.#rebalance(run, nodes, round)
@@ -87,10 +93,10 @@ export class RunShares {
 
   #isWorthJoining(state: ActiveRunState, missing: number, round: Round): boolean {
     const leftMs = sendingEndMs(state.load, state.stopAtMs) - elapsedOf(state, round.now)
-    const isJoining = ({ standing, askedAt }: Part): boolean =>
-      standing === 'joining' && round.now - askedAt <= READY_WITHIN_MS
-    if (state.phase !== 'run' || leftMs < WORTH_JOINING_MS || state.parts.some(isJoining)) return false
-    const situation = `${round.version} ${missing} ${state.parts.length}`
+    const isJoining = ({ status, invitedAt }: Participant): boolean =>
+      status === 'joining' && round.now - invitedAt <= READY_WITHIN_MS
+    if (state.phase !== 'run' || leftMs < MIN_REMAINING_TO_JOIN_MS || state.participants.some(isJoining)) return false
+    const situation = `${round.version} ${missing} ${state.participants.length}`
     const isNew = situation !== this.#joinsDecidedFor || round.now - this.#rebalancedAt < 2 * REBALANCE_EVERY_MS
     this.#joinsDecidedFor = situation
     return isNew
@@ -99,9 +105,9 @@ export class RunShares {
   #rebalance(run: ActiveRun, nodes: readonly NodeInfo[], round: Round): void {
     if (round.now - this.#rebalancedAt < REBALANCE_EVERY_MS) return
     const { state } = run
-    const executing = state.parts
-      .filter((part) => fractionOf(part) > 0)
-      .flatMap((part) => round.nodes.find(part.nodeId, part.boot) ?? [])
+    const executing = state.participants
+      .filter((participant) => fractionOf(participant) > 0)
+      .flatMap((participant) => round.nodes.find(participant.nodeId, participant.boot) ?? [])
     const weights = round.weights([...executing, ...nodes])
     const total = weights.reduce((sum, weight) => sum + weight, 0)
     const goals = nodes.map((node, index) => {
@@ -109,7 +115,7 @@ export class RunShares {
       return onGrid(Math.min(round.cap(node, state), weight / Math.max(total, Number.MIN_VALUE)))
     })
     run.invite(
-      nodes.map((node, index) => ({ node, asked: cut(WHOLE, goals[index]!)[0], goal: goals[index]! })),
+      nodes.map((node, index) => ({ node, plannedShare: cut(WHOLE, goals[index]!)[0], goal: goals[index]! })),
       round.now,
     )
     this.#rebalancedAt = round.now
@@ -117,30 +123,32 @@ export class RunShares {
 
   #move(run: ActiveRun, round: Round): void {
     const { state } = run
-    const situation = `${round.version} ${state.orderNo} ${state.parts.length}`
-    if (isQuiet(state) && situation === this.#sharesDecidedFor) return
+    const situation = `${round.version} ${state.orderNo} ${state.participants.length}`
+    if (isStable(state) && situation === this.#sharesDecidedFor) return
     this.#sharesDecidedFor = situation
     run.forgetPastShares(round.now)
     const nowMs = elapsedOf(state, round.now)
-    const { orderMs, moveMs } = round.leadTimes(state)
-    const moment = { nowMs, soonMs: nowMs + orderMs, plannedMs: nowMs + moveMs }
+    const { commandMs, moveMs } = round.leadTimes(state)
+    const moment = { nowMs, soonMs: nowMs + commandMs, plannedMs: nowMs + moveMs }
     const movingAtMs = movingUntil(state, nowMs)
     // A change further ahead than the longest move is not a move: it waits out arrivals that a node sent early.
     const moveAtMs = nextMoveAt(movingAtMs > nowMs + LONGEST_MOVE_MS ? 0 : movingAtMs, moment)
     if (this.#mayRelease(state, round) && moveAtMs !== null)
-      run.releaseDrained((part) => round.isDrained(part), round.now)
-    run.removeLeft(round.now)
-    const parts = state.parts.filter(canHaveShare)
-    const sharers = sharersOf(parts, state, round)
-    const { changes, deficit } = nextShares(sharers, { ...moment, plannedMs: moveAtMs ?? moment.plannedMs })
-    run.assign(parts, changes, round.now)
+      run.releaseDrained((participant) => round.isDrained(participant), round.now)
+    run.finishLeaving(round.now)
+    const participants = state.participants.filter(canHaveShare)
+    const sharingNodes = sharingNodesOf(participants, state, round)
+    const { changes, deficit } = nextShares(sharingNodes, { ...moment, plannedMs: moveAtMs ?? moment.plannedMs })
+    run.assign(participants, changes, round.now)
     if (this.#isWorthReporting(deficit, state, nowMs)) run.setDeficit(deficit, round.now)
   }
 
   /** Whether drained nodes may leave now. If all are drained, they wait briefly for a node that is getting ready. */
   #mayRelease(state: ActiveRunState, round: Round): boolean {
-    const joining = state.parts.filter((part) => part.standing === 'joining' && !round.isDrained(part))
-    if (hasLasting(state, round) || joining.length === 0 || joining.some(isReady)) {
+    const joining = state.participants.filter(
+      (participant) => participant.status === 'joining' && !round.isDrained(participant),
+    )
+    if (hasStayingNode(state, round) || joining.length === 0 || joining.some(isReady)) {
       this.#allDrainedSince = null
       return true
     }
@@ -149,21 +157,21 @@ export class RunShares {
   }
 
   #isWorthReporting(deficit: number, { deficit: reported }: ActiveRunState, nowMs: number): boolean {
-    const differs = Math.abs(deficit - reported) > WORTH_REPORTING || (deficit === 0) !== (reported === 0)
+    const differs = Math.abs(deficit - reported) > MIN_DEFICIT_CHANGE || (deficit === 0) !== (reported === 0)
     this.#differsSinceMs = differs ? (this.#differsSinceMs ?? nowMs) : null
     if (this.#differsSinceMs === null) return false
     return deficit <= reported || nowMs - this.#differsSinceMs >= REPORT_DEFICIT_AFTER_MS
   }
 }
 
-function hasTakenTooLong({ askedAt, report }: Part, { now }: Round): boolean {
-  return now - askedAt > (report?.phase === 'prepare' ? READY_AT_LAST_MS : READY_WITHIN_MS)
+function hasTakenTooLong({ invitedAt, report }: Participant, { now }: Round): boolean {
+  return now - invitedAt > (report?.phase === 'prepare' ? READY_IF_PREPARING_MS : READY_WITHIN_MS)
 }
 
 /** Whether a node that was given up while joining is ready now, and can take load. */
-function canJoinAgain(part: Part, state: ActiveRunState, round: Round): boolean {
-  if (!mayJoinLater(part) || !isReady(part)) return false
-  const node = round.usable().find(({ id, boot }) => id === part.nodeId && boot === part.boot)
+function canJoinAgain(participant: Participant, state: ActiveRunState, round: Round): boolean {
+  if (!mayJoinLater(participant) || !isReady(participant)) return false
+  const node = round.usable().find(({ id, boot }) => id === participant.nodeId && boot === participant.boot)
   return node !== undefined && round.cap(node, state) > 0
 }
 
@@ -172,61 +180,61 @@ function canJoinAgain(part: Part, state: ActiveRunState, round: Round): boolean 
  * 1, so that joining nodes get ready at once.
  */
 function missingFraction(state: ActiveRunState, round: Round): number {
-  return activeParts(state).length > 0 && !hasLasting(state, round) ? 1 : state.deficit
+  return activeParticipants(state).length > 0 && !hasStayingNode(state, round) ? 1 : state.deficit
 }
 
 /** Whether the run has an executing node that is not about to leave. */
-function hasLasting({ parts }: ActiveRunState, round: Round): boolean {
-  return parts.some((part) => part.standing === 'in' && !round.isDrained(part))
+function hasStayingNode({ participants }: ActiveRunState, round: Round): boolean {
+  return participants.some((participant) => participant.status === 'in' && !round.isDrained(participant))
 }
 
 /** Whether no share is moving or free. */
-function isQuiet({ freed, deficit, parts }: ActiveRunState): boolean {
+function isStable({ freed, deficit, participants }: ActiveRunState): boolean {
   return (
     freed.length === 0 &&
     deficit === 0 &&
     // A share can be free without being in `freed`, for example if a new master knows of it only from the manifests.
-    parts.reduce((sum, part) => sum + fractionOf(part), 0) >= 1 &&
-    parts.every(
-      ({ standing, shareAssignments }) =>
-        standing === 'out' ||
-        (standing === 'in' && shareAssignments.length === 1 && shareAssignments[0]!.confirmedMs !== null),
+    participants.reduce((sum, participant) => sum + fractionOf(participant), 0) >= 1 &&
+    participants.every(
+      ({ status, shareAssignments }) =>
+        status === 'out' ||
+        (status === 'in' && shareAssignments.length === 1 && shareAssignments[0]!.confirmedMs !== null),
     )
   )
 }
 
 /** Whether a node has a share or could get one at once. */
-function canHaveShare(part: Part): boolean {
+function canHaveShare(participant: Participant): boolean {
   // Arrivals that a lost node has executed too early must not be given to others.
-  if (part.standing === 'out') return part.shareAssignments.length > 1
-  return part.standing !== 'joining' || isReady(part)
+  if (participant.status === 'out') return participant.shareAssignments.length > 1
+  return participant.status !== 'joining' || isReady(participant)
 }
 
-function sharersOf(parts: readonly Part[], state: ActiveRunState, round: Round): Sharer[] {
+function sharingNodesOf(participants: readonly Participant[], state: ActiveRunState, round: Round): SharingNode[] {
   const usable = new Set(round.usable().map(({ id, boot }) => bootKey({ nodeId: id, boot })))
-  const nodes = parts.map((part) => round.nodes.find(part.nodeId, part.boot))
+  const nodes = participants.map((participant) => round.nodes.find(participant.nodeId, participant.boot))
   const known = nodes.filter((node) => node !== null)
   const weights = new Map(round.weights(known).map((weight, index) => [known[index]!, weight]))
-  return parts.map((part, index) => {
+  return participants.map((participant, index) => {
     const node = nodes[index] ?? null
     return {
-      shareAssignments: part.shareAssignments,
-      goal: part.goal,
-      ...limitsOf(part, node, usable.has(bootKey(part)), state, round),
+      shareAssignments: participant.shareAssignments,
+      goal: participant.goal,
+      ...limitsOf(participant, node, usable.has(bootKey(participant)), state, round),
       weight: node === null ? 0 : (weights.get(node) ?? 0),
     }
   })
 }
 
 function limitsOf(
-  { standing, lastTaken, report }: Part,
+  { status, hasFinalSample, report }: Participant,
   node: NodeInfo | null,
   isUsable: boolean,
   state: ActiveRunState,
   round: Round,
-): Pick<Sharer, 'mode' | 'cap'> {
-  if (standing === 'leaving' || standing === 'out') return { mode: 'yields', cap: 0 }
-  if (node === null || lastTaken) return { mode: 'keeps', cap: 1 }
+): Pick<SharingNode, 'mode' | 'cap'> {
+  if (status === 'leaving' || status === 'out') return { mode: 'yields', cap: 0 }
+  if (node === null || hasFinalSample) return { mode: 'keeps', cap: 1 }
   const mayTake = isUsable && report?.problem === undefined && report?.phase !== 'drain' && report?.phase !== 'stop'
   return { mode: mayTake ? 'takes' : 'keeps', cap: round.cap(node, state) }
 }

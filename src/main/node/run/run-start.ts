@@ -1,6 +1,13 @@
 import { textOf } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { activeParts, awaitsNodes, hasBegun, isReady, type ActiveRunState, type Part } from './active-run-state.ts'
+import {
+  activeParticipants,
+  awaitsNodes,
+  hasBegun,
+  isReady,
+  type ActiveRunState,
+  type Participant,
+} from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 import type { Round } from './round.ts'
 
@@ -42,42 +49,48 @@ export function startTogether(runs: readonly ActiveRun[], scenarios: number, rou
  */
 function getReady(run: ActiveRun, round: Round): boolean {
   const { state } = run
-  if (run.adoptStart(round.now, round.leadTimes(state).orderMs)) return false
+  if (run.adoptStart(round.now, round.leadTimes(state).commandMs)) return false
   if (awaitsNodes(state) || round.now - state.openedAt < REPORTS_WITHIN_MS)
-    run.recruit(
+    run.addNodes(
       round.newFor(state).filter((node) => round.cap(node, state) > 0),
       round.now,
     )
   removeUnable(run, round)
-  for (const part of activeParts(state)) if (isLate(state, part, round)) run.postpone(part, round.now)
-  if (activeParts(state).length !== state.sharers) divideAnew(run, round)
-  const parts = activeParts(state)
-  return parts.length > 0 && parts.length === state.sharers && parts.every((part) => isReadyNow(part, round))
+  for (const participant of activeParticipants(state))
+    if (isLate(state, participant, round)) run.postpone(participant, round.now)
+  if (activeParticipants(state).length !== state.dividedAmong) divideAgain(run, round)
+  const participants = activeParticipants(state)
+  return (
+    participants.length > 0 &&
+    participants.length === state.dividedAmong &&
+    participants.every((participant) => isReadyNow(participant, round))
+  )
 }
 
 /** Removes nodes that cannot execute the run. If none can, all stay, so that the run ends with their reasons. */
 function removeUnable(run: ActiveRun, round: Round): void {
-  const parts = activeParts(run.state)
-  const unable = parts.flatMap((part) => {
-    const problem = part.report?.problem
-    if (problem !== undefined) return [{ part, reason: textOf(problem, 'message') }]
-    return round.isDrained(part) ? [{ part, reason: msg('node.drained') }] : []
+  const participants = activeParticipants(run.state)
+  const unable = participants.flatMap((participant) => {
+    const problem = participant.report?.problem
+    if (problem !== undefined) return [{ participant, reason: textOf(problem, 'message') }]
+    return round.isDrained(participant) ? [{ participant, reason: msg('node.drained') }] : []
   })
-  if (unable.length < parts.length) for (const { part, reason } of unable) run.lose(part, round.now, reason)
+  if (unable.length < participants.length)
+    for (const { participant, reason } of unable) run.giveUp(participant, round.now, reason)
 }
 
-function isLate(state: ActiveRunState, part: Part, { now }: Round): boolean {
+function isLate(state: ActiveRunState, participant: Participant, { now }: Round): boolean {
   return (
-    !isReady(part) &&
-    now - state.openedAt >= (part.report === null ? REPORTS_WITHIN_MS : READY_WITHIN_MS) &&
-    activeParts(state).some(isReady)
+    !isReady(participant) &&
+    now - state.openedAt >= (participant.report === null ? REPORTS_WITHIN_MS : READY_WITHIN_MS) &&
+    activeParticipants(state).some(isReady)
   )
 }
 
-function divideAnew(run: ActiveRun, round: Round): void {
-  const parts = activeParts(run.state)
-  const nodes = parts.flatMap((part) => round.nodes.find(part.nodeId, part.boot) ?? [])
-  if (nodes.length < parts.length) return // a new master has not seen all nodes yet
+function divideAgain(run: ActiveRun, round: Round): void {
+  const participants = activeParticipants(run.state)
+  const nodes = participants.flatMap((participant) => round.nodes.find(participant.nodeId, participant.boot) ?? [])
+  if (nodes.length < participants.length) return // a new master has not seen all nodes yet
   run.divide(round.firstShares(nodes, run.state))
 }
 
@@ -85,6 +98,6 @@ function divideAnew(run: ActiveRun, round: Round): void {
  * Whether the node has reported in this term that it is ready. An older report may be outdated: the previous master may
  * have started the run since.
  */
-function isReadyNow(part: Part, { stamp }: Round): boolean {
-  return isReady(part) && part.report?.epoch === stamp.epoch
+function isReadyNow(participant: Participant, { stamp }: Round): boolean {
+  return isReady(participant) && participant.report?.epoch === stamp.epoch
 }

@@ -1,56 +1,74 @@
-import type { ShareAssignment, Stamp } from '../shares/assignments.ts'
-import type { ActiveRunState, Part, ProfileChange } from './active-run-state.ts'
+import type { ShareAssignment } from '../shares/assignments.ts'
+import type { ActiveRunState, Participant, ProfileChange } from './active-run-state.ts'
 
 /**
- * The state of a run as it is stored for the next master, which can be of another release. A few fields have other
- * names there than in the code. The stored names must never change.
+ * The state of a run as it is stored for the next master. That master can be of another release, so the stored names
+ * must never change. The tables below list the fields whose name in the code differs from the stored one.
  */
-export interface StoredState extends Omit<ActiveRunState, 'parts' | 'changes'> {
-  readonly parts: readonly StoredPart[]
-  readonly changes: readonly StoredChange[]
-}
+export type StoredState = Renamed<
+  Omit<ActiveRunState, 'participants' | 'changes'> & {
+    participants: StoredParticipant[]
+    changes: Renamed<ProfileChange, typeof CHANGE_NAMES>[]
+  },
+  typeof RUN_NAMES
+>
 
-interface StoredPart extends Omit<Part, 'shareAssignments'> {
-  readonly tenures: readonly StoredAssignment[]
-}
+type StoredParticipant = Renamed<
+  Omit<Participant, 'shareAssignments'> & { shareAssignments: Renamed<ShareAssignment, typeof ASSIGNMENT_NAMES>[] },
+  typeof PARTICIPANT_NAMES
+>
 
-interface StoredAssignment extends Omit<ShareAssignment, 'confirmedMs' | 'writtenIn'> {
-  readonly sureMs: number | null
-  readonly told: Stamp | null
-}
+const RUN_NAMES = {
+  masterSinceMs: 'ledSinceMs',
+  participants: 'parts',
+  command: 'order',
+  dividedAmong: 'sharers',
+} as const
 
-interface StoredChange extends Omit<ProfileChange, 'writtenIn'> {
-  readonly told: Stamp | null
-}
+const PARTICIPANT_NAMES = {
+  status: 'standing',
+  shareAssignments: 'tenures',
+  plannedShare: 'asked',
+  invitedAt: 'askedAt',
+  sentAhead: 'executed',
+  countedSamples: 'taken',
+  hasFinalSample: 'lastTaken',
+} as const
+
+const ASSIGNMENT_NAMES = { confirmedMs: 'sureMs', writtenIn: 'told' } as const
+
+const CHANGE_NAMES = { writtenIn: 'told' } as const
 
 export function toStored(state: ActiveRunState): StoredState {
-  return {
-    ...state,
-    parts: state.parts.map(({ shareAssignments, ...part }) => ({
-      ...part,
-      tenures: shareAssignments.map(({ share, fromMs, confirmedMs, writtenIn }) => ({
-        share,
-        fromMs,
-        sureMs: confirmedMs,
-        told: writtenIn,
-      })),
-    })),
-    changes: state.changes.map(({ writtenIn, ...change }) => ({ ...change, told: writtenIn })),
-  }
+  const participants = state.participants.map((participant) => {
+    const shareAssignments = participant.shareAssignments.map((each) => renamed(each, ASSIGNMENT_NAMES))
+    return renamed({ ...participant, shareAssignments }, PARTICIPANT_NAMES)
+  })
+  const changes = state.changes.map((change) => renamed(change, CHANGE_NAMES))
+  return renamed({ ...state, participants, changes }, RUN_NAMES)
 }
 
 export function fromStored(stored: StoredState): ActiveRunState {
-  return {
-    ...stored,
-    parts: stored.parts.map(({ tenures, ...part }) => ({
-      ...part,
-      shareAssignments: tenures.map(({ share, fromMs, sureMs, told }) => ({
-        share,
-        fromMs,
-        confirmedMs: sureMs,
-        writtenIn: told,
-      })),
-    })),
-    changes: stored.changes.map(({ told, ...change }) => ({ ...change, writtenIn: told })),
-  }
+  const state = renamed(stored, reversed(RUN_NAMES))
+  const participants = state.participants.map((storedParticipant) => {
+    const participant = renamed(storedParticipant, reversed(PARTICIPANT_NAMES))
+    const shareAssignments = participant.shareAssignments.map((each) => renamed(each, reversed(ASSIGNMENT_NAMES)))
+    return { ...participant, shareAssignments }
+  })
+  return { ...state, participants, changes: state.changes.map((change) => renamed(change, reversed(CHANGE_NAMES))) }
+}
+
+type Names = Readonly<Record<string, string>>
+type Renamed<T, N extends Names> = { [K in keyof T as K extends keyof N ? N[K] : K]: T[K] }
+type Reversed<N extends Names> = { [K in keyof N & string as N[K]]: K }
+
+/** A copy of the object in which the fields listed in `names` have their other name. */
+function renamed<T extends object, N extends Names>(object: T, names: N): Renamed<T, N> {
+  const copy: Record<string, unknown> = {}
+  for (const key in object) copy[names[key] ?? key] = object[key]
+  return copy as Renamed<T, N>
+}
+
+function reversed<N extends Names>(names: N): Reversed<N> {
+  return Object.fromEntries(Object.entries(names).map(([name, stored]) => [stored, name])) as Reversed<N>
 }

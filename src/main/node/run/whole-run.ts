@@ -57,7 +57,7 @@ export class WholeRun {
   readonly #deps: MasterDeps
   readonly #scenarios: readonly ScenarioRun[]
   readonly #results: ScenarioResults
-  readonly #news: WholeEvents
+  readonly #eventFilter: WholeEvents
   readonly #commits: RunCommits
   #run: Run
   /** Events that could not be saved yet. */
@@ -88,7 +88,7 @@ export class WholeRun {
       deps,
       former === undefined ? undefined : { ...former, events: former.saved.events },
     )
-    this.#news = new WholeEvents(this.#commits.events)
+    this.#eventFilter = new WholeEvents(this.#commits.events)
   }
 
   /**
@@ -108,7 +108,7 @@ export class WholeRun {
     })
     if (!scenarios.every((scenario) => scenario !== null)) return null
     const whole = new WholeRun(saved.run, scenarios, deps, { saved, revision, cursor })
-    whole.task = whole.#commits.recall(state)
+    whole.task = whole.#commits.restoreFromMemory(state)
     return whole
   }
 
@@ -131,7 +131,7 @@ export class WholeRun {
   }
 
   /** Whether a scenario run was saved since the whole was. */
-  get hasNews(): boolean {
+  get hasChanges(): boolean {
     return this.#followed !== this.#revisions
   }
 
@@ -177,7 +177,7 @@ export class WholeRun {
     const revisions = this.#revisions
     this.#commits.add(this.#results.closeSeconds())
     const scenarios = this.#scenarios.map(({ scenario: name, view }) => ({ name, events: view.events }))
-    const events = [...this.#unsaved, ...this.#results.takeEvents(), ...this.#news.add(scenarios)]
+    const events = [...this.#unsaved, ...this.#results.takeEvents(), ...this.#eventFilter.add(scenarios)]
     events.sort((a, b) => a.atMs - b.atMs)
     this.#unsaved = []
     if (this.#final === null) this.#run = { ...this.#run, ...progressOf(this.#scenarios) }
@@ -203,7 +203,7 @@ export class WholeRun {
       aggregate: this.#results.serialize(),
       active: { run: { endedAt: 0 } },
       collector: {
-        taken: Object.fromEntries(this.#scenarios.map((scenario) => [scenario.scenario, takenIn(scenario)])),
+        taken: Object.fromEntries(this.#scenarios.map((scenario) => [scenario.scenario, samplesIn(scenario)])),
       },
       savedAt: this.#deps.workDriver.clusterNow(),
     }
@@ -274,8 +274,10 @@ function withScenarios(own: Omit<SavedWhole, 'scenarios'>, scenarios: readonly s
   return `${JSON.stringify(own).slice(0, -1)},"scenarios":[${scenarios.join()}]}`
 }
 
-function takenIn({ run, aggregate }: ScenarioRun): number {
-  return run === undefined ? aggregate.nextSecond : run.state.parts.reduce((sum, { taken }) => sum + taken, 0)
+function samplesIn({ run, aggregate }: ScenarioRun): number {
+  return run === undefined
+    ? aggregate.nextSecond
+    : run.state.participants.reduce((sum, { countedSamples }) => sum + countedSamples, 0)
 }
 
 function progressOf(scenarios: readonly ScenarioRun[]): Pick<Run, 'status' | 'startedAt'> {

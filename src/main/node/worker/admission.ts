@@ -26,9 +26,9 @@ export async function admitRun(
   { runId, spec, load, share }: Pick<Assignment, 'runId' | 'spec' | 'load' | 'share'>,
 ): Promise<void> {
   try {
-    demandScripts(limits, spec)
-    demandDuration(limits, load)
-    demandUsers(limits, load, share)
+    checkScriptsAllowed(limits, spec)
+    checkDuration(limits, load)
+    checkUsers(limits, load, share)
     await admit(spec, runId)
   } catch (error) {
     if (!(error instanceof AppError)) throw error
@@ -42,12 +42,15 @@ export async function admitRun(
 }
 
 /** Throws AppError if the task has a script that must not be executed. */
-export function demandScripts({ allowScripts = true }: Pick<NodeLimits, 'allowScripts'>, { script }: TaskSpec): void {
+export function checkScriptsAllowed(
+  { allowScripts = true }: Pick<NodeLimits, 'allowScripts'>,
+  { script }: TaskSpec,
+): void {
   if (script !== undefined && !allowScripts)
     throw new AppError('conflict', msg('admission.noScripts'), { hint: msg('admission.allowScripts') })
 }
 
-function demandDuration({ maxDurationMs }: NodeLimits, load: LoadPlan): void {
+function checkDuration({ maxDurationMs }: NodeLimits, load: LoadPlan): void {
   if (maxDurationMs === null) return
   const plannedMs = load.model === 'closed' ? load.durationMs : profileDuration(load.profile)
   if (plannedMs !== null && plannedMs <= maxDurationMs) return
@@ -62,7 +65,7 @@ function demandDuration({ maxDurationMs }: NodeLimits, load: LoadPlan): void {
  * In the open model, iterations beyond the limit are dropped and counted. In the closed model, fewer virtual users
  * would be a different load, so the run is refused.
  */
-function demandUsers({ maxInFlight }: NodeLimits, load: LoadPlan, share: Share): void {
+function checkUsers({ maxInFlight }: NodeLimits, load: LoadPlan, share: Share): void {
   if (maxInFlight === null || load.model === 'open') return
   const users = Math.ceil(load.connections * measure(share))
   if (users > maxInFlight)
@@ -74,24 +77,24 @@ function demandUsers({ maxInFlight }: NodeLimits, load: LoadPlan, share: Share):
 /**
  * Wait between attempts to reach the store, ms. All attempts together take less time than a run waits for its nodes.
  */
-const AGAIN_MS = 250
+const RETRY_MS = 250
 const ATTEMPTS = 80
 
 /** Adds the large parts that an assignment leaves out. Throws AppError if one of them cannot be read. */
 export async function wholeTask(spec: TaskSpec, whole: (spec: TaskSpec) => Promise<TaskSpec>): Promise<TaskSpec> {
   if (hashesIn(spec).length === 0) return spec
-  const found = await patiently(() => whole(spec))
+  const found = await withRetries(() => whole(spec))
   if (hashesIn(found).length === 0) return found
   throw new AppError('not-found', msg('task.partMissing'), { hint: msg('task.saveAgain') })
 }
 
-async function patiently<T>(ask: () => Promise<T>): Promise<T> {
+async function withRetries<T>(ask: () => Promise<T>): Promise<T> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await ask()
     } catch (error) {
       if (attempt === ATTEMPTS || !(error instanceof AppError) || error.code !== 'store-unavailable') throw error
-      await new Promise((resolve) => setTimeout(resolve, AGAIN_MS))
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
     }
   }
 }

@@ -8,7 +8,7 @@ import { WorkRun, type WorkRunDeps } from './work-run.ts'
  * How long samples of a run that has left the manifest are still sent, ms. They are sent again if the cluster state
  * loses them: every request that was made should be counted.
  */
-const OFFERED_MS = 30_000
+const RESEND_WINDOW_MS = 30_000
 
 export interface AssignedRunsDeps extends Omit<WorkRunDeps, 'onSample'> {
   cluster: ClusterState
@@ -30,7 +30,7 @@ export class AssignedRuns implements Carried {
    */
   readonly #refused = new Map<string, WorkReport>()
   /** Samples of runs that have left the manifest. */
-  readonly #left = new Map<string, { ring: SampleRing; until: number }>()
+  readonly #removed = new Map<string, { ring: SampleRing; until: number }>()
   /** When the last reply to a report arrived. Replies to earlier requests may be outdated. */
   #answeredAt = -Infinity
   #leaseUntilMs = Infinity
@@ -54,7 +54,7 @@ export class AssignedRuns implements Carried {
 
   /** Nothing is being sent or will be, and all samples have arrived. */
   get isIdle(): boolean {
-    return this.#all.every((run) => run.isIdle) && [...this.#left.values()].every(({ ring }) => ring.allAccepted)
+    return this.#all.every((run) => run.isIdle) && [...this.#removed.values()].every(({ ring }) => ring.allAccepted)
   }
 
   get carries(): boolean {
@@ -83,13 +83,13 @@ export class AssignedRuns implements Carried {
     for (const [runId, ring] of this.#rings()) {
       const seq = accepted[runId] ?? 0
       if (!ring.isBehind(seq)) ring.acceptedUpTo(seq, this.#deps.monotonic())
-      else if (sentAt >= this.#answeredAt) this.#goBack(ring, seq)
+      else if (sentAt >= this.#answeredAt) this.#resendAfter(ring, seq)
     }
   }
 
   async upload(): Promise<void> {
     const { cluster, nodeId, boot, monotonic, isFresh } = this.#deps
-    for (const [runId, { until }] of this.#left) if (monotonic() >= until) this.#left.delete(runId)
+    for (const [runId, { until }] of this.#removed) if (monotonic() >= until) this.#removed.delete(runId)
     for (const [runId, ring] of this.#rings()) {
       const batch = ring.batch(nodeId, boot)
       if (batch === null) continue
@@ -129,30 +129,30 @@ export class AssignedRuns implements Carried {
     const known = this.#runs.get(assignment.runId)
     if (known !== undefined) return known.follow(assignment, stamp)
     const { taskId, runId, phase } = assignment
-    const left = this.#left.get(runId)?.ring
+    const left = this.#removed.get(runId)?.ring
     // A run that has ended here stays ended, even if a cluster state restored from an older copy asks for it again.
     if (phase === 'stop' || left?.isComplete === true)
       return void this.#refused.set(runId, { taskId, runId, ...stamp, phase: 'stop', samples: left?.lastSeq ?? 0 })
     const run = new WorkRun(assignment, stamp, this.#deps, left)
-    this.#left.delete(runId)
+    this.#removed.delete(runId)
     run.extendLease(this.#leaseUntilMs)
     this.#runs.set(runId, run)
   }
 
   #drop(runId: string, run: WorkRun): void {
     this.#runs.delete(runId)
-    this.#left.set(runId, { ring: run.ring, until: this.#deps.monotonic() + OFFERED_MS })
+    this.#removed.set(runId, { ring: run.ring, until: this.#deps.monotonic() + RESEND_WINDOW_MS })
     if (!run.over) void run.kill()
   }
 
-  #goBack(ring: SampleRing, seq: number): void {
+  #resendAfter(ring: SampleRing, seq: number): void {
     ring.acceptedUpTo(seq, this.#deps.monotonic())
     this.#deps.onSample()
   }
 
   #rings(): [string, SampleRing][] {
     return [
-      ...[...this.#left].map(([runId, { ring }]): [string, SampleRing] => [runId, ring]),
+      ...[...this.#removed].map(([runId, { ring }]): [string, SampleRing] => [runId, ring]),
       ...[...this.#runs].map(([runId, run]): [string, SampleRing] => [runId, run.ring]),
     ]
   }

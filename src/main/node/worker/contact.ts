@@ -22,7 +22,7 @@ export interface Reading {
 }
 
 /** If the uptime has advanced by this much more than the monotonic clock, the machine has slept, ms. */
-const SLEPT_MS = 1000
+const MIN_SLEEP_MS = 1000
 
 /**
  * Contact with the cluster, and the lease on sending load that depends on it. Load may be sent only if the last
@@ -76,11 +76,11 @@ export class Contact {
     return this.#revoked ? 0 : this.#last.now + this.#leaseMs
   }
 
-  /** Reads all clocks. Called a few times a second. */
+  /** Checks whether the lease has ended and whether the machine has slept. Called a few times a second. */
   checkClocks(): { isOver: boolean; slept: boolean } {
     const before = this.#seen
     this.#seen = this.#read()
-    const slept = this.#seen.uptime - before.uptime - (this.#seen.monotonic - before.monotonic) > SLEPT_MS
+    const slept = this.#seen.uptime - before.uptime - (this.#seen.monotonic - before.monotonic) > MIN_SLEEP_MS
     return { isOver: this.isOver, slept }
   }
 
@@ -104,12 +104,12 @@ export class Contact {
 }
 
 /** A heartbeat that was answered. Times are of this node's monotonic clock, ms. */
-export interface Answered {
+export interface AnsweredHeartbeat {
   askedAt: number
   at: number
   /** Its number, and the last number that the cluster state had before it; null: unknown. */
   beat: number
-  heardBefore: number | null
+  previousBeat: number | null
   /** False if the reply took too long, or the cluster's clock was set meanwhile. */
   isSteady: boolean
 }
@@ -120,7 +120,7 @@ export interface Answered {
  * heartbeats only as far back as that. Otherwise it would blame nodes for an outage of Redis, or for data that Redis
  * lost.
  */
-export class ContactStreak {
+export class UnbrokenContact {
   readonly #gapMs: number
   /** Monotonic ms; null: the contact was broken. */
   #since: number | null = null
@@ -131,15 +131,15 @@ export class ContactStreak {
     this.#gapMs = heartbeatMs + OWN_PAUSE_MS
   }
 
-  record({ askedAt, at, beat, heardBefore, isSteady }: Answered): void {
-    const isUnbroken = isSteady && (heardBefore ?? Infinity) >= this.#beat && askedAt - this.#askedAt <= this.#gapMs
+  record({ askedAt, at, beat, previousBeat, isSteady }: AnsweredHeartbeat): void {
+    const isUnbroken = isSteady && (previousBeat ?? Infinity) >= this.#beat && askedAt - this.#askedAt <= this.#gapMs
     if (!isUnbroken) this.#since = null
     if (isSteady) this.#since ??= at
     this.#askedAt = askedAt
     this.#beat = beat
   }
 
-  /** Breaks the streak after the machine slept: it was out of contact for an unknown time. */
+  /** Call this after the machine has slept, because it was out of contact for an unknown time. */
   break(): void {
     this.#since = null
   }

@@ -9,7 +9,7 @@ import { rounds } from '../common/rounds.ts'
 import { MasterCandidate } from '../leadership/candidacy.ts'
 import { admitRun, wholeTask } from './admission.ts'
 import { AssignedRuns } from './assigned-runs.ts'
-import { ClockOffset, Contact, ContactStreak } from './contact.ts'
+import { ClockOffset, Contact, UnbrokenContact } from './contact.ts'
 
 /** How often all clocks are checked, ms. */
 const CHECK_CLOCKS_MS = 250
@@ -33,7 +33,7 @@ export class MemberDriver implements WorkNodeDriver {
   readonly #work: Carried
   readonly #clock = new ClockOffset()
   readonly #contact: Contact
-  readonly #streak: ContactStreak
+  readonly #unbrokenContact: UnbrokenContact
   readonly #candidate: MasterCandidate
   readonly #duplicateId: DuplicateIdDetector
   /** Assumes 50 % CPU usage until the first measurement. */
@@ -66,7 +66,7 @@ export class MemberDriver implements WorkNodeDriver {
   #hasTime = true
   /** Whether runs must be synchronised again as soon as the cluster's clock is known. */
   #mustRejoin = false
-  #inexact = 0
+  #inexactMeasurements = 0
   #leaving = false
   #heartbeatNow: () => void = () => undefined
   #uploadNow: () => void = () => undefined
@@ -75,7 +75,7 @@ export class MemberDriver implements WorkNodeDriver {
     const { cluster, timings, monotonic } = deps
     this.#deps = deps
     this.#contact = new Contact(deps, timings)
-    this.#streak = new ContactStreak(timings)
+    this.#unbrokenContact = new UnbrokenContact(timings)
     this.#duplicateId = new DuplicateIdDetector(deps.identity.boot)
     this.#confirmedAt = monotonic()
     this.#candidate = new MasterCandidate({ cluster, timings, monotonic, self: () => this.info })
@@ -117,7 +117,7 @@ export class MemberDriver implements WorkNodeDriver {
   }
 
   get watchedMs(): number {
-    return this.#streak.durationMs(this.#deps.monotonic())
+    return this.#unbrokenContact.durationMs(this.#deps.monotonic())
   }
 
   hasTime(): boolean {
@@ -189,23 +189,23 @@ export class MemberDriver implements WorkNodeDriver {
     this.#answered = beat
     // Detect a sleep during the request: it would look like a jump of the cluster's clock.
     if (this.#contact.isLimited) this.#checkClocks()
-    const standing = this.#duplicateId.check(reply, this.#deps.monotonic())
-    if (standing === 'taken') return this.#deps.onIdTaken?.()
+    const idStatus = this.#duplicateId.check(reply, this.#deps.monotonic())
+    if (idStatus === 'taken') return this.#deps.onIdTaken?.()
     const isFresh = this.#contact.isFresh(sent) && sent.monotonic >= this.#wokeAt
     this.#noteMaster(reply.master)
     const steppedMs = isFresh ? this.#measureClock(sent.now, reply.now) : 0
-    this.#streak.record({
+    this.#unbrokenContact.record({
       askedAt: sent.monotonic,
       at: this.#deps.monotonic(),
       beat,
-      heardBefore: reply.heardBefore,
+      previousBeat: reply.heardBefore,
       isSteady: isFresh && steppedMs === 0,
     })
     // Apply the manifest before extending the lease, so that nothing outdated is sent.
     const isConfirmed = this.#applyReply(reply, sent.monotonic, isFresh)
-    const mayGoOn = isFresh && this.#mayGoOn(isConfirmed, reply.master !== null) && !this.#mustRejoin
-    if (standing === 'unsure') this.#pause()
-    else if (mayGoOn) this.#goOn(sent)
+    const mayContinue = isFresh && this.#mayContinue(isConfirmed, reply.master !== null) && !this.#mustRejoin
+    if (idStatus === 'unsure') this.#pause()
+    else if (mayContinue) this.#continue(sent)
   }
 
   tryBeMaster(remembered: number): Promise<Acquired | null> {
@@ -222,7 +222,7 @@ export class MemberDriver implements WorkNodeDriver {
       identity: { id },
     } = this.#deps
     this.#leaving = true
-    this.#candidate.bar(true)
+    this.#candidate.setDisabled(true)
     this.#heartbeatNow()
     if (this.#work.isIdle) return
     // If the cluster state is unreachable, the master will notice this node's silence.
@@ -251,13 +251,13 @@ export class MemberDriver implements WorkNodeDriver {
   }
 
   suspend(): void {
-    this.#candidate.bar(true)
+    this.#candidate.setDisabled(true)
     this.#contact.revoke()
     this.#checkClocks()
   }
 
   resume(): void {
-    this.#candidate.bar(this.#leaving)
+    this.#candidate.setDisabled(this.#leaving)
     this.#heartbeatNow()
   }
 
@@ -285,7 +285,7 @@ export class MemberDriver implements WorkNodeDriver {
   }
 
   /** A parked node goes on only with a confirmed manifest: its work may belong to another node by now. */
-  #mayGoOn(isConfirmed: boolean, hasMaster: boolean): boolean {
+  #mayContinue(isConfirmed: boolean, hasMaster: boolean): boolean {
     const {
       monotonic,
       timings: { ordersMs, runLeaseMs },
@@ -296,7 +296,7 @@ export class MemberDriver implements WorkNodeDriver {
     return isInTime && (isConfirmed || !this.#parked || !isWorking)
   }
 
-  #goOn(sent: ReturnType<Contact['mark']>): void {
+  #continue(sent: ReturnType<Contact['mark']>): void {
     this.#contact.renew(sent)
     this.#work.extendLease(this.#contact.untilMs)
     if (this.#parked) this.#park(false)
@@ -320,7 +320,7 @@ export class MemberDriver implements WorkNodeDriver {
    */
   #wakeUp(): void {
     this.#contact.revoke()
-    this.#streak.break()
+    this.#unbrokenContact.break()
     this.#clock.reset()
     this.#wokeAt = this.#deps.monotonic()
     this.#hasTime = false
@@ -329,7 +329,9 @@ export class MemberDriver implements WorkNodeDriver {
     this.#heartbeatNow()
   }
 
-  /** When a master renews its lease, all jumps of the clock so far count as corrected by it (`followedMs`). */
+  /**
+   * A master that renews its lease is alive, so it has corrected the start times for all earlier jumps of the clock.
+   */
   #noteMaster(master: HeartbeatReply['master']): void {
     const renewal = master === null ? this.#renewal : `${master.epoch} ${master.renews}`
     if (renewal !== this.#renewal) this.followedMs = this.steppedMs
@@ -344,7 +346,7 @@ export class MemberDriver implements WorkNodeDriver {
       this.#offsetBefore ??= offsetMs
       this.#hasTime = false
     }
-    if (!this.#hasTime) this.#settle()
+    if (!this.#hasTime) this.#refineClock()
     return steppedMs
   }
 
@@ -352,9 +354,9 @@ export class MemberDriver implements WorkNodeDriver {
    * Measures the clock again until the result is exact. A node that joins a run computes the start time from it, so an
    * error would last until the end of the run.
    */
-  #settle(): void {
-    if (this.#clock.best.errorMs > EXACT_MS && ++this.#inexact < TRIES) return this.#heartbeatNow()
-    this.#inexact = 0
+  #refineClock(): void {
+    if (this.#clock.best.errorMs > EXACT_MS && ++this.#inexactMeasurements < TRIES) return this.#heartbeatNow()
+    this.#inexactMeasurements = 0
     this.#hasTime = true
     this.steppedMs += this.#clock.best.offsetMs - (this.#offsetBefore ?? this.#clock.best.offsetMs)
     this.#offsetBefore = null

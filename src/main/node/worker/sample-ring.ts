@@ -1,10 +1,13 @@
 import type { ReportBatch } from '../../../shared/cluster/cluster.ts'
 import type { Sample } from '../../../shared/results/sample.ts'
 
-/** Most samples kept while the cluster state accepts none: five minutes. Older ones are lost and shown as a gap. */
+/**
+ * Maximum number of samples kept while the cluster state accepts none: five minutes. Older ones are lost and shown as a
+ * gap.
+ */
 const CAPACITY = 300
 /** How long samples are kept after they were accepted, in case the cluster state loses its latest data, ms. */
-const KEPT_BEYOND_MS = 10_000
+const KEPT_AFTER_ACCEPTED_MS = 10_000
 
 interface Kept {
   entry: ReportBatch['entries'][number]
@@ -61,7 +64,7 @@ export class SampleRing {
   acceptedUpTo(seq: number, at: number): void {
     this.#accepted = seq
     for (const kept of this.#kept) kept.acceptedAt = kept.entry.seq > seq ? null : (kept.acceptedAt ?? at)
-    this.#kept = this.#kept.filter(({ acceptedAt }) => acceptedAt === null || at - acceptedAt < KEPT_BEYOND_MS)
+    this.#kept = this.#kept.filter(({ acceptedAt }) => acceptedAt === null || at - acceptedAt < KEPT_AFTER_ACCEPTED_MS)
   }
 
   get allAccepted(): boolean {

@@ -17,7 +17,7 @@ import { UserHandover } from './user-handover.ts'
 export interface WorkRunDeps {
   engine: Engine
   threads: number
-  /** Most iterations of one run that wait or are in flight on this node; null: the limit of the task. */
+  /** Maximum number of iterations of one run that wait or are in flight on this node; null: the limit of the task. */
   maxInFlight: () => number | null
   /** Throws AppError if this node does not accept the run. */
   admit: (assignment: Assignment) => Promise<void>
@@ -42,7 +42,7 @@ export interface WorkRunDeps {
  * are skipped.
  */
 const CATCH_UP_MS = 1500
-/** How far ahead a run is joined, so that the engine threads know in time, ms. */
+/** A node that joins late starts sending this long from now, so that its engine threads get the command in time, ms. */
 const JOIN_LEAD_MS = 20
 
 /** One run on this node. Makes the engine follow the newest assignment. */
@@ -60,7 +60,7 @@ export class WorkRun {
   /** Start of the run, by this node's steady clock. */
   #beginsAt = 0
   /** Whether that clock stood still since the start, so that it no longer gives the elapsed time. */
-  #outOfStep = false
+  #hasClockStopped = false
   #stopped = false
   #stoppedDirectly = false
   #stopAtMs = Infinity
@@ -68,7 +68,7 @@ export class WorkRun {
   /** Whether the run ended without a last sample. */
   #cutShort = false
   #startTimer: NodeJS.Timeout | undefined
-  #measured: Sample | null = null
+  #lastSample: Sample | null = null
   /** Arrivals of the whole run that have been due so far, by the current load profile or a faster earlier one. */
   #executed = 0
   #leaseUntilMs = Infinity
@@ -111,13 +111,13 @@ export class WorkRun {
 
   /** Iterations started in the last measured second. */
   get startedPerSecond(): number {
-    const { tally, warmup } = this.#measured ?? {}
+    const { tally, warmup } = this.#lastSample ?? {}
     return this.#complete ? 0 : (tally?.started ?? 0) + (warmup?.started ?? 0)
   }
 
   /** Time since the start by this node's clock, ms; null if the run has not begun, or that clock stood still. */
   get elapsed(): number | null {
-    return this.#begun && !this.#outOfStep ? this.#deps.now() - this.#beginsAt : null
+    return this.#begun && !this.#hasClockStopped ? this.#deps.now() - this.#beginsAt : null
   }
 
   /** Nothing is being sent or will be, and all samples have arrived. */
@@ -125,8 +125,8 @@ export class WorkRun {
     if (this.over) return true
     const { share, shareFromMs } = this.#assignment
     if (measure(share) > 0 || !this.ring.allAccepted) return false
-    if (!this.#begun || this.#measured === null) return !this.#begun
-    const { second, inFlight, queued } = this.#measured
+    if (!this.#begun || this.#lastSample === null) return !this.#begun
+    const { second, inFlight, queued } = this.#lastSample
     return (second + 1) * 1000 > shareFromMs && inFlight + queued === 0
   }
 
@@ -154,7 +154,7 @@ export class WorkRun {
     const engine = this.#engineRun
     if (engine === null || !this.#begun) return
     this.#noteExecuted()
-    this.#outOfStep = true
+    this.#hasClockStopped = true
     if (this.#complete) return
     if (this.#stopped) return this.stop(0) // by its own clock the engine would stop too late
     this.#engineRun = null
@@ -251,7 +251,7 @@ export class WorkRun {
     const beginsAt = this.#deps.toLocal(startAt)
     const inMs = beginsAt - this.#deps.now()
     this.#begun = true
-    this.#outOfStep = false
+    this.#hasClockStopped = false
     this.#beginsAt = beginsAt
     if (this.#deps.isShared)
       engine.begin(
@@ -277,8 +277,8 @@ export class WorkRun {
   }
 
   /**
-   * Until this instant of the run, ms, a previous engine has executed the arrivals already, because a lower rate
-   * reached it late.
+   * A previous engine may have sent too fast, because a lower rate reached it late. It has then already executed the
+   * arrivals up to this instant of the run, ms.
    */
   get #aheadMs(): number {
     const { load } = this.#assignment
@@ -305,7 +305,7 @@ export class WorkRun {
     try {
       for await (const sample of engine.samples()) {
         this.ring.push(sample.last && this.#stoppedDirectly ? { ...sample, stoppedDirectly: true } : sample)
-        this.#measured = sample
+        this.#lastSample = sample
         if (this.#users.addSample(sample)) this.#deps.onChange()
         if (sample.last) this.#end()
         this.#deps.onSample()

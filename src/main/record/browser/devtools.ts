@@ -8,7 +8,7 @@ export interface DevTools {
 }
 
 /** Response bodies can be large. */
-const MOST_BYTES = 512 * 2 ** 20
+const MAX_BYTES = 512 * 2 ** 20
 
 interface Reply {
   id?: number
@@ -21,7 +21,7 @@ interface Reply {
 
 /** Connects to a browser. Commands that are pending when the browser closes are rejected. */
 export async function connectDevTools(url: string): Promise<DevTools & { closed: Promise<void> }> {
-  const socket = new WebSocket(url, { maxPayload: MOST_BYTES, perMessageDeflate: false })
+  const socket = new WebSocket(url, { maxPayload: MAX_BYTES, perMessageDeflate: false })
   await once(socket, 'open')
   const pending = new Map<number, PromiseWithResolvers<Record<string, unknown>>>()
   const listeners = new Map<string, (params: never, session: string) => void>()

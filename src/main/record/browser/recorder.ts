@@ -65,10 +65,10 @@ const NETWORK = {
   enableDurableMessages: true,
 }
 /** A recording ends after this number of requests. Static files are counted separately, and further ones left out. */
-export const MOST_REQUESTS = 5000
+export const MAX_REQUESTS = 5000
 /** Size limits for one body and for all bodies together. Bodies beyond a limit are left out. */
-const MOST_CHARACTERS = 4 * 2 ** 20
-const MOST_OF_ALL = 128 * 2 ** 20
+const MAX_CHARACTERS = 4 * 2 ** 20
+const MAX_OF_ALL = 128 * 2 ** 20
 const AUTO_ATTACH = { autoAttach: true, waitForDebuggerOnStart: true, flatten: true }
 /** Resources whose content can hold values for later requests. */
 const WITH_BODY = /^(?:document|xhr|fetch)$/
@@ -234,11 +234,11 @@ export class Recorder {
   #admits(url: string, type: string): boolean {
     const files = this.#staticFiles
     if (STATIC.test(type)) {
-      const isNew = !files.has(url) && files.size < MOST_REQUESTS
+      const isNew = !files.has(url) && files.size < MAX_REQUESTS
       if (isNew) files.add(url)
       return isNew
     }
-    if (this.#entries.length - files.size < MOST_REQUESTS) return true
+    if (this.#entries.length - files.size < MAX_REQUESTS) return true
     this.#full.resolve()
     return false
   }
@@ -256,10 +256,10 @@ export class Recorder {
   }
 
   async #readBody(entry: Entry, requestId: string, session: string): Promise<void> {
-    if (entry.body !== undefined || this.#characters >= MOST_OF_ALL) return
+    if (entry.body !== undefined || this.#characters >= MAX_OF_ALL) return
     const { body, base64Encoded } = await this.#browser.send('Network.getResponseBody', { requestId }, session)
     const text = String(body)
-    if (text.length > MOST_CHARACTERS) return
+    if (text.length > MAX_CHARACTERS) return
     this.#characters += text.length
     entry.body = { text, ...(base64Encoded === true ? { encoding: 'base64' } : {}) }
   }

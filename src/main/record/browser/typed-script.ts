@@ -2,7 +2,7 @@
 export const BINDING = '__stampedeTyped'
 
 /** Larger files are left out, bytes. */
-const MOST_OF_FILE = 4 * 2 ** 20
+const MAX_OF_FILE = 4 * 2 ** 20
 
 /** Runs in every page. Reports what a person types, but not input events from scripts. */
 export const TYPED_SCRIPT: string = `(() => {
@@ -26,7 +26,7 @@ export const TYPED_SCRIPT: string = `(() => {
     for (const file of event.composedPath()[0].files ?? []) {
       const reader = new FileReader()
       reader.onload = () => globalThis.${BINDING}(JSON.stringify({ file: nameOf(file), data: reader.result.replace(/^[^,]*,/, '') }))
-      if (file.size <= ${MOST_OF_FILE}) reader.readAsDataURL(file)
+      if (file.size <= ${MAX_OF_FILE}) reader.readAsDataURL(file)
     }
   }
   const tellForm = ({ formData }) => {

@@ -1,6 +1,6 @@
 /** Limits of a recording. Later messages are left out, and longer ones are cut. */
-const MOST_MESSAGES = 10_000
-const MOST_CHARACTERS = 10_000
+const MAX_MESSAGES = 10_000
+const MAX_CHARACTERS = 10_000
 
 /** As Chrome writes it to HAR documents. */
 interface Message {
@@ -37,9 +37,9 @@ export class WebSockets {
 
   sent({ requestId, response: { opcode, payloadData } }: SentFrame, session: string): void {
     const socket = this.#sockets.get(requestId)
-    if (socket?.session !== session || this.#count >= MOST_MESSAGES) return
+    if (socket?.session !== session || this.#count >= MAX_MESSAGES) return
     this.#count++
-    const data = payloadData.slice(0, MOST_CHARACTERS)
+    const data = payloadData.slice(0, MAX_CHARACTERS)
     socket.messages.push({ type: 'send', time: Date.now() / 1000, opcode, data })
   }
 

@@ -5,9 +5,9 @@ import type { Point } from '../../../shared/results/summary.ts'
 import { html } from '../page/markup.ts'
 import type { ReportView } from '../page/view.ts'
 
-/** A drag shorter than LEAST_DRAG_PX counts as a click. LEAST_ZOOM_MS is the shortest period to zoom into. */
-const LEAST_DRAG_PX = 6
-const LEAST_ZOOM_MS = 2000
+/** A drag shorter than MIN_DRAG_PX counts as a click. MIN_ZOOM_MS is the shortest period to zoom into. */
+const MIN_DRAG_PX = 6
+const MIN_ZOOM_MS = 2000
 const TIP_PX = 230
 
 type Figure =
@@ -73,9 +73,9 @@ export class Crosshair {
   #release(plot: HTMLElement, event: PointerEvent): void {
     const from = this.#pressed
     this.#leave(plot)
-    if (from === null || Math.abs(event.clientX - from) < LEAST_DRAG_PX) return
+    if (from === null || Math.abs(event.clientX - from) < MIN_DRAG_PX) return
     const [fromMs = 0, toMs = 0] = [msUnder(plot, from), msUnder(plot, event.clientX)].sort((a, b) => a - b)
-    if (toMs - fromMs >= LEAST_ZOOM_MS) this.#zoom({ fromMs: Math.max(fromMs, 0), toMs })
+    if (toMs - fromMs >= MIN_ZOOM_MS) this.#zoom({ fromMs: Math.max(fromMs, 0), toMs })
   }
 
   #key(plot: HTMLElement, event: KeyboardEvent): void {

@@ -39,12 +39,12 @@ export interface ReportData extends Omit<ReportInput, 'summary'> {
 }
 
 /** How many groups of errors have samples, and the limits of a sample. They keep the file small enough for mail. */
-const MOST_GROUPS = 20
-const MOST_SAMPLES = 3
-const MOST_HEAD = 1024
-const MOST_BODY = 1024
+const MAX_GROUPS = 20
+const MAX_SAMPLES = 3
+const MAX_HEAD = 1024
+const MAX_BODY = 1024
 /** Limit for nodes, events and problems. */
-const MOST_ROWS = 200
+const MAX_ROWS = 200
 
 export function packReport(
   { summary, ...rest }: ReportInput,
@@ -55,9 +55,9 @@ export function packReport(
     ...figures,
     run: { ...run, target: maskUrl(run.target) },
     errors: errors.map((group, index) => shortened(group, index)),
-    events: events.slice(0, MOST_ROWS),
-    nodes: nodes.slice(0, MOST_ROWS),
-    health: { ...health, problems: health.problems.slice(0, MOST_ROWS) },
+    events: events.slice(0, MAX_ROWS),
+    nodes: nodes.slice(0, MAX_ROWS),
+    health: { ...health, problems: health.problems.slice(0, MAX_ROWS) },
     ...(scenarios === undefined ? {} : { scenarios: scenarios.map((one) => shortScenario(one, scenarios.length)) }),
   }
   return { ...rest, schema: 'stampede.report/1', summary: short, texts, seconds: packSeconds(points, errors) }
@@ -68,7 +68,7 @@ export function packReport(
  * dropped, because the run lists them too.
  */
 function shortScenario({ run, errors, health, ...figures }: ScenarioSummary, scenarios: number): ScenarioSummary {
-  const groups = Math.max(1, Math.floor(MOST_GROUPS / scenarios))
+  const groups = Math.max(1, Math.floor(MAX_GROUPS / scenarios))
   return {
     ...figures,
     run: { ...run, target: maskUrl(run.target) },
@@ -78,15 +78,15 @@ function shortScenario({ run, errors, health, ...figures }: ScenarioSummary, sce
   }
 }
 
-function shortened(group: ErrorGroup, index: number, groups = MOST_GROUPS): ErrorGroup {
-  const samples = index < groups ? group.samples.slice(0, MOST_SAMPLES) : []
+function shortened(group: ErrorGroup, index: number, groups = MAX_GROUPS): ErrorGroup {
+  const samples = index < groups ? group.samples.slice(0, MAX_SAMPLES) : []
   return {
     ...group,
     samples: samples.map((sample) => ({
       ...sample,
       url: maskUrl(sample.url),
-      head: sample.head.slice(0, MOST_HEAD),
-      body: sample.body.slice(0, MOST_BODY),
+      head: sample.head.slice(0, MAX_HEAD),
+      body: sample.body.slice(0, MAX_BODY),
     })),
   }
 }
@@ -101,7 +101,7 @@ export function summaryIn(data: ReportData): Summary {
 }
 
 /** More points than this do not fit into the pixels of a line. */
-const MOST_POINTS = 1200
+const MAX_POINTS = 1200
 
 const FIGURES = [
   'target',
@@ -196,7 +196,7 @@ function unpackSeconds(
  */
 export function joinSeconds(points: readonly Point[]): { spanMs: number; joined: Point[] } {
   const last = points.at(-1)?.atMs ?? 0
-  const seconds = Math.ceil(last / 1000 / MOST_POINTS)
+  const seconds = Math.ceil(last / 1000 / MAX_POINTS)
   if (seconds <= 1) return { spanMs: 1000, joined: [...points] }
   const spanMs = seconds * 1000
   const pairs = Map.groupBy(points, ({ atMs }) => Math.floor((atMs - 1000) / (2 * spanMs)))

@@ -10,7 +10,7 @@ import { sorted } from './times.ts'
 import type { ReportView } from './view.ts'
 
 /** How many groups are shown; all are in the data. */
-const MOST_GROUPS = 20
+const MAX_GROUPS = 20
 
 /** Runs stored by older versions have no number of failures for a step. */
 type Step = Omit<Summary['steps'][number], 'failed'> & { failed?: number }
@@ -93,7 +93,7 @@ export function responses({ data: { summary }, words, section }: ReportView): Ma
 export function errors({ data: { summary, requests }, words, causeOf, section }: ReportView): Markup | null {
   if (summary.errors.length === 0) return null
   const total = summary.errors.reduce((sum, { count: n }) => sum + n, 0)
-  const shown = summary.errors.slice(0, MOST_GROUPS)
+  const shown = summary.errors.slice(0, MAX_GROUPS)
   const rows = shown.map((group) => [
     html`<i class="key err-${familyOf(group.kind, group.status)}" aria-hidden="true"></i>${errorLabel(group, causeOf(group), words)}`,
     group.kind,

@@ -13,7 +13,7 @@ export interface CallSite {
   /** The functions that are called, as far as the values are known. */
   targets: ValueSet | undefined
   /** Functions that other objects have under the same name. They count if the object is not known. */
-  namesakes?: ValueSet | undefined
+  sameNamed?: ValueSet | undefined
   /** The object whose method is called. */
   object?: ValueSet | undefined
   /** The name of the method, or of a global function. */

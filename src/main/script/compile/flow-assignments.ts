@@ -33,8 +33,8 @@ export function assign(target: Pattern, values: ValueSet | undefined, context: F
           if (property.computed) context.follow(property.key, context)
           const name = propertyName(property)
           noteGetter(property, values, name, { ...context, place: 'pattern' })
-          const { own, namesakes } = readProperty(values, name, context)
-          assign(property.value, ValueSet.union(own, namesakes), context)
+          const { own, sameNamed } = readProperty(values, name, context)
+          assign(property.value, ValueSet.union(own, sameNamed), context)
         }
       }
   }

@@ -16,7 +16,7 @@ export function valuesOfCall(node: Call, context: FlowContext): ValueSet | undef
   const callee = calleeOf(node, context)
   const result = new ValueSet()
   passArguments(node, given, callee.targets, callee.object, result)
-  passArguments(node, given, callee.namesakes, undefined, result)
+  passArguments(node, given, callee.sameNamed, undefined, result)
   const targets = ValueSet.union(callee.targets, valuesOfObjectCall(callee, given, result))
   const values = given.map((argument) => argument.values)
   valuesOfNative(node, callee, values, context)?.flowInto(result)
@@ -88,7 +88,7 @@ function valuesOfObjectCall(
 
 interface Callee {
   targets: ValueSet | undefined
-  namesakes?: ValueSet | undefined
+  sameNamed?: ValueSet | undefined
   object?: ValueSet | undefined
   method?: string | undefined
 }
@@ -100,8 +100,8 @@ function calleeOf(node: Call, context: FlowContext): Callee {
     const object = context.follow(callee.object, context)
     if (callee.computed) context.follow(callee.property, context)
     const method = memberName(callee)
-    const { own, namesakes } = readProperty(object, method, context)
-    return { targets: own, namesakes, object, method }
+    const { own, sameNamed } = readProperty(object, method, context)
+    return { targets: own, sameNamed, object, method }
   }
   const isGlobal = callee.type === 'Identifier' && !context.module.variables.has(callee)
   return { targets: context.follow(callee, context), method: isGlobal ? callee.name : undefined }

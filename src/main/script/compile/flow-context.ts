@@ -61,7 +61,7 @@ export interface PropertyValues {
   /** The values of the property, as far as the object is known. */
   own: ValueSet | undefined
   /** Values that other objects of the script have under the same name. */
-  namesakes: ValueSet | undefined
+  sameNamed: ValueSet | undefined
 }
 
 /** Reads a property. Without a name, it can be any property of the object. */
@@ -70,14 +70,14 @@ export function readProperty(
   name: string | undefined,
   { own: { names } }: FlowContext,
 ): PropertyValues {
-  const namesakes = name === undefined ? names?.elements : names?.property(name)
-  if (name === undefined || object === undefined) return { own: elementsOf(object), namesakes }
+  const sameNamed = name === undefined ? names?.elements : names?.property(name)
+  if (name === undefined || object === undefined) return { own: elementsOf(object), sameNamed }
   const own = new ValueSet()
   object.forEach((value) => {
     if (value instanceof LibraryValue) own.add(value)
     if (value instanceof ObjectValue && !value.isNative) value.property(name).flowInto(own)
   })
-  return { own, namesakes }
+  return { own, sameNamed }
 }
 
 export function writeProperty(
@@ -109,6 +109,6 @@ export function noteGetter(
 ): void {
   const { module, caller, place, script } = context
   if (name === undefined || !script.getterNames.has(name)) return
-  const { own: targets, namesakes } = readProperty(object, getterName(name), context)
-  script.sites.push({ node, module, caller, place, targets, namesakes, object, arguments: [] })
+  const { own: targets, sameNamed } = readProperty(object, getterName(name), context)
+  script.sites.push({ node, module, caller, place, targets, sameNamed, object, arguments: [] })
 }

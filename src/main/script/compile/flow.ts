@@ -19,7 +19,7 @@ import {
 } from './values.ts'
 
 /** Limit of the analysis, reached after about two seconds. Typical scripts need a hundredth of it. */
-const MOST_STEPS = 3_000_000
+const MAX_STEPS = 3_000_000
 
 /**
  * Follows functions through variables, parameters, properties and results, to find out which functions each call can
@@ -32,7 +32,7 @@ const MOST_STEPS = 3_000_000
 export function followValues(
   modules: readonly SourceModule[],
   followedLibraries: ReadonlySet<SourceModule>,
-  mostSteps = MOST_STEPS,
+  mostSteps = MAX_STEPS,
 ): ScriptValues {
   limitSteps(mostSteps)
   const script: ScriptValues = {
@@ -158,9 +158,9 @@ const HANDLERS: Handlers = {
   MemberExpression: (node, context) => {
     const object = follow(node.object, context)
     if (node.computed) follow(node.property, context)
-    const { own, namesakes } = readProperty(object, memberName(node), context)
+    const { own, sameNamed } = readProperty(object, memberName(node), context)
     noteGetter(node, object, memberName(node), context)
-    return ValueSet.union(own, namesakes)
+    return ValueSet.union(own, sameNamed)
   },
 
   // Functions and classes

@@ -11,7 +11,7 @@ export type Value = ObjectValue | FunctionValue | BuiltInFunction | LibraryValue
  * Limit of objects in one set. Without it, a function that receives all objects of a library would make the analysis
  * slow. Objects beyond the limit are treated as unknown.
  */
-const MOST_OBJECTS = 30
+const MAX_OBJECTS = 30
 
 /** Thrown when functions of the script call each other in too many ways. */
 export class TooComplexError extends Error {}
@@ -53,7 +53,7 @@ export class ValueSet {
   add(value: Value): void {
     if (this.known.has(value)) return
     if (--stepsLeft < 0) throw new TooComplexError()
-    if (value instanceof ObjectValue && !(value instanceof FunctionValue) && ++this.objects > MOST_OBJECTS) return
+    if (value instanceof ObjectValue && !(value instanceof FunctionValue) && ++this.objects > MAX_OBJECTS) return
     this.known.add(value)
     this.order.push(value)
     if (this.listeners.length > 0) notifyLater(this)
@@ -108,7 +108,7 @@ export class ObjectValue {
   /** A built-in object such as an array or Map, which has only built-in methods. */
   readonly isNative: boolean
   private readonly properties = new Map<string, ValueSet>()
-  private readonly heirs = new Set<ObjectValue>()
+  private readonly derived = new Set<ObjectValue>()
 
   constructor(isNative = false) {
     this.isNative = isNative
@@ -122,7 +122,7 @@ export class ObjectValue {
       this.properties.set(name, values)
       values.flowInto(this.contents)
       if (!this.isNative) this.elements.flowInto(values)
-      for (const heir of this.heirs) values.flowInto(heir.property(name))
+      for (const child of this.derived) values.flowInto(child.property(name))
     }
     return values
   }
@@ -130,8 +130,8 @@ export class ObjectValue {
   /** Gives this object all properties of others: of a prototype, or of objects that are copied into it. */
   inherit(parents: ValueSet | undefined): void {
     parents?.forEach((parent) => {
-      if (!(parent instanceof ObjectValue) || parent === this || parent.heirs.has(this)) return
-      parent.heirs.add(this)
+      if (!(parent instanceof ObjectValue) || parent === this || parent.derived.has(this)) return
+      parent.derived.add(this)
       parent.elements.flowInto(this.elements)
       for (const [name, values] of parent.properties) values.flowInto(this.property(name))
     })

@@ -34,7 +34,7 @@ export interface Obstacle {
 type Certainty = 'certain' | 'possible'
 
 /** Built-in functions that cannot wait for their callback, each with the position of the callback among its arguments. */
-const IMPATIENT_FUNCTIONS = new Map([
+const SYNCHRONOUS_FUNCTIONS = new Map([
   ['sort', 0],
   ['toSorted', 0],
   ['replace', 1],
@@ -73,7 +73,7 @@ class WaitFinder {
       if (obstacle !== undefined) this.obstacles.set(value, obstacle)
     }
     for (const site of script.sites) {
-      this.noteImpatientCallbacks(site)
+      this.noteSynchronousCallbacks(site)
       for (const value of functionsAt(site)) {
         const sites = this.sitesOf.get(value)
         if (sites === undefined) this.sitesOf.set(value, [site])
@@ -111,8 +111,8 @@ class WaitFinder {
     return false
   }
 
-  private noteImpatientCallbacks(site: CallSite): void {
-    const name = impatientFunction(site)
+  private noteSynchronousCallbacks(site: CallSite): void {
+    const name = synchronousFunction(site)
     // In `text.replace('x', value)`, the value is usually text. If it is a function that waits, the call fails at run time.
     if (name === undefined || !hasPlainCallback(site)) return
     for (const value of valuesIn(callbacksOf(site), false)) {
@@ -149,10 +149,10 @@ class WaitFinder {
     const ofTargets = this.certaintyOf(site.targets?.values ?? [], promiseIsUnused)
     if (ofTargets === 'certain') return 'certain'
     const ofCallbacks = callsBack(site) ? this.certaintyOf(valuesIn(site.arguments, true), false) : undefined
-    const ofNamesakes = isNative(site.object)
+    const ofSameName = isNative(site.object)
       ? undefined
-      : this.certaintyOf(site.namesakes?.values ?? [], promiseIsUnused)
-    return stronger(ofTargets ?? ofCallbacks, ofNamesakes && 'possible')
+      : this.certaintyOf(site.sameNamed?.values ?? [], promiseIsUnused)
+    return stronger(ofTargets ?? ofCallbacks, ofSameName && 'possible')
   }
 
   /** Whether a callback that is passed to a built-in JavaScript function waits. */
@@ -180,23 +180,23 @@ class WaitFinder {
 }
 
 /** Returns the name of a function that needs the result of its callback at once. */
-function impatientFunction({ method, targets, namesakes, object }: CallSite): string | undefined {
+function synchronousFunction({ method, targets, sameNamed, object }: CallSite): string | undefined {
   for (const value of targets?.values ?? []) {
     if (value instanceof BuiltInFunction && value.kind === 'callsAtOnce') return value.name
   }
-  if (method === undefined || !IMPATIENT_FUNCTIONS.has(method) || hasFunction(targets)) return undefined
-  return hasFunction(namesakes) && !isNative(object) ? undefined : method
+  if (method === undefined || !SYNCHRONOUS_FUNCTIONS.has(method) || hasFunction(targets)) return undefined
+  return hasFunction(sameNamed) && !isNative(object) ? undefined : method
 }
 
 /** Returns the arguments that a function of JavaScript may call: `JSON.stringify()` does not call its first one. */
 function callbacksOf(site: CallSite): CallSite['arguments'] {
-  const position = IMPATIENT_FUNCTIONS.get(site.method ?? '')
-  return position !== undefined && impatientFunction(site) !== undefined ? [site.arguments[position]] : site.arguments
+  const position = SYNCHRONOUS_FUNCTIONS.get(site.method ?? '')
+  return position !== undefined && synchronousFunction(site) !== undefined ? [site.arguments[position]] : site.arguments
 }
 
 /** Whether the callback is a function that is written in the call, or the name of one. */
 function hasPlainCallback({ node, method, module }: CallSite): boolean {
-  const position = IMPATIENT_FUNCTIONS.get(method ?? '')
+  const position = SYNCHRONOUS_FUNCTIONS.get(method ?? '')
   if (position === undefined || node.type !== 'CallExpression') return true
   const argument = node.arguments[position]
   const definition = argument?.type === 'Identifier' ? module.variables.get(argument)?.defs[0] : undefined
@@ -228,7 +228,7 @@ function symbolName(key: AnyNode): string | undefined {
 
 /** Returns all functions that a call may execute. */
 function functionsAt(site: CallSite): Set<Value> {
-  const values = valuesIn([site.targets, site.namesakes], false).concat(valuesIn(site.arguments, callsBack(site)))
+  const values = valuesIn([site.targets, site.sameNamed], false).concat(valuesIn(site.arguments, callsBack(site)))
   return new Set(values.filter((value) => !(value instanceof ObjectValue) || value instanceof FunctionValue))
 }
 

@@ -6,7 +6,7 @@ import { useOpening, type Progress } from '../stores/opening.ts'
 import { useRecording } from '../stores/recording.ts'
 
 /** Limit for a HAR file with its responses, in characters. */
-const MOST_CHARACTERS = 2 ** 28
+const MAX_CHARACTERS = 2 ** 28
 
 /**
  * Returns a function that opens a HAR file on the recording screen, where its dynamic values can be found.
@@ -16,7 +16,7 @@ export function useReadRecording(): (file: File, replaced?: string | null) => Pr
   const [recording, notices, router, opening] = [useRecording(), useNotices(), useRouter(), useOpening()]
 
   async function read(file: File, { signal, reading, converting }: Progress): Promise<void> {
-    const text = await textOfFile(reading(file), file.name, MOST_CHARACTERS, { responses: true })
+    const text = await textOfFile(reading(file), file.name, MAX_CHARACTERS, { responses: true })
     signal.throwIfAborted()
     converting()
     await recording.read(text)

@@ -19,7 +19,7 @@ const props = defineProps<{ task: Pick<RunFilter, 'taskId' | 'taskName'> }>()
 const [bridge, notices, runs, tasks] = [useBridge(), useNotices(), useRuns(), useTasks()]
 const { t, language } = useText()
 /** Number of changes that are described in words. The chart marks all of them. */
-const MOST_SENTENCES = 3
+const MAX_SENTENCES = 3
 const trend = shallowRef<Trend | null>(null)
 const metric = ref<TrendMetric>('p95')
 
@@ -58,7 +58,7 @@ const changes = computed(() => {
   return found.changes
     .filter((change) => change.metric === metric.value)
     .reverse()
-    .slice(0, MOST_SENTENCES)
+    .slice(0, MAX_SENTENCES)
     .map((change) => ({ ...change, text: trendChangeText(change, found, dateOf, t) }))
 })
 </script>

@@ -82,7 +82,7 @@ export function useHistoryFilter() {
 }
 
 /** Limit for the tasks in the filter, which lists the newest. The search field finds the runs of the others. */
-const MOST_TASKS = 100
+const MAX_TASKS = 100
 
 /** The selected task and tag stay in their lists, even if none of the shown runs has them. */
 function useFilterOptions(selectedTask: () => string, selectedTag: () => string, removed: ReadonlySet<string>) {
@@ -90,7 +90,7 @@ function useFilterOptions(selectedTask: () => string, selectedTag: () => string,
   const { t } = useText()
   return computed(() => {
     const tags = [...new Set([selectedTag(), ...runs.list.flatMap(tagTexts)])].filter((tag) => tag !== 'all').sort()
-    const newest = [...new Set([...tasks.rows.map(({ task }) => task.spec.name), ...removed])].slice(0, MOST_TASKS)
+    const newest = [...new Set([...tasks.rows.map(({ task }) => task.spec.name), ...removed])].slice(0, MAX_TASKS)
     const selected = selectedTask() === 'all' ? [] : [selectedTask().slice(1)]
     const names = [...new Set([...newest, ...selected])]
     return {

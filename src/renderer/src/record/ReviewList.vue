@@ -19,7 +19,7 @@ const { attempt } = useRecordingCommands()
 const { t } = useText()
 const showsFixed = ref(false)
 /** Of long lists, this many lines are shown as examples. */
-const MOST_EXAMPLES = 10
+const MAX_EXAMPLES = 10
 
 const isConstant = ({ origin, as, canBelongToUser }: ReviewItem): boolean =>
   origin === 'fixed' && as !== 'data' && canBelongToUser !== true
@@ -37,10 +37,10 @@ const leftOut = computed(() => {
 const warnings = computed(() => {
   const { socketMessages = [], replacing = [], different, shortened = [] } = props.result
   return [
-    { id: 'socket-messages', text: t('review.socketMessages'), lines: socketMessages.slice(0, MOST_EXAMPLES) },
+    { id: 'socket-messages', text: t('review.socketMessages'), lines: socketMessages.slice(0, MAX_EXAMPLES) },
     { id: 'replacing', text: t('review.replacing'), lines: replacing },
     { id: 'different', text: t('review.different'), lines: different },
-    { id: 'shortened', text: t('review.shortened'), lines: shortened.slice(0, MOST_EXAMPLES) },
+    { id: 'shortened', text: t('review.shortened'), lines: shortened.slice(0, MAX_EXAMPLES) },
   ].filter(({ lines }) => lines.length > 0)
 })
 const users = computed(() => props.result.users.join(t('review.and')))

@@ -1,7 +1,7 @@
 import type { Band } from '../../../shared/charts/bands.ts'
 import type { NodeRow } from '../../../shared/contract/contract.ts'
 import type { RunNode, RunView } from '../../../shared/results/run.ts'
-import { MOST_NODES_PER_POINT, type Point } from '../../../shared/results/summary.ts'
+import { MAX_NODES_PER_POINT, type Point } from '../../../shared/results/summary.ts'
 
 export type GeneratorState = 'preparing' | 'ready' | 'ok' | 'hot' | 'drained' | 'parked' | 'silent' | 'lost'
 
@@ -49,7 +49,7 @@ export function generatorRows(
   const live = view.run.endedAt === null
   const recent = (live ? points : sendingSeconds(points, view.elapsedMs)).slice(-SECONDS)
   // In a large cluster a point does not contain every node, so a missing node is not necessarily silent.
-  const isComplete = points.length > 0 && recent.every(({ nodes }) => nodes.length < MOST_NODES_PER_POINT)
+  const isComplete = points.length > 0 && recent.every(({ nodes }) => nodes.length < MAX_NODES_PER_POINT)
   const rows = partsOf(view.nodes, recent, ids).map((part) => {
     const figures = part.lostAtMs === null ? figuresOf(part.id, recent) : NO_FIGURES
     const node = live ? cluster.find(({ info }) => info.id === part.id) : undefined
@@ -139,7 +139,7 @@ export interface GeneratorRemedy {
 /** A problem must last this long to be shown. */
 const MIN_SECONDS = 3
 /** Keys of the verdicts that call a result unreliable because of the generators (`shared/results/doubt.ts`). */
-const DOUBTS = /^(live\.generator|verdict\.(generator|unsent|doubt))/
+const GENERATOR_VERDICTS = /^(live\.generator|verdict\.(generator|unsent|doubt))/
 /** The share of the target to suggest if everything is sent, but late. */
 const BELOW_TARGET = 0.9
 
@@ -167,7 +167,7 @@ export function generatorRemedy(
     movable: others ? (nodes[0] ?? null) : null,
     lowerTo: lowerRate(view.recent),
     others: newestProblem?.detail.others === true,
-    unreliable: DOUBTS.test(view.sentence.key),
+    unreliable: GENERATOR_VERDICTS.test(view.sentence.key),
   }
 }
 

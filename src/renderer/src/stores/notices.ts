@@ -29,7 +29,7 @@ const CLUSTER_NOTICES: ReadonlySet<string> = new Set(['cluster', 'master'])
 
 export const UNDO_MS = 10_000
 /** Limit for brief notifications shown at once, because the log lines of a script could cover the screen. */
-const MOST_BRIEF = 3
+const MAX_BRIEF = 3
 
 export const useNotices = defineStore('notices', () => {
   const bridge = useBridge()
@@ -57,7 +57,7 @@ export const useNotices = defineStore('notices', () => {
     return bridge.on('notice', (notice) => {
       if (CLUSTER_NOTICES.has(notice.id) && cluster.view?.mode === 'redis') return
       const all = [...rows.value.filter((row) => row.id !== notice.id), notice]
-      const older = all.filter(({ isBrief }) => isBrief).slice(0, -MOST_BRIEF)
+      const older = all.filter(({ isBrief }) => isBrief).slice(0, -MAX_BRIEF)
       rows.value = all.filter((row) => !older.includes(row))
       if (notice.level === 'info' || notice.isBrief === true) setTimeout(() => dismiss(notice.id), UNDO_MS)
     })

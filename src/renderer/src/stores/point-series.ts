@@ -2,7 +2,7 @@ import { shallowRef, triggerRef, type ShallowRef } from 'vue'
 import type { ChartPoint, Point } from '../../../shared/results/summary.ts'
 import { packSeconds } from './packed-seconds.ts'
 
-/** The most seconds that a screen keeps of one run: three days. Older ones remain in the stored run. */
+/** Maximum number of seconds that a screen keeps of one run: three days. Older ones remain in the stored run. */
 export const SERIES_CAPACITY = 3 * 86_400
 /** Number of points packed at once. At least this many of the newest points stay unpacked. */
 const BLOCK = 300

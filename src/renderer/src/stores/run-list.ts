@@ -7,7 +7,7 @@ import { UNDO_MS } from './notices.ts'
 /** Rows that are loaded at a time. */
 const PAGE = 100
 /** Limit for the rows that a reload requests. The API lists at most 1000. */
-const MOST_RELOADED = 9 * PAGE
+const MAX_RELOADED = 9 * PAGE
 
 /**
  * The stored runs that match a filter, newest first.
@@ -26,7 +26,7 @@ export function createRunList(bridge: ScreenBridge, onDelete: (id: string) => vo
 
   /** Loads the first page that matches the filter, or, if none is given, the same pages again. */
   async function loadList(wanted: RunFilter = filter): Promise<void> {
-    size = wanted === filter ? Math.min(size, MOST_RELOADED) : PAGE
+    size = wanted === filter ? Math.min(size, MAX_RELOADED) : PAGE
     filter = wanted
     const count = size
     const page = await bridge.invoke('run.list', { ...wanted, limit: count + 1 })

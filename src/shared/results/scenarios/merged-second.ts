@@ -3,7 +3,7 @@ import { heatOf } from '../heat.ts'
 import { Histogram } from '../histogram.ts'
 import { mostFrequent, mostRelevant, timesOf, type MergedSecond } from '../open-second.ts'
 import { NO_STEP_POINT } from '../step-seconds.ts'
-import { MOST_NODES_PER_POINT, type Point, type StepPoint } from '../summary.ts'
+import { MAX_NODES_PER_POINT, type Point, type StepPoint } from '../summary.ts'
 import { addStatuses } from '../tally-total.ts'
 
 const COUNTS = [
@@ -85,7 +85,7 @@ function statusesOf(points: readonly Point[]): Record<string, number> {
 function nodesOf(points: readonly Point[]): Point['nodes'] {
   const lists = points.map(({ nodes }) => nodes)
   const isComplete = (id: string): boolean =>
-    lists.every((nodes) => nodes.length < MOST_NODES_PER_POINT || nodes.some((node) => node.id === id))
+    lists.every((nodes) => nodes.length < MAX_NODES_PER_POINT || nodes.some((node) => node.id === id))
   const rows = Map.groupBy(lists.flat(), ({ id }) => id)
   return mostRelevant(
     [...rows]

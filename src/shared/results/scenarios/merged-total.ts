@@ -12,7 +12,7 @@ export interface MergedTotal {
   total: TallyTotal
   delay: GeneratorDelay
   parts: MeasuredPart[]
-  /** The most requests of one iteration. */
+  /** Maximum number of requests of one iteration. */
   mostRequests: number
   timedChecks: TimedCheck[]
 }

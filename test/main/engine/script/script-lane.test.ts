@@ -3,7 +3,7 @@ import { createSecureServer } from 'node:http2'
 import { setTimeout as delay } from 'node:timers/promises'
 import { gzipSync } from 'node:zlib'
 import { describe, expect, it, vi } from 'vitest'
-import { MOST_LANES } from '../../../../src/main/engine/transport/common/surplus-lanes.ts'
+import { MAX_LANES } from '../../../../src/main/engine/transport/common/surplus-lanes.ts'
 import { freePort } from '../../../support/ports.ts'
 import { certificates } from '../../../support/certificates.ts'
 import { closing, portOf } from '../../../support/closing.ts'
@@ -38,12 +38,12 @@ describe('a script', () => {
     server.keepAliveTimeout = 0
     const to = (host) => get(url.replace('127.0.0.1', `h${host}.localhost`))
     const { aggregate } = await runScript(users(1, 1), async (host) => {
-      for (let n = 0; n < MOST_LANES + 50; n++) await host.send(to(n))
+      for (let n = 0; n < MAX_LANES + 50; n++) await host.send(to(n))
       await host.send(to(0))
-      await vi.waitFor(() => expect([...sockets].filter((one) => !one.destroyed)).toHaveLength(MOST_LANES), 20_000)
+      await vi.waitFor(() => expect([...sockets].filter((one) => !one.destroyed)).toHaveLength(MAX_LANES), 20_000)
     })
     expect(aggregate.errors()).toEqual([])
-    expect(sockets.size).toBe(MOST_LANES + 51)
+    expect(sockets.size).toBe(MAX_LANES + 51)
   })
 
   it('executes every iteration once, counts its requests by name and its checks by group', async () => {

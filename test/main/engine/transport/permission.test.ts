@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest'
-import { isFree } from '../../../../src/shared/task/allowed-hosts.ts'
+import { isPrivateTarget } from '../../../../src/shared/task/allowed-hosts.ts'
 import { checkPermission, hostForbidden } from '../../../../src/main/engine/transport/common/permission.ts'
 import { Resolver } from '../../../../src/main/engine/transport/common/resolver.ts'
 
@@ -36,7 +36,7 @@ it('a private name whose lookup fails later is not called a public host', async 
   const resolver = new Resolver(TARGET.host, (error) => errors.push(error), {
     freshMs: 0,
     lookup: (_, done) => (errors.length === 0 ? done(null, ['127.0.0.1']) : done(failure, [])),
-    guard: (find) => checkPermission(TARGET, { mayReach: isFree }, find),
+    guard: (find) => checkPermission(TARGET, { mayReach: isPrivateTarget }, find),
   })
   for (const count of [1, 2]) {
     resolver.next()

@@ -3,6 +3,7 @@ import { MemoryClusterState } from '../../../../src/main/backend/memory/cluster-
 import type { MasterDeps } from '../../../../src/main/node/common/driver.ts'
 import { ManifestWriter } from '../../../../src/main/node/coordinator/manifest-writer.ts'
 import { ClusterNodes } from '../../../../src/main/node/master/cluster-nodes.ts'
+import { ManifestCommits } from '../../../../src/main/node/master/manifest-commits.ts'
 import { NodeSettings } from '../../../../src/main/node/master/node-commands.ts'
 import { ActiveRun } from '../../../../src/main/node/run/active-run.ts'
 import { TIMINGS } from '../../../../src/shared/cluster/timings.ts'
@@ -23,21 +24,21 @@ test('manifests are written again when their content changes, even if the number
   nodes.update([{ info: node, connected: null }], 0)
   const { lease, snapshot } = acquired
   const manifests = new ManifestWriter(
-    { cluster, term: { lease, snapshot, fenced: vi.fn() }, former: null } as unknown as MasterDeps,
+    new ManifestCommits({ cluster, term: { lease, snapshot, fenced: vi.fn() }, former: null } as unknown as MasterDeps),
     nodes,
     new NodeSettings([]),
   )
-  const written = async (): Promise<[revision: number, rate: number]> => {
-    expect(await manifests.write([run])).toBe('done')
+  const written = async (): Promise<[outcome: unknown, revision: number, rate: number]> => {
+    const outcome = await manifests.write([run])
     const { manifest } = await cluster.heartbeat(node, { epoch: 0, revision: 0 })
     const load = manifest?.assignments[0]?.load
-    return [manifest?.revision ?? 0, load?.model === 'open' ? rateAt(load.profile, 30_000) : NaN]
+    return [outcome, manifest?.revision ?? 0, load?.model === 'open' ? rateAt(load.profile, 30_000) : NaN]
   }
 
-  expect(await written()).toEqual([1, 100])
-  expect(await written()).toEqual([1, 100])
+  expect(await written()).toEqual(['written', 1, 100])
+  expect(await written()).toEqual(['unchanged', 1, 100])
   run.changeRate(40, 4, 5000, 300)
-  expect(await written()).toEqual([2, 40])
+  expect(await written()).toEqual(['written', 2, 40])
   run.changeRate(70, 4, 6000, 300)
-  expect(await written()).toEqual([3, 70])
+  expect(await written()).toEqual(['written', 3, 70])
 })

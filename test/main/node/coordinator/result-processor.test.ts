@@ -14,7 +14,7 @@ test('all samples are read again after the connection failed, because Redis may 
   }
   const processor = new ResultProcessor(
     { cluster, now: () => 0, term: { lease: { epoch: 1, token: 'a' } } } as never,
-    { active: new Map(), wholes: new Map(), ended: { tidy: async () => undefined } as never },
+    { active: new Map(), wholes: new Map(), ended: { storeAndCleanUp: async () => undefined } as never },
     { revision: () => 1, onEnd: () => undefined, onCommands: () => undefined },
   )
   await processor.process()

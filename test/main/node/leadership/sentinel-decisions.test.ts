@@ -54,7 +54,7 @@ class Sentinel {
   }
 
   opined(down: number): Effect[] {
-    return this.takes({ type: 'opinions', down, at: this.at, chance: 0.5 })
+    return this.takes({ type: 'opinions', down, at: this.at, random: 0.5 })
   }
 
   takes(observation: Observation): Effect[] {
@@ -172,7 +172,7 @@ describe('a sentinel', () => {
 
   test('ignores an agreement that arrives late', () => {
     const sentinel = convinced()
-    expect(sentinel.takes({ type: 'opinions', down: 3, at: sentinel.at + 2001, chance: 0 })).toEqual([])
+    expect(sentinel.takes({ type: 'opinions', down: 3, at: sentinel.at + 2001, random: 0 })).toEqual([])
   })
 
   test('does not become a candidate when no node could be the next master', () => {

@@ -2,7 +2,7 @@ import { texts } from '../../../../src/shared/messages/message.ts'
 import { plannedTotal, profileDuration } from '../../../../src/shared/task/load.ts'
 import { msg } from '../../../../src/shared/messages/en/cluster.ts'
 import { describe, expect, test, vi } from 'vitest'
-import { aheadUntil, type ActiveRunState, type Part } from '../../../../src/main/node/run/active-run-state.ts'
+import { aheadUntil, type ActiveRunState, type Participant } from '../../../../src/main/node/run/active-run-state.ts'
 import { ActiveRun } from '../../../../src/main/node/run/active-run.ts'
 import { latestShare } from '../../../../src/main/node/shares/assignments.ts'
 import type { WorkReport } from '../../../../src/shared/cluster/cluster.ts'
@@ -18,7 +18,7 @@ function reportOf(revision: number, changes: Partial<WorkReport> = {}): WorkRepo
 function begun(task = runningTask()): ActiveRun {
   const run = new ActiveRun(runOf({ a: WHOLE }, 0, task))
   run.begin(0, 1000)
-  run.written({ epoch: 1, revision: 2 })
+  run.markWritten({ epoch: 1, revision: 2 })
   return run
 }
 
@@ -26,13 +26,13 @@ describe('stopping a run', () => {
   test('ends the run when the final samples have arrived', () => {
     const onChange = vi.fn()
     const run = new ActiveRun(begun().state, onChange)
-    const [part] = run.state.parts
+    const [part] = run.state.participants
     run.stop(4, 11_000, 300)
     run.stop(5, 12_000, 300)
     expect(onChange).toHaveBeenCalledOnce()
     expect(run.assignmentOf(part!)).toMatchObject({ phase: 'stop', stopAtMs: 10_300, orderNo: 4, share: WHOLE })
-    run.written({ epoch: 1, revision: 3 })
-    expect(run.state).toMatchObject({ run: { status: 'stopping' }, order: { kind: 'stop', revision: 3 } })
+    run.markWritten({ epoch: 1, revision: 3 })
+    expect(run.state).toMatchObject({ run: { status: 'stopping' }, command: { kind: 'stop', revision: 3 } })
     expect(run.takeEvents()).toMatchObject([{ atMs: 10_000, kind: 'stop-requested' }])
     expect(run.waitingFor(1)).toEqual([part])
     run.receiveReport(part!, reportOf(3, { phase: 'drain' }), 12_000)
@@ -41,7 +41,7 @@ describe('stopping a run', () => {
     run.countLastSample(part!)
     expect([run.waitingFor(1), run.isOver(12_100), run.outcome()]).toEqual([[], true, { type: 'finished' }])
     run.end(summaryOf('run', 'task'))
-    expect(run.state).toMatchObject({ order: null, run: { status: 'finished', verdict: 'passed' } })
+    expect(run.state).toMatchObject({ command: null, run: { status: 'finished', verdict: 'passed' } })
   })
 
   test('sends nothing when the run has not started', () => {
@@ -57,31 +57,31 @@ describe('stopping a run', () => {
     run.giveUpOverdue(26_000)
     expect(run.isOver(26_000)).toBe(false)
     run.giveUpOverdue(27_000)
-    expect(run.state.parts).toMatchObject([{ standing: 'out', lostAtMs: 26_000 }])
+    expect(run.state.participants).toMatchObject([{ status: 'out', lostAtMs: 26_000 }])
     expect(run.outcome()).toEqual({ type: 'aborted', ...texts({ reason: msg('node.silent', { names: 'a' }) }) })
   })
 
   test('waits for a slow node as long as samples arrive, and does not take it back after it was given up', () => {
     const run = begun()
-    const [part] = run.state.parts
+    const [part] = run.state.participants
     run.stop(4, 11_000, 300)
-    run.written({ epoch: 1, revision: 3 })
+    run.markWritten({ epoch: 1, revision: 3 })
     for (const seconds of [26, 30, 35, 40]) {
       run.countSample(part!, seconds)
       run.giveUpOverdue(seconds * 1000)
     }
-    expect(run.state.parts).toMatchObject([{ standing: 'in' }])
+    expect(run.state.participants).toMatchObject([{ status: 'in' }])
     run.giveUpOverdue(50_000)
     run.receiveReport(part!, reportOf(3, { elapsedMs: 1 }), 50_100)
-    expect(run.state.parts).toMatchObject([{ standing: 'out' }])
+    expect(run.state.participants).toMatchObject([{ status: 'out' }])
   })
 })
 
 test('a node that was given up while it was joining goes on getting ready, without a share, until the stop', () => {
   const run = begun()
-  run.invite([{ node: { id: 'b', boot: 'b1', name: 'b' }, asked: WHOLE, goal: null }], 2000)
-  const part = run.state.parts[1]!
-  run.lose(part, 13_000, msg('node.notReady'))
+  run.invite([{ node: { id: 'b', boot: 'b1', name: 'b' }, plannedShare: WHOLE, goal: null }], 2000)
+  const part = run.state.participants[1]!
+  run.giveUp(part, 13_000, msg('node.notReady'))
   expect(run.assignmentOf(part)).toMatchObject({ phase: 'prepare', share: [] })
   run.stop(4, 14_000, 300)
   expect(run.assignmentOf(part)).toMatchObject({ phase: 'stop', share: [] })
@@ -131,12 +131,12 @@ describe.each([
 
 describe('a node that receives a lower rate late', () => {
   /** 30 arrivals per second, and 10 from 2 s on. The change is in revision 3; the node has confirmed revision 2. */
-  function slowedDown(): { run: ActiveRun; part: Part } {
+  function slowedDown(): { run: ActiveRun; part: Participant } {
     const run = begun(runningTask({ spec: specOf({ load: { rate: 30, duration: '60s' } }) }))
-    const part = run.state.parts[0]!
+    const part = run.state.participants[0]!
     run.receiveReport(part, reportOf(2), 2000)
     run.changeRate(10, 4, 2000, 1000)
-    run.written({ epoch: 1, revision: 3 })
+    run.markWritten({ epoch: 1, revision: 3 })
     return { run, part }
   }
 
@@ -153,7 +153,7 @@ describe('a node that receives a lower rate late', () => {
     expect(aheadUntil(run.state, part, 7000)).toBeCloseTo(14_000)
     expect(aheadUntil(run.state, part, 15_000)).toBe(15_000)
     run.changeRate(20, 5, 8000, 0)
-    run.written({ epoch: 1, revision: 4 })
+    run.markWritten({ epoch: 1, revision: 4 })
     // At 7 s, 110 arrivals are due by the new profile. The other 70 that were executed take 3.5 s at 20 per second.
     expect(aheadUntil(run.state, part, 7000)).toBeCloseTo(10_500)
   })
@@ -167,7 +167,7 @@ describe('a node that receives a lower rate late', () => {
   test('has sent nothing for longer than its lease after its last heartbeat', () => {
     const { run, part } = slowedDown()
     run.receiveReport(part, { ...reportOf(2), elapsedMs: 3000 }, 4000)
-    run.lose(part, 40_000)
+    run.giveUp(part, 40_000)
     // At 13 s, 390 arrivals are due by the previous profile. By the new one, the 330 after 2 s take 33 s.
     expect(part.shareAssignments.at(-1)!.confirmedMs).toBeCloseTo(39_000, -1)
   })
@@ -176,7 +176,7 @@ describe('a node that receives a lower rate late', () => {
     const { run, part } = slowedDown()
     run.receiveReport(part, { ...reportOf(2), elapsedMs: 3000 }, 4000)
     run.receiveReport(part, reportOf(2), 12_000)
-    run.lose(part, 15_000)
+    run.giveUp(part, 15_000)
     // At 14 s, 420 arrivals are due by the previous profile. By the new one, the 360 after 2 s take 36 s.
     expect(part.shareAssignments.at(-1)!.confirmedMs).toBeCloseTo(38_000, -1)
   })
@@ -189,11 +189,11 @@ describe('a node that receives a lower rate late', () => {
   test('is not ahead if it received the rate in time, or joined later', () => {
     const { run, part } = slowedDown()
     run.receiveReport(part, reportOf(3), 3000)
-    expect(part.executed).toBe(0)
-    run.invite([{ node: { id: 'b', boot: 'b-boot', name: 'b' }, asked: WHOLE, goal: null }], 6000)
-    const joined = run.state.parts[1]!
+    expect(part.sentAhead).toBe(0)
+    run.invite([{ node: { id: 'b', boot: 'b-boot', name: 'b' }, plannedShare: WHOLE, goal: null }], 6000)
+    const joined = run.state.participants[1]!
     run.receiveReport(joined, reportOf(3), 7000)
-    expect([joined.executed, latestShare(joined)]).toEqual([0, []])
+    expect([joined.sentAhead, latestShare(joined)]).toEqual([0, []])
   })
 })
 
@@ -204,9 +204,9 @@ describe('virtual users with a number of iterations that move to another node', 
   /** Returns the progress with which node b gets all users, after `release` has taken those of node a. */
   function passedOn(release) {
     const run = new ActiveRun(runOf({ a: [{ from: 0, to: 0.5 }], b: [{ from: 0.5, to: 1 }] }, 0, task))
-    const [a, b] = run.state.parts
+    const [a, b] = run.state.participants
     run.begin(0, 1000)
-    run.written({ epoch: 1, revision: 2 })
+    run.markWritten({ epoch: 1, revision: 2 })
     release(run, a)
     run.assign([b], [{ index: 0, share: WHOLE, fromMs: 6000 }], 6500)
     return run.assignmentOf(b).users
@@ -214,7 +214,7 @@ describe('virtual users with a number of iterations that move to another node', 
 
   function giveUp(run, part, changes) {
     run.assign([part], [{ index: 0, share: [], fromMs: 5000 }], 3000)
-    run.written({ epoch: 1, revision: 3 })
+    run.markWritten({ epoch: 1, revision: 3 })
     run.receiveReport(part, reportOf(3, changes), 3100)
   }
 
@@ -229,7 +229,7 @@ describe('virtual users with a number of iterations that move to another node', 
   test('skip numbers, but keep the count of their iterations, if their node is lost', () => {
     const users = passedOn((run, a) => {
       run.receiveReport(a, reportOf(2, { users: reported }), 2000)
-      run.lose(a, 6000)
+      run.giveUp(a, 6000)
     })
     expect(users).toEqual([{ first: 0, end: 2, round: 320_000, left: 70 }])
   })

@@ -1,5 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import { mayFollowOldManifest, type ActiveRunState, type Part } from '../../../../src/main/node/run/active-run-state.ts'
+import {
+  mayFollowOldManifest,
+  type ActiveRunState,
+  type Participant,
+} from '../../../../src/main/node/run/active-run-state.ts'
 import { ActiveRun } from '../../../../src/main/node/run/active-run.ts'
 import { inheritRun } from '../../../../src/main/node/run/inherited-run.ts'
 import { mayExecute } from '../../../../src/main/node/shares/assignments.ts'
@@ -15,13 +19,13 @@ const SECOND_HALF: Share = [{ from: 0.5, to: 1 }]
 function begun(shares: Record<string, Share> = { a: WHOLE }): ActiveRun {
   const run = new ActiveRun(runOf(shares))
   run.begin(0, 1000)
-  run.written({ epoch: 1, revision: 2 })
+  run.markWritten({ epoch: 1, revision: 2 })
   return run
 }
 
 const saved = ({ state }: ActiveRun): ActiveRunState => JSON.parse(JSON.stringify(state)) as ActiveRunState
 
-function manifestOf(run: ActiveRun, revision: number, part: Part = run.state.parts[0]!): Manifest {
+function manifestOf(run: ActiveRun, revision: number, part: Participant = run.state.participants[0]!): Manifest {
   const { nodeId, boot } = part
   const orders = { drained: false, priority: null }
   return { nodeId, boot, epoch: 1, token: 't', revision, orders, assignments: [run.assignmentOf(part)] }
@@ -90,7 +94,7 @@ test('after a change of master, a start that was saved but not written is decide
   expect(inherited(saved(run), [written])).toMatchObject({
     phase: 'prepare',
     startAt: 0,
-    parts: [{ standing: 'in', shareAssignments: [{ share: WHOLE }] }],
+    participants: [{ status: 'in', shareAssignments: [{ share: WHOLE }] }],
   })
 })
 
@@ -99,71 +103,71 @@ describe('after a change of master, a node', () => {
     const run = begun()
     const state = saved(run)
     run.releaseDrained(() => true, 11_000)
-    run.assign(run.state.parts, [{ index: 0, share: [], fromMs: 13_000 }], 11_000)
+    run.assign(run.state.participants, [{ index: 0, share: [], fromMs: 13_000 }], 11_000)
     expect(inherited(state, [manifestOf(run, 3)])).toMatchObject({
       phase: 'run',
       stopAtMs: null,
       events: [],
-      parts: [{ standing: 'leaving' }],
+      participants: [{ status: 'leaving' }],
     })
   })
 
   test('does not get its share again if its departure was written but not saved', () => {
     const run = begun({ a: FIRST_HALF, c: SECOND_HALF })
     const state = saved(run)
-    run.assign(run.state.parts, [{ index: 0, share: WHOLE, fromMs: 13_000 }], 11_000)
-    const left: Manifest = { ...manifestOf(run, 3, run.state.parts[1]), assignments: [] }
-    expect(inherited(state, [manifestOf(run, 3), left]).parts[1]).toMatchObject({
-      standing: 'leaving',
+    run.assign(run.state.participants, [{ index: 0, share: WHOLE, fromMs: 13_000 }], 11_000)
+    const left: Manifest = { ...manifestOf(run, 3, run.state.participants[1]), assignments: [] }
+    expect(inherited(state, [manifestOf(run, 3), left]).participants[1]).toMatchObject({
+      status: 'leaving',
       shareAssignments: [{ share: [], confirmedMs: 0, writtenIn: { epoch: 1, revision: 3 } }],
     })
 
     // An empty manifest has no meaning if it is older than the share of the node, or belongs to another process.
-    const newer = { ...state, parts: state.parts.map((part) => ({ ...part })) }
+    const newer = { ...state, participants: state.participants.map((part) => ({ ...part })) }
     const writtenIn = { epoch: 1, revision: 4 }
-    newer.parts[1] = {
-      ...newer.parts[1]!,
+    newer.participants[1] = {
+      ...newer.participants[1]!,
       shareAssignments: [{ share: SECOND_HALF, fromMs: 0, confirmedMs: null, writtenIn }],
     }
     for (const next of [
       inherited(newer, [manifestOf(run, 3), left]),
       inherited(state, [manifestOf(run, 3), { ...left, boot: 'other' }]),
     ])
-      expect(next.parts[1]).toMatchObject({ standing: 'in', shareAssignments: [{ share: SECOND_HALF }] })
+      expect(next.participants[1]).toMatchObject({ status: 'in', shareAssignments: [{ share: SECOND_HALF }] })
   })
 
   test('joins again if its first share was saved but not written, and the run does not begin again', () => {
     const run = begun()
-    run.lose(run.state.parts[0]!, 10_000)
-    run.written({ epoch: 1, revision: 3 })
-    run.invite([{ node: { id: 'c', boot: 'c-boot', name: 'c' }, asked: WHOLE, goal: null }], 10_000)
-    const written = manifestOf(run, 4, run.state.parts[1])
-    run.assign(run.state.parts, [{ index: 1, share: WHOLE, fromMs: 15_000 }], 11_000)
-    expect(run.state.parts[1]).toMatchObject({ standing: 'in', fromMs: 15_000 })
+    run.giveUp(run.state.participants[0]!, 10_000)
+    run.markWritten({ epoch: 1, revision: 3 })
+    run.invite([{ node: { id: 'c', boot: 'c-boot', name: 'c' }, plannedShare: WHOLE, goal: null }], 10_000)
+    const written = manifestOf(run, 4, run.state.participants[1])
+    run.assign(run.state.participants, [{ index: 1, share: WHOLE, fromMs: 15_000 }], 11_000)
+    expect(run.state.participants[1]).toMatchObject({ status: 'in', fromMs: 15_000 })
     expect(inherited(saved(run), [written])).toMatchObject({
       phase: 'run',
       startAt: 1000,
-      parts: [{ standing: 'out' }, { standing: 'joining', shareAssignments: [], askedAt: 13_000 }],
+      participants: [{ status: 'out' }, { status: 'joining', shareAssignments: [], invitedAt: 13_000 }],
     })
   })
 
   test('may still execute its share if its removal was not written, until it is given up again', () => {
     const run = begun()
     const written = manifestOf(run, 2)
-    run.lose(run.state.parts[0]!, 10_000)
-    expect(mayExecute(run.state.parts[0]!, 9000)).toEqual([])
+    run.giveUp(run.state.participants[0]!, 10_000)
+    expect(mayExecute(run.state.participants[0]!, 9000)).toEqual([])
     const next = new ActiveRun(inherited(saved(run), [written]))
-    const part = next.state.parts[0]!
+    const part = next.state.participants[0]!
     expect([mayFollowOldManifest(part), mayExecute(part, 60_000)]).toEqual([true, WHOLE])
-    next.lose(part, 13_000)
+    next.giveUp(part, 13_000)
     expect([mayFollowOldManifest(part), mayExecute(part, 12_000)]).toEqual([false, []])
   })
 
   test('still executes nothing if its removal was written', () => {
     const run = begun()
-    run.lose(run.state.parts[0]!, 10_000)
-    run.written({ epoch: 1, revision: 3 })
-    const part = inherited(saved(run), [manifestOf(run, 4)]).parts[0]!
+    run.giveUp(run.state.participants[0]!, 10_000)
+    run.markWritten({ epoch: 1, revision: 3 })
+    const part = inherited(saved(run), [manifestOf(run, 4)]).participants[0]!
     expect([mayFollowOldManifest(part), mayExecute(part, 9000)]).toEqual([false, []])
   })
 })

@@ -46,7 +46,9 @@ test('a clock change moves the start time of a run', () => {
   worker.now += 9000
   worker.steppedMs += 9000
   follow()
-  expect([run.state.startAt, run.state.openedAt, run.state.parts[0]!.askedAt]).toEqual([16_000, 14_000, 14_000])
+  expect([run.state.startAt, run.state.openedAt, run.state.participants[0]!.invitedAt]).toEqual([
+    16_000, 14_000, 14_000,
+  ])
   follow()
   expect(run.state.startAt).toBe(16_000)
 })

@@ -1,5 +1,5 @@
 import type { ActiveRunState } from '../../../../src/main/node/run/active-run-state.ts'
-import { openedRun, partOf } from '../../../../src/main/node/run/active-run-state.ts'
+import { openedRun, participantOf } from '../../../../src/main/node/run/active-run-state.ts'
 import type { Share } from '../../../../src/shared/cluster/cluster.ts'
 import type { Task } from '../../../../src/shared/task/task.ts'
 import { specOf } from '../../../contract/fixtures.ts'
@@ -22,8 +22,8 @@ export function runningTask(changes: Partial<Task> = {}): Task {
 
 /** A run that was opened at `openedAt`, with a part for each node. Boot ids are `<id>-boot`, as in `nodeOf`. */
 export function runOf(shares: Record<string, Share>, openedAt = 0, task = runningTask()): ActiveRunState {
-  const parts = Object.entries(shares).map(([id, share]) =>
-    partOf({ id, boot: `${id}-boot`, name: id }, share, openedAt),
+  const participants = Object.entries(shares).map(([id, share]) =>
+    participantOf({ id, boot: `${id}-boot`, name: id }, share, openedAt),
   )
-  return { ...openedRun(task, 'run', openedAt), parts, sharers: parts.length }
+  return { ...openedRun(task, 'run', openedAt), participants, dividedAmong: participants.length }
 }

@@ -12,11 +12,11 @@ import { runOf, runningTask } from './run-fixtures.ts'
 function world(changes: (state: ActiveRunState) => Partial<ActiveRunState> = () => ({})) {
   const run = new ActiveRun(runOf({ a: WHOLE }))
   run.begin(0, 1000)
-  const state = { ...run.state, order: null }
+  const state = { ...run.state, command: null }
   const round = {
     now: 11_000,
     nodes: { find: () => null },
-    leadTimes: () => ({ startMs: 1000, orderMs: 300, moveMs: 3000 }),
+    leadTimes: () => ({ startMs: 1000, commandMs: 300, moveMs: 3000 }),
   } as unknown as Round
   const manager = new RunManager(
     { ...state, ...changes(state) },
@@ -40,8 +40,8 @@ test('a command is applied even if its number was used before, because the task 
 
 test('a new rate takes effect after all planned changes of shares', () => {
   const move = { share: [], fromMs: 12_500, confirmedMs: null, writtenIn: null }
-  const { round, manager } = world(({ parts }) => ({
-    parts: parts.map((part) => ({ ...part, shareAssignments: [...part.shareAssignments, move] })),
+  const { round, manager } = world(({ participants }) => ({
+    participants: participants.map((part) => ({ ...part, shareAssignments: [...part.shareAssignments, move] })),
   }))
   manager.changeRate(runningTask({ revision: 4, wantedRate: 140 }), round)
   expect(manager.run.state.changes).toMatchObject([{ atMs: 12_500 }])

@@ -24,23 +24,23 @@ const parts = (...nodeIds: string[]) => nodeIds.map((nodeId) => part(nodeId))
 
 test('a second is complete when all nodes have sent it', () => {
   const collector = new Collector()
-  collector.take(result('a', 0), 0)
+  collector.accept(result('a', 0), 0)
   expect(collector.complete(parts('a', 'b'), 0)).toEqual([])
-  collector.take(result('b', 0), 0)
+  collector.accept(result('b', 0), 0)
   expect(collector.complete(parts('a', 'b'), 0)).toEqual([0])
   expect(collector.complete(parts('a', 'b'), 0)).toEqual([])
 })
 
 test('nodes that have sent their last sample are not waited for', () => {
   const collector = new Collector()
-  collector.take(result('a', 0), 0)
+  collector.accept(result('a', 0), 0)
   expect(collector.complete([part('a'), part('b', { done: true })], 0)).toEqual([0])
 })
 
 test('a second is complete 3 s after the first node sent it, even if another node is late', () => {
   const collector = new Collector()
-  collector.take(result('a', 0), 1000)
-  collector.take(result('a', 1), 2000)
+  collector.accept(result('a', 0), 1000)
+  collector.accept(result('a', 1), 2000)
   expect(collector.complete(parts('a', 'b'), 3999)).toEqual([])
   expect(collector.complete(parts('a', 'b'), 4000)).toEqual([0])
   expect(collector.complete(parts('a', 'b'), 5000)).toEqual([1])
@@ -49,73 +49,73 @@ test('a second is complete 3 s after the first node sent it, even if another nod
 test('a second that no node has sent is never complete', () => {
   const collector = new Collector()
   expect(collector.complete(parts('a'), 1e9)).toEqual([])
-  collector.take(result('a', 0), 0)
+  collector.accept(result('a', 0), 0)
   expect(collector.complete(parts('a'), 1e9)).toEqual([0])
   expect(collector.complete([part('a', { done: true })], 1e9)).toEqual([])
 })
 
 test('a sample is counted once, also by the next master that reads it again', () => {
   const collector = new Collector()
-  expect(collector.take(result('a', 0), 0)).toEqual({ gap: null })
-  expect(collector.take(result('a', 0), 0)).toBeNull()
+  expect(collector.accept(result('a', 0), 0)).toEqual({ gap: null })
+  expect(collector.accept(result('a', 0), 0)).toBeNull()
   expect(collector.complete(parts('a'), 0)).toEqual([0])
   const successor = new Collector(collector.save())
-  expect(successor.take(result('a', 0), 0)).toBeNull()
-  expect(successor.take(result('a', 1), 0)).toEqual({ gap: null })
+  expect(successor.accept(result('a', 0), 0)).toBeNull()
+  expect(successor.accept(result('a', 1), 0)).toEqual({ gap: null })
   expect(successor.complete(parts('a'), 0)).toEqual([1])
 })
 
 test('skipped samples are read again, and reported as a gap only if they are still missing', () => {
   const collector = new Collector()
-  collector.take(result('a', 0), 0)
-  expect([collector.take(result('a', 3), 0), collector.take(result('a', 4), 0)]).toEqual(['hole', 'hole'])
+  collector.accept(result('a', 0), 0)
+  expect([collector.accept(result('a', 3), 0), collector.accept(result('a', 4), 0)]).toEqual(['hole', 'hole'])
   collector.readAgain()
-  expect(collector.take(result('a', 0), 0)).toBeNull()
-  expect(collector.take(result('a', 1), 0)).toEqual({ gap: null })
-  expect(collector.take(result('a', 3), 0)).toBe('hole')
+  expect(collector.accept(result('a', 0), 0)).toBeNull()
+  expect(collector.accept(result('a', 1), 0)).toEqual({ gap: null })
+  expect(collector.accept(result('a', 3), 0)).toBe('hole')
   collector.readAgain()
-  expect(collector.take(result('a', 3), 0)).toEqual({ gap: { from: 2, to: 3 } })
-  expect(collector.take(result('a', 4), 0)).toEqual({ gap: null })
+  expect(collector.accept(result('a', 3), 0)).toEqual({ gap: { from: 2, to: 3 } })
+  expect(collector.accept(result('a', 4), 0)).toEqual({ gap: null })
 })
 
 test('a gap that the node has reported itself is not read again', () => {
   const collector = new Collector()
-  collector.take(result('a', 0), 0)
-  expect(collector.take(result('a', 3, 'boot', { gapBefore: true }), 0)).toEqual({ gap: { from: 1, to: 3 } })
+  collector.accept(result('a', 0), 0)
+  expect(collector.accept(result('a', 3, 'boot', { gapBefore: true }), 0)).toEqual({ gap: { from: 1, to: 3 } })
 })
 
 test('samples that are missing before the first one are reported as a gap', () => {
   const collector = new Collector()
-  collector.take(result('a', 12, 'boot', { seq: 3 }), 0)
+  collector.accept(result('a', 12, 'boot', { seq: 3 }), 0)
   collector.readAgain()
-  expect(collector.take(result('a', 12, 'boot', { seq: 3 }), 0)).toEqual({ gap: { from: 10, to: 12 } })
+  expect(collector.accept(result('a', 12, 'boot', { seq: 3 }), 0)).toEqual({ gap: { from: 10, to: 12 } })
 })
 
 test('samples from different processes of a node are numbered separately', () => {
   const collector = new Collector()
-  expect(collector.take(result('a', 0, 'first'), 0)).not.toBeNull()
-  expect(collector.take(result('a', 0, 'second'), 0)).not.toBeNull()
+  expect(collector.accept(result('a', 0, 'first'), 0)).not.toBeNull()
+  expect(collector.accept(result('a', 0, 'second'), 0)).not.toBeNull()
 })
 
 test('a node that joined later is not waited for in earlier seconds', () => {
   const collector = new Collector()
   const joined = [part('a'), part('b', { fromSecond: 2 })]
-  for (const second of [0, 1, 2]) collector.take(result('a', second), 0)
+  for (const second of [0, 1, 2]) collector.accept(result('a', second), 0)
   expect(collector.complete(joined, 0)).toEqual([0, 1])
-  collector.take(result('b', 2, 'boot', { seq: 1 }), 0)
+  collector.accept(result('b', 2, 'boot', { seq: 1 }), 0)
   expect(collector.complete(joined, 0)).toEqual([2])
 })
 
 test('seconds that a node never sends are reported as a gap with its first and last second', () => {
   const collector = new Collector()
-  collector.take(result('a', 0), 0)
-  expect(collector.take(result('a', 4, 'boot', { gapBefore: true }), 0)).toEqual({ gap: { from: 1, to: 4 } })
-  expect(collector.take(result('a', 5), 0)).toEqual({ gap: null })
+  collector.accept(result('a', 0), 0)
+  expect(collector.accept(result('a', 4, 'boot', { gapBefore: true }), 0)).toEqual({ gap: { from: 1, to: 4 } })
+  expect(collector.accept(result('a', 5), 0)).toEqual({ gap: null })
   expect(
-    collector.take(result('a', 9, 'boot', { seq: 7 }), 0),
+    collector.accept(result('a', 9, 'boot', { seq: 7 }), 0),
     'not measured, because the engine was replaced',
   ).toEqual({ gap: { from: 6, to: 9 } })
-  expect(collector.take(result('late', 7, 'boot', { seq: 1 }), 0)).toEqual({ gap: null })
+  expect(collector.accept(result('late', 7, 'boot', { seq: 1 }), 0)).toEqual({ gap: null })
 })
 
 test.each([

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { ClusterNodes } from '../../../../src/main/node/master/cluster-nodes.ts'
 import { NodeSettings } from '../../../../src/main/node/master/node-commands.ts'
-import type { Part } from '../../../../src/main/node/run/active-run-state.ts'
+import type { Participant } from '../../../../src/main/node/run/active-run-state.ts'
 import { ActiveRun } from '../../../../src/main/node/run/active-run.ts'
 import { Round } from '../../../../src/main/node/run/round.ts'
 import { prepareStart } from '../../../../src/main/node/run/run-start.ts'
@@ -18,7 +18,7 @@ const onChange = vi.fn()
 let run: ActiveRun
 beforeEach(() => onChange.mockClear())
 
-const part = (id: string): Part => run.state.parts.find((one) => one.id === id)!
+const part = (id: string): Participant => run.state.participants.find((one) => one.id === id)!
 
 /** A node reports that it is ready, unless the report says otherwise. */
 function report(id: string, changes: Partial<WorkReport> = {}): void {
@@ -67,13 +67,13 @@ describe('a run that has not started when a new master takes over', () => {
     report('a')
     report('b', { epoch: 1, revision: 6, phase: 'run', startAt: NOW - 900, elapsedMs: 400 })
     prepareAt(NOW, ['a', 'b'])
-    expect(run.state).toMatchObject({ phase: 'run', startAt: NOW - 900, order: { kind: 'start', revision: null } })
+    expect(run.state).toMatchObject({ phase: 'run', startAt: NOW - 900, command: { kind: 'start', revision: null } })
     expect(onChange).toHaveBeenCalledOnce()
   })
 
   test('ignores the start time of a node that was given up', () => {
     report('b', { epoch: 1, revision: 6, phase: 'run', startAt: NOW - 900, elapsedMs: 400 })
-    run.lose(part('b'), NOW)
+    run.giveUp(part('b'), NOW)
     prepareAt(NOW, ['a', 'b'])
     expect(run.state.phase).toBe('prepare')
   })
@@ -92,7 +92,7 @@ describe('a run before its start', () => {
     for (const id of nodes) report(id)
     prepareAt(2000, [...nodes, 'late'])
     expect(run.state.phase).toBe('prepare')
-    expect(run.state.parts.map(({ id }) => [id, measure(latestShare(part(id)))])).toEqual(
+    expect(run.state.participants.map(({ id }) => [id, measure(latestShare(part(id)))])).toEqual(
       ['a', 'b', 'c', 'late'].map((id) => [id, 0.25]),
     )
     report('late')
@@ -104,9 +104,9 @@ describe('a run before its start', () => {
     report('a')
     report('b', { phase: 'prepare' })
     prepareAt(9000, nodes)
-    expect(run.state.parts.map(({ standing }) => standing)).toEqual(['in', 'in', 'in'])
+    expect(run.state.participants.map(({ status }) => status)).toEqual(['in', 'in', 'in'])
     prepareAt(10_000, nodes)
-    expect(run.state.parts.map(({ standing }) => standing)).toEqual(['in', 'in', 'joining'])
+    expect(run.state.participants.map(({ status }) => status)).toEqual(['in', 'in', 'joining'])
     expect(run.state.phase).toBe('prepare')
     prepareAt(20_000, nodes)
     prepareAt(20_100, nodes)

@@ -1,7 +1,12 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Share } from '../../../../src/shared/cluster/cluster.ts'
-import { firstShares, nextShares, type Sharer, type Moment } from '../../../../src/main/node/shares/sharing.ts'
+import {
+  firstShares,
+  nextShares,
+  type SharingNode,
+  type ChangeTimes,
+} from '../../../../src/main/node/shares/sharing.ts'
 import {
   asAcknowledged,
   asWritten,
@@ -18,7 +23,7 @@ import { common, floorOnGrid, isSame, union, WHOLE, without } from '../../../../
 import { measure } from '../../../../src/shared/cluster/split.ts'
 
 const writtenIn: Stamp = { epoch: 1, revision: 1 }
-const sharer = (share: Share, changes: Partial<Sharer> = {}): Sharer => ({
+const sharer = (share: Share, changes: Partial<SharingNode> = {}): SharingNode => ({
   shareAssignments: [{ share, fromMs: 0, confirmedMs: 0, writtenIn }],
   weight: 1,
   cap: 1,
@@ -27,7 +32,7 @@ const sharer = (share: Share, changes: Partial<Sharer> = {}): Sharer => ({
   ...changes,
 })
 const piece = (from: number, to: number): Share => [{ from, to }]
-const at = (nowMs: number): Moment => ({ nowMs, soonMs: nowMs + 300, plannedMs: nowMs + 3000 })
+const at = (nowMs: number): ChangeTimes => ({ nowMs, soonMs: nowMs + 300, plannedMs: nowMs + 3000 })
 
 describe('nextShares', () => {
   test('changes nothing when the nodes have not changed', () => {
@@ -127,7 +132,7 @@ test('firstShares covers all arrivals once, by weight and within the limits', ()
 
 /** A node of the model. Its engine applies each manifest when the node receives it. */
 interface ModelNode {
-  sharer: Sharer
+  sharer: SharingNode
   manifest: { stamp: Stamp; share: Share; fromMs: number; former: Share }
   applied: Stamp
   engine: { share: Share; fromMs: number }[]
@@ -262,7 +267,7 @@ class Model {
 }
 
 /** The share that a node could execute of the arrivals due at `ms`, whichever manifests it has received. */
-function possibleAt({ shareAssignments }: Sharer, ms: number): Share {
+function possibleAt({ shareAssignments }: SharingNode, ms: number): Share {
   return union(
     shareAssignments
       .filter(

@@ -5,7 +5,7 @@ import { isClosing } from './failure.ts'
 import type { Failure } from './failure.ts'
 
 /** A server has twice the time of its handshake to refuse a certificate, and at least this long, ms. */
-const LEAST_WAIT_MS = 250
+const MIN_WAIT_MS = 250
 
 const REFUSED: Failure = { kind: 'tls', message: msg('socket.certificateRefused') }
 
@@ -24,7 +24,7 @@ export class CertificateAnswer {
 
   private constructor(socket: Socket, startedAt: number, secureAt: number) {
     this.socket = socket
-    this.dueAt = secureAt + Math.max(LEAST_WAIT_MS, 2 * (secureAt - startedAt))
+    this.dueAt = secureAt + Math.max(MIN_WAIT_MS, 2 * (secureAt - startedAt))
     socket.once('session', () => {
       this.hasTicket = true
       this.onTicket()

@@ -150,12 +150,12 @@ export class IterationQueue implements ConnectorOwner {
    * timeout.
    */
   unreachable(failure: Failure): void {
-    const hopeless = this.owner.open + this.connector.connecting === 0
-    const victims = failure.kind === 'connect-timeout' ? 0 : hopeless ? this.ring.size + this.owner.stranded : 1
+    const hasNoConnection = this.owner.open + this.connector.connecting === 0
+    const failures = failure.kind === 'connect-timeout' ? 0 : hasNoConnection ? this.ring.size + this.owner.stranded : 1
     this.spare = 0
     this.checkWarm()
     const now = performance.now()
-    for (let i = 0; i < victims; i++) {
+    for (let i = 0; i < failures; i++) {
       if (this.owner.stranded > 0) this.owner.failStranded(failure, now)
       else if (this.ring.size > 0) this.failOldest(now, failure)
     }

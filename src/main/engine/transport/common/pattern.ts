@@ -47,7 +47,7 @@ function compiledOf(source: string, path: string): RE2JS {
   }
 }
 
-export const GOES_ON = -1
+export const INCOMPLETE = -1
 
 /** Finds a delimiter, even one cut by the end of a read, and examines every byte once (Knuth, Morris and Pratt). */
 export class DelimiterFinder {
@@ -71,7 +71,7 @@ export class DelimiterFinder {
       while (this.matched > 0 && bytes[at] !== delimiter[this.matched]) this.matched = fallback[this.matched]!
       if (bytes[at] === delimiter[this.matched] && ++this.matched === delimiter.length) return at + 1
     }
-    return GOES_ON
+    return INCOMPLETE
   }
 }
 

@@ -72,7 +72,7 @@ export class Resolver {
   private readonly guard: ResolverOptions['guard']
   private readonly now: () => number
   private readonly freshMs: number
-  private readonly waitsForNews: boolean
+  private readonly waitsForLookup: boolean
 
   /**
    * @param host a name, or its addresses if they are known. @param ready called at the end of every lookup, with the
@@ -89,7 +89,7 @@ export class Resolver {
     this.guard = guard
     this.now = now
     this.freshMs = freshMs ?? FRESH_MS
-    this.waitsForNews = freshMs !== undefined
+    this.waitsForLookup = freshMs !== undefined
     this.known = typeof host !== 'string' ? host : isIP(host) !== 0 ? [host] : LOCAL_NAME.test(host) ? LOOPBACKS : []
     if (this.known.length === 0 || guard !== undefined) return
     this.addresses = this.known.map((address) => ({ address, asideUntil: 0 }))
@@ -113,7 +113,7 @@ export class Resolver {
   next(): Address | null {
     const now = this.now()
     if (now >= this.freshUntil && !this.pending) this.begin(now)
-    if (this.pending && this.waitsForNews) return null
+    if (this.pending && this.waitsForLookup) return null
     const count = this.addresses.length
     for (let i = 0; i < count; i++) {
       const one = this.addresses[this.turn++ % count]!
@@ -153,7 +153,7 @@ export class Resolver {
       const error = problem ?? (found.length === 0 ? Object.assign(new Error('no address'), { code: 'ENODATA' }) : null)
       this.pending = false
       this.wasFound ||= error === null
-      const hasWaited = this.known.length === 0 && (this.addresses.length === 0 || this.waitsForNews)
+      const hasWaited = this.known.length === 0 && (this.addresses.length === 0 || this.waitsForLookup)
       this.lookupMs = hasWaited ? now - startedAt : NaN
       this.freshUntil = now + (error === null ? this.freshMs : FAILURE_MS)
       this.addresses = found.map(

@@ -2,7 +2,7 @@ import { msg } from '../../../../shared/messages/en/lanes.ts'
 import type { Expectation } from '../../../../shared/task/expect.ts'
 import type { StreamPlan } from './compiled-request.ts'
 import type { Failure } from './failure.ts'
-import { DelimiterFinder, GOES_ON, compilePattern } from './pattern.ts'
+import { DelimiterFinder, INCOMPLETE, compilePattern } from './pattern.ts'
 
 /**
  * Inspects a response while it arrives, for protocols that need more than its end: gRPC messages, events of a stream.
@@ -124,7 +124,7 @@ class ChunkReader extends StreamReader {
 
   protected readPieces(bytes: Uint8Array, start: number, end: number, now: number, begins: boolean): void {
     if (begins) this.piece(now)
-    if (this.finder !== null && this.finder.find(bytes, start, end) !== GOES_ON) this.satisfied = true
+    if (this.finder !== null && this.finder.find(bytes, start, end) !== INCOMPLETE) this.satisfied = true
   }
 }
 
@@ -156,7 +156,7 @@ class EventReader extends StreamReader {
 }
 
 /** Limit of the data kept of one event; the rest is ignored. */
-const MOST_DATA_BYTES = 1_048_576
+const MAX_DATA_BYTES = 1_048_576
 
 const LF = 10
 const CR = 13
@@ -279,7 +279,7 @@ export class EventParser {
 
   private collect(bytes: Uint8Array, start: number, end: number): void {
     if (!this.keepsData) return
-    const length = Math.min(end - start, MOST_DATA_BYTES - this.collected)
+    const length = Math.min(end - start, MAX_DATA_BYTES - this.collected)
     if (length <= 0) return
     this.parts.push(Buffer.from(bytes.subarray(start, start + length)))
     this.collected += length

@@ -21,7 +21,7 @@ let known: string[] | null | undefined
 /** The contexts that were created last, by their settings as JSON. */
 const recent = new Map<string, Tls.SecureContext>()
 /** A task needs up to three: for its targets, for other servers after a redirect, and for an HTTPS proxy. */
-const MOST_RECENT = 3
+const MAX_RECENT = 3
 
 /**
  * The authorities of Node (with NODE_EXTRA_CA_CERTS) and of the system's store, where companies add their own; on Linux
@@ -70,7 +70,7 @@ export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): T
       ...own,
       ...(passphrase === undefined ? {} : { passphrase }),
     })
-    if (recent.size >= MOST_RECENT) recent.delete(recent.keys().next().value!)
+    if (recent.size >= MAX_RECENT) recent.delete(recent.keys().next().value!)
     recent.set(settings, context)
     return context
   } catch (cause) {
@@ -78,7 +78,7 @@ export function secureContextOf({ tls: trust }: Pick<CompiledRequest, 'tls'>): T
   }
 }
 
-const WAYS = msg('tls.passphraseWays')
+const PASSPHRASE_HINT = msg('tls.passphraseWays')
 /**
  * The errors with which OpenSSL reports a wrong passphrase. In about one of 250 cases, a wrong passphrase decrypts the key
  * to garbage. OpenSSL then reports `unsupported` or `asn1`, so these words count too.
@@ -96,8 +96,8 @@ function refusal(
   const isEncrypted = pfx !== undefined || /ENCRYPTED/.test(key)
   if (isEncrypted && WRONG_PASSPHRASE.test(reason)) {
     return passphrase === ''
-      ? say(msg('tls.keyEncrypted'), msg('tls.givePassphrase', { ways: WAYS }))
-      : say(msg('tls.passphraseWrong'), msg('tls.checkPassphrase', { ways: WAYS }))
+      ? say(msg('tls.keyEncrypted'), msg('tls.givePassphrase', { ways: PASSPHRASE_HINT }))
+      : say(msg('tls.passphraseWrong'), msg('tls.checkPassphrase', { ways: PASSPHRASE_HINT }))
   }
   if (/key values mismatch/i.test(reason)) return say(msg('tls.keyWrong'), msg('tls.giveMatchingKey'))
   return say(msg('tls.unusable', { reason }), msg('tls.pemExpected'))

@@ -149,7 +149,7 @@ export class Http1Head {
 const MAX_WORDS = 1024
 const WORD_BYTES = 4
 /** After this many misses in a row, only every 64th head is remembered. */
-const PATIENCE = 16
+const MAX_MISSES = 16
 
 /**
  * Remembers the last response head that arrived in one read, and its parsed form. A fixed request usually gets the same
@@ -193,7 +193,7 @@ export class HeadMemo {
   /** Remembers the head in `[0, length)`, if it is in the read buffer and not too long. */
   remember(bytes: Uint8Array, length: number, head: Http1Head): void {
     if (bytes !== this.source || length >= this.live.length * WORD_BYTES) return
-    if (++this.misses > PATIENCE && (this.misses & 63) !== 0) return
+    if (++this.misses > MAX_MISSES && (this.misses & 63) !== 0) return
     this.known.set(this.live.subarray(0, (length >> 2) + 1))
     this.length = length
     this.head.copy(head)

@@ -242,11 +242,11 @@ export class Http1Parser {
     if (lineEnd < 0) return lineEnd
     this.headBytes += lineEnd + 1 - start
     if (this.headBytes > MAX_HEAD_BYTES) return this.fail(TOO_LARGE)
-    const problem = this.understand(bytes, start, colon, lineEnd)
+    const problem = this.parseField(bytes, start, colon, lineEnd)
     return problem === null ? lineEnd + 1 : this.fail(problem)
   }
 
-  private understand(bytes: Uint8Array, start: number, colon: number, lineEnd: number): Text | null {
+  private parseField(bytes: Uint8Array, start: number, colon: number, lineEnd: number): Text | null {
     const end = withoutLineEnd(bytes, start, lineEnd)
     switch (this.state) {
       case FIELD:

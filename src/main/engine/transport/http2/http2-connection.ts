@@ -73,9 +73,9 @@ export interface Http2Traits {
 /** After this many bytes of content the flow-control windows of the server are raised again. */
 const TOP_UP_BYTES = 2 ** 29
 /** Limit of unsent bytes, which pile up only if the server does not read our replies to its frames. */
-const MOST_BACKLOG = 8 * 1024 * 1024
+const MAX_BACKLOG = 8 * 1024 * 1024
 /** Limit of bytes the server may still send for cancelled streams. */
-const MOST_STRAY_BYTES = 64 * 1024 * 1024
+const MAX_STRAY_BYTES = 64 * 1024 * 1024
 const NO_CODE = -1
 
 const resetWith = failuresByCode('http2Failure.reset')
@@ -114,7 +114,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
   private goaway = NO_CODE
   private consumed = 0
   /** We have cancelled a stream, so frames may still arrive for it. */
-  private gaveUp = false
+  private hasCancelledStream = false
   private strayBytes = 0
 
   constructor(owner: Http2Owner, dial: Dial, address: Address, { firstStream }: Http2Traits, deadline: number) {
@@ -153,7 +153,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
   /** Cancels one stream; the others continue. */
   abort(stream: ActiveStream, code = CANCEL): void {
     this.forget(stream)
-    this.gaveUp = true
+    this.hasCancelledStream = true
     this.outbox.add(resetFrame(stream.id, code))
   }
 
@@ -266,7 +266,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
     const good = this.parser.push(bytes, 0, count)
     if (this.attempt.socket.destroyed) return true
     if (!good) this.breakOff({ kind: 'protocol', message: this.parser.error! }, this.parser.errorCode)
-    else if (this.outbox.backlog > MOST_BACKLOG)
+    else if (this.outbox.backlog > MAX_BACKLOG)
       this.breakOff({ kind: 'protocol', message: msg('connection.serverDoesNotRead') }, ENHANCE_YOUR_CALM)
     else this.outbox.flush()
     return true
@@ -412,7 +412,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
 
   private strayData(id: number, length: number): void {
     this.strayBytes += length
-    if (this.strayBytes > MOST_STRAY_BYTES) this.parser.refuse(msg('http2Failure.closedStreams'), ENHANCE_YOUR_CALM)
+    if (this.strayBytes > MAX_STRAY_BYTES) this.parser.refuse(msg('http2Failure.closedStreams'), ENHANCE_YOUR_CALM)
     this.checkStray(id, false)
   }
 
@@ -422,7 +422,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
    */
   private checkStray(id: number, late: boolean): void {
     if (id % 2 === 0 || id >= this.nextId) this.parser.refuse(msg('http2Failure.streamUnknown'), PROTOCOL_ERROR)
-    else if (!late && !this.gaveUp) this.parser.refuse(msg('http2Failure.streamEnded'), STREAM_CLOSED)
+    else if (!late && !this.hasCancelledStream) this.parser.refuse(msg('http2Failure.streamEnded'), STREAM_CLOSED)
   }
 
   protected drained(): void {

@@ -79,7 +79,7 @@ export class Http2Parser {
   /** A payload that was cut by the end of a read. */
   private held: Buffer | null = null
   private readonly block = new HeaderBlock()
-  private greeted = false
+  private hasFirstFrame = false
 
   constructor(handler: FrameHandler) {
     this.handler = handler
@@ -125,28 +125,28 @@ export class Http2Parser {
 
   private readHead(bytes: Uint8Array, start: number, end: number): number {
     if (this.headLength === 0 && end - start >= FRAME_HEAD_BYTES) {
-      this.understand(bytes, start)
+      this.parseFrameHead(bytes, start)
       return start + FRAME_HEAD_BYTES
     }
     const next = Math.min(end, start + FRAME_HEAD_BYTES - this.headLength)
     for (let at = start; at < next; at++) this.head[this.headLength++] = bytes[at]!
-    if (!this.greeted && this.headLength >= 5 && this.head.toString('latin1', 0, 5) === 'HTTP/')
+    if (!this.hasFirstFrame && this.headLength >= 5 && this.head.toString('latin1', 0, 5) === 'HTTP/')
       this.refuse(msg('http2Failure.http1'), PROTOCOL_ERROR)
     if (this.headLength < FRAME_HEAD_BYTES || this.error !== null) return next
     this.headLength = 0
-    this.understand(this.head, 0)
+    this.parseFrameHead(this.head, 0)
     return next
   }
 
-  private understand(bytes: Uint8Array, at: number): void {
+  private parseFrameHead(bytes: Uint8Array, at: number): void {
     this.length = (bytes[at]! << 16) | (bytes[at + 1]! << 8) | bytes[at + 2]!
     this.type = bytes[at + 3]!
     this.flags = bytes[at + 4]!
     this.stream = readUint32(bytes, at + 5) & MAX_31_BITS
-    const wrong = this.greeted ? null : this.judgeGreeting(bytes, at)
+    const wrong = this.hasFirstFrame ? null : this.checkFirstFrame(bytes, at)
     if (wrong !== null) return this.refuse(wrong, PROTOCOL_ERROR)
     if (this.length > MAX_FRAME_BYTES) return this.refuse(msg('http2Failure.frameTooLarge'), FRAME_SIZE_ERROR)
-    this.judge()
+    this.checkFrame()
     if (this.error !== null) return
     this.left = this.length
     this.padding = 0
@@ -156,14 +156,14 @@ export class Http2Parser {
   }
 
   /** The first frame of a server must be its settings (RFC 9113 §3.4). */
-  private judgeGreeting(bytes: Uint8Array, at: number): Text | null {
-    this.greeted = true
+  private checkFirstFrame(bytes: Uint8Array, at: number): Text | null {
+    this.hasFirstFrame = true
     if (this.type === SETTINGS && (this.flags & ACK) === 0) return null
     const http1 = [72, 84, 84, 80, 47].every((byte, i) => bytes[at + i] === byte)
     return http1 ? msg('http2Failure.http1') : msg('http2Failure.settingsMissing')
   }
 
-  private judge(): void {
+  private checkFrame(): void {
     const { type, stream, length } = this
     if (this.block.open && (type !== CONTINUATION || stream !== this.block.stream))
       return this.refuse(msg('http2Failure.frameInHeaders'), PROTOCOL_ERROR)

@@ -14,7 +14,7 @@ import { withoutTable } from './http2-stream.ts'
 import type { Http2Stream } from './http2-stream.ts'
 
 /** Bodies wait while this many bytes of a connection are unsent, so that a slow server does not fill up the memory. */
-const MOST_BACKLOG = 262_144
+const MAX_BACKLOG = 262_144
 
 /** Sends requests within the flow-control windows of the connection and of each stream (RFC 9113 §5.2). */
 export class Http2Sender {
@@ -113,7 +113,7 @@ export class Http2Sender {
   }
 
   private feed(stream: Http2Stream): void {
-    while (stream.unsent > 0 && this.outbox.backlog < MOST_BACKLOG) {
+    while (stream.unsent > 0 && this.outbox.backlog < MAX_BACKLOG) {
       const length = Math.min(stream.unsent, MAX_FRAME_BYTES, this.window, stream.window)
       if (length <= 0) return
       this.sendData(stream, length)
@@ -134,8 +134,8 @@ export class Http2Sender {
   }
 }
 
-const LEAST_BYTES = 512
-const MOST_BYTES = 65_536
+const MIN_BYTES = 512
+const MAX_BYTES = 65_536
 
 /**
  * Collects what a socket has to send, so that everything written in one turn goes out in one write (and one TLS
@@ -145,7 +145,7 @@ export class Outbox {
   private readonly attempt: Attempt
   private chunk: Buffer | null = null
   private length = 0
-  private expected = LEAST_BYTES
+  private expected = MIN_BYTES
   /** The caller will call {@link flush}, so nothing needs to be scheduled. */
   private flushExpected = false
   private scheduled = false
@@ -170,7 +170,7 @@ export class Outbox {
 
   /** Reserves `length` bytes and returns their offset in {@link bytes}; they must be written at once. */
   reserve(length: number): number {
-    if (this.length > 0 && this.length + length > MOST_BYTES) this.write()
+    if (this.length > 0 && this.length + length > MAX_BYTES) this.write()
     if (this.chunk === null || this.length + length > this.chunk.length) this.grow(this.length + length)
     if (!this.flushExpected && !this.scheduled) this.schedule()
     const at = this.length
@@ -198,13 +198,13 @@ export class Outbox {
     const { socket } = this.attempt
     this.chunk = null
     this.length = 0
-    this.expected = Math.max(LEAST_BYTES, Math.min(MOST_BYTES, length + (length >> 1)))
+    this.expected = Math.max(MIN_BYTES, Math.min(MAX_BYTES, length + (length >> 1)))
     if (!socket.destroyed) socket.write(chunk!.subarray(0, length))
   }
 
   private grow(needed: number): void {
     const larger = Buffer.allocUnsafe(
-      Math.max(needed, this.chunk === null ? this.expected : Math.min(MOST_BYTES, needed * 2)),
+      Math.max(needed, this.chunk === null ? this.expected : Math.min(MAX_BYTES, needed * 2)),
     )
     if (this.chunk !== null) larger.set(this.chunk.subarray(0, this.length))
     this.chunk = larger

@@ -192,18 +192,18 @@ export class WebSocketParser {
       this.head[this.headLength++] = bytes[at++]!
       if (this.headLength === 2) this.headNeeded = neededFor(this.head[1]! & 0x7f)
     }
-    if (this.headLength === this.headNeeded) this.understand()
+    if (this.headLength === this.headNeeded) this.parseFrameHead()
     return at
   }
 
-  private understand(): void {
+  private parseFrameHead(): void {
     const { head } = this
     this.headLength = 0
     this.headNeeded = 2
     this.final = (head[0]! & 0x80) !== 0
     this.opcode = head[0]! & 0x0f
     const length = lengthIn(head)
-    const wrong = this.judge(length)
+    const wrong = this.checkFrame(length)
     if (wrong !== null) return this.refuse(wrong)
     this.left = length
     if (this.opcode >= CLOSE) return this.beginControl(length)
@@ -213,18 +213,18 @@ export class WebSocketParser {
     if (length === 0) this.contentOver()
   }
 
-  private judge(length: number): Text | null {
+  private checkFrame(length: number): Text | null {
     const { head, opcode } = this
     if ((head[0]! & 0x70) !== 0) return msg('webSocketFailure.reservedBits')
     if ((head[1]! & 0x80) !== 0) return msg('webSocketFailure.masked')
     if (length < 0) return msg('webSocketFailure.frameTooLong')
-    if (opcode >= CLOSE) return this.judgeControl(length)
+    if (opcode >= CLOSE) return this.checkControlFrame(length)
     if (opcode === CONTINUATION) return this.inMessage ? null : msg('webSocketFailure.continuation')
     if (opcode !== TEXT && opcode !== BINARY) return msg('webSocketFailure.frameUnknown')
     return this.inMessage ? msg('webSocketFailure.messageInMessage') : null
   }
 
-  private judgeControl(length: number): Text | null {
+  private checkControlFrame(length: number): Text | null {
     if (this.opcode > PONG) return msg('webSocketFailure.frameUnknown')
     if (!this.final) return msg('webSocketFailure.controlFragment')
     return length > MAX_CONTROL_BYTES ? msg('webSocketFailure.controlTooLong') : null

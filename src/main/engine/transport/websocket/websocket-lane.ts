@@ -54,7 +54,7 @@ interface WebSocketTraits {
 const SWITCHING = 101
 const MAX_HEAD_BYTES = 16_384
 /** Limit of unsent bytes; pongs pile up only if the server does not read. */
-const MOST_BACKLOG = 1_048_576
+const MAX_BACKLOG = 1_048_576
 const NORMAL = 1000
 const PROTOCOL_ERROR = 1002
 const NO_STATUS = 1005
@@ -129,7 +129,7 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
   }
 
   onPing(payload: Buffer): void {
-    if (this.socket.writableLength > MOST_BACKLOG) return this.parser.refuse(msg('connection.serverDoesNotRead'))
+    if (this.socket.writableLength > MAX_BACKLOG) return this.parser.refuse(msg('connection.serverDoesNotRead'))
     this.socket.write(encodeFrame(PONG, payload))
   }
 

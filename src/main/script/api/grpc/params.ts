@@ -8,7 +8,7 @@ type Fields = Record<string, unknown>
 type Metadata = GrpcRequest['metadata']
 
 const CONNECT_TIMEOUT_MS = 60_000
-const MOST_RECEIVED_BYTES = 4 * 1024 * 1024
+const MAX_RECEIVED_BYTES = 4 * 1024 * 1024
 
 /** The parameters of `client.connect()`. */
 export interface ConnectParams {
@@ -34,7 +34,7 @@ export function readConnectParams(address: unknown, params: unknown): ConnectPar
     },
     reflect: read.boolean('reflect'),
     reflectMetadata: read.metadata('reflectMetadata'),
-    maxReceiveBytes: read.size('maxReceiveSize') || MOST_RECEIVED_BYTES,
+    maxReceiveBytes: read.size('maxReceiveSize') || MAX_RECEIVED_BYTES,
     maxSendBytes: read.size('maxSendSize') || Infinity,
   }
   read.refuseOthers()

@@ -16,7 +16,7 @@ const CLOSING = 2
 const CLOSED = 3
 
 const NORMAL = 1000
-const MOST_REASON_BYTES = 123
+const MAX_REASON_BYTES = 123
 
 /**
  * A WebSocket like that of browsers. The script goes on while it is open, and the iteration lasts until all of them are
@@ -139,7 +139,7 @@ export class ScriptWebSocket {
         `InvalidAccessError: Failed to execute 'close' on 'WebSocket': The close code must be either 1000, or between 3000 and 4999. ${code} is neither`,
       )
     }
-    if (Buffer.byteLength(reason) > MOST_REASON_BYTES) {
+    if (Buffer.byteLength(reason) > MAX_REASON_BYTES) {
       throw new Error(
         `SyntaxError: Failed to execute 'close' on 'WebSocket': The message must not be greater than 123 bytes`,
       )

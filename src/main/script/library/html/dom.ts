@@ -7,7 +7,7 @@ type Predicate = (node: AnyNode) => boolean
 
 /** Cache of compiled selectors. Scripts use only a few, but apply them to every response. */
 const COMPILED = new Map<string, Predicate>()
-const MOST_COMPILED = 500
+const MAX_COMPILED = 500
 
 /** What the selectors of k6 have in addition to CSS. */
 const PSEUDO_CLASSES = {
@@ -39,7 +39,7 @@ export function matcher(selector: string): Predicate {
   } catch {
     test = () => false
   }
-  if (COMPILED.size < MOST_COMPILED) COMPILED.set(selector, test)
+  if (COMPILED.size < MAX_COMPILED) COMPILED.set(selector, test)
   return test
 }
 

@@ -22,7 +22,7 @@ defineEmits<{ remove: [] }>()
 const { t, messageText } = useText()
 const PREVIEW_ROWS = 5
 /** Size of the largest file whose rows can be edited here, in characters. */
-const MOST_EDITED = 100_000
+const MAX_EDITED = 100_000
 const DELIMITER_NAMES = { ',': 'comma', ';': 'semicolon', '\t': 'tab', '|': 'bar' } as const
 const encodings = ENCODINGS.map((value) => ({ value, label: value.toUpperCase() }))
 
@@ -78,7 +78,7 @@ function readAgain(chosen: Chosen): void {
 
 /** The rows as text, while they are being edited. */
 const edited = ref<string | null>(null)
-const canEdit = computed(() => (props.row.content?.length ?? Infinity) <= MOST_EDITED)
+const canEdit = computed(() => (props.row.content?.length ?? Infinity) <= MAX_EDITED)
 function edit(event: Event): void {
   edited.value = (event.target as HTMLTextAreaElement).value
   const refused = rewrite(props.row, edited.value)

@@ -1,7 +1,7 @@
 import type { ImportInput } from '../../../../shared/contract/contract.ts'
 import type { Pasted } from '../../stores/tasks.ts'
 
-/** The most requests that one task can import. */
+/** Maximum number of requests that one task can import. */
 export const MAX_TAKEN = 100
 /** Keeps the server of each request. */
 export const AS_WRITTEN = 'as-written'

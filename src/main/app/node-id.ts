@@ -6,11 +6,11 @@ import { NEXT_HEARTBEAT_MS, TIMINGS } from '../../shared/cluster/timings.ts'
 
 const LOOK_EVERY_MS = 250
 /** How long to keep trying while Redis does not respond, ms. */
-const PATIENCE_MS = 30_000
+const RETRY_LIMIT_MS = 30_000
 /** After this wait the reason is shown to the user, ms. */
 const NOTIFY_AFTER_MS = 2500
 
-interface Settling {
+interface NodeIdOptions {
   cluster: Pick<ClusterState, 'claim'>
   nodeId: NodeId
   boot: string
@@ -22,7 +22,7 @@ interface Settling {
  * identity after a restart or a crash. If another live process uses it, because a data folder or a machine was copied,
  * this process stores and uses a new one.
  */
-export async function settledId({ cluster, nodeId, boot, onNotice }: Settling): Promise<string> {
+export async function resolveNodeId({ cluster, nodeId, boot, onNotice }: NodeIdOptions): Promise<string> {
   if (await isFree(cluster, nodeId.id, boot, onNotice)) return nodeId.id
   const id = nodeId.renew()
   onNotice({ level: 'warn', text: msg('node.idTaken') })
@@ -32,10 +32,10 @@ export async function settledId({ cluster, nodeId, boot, onNotice }: Settling): 
 
 /** Retries the claim, because Redis may fail at any moment and must not end a node that is joining. */
 async function claimed(
-  cluster: Settling['cluster'],
+  cluster: NodeIdOptions['cluster'],
   ...claim: Parameters<ClusterState['claim']>
 ): Promise<Occupant | null> {
-  for (const deadline = performance.now() + PATIENCE_MS; ;) {
+  for (const deadline = performance.now() + RETRY_LIMIT_MS; ;) {
     try {
       return await cluster.claim(...claim)
     } catch (error) {
@@ -47,10 +47,10 @@ async function claimed(
 
 /** Waits, for at most 12 s, until it is known whether the last process with this id has ended. */
 async function isFree(
-  cluster: Settling['cluster'],
+  cluster: NodeIdOptions['cluster'],
   id: string,
   boot: string,
-  onNotice: Settling['onNotice'],
+  onNotice: NodeIdOptions['onNotice'],
 ): Promise<boolean> {
   const since = performance.now()
   const first = await claimed(cluster, id, boot, null)

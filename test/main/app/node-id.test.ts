@@ -1,6 +1,6 @@
 import { english } from '../../../src/shared/messages/message.ts'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { settledId } from '../../../src/main/app/settled-id.ts'
+import { resolveNodeId } from '../../../src/main/app/node-id.ts'
 import { MemoryClusterState } from '../../../src/main/backend/memory/cluster-state.ts'
 import { nodeOf } from '../../contract/fixtures.ts'
 
@@ -20,7 +20,7 @@ afterEach(() => vi.useRealTimers())
 const beat = (boot: string, number: number) =>
   cluster.heartbeat(nodeOf('a', { boot, beat: number }), { epoch: 0, revision: 0 })
 const settle = (boot: string) =>
-  settledId({
+  resolveNodeId({
     cluster,
     boot,
     nodeId: { id: 'a', release() {}, renew: () => `fresh-${boot}` },
