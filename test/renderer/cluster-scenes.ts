@@ -18,7 +18,7 @@ export function scriptedNode(name: string, row: Partial<NodeRow> = {}, info: Par
       role: 'auto',
       priority: 5,
       version: '0.1.0',
-      protocol: { major: 1, minor: 0 },
+      protocol: { major: 1, minor: 1 },
       cpuPercent: 50,
       memoryPercent: 7.5,
       memoryBytes: 8e9,

@@ -37,7 +37,7 @@ export interface ApiParts {
   /** The settings of this machine. They are not shared with a cluster. */
   settings: Pick<TaskStore, 'setting' | 'setSetting'>
   secrets: SecretStore
-  cluster: Pick<ClusterState, 'nodes' | 'master' | 'request' | 'stop' | 'sentinels'>
+  cluster: Pick<ClusterState, 'node' | 'nodes' | 'master' | 'request' | 'stop' | 'sentinels'>
   live: Pick<LiveRuns, 'view' | 'views' | 'summary' | 'points'>
   capabilities: Omit<Capabilities, 'measuredRate' | 'mostRate' | 'data' | 'recording'>
   /** The current state of the data folder. */

@@ -1,8 +1,11 @@
 import { msg } from '../../shared/messages/en/api.ts'
+import { msg as clusterMsg } from '../../shared/messages/en/cluster.ts'
 import { msg as scriptMsg } from '../../shared/messages/en/script.ts'
+import { isFirstRelease } from '../../shared/cluster/first-release.ts'
 import type { Api, TaskRow } from '../../shared/contract/contract.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
 import { maskProblems, masked, unmasked } from '../../shared/task/mask-spec.ts'
+import { newerFeatureOf, newerThresholdOf } from '../../shared/task/newer-features.ts'
 import { parseTaskSpec } from '../../shared/task/task-schema.ts'
 import { rateChangeOf, unknownScenario } from '../../shared/task/scenario-rates.ts'
 import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios.ts'
@@ -62,6 +65,7 @@ export function taskCommands(
     'task.start': async ({ id }) => {
       const task = await existing(tasks, id)
       await admit(task.spec)
+      await checkMasterVersion(cluster, task.spec)
       const problems = await startProblems(task.spec)
       if (problems.length > 0) throw invalidTask(problems)
       const runId = newId()
@@ -95,6 +99,18 @@ export function taskCommands(
       return tryOnce(tried)
     },
   }
+}
+
+/** Throws AppError `cannot-start` if the master is of the first release and the task uses a newer feature. */
+async function checkMasterVersion(cluster: Parts['cluster'], spec: TaskSpec): Promise<void> {
+  const lease = await cluster.master()
+  const master = lease === null ? null : await cluster.node(lease.nodeId)
+  if (master === null || !isFirstRelease(master)) return
+  const feature = newerFeatureOf(spec) ?? newerThresholdOf(spec)
+  if (feature !== null)
+    throw new AppError('cannot-start', clusterMsg('run.masterTooOld', { name: master.name, feature }), {
+      hint: clusterMsg('run.replaceMaster'),
+    })
 }
 
 /** The task itself, or one of its scenarios as an ordinary task. Default: the first. Throws AppError `bad-input`. */

@@ -23,6 +23,7 @@ export class World {
   readonly store: TaskStore
   readonly #nodes = new Map<string, RunningNode>()
   readonly #cut = new Set<string>()
+  readonly #firstRelease = new Set<string>()
   #runs = 0
 
   constructor() {
@@ -31,10 +32,16 @@ export class World {
 
   node(
     id: string,
-    options: Partial<NodeOptions> & { role?: 'auto' | 'worker'; priority?: number; boot?: string } = {},
+    options: Partial<NodeOptions> & {
+      role?: 'auto' | 'worker'
+      priority?: number
+      boot?: string
+      isFirstRelease?: true
+    } = {},
   ): ScriptedEngine {
     const engine = new ScriptedEngine()
-    const { role = 'auto', priority = 1, boot = `${id}-boot`, ...rest } = options
+    const { role = 'auto', priority = 1, boot = `${id}-boot`, isFirstRelease, ...rest } = options
+    if (isFirstRelease) this.#firstRelease.add(id)
     this.#nodes.set(
       id,
       startNode({
@@ -101,10 +108,12 @@ export class World {
         if (name === 'watch')
           return (topic: Topic, listener: () => void) =>
             target.watch(topic, () => (this.#cut.has(id) ? undefined : listener()))
-        return (...input: unknown[]) =>
-          this.#cut.has(id)
-            ? Promise.reject(new Error('Command timed out'))
-            : (value as (...input: unknown[]) => unknown).apply(target, input)
+        return (...input: unknown[]) => {
+          if (this.#cut.has(id)) return Promise.reject(new Error('Command timed out'))
+          if (name === 'heartbeat' && this.#firstRelease.has(id))
+            input[0] = { ...(input[0] as object), protocol: { major: 1, minor: 0 } }
+          return (value as (...input: unknown[]) => unknown).apply(target, input)
+        }
       },
     })
   }

@@ -1,3 +1,4 @@
+import { versionText } from '../../../shared/cluster/first-release.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { execFile } from 'node:child_process'
 import { readdir, readFile } from 'node:fs/promises'
@@ -150,7 +151,7 @@ export function versionChecks({ nodes }: Pick<ClusterStatus, 'nodes'>, own: { ve
     sameOn(
       'node versions',
       'Stampede',
-      [['this command', own.version], ...nodes.map(({ name, version }): [string, string] => [name, version])],
+      [['this command', own.version], ...nodes.map((node): [string, string] => [node.name, versionText(node)])],
       'Update all nodes to the same version.',
     ),
     sameOn(

@@ -1,3 +1,4 @@
+import { versionText } from '../../../shared/cluster/first-release.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import type { NodeRow } from '../../../shared/contract/contract.ts'
 import { formatDuration } from '../../../shared/duration.ts'
@@ -159,7 +160,7 @@ function cellsOf({ info, isMaster, state }: NodeLine): string[] {
     info.rttMs > 0 ? latency(info.rttMs) : '–',
     isSentinel ? '–' : info.work.length === 0 ? 'idle' : rate(info.startedPerSecond),
     isSentinel ? '–' : String(info.priority),
-    info.version,
+    versionText(info),
   ]
 }
 

@@ -1,3 +1,4 @@
+import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
 import { ConfirmedNodes } from '../../../shared/cluster/membership.ts'
 import type { Api, NodeRow } from '../../../shared/contract/contract.ts'
 import { formatDuration, parseDuration } from '../../../shared/duration.ts'
@@ -48,13 +49,10 @@ export async function waitForOwnNode(api: List): Promise<void> {
   }
 }
 
-/** From this minor version of the protocol on, a master applies the error limit of a single run. */
-const KNOWS_LIMIT_OF_RUN = 1
-
 /** Prints a warning if the master ignores the `--stop-at-errors` of a run. */
 export async function warnOfOldMaster(api: List): Promise<void> {
   const master = (await api['node.list']({})).find(({ isMaster }) => isMaster)?.info
-  if (master !== undefined && master.protocol.minor < KNOWS_LIMIT_OF_RUN)
+  if (master !== undefined && isFirstRelease(master))
     process.stderr.write(`warning: ${msg('run.errorLimitUnknown', { name: master.name }).text}\n`)
 }
 

@@ -12,19 +12,14 @@ import { bootKey } from '../common/process.ts'
 import type { ClusterNodes } from '../master/cluster-nodes.ts'
 import { ManifestCommits } from '../master/manifest-commits.ts'
 import type { NodeSettings } from '../master/node-commands.ts'
-import {
-  executingParticipants,
-  fractionOf,
-  openedRun,
-  participantOf,
-  type ActiveRunState,
-} from '../run/active-run-state.ts'
+import { executingParticipants } from '../run/active-run-state.ts'
 import type { ActiveRun } from '../run/active-run.ts'
 import { Round } from '../run/round.ts'
 import type { RunClock } from '../run/run-clock.ts'
 import { RunManager } from '../run/run-manager.ts'
 import { WholeRun } from '../run/whole-run.ts'
 import type { EndedRuns } from './ended-runs.ts'
+import { firstStateOf } from './first-state.ts'
 import { ManifestWriter } from './manifest-writer.ts'
 
 /**
@@ -304,20 +299,6 @@ function ratesOf({ wantedRate, wantedRates }: Task): { rate?: number; rates?: Re
     ...(wantedRate === null ? {} : { rate: wantedRate }),
     ...(wantedRates === undefined ? {} : { rates: Object.fromEntries(rates) }),
   }
-}
-
-/** Throws AppError `bad-input` for a load without an end, and if no node may execute any of it. */
-function firstStateOf({ scenario, task }: TaskPart, wholeId: string, round: Round): ActiveRunState {
-  const opened = openedRun(task, task.runId ?? wholeId, round.now)
-  const scenarioOf = scenario === null ? {} : { scenarioOf: { runId: wholeId, name: scenario } }
-  const state = { ...opened, run: { ...opened.run, ...scenarioOf } }
-  const nodes = round.usable()
-  const shares = round.firstShares(nodes, state)
-  const participants = nodes
-    .map((node, index) => participantOf(node, shares[index] ?? [], round.now))
-    .filter((participant) => fractionOf(participant) > 0)
-  if (participants.length === 0) throw new AppError('bad-input', msg('run.noCapacity'))
-  return { ...state, participants, dividedAmong: participants.length }
 }
 
 function runOf({ runId }: Task): { runId?: string } {

@@ -1,5 +1,8 @@
 import type { NodeInfo, Share } from '../../../shared/cluster/cluster.ts'
+import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
 import { instantOf, peakRate, profileDuration, type LoadPlan } from '../../../shared/task/load.ts'
+import { newerFeatureOf } from '../../../shared/task/newer-features.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Rebalance } from '../common/driver.ts'
 import { bootKey } from '../common/process.ts'
 import { leadTimes, type LeadTimes } from '../common/run-times.ts'
@@ -63,10 +66,18 @@ export class Round {
     return (this.#usable ??= this.nodes.usable().filter(({ id, boot }) => !settings.of(id, boot).drained))
   }
 
+  /** Usable nodes that can execute this task. One of the first release cannot if the task uses a newer feature. */
+  usableFor(spec: TaskSpec): NodeInfo[] {
+    const nodes = this.usable()
+    return nodes.some(isFirstRelease) && newerFeatureOf(spec) !== null
+      ? nodes.filter((node) => !isFirstRelease(node))
+      : nodes
+  }
+
   /** Usable nodes that have not taken part in this run yet. A restarted node counts as new. */
-  newFor({ participants }: ActiveRunState): NodeInfo[] {
+  newFor({ run, participants }: ActiveRunState): NodeInfo[] {
     const known = new Set(participants.map(bootKey))
-    return this.usable().filter(({ id, boot }) => !known.has(bootKey({ nodeId: id, boot })))
+    return this.usableFor(run.spec).filter(({ id, boot }) => !known.has(bootKey({ nodeId: id, boot })))
   }
 
   /**

@@ -1,5 +1,6 @@
 import { isCounted } from '../../../shared/cluster/user-progress.ts'
 import { RunAggregate } from '../../../shared/results/aggregate.ts'
+import { withRequestTimes } from '../../../shared/results/older-samples.ts'
 import type { Point, RunEvent } from '../../../shared/results/summary.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
 import { limitingData, taskLoad } from '../../../shared/task/task-load.ts'
@@ -70,7 +71,7 @@ export class RunResults {
       this.aggregate.markGap(participant.id)
       this.#run.reportGap(participant, accepted.gap.from * 1000, accepted.gap.to * 1000)
     }
-    this.aggregate.add(participant.id, sample)
+    this.aggregate.add(participant.id, withRequestTimes(sample))
     this.queued = sample.queued
     this.#run.noteUsers(participant, sample.users?.progress, now)
     if (sample.last) this.#run.countLastSample(participant, sample.stoppedDirectly)

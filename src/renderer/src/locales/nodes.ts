@@ -56,8 +56,8 @@ export const nodeText = {
   },
   'nodes.version': { en: 'Version', 'zh-CN': '版本' },
   'nodes.versionRule': {
-    en: 'Not the version of this machine. It works, but install the same version on all nodes before important tests.',
-    'zh-CN': '与本机版本不同。可以工作，但重要测试前请统一所有节点的版本。',
+    en: 'Not the version of this machine. An older node may be left out of tasks that use newer features, so install the same version on all nodes.',
+    'zh-CN': '与本机版本不同。较旧的节点可能无法参与使用新功能的任务，请统一所有节点的版本。',
   },
   'nodes.otherProtocol': {
     en: 'It uses protocol {major}, which this version does not support. It gets no load and cannot become master. Install the same version on both.',

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, useTemplateRef, watchEffect } from 'vue'
+import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
 import type { NodeRow } from '../../../shared/contract/contract.ts'
 import { bytes, count, elapsed, latency, percent, rateShort } from '../../../shared/format.ts'
 import ActionMenu, { type MenuItem } from '../components/ActionMenu.vue'
@@ -35,7 +36,9 @@ const word = computed(() =>
 const share = computed(() =>
   cluster.sentPerSecond === 0 || sentinel.value ? null : percent(info.value.startedPerSecond / cluster.sentPerSecond),
 )
-const version = computed(() => versionAgainst(info.value.version, settings.capabilities?.version))
+const version = computed(() =>
+  isFirstRelease(info.value) ? 'older' : versionAgainst(info.value.version, settings.capabilities?.version),
+)
 const rule = computed(() =>
   props.row.state === 'incompatible'
     ? t('nodes.otherProtocol', { major: info.value.protocol.major })

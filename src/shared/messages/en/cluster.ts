@@ -28,6 +28,11 @@ export const cluster = {
   'job.resultDamaged': 'The result of the job was damaged in Redis.',
   'job.resultTooLarge': 'The result of the job is too large for the cluster.',
   'run.noCapacity': 'No node can execute this load, because all have reached their limits.',
+  'run.nodesTooOld':
+    'All available nodes run an older version of Stampede, which does not support "{feature}". Update them.',
+  'run.masterTooOld': 'The master {name} runs an older version of Stampede, which does not support "{feature}".',
+  'run.replaceMaster': 'Update it, or make another node master.',
+  'node.tooOld': 'The node runs an older version of Stampede, which does not support "{feature}".',
   'run.notBegun': 'The run was stopped before it began.',
   'run.lost': 'The run was lost: no node executes it any more.',
   'run.failed': 'The run could not be executed.',

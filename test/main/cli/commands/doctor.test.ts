@@ -1,11 +1,13 @@
 import { expect, test } from 'vitest'
 import { clockCheck, versionChecks } from '../../../../src/main/cli/commands/doctor.ts'
+import { PROTOCOL } from '../../../../src/main/node/common/process.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 
 const node = (name: string, version: string, runtime?: string) => ({
   ...nodeOf(name),
   name,
   version,
+  protocol: PROTOCOL,
   ...(runtime === undefined ? {} : { runtime }),
 })
 
@@ -16,6 +18,14 @@ test('equal versions give no warning, even if the runtime of an older node is un
     { name: 'node versions', warning: false, value: 'Stampede 1.0.0: this command, a, b' },
     { name: 'node runtimes', warning: false, value: 'Node 24.1.0: a; unknown: b' },
   ])
+})
+
+test('a node of the first release gives a warning, even if its version number is the same', () => {
+  const nodes = [node('a', '0.1.0'), { ...node('b', '0.1.0'), protocol: { major: 1, minor: 0 } }]
+  expect(versionChecks({ nodes }, { version: '0.1.0' })[0]).toMatchObject({
+    warning: true,
+    value: 'Stampede 0.1.0: this command, a; 0.1.0 (first release): b',
+  })
 })
 
 test('different versions give a warning that lists the nodes of each version', () => {
