@@ -303,6 +303,18 @@ describe.concurrent('cluster settings', () => {
     expect((await app.api['cluster.get']({})).mode).toBe('redis')
   })
 
+  test('are applied although another app in the same data folder has a run in progress', async ({ place }) => {
+    const dataDir = await place.newFolder()
+    const [app, other] = [await place.openChangeable(dataDir), await place.openChangeable(dataDir)]
+    const { id } = await other.api['task.create']({ spec: place.spec({ rate: 10, duration: '60s' }) })
+    const { runId } = await other.api['task.start']({ id })
+    await until('the run is stored', async () => (await app.api['run.list']({})).some((run) => run.id === runId))
+    await app.api['settings.set'](place.settings(redis.url))
+    await app.api['cluster.changeOver']({})
+    expect((await app.api['cluster.get']({})).mode).toBe('redis')
+    expect(await other.api['run.list']({ live: true })).toMatchObject([{ id: runId, endedAt: null }])
+  })
+
   test('of an unreachable cluster start the app on its own, with a notice', async ({ place }) => {
     const dataDir = await place.newFolder()
     const first = await place.openChangeable(dataDir)

@@ -5,7 +5,7 @@ import { StepNames } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { capturesIn } from './captures.ts'
 import { readCondition } from './conditions.ts'
-import { namesIn, piecesOf, replaced, valueAt } from './expressions.ts'
+import { namesIn, piecesOf, replaced, splitName, valueAt } from './expressions.ts'
 import { pauseOf, type Pause } from './pauses.ts'
 import type { Scenario, Script } from './script.ts'
 import { listsIn, type ScriptValues } from './values.ts'
@@ -221,7 +221,7 @@ export class FlowReader {
     const { body, index, element } = loop
     const count = to - from
     const used = namesIn(body)
-    const differs = [...used].some((name) => [index, element].some((one) => name === one || name.startsWith(`${one}.`)))
+    const differs = [...used].some((name) => [index, element].includes(splitName(name).base))
     if (!differs) return this.#repeated(count, body)
     if (count * Math.max(1, body.length) > MAX_WRITTEN_OUT) return this.#loopAtRandom(loop, { from, to }, elements)
     return Array.from({ length: Math.max(0, count) }, (_, i) => {
@@ -274,9 +274,9 @@ export class FlowReader {
 /** Replaces the variables of a loop: `$loopElement.id` by a part of the element. */
 function withLoopValues(body: readonly unknown[], given: Readonly<Record<string, unknown>>): unknown[] {
   const valueOf = (expression: string): unknown => {
-    const name = Object.keys(given).find((one) => expression === one || /^[.[]/.test(expression.replace(one, '')))
-    if (name === undefined || !expression.startsWith(name)) return undefined
-    const [value, path] = [given[name], expression.slice(name.length)]
+    const { base, path } = splitName(expression)
+    if (!Object.hasOwn(given, base)) return undefined
+    const value = given[base]
     if (path === '') return value
     const isVariable = typeof value === 'string' && value.startsWith('{{')
     return isVariable ? value.replace(/ \}\}$/, `${path} }}`) : (valueAt(value, path) ?? '')

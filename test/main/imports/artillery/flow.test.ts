@@ -129,6 +129,13 @@ describe('the flow of an Artillery scenario', () => {
     expect(skippedOf(several)).toEqual({})
   })
 
+  it('treats lists in a field of a variable as the elements of the loop', async () => {
+    const flow = [{ loop: [{ get: '/orders/{{ $loopElement[0] }}' }], over: 'shop.ids' }]
+    const { spec } = await importFlow(flow, { variables: { shop: { ids: [[1, 2], [3]] } } })
+    expect(spec.steps!.map(({ name }) => name)).toEqual(['GET /orders/1', 'GET /orders/3'])
+    expect(spec.flow).toBeUndefined()
+  })
+
   it('draws the elements at random if the lists of a loop are too long to write out', async () => {
     const ids = Array.from({ length: 500 }, (_, index) => [index, index + 500])
     const imported = await importFlow([{ loop: [{ get: '/{{ $loopElement }}' }], over: 'ids' }], { variables: { ids } })
