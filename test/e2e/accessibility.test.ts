@@ -11,6 +11,7 @@ import { STANDARD, violations } from './axe.ts'
 import { dropFiles } from './drop.ts'
 import { open, type Host } from './host.ts'
 import { paste } from './paste.ts'
+import { touchingWords } from './touching-words.ts'
 
 /** Generous, because the test machine can be busy. */
 const TIMEOUT = { timeout: 20_000 }
@@ -33,6 +34,7 @@ async function expectAccessible(page: Page, screen: string): Promise<void> {
     await expect.poll(() => page.evaluate(() => document.documentElement.dataset['theme']), TIMEOUT).toBe(theme)
     expect.soft(await violations(page, rules), `${screen}, ${theme}`).toEqual([])
   }
+  expect.soft(await touchingWords(page), `${screen}, missing spaces`).toEqual([])
 }
 
 async function expectTabAccessible(page: Page, tab: string): Promise<void> {

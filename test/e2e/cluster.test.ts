@@ -142,7 +142,7 @@ describe('console of a cluster', () => {
     const log = page.locator('[data-testid="election-row"][data-kind="handover"]').first()
     await expect
       .poll(() => log.innerText(), TIMEOUT)
-      .toMatch(/desk was chosen as master\s*by chief, in a handover\.\s*Reason: chief is to be updated/)
+      .toMatch(/desk was chosen as master by chief, in a handover\. Reason: chief is to be updated/)
 
     await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
     const join = await page.getByTestId('join-command').innerText()

@@ -53,7 +53,7 @@ const menu = computed<MenuItem[]>(() => [
       @select="(on) => emit('select', on)"
     />
     <td>
-      <StateMark :shape="state.shape" :tone="state.tone" :label="t(state.key)" />
+      <StateMark :shape="state.shape" :tone="state.tone" :label="t(state.key)" />{{ ' ' }}
       <span :class="state.tone">{{ t(state.key) }}</span>
     </td>
     <NameCell class="name" :name="run.taskName" :to="{ name: 'run', params: { id: run.id } }" :spec="run.spec">

@@ -46,7 +46,7 @@ const how = (election: ElectionView): string =>
         <time>{{ moment(election.at, language) }}</time>
         <div>
           <p>
-            <b>{{ t('election.chosen', { name: chosenOf(election) }) }}</b>
+            <b>{{ t('election.chosen', { name: chosenOf(election) }) }}</b>{{ ' ' }}
             <span>
               {{ sentences([how(election), election.reason ? t('election.reason', { reason: election.reason }) : '']) }}
             </span>

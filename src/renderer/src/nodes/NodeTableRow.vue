@@ -92,12 +92,12 @@ const menu = computed<MenuItem[]>(() => [
     :aria-current="chosen || undefined"
   >
     <td class="name">
-      <b class="truncate" :title="info.id">{{ info.name }}</b>
+      <b class="truncate" :title="info.id">{{ info.name }}</b>{{ ' ' }}
       <span v-if="row.isThis" class="dim">{{ t('nodes.this') }}</span>
     </td>
     <td :class="{ leads: row.isMaster }">{{ t(roleKey(row)) }}</td>
     <td>
-      <StateMark :shape="state.shape" :tone="stale ? 'plain' : state.tone" :label="word" />
+      <StateMark :shape="state.shape" :tone="stale ? 'plain' : state.tone" :label="word" />{{ ' ' }}
       <span
         :class="{ warn: state.tone === 'warn' && !stale, bad: state.tone === 'bad' && !stale }"
         :title="row.state === 'parked' ? t('nodes.parkedTitle') : undefined"
@@ -110,7 +110,7 @@ const menu = computed<MenuItem[]>(() => [
     </template>
     <template v-else>
       <td class="number" :class="{ warn: info.cpuPercent > HOT.cpu && !stale }">
-        <CpuTrend class="trend" :values="cluster.trends.get(info.id) ?? []" :stale="stale" />
+        <CpuTrend class="trend" :values="cluster.trends.get(info.id) ?? []" :stale="stale" />{{ ' ' }}
         <span class="cpu">{{ Math.round(info.cpuPercent) }}%</span>
       </td>
       <td class="number" :class="{ warn: info.memoryPercent > HOT.memory && !stale }">
@@ -131,7 +131,7 @@ const menu = computed<MenuItem[]>(() => [
       </td>
       <td class="number" :title="info.maxRate === null ? undefined : t('nodes.atMost', { rate: count(info.maxRate) })">
         {{ sentinel ? '–' : `${rateShort(info.startedPerSecond)}/s`
-        }}<span v-if="info.maxRate !== null" class="dim"> ≤ {{ rateShort(info.maxRate) }}</span>
+        }}<span v-if="info.maxRate !== null" class="dim"> ≤ {{ rateShort(info.maxRate) }}</span>{{ ' ' }}
         <span v-if="share !== null" class="dim share" :title="t('nodes.share', { share })" data-testid="node-share">{{
           share
         }}</span>

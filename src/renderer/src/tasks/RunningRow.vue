@@ -39,7 +39,7 @@ const part = computed(() => {
     </RouterLink>
     <template v-if="view">
       <span class="rate">
-        <b>{{ rateNumber(view.recent.achievedRate) }}</b>
+        <b>{{ rateNumber(view.recent.achievedRate) }}</b>{{ ' ' }}
         <span v-if="view.recent.targetRate !== null" class="dim"
           >/ {{ rate(view.recent.targetRate, rateUnit(task.spec)) }}</span
         >
