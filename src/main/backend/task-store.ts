@@ -144,7 +144,7 @@ export function unfinishedRun(): AppError {
 
 /** Maximum number of runs in a list, unless the filter has a limit. */
 const DEFAULT_LIMIT = 200
-/** Runs read at once. */
+/** How many runs are read at a time. */
 const PAGE = 200
 
 /**

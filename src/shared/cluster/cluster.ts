@@ -51,7 +51,7 @@ export interface NodeInfo {
   drained: boolean
   /**
    * The node has lost contact with the cluster, or has just regained it. It sends no load until it has confirmed its
-   * current orders.
+   * current instructions.
    */
   parked: boolean
   /** Highest epoch that this node has ever obeyed. It ignores masters with a lower one. */

@@ -117,8 +117,8 @@ export interface Api {
   /** Converts text from another program to a task, and reports which parts were imported and which were not. */
   'import.parse'(input: ImportInput): Promise<Imported>
   /**
-   * Makes a task of a k6 script: executes its init code, and reads its options. The script can only import and open the
-   * given modules and files.
+   * Creates a task from a k6 script: executes its init code, and reads its options. The script can only import and open
+   * the given modules and files.
    */
   'import.script'(input: ScriptInput): Promise<Imported>
   /**

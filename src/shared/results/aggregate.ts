@@ -571,7 +571,10 @@ export class RunAggregate implements MeasuredRun {
   }
 }
 
-/** The mean pauses of an iteration plus the fastest response, but at least the duration of the fastest iteration, ms. */
+/**
+ * How long an iteration would take if the target always responded as fast as it can, ms. This is the mean of its pauses
+ * plus the fastest response time, but never less than the fastest iteration.
+ */
 function leastIterationMs({ metrics, times: { response, lag } }: TallyTotal): number {
   const fastestMs = statMs(response, 'min') ?? 0
   const iterations = metrics.get(ITERATION_DURATION.name)?.values

@@ -38,8 +38,8 @@ const GROWTH = 1.5
 const PRECISION = 0.05
 const LOWEST_RATE = 1
 /**
- * Number of failures after which a rate counts as too high, and of untrusted results after which the generator counts
- * as too weak.
+ * A rate counts as too high after this many failures. The generator counts as too weak after this many untrusted
+ * results.
  */
 const PROOF = 2
 

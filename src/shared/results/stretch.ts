@@ -32,7 +32,7 @@ export interface Stretch {
   p95: number | null
   p99: number | null
   max: number | null
-  /** The highest value of any single second, ms. The value of the whole part cannot be higher. */
+  /** The highest p99 of any single second, ms. It is an upper limit for the p99 of all these seconds together. */
   mostServiceP99: number | null
   mostLagP99: number | null
   mostInFlight: number

@@ -3,7 +3,7 @@ export interface TaggedMetric {
   /** In the form that results show: `http_req_duration{method:POST,status:200}`. */
   name: string
   metric: string
-  /** Empty: all values count. */
+  /** Only values with these tags are counted. If the list is empty, all are. */
   tags: readonly [name: string, value: string][]
 }
 

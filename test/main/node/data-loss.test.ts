@@ -66,7 +66,7 @@ describe.concurrent('a cluster state that loses its data during a run', () => {
     await expectUnbroken(stage, runId, 6)
     expect(await world.store.task(taskId)).toMatchObject({ status: 'finished', runId })
     expect(world.notices.map(({ text }) => text)).toContain(
-      'The cluster state had lost data. This node restored its data about a run.',
+      'The cluster state had lost data. This node has restored a run.',
     )
   })
 

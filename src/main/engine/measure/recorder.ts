@@ -231,7 +231,7 @@ export class Recorder implements LaneSink {
     this.#drop(this.tallyFor(dueAt), 1)
   }
 
-  /** Counts iterations that the end of the load has cut off as planned and dropped. */
+  /** Counts iterations as planned and dropped, because the load ended before they could start. */
   cutOff(count: number): void {
     this.#main.planned += count
     if (count > 0) this.#drop(this.#main, count)

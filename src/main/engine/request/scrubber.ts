@@ -243,7 +243,7 @@ class Spellings {
   }
 }
 
-/** Whether only a cut escape sequence, or nothing, follows. */
+/** Whether the text ends at `from`, or in the middle of an escape sequence that begins there. */
 function isHalfCharacter(text: string, from: number): boolean {
   return text.length - from < LONGEST_ESCAPE && /^([%&\\][\w#;&%\\]*|[\u0080-\u00ff\ufffd]*)$/.test(text.slice(from))
 }

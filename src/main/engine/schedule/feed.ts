@@ -102,8 +102,8 @@ export class OpenFeed implements Feed {
 }
 
 /**
- * Virtual users taken over from several nodes do not all arrive at once. So after a change of its share, a feed with no
- * iterations left waits this long before it ends, ms.
+ * After a change of its share, a feed with no iterations left waits this long before it ends, ms. More virtual users
+ * may still arrive, because nodes do not all hand theirs over at the same time.
  */
 const MORE_USERS_WITHIN_MS = 2000
 

@@ -159,7 +159,7 @@ function replyOf({ statusCode = 0, rawHeaders }: IncomingMessage): SocketReply {
   return { status: statusCode, headers, body: '', error: null, socket: null }
 }
 
-/** The beginning of a response. */
+/** Reads the first part of the body of a response. */
 async function textOf(response: IncomingMessage): Promise<string> {
   let body = Buffer.alloc(0)
   try {

@@ -2,7 +2,7 @@ import { createRequire } from 'node:module'
 
 /** How precisely a thread can wait on this machine. */
 export interface WaitingClock {
-  /** Each wait takes longer than requested by this, ms. */
+  /** How much longer than requested a wait takes, ms. */
   lateMs: number
   /**
    * Interval of the system clock, ms, if waits can only end when it ticks; 0: waits can end at any instant. On Windows

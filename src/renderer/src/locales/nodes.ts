@@ -77,7 +77,7 @@ export const nodeText = {
   'nodes.draining': { en: 'draining', 'zh-CN': '正在排空' },
   'nodes.parked': { en: 'paused', 'zh-CN': '已暂停' },
   'nodes.parkedTitle': {
-    en: 'This node lost contact with the cluster. It sends nothing until it has received its current orders.',
+    en: 'This node lost contact with the cluster. It sends nothing until it has received its current instructions.',
     'zh-CN': '该节点曾与集群失联。在收到最新指令前，它不会发送请求。',
   },
   'nodes.lost': { en: 'lost', 'zh-CN': '离线' },

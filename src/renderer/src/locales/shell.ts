@@ -165,7 +165,7 @@ export const shellText = {
   },
   'limits.errors': { en: 'Stop at error rate', 'zh-CN': '错误率达到时停止' },
   'limits.errorsNote': {
-    en: 'Stops a run if its error rate stays above this value for five seconds. Applies to runs that this machine coordinates.',
+    en: 'Stops a run if its error rate over the last five seconds is above this value. Applies to runs that this machine coordinates.',
     'zh-CN': '若五秒内的失败比例超过此值，则停止运行。适用于由本机协调的运行。',
   },
   'limits.errorsWrong': {

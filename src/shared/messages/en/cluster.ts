@@ -4,7 +4,7 @@ import { common } from './common.ts'
 /** Messages about nodes, their runs and the election of the master. */
 export const cluster = {
   'succession.first': 'first choice: priority {priority}, CPU {cpu} %',
-  'succession.deputy': 'deputy {n}: priority {priority}, CPU {cpu} %',
+  'succession.deputy': 'backup {n}: priority {priority}, CPU {cpu} %',
   'succession.place': 'place {n}: priority {priority}, CPU {cpu} %',
   'succession.worker': 'a worker cannot be master',
   'succession.sentinel': 'a sentinel cannot be master',
@@ -40,7 +40,7 @@ export const cluster = {
   'node.gone': 'There is no node {nodeId} any more.',
   'node.alive': '{name} is alive. Drain it to move its load to other nodes.',
   'node.cannotLead': '{name} cannot become master.',
-  'cluster.restored': 'The cluster state had lost data. This node restored its data about {what}.',
+  'cluster.restored': 'The cluster state had lost data. This node has restored {what}.',
   'value.oneRun': 'a run',
   'value.runs': '{count} runs',
   'run.storeFailed': 'The run "{name}" continues, but it is not stored: {reason}',

@@ -40,8 +40,8 @@ describe('succession', () => {
       deputies: ['b', 'c', 'd'],
       considered: [
         { nodeId: 'b', chosen: true, why: 'first choice: priority 1, CPU 10 %' },
-        { nodeId: 'c', chosen: false, why: 'deputy 1: priority 1, CPU 10 %' },
-        { nodeId: 'd', chosen: false, why: 'deputy 2: priority 1, CPU 10 %' },
+        { nodeId: 'c', chosen: false, why: 'backup 1: priority 1, CPU 10 %' },
+        { nodeId: 'd', chosen: false, why: 'backup 2: priority 1, CPU 10 %' },
         { nodeId: 'a', chosen: false, why: 'the master that is being replaced' },
         { nodeId: 'w', chosen: false, why: 'a worker cannot be master' },
         { nodeId: 'busy', chosen: false, why: 'CPU 95 % above 80 %' },
