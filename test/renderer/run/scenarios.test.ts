@@ -22,6 +22,19 @@ test('shows a scenario like a run of its own', () => {
   )
 })
 
+test('a scenario that has ended has its own verdict, not that of the whole run', () => {
+  const failed = { ...view, run: { ...view.run, status: 'finished', verdict: 'failed', endedAt: 1 } } as const
+  const verdictOf = (whole, tone) => viewOfScenario(whole, { ...buy!, status: 'finished', tone }).run.verdict
+  expect(['ok', 'bad', 'warn', 'plain'].map((tone) => verdictOf(failed, tone))).toEqual([
+    'passed',
+    'failed',
+    'not-trustworthy',
+    'no-thresholds',
+  ])
+  expect(verdictOf(view, 'bad')).toBe('failed')
+  expect(viewOfScenario(view, buy!).run.verdict).toBeNull()
+})
+
 test('shows when a scenario that starts later begins', () => {
   expect(beginsAt(later!)).toBe(240_000)
   expect(beginsAt({ ...later!, elapsedMs: 240_000 })).toBeNull()
