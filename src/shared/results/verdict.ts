@@ -147,6 +147,8 @@ export function liveVerdict(evidence: Evidence): { sentence: Message; tone: Tone
       tone: 'bad',
     }
   const failing = thresholds.find(({ ok }) => !ok)
+  // Some thresholds can only fail at the end of their scenario, so there is no time since when they have failed.
+  if (failing?.failingSinceMs === null) return { sentence: failedSentence(evidence), tone: 'bad' }
   if (failing !== undefined)
     return {
       sentence: msg('live.failing', { ...shownThreshold(failing), since: elapsed(failing.failingSinceMs) }),

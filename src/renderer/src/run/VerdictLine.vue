@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import type { RunView } from '../../../shared/results/run.ts'
+import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
 import AppIcon, { type IconName } from '../components/AppIcon.vue'
 import { useText } from '../locales/use-text.ts'
 import { verdictParts } from './split-text.ts'
@@ -39,7 +40,7 @@ const chips = computed(() => thresholdChips(props.view.thresholds, t))
       </li>
     </ul>
     <RouterLink
-      v-else
+      v-else-if="allThresholds(view).length === 0"
       class="link"
       :to="{ name: 'task', params: { id: view.run.taskId }, query: { focus: 'thresholds' } }"
     >

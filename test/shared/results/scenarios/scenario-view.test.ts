@@ -68,6 +68,18 @@ describe('viewOfScenarios', () => {
     })
   })
 
+  it('names no time for a threshold that failed only when its scenario ended', () => {
+    const run = new ScenarioRun({
+      browse: { load, each: steady(100, 10) },
+      buy: { load: { rate: 10, duration: '3s' }, thresholds: ['requests>1000'], each: steady(10, 5) },
+    }).until(3)
+    run.states[1]!.aggregate.end(3000)
+    expect(viewOfScenarios(run.run, run.results, viewsOf(run), [])).toMatchObject({
+      tone: 'bad',
+      sentence: { text: 'buy: requests was 30, the threshold is buy: requests>1000.' },
+    })
+  })
+
   it('joins the commands that the scenarios have not confirmed yet', () => {
     const run = new ScenarioRun({
       browse: { load, each: steady(100, 10) },
