@@ -178,7 +178,7 @@ export function lastRate(
 }
 
 /** Leaves out the seconds after sending has ended, and scales the counts of a partial last second to a full one. */
-function untilEnd(points: readonly ChartPoint[], spanMs: number, endMs: number): readonly ChartPoint[] {
+export function untilEnd(points: readonly ChartPoint[], spanMs: number, endMs: number): readonly ChartPoint[] {
   if (endMs === Infinity) return points
   const lastWithTarget = points.findLastIndex(({ target }) => target > 0)
   const last = lastWithTarget === -1 ? points.length - 1 : lastWithTarget

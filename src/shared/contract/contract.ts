@@ -242,7 +242,15 @@ export interface Capabilities {
 export interface TaskRow {
   task: Task
   /** The latest runs, newest first, at most 8, for the result column and the trend. */
-  recent: { runId: string; startedAt: number; status: Run['status']; verdict: Verdict | null; p99: number | null }[]
+  recent: {
+    runId: string
+    startedAt: number
+    status: Run['status']
+    verdict: Verdict | null
+    p99: number | null
+    /** Set if the run had no thresholds, and none of its requests got a response. */
+    noResponse?: true
+  }[]
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { RunEvent, Summary } from './summary.ts'
+import type { Point, RunEvent, Summary } from './summary.ts'
 
 /** Whether a run was stopped before its planned end: by a user, a threshold or the limit for errors. */
 export function wasStopped({ events }: { events: readonly RunEvent[] }): boolean {
@@ -6,6 +6,6 @@ export function wasStopped({ events }: { events: readonly RunEvent[] }): boolean
 }
 
 /** The length of a run without its warm-up, at least 1 ms. Divide a count by it to get a rate. */
-export function measuredMs({ run, points = [] }: Pick<Summary, 'run'> & Partial<Pick<Summary, 'points'>>): number {
+export function measuredMs({ run, points = [] }: Pick<Summary, 'run'> & { points?: readonly Point[] }): number {
   return Math.max(1, run.durationMs - (points.findLast(({ warmup }) => warmup)?.atMs ?? 0))
 }

@@ -79,3 +79,13 @@ test('task.start refuses a task that a master of the first release would execute
   expect(await start({ thresholds: ['p99<1s'] })).toEqual({ runId: 'run' })
   await tasks.close()
 })
+
+test('task.list marks the runs that got no response', async () => {
+  const run = (key) => ({ ...openRunOf(key, 't'), verdict: 'no-thresholds', sentence: { key, params: {} } })
+  const tasks = {
+    tasks: async () => [{ id: 't', runId: 'r', spec: specOf() }],
+    runs: async () => [run('verdict.no-response'), run('verdict.done')],
+  }
+  const [row] = await taskCommands({ tasks } as never, {} as never, async () => undefined)['task.list']({})
+  expect(row!.recent.map(({ noResponse }) => noResponse)).toEqual([true, undefined])
+})

@@ -191,3 +191,26 @@ test('the report explains the hatched periods of its charts, if there are any in
   const calm = HOUR.points.map((point) => ({ ...point, problems: [] }))
   expect(overTime(viewReport(packReport(reportInput({ ...HOUR, points: calm })))).text).not.toContain(explained)
 })
+
+test('rates in the report leave out the warm-up, like the counts that they come from', () => {
+  const short = syntheticSummary(10)
+  const text = renderReport(
+    reportInput({
+      ...short,
+      points: short.points.map((point) => ({ ...point, warmup: point.atMs <= 5000 })),
+      bytes: { sent: 0, received: 100_000 },
+      nodes: [{ ...HOUR.nodes[0]!, started: 3900, completed: 3885 }],
+    }),
+  ).replace(/<script[^]*?<\/script>/g, '')
+  expect(/Received[^]*?<\/dd>/.exec(text)![0].replace(/<[^>]*>|\s/g, '')).toContain('20.0kB/s')
+  expect(text).toContain('>777<')
+})
+
+test('the dots of the rate chart lie on its line, also in a partial last second', () => {
+  const short = syntheticSummary(4)
+  const points = short.points.map((point) => ({ ...point, target: 100, completed: point.atMs > 3000 ? 50 : 100 }))
+  const view = viewReport(packReport(reportInput({ ...short, points, run: { ...short.run, durationMs: 3500 } })))
+  const dots = /class="dot accent" d="([^"]*)"/.exec(overTime(view).text)![1]!
+  const heights = [...dots.matchAll(/ ([\d.]+)h0/g)].map(([, y]) => y)
+  expect(heights).toEqual(Array.from({ length: 4 }, () => heights[0]))
+})

@@ -34,6 +34,12 @@ test('never shows a run as stopped while a node still sends', () => {
   expect(runState({ status: 'finished', verdict: 'not-trustworthy' })).toMatchObject({ shape: '▲' })
 })
 
+test('a run without thresholds that got no response is not labelled as finished', () => {
+  const labelOf = (key) => runState({ status: 'finished', verdict: 'no-thresholds', sentence: { key, params: {} } })
+  expect(labelOf('verdict.no-response.reason')).toEqual({ shape: '✕', tone: 'bad', key: 'run.noResponse' })
+  expect(labelOf('verdict.done').key).toBe('state.finished')
+})
+
 function failures(kind: ErrorKind, count: number): ErrorGroup {
   return { kind, status: 0, message: kind, count, firstAtMs: 0, samples: [] }
 }

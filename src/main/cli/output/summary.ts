@@ -8,7 +8,7 @@ import { comparisonText, type ComparisonTextKey } from '../../../shared/locales/
 import { runText } from '../../../shared/locales/run.ts'
 import { wordsIn, type Words } from '../../../shared/locales/words.ts'
 import type { Distribution, Summary } from '../../../shared/results/summary.ts'
-import { fit, nameWidth, pad, painter } from './terminal.ts'
+import { displayWidth, fit, nameWidth, pad, painter } from './terminal.ts'
 import { eventLine, isPrinted, words, type Word } from './words.ts'
 import { busyUsers } from '../../../shared/results/busy-users.ts'
 import { rateUnitOf, requestRateOf } from '../../../shared/results/iterations.ts'
@@ -267,7 +267,9 @@ function busyUserRows(summary: Summary, spec: Pick<TaskSpec, 'data'>, row: Row, 
 }
 
 function thresholdRows(summary: Summary, row: Row, word: (word: Word) => string, paint: Paint): string[] {
-  return allThresholds(summary).map((threshold, index) => {
+  const thresholds = allThresholds(summary)
+  const width = expressionWidth(thresholds.map(shownThreshold))
+  return thresholds.map((threshold, index) => {
     const { ok, withoutDelay } = threshold
     const doubt =
       withoutDelay === undefined
@@ -276,17 +278,23 @@ function thresholdRows(summary: Summary, row: Row, word: (word: Word) => string,
     const mark = doubt !== '' ? paint('yellow', '▲') : ok ? paint('green', '✓') : paint('red', '✕')
     return row(
       index === 0 ? 'thresholds' : '',
-      `${mark} ${pad(shownThreshold(threshold).expression, 22)} ${thresholdValue(threshold)}${doubt}`,
+      `${mark} ${pad(shownThreshold(threshold).expression, width)} ${thresholdValue(threshold)}${doubt}`,
     )
   })
 }
 
+/** Width of a column of thresholds or checks. A very long one does not move the values of all others. */
+function expressionWidth(rows: readonly { expression: string }[]): number {
+  return Math.max(22, ...rows.map(({ expression }) => displayWidth(expression)).filter((width) => width <= 44))
+}
+
 function checkRows({ checks }: Summary, row: Row, paint: Paint): string[] {
   const shown = mostImportant(checks, (one, other) => other.failed - one.failed)
+  const width = expressionWidth(shown)
   const rows = shown.map(({ expression, passed, failed }) =>
     failed === 0
-      ? `${paint('green', '✓')} ${pad(expression, 22)} ${count(passed)}`
-      : `${paint('red', '✕')} ${pad(expression, 22)} ${count(passed)} / ✕ ${count(failed)}`,
+      ? `${paint('green', '✓')} ${pad(expression, width)} ${count(passed)}`
+      : `${paint('red', '✕')} ${pad(expression, width)} ${count(passed)} / ✕ ${count(failed)}`,
   )
   if (shown.length < checks.length) rows.push(`+${checks.length - shown.length}`)
   return rows.map((text, index) => row(index === 0 ? 'checks' : '', text))

@@ -30,7 +30,7 @@ export function progressBar(done: number, whole: number | null, width: number): 
 }
 
 /** Width of a text on screen: wide characters (CJK, full-width) take two cells. */
-function displayWidth(text: string): number {
+export function displayWidth(text: string): number {
   let width = 0
   for (const character of text)
     width += /[\u1100-\u115F\u2E80-\uA4CF\uAC00-\uD7A3\uF900-\uFAFF\uFE30-\uFE6F\uFF00-\uFF60\uFFE0-\uFFE6]/u.test(

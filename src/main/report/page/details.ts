@@ -1,6 +1,7 @@
 import { bytes, count, elapsed, latency, percent } from '../../../shared/format.ts'
 import { rateUnitOf } from '../../../shared/results/iterations.ts'
 import { eventText } from '../../../shared/results/labels.ts'
+import { measuredMs } from '../../../shared/results/run-length.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { card, html, table, type Markup } from './markup.ts'
 import { nameIn } from './times.ts'
@@ -28,7 +29,7 @@ export function generators(view: ReportView): Markup {
     `CPU ${words('report.mean')}`,
     words('report.loopLag'),
   ]
-  const seconds = Math.max(summary.run.durationMs, 1) / 1000
+  const seconds = measuredMs({ run: summary.run, points: view.seconds }) / 1000
   const rows = summary.nodes.map(({ name, share, started, completed, cpuPercent, loopLagMsP99, lostAtMs }) => [
     html`${name}${lostAtMs !== null && html` <small class="warn">▲ ${words('report.lostAt', { time: elapsed(lostAtMs) })}</small>`}`,
     { shown: percent(share), by: share },

@@ -1,4 +1,4 @@
-import { rateColumns } from '../../../shared/charts/columns.ts'
+import { rateColumns, untilEnd } from '../../../shared/charts/columns.ts'
 import { errorBars, type ErrorBar, ERROR_FAMILIES } from '../../../shared/charts/error-bars.ts'
 import { RATE_INSET, TIME_INSET, pointsWithin } from '../../../shared/charts/plot-box.ts'
 import { linearTicks } from '../../../shared/charts/ticks.ts'
@@ -22,7 +22,7 @@ export function rateChart(scene: ChartScene): Markup {
   const marks =
     scene.seconds.length > FEW
       ? []
-      : scene.seconds.map(
+      : untilEnd(scene.seconds, scene.spanMs, scene.endMs).map(
           ({ atMs, completed }) => [plot.xOf(atMs - scene.spanMs / 2), plot.yOf(part(completed))] as const,
         )
   const levels = linearTicks(peak).map((value) => ({ part: part(value), label: shortTick(value) }))

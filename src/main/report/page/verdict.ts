@@ -4,6 +4,7 @@ import { METRICS } from '../../../shared/compare/metrics.ts'
 import { bytes, bytesPerSecond, count, countShort, elapsed, latency, percent, rate } from '../../../shared/format.ts'
 import { rateUnitOf, requestRateOf } from '../../../shared/results/iterations.ts'
 import type { JudgedThreshold } from '../../../shared/results/evidence.ts'
+import { measuredMs } from '../../../shared/results/run-length.ts'
 import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { judgedLabel, thresholdValue } from '../../../shared/results/labels.ts'
@@ -88,7 +89,7 @@ function sentences(summary: Figures, words: ReportWords): string[] {
 }
 
 /** Six key figures, each with a value to compare it with. */
-export function tiles({ data: { summary }, words }: ReportView): Markup {
+export function tiles({ data: { summary }, seconds: points, words }: ReportView): Markup {
   const {
     ledger,
     rate: { target, achieved },
@@ -97,7 +98,7 @@ export function tiles({ data: { summary }, words }: ReportView): Markup {
     run,
   } = summary
   const answered = ledger.completed > 0
-  const seconds = Math.max(run.durationMs, 1) / 1000
+  const seconds = measuredMs({ run, points }) / 1000
   const unit = rateUnitOf(summary)
   const planned =
     target === null || target === 0

@@ -1,5 +1,7 @@
 import type { Change } from '../../../shared/compare/compare.ts'
+import type { TaskRow } from '../../../shared/contract/contract.ts'
 import { answersOf } from '../../../shared/results/answers.ts'
+import { endedWithoutResponse } from '../../../shared/results/run-view.ts'
 import type { Run, RunView } from '../../../shared/results/run.ts'
 import type { TaskStatus } from '../../../shared/task/task.ts'
 import type { Verdict } from '../../../shared/results/summary.ts'
@@ -38,7 +40,10 @@ export const CHANGES: Record<Change, { mark: string; tone: string }> = {
 }
 
 /** Returns the label of a run in a list. */
-export function runState(run: Pick<Run, 'status' | 'verdict'>): StateLabel {
+/** A run, or its short form in the list of tasks. */
+type RunOutcome = Pick<Run, 'status' | 'verdict' | 'sentence'> | TaskRow['recent'][number]
+
+export function runState(run: RunOutcome): StateLabel {
   switch (run.status) {
     case 'starting':
       return { shape: '◐', tone: 'pending', key: 'state.starting' }
@@ -51,8 +56,13 @@ export function runState(run: Pick<Run, 'status' | 'verdict'>): StateLabel {
     case 'aborted':
       return { shape: '■', tone: 'plain', key: 'state.aborted' }
     case 'finished':
-      return VERDICTS[run.verdict ?? 'no-thresholds']
+      return finishedState(run)
   }
+}
+
+function finishedState(run: RunOutcome): StateLabel {
+  const isUnanswered = 'sentence' in run ? endedWithoutResponse(run) : run.noResponse === true
+  return isUnanswered ? { shape: '✕', tone: 'bad', key: 'run.noResponse' } : VERDICTS[run.verdict ?? 'no-thresholds']
 }
 
 /** Returns the label of the open run, with the number of nodes that have not confirmed the last command yet. */
@@ -70,7 +80,7 @@ export function viewState(view: RunView): StateLabel {
 }
 
 /** Returns the label of a task: its state, or the result of its last run if it is not running. */
-export function taskState(status: TaskStatus, last: Pick<Run, 'status' | 'verdict'> | undefined): StateLabel {
+export function taskState(status: TaskStatus, last: RunOutcome | undefined): StateLabel {
   if (status === 'pending-run') return { shape: '◐', tone: 'pending', key: 'state.starting' }
   if (status === 'running') return { shape: '●', tone: 'ok', key: 'state.running' }
   if (status === 'pending-rate-change') return { shape: '◐', tone: 'pending', key: 'state.changingRate' }

@@ -67,3 +67,15 @@ test('Chinese names are not cut, although each character needs two columns', () 
   const name = '从点击下单到收到确认'
   expect(rowsOf({ metrics: [{ name, type: 'gauge', value: 1, min: 1, max: 1 }] }).join('\n')).toContain(name)
 })
+
+test('the values of thresholds are in one column, also if an expression is long', () => {
+  const thresholds = ['p99<1s', 'iteration_duration: p95<1s'].map((expression) => ({
+    expression,
+    value: 303,
+    unit: 'ms' as const,
+    ok: true,
+    failingSinceMs: null,
+  }))
+  const [first, second] = rowsOf({ thresholds }).filter((row) => row.includes('303 ms'))
+  expect(first!.indexOf('303')).toBe(second!.indexOf('303'))
+})
