@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { runCli, startCli, summaryOf, temporaryFolder } from '../support/cli.ts'
@@ -128,6 +129,23 @@ describe.concurrent('exit code of run', () => {
     expect(summary.errors[0]?.kind).toBe('refused')
     expect(summary.ledger.failed).toBe(50)
     expect(ended.code).toBe(4)
+  })
+
+  test('4 comes with "no response" in the summary, the history and the reports', async () => {
+    const silent = await holdRefusingPort()
+    const own = { dataDir: options.dataDir }
+    const [markdown, page] = [join(folder.path, 'silent.md'), join(folder.path, 'silent.html')]
+    const ended = await runCli(
+      ['run', silent.url, '-r', '20', '-d', '1s', '-o', `md=${markdown}`, '-o', `html=${page}`],
+      own,
+    )
+    await silent.release()
+    expect(ended.stdout).toContain('✕ NO RESPONSE')
+    expect((await runCli(['history'], own)).stdout).toMatch(/^✕ /m)
+    expect(readFileSync(markdown, 'utf8')).toMatch(/^### ❌ .*: No response$/m)
+    const verdict = /<section class="verdict bad".*?<\/section>/.exec(readFileSync(page, 'utf8'))?.[0]
+    expect(verdict).toContain('No response</h2>')
+    expect(verdict).not.toContain('Half of the responses')
   })
 
   test('3 when the process cannot start', async () => {

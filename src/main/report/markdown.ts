@@ -7,20 +7,29 @@ import type { Language } from '../../shared/messages/message.ts'
 import { errorLabel, judgedLabel, thresholdValue } from '../../shared/results/labels.ts'
 import { allThresholds } from '../../shared/results/scenarios/all-thresholds.ts'
 import { rateUnitOf, requestRateOf } from '../../shared/results/iterations.ts'
+import { outcomeOf, type Outcome } from '../../shared/results/outcome.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { reportWords, type ReportWords } from './page/view.ts'
 
-const MARKS = { passed: '✅', failed: '❌', 'no-thresholds': '⬜', 'not-trustworthy': '⚠️' } as const
+const MARKS: Record<Outcome, string> = {
+  passed: '✅',
+  failed: '❌',
+  'could-not-run': '❌',
+  'no-response': '❌',
+  'not-trustworthy': '⚠️',
+  'no-thresholds': '⬜',
+  aborted: '⬜',
+}
 const MAX_ERRORS = 5
 
 /** The run as a comment for a pull request: verdict, thresholds, figures and errors. */
 export function markdownOf(summary: Summary, baseline: Comparison | null, language: Language): string {
   const words = reportWords(language)
   const { run } = summary
-  const word = summary.status === 'failed' ? words('report.could-not-run') : words(`report.${summary.verdict}`)
+  const outcome = outcomeOf(summary)
   const parts = [
-    `### ${summary.status === 'failed' ? '❌' : MARKS[summary.verdict]} ${plain(run.name)}: ${word}`,
+    `### ${MARKS[outcome]} ${plain(run.name)}: ${words(`report.${outcome}`)}`,
     plain(translate(language, summary.sentence)),
     `${summary.scenarios === undefined ? code(`${run.method} ${maskUrl(run.target)}`) : words('report.scenarioCount', { count: summary.scenarios.length })}, ${elapsed(run.durationMs)}, ${words('report.run', { id: run.id })}`,
     thresholdRows(summary, words),
@@ -38,9 +47,9 @@ function scenarioRows({ scenarios }: Summary, words: ReportWords): string {
   return table(
     ['', words('report.scenario'), words('report.meanRate'), words('report.errors'), 'p50', 'p95', 'p99'],
     scenarios.map((scenario) => {
-      const { name, status, verdict, rate: rates, ledger, responseTime: time } = scenario
+      const { name, rate: rates, ledger, responseTime: time } = scenario
       return [
-        status === 'failed' ? '❌' : MARKS[verdict],
+        MARKS[outcomeOf(scenario)],
         plain(name),
         rate(rates.achieved, rateUnitOf(scenario)),
         percent(ledger.completed === 0 ? null : ledger.failed / ledger.completed),

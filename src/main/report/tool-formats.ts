@@ -7,6 +7,7 @@ import type { Point, StepPoint, Summary } from '../../shared/results/summary.ts'
 import { thresholdValue } from '../../shared/results/labels.ts'
 import { allThresholds } from '../../shared/results/scenarios/all-thresholds.ts'
 import { shownThreshold } from '../../shared/results/threshold-value.ts'
+import { endedWithoutResponse } from '../../shared/results/outcome.ts'
 import { wasStopped } from '../../shared/results/run-length.ts'
 import { comparisonText } from '../../shared/compare/change-text.ts'
 import type { Comparison } from '../../shared/compare/compare.ts'
@@ -63,7 +64,7 @@ function targetsOf({ run, scenarios }: Summary): string {
 function troubleOf({ status, verdict, sentence }: Summary): string | null {
   if (status === 'failed') return 'could not run'
   if (verdict === 'not-trustworthy') return 'not trustworthy'
-  return verdict === 'no-thresholds' && sentence.key.startsWith('verdict.no-response') ? 'no response' : null
+  return endedWithoutResponse({ verdict, sentence }) ? 'no response' : null
 }
 
 /** Adds a skipped test if the run was stopped early, so that it does not look like a complete success. */

@@ -12,16 +12,14 @@ export const reportText = {
   'report.no-thresholds': { en: 'Finished', 'zh-CN': '已完成' },
   'report.not-trustworthy': { en: 'Not trustworthy', 'zh-CN': '结果不可信' },
   'report.aborted': { en: 'Stopped', 'zh-CN': '已停止' },
+  'report.no-response': { en: 'No response', 'zh-CN': '无响应' },
   'report.could-not-run': { en: 'Could not run', 'zh-CN': '无法运行' },
 
   'report.say.rate': {
-    en: 'The target responded to {achieved}; {target} were planned.',
-    'zh-CN': '目标 {target}，实际应答 {achieved}。',
+    en: 'The run achieved {achieved}; the target rate was {target}.',
+    'zh-CN': '目标速率 {target}，实际达到 {achieved}。',
   },
-  'report.say.closed': {
-    en: 'The target responded to {achieved} from virtual users.',
-    'zh-CN': '虚拟用户得到的应答为 {achieved}。',
-  },
+  'report.say.closed': { en: 'The virtual users achieved {achieved}.', 'zh-CN': '虚拟用户达到 {achieved}。' },
   'report.say.requests': { en: 'That is {requests}.', 'zh-CN': '即 {requests}。' },
   'report.say.latency': {
     en: 'Half of the responses took at most {p50}, 99% at most {p99}.',

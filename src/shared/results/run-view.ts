@@ -231,11 +231,6 @@ const TONES: Record<Verdict, RunView['tone']> = {
   'not-trustworthy': 'warn',
 }
 
-/** Whether a run without thresholds has ended without any response. It has not failed, but it has not gone well. */
-export function endedWithoutResponse({ verdict, sentence }: Pick<Run, 'verdict' | 'sentence'>): boolean {
-  return verdict === 'no-thresholds' && sentence?.key.startsWith('verdict.no-response') === true
-}
-
 export function toneOf({
   status,
   verdict,

@@ -21,6 +21,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { elapsed, latency, percent, rate } from '../../../shared/format.ts'
 import { comparisonText as comparisonWords } from '../../../shared/locales/comparison.ts'
 import { wordsIn } from '../../../shared/locales/words.ts'
+import { OUTCOME_MARKS, outcomeOf } from '../../../shared/results/outcome.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { masked } from '../../../shared/task/mask-spec.ts'
 import { rateUnit } from '../../../shared/task/steps.ts'
@@ -31,8 +32,6 @@ import { ResultFile, unwritable } from '../output/result-file.ts'
 import { renderSummary } from '../output/summary.ts'
 import { fit, languageOf, localTime, pad, painter, visible } from '../output/terminal.ts'
 import { requireFailOn } from './baseline-gate.ts'
-
-const VERDICT_MARKS = { passed: '✓', failed: '✕', 'no-thresholds': '■', 'not-trustworthy': '▲' } as const
 
 /** `stampede history`: lists the stored runs, newest first, or prints the summary of one run. */
 export async function history(
@@ -56,7 +55,7 @@ async function listRuns(flags: StoreFlags & { limit: string }): Promise<number> 
 }
 
 function runLine(run: Run): string {
-  const mark = run.verdict === null ? (run.endedAt === null ? '●' : '■') : VERDICT_MARKS[run.verdict]
+  const mark = run.endedAt === null ? '●' : OUTCOME_MARKS[outcomeOf(run)].mark
   const figures =
     run.headline === null
       ? run.status

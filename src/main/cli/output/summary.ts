@@ -12,12 +12,13 @@ import { displayWidth, fit, nameWidth, pad, painter } from './terminal.ts'
 import { eventLine, isPrinted, words, type Word } from './words.ts'
 import { busyUsers } from '../../../shared/results/busy-users.ts'
 import { rateUnitOf, requestRateOf } from '../../../shared/results/iterations.ts'
+import { OUTCOME_MARKS, outcomeOf, type Outcome } from '../../../shared/results/outcome.ts'
 import { metricText } from '../../../shared/results/metric-text.ts'
 import { thresholdValue } from '../../../shared/results/labels.ts'
 import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { shownThreshold } from '../../../shared/results/threshold-value.ts'
-import { scenarioRows, stepsOfScenarios } from './scenario-rows.ts'
+import { STATE_STYLES, scenarioRows, stepsOfScenarios } from './scenario-rows.ts'
 
 type Paint = ReturnType<typeof painter>
 
@@ -90,20 +91,21 @@ function subject({ run, scenarios }: Summary, word: (word: Word) => string): str
   return scenarios === undefined ? `${run.method} ${run.target}` : `${scenarios.length} ${word('scenarios')}`
 }
 
+const HEADLINES: Record<Outcome, Word> = {
+  passed: 'PASSED',
+  failed: 'FAILED',
+  'could-not-run': 'FAILED',
+  'no-response': 'NO_RESPONSE',
+  'not-trustworthy': 'UNTRUSTED',
+  'no-thresholds': 'FINISHED',
+  aborted: 'ABORTED',
+}
+
 function headline(summary: Summary, language: Language, paint: Paint): string {
-  const word = words(language)
-  const text = translate(language, summary.sentence)
-  if (summary.status === 'failed') return ` ${paint('red', `✕ ${word('FAILED')}`)}   ${text}`
-  switch (summary.verdict) {
-    case 'not-trustworthy':
-      return ` ${paint('yellow', `▲ ${word('UNTRUSTED')}`)}   ${text}`
-    case 'failed':
-      return ` ${paint('red', `✕ ${word('FAILED')}`)}   ${text}`
-    case 'passed':
-      return ` ${paint('green', `✓ ${word('PASSED')}`)}   ${text}`
-    case 'no-thresholds':
-      return ` ${paint('cyan', `■ ${summary.status === 'aborted' ? word('ABORTED') : word('FINISHED')}`)}   ${text}`
-  }
+  const outcome = outcomeOf(summary)
+  const { mark, tone } = OUTCOME_MARKS[outcome]
+  const label = paint(STATE_STYLES[tone], `${mark} ${words(language)(HEADLINES[outcome])}`)
+  return ` ${label}   ${translate(language, summary.sentence)}`
 }
 
 function ofPlan(summary: Summary, word: (word: Word) => string): string {

@@ -66,6 +66,7 @@ const WORDS = {
   PASSED: { en: 'PASSED', 'zh-CN': '通过' },
   FAILED: { en: 'FAILED', 'zh-CN': '未通过' },
   FINISHED: { en: 'FINISHED', 'zh-CN': '已完成' },
+  NO_RESPONSE: { en: 'NO RESPONSE', 'zh-CN': '无响应' },
   UNTRUSTED: { en: 'NOT TRUSTWORTHY', 'zh-CN': '结果不可信' },
   ABORTED: { en: 'ABORTED', 'zh-CN': '已中止' },
 } as const satisfies Record<string, Record<Language, string>>

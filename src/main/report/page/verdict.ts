@@ -4,6 +4,8 @@ import { METRICS } from '../../../shared/compare/metrics.ts'
 import { bytes, bytesPerSecond, count, countShort, elapsed, latency, percent, rate } from '../../../shared/format.ts'
 import { rateUnitOf, requestRateOf } from '../../../shared/results/iterations.ts'
 import type { JudgedThreshold } from '../../../shared/results/evidence.ts'
+import { OUTCOME_MARKS, outcomeOf } from '../../../shared/results/outcome.ts'
+import { answersOf } from '../../../shared/results/answers.ts'
 import { measuredMs } from '../../../shared/results/run-length.ts'
 import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
@@ -34,27 +36,17 @@ export function head(view: ReportView): Markup {
   </header>${verdict(view)}`
 }
 
-const VERDICT_MARKS = {
-  passed: ['✓', 'ok'],
-  failed: ['✕', 'bad'],
-  'no-thresholds': ['■', 'plain'],
-  'not-trustworthy': ['▲', 'warn'],
-} as const
-
 /** The verdict of a scenario as a symbol with its name for screen readers. */
-export function verdictMark({ status, verdict }: Pick<Summary, 'status' | 'verdict'>, words: ReportWords): Markup {
-  const [mark, tone] = status === 'failed' ? (['✕', 'bad'] as const) : VERDICT_MARKS[verdict]
-  return html`<span class="mark ${tone}" role="img" aria-label="${wordOf({ status, verdict }, words)}">${mark}</span>`
+export function verdictMark(scenario: Pick<Summary, 'status' | 'verdict' | 'sentence'>, words: ReportWords): Markup {
+  const outcome = outcomeOf(scenario)
+  const { mark, tone } = OUTCOME_MARKS[outcome]
+  return html`<span class="mark ${tone}" role="img" aria-label="${words(`report.${outcome}`)}">${mark}</span>`
 }
 
 function verdict({ data: { summary }, language, words, sentence }: ReportView): Markup {
-  const [mark, tone] = summary.status === 'failed' ? (['✕', 'bad'] as const) : VERDICT_MARKS[summary.verdict]
-  return html`<section class="verdict ${tone}" aria-labelledby="verdict"><h2 id="verdict"><span aria-hidden="true">${mark}</span> ${wordOf(summary, words)}</h2><p>${[sentence(summary.sentence), ...sentences(summary, words)].join(language === 'zh-CN' ? '' : ' ')}</p></section>`
-}
-
-function wordOf({ status, verdict: word }: Pick<Summary, 'status' | 'verdict'>, words: ReportWords): string {
-  if (status === 'failed') return words('report.could-not-run')
-  return word === 'no-thresholds' && status === 'aborted' ? words('report.aborted') : words(`report.${word}`)
+  const outcome = outcomeOf(summary)
+  const { mark, tone } = OUTCOME_MARKS[outcome]
+  return html`<section class="verdict ${tone}" aria-labelledby="verdict"><h2 id="verdict"><span aria-hidden="true">${mark}</span> ${words(`report.${outcome}`)}</h2><p>${[sentence(summary.sentence), ...sentences(summary, words)].join(language === 'zh-CN' ? '' : ' ')}</p></section>`
 }
 
 /** Additional sentences: since when a threshold failed, what was sent, and whether the result can be trusted. */
@@ -65,7 +57,7 @@ function sentences(summary: Figures, words: ReportWords): string[] {
     responseTime,
     health,
   } = summary
-  if (ledger.completed === 0) return []
+  if (ledger.completed === 0 || answersOf(ledger, summary.errors, summary.statusCodes) === 0) return []
   const unit = rateUnitOf(summary)
   const failing = allThresholds(summary).find(({ ok, failingSinceMs }) => !ok && failingSinceMs !== null)
   const said = [

@@ -1,7 +1,7 @@
 import type { Change } from '../../../shared/compare/compare.ts'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
 import { answersOf } from '../../../shared/results/answers.ts'
-import { endedWithoutResponse } from '../../../shared/results/run-view.ts'
+import { endedWithoutResponse } from '../../../shared/results/outcome.ts'
 import type { Run, RunView } from '../../../shared/results/run.ts'
 import type { TaskStatus } from '../../../shared/task/task.ts'
 import type { Verdict } from '../../../shared/results/summary.ts'
