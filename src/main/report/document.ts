@@ -17,10 +17,10 @@ export function renderReport(input: ReportInput): string {
   const parts = [input.summary, ...scenarios]
   const sentences = [...parts.map(({ sentence }) => sentence), ...(input.baseline?.warnings ?? [])]
   const failures = parts.flatMap(({ errors }) => errors.flatMap((group) => [group, ...group.samples]))
-  const data = packReport(
-    input,
-    textsFor([...sentences, ...failures.flatMap(({ messages }) => Object.values(messages ?? {}))]),
+  const fields = [...failures, ...input.summary.health.problems].flatMap(({ messages }) =>
+    Object.values(messages ?? {}),
   )
+  const data = packReport(input, textsFor([...sentences, ...fields]))
   const view = viewReport(data)
   return htmlDocument({
     language: data.language,

@@ -1,5 +1,6 @@
 import type { MessageData, Translatable } from '../messages/message.ts'
 import type { ErrorKind } from '../errors.ts'
+import type { HealthRange } from './health-ranges.ts'
 import type { HealthKind, ErrorSample } from './sample.ts'
 
 /**
@@ -317,10 +318,7 @@ export interface Summary {
     loopLagMsP99: number
     lostAtMs: number | null
   }[]
-  health: {
-    ok: boolean
-    problems: { atMs: number; untilMs: number; node: string; kind: HealthKind; detail: string; others?: true }[]
-  }
+  health: { ok: boolean; problems: HealthRange[] }
   events: RunEvent[]
   points: Point[]
   /** For a task with scenarios: the result of each, in the order of the task. `steps` has one row for each of them. */

@@ -5,6 +5,7 @@ import { msg } from '../../../src/shared/messages/en/results.ts'
 import { createHash } from 'node:crypto'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
+import { msg as engineMsg } from '../../../src/shared/messages/en/engine.ts'
 import { packReport, summaryIn } from '../../../src/main/report/page/data.ts'
 import { renderReport } from '../../../src/main/report/document.ts'
 import { escapeText, html, jsonIn } from '../../../src/main/report/page/markup.ts'
@@ -161,6 +162,15 @@ test('transactions have a table of their own below the steps', () => {
   expect(holding('order')).not.toContain('>checkout<')
   expect(holding('checkout')).toContain('>Executed<')
   expect(tablesOf(steps.slice(0, 2)).some((table) => table.includes('>Executed<'))).toBe(false)
+})
+
+test('problems of the generator are in the language of the report', () => {
+  const late = texts({ detail: engineMsg('health.sentLate', { ms: 5.5 }) })
+  const problems = [{ atMs: 0, untilMs: 1000, kind: 'schedule-lag' as const, node: 'vm', ...late }]
+  const page = (language: 'en' | 'zh-CN'): string =>
+    renderReport(reportInput({ ...HOUR, health: { ok: false, problems } }, { language })).replace(/<script[^]*/, '')
+  expect(page('en')).toContain('sent late by 5.5 ms')
+  expect(page('zh-CN')).toContain('发送滞后 5.5 ms')
 })
 
 test('metrics of a script are in a table, in both languages', () => {

@@ -1,4 +1,4 @@
-import { translate } from '../../../shared/locales/translate.ts'
+import { translate, translateField } from '../../../shared/locales/translate.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import type { Notice } from '../../../shared/contract/contract.ts'
 import { count, elapsed, latency, percent, rate } from '../../../shared/format.ts'
@@ -120,7 +120,7 @@ export class LiveView {
     const times = `${elapsed(view.elapsedMs)}${view.plannedMs === null ? '' : ` / ${elapsed(view.plannedMs)}`}`
     const groups = view.errors
       .slice(0, 3)
-      .map((group) => `${group.message} ${count(group.count)}`)
+      .map((group) => `${translateField(this.#options.language, group, 'message')} ${count(group.count)}`)
       .join('   ')
     return [
       fit(` ${paint('bold', view.run.taskName)}  ${subject(view, word)}`, this.#columns() + 8),

@@ -1,5 +1,5 @@
 import { measuredMs } from '../../../shared/results/run-length.ts'
-import { translate } from '../../../shared/locales/translate.ts'
+import { translate, translateField } from '../../../shared/locales/translate.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { changeText, metricValue } from '../../../shared/compare/change-text.ts'
 import type { Comparison } from '../../../shared/compare/compare.ts'
@@ -34,6 +34,7 @@ export function renderSummary(
   const word = words(language)
   const row = (label: Word | '', ...cells: string[]): string =>
     `   ${paint('dim', pad(label === '' ? '' : word(label), 12))}${cells.join('')}`
+  const against = baseline === null ? null : { baseline, words: wordsIn(language, comparisonText) }
   const lines = [
     '',
     headline(summary, language, paint),
@@ -57,21 +58,20 @@ export function renderSummary(
       bytesPerSecond((summary.bytes.received * 1000) / measuredMs(summary)),
     ),
     row('errors', pad(count(summary.requests.failed), 14), percent(errorRatio(summary))),
-    '',
-    row('latency', paint('dim', summary.run.model === 'open' ? word('responseNote') : word('closedNote'))),
-    ...distribution(
-      summary,
-      word,
-      paint,
-      baseline === null ? null : { baseline, words: wordsIn(language, comparisonText) },
-    ),
+    ...(summary.responseTime.max === null
+      ? []
+      : [
+          '',
+          row('latency', paint('dim', summary.run.model === 'open' ? word('responseNote') : word('closedNote'))),
+          ...distribution(summary, word, paint, against),
+        ]),
     ...(baseline?.warnings ?? []).map((warning) => row('', paint('yellow', '▲ '), translate(language, warning))),
     ...streamRows(summary, row, word),
     ...scenarioRows(summary, row, word, paint),
     ...stepRows(summary.scenarios === undefined ? summary.steps : stepsOfScenarios(summary), row, word, paint),
     ...metricRows(summary, row),
     '',
-    ...errorRows(summary, row, word),
+    ...errorRows(summary, row, language),
     ...busyUserRows(summary, spec, row, language),
     ...thresholdRows(summary, row, word, paint),
     ...checkRows(summary, row, paint),
@@ -79,7 +79,7 @@ export function renderSummary(
     ...summary.events
       .filter(isPrinted)
       .map((event, index) => row(index === 0 ? 'events' : '', eventLine(event, language))),
-    row('sender', generatorLine(summary, word, paint)),
+    ...generatorLines(summary, language, paint).map((text, index) => row(index === 0 ? 'sender' : '', text)),
     row('lane', summary.run.lane),
     '',
   ]
@@ -104,8 +104,10 @@ const HEADLINES: Record<Outcome, Word> = {
 function headline(summary: Summary, language: Language, paint: Paint): string {
   const outcome = outcomeOf(summary)
   const { mark, tone } = OUTCOME_MARKS[outcome]
-  const label = paint(STATE_STYLES[tone], `${mark} ${words(language)(HEADLINES[outcome])}`)
-  return ` ${label}   ${translate(language, summary.sentence)}`
+  const label = words(language)(HEADLINES[outcome])
+  // Some sentences begin with the label, because they also stand alone.
+  const text = translate(language, summary.sentence).replace(new RegExp(`^${label}(: |：)`, 'i'), '')
+  return ` ${paint(STATE_STYLES[tone], `${mark} ${label}`)}   ${text}`
 }
 
 function ofPlan(summary: Summary, word: (word: Word) => string): string {
@@ -249,13 +251,17 @@ function metricRows({ metrics = [] }: Summary, row: Row): string[] {
   return ['', ...rows]
 }
 
-function errorRows(summary: Summary, row: Row, word: (word: Word) => string): string[] {
+function errorRows(summary: Summary, row: Row, language: Language): string[] {
+  const word = words(language)
   const rows = summary.errors
     .slice(0, 8)
     .map((group, index) =>
       row(
         index === 0 ? 'errors' : '',
-        pad(fit(`${group.kind === 'check' ? '' : `${group.kind}: `}${group.message}`, 46), 48),
+        pad(
+          fit(`${group.kind === 'check' ? '' : `${group.kind}: `}${translateField(language, group, 'message')}`, 46),
+          48,
+        ),
         pad(count(group.count), 10),
         `${word('first')} ${elapsed(group.firstAtMs)}`,
       ),
@@ -295,14 +301,16 @@ function checkRows({ checks }: Summary, row: Row, paint: Paint): string[] {
   const width = expressionWidth(shown)
   const rows = shown.map(({ expression, passed, failed }) =>
     failed === 0
-      ? `${paint('green', '✓')} ${pad(expression, width)} ${count(passed)}`
+      ? `${passed === 0 ? paint('dim', '–') : paint('green', '✓')} ${pad(expression, width)} ${count(passed)}`
       : `${paint('red', '✕')} ${pad(expression, width)} ${count(passed)} / ✕ ${count(failed)}`,
   )
   if (shown.length < checks.length) rows.push(`+${checks.length - shown.length}`)
   return rows.map((text, index) => row(index === 0 ? 'checks' : '', text))
 }
 
-function generatorLine(summary: Summary, word: (word: Word) => string, paint: Paint): string {
+/** Whether the generator kept up, what its delay adds to the response times, and its problems. */
+function generatorLines(summary: Summary, language: Language, paint: Paint): string[] {
+  const word = words(language)
   const cpu = Math.max(0, ...summary.points.map((point) => point.cpuPercent))
   const state = summary.health.ok ? paint('green', `✓ ${word('keptUp')}`) : paint('yellow', `▲ ${word('gaveWay')}`)
   const own = summary.generatorDelay?.p99 ?? 0
@@ -310,9 +318,15 @@ function generatorLine(summary: Summary, word: (word: Word) => string, paint: Pa
   const longestFirst = summary.health.problems.toSorted((a, b) => b.untilMs - b.atMs - (a.untilMs - a.atMs))
   const problems = [...Map.groupBy(longestFirst, ({ kind }) => kind).values()]
     .slice(0, 3)
-    .map(([longest]) => `; ${longest!.detail}`)
-    .join('')
-  return `${state}: ${word('lag')} p99 ${latency(summary.scheduleLag.p99)}, ${word('cpuMax')} ${Math.round(cpu)}%${own > 0 ? `, ${word('ownDelay')} ${latency(own)}` : ''}${problems}`
+    .map(([longest]) => longest!)
+    .toSorted((a, b) => a.atMs - b.atMs)
+  return [
+    `${state}: ${word('lag')} p99 ${latency(summary.scheduleLag.p99)}, ${word('cpuMax')} ${Math.round(cpu)}%`,
+    ...(own > 0 ? [`  ${word('ownDelay')} ${latency(own)}`] : []),
+    ...problems.map(
+      (one) => `  ${elapsed(one.atMs)}–${elapsed(one.untilMs)} ${translateField(language, one, 'detail')}`,
+    ),
+  ]
 }
 
 const NAME_WIDTH = 20

@@ -48,7 +48,7 @@ const WORDS = {
   first: { en: 'first', 'zh-CN': '首次' },
   keptUp: { en: 'kept up', 'zh-CN': '跟得上' },
   gaveWay: { en: 'sent late', 'zh-CN': '有滞后' },
-  ownDelay: { en: 'own delay in p99: up to', 'zh-CN': 'p99 中自身延迟最多' },
+  ownDelay: { en: 'own delay included in the latency p99: up to', 'zh-CN': '自身延迟使响应时间 p99 最多增加' },
   withoutDelay: { en: 'without the generator’s own delay', 'zh-CN': '不计发压端自身的延迟' },
   cpuMax: { en: 'cpu max', 'zh-CN': 'CPU 最高' },
   responseNote: { en: 'from the planned send time', 'zh-CN': '自计划时刻起' },

@@ -39,7 +39,7 @@ const LOOP_LAG_MS = 20
 const LATENESS_MS = 5
 const LATENESS_OF_MEDIAN = 0.1
 /** Shorter measurements are ignored; the last second of a run can be that short. */
-const SHORTEST_WINDOW_MS = 500
+export const SHORTEST_WINDOW_MS = 500
 
 /**
  * Returns the problems of a second in which the generator itself, not the target, limited the load.

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks'
 import type { Histogram } from '../../../shared/results/histogram.ts'
 import { processorTimes } from '../../system/container.ts'
-import { delayPercentile } from '../measure/health.ts'
+import { delayPercentile, SHORTEST_WINDOW_MS } from '../measure/health.ts'
 import type { ThreadVitals } from '../measure/health.ts'
 
 /**
@@ -10,7 +10,8 @@ import type { ThreadVitals } from '../measure/health.ts'
  */
 export class VitalsMeter {
   readonly #intervalMs: number
-  #cpu = threadCpu()
+  #cpu = { at: performance.now(), cpuMs: threadCpu() }
+  #earlierCpu = this.#cpu
   #utilization = performance.eventLoopUtilization()
   #since = performance.now()
   #lastTick = performance.now()
@@ -30,12 +31,6 @@ export class VitalsMeter {
     this.#lastTick = now
   }
 
-  /** CPU of the thread since the last {@link drain}, % of a core. */
-  get cpuPercent(): number {
-    const spent = threadCpu() - this.#cpu
-    return (100 * spent) / Math.max(1, performance.now() - this.#since)
-  }
-
   /** Returns the measurements since the last call. @param lateness in µs; is cleared. */
   drain(lateness: Histogram): ThreadVitals {
     const now = performance.now()
@@ -43,17 +38,28 @@ export class VitalsMeter {
     const utilization = performance.eventLoopUtilization()
     const vitals: ThreadVitals = {
       windowMs,
-      cpuPercent: this.cpuPercent,
+      cpuPercent: this.#cpuPercent(now),
       busyPercent: 100 * performance.eventLoopUtilization(utilization, this.#utilization).utilization,
       loopLagMs: delayPercentile(this.#blocks, windowMs),
       latenessMs: (lateness.percentile(99) ?? 0) / 1000,
     }
-    this.#cpu = threadCpu()
     this.#utilization = utilization
     this.#since = now
     this.#blocks = []
     lateness.clear()
     return vitals
+  }
+
+  /**
+   * CPU of the thread, % of a core. The system counts CPU time in steps of several milliseconds, so a short window, such
+   * as the last one of a run, is measured together with the one before it.
+   */
+  #cpuPercent(now: number): number {
+    const reading = { at: now, cpuMs: threadCpu() }
+    const from = now - this.#cpu.at < SHORTEST_WINDOW_MS ? this.#earlierCpu : this.#cpu
+    this.#earlierCpu = from
+    this.#cpu = reading
+    return (100 * (reading.cpuMs - from.cpuMs)) / Math.max(1, now - from.at)
   }
 }
 

@@ -45,15 +45,17 @@ export function generators(view: ReportView): Markup {
   )
 }
 
-function trust({ data: { summary }, seconds, words }: ReportView): Markup {
+function trust({ data: { summary }, seconds, words, sentence }: ReportView): Markup {
   const {
     health: { ok, problems },
     scheduleLag,
   } = summary
   const cpu = Math.round(seconds.reduce((most, { cpuPercent }) => Math.max(most, cpuPercent), 0))
-  const list =
-    problems.length > 0 &&
-    html`<ul>${problems.map(({ atMs, untilMs, node, detail }) => html`<li>${words('report.until', { from: elapsed(atMs), to: elapsed(untilMs), node, detail })}</li>`)}</ul>`
+  const items = problems.map(({ atMs, untilMs, node, detail: english, messages }) => {
+    const detail = messages?.['detail'] === undefined ? english : sentence(messages['detail'], english)
+    return html`<li>${words('report.until', { from: elapsed(atMs), to: elapsed(untilMs), node, detail })}</li>`
+  })
+  const list = problems.length > 0 && html`<ul>${items}</ul>`
   if (!ok) return html`<p class="trust"><b class="warn">▲ ${words('report.distrust')}</b></p>${list}`
   return html`<p class="trust"><span class="ok" aria-hidden="true">✓ </span>${words('report.trust', { lag: latency(scheduleLag.p99), cpu: `${cpu}%` })}</p>${problems.length > 0 && html`<p class="trust">${words('report.troubles')}</p>${list}`}`
 }

@@ -67,6 +67,12 @@ export function metrics({ data: { summary }, words, section }: ReportView): Mark
   )
 }
 
+/** A check that was never evaluated has neither passed nor failed. */
+function checkMark(passed: number, failed: number): Markup {
+  const [mark, tone] = failed > 0 ? ['✕', 'bad'] : passed > 0 ? ['✓', 'ok'] : ['–', 'plain']
+  return html`<span class="mark ${tone}" aria-hidden="true">${mark}</span>`
+}
+
 /** Checks and status codes, side by side. */
 export function responses({ data: { summary }, words, section }: ReportView): Markup | null {
   const shares = statusShares({ statusCodes: summary.statusCodes, totals: summary.ledger, errors: summary.errors })
@@ -79,7 +85,7 @@ export function responses({ data: { summary }, words, section }: ReportView): Ma
     { shown: percent(n / total), by: n },
   ])
   const checks = judged.map(({ expression, passed, failed }) => [
-    html`<span class="mark ${failed === 0 ? 'ok' : 'bad'}" aria-hidden="true">${failed === 0 ? '✓' : '✕'}</span><code>${expression}</code>`,
+    html`${checkMark(passed, failed)}<code>${expression}</code>`,
     { shown: count(passed), by: passed },
     { shown: count(failed), by: failed },
   ])

@@ -22,8 +22,8 @@ export interface ReportView {
   words: ReportWords
   /** Translates the cause of failed requests. */
   causeOf: (failure: { message: string } & Translatable) => string
-  /** Writes a message. */
-  sentence: (message: MessageData) => string
+  /** Writes a message. @param fallback is used if the message is unknown. */
+  sentence: (message: MessageData, fallback?: string) => string
 }
 
 export function viewReport(data: ReportData, language: Language = data.language): ReportView {
@@ -36,7 +36,7 @@ export function viewReport(data: ReportData, language: Language = data.language)
     words: reportWords(language),
     causeOf: ({ message, messages }) =>
       messages?.['message'] === undefined ? message : write(texts, messages['message'], message),
-    sentence: (message) => write(texts, message),
+    sentence: (message, fallback) => write(texts, message, fallback),
   }
 }
 

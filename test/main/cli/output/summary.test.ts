@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest'
 import { renderSummary } from '../../../../src/main/cli/output/summary.ts'
+import '../../../../src/shared/locales/load-chinese.ts'
+import { msg as engineMsg } from '../../../../src/shared/messages/en/engine.ts'
+import { msg as laneMsg } from '../../../../src/shared/messages/en/lanes.ts'
+import { texts } from '../../../../src/shared/messages/message.ts'
 import { syntheticSummary } from '../../report/report-run.ts'
 
 const summary = syntheticSummary(30, {
@@ -59,8 +63,34 @@ test('the summary names each kind of problem of the generator once, with the fig
     { atMs: 2000, untilMs: 4000, kind: 'loop-lag', detail: 'event loop late by 23 ms (p99)' },
     { atMs: 5000, untilMs: 9000, kind: 'schedule-lag', detail: 'sent late by 8.5 ms (p99)' },
   ].map((problem) => ({ ...problem, node: 'vm' }))
-  const row = rowsOf({ health: { ok: false, problems } } as never).find((one) => one.includes('sender'))!
-  expect(row.split('; ').slice(1)).toEqual(['sent late by 8.5 ms (p99)', 'event loop late by 23 ms (p99)'])
+  const rows = rowsOf({ health: { ok: false, problems } } as never).map((row) => row.trim())
+  expect(rows.filter((row) => row.includes('late by'))).toEqual([
+    '00:02–00:04 event loop late by 23 ms (p99)',
+    '00:05–00:09 sent late by 8.5 ms (p99)',
+  ])
+})
+
+test('the summary in Chinese translates errors and problems of the generator', () => {
+  const late = texts({ detail: engineMsg('health.sentLate', { ms: 5.5 }) })
+  const problems = [{ atMs: 0, untilMs: 1000, kind: 'schedule-lag' as const, node: 'vm', ...late }]
+  const cause = texts({ message: laneMsg('connection.closedNoOther') })
+  const errors = [{ kind: 'reset' as const, status: 0, count: 3, firstAtMs: 0, samples: [], ...cause }]
+  const text = renderSummary({ ...summary, errors, health: { ok: false, problems } }, 'zh-CN', false)
+  expect(text).toMatch(/reset: \p{Script=Han}/u)
+  expect(text).toMatch(/00:00–00:01 \p{Script=Han}.*5\.5/u)
+})
+
+test('the headline does not repeat its label', () => {
+  const sentence = { key: 'verdict.overload', params: { n: '7' } }
+  expect(rowsOf({ verdict: 'not-trustworthy', sentence })[1]).toMatch(/^ ▲ NOT TRUSTWORTHY {3}7 /)
+})
+
+test('without responses the summary has no table of response times, and no check counts as passed', () => {
+  const nothing = Object.fromEntries(Object.keys(summary.responseTime).map((name) => [name, null]))
+  const checks = [{ expression: 'status < 400', passed: 0, failed: 0 }]
+  const text = rowsOf({ responseTime: nothing, checks } as never).join('\n')
+  expect(text).not.toContain('p99.9')
+  expect(text).toMatch(/checks +– status < 400/)
 })
 
 test('Chinese names are not cut, although each character needs two columns', () => {

@@ -1,0 +1,20 @@
+import { performance } from 'node:perf_hooks'
+import { afterEach, expect, test, vi } from 'vitest'
+import { VitalsMeter } from '../../../../src/main/engine/threads/vitals.ts'
+import { Histogram } from '../../../../src/shared/results/histogram.ts'
+
+afterEach(() => vi.restoreAllMocks())
+
+test('a step of the CPU clock in a very short window does not look like a busy thread', () => {
+  const clock = { ms: 0, cpuMs: 0 }
+  vi.spyOn(performance, 'now').mockImplementation(() => clock.ms)
+  vi.spyOn(process, 'threadCpuUsage').mockImplementation(() => ({ user: clock.cpuMs * 1000, system: 0 }))
+  const meter = new VitalsMeter(10)
+  const cpuAt = (ms: number, cpuMs: number): number => {
+    Object.assign(clock, { ms, cpuMs })
+    return meter.drain(new Histogram()).cpuPercent
+  }
+  expect(cpuAt(1000, 900)).toBe(90)
+  expect(cpuAt(2000, 1000)).toBe(10)
+  expect(cpuAt(2001, 1004)).toBeCloseTo(10.4, 1)
+})
