@@ -180,6 +180,7 @@ export const runText = {
   'event.generator': { en: '{node} overloaded', 'zh-CN': '{node} 过载' },
 
   'error.check': { en: 'Check failed: {check}', 'zh-CN': '检查未通过：{check}' },
+  'error.status': { en: 'Unexpected status: {status}', 'zh-CN': '非预期的状态：{status}' },
   'error.first': { en: 'First at {time}. Samples:', 'zh-CN': '首次出现于 {time}。样本：' },
   'error.requestBody': { en: 'Request body in the task', 'zh-CN': '任务中的请求体' },
   'error.response': { en: 'Response', 'zh-CN': '响应' },

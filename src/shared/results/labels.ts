@@ -144,5 +144,8 @@ export function errorLabel(
   text: string,
   t: Words<RunTextKey>,
 ): string {
-  return kind === 'check' && !/^\d{3} /.test(message) ? t('error.check', { check: text }) : text
+  if (kind !== 'check') return text
+  if (!/^\d{3} /.test(message)) return t('error.check', { check: text })
+  // "200 OK" alone does not look like a failure.
+  return Number.parseInt(message) < 400 ? t('error.status', { status: text }) : text
 }

@@ -30,7 +30,7 @@ import { findRun, readRuns, shortId, withStore, type StoreFlags } from '../input
 import { EXIT } from '../output/exit-codes.ts'
 import { ResultFile, unwritable } from '../output/result-file.ts'
 import { renderSummary } from '../output/summary.ts'
-import { fit, languageOf, localTime, pad, painter, visible } from '../output/terminal.ts'
+import { displayWidth, fit, languageOf, localTime, pad, painter, visible } from '../output/terminal.ts'
 import { requireFailOn } from './baseline-gate.ts'
 
 /** `stampede history`: lists the stored runs, newest first, or prints the summary of one run. */
@@ -203,9 +203,14 @@ function compareView(comparison: Comparison, language: Language, color: boolean)
   const paint = painter(process.stdout, color)
   const verdict = (change: Change, text: string): string =>
     change === 'worse' ? paint('red', text) : change === 'better' ? paint('green', text) : text
+  const allMetrics = [comparison, ...(comparison.scenarios ?? [])].flatMap(({ metrics }) => metrics)
+  const changes = allMetrics.flatMap(({ unit, figures }) =>
+    figures.map(({ change }) => changeFigure(unit, change, words)),
+  )
+  const changeWidth = Math.max(8, ...changes.map(displayWidth))
   const changeOf = (metric: ComparedMetric, { change, noise, verdict: found }: ComparedFigure): string => {
     const bound = noise === null || found === 'not-judged' ? '' : ` ±${noiseFigure(metric.unit, noise)}`
-    return `${pad(changeFigure(metric.unit, change, words), 8)}${pad(bound, 9)} ${verdict(found, pad(`${CHANGE_MARKS[found]} ${words(`change.${found}`)}`, 14))}`
+    return `${pad(changeFigure(metric.unit, change, words), changeWidth)}${pad(bound, 9)} ${verdict(found, pad(`${CHANGE_MARKS[found]} ${words(`change.${found}`)}`, 14))}`
   }
   const heads = comparison.runs.map((_, i) => pad(LETTERS[i] ?? '', 14))
   const rowOf = (metric: ComparedMetric): string =>

@@ -1,4 +1,4 @@
-import { translate, translateField } from '../../../shared/locales/translate.ts'
+import { translate } from '../../../shared/locales/translate.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import type { Notice } from '../../../shared/contract/contract.ts'
 import { count, elapsed, latency, percent, rate } from '../../../shared/format.ts'
@@ -11,7 +11,7 @@ import { shownThreshold } from '../../../shared/results/threshold-value.ts'
 import { rateUnit } from '../../../shared/task/steps.ts'
 import { liveScenarioLines, STATE_MARKS, STATE_STYLES } from './scenario-rows.ts'
 import { fit, pad, painter, progressBar, sparkline } from './terminal.ts'
-import { eventLine, isPrinted, words } from './words.ts'
+import { causeOf, eventLine, isPrinted, words } from './words.ts'
 
 export interface LiveViewActions {
   setRate(rate: number): Promise<unknown>
@@ -120,7 +120,7 @@ export class LiveView {
     const times = `${elapsed(view.elapsedMs)}${view.plannedMs === null ? '' : ` / ${elapsed(view.plannedMs)}`}`
     const groups = view.errors
       .slice(0, 3)
-      .map((group) => `${translateField(this.#options.language, group, 'message')} ${count(group.count)}`)
+      .map((group) => `${causeOf(group, this.#options.language)} ${count(group.count)}`)
       .join('   ')
     return [
       fit(` ${paint('bold', view.run.taskName)}  ${subject(view, word)}`, this.#columns() + 8),

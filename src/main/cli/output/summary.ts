@@ -9,7 +9,7 @@ import { runText } from '../../../shared/locales/run.ts'
 import { wordsIn, type Words } from '../../../shared/locales/words.ts'
 import type { Distribution, Summary } from '../../../shared/results/summary.ts'
 import { displayWidth, fit, nameWidth, pad, painter } from './terminal.ts'
-import { eventLine, isPrinted, words, type Word } from './words.ts'
+import { causeOf, eventLine, isPrinted, words, type Word } from './words.ts'
 import { busyUsers } from '../../../shared/results/busy-users.ts'
 import { rateUnitOf, requestRateOf } from '../../../shared/results/iterations.ts'
 import { OUTCOME_MARKS, outcomeOf, type Outcome } from '../../../shared/results/outcome.ts'
@@ -258,10 +258,7 @@ function errorRows(summary: Summary, row: Row, language: Language): string[] {
     .map((group, index) =>
       row(
         index === 0 ? 'errors' : '',
-        pad(
-          fit(`${group.kind === 'check' ? '' : `${group.kind}: `}${translateField(language, group, 'message')}`, 46),
-          48,
-        ),
+        pad(fit(`${group.kind === 'check' ? '' : `${group.kind}: `}${causeOf(group, language)}`, 54), 56),
         pad(count(group.count), 10),
         `${word('first')} ${elapsed(group.firstAtMs)}`,
       ),

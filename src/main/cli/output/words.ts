@@ -1,7 +1,10 @@
 import { translateField } from '../../../shared/locales/translate.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { count, elapsed, latency, percent, rate } from '../../../shared/format.ts'
-import type { RunEvent } from '../../../shared/results/summary.ts'
+import { runText } from '../../../shared/locales/run.ts'
+import { wordsIn } from '../../../shared/locales/words.ts'
+import { errorLabel } from '../../../shared/results/labels.ts'
+import type { ErrorGroup, RunEvent } from '../../../shared/results/summary.ts'
 
 /** Labels of the terminal output in both languages. */
 const WORDS = {
@@ -141,6 +144,11 @@ const PHRASES = {
     'zh-CN': ({ node, others }) => (others === true ? `其他程序占用 ${named(node)} 的 CPU` : `${named(node)} 未跟上`),
   },
 } as const satisfies Record<RunEvent['kind'], Record<Language, Phrase>>
+
+/** The cause of a group of failures, as the console and the reports name it. */
+export function causeOf(group: ErrorGroup, language: Language): string {
+  return errorLabel(group, translateField(language, group, 'message'), wordsIn(language, runText))
+}
 
 /** `02:20 w4 lost`. */
 export function eventLine({ atMs, kind, detail, messages }: RunEvent, language: Language): string {

@@ -80,6 +80,15 @@ test('the summary in Chinese translates errors and problems of the generator', (
   expect(text).toMatch(/00:00–00:01 \p{Script=Han}.*5\.5/u)
 })
 
+test.each([
+  [200, '200 OK', 'Unexpected status: 200 OK'],
+  [503, '503 Service Unavailable', '503 Service Unavailable'],
+  [200, 'body contains "ok"', 'Check failed: body contains "ok"'],
+])('a failed check with status %i and the message %s is listed as: %s', (status, message, label) => {
+  const errors = [{ kind: 'check' as const, status, message, count: 3, firstAtMs: 0, samples: [] }]
+  expect(rowsOf({ errors }).join('\n')).toContain(`errors      ${label}  `)
+})
+
 test('the headline does not repeat its label', () => {
   const sentence = { key: 'verdict.overload', params: { n: '7' } }
   expect(rowsOf({ verdict: 'not-trustworthy', sentence })[1]).toMatch(/^ ▲ NOT TRUSTWORTHY {3}7 /)
