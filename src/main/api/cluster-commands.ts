@@ -132,7 +132,7 @@ async function measuredRates({ tasks }: Parts): Promise<Pick<Capabilities, 'meas
   const runs = await tasks.runs({ limit: LOOK_BACK_RUNS })
   const highest = (which: (run: Run) => boolean): number | null =>
     runs.reduce<number | null>(
-      (most, run) => (run.headline === null || !which(run) ? most : Math.max(most ?? 0, run.headline.achievedRate)),
+      (max, run) => (run.headline === null || !which(run) ? max : Math.max(max ?? 0, run.headline.achievedRate)),
       null,
     )
   const measuredRate = highest(({ verdict }) => verdict !== 'not-trustworthy')

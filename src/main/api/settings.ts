@@ -111,14 +111,14 @@ const PAGE = 1000
  */
 export async function applyRetention(
   store: Pick<LocalTaskStore, 'runs' | 'deleteRun' | 'bytesOfRuns'>,
-  { runs: most, days, megabytes }: Settings['retention'],
+  { runs: max, days, megabytes }: Settings['retention'],
   now: number,
 ): Promise<string[]> {
   const isFull = async (): Promise<boolean> => megabytes !== null && (await store.bytesOfRuns()) > megabytes * 1e6
-  if (most === null && days === null && !(await isFull())) return []
+  if (max === null && days === null && !(await isFull())) return []
   const deletable = await deletableRuns(store)
   const isOld = ({ startedAt }: Run, index: number): boolean =>
-    (most !== null && index >= most) || (days !== null && startedAt < now - days * DAY_MS)
+    (max !== null && index >= max) || (days !== null && startedAt < now - days * DAY_MS)
   const firstOld = deletable.findIndex(isOld)
   const deleted: string[] = []
   for (let index = deletable.length - 1; index >= 0; index--) {

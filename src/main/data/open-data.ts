@@ -58,7 +58,7 @@ async function scanKnown(
     delimiter,
     encoding,
     ...(header === undefined ? {} : { columns, header }),
-    mostContent: -1,
+    maxContent: -1,
     at: dataPath(name),
   })
   keepScanned(path, spec, scanned)

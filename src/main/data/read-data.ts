@@ -62,7 +62,7 @@ async function readEntry(
       ...rest,
       ...givenNames(written),
       format,
-      mostContent: room,
+      maxContent: room,
       at: dataPath(name),
     })
     const { hash, bytes, encoding, delimiter, columns, rows, header, content } = scanned

@@ -38,7 +38,7 @@ interface ScanOptions extends CsvOptions {
   format: 'csv' | 'jsonl'
   encoding?: DataEncoding | undefined
   /** Files up to this size are returned as text, bytes. */
-  mostContent: number
+  maxContent: number
   /** Path in the task to which problems refer. */
   at: string
 }
@@ -81,9 +81,9 @@ export async function scanFile(path: string, options: ScanOptions): Promise<Scan
     const stats = await file.stat()
     const { size, mtimeMs } = stats
     if (stats.isFIFO() || stats.isSocket()) return { ...(await readPipe(file, options)), changedAt: mtimeMs }
-    const first = Buffer.alloc(Math.min(size, Math.max(CHUNK_BYTES, options.mostContent)))
+    const first = Buffer.alloc(Math.min(size, Math.max(CHUNK_BYTES, options.maxContent)))
     await readFully(file, first)
-    const whole = size <= options.mostContent ? readWhole(first, options) : null
+    const whole = size <= options.maxContent ? readWhole(first, options) : null
     if (whole !== null) return { ...whole, changedAt: mtimeMs }
     if (isWorkbookOrArchive(first)) throw refused([notTextProblem(options.at)])
     const encoding = options.encoding ?? detectEncoding(first, first.length === size)
@@ -104,7 +104,7 @@ export async function scanFile(path: string, options: ScanOptions): Promise<Scan
 
 /** A pipe, such as `<(command)` in a shell, can be read only once. So its rows must fit into the task. */
 async function readPipe(file: FileHandle, options: ScanOptions): Promise<Omit<ScannedFile, 'changedAt'>> {
-  const bytes = Buffer.alloc(options.mostContent + 1)
+  const bytes = Buffer.alloc(options.maxContent + 1)
   const length = await readFully(file, bytes)
   const whole = length < bytes.length ? readWhole(bytes.subarray(0, length), options) : null
   if (whole === null) throw refused([problem(options.at, msg('data.pipeTooLarge'), msg('data.saveToFile'))])
@@ -126,7 +126,7 @@ async function readFully(file: FileHandle, into: Buffer): Promise<number> {
 function readWhole(bytes: Buffer, options: ScanOptions): Omit<ScannedFile, 'changedAt'> | null {
   const read = readDataBytes(options.format, bytes, options.at, options)
   if (!read.ok) throw refused(read.problems)
-  if (read.content.length > options.mostContent) return null
+  if (read.content.length > options.maxContent) return null
   const { columns, rows, content, notes, encoding, delimiter } = read
   return {
     hash: createHash('sha256').update(bytes).digest('hex'),

@@ -40,10 +40,10 @@ async function prepare(plan: EnginePlan, given: ProcessInput): Promise<void> {
 }
 
 /** Data outside the heap, such as bodies, is not limited by the heap's size. */
-function limitMemory(mostMb: number): void {
+function limitMemory(maxMb: number): void {
   setInterval(() => {
-    if (process.memoryUsage.rss() > mostMb * 2 ** 20)
-      fail(new AppError('internal', msg('process.tooMuchMemory', { most: mostMb })))
+    if (process.memoryUsage.rss() > maxMb * 2 ** 20)
+      fail(new AppError('internal', msg('process.tooMuchMemory', { most: maxMb })))
   }, MEMORY_CHECK_MS).unref()
 }
 

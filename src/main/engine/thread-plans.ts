@@ -103,11 +103,11 @@ function userLimits(load: ClosedLoad, share: Share): Limits {
 }
 
 /**
- * Divides this node's part of the limits among its threads, at least one each. @param most limit of the node itself.
+ * Divides this node's part of the limits among its threads, at least one each. @param max limit of the node itself.
  */
-function arrivalLimits(load: OpenLoad, part: number, threads: number, most: number): Limits[] {
+function arrivalLimits(load: OpenLoad, part: number, threads: number, max: number): Limits[] {
   const divide = (bound: number): number[] =>
-    split(Math.max(threads, Math.min(most, Math.round(bound * part))), Array<number>(threads).fill(1))
+    split(Math.max(threads, Math.min(max, Math.round(bound * part))), Array<number>(threads).fill(1))
   const inFlight = divide(load.maxInFlight)
   return divide(load.maxConnections).map((maxConnections, i) => ({ maxConnections, maxInFlight: inFlight[i]! }))
 }

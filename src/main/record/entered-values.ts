@@ -85,7 +85,9 @@ export class EnteredValues {
     return [...words, ...times.filter((time) => timeOf(time, at) !== null), ...ids]
   }
 
-  /** The texts that the user has typed before and after the text that the field already contained. They are new each time. */
+  /**
+   * Finds text that the user added at the start or end of a prefilled field. Each iteration generates such text anew.
+   */
   typedBeside({ within, at, value, name }: Place, { request: { method } }: Step): PlaceValue[] {
     if (method === 'GET') return []
     const sides = [within!.value.slice(0, at), within!.value.slice(at! + value.length)]

@@ -9,9 +9,9 @@ import type { Step } from './recorded-step.ts'
 export const MAX_SENT = 1000
 
 /** Keeps the most needed requests in their order. @param givesValue whether a later request needs a value from it. */
-export function mostNeeded<T extends { request: RecordedRequest }>(
+export function maxNeeded<T extends { request: RecordedRequest }>(
   steps: readonly T[],
-  most: number,
+  max: number,
   givesValue: (step: T) => boolean = () => false,
 ): T[] {
   const known = new Set<string>()
@@ -22,7 +22,7 @@ export function mostNeeded<T extends { request: RecordedRequest }>(
     const isNeeded = method !== 'GET' || headerOf(response, 'set-cookie') !== undefined || givesValue(step)
     return { step, i, need: isNeeded ? 3 : isPage ? 2 : isRepeated ? 0 : 1 }
   })
-  const left = needs.toSorted((one, other) => other.need - one.need || one.i - other.i).slice(0, most)
+  const left = needs.toSorted((one, other) => other.need - one.need || one.i - other.i).slice(0, max)
   return left.toSorted((one, other) => one.i - other.i).map(({ step }) => step)
 }
 

@@ -4,9 +4,8 @@ import type { Step } from './recorded-step.ts'
 const VERSION = /^(?:_?rev(?:ision)?|_?version|lock_?version|e_?tag|if-match)$/i
 
 /**
- * The pauses of the user after each request, ms. There is none between reading a document and saving it with its version,
- * because other users would change it in the meantime, and the site would refuse most requests. These pauses come before
- * the reading.
+ * Returns the pause after each request, ms. Pauses between reading a document and saving it with its version are moved
+ * before the reading. Otherwise other users would change the document meanwhile, and most saves would be refused.
  */
 export function pausesOf(steps: readonly Step[]): number[] {
   const pauses = steps.map(({ request: { at, durationMs } }, i) => {

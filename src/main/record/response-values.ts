@@ -75,7 +75,7 @@ export class ResponseValues {
     if (text === '0' || (place.where === 'json' && /^(?:null|true|false)$/.test(place.raw))) return null
     const key = `${place.where} ${place.name} ${place.before} ${text}`
     const times = this.#timesFixed.get(key) ?? 0
-    if (times >= mostSearches(place)) return null
+    if (times >= maxSearches(place)) return null
     const value = this.#valueIn(place, step)
     this.#timesFixed.set(key, value === null ? times + 1 : 0)
     return value
@@ -358,7 +358,7 @@ export class ResponseValues {
  * How often a value is searched for without success before it counts as fixed. Most URLs repeat the same words, such as
  * `/admin/` or `action=edit`, and forms the same settings. Ids have no limit: each use can mean another object.
  */
-function mostSearches(place: Place): number {
+function maxSearches(place: Place): number {
   if (/^(?:path|query)$/.test(place.where) && /^\D+$/.test(place.value)) return 1
   return isIdPlace(place) || place.within !== undefined || place.where === 'json' ? Infinity : 3
 }

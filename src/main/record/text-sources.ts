@@ -270,11 +270,11 @@ function hasSigns(text: string): boolean {
  * Expressions that find a value by the text before it, with more and more of that text. Numbers in the text match any
  * number.
  */
-function describedBy(rank: number, body: string, { at, length: size, isEncoded }: Occurrence, least: number): Source[] {
+function describedBy(rank: number, body: string, { at, length: size, isEncoded }: Occurrence, min: number): Source[] {
   const end = body[at + size] ?? ''
   const rest = /[\w\s]/.test(end) || end === '' ? '([\\w-]+)' : `([^${escaped(end)}<>\\s]*)`
   const sources: Source[] = []
-  for (let length = Math.max(least, 6); length <= MAX_BEFORE; length *= 2) {
+  for (let length = Math.max(min, 6); length <= MAX_BEFORE; length *= 2) {
     let from = Math.max(0, at - length)
     while (from > 0 && at - from < MAX_BEFORE && /\w/.test(body[from]!) && /\w/.test(body[from - 1]!)) from--
     const before = escaped(body.slice(from, at))

@@ -129,9 +129,9 @@ function withEdges(steps: Step[], spanMs: number): Step[] {
 }
 
 const ifEnough =
-  (least: number, pick: Figure): Figure =>
+  (min: number, pick: Figure): Figure =>
   (point) =>
-    point.completed >= least ? pick(point) : null
+    point.completed >= min ? pick(point) : null
 
 // Defined once, because functions created during each drawing would be compiled again each time.
 const LATENCY = {
@@ -234,7 +234,7 @@ function higher(one: number | null, other: number | null): number | null {
 }
 
 /** The highest number of responses in any second; 0 without points. */
-export function mostCompleted(points: readonly ChartPoint[]): number {
+export function maxCompleted(points: readonly ChartPoint[]): number {
   let most = 0
   for (const { completed } of points) most = Math.max(most, completed)
   return most

@@ -31,9 +31,9 @@ export function heatCells(points: readonly ChartPoint[], msPerPx: number, pointM
 
 /** The number of responses in the fullest cell; 0 without cells. */
 export function fullestCell(cells: readonly HeatCell[]): number {
-  let most = 0
-  for (const { count } of cells) most = Math.max(most, count)
-  return most
+  let max = 0
+  for (const { count } of cells) max = Math.max(max, count)
+  return max
 }
 
 function columnOf(atMs: number, pointMs: number, spanMs: number): number {

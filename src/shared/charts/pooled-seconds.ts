@@ -28,8 +28,8 @@ function joined(seconds: ChartPoint[]): ChartPoint {
   const last = seconds.at(-1)!
   const before = known.get(last)
   if (before?.length === seconds.length) return before.point
-  const { completed, p50, p90, p95, p99, max, mostServiceP99 } = stretchOf(seconds)!
-  const point = { ...last, completed, p50, p90, p95, p99, max, serviceP99: mostServiceP99 }
+  const { completed, p50, p90, p95, p99, max, maxServiceP99 } = stretchOf(seconds)!
+  const point = { ...last, completed, p50, p90, p95, p99, max, serviceP99: maxServiceP99 }
   known.set(last, { length: seconds.length, point })
   return point
 }

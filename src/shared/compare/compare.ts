@@ -220,7 +220,7 @@ export function changeBetween(metric: Metric, from: number, value: number): numb
 }
 
 /** Minimum size of a significant change of this metric. */
-export function leastNoise(metric: Metric): number {
+export function minNoise(metric: Metric): number {
   return metric === 'errors' ? ERROR_FLOOR : metric === 'rate' ? RATE_FLOOR : LATENCY_FLOOR
 }
 
@@ -237,7 +237,7 @@ function judge(
   const interval = one === undefined || other === undefined ? null : noiseOf(metric, model, one, other)
   if (interval === null) return { change, noise: null, verdict: 'not-judged' }
   const half = interval * widerFor(comparisons)
-  const random = Math.max(metric === 'errors' || metric === 'rate' ? half : Math.expm1(half), leastNoise(metric))
+  const random = Math.max(metric === 'errors' || metric === 'rate' ? half : Math.expm1(half), minNoise(metric))
   const noise = withDelay(random, from, value, delays)
   if (!comparable) return { change, noise, verdict: 'not-judged' }
   return { change, noise, verdict: verdictOf(metric, change, noise) }

@@ -116,9 +116,9 @@ function readAddress(value: unknown, refuse: Refuse): string | undefined {
   return refuse(msg('redisAddress.invalid'), msg('redisAddress.shortExample'))
 }
 
-function readMatching(form: RegExp, invalid: (value: Text) => Text, hint: Text, most = 1024) {
+function readMatching(form: RegExp, invalid: (value: Text) => Text, hint: Text, max = 1024) {
   return (value: unknown, refuse: Refuse): string | undefined => {
-    if (typeof value === 'string' && value.length <= most && form.test(value)) return value
+    if (typeof value === 'string' && value.length <= max && form.test(value)) return value
     return refuse(
       invalid(typeof value === 'string' && value.length <= 64 ? JSON.stringify(value) : msg('value.this')),
       hint,

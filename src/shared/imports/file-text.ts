@@ -23,17 +23,17 @@ type Open = () => Promise<ReadableStream<Uint8Array>>
 
 /**
  * Throws AppError `bad-input`.
- * @param mostOfRecording limit for a recording, in characters, if it differs from that of other files.
+ * @param maxOfRecording limit for a recording, in characters, if it differs from that of other files.
  * @param keep `responses`: keep the responses of a recording.
  */
 export async function textOfFile(
   file: Blob,
   name: string,
-  mostOfRecording = MAX_TEXT,
+  maxOfRecording = MAX_TEXT,
   keep = { responses: false },
 ): Promise<string> {
   const open = await unpacked(file, name)
-  const limits = { mostOfRecording, keep }
+  const limits = { maxOfRecording, keep }
   try {
     const text = await read(open, name, limits, null)
     return typeof text === 'string' ? text : ((await read(open, name, limits, text.encoding)) as string)
@@ -87,7 +87,7 @@ async function fromZip(file: Blob, name: string): Promise<Open> {
 async function read(
   open: Open,
   name: string,
-  { mostOfRecording, keep }: { mostOfRecording: number; keep: { responses: boolean } },
+  { maxOfRecording, keep }: { maxOfRecording: number; keep: { responses: boolean } },
   known: DataEncoding | null,
 ): Promise<string | { encoding: DataEncoding }> {
   const encoder = new TextEncoder()
@@ -110,8 +110,8 @@ async function read(
     bytes += piece.length
     characters += wanted.length
     if (bytes > MAX_BYTES) throw refused(msg('file.over4GiB', { name }), msg('file.exportLess'))
-    if (filter.isRecording && characters > mostOfRecording)
-      throw refused(msg('file.recordingTooLarge', { name, most: mostOfRecording / 2 ** 20 }), msg('file.exportLess'))
+    if (filter.isRecording && characters > maxOfRecording)
+      throw refused(msg('file.recordingTooLarge', { name, most: maxOfRecording / 2 ** 20 }), msg('file.exportLess'))
     if (!filter.isRecording && characters > MAX_TEXT)
       throw refused(msg('file.over32MiB', { name }), msg('file.exportLess'))
     // Stored as bytes, because a substring would keep the whole chunk in memory.

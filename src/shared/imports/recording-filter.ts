@@ -55,7 +55,7 @@ const MAX_OF_BODY = 2 ** 21
  * Limit for all response bodies together. Each body may use a part of what is left, so that later ones keep at least
  * their beginning. Bodies that are cut for this reason get the field `_isShortened`.
  */
-const ALL_BODIES = { most: 24 * 2 ** 20, part: 1 / 8, leastOfEach: 2 ** 13 }
+const ALL_BODIES = { most: 24 * 2 ** 20, part: 1 / 8, minOfEach: 2 ** 13 }
 /** A character that is no part of an escape sequence, so that a string can end before it. */
 const PLAIN = /[^"\\/bfnrtu\dA-Fa-f]/
 
@@ -169,7 +169,7 @@ export class RecordingFilter {
     if (this.#string === 'type') this.#type = ''
     if (this.#string !== 'body') return
     this.#left -= Math.min(this.#length, this.#limit)
-    this.#limit = Math.min(MAX_OF_BODY, Math.max(ALL_BODIES.leastOfEach, Math.floor(this.#left * ALL_BODIES.part)))
+    this.#limit = Math.min(MAX_OF_BODY, Math.max(ALL_BODIES.minOfEach, Math.floor(this.#left * ALL_BODIES.part)))
     this.#length = 0
   }
 

@@ -31,7 +31,7 @@ import type {
   Summary,
   ThresholdResult,
 } from './summary.ts'
-import { checkLabels, hasScript, iterationSpec, mostRequests } from '../task/steps.ts'
+import { checkLabels, hasScript, iterationSpec, maxRequests } from '../task/steps.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { foundParts, measuredParts, NO_STEP, type MeasuredPart } from './measured-parts.ts'
 import { TallyTotal, TIMES, type SavedTotal, type TimeName } from './tally-total.ts'
@@ -56,7 +56,7 @@ export interface Measured {
   /** The steps and transactions, in the order of `total.steps`. */
   parts: readonly MeasuredPart[]
   /** Maximum number of requests of one iteration. */
-  mostRequests: number
+  maxRequests: number
   timedChecks: readonly TimedCheck[]
   basis: RateBasis
   figures: ThresholdFigures
@@ -124,7 +124,7 @@ export class RunAggregate implements MeasuredRun {
     const isScript = hasScript(spec)
     this.#expressions = isScript ? null : checkLabels(spec)
     this.#parts = isScript ? null : measuredParts(spec)
-    this.#declaredRequests = isScript ? null : mostRequests(spec)
+    this.#declaredRequests = isScript ? null : maxRequests(spec)
     this.#timedChecks = isScript ? [] : timedChecks(spec)
     this.#limits = newLimits(spec)
     this.#watch = new ThresholdWatch(spec.thresholds, { isScript })
@@ -360,7 +360,7 @@ export class RunAggregate implements MeasuredRun {
   }
 
   /** Maximum number of requests of one iteration. A script has no such limit, so this is the mean. */
-  get #mostRequests(): number {
+  get #maxRequests(): number {
     const { requests, completed } = this.#total.counts
     return this.#declaredRequests ?? Math.ceil(requests / Math.max(1, completed))
   }
@@ -378,7 +378,7 @@ export class RunAggregate implements MeasuredRun {
     const figures = this.#figures()
     return this.#watch.results(
       figures,
-      withoutDelay(figures, this.#total, this.#delay, this.#timedChecks, this.#measured, this.#mostRequests),
+      withoutDelay(figures, this.#total, this.#delay, this.#timedChecks, this.#measured, this.#maxRequests),
       this.#endedAtMs !== null,
     )
   }
@@ -464,7 +464,7 @@ export class RunAggregate implements MeasuredRun {
       total: this.#total,
       delay: this.#delay,
       parts: this.#measured,
-      mostRequests: this.#mostRequests,
+      maxRequests: this.#maxRequests,
       timedChecks: this.#timedChecks,
       basis: this.#basis(),
       figures: this.#figures(),
@@ -558,7 +558,7 @@ export class RunAggregate implements MeasuredRun {
       completed,
       late: Math.min(this.#late, completed),
       cancelled: this.#total.counts.cancelled,
-      leastMs: leastIterationMs(this.#total),
+      minMs: minIterationMs(this.#total),
     }
   }
 
@@ -575,7 +575,7 @@ export class RunAggregate implements MeasuredRun {
  * How long an iteration would take if the target always responded as fast as it can, ms. This is the mean of its pauses
  * plus the fastest response time, but never less than the fastest iteration.
  */
-function leastIterationMs({ metrics, times: { response, lag } }: TallyTotal): number {
+function minIterationMs({ metrics, times: { response, lag } }: TallyTotal): number {
   const fastestMs = statMs(response, 'min') ?? 0
   const iterations = metrics.get(ITERATION_DURATION.name)?.values
   if (iterations == null || iterations.count === 0) return fastestMs

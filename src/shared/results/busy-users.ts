@@ -22,7 +22,7 @@ export function busyUsers(
     secret.length === 0 || rows === undefined ? [] : [{ data: name, users: rows }],
   )
   if (counts.length === 0) return null
-  const iterations = points.reduce((most, { inFlight }) => Math.max(most, inFlight), 0)
+  const iterations = points.reduce((max, { inFlight }) => Math.max(max, inFlight), 0)
   const tooFew = counts.find(({ users }) => users < iterations)
   return tooFew === undefined ? null : { ...tooFew, iterations }
 }

@@ -13,7 +13,7 @@ export interface SavedDelay {
  * An arrival counts as sent in time if it is sent within 5 % of the duration of the run, but at least 0.1 s and at most
  * 1 s. Thus a generator that sends less than 95 % of the load is detected in short runs too.
  */
-const IN_TIME = { part: 0.05, leastMs: 100, mostMs: 1000 }
+const IN_TIME = { part: 0.05, minMs: 100, maxMs: 1000 }
 /** Shorter delays are ignored, µs. */
 const NOTICEABLE_US = 1000
 /** The delay added by a saturated generator has no known limit, so the maximum of the histogram is used, µs. */
@@ -51,7 +51,7 @@ export class GeneratorDelay {
   constructor({ timeoutMs, runMs, reads }: { timeoutMs: number; runMs: number; reads: number }) {
     this.#timeoutMs = timeoutMs
     this.#reads = reads
-    this.#inTimeUs = 1000 * Math.min(IN_TIME.mostMs, Math.max(IN_TIME.leastMs, IN_TIME.part * runMs))
+    this.#inTimeUs = 1000 * Math.min(IN_TIME.maxMs, Math.max(IN_TIME.minMs, IN_TIME.part * runMs))
   }
 
   /** Throws AppError `bad-input` for a damaged histogram, without counting any part of the sample. */

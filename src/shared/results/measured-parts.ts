@@ -1,4 +1,4 @@
-import { mostRequestsOf, transactionsIn } from '../task/flow.ts'
+import { maxRequestsOf, transactionsIn } from '../task/flow.ts'
 import { fileParts } from '../task/steps.ts'
 import type { TaskSpec } from '../task/task.ts'
 import { Histogram } from './histogram.ts'
@@ -20,7 +20,7 @@ export const NO_STEP: StepTotal = { requests: 0, failed: 0, response: new Histog
 export function measuredParts({ steps = [], flow = [] }: TaskSpec): MeasuredPart[] {
   return [
     ...steps.map(({ name }) => ({ name, most: 1 })),
-    ...transactionsIn(flow).map((name) => ({ name, transaction: true as const, most: mostRequestsOf(name, flow) })),
+    ...transactionsIn(flow).map((name) => ({ name, transaction: true as const, most: maxRequestsOf(name, flow) })),
     ...fileParts(steps).map((name) => ({ name, most: 1 })),
   ]
 }

@@ -175,7 +175,7 @@ export class OpenSecond {
     const shown = steps
       .map((step, i) => ({ step, place: places[i] ?? i }))
       .filter(({ place }) => place < MAX_STEPS_PER_POINT)
-    this.#steps = shown.reduce((most, { place }) => Math.max(most, place + 1), this.#steps)
+    this.#steps = shown.reduce((max, { place }) => Math.max(max, place + 1), this.#steps)
     addSteps(
       this.times.steps,
       readSteps(shown.map(({ step }) => step)),

@@ -33,9 +33,9 @@ export interface Stretch {
   p99: number | null
   max: number | null
   /** The highest p99 of any single second, ms. It is an upper limit for the p99 of all these seconds together. */
-  mostServiceP99: number | null
-  mostLagP99: number | null
-  mostInFlight: number
+  maxServiceP99: number | null
+  maxLagP99: number | null
+  maxInFlight: number
   /** Groups of failures without samples, the most frequent first. */
   errors: ErrorGroup[]
 }
@@ -65,9 +65,9 @@ export function stretchOf(points: readonly ChartPoint[]): Stretch | null {
     p95: estimate(points, cells, 0.95, 'p95'),
     p99: estimate(points, cells, 0.99, 'p99'),
     max: highest(points, 'max'),
-    mostServiceP99: highest(points, 'serviceP99'),
-    mostLagP99: highest(points, 'lagP99'),
-    mostInFlight: highest(points, 'inFlight') ?? 0,
+    maxServiceP99: highest(points, 'serviceP99'),
+    maxLagP99: highest(points, 'lagP99'),
+    maxInFlight: highest(points, 'inFlight') ?? 0,
     errors: failuresOf(points),
   }
 }
@@ -90,14 +90,14 @@ function cellsOf(points: readonly ChartPoint[]): Float64Array {
 
 function highest(points: readonly ChartPoint[], name: Time): number | null {
   return points.reduce<number | null>(
-    (most, { [name]: value }) => (value === null || (most !== null && most >= value) ? most : value),
+    (max, { [name]: value }) => (value === null || (max !== null && max >= value) ? max : value),
     null,
   )
 }
 
 function lowest(points: readonly ChartPoint[], name: Time): number | null {
   return points.reduce<number | null>(
-    (least, { [name]: value }) => (value === null || (least !== null && least <= value) ? least : value),
+    (min, { [name]: value }) => (value === null || (min !== null && min <= value) ? min : value),
     null,
   )
 }

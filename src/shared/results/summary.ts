@@ -177,11 +177,10 @@ export interface ThresholdResult {
   /** Since when it has been failing, in ms since the start of the run; null if it is met. */
   failingSinceMs: number | null
   /**
-   * Only if the delay caused by the generators may have decided the result: the value without this delay, with which
-   * `ok` would be the opposite.
+   * The value without the delay that the generators caused. Present only if `ok` would be the opposite with this value.
    */
   withoutDelay?: number | null
-  /** Only during the run: a lower limit that is not reached yet. */
+  /** Set during the run if the threshold demands a minimum that is not reached yet. */
   pending?: true
 }
 

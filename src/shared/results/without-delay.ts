@@ -60,7 +60,7 @@ export function withoutDelay(
   const fastestMs = 2 * delay.saturated > counts.planned ? 0 : (statMs(times.service, 'min') ?? 0)
   const least = (histogram: Histogram, stat: Stat): number | null => {
     const ms = statMs(histogram, stat)
-    return ms === null ? null : Math.min(ms, Math.max(fastestMs, leastUs(histogram, delay.delays, stat) / 1000))
+    return ms === null ? null : Math.min(ms, Math.max(fastestMs, minUs(histogram, delay.delays, stat) / 1000))
   }
   const slow = timed.reduce(
     (sum, { place, ms }) =>
@@ -77,7 +77,7 @@ export function withoutDelay(
     serviceMs: (stat) => least(times.service, stat),
     firstByteMs: (stat) => {
       const ms = statMs(times.firstByte, stat)
-      return ms === null ? null : Math.min(ms, Math.max(0, leastUs(times.firstByte, delay.delays, stat) / 1000))
+      return ms === null ? null : Math.min(ms, Math.max(0, minUs(times.firstByte, delay.delays, stat) / 1000))
     },
     lagMs: (stat) => shown.lagMs(stat),
     errorRate: shown.errorRate === null ? null : Math.max(0, counts.failed - delay.failures - slow) / counts.completed,
@@ -101,7 +101,7 @@ export function withoutDelay(
           const ms = metric.stat(stat)
           return ms === null
             ? null
-            : Math.min(ms, Math.max(0, leastUs(inMicros(iterations), delay.delays, stat, most) / 1000))
+            : Math.min(ms, Math.max(0, minUs(inMicros(iterations), delay.delays, stat, most) / 1000))
         },
       }
     },
@@ -131,7 +131,7 @@ function stepWithoutDelay(
   const fastestMs = statMs(service, 'min') ?? 0
   const least = (histogram: Histogram, stat: Stat): number | null => {
     const ms = statMs(histogram, stat)
-    return ms === null ? null : Math.min(ms, Math.max(fastestMs, leastUs(histogram, delays, stat, most) / 1000))
+    return ms === null ? null : Math.min(ms, Math.max(fastestMs, minUs(histogram, delays, stat, most) / 1000))
   }
   const mayHavePassed = failures + Math.min(slow, delays.count)
   return {
@@ -155,7 +155,7 @@ function inMicros(values: ValueHistogram): Times {
  * @param most how many delays one measured time can contain: one per request. If they add up to more than `most * us`,
  * at least one of them is longer than `us`.
  */
-function leastUs(shown: Times, delays: Histogram, stat: Stat, most = 1): number {
+function minUs(shown: Times, delays: Histogram, stat: Stat, most = 1): number {
   if (delays.count === 0) return Infinity
   if (stat === 'mean') return shown.mean! - sumUpTo(delays, shown.max!) / shown.count
   if (stat === 'min') return shown.min! - most * delays.max!

@@ -78,9 +78,9 @@ function widthOf(bytes: Uint8Array, isUtf8: boolean): DataEncoding | null {
   const zeros = [0, 0] as [number, number]
   const length = Math.min(bytes.length, 4096) & ~1
   for (let i = 0; i < length; i++) if (bytes[i] === 0) zeros[i & 1]!++
-  const most = Math.max(...zeros)
-  if (length < 4 || most === 0 || most < Math.min(...zeros) * 2 || (isUtf8 && most <= length / 8)) return null
-  return zeros[1] === most ? 'utf-16le' : 'utf-16be'
+  const max = Math.max(...zeros)
+  if (length < 4 || max === 0 || max < Math.min(...zeros) * 2 || (isUtf8 && max <= length / 8)) return null
+  return zeros[1] === max ? 'utf-16le' : 'utf-16be'
 }
 
 function canBe(encoding: DataEncoding, bytes: Uint8Array, whole: boolean): boolean {

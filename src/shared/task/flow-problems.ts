@@ -107,12 +107,12 @@ function unusedStep(name: string, i: number): Problem {
 }
 
 function lengthProblems(flow: readonly FlowPart[]): Problem[] {
-  const most = sumOfFlow(flow, 'most', () => 1)
-  if (most > MAX_REQUESTS)
+  const max = sumOfFlow(flow, 'most', () => 1)
+  if (max > MAX_REQUESTS)
     return [
       problem(
         'flow',
-        msg('flow.tooLong', { count: most.toLocaleString('en') }),
+        msg('flow.tooLong', { count: max.toLocaleString('en') }),
         msg('flow.shorten', { most: MAX_REQUESTS.toLocaleString('en') }),
       ),
     ]

@@ -132,12 +132,12 @@ function readRepeat(value: unknown, path: Path, refuse: Refuse): number | string
     typeof value === 'string' || typeof value === 'number'
       ? /^(\d+)(?:\s*-\s*(\d+))?$/.exec(String(value).trim())
       : null
-  const least = Number(match?.[1])
-  const most = Number(match?.[2] ?? least)
-  if (match === null || most > MAX_REPETITIONS || Math.max(least, most) === 0)
+  const min = Number(match?.[1])
+  const max = Number(match?.[2] ?? min)
+  if (match === null || max > MAX_REPETITIONS || Math.max(min, max) === 0)
     return refuse(msg('flow.repeatInvalid', { value: show(value) }), example, path)
-  if (least > most) return refuse(msg('flow.repeatReversed', { range: `${least}-${most}` }), example, path)
-  return least === most ? least : `${least}-${most}`
+  if (min > max) return refuse(msg('flow.repeatReversed', { range: `${min}-${max}` }), example, path)
+  return min === max ? min : `${min}-${max}`
 }
 
 function readCondition(value: unknown, path: Path, refuse: Refuse): string | undefined {

@@ -13,7 +13,7 @@ export function transactionsIn(parts: readonly FlowPart[]): string[] {
 }
 
 /** Maximum number of requests that one execution of a transaction sends. */
-export function mostRequestsOf(name: string, parts: readonly FlowPart[]): number {
+export function maxRequestsOf(name: string, parts: readonly FlowPart[]): number {
   const blocks = transactionBlocks(parts).filter(({ transaction }) => transaction === name)
   return Math.max(...blocks.map((block) => sumOfFlow(block.do, 'most', () => 1)))
 }

@@ -126,9 +126,9 @@ function parseRate(
 }
 
 /** `== 0` and, for a rate, `== 1` are the ends of the range, so they can be written as bounds. Null for other values. */
-function boundOf(operator: string, number: number, most: number): Bound | null {
+function boundOf(operator: string, number: number, max: number): Bound | null {
   if (!operator.startsWith('=')) return operator as Bound
-  return number === 0 ? '<=' : number === most ? '>=' : null
+  return number === 0 ? '<=' : number === max ? '>=' : null
 }
 
 function refuseEqual(metric: string, operator: string, limit: string): ParsedThreshold {

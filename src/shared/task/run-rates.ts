@@ -16,7 +16,7 @@ export interface RateBasis {
   /** Iterations that were still in progress when the run ended. */
   cancelled: number
   /** How long an iteration takes on average if the target responds as fast as it can, including its pauses, ms. */
-  leastMs: number
+  minMs: number
 }
 
 /** When sending ends, in ms since the start of the run. Infinity if only a number of requests or a stop ends it. */
@@ -52,23 +52,23 @@ export function targetRate({ load, stopAtMs, atMs }: RateBasis): number | null {
  * of the time. The same applies if they are cancelled, after a stop or by the `gracefulStop` of a script.
  */
 export function achievedRate(basis: RateBasis): number {
-  const { load, atMs, ended, completed, cancelled, late, leastMs } = basis
+  const { load, atMs, ended, completed, cancelled, late, minMs } = basis
   if (load.model === 'closed') return atMs > load.warmupMs ? (completed * 1000) / (atMs - load.warmupMs) : 0
   const sendingMs = sendingMsOf(basis)
   if (sendingMs <= 0 || completed === 0) return 0
   const drainMs = atMs - load.warmupMs - sendingMs
-  const usableMs = sendingMs * finishableShare(load, sendingMs, leastMs)
+  const usableMs = sendingMs * finishableShare(load, sendingMs, minMs)
   if (drainMs <= 0 && !(ended && cancelled > 0))
     return (completed * 1000) / (ended ? sendingMs : Math.max(usableMs, sendingMs / 2))
   const whileSending = usableMs > 0 ? (completed - late) / usableMs : Infinity
-  const lowest = completed / (sendingMs + Math.max(0, drainMs - leastMs))
+  const lowest = completed / (sendingMs + Math.max(0, drainMs - minMs))
   const highest = (completed + cancelled) / sendingMs
   return 1000 * Math.min(highest, Math.max(lowest, whileSending))
 }
 
 /** The share of the arrivals after the warm-up that were due early enough to be completed within `sendingMs`. */
-function finishableShare({ profile, warmupMs }: OpenLoad, sendingMs: number, leastMs: number): number {
+function finishableShare({ profile, warmupMs }: OpenLoad, sendingMs: number, minMs: number): number {
   const dueWithin = (ms: number): number => cumulative(profile, warmupMs + ms) - cumulative(profile, warmupMs)
   const all = dueWithin(sendingMs)
-  return all > 0 ? dueWithin(Math.max(0, sendingMs - leastMs)) / all : 1
+  return all > 0 ? dueWithin(Math.max(0, sendingMs - minMs)) / all : 1
 }

@@ -171,12 +171,12 @@ function readExtraction(name: string, expression: unknown, refuse: Refuse): stri
 function readThinkTime(value: unknown, refuse: Refuse): string | undefined {
   const parsed = typeof value === 'string' || typeof value === 'number' ? parseThinkTime(String(value)) : null
   if (parsed === null) return refuse(msg('step.pauseInvalid', { value: show(value) }), THINK_EXAMPLE)
-  if (parsed.leastMs > parsed.mostMs)
+  if (parsed.minMs > parsed.maxMs)
     return refuse(
       msg('step.pauseReversed'),
-      msg('hint.writePlain', { text: formatThinkTime({ leastMs: parsed.mostMs, mostMs: parsed.leastMs }) }),
+      msg('hint.writePlain', { text: formatThinkTime({ minMs: parsed.maxMs, maxMs: parsed.minMs }) }),
     )
-  return parsed.mostMs > MAX_THINK_MS ? refuse(msg('step.pauseTooLong'), THINK_EXAMPLE) : formatThinkTime(parsed)
+  return parsed.maxMs > MAX_THINK_MS ? refuse(msg('step.pauseTooLong'), THINK_EXAMPLE) : formatThinkTime(parsed)
 }
 
 export function readWeight(value: unknown, refuse: Refuse): number | undefined {

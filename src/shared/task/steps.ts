@@ -149,11 +149,11 @@ export function gracefulStopMs(script: ScriptSpec): number {
 }
 
 function longestPauseMs({ thinkTime }: StepSpec): number {
-  return parseThinkTime(thinkTime ?? '0ms')?.mostMs ?? 0
+  return parseThinkTime(thinkTime ?? '0ms')?.maxMs ?? 0
 }
 
 /** Maximum number of requests that one iteration sends, without redirects. A script has no such limit. */
-export function mostRequests(spec: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): number {
+export function maxRequests(spec: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): number {
   return spec.steps === undefined ? 1 : highestSum(spec, () => 1)
 }
 
@@ -177,19 +177,19 @@ function highestSum(
  * are equal.
  */
 export interface ThinkTime {
-  leastMs: number
-  mostMs: number
+  minMs: number
+  maxMs: number
 }
 
 /** Parses `500ms` or `1s-3s`; null if it is neither. */
 export function parseThinkTime(text: string): ThinkTime | null {
-  const [least = '', most = least, ...rest] = text.split(/\s*(?:-|–|\.\.|\bto\b)\s*/)
-  const leastMs = parseDuration(least)
-  const mostMs = parseDuration(most)
-  return leastMs === null || mostMs === null || rest.length > 0 ? null : { leastMs, mostMs }
+  const [min = '', max = min, ...rest] = text.split(/\s*(?:-|–|\.\.|\bto\b)\s*/)
+  const minMs = parseDuration(min)
+  const maxMs = parseDuration(max)
+  return minMs === null || maxMs === null || rest.length > 0 ? null : { minMs, maxMs }
 }
 
 /** Writes a pause in its canonical form. */
-export function formatThinkTime({ leastMs, mostMs }: ThinkTime): string {
-  return leastMs === mostMs ? formatDuration(leastMs) : `${formatDuration(leastMs)}-${formatDuration(mostMs)}`
+export function formatThinkTime({ minMs, maxMs }: ThinkTime): string {
+  return minMs === maxMs ? formatDuration(minMs) : `${formatDuration(minMs)}-${formatDuration(maxMs)}`
 }

@@ -78,20 +78,19 @@ export function readCount(least: number, most: number) {
 }
 
 /** Reads any duration that `duration.ts` accepts, within the limits (ms), and returns its canonical text. */
-export function readDuration(leastMs: number, mostMs = MAX_DURATION_MS) {
+export function readDuration(minMs: number, maxMs = MAX_DURATION_MS) {
   return (value: unknown, refuse: Refuse): string | undefined => {
     const ms = typeof value === 'string' || typeof value === 'number' ? parseDuration(value) : null
     if (ms === null) return refuse(msg('duration.invalid', { value: show(value) }), durationHint(value))
-    if (ms < leastMs)
-      return refuse(msg('number.tooLow', { least: formatDuration(leastMs) }), msg('duration.shortExample'))
-    return ms > mostMs
-      ? refuse(msg('number.tooHigh', { most: formatDuration(mostMs) }), msg('duration.shorten'))
+    if (ms < minMs) return refuse(msg('number.tooLow', { least: formatDuration(minMs) }), msg('duration.shortExample'))
+    return ms > maxMs
+      ? refuse(msg('number.tooHigh', { most: formatDuration(maxMs) }), msg('duration.shorten'))
       : formatDuration(ms)
   }
 }
 
 /** Reads one line of text, trimmed, without control characters and of limited length. */
-export function readLine(what: Text, mostCharacters: number) {
+export function readLine(what: Text, maxCharacters: number) {
   return (value: unknown, refuse: Refuse): string | undefined => {
     const text = typeof value === 'number' || typeof value === 'boolean' ? String(value) : value
     if (typeof text !== 'string')
@@ -99,8 +98,8 @@ export function readLine(what: Text, mostCharacters: number) {
     if (/[\u0000-\u001f\u007f]/.test(text) || !text.isWellFormed())
       return refuse(msg('field.controlCharacters', { name: what }), msg('hint.oneLine'))
     if (text.trim() === '') return refuse(msg('field.empty', { name: what }), msg('hint.writeOrOmit'))
-    return text.length > mostCharacters
-      ? refuse(msg('field.tooLong', { name: what, most: mostCharacters }), msg('hint.shorten'))
+    return text.length > maxCharacters
+      ? refuse(msg('field.tooLong', { name: what, most: maxCharacters }), msg('hint.shorten'))
       : text.trim()
   }
 }

@@ -26,10 +26,7 @@ export function limitingData(spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 
   const unique = Object.entries(spec.data ?? {}).flatMap(([name, { mode, rows }]) =>
     mode === 'unique' && rows !== undefined && used.has(name) ? [{ name, rows }] : [],
   )
-  return unique.reduce<LimitingData | null>(
-    (least, data) => (least === null || data.rows < least.rows ? data : least),
-    null,
-  )
+  return unique.reduce<LimitingData | null>((min, data) => (min === null || data.rows < min.rows ? data : min), null)
 }
 
 /**

@@ -48,7 +48,7 @@ test('server facts that Redis does not reveal are null', async () => {
     isReplica: false,
     policy: null,
     usedBytes: 0,
-    mostBytes: 0,
+    maxBytes: 0,
   })
   expect(await factsFrom('redis_version:7.2.4\r\nvalkey_version:8.0.1\r\nrole:slave\r\n')).toEqual({
     name: 'Valkey',
@@ -56,7 +56,7 @@ test('server facts that Redis does not reveal are null', async () => {
     isReplica: true,
     policy: null,
     usedBytes: 0,
-    mostBytes: 0,
+    maxBytes: 0,
   })
 })
 

@@ -107,9 +107,9 @@ describe('stretchOf', () => {
       failed: 4,
       dropped: 3,
       errorRate: 4 / 6,
-      mostInFlight: 9,
-      mostLagP99: 0.2,
-      mostServiceP99: 7,
+      maxInFlight: 9,
+      maxLagP99: 0.2,
+      maxServiceP99: 7,
       errors: [
         { ...answered, message: 'other', count: 5 },
         { ...refused, count: 2 },
@@ -126,7 +126,7 @@ describe('stretchOf', () => {
       p50: null,
       p99: null,
       max: null,
-      mostLagP99: null,
+      maxLagP99: null,
       errors: [],
     })
   })

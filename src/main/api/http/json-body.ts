@@ -10,18 +10,18 @@ export type JsonBody = { ok: true; value: unknown } | { ok: false; status: numbe
 /**
  * Reads the JSON body of a command. The JSON content type is required, because another site can send it only after a
  * CORS preflight, which this server does not grant.
- * @param mostBytes limit of the body; by default what a task may need.
+ * @param maxBytes limit of the body; by default what a task may need.
  */
-export async function readJson(request: IncomingMessage, mostBytes: number = MAX_BYTES): Promise<JsonBody> {
+export async function readJson(request: IncomingMessage, maxBytes: number = MAX_BYTES): Promise<JsonBody> {
   const type = (request.headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase()
   if (type !== 'application/json')
     return { ok: false, status: 415, message: msg('api.notObject'), hint: msg('api.contentType') }
-  const text = await readBounded(request, mostBytes)
+  const text = await readBounded(request, maxBytes)
   if (text === null)
     return {
       ok: false,
       status: 413,
-      message: msg('api.bodyTooLarge', { most: mostBytes / 2 ** 20 }),
+      message: msg('api.bodyTooLarge', { most: maxBytes / 2 ** 20 }),
       hint: msg('api.makeSmaller'),
     }
   try {
@@ -32,14 +32,14 @@ export async function readJson(request: IncomingMessage, mostBytes: number = MAX
 }
 
 /** Returns null as soon as the body is known to be too large, without reading the rest. */
-export async function readBounded(request: IncomingMessage, mostBytes: number): Promise<string | null> {
-  if (Number(request.headers['content-length'] ?? 0) > mostBytes) return null
+export async function readBounded(request: IncomingMessage, maxBytes: number): Promise<string | null> {
+  if (Number(request.headers['content-length'] ?? 0) > maxBytes) return null
   const chunks: Buffer[] = []
   let length = 0
   // Leaving the loop must not destroy the connection, because the error response is still to be sent on it.
   for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     length += chunk.length
-    if (length > mostBytes) return null
+    if (length > maxBytes) return null
     chunks.push(chunk)
   }
   return Buffer.concat(chunks).toString()

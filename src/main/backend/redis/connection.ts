@@ -133,7 +133,7 @@ export interface ServerFacts {
   policy: string | null
   usedBytes: number
   /** `maxmemory`; 0: no limit, or unknown. */
-  mostBytes: number
+  maxBytes: number
 }
 
 type Version = readonly [major: number, minor: number]
@@ -154,7 +154,7 @@ export async function serverFacts(client: { info(): Promise<string> }): Promise<
     isReplica: field('role') === 'slave',
     policy: field('maxmemory_policy') || null,
     usedBytes: Number(field('used_memory')),
-    mostBytes: Number(field('maxmemory')),
+    maxBytes: Number(field('maxmemory')),
   }
 }
 

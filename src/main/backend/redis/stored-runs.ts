@@ -153,8 +153,8 @@ export class StoredRuns {
   }
 
   async #isNearlyFull(): Promise<boolean> {
-    const { usedBytes, mostBytes } = await this.#space.ask(async (redis) => serverFacts(redis))
-    return mostBytes > 0 && usedBytes > NEARLY_FULL * mostBytes
+    const { usedBytes, maxBytes } = await this.#space.ask(async (redis) => serverFacts(redis))
+    return maxBytes > 0 && usedBytes > NEARLY_FULL * maxBytes
   }
 
   async summary(id: string): Promise<Summary | null> {

@@ -42,7 +42,7 @@ function withoutSecrets(flag: string, value: unknown): unknown {
   return flag === 'proxy' ? maskProxy(value as string) : value
 }
 
-/** The task without requests that it repeats, and without binary data. */
+/** Prepares a task for printing: removes binary data, and the copy of the first step or scenario at its top level. */
 function readable(spec: TaskSpec): object {
   if (!hasScenarios(spec)) return withReadableRequest(spec)
   const scenarios = Object.entries(spec.scenarios).map(([name, scenario]) => [name, withReadableRequest(scenario)])

@@ -171,7 +171,7 @@ function requireServer({ skipped, format }: Imported): void {
 }
 
 function readerBeside(source: string): ReadFile {
-  return (path, most) => readNamed(foundBeside(path, source), most)
+  return (path, max) => readNamed(foundBeside(path, source), max)
 }
 
 /** Writes the paths of data files so that they are valid in a task file in another folder. */

@@ -21,11 +21,11 @@ export async function readBytes(path: string, flag: string): Promise<Buffer> {
 /**
  * Reads a file that an imported request refers to, relative to the current folder. The message of the error is the
  * reason.
- * @param most if given, only the first `most` bytes are read, and the file may have any size.
+ * @param max if given, only the first `max` bytes are read, and the file may have any size.
  */
-export function readNamed(path: string, most?: number): Uint8Array {
+export function readNamed(path: string, max?: number): Uint8Array {
   try {
-    if (most !== undefined) return readStart(path, most)
+    if (max !== undefined) return readStart(path, max)
     if (statSync(path).size <= MAX_BODY_BYTES) return readFileSync(path)
   } catch (cause) {
     throw new Error(reasonOf(cause), { cause })
@@ -33,10 +33,10 @@ export function readNamed(path: string, most?: number): Uint8Array {
   throw new Error('it is larger than 4 MiB')
 }
 
-function readStart(path: string, most: number): Uint8Array {
+function readStart(path: string, max: number): Uint8Array {
   const file = openSync(path, 'r')
   try {
-    const bytes = Buffer.alloc(most)
+    const bytes = Buffer.alloc(max)
     return bytes.subarray(0, readSync(file, bytes))
   } finally {
     closeSync(file)

@@ -94,8 +94,8 @@ export function moveTask(task: Fields, to: URL): { task: Fields; moved: string }
 function usualPlace(places: readonly Place[]): Place {
   const counts = new Map<string, number>()
   for (const { host } of places) counts.set(host, (counts.get(host) ?? 0) + 1)
-  const [[first = '', most = 0] = [], [second = '', next = 0] = []] = [...counts].sort(([, a], [, b]) => b - a)
-  if (most === next)
+  const [[first = '', max = 0] = [], [second = '', next = 0] = []] = [...counts].sort(([, a], [, b]) => b - a)
+  if (max === next)
     throw new AppError(
       'bad-input',
       `--target: it is not clear which requests to move: as many go to ${first} as to ${second}.`,

@@ -267,8 +267,8 @@ function embeddedFilesOf({ embedded }: StepSpec): EmbeddedFiles | null {
 
 /** Depends only on the iteration number, so the think time is the same on every node. */
 function pauseOf({ thinkTime }: StepSpec, seed: number): (n: number) => number {
-  const { leastMs, mostMs } = parseThinkTime(thinkTime ?? '0s') ?? { leastMs: 0, mostMs: 0 }
-  return leastMs === mostMs ? () => leastMs : (n) => leastMs + seededRandom(seed, n) * (mostMs - leastMs)
+  const { minMs, maxMs } = parseThinkTime(thinkTime ?? '0s') ?? { minMs: 0, maxMs: 0 }
+  return minMs === maxMs ? () => minMs : (n) => minMs + seededRandom(seed, n) * (maxMs - minMs)
 }
 
 /** Adds the index of the step to the paths of problems. */

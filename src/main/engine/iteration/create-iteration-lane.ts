@@ -27,7 +27,7 @@ export interface IterationLaneSettings {
   lanes: readonly LaneName[]
   options: IterationOptions
   /** Minimum for the limit of a collected body, bytes. */
-  leastBodyBytes?: number
+  minBodyBytes?: number
   pausesUsers: boolean
   /** Open model: the connection limit is split among the targets. By default, each target gets the full limit. */
   dividesConnections?: boolean
@@ -53,16 +53,16 @@ export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: St
  */
 export async function createIterationLane(
   { compiled: prepared, requests, iterations }: PreparedSteps,
-  { lanes, options, leastBodyBytes = 0, pausesUsers, dividesConnections = false, sink }: IterationLaneSettings,
+  { lanes, options, minBodyBytes = 0, pausesUsers, dividesConnections = false, sink }: IterationLaneSettings,
 ): Promise<IterationLane> {
-  const compiled = { ...prepared, maxBodyBytes: Math.max(prepared.maxBodyBytes, leastBodyBytes) }
+  const compiled = { ...prepared, maxBodyBytes: Math.max(prepared.maxBodyBytes, minBodyBytes) }
   const targets = dividesConnections ? new Set(compiled.steps.map(({ request }) => keyOf(request))).size : 1
-  const mostAtOnce = (step: number): number => (lanes[step] === 'http2' ? Infinity : MAX_AT_ONCE)
+  const maxAtOnce = (step: number): number => (lanes[step] === 'http2' ? Infinity : MAX_AT_ONCE)
   const files = filesAtOnce(compiled)
   const toSteps = laneOptions(
     options,
     compiled,
-    pausesUsers ? { perUser: Math.max(files, mostParallel(compiled, mostAtOnce)) } : { targets },
+    pausesUsers ? { perUser: Math.max(files, maxParallel(compiled, maxAtOnce)) } : { targets },
   )
   const toRedirects = withGuard(toSteps, options)
   const creators = await Promise.all(lanes.map(loadLane))
@@ -74,7 +74,7 @@ export async function createIterationLane(
     options,
     sink,
     pausesUsers,
-    mostAtOnce,
+    maxAtOnce,
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>
       isRedirect
@@ -96,9 +96,9 @@ function filesAtOnce({ steps }: CompiledSteps): number {
 }
 
 /** Maximum number of requests that an iteration has at once. */
-function mostParallel({ program }: CompiledSteps, mostAtOnce: (step: number) => number): number {
+function maxParallel({ program }: CompiledSteps, maxAtOnce: (step: number) => number): number {
   const groups = program?.groups ?? []
-  return Math.max(1, ...groups.map((steps) => Math.min(steps.length, Math.max(...steps.map(mostAtOnce)))))
+  return Math.max(1, ...groups.map((steps) => Math.min(steps.length, Math.max(...steps.map(maxAtOnce)))))
 }
 
 /**

@@ -39,7 +39,7 @@ export interface Extractor {
 }
 
 /** Finds at most this many values. */
-type FindAll = (exchange: Exchange, most: number) => readonly string[]
+type FindAll = (exchange: Exchange, max: number) => readonly string[]
 
 /**
  * @param path of the expressions in the task.
@@ -111,13 +111,13 @@ function finderOf(
     case 'body': {
       const find = compileFinder(extraction.pattern, path)
       if (extraction.near !== undefined) return nearest(find, extraction.near, sources)
-      return choosing(({ body }, most) => (body === null ? [] : find(body.toString('utf8'), most)), extraction, seed)
+      return choosing(({ body }, max) => (body === null ? [] : find(body.toString('utf8'), max)), extraction, seed)
     }
     case 'header': {
       const { name, pattern } = extraction
       const find = pattern === null ? (text: string) => [text] : compileFinder(pattern, path)
       return choosing(
-        (exchange, most) => fieldsOf(exchange, name).flatMap((field) => find(field, most)),
+        (exchange, max) => fieldsOf(exchange, name).flatMap((field) => find(field, max)),
         extraction,
         seed,
       )
@@ -126,7 +126,7 @@ function finderOf(
     case 'meta': {
       const { source, name } = extraction
       return choosing(
-        ({ body }, most) => (body === null ? [] : htmlValues(body.toString('utf8'), source, name, most)),
+        ({ body }, max) => (body === null ? [] : htmlValues(body.toString('utf8'), source, name, max)),
         extraction,
         seed,
       )
@@ -140,8 +140,8 @@ function finderOf(
 
 /** Searches only as far as the choice requires. */
 function choosing(find: FindAll, { which }: { which: Which }, seed: number): Extractor['find'] {
-  const most = typeof which === 'number' ? which : MAX_MATCHES
-  return (exchange, _, n) => own(chosen(find(exchange, most), which, seed, n) ?? null)
+  const max = typeof which === 'number' ? which : MAX_MATCHES
+  return (exchange, _, n) => own(chosen(find(exchange, max), which, seed, n) ?? null)
 }
 
 /** Searches only this many characters before or after the text. */

@@ -5,13 +5,13 @@ const FIELDS = {
   meta: { names: ['name', 'property'], value: 'content', read: tagReader(['meta']) },
 } as const
 
-/** Returns the decoded values of the form fields or meta tags with this name, in order, at most `most`. */
-export function htmlValues(html: string, tag: keyof typeof FIELDS, name: string, most: number): string[] {
+/** Returns the decoded values of the form fields or meta tags with this name, in order, at most `max`. */
+export function htmlValues(html: string, tag: keyof typeof FIELDS, name: string, max: number): string[] {
   const { names, value, read } = FIELDS[tag]
   const found: string[] = []
   read(html, (_, attributes) => {
     if (names.some((one) => attributes.get(one) === name)) found.push(attributes.get(value) ?? '')
-    return found.length < most
+    return found.length < max
   })
   return found
 }

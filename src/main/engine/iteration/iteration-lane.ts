@@ -34,7 +34,7 @@ export interface IterationLaneParts {
   /** Also pause after the last step. Used for virtual users, whose next iteration would otherwise start at once. */
   pausesUsers: boolean
   /** How many parallel requests of an iteration can be sent at once to the server of a step. */
-  mostAtOnce?: (step: number) => number
+  maxAtOnce?: (step: number) => number
   /** Decodes bodies that steps examine; without it the sink decodes them. */
   decoder?: ContentDecoder
   /**
@@ -210,11 +210,11 @@ export class IterationLane implements Lane {
     iteration.beginStep(dueAt)
     const group = program?.groups[iteration.step - steps.length]
     if (group !== undefined) {
-      const { mostAtOnce = () => Infinity } = this.#parts
+      const { maxAtOnce = () => Infinity } = this.#parts
       iteration.parallel = new ParallelSteps(
         program!.parallelSteps(group, iteration),
         (step) => this.#stepLanes[step],
-        mostAtOnce,
+        maxAtOnce,
       )
       return this.#startParallel(iteration, now)
     }

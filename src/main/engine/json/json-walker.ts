@@ -23,7 +23,7 @@ export const UNDECIDED = -2
 
 /** Finds the values of several paths in a document, in one pass that also validates the document. */
 export class JsonWalker {
-  /** For each path by its place: start and end of its values, in order. */
+  /** One list per path, with the start and end offsets of the values that were found. */
   readonly spans: number[][] = []
   readonly #root: PathNode = newNode()
   #bytes: Buffer = Buffer.alloc(0)

@@ -49,7 +49,7 @@ export function createScriptLane(
   const lane = new ScriptLane({
     ...parts,
     mayReach: withBlockedHosts(parts.mayReach, options),
-    leastIterationMs: millisecondsOf(options['minIterationDuration']) ?? 0,
+    minIterationMs: millisecondsOf(options['minIterationDuration']) ?? 0,
     spec,
     recorder,
     names,

@@ -14,15 +14,15 @@ export class ReadFailure extends Error {
 
 /** Splits the body of a gRPC response into its messages. The body can arrive in chunks of any size. */
 export class MessageReader {
-  readonly #mostBytes: number
+  readonly #maxBytes: number
   /** The beginning of the next message. */
   #parts: Buffer[] = []
   #length = 0
   /** Bytes of the next message with its prefix; 0: not known yet. */
   #wanted = 0
 
-  constructor(mostBytes: number) {
-    this.#mostBytes = mostBytes
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes
   }
 
   /** The content ends within a message. */
@@ -52,10 +52,10 @@ export class MessageReader {
   #contentOf(flag: number, bytes: Buffer): Buffer {
     if (flag === 0) return bytes
     try {
-      return gunzipSync(bytes, { maxOutputLength: this.#mostBytes })
+      return gunzipSync(bytes, { maxOutputLength: this.#maxBytes })
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE') {
-        const problem = `grpc: received message after decompression larger than max ${this.#mostBytes}`
+        const problem = `grpc: received message after decompression larger than max ${this.#maxBytes}`
         throw new ReadFailure(RESOURCE_EXHAUSTED, problem)
       }
       throw new ReadFailure(INTERNAL, 'grpc: failed to decompress the received message')
@@ -63,8 +63,8 @@ export class MessageReader {
   }
 
   #checkSize(length: number): void {
-    if (length <= this.#mostBytes) return
-    const problem = `grpc: received message larger than max (${length} vs. ${this.#mostBytes})`
+    if (length <= this.#maxBytes) return
+    const problem = `grpc: received message larger than max (${length} vs. ${this.#maxBytes})`
     throw new ReadFailure(RESOURCE_EXHAUSTED, problem)
   }
 }

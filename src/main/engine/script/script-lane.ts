@@ -38,7 +38,7 @@ export interface ScriptLaneParts extends Pick<
   /** Number of iterations that each virtual user executes; null: any free user takes the next iteration. */
   iterationsPerUser: number | null
   /** Minimum duration of an iteration. If it ends sooner, its virtual user waits for the rest of this time. */
-  leastIterationMs: number
+  minIterationMs: number
   recorder: Recorder
   /** Names that the recorder uses. */
   names: FoundNames
@@ -68,7 +68,7 @@ export class ScriptLane implements Lane {
   readonly #freePauses: number[] = []
   /** Users that have executed all of their iterations. */
   #finished = 0
-  /** Users that wait after an iteration that was shorter than `leastIterationMs`. */
+  /** Users that wait after an iteration that was shorter than `minIterationMs`. */
   readonly #waiting = new Set<ScriptUser>()
   #isClosed = false
 
@@ -190,7 +190,7 @@ export class ScriptLane implements Lane {
     while (user.groups.length > 0) user.leave()
     this.#recorder.ended(user, end, now)
     this.#release(user)
-    const restMs = this.#parts.leastIterationMs - (now - user.dueAt)
+    const restMs = this.#parts.minIterationMs - (now - user.dueAt)
     if (user.iterations === this.#parts.iterationsPerUser) {
       this.#finished++
       this.#retire(user)

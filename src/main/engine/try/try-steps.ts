@@ -70,7 +70,7 @@ export async function trySteps(
     {
       lanes: lanes.steps,
       options,
-      leastBodyBytes: SHOWN_BODY_BYTES + 1,
+      minBodyBytes: SHOWN_BODY_BYTES + 1,
       pausesUsers: true,
       sink: watch({ ...prepared, compiled }, seen, resolve),
     },

@@ -188,7 +188,7 @@ class StepBuilder {
         request: found.authorized(built[i]!, i),
         ...(Object.keys(extract).length === 0 ? {} : { extract }),
         ...(checks.length === 0 ? {} : { checks }),
-        ...(call.pause.mostMs === 0 ? {} : { thinkTime: formatThinkTime(call.pause) }),
+        ...(call.pause.maxMs === 0 ? {} : { thinkTime: formatThinkTime(call.pause) }),
         ...(someFollow && !followsRedirects(call.request) ? { follow: false as const } : {}),
         ...(continues ? { onFailure: 'continue' as const } : {}),
       }

@@ -88,8 +88,8 @@ export class FlowReader {
   /** Removes a pause at the end. It delays no request, and only matters if the number of virtual users is limited. */
   #endWithoutPause(): void {
     const { notes, script } = this.#context
-    if (this.#last === null || this.#last === 'loop' || this.#last.pause.mostMs === 0) return
-    this.#last.pause = { leastMs: 0, mostMs: 0 }
+    if (this.#last === null || this.#last === 'loop' || this.#last.pause.maxMs === 0) return
+    this.#last.pause = { minMs: 0, maxMs: 0 }
     const isLimited = [script.config, ...list(script.config['phases'])].some(
       (one) => member(one, 'maxVusers') !== undefined,
     )
@@ -135,15 +135,7 @@ export class FlowReader {
     }
     this.#cookies = { ...this.#cookies, ...record(request['cookie']) }
     const cookies = this.#cookies
-    const call: Call = {
-      name,
-      method: verb,
-      request,
-      cookies,
-      place,
-      pause: { leastMs: 0, mostMs: 0 },
-      once: this.#once,
-    }
+    const call: Call = { name, method: verb, request, cookies, place, pause: { minMs: 0, maxMs: 0 }, once: this.#once }
     this.calls.push(call)
     this.#last = call
     if (this.#lostPause !== null) this.#context.notes.skip(this.#lostPause, 'pause-after-loop')
@@ -171,8 +163,8 @@ export class FlowReader {
     if (pause === null) notes.skip(place, 'pause-unknown')
     else if (this.#last === 'loop') this.#lostPause = place
     else if (this.#last !== null) {
-      const { leastMs, mostMs } = this.#last.pause
-      this.#last.pause = { leastMs: leastMs + pause.leastMs, mostMs: mostMs + pause.mostMs }
+      const { minMs, maxMs } = this.#last.pause
+      this.#last.pause = { minMs: minMs + pause.minMs, maxMs: maxMs + pause.maxMs }
     }
     return []
   }

@@ -4,8 +4,8 @@ import { secondsOf } from './durations.ts'
 import type { ScriptValues } from './values.ts'
 
 export interface Pause {
-  leastMs: number
-  mostMs: number
+  minMs: number
+  maxMs: number
 }
 
 /** A pause (`think`), with its random part (`jitter`). Null if its length is only known during the run. */
@@ -13,8 +13,8 @@ export function pauseOf(step: Foreign, config: Foreign, values: ScriptValues): P
   const written = text(step['think']) ?? ''
   const [, from, to, unit = ''] =
     /^\{\{\s*\$randomNumber\(\s*(\d+)\s*,\s*(\d+)\s*\)\s*\}\}\s*([a-z]*)$/.exec(written.trim()) ?? []
-  const [least, most] = [from, to].map((one) => secondsOf(`${one}${unit}`))
-  if (typeof least === 'number' && typeof most === 'number') return limited(least * 1000, most * 1000)
+  const [min, max] = [from, to].map((one) => secondsOf(`${one}${unit}`))
+  if (typeof min === 'number' && typeof max === 'number') return limited(min * 1000, max * 1000)
   const seconds = secondsOf(values.fixed(written))
   if (seconds === null) return null
   const [ofHttp, ofAll] = [member(config['http'], 'defaults'), config['defaults']].map((one) =>
@@ -26,10 +26,7 @@ export function pauseOf(step: Foreign, config: Foreign, values: ScriptValues): P
   return limited(seconds * 1000 - spread, seconds * 1000 + spread)
 }
 
-function limited(leastMs: number, mostMs: number): Pause {
-  const [least, most] = [leastMs, mostMs].map((ms) => Math.round(Math.min(MAX_THINK_MS, Math.max(0, ms)))) as [
-    number,
-    number,
-  ]
-  return { leastMs: Math.min(least, most), mostMs: Math.max(least, most) }
+function limited(minMs: number, maxMs: number): Pause {
+  const [min, max] = [minMs, maxMs].map((ms) => Math.round(Math.min(MAX_THINK_MS, Math.max(0, ms)))) as [number, number]
+  return { minMs: Math.min(min, max), maxMs: Math.max(min, max) }
 }

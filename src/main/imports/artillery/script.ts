@@ -102,8 +102,8 @@ function readScenario(scenario: Foreign, config: Foreign, otherwise: string): Sc
 export function merged(value: unknown, over: unknown): unknown {
   if (over === undefined) return value
   if (Array.isArray(value) && Array.isArray(over)) {
-    const [long, most] = [value as unknown[], Math.max(value.length, over.length)]
-    return Array.from({ length: most }, (_, i) => merged(long[i], (over as unknown[])[i]))
+    const [long, max] = [value as unknown[], Math.max(value.length, over.length)]
+    return Array.from({ length: max }, (_, i) => merged(long[i], (over as unknown[])[i]))
   }
   if (!isObject(value) || !isObject(over)) return over
   const names = new Set([...Object.keys(value), ...Object.keys(over)])

@@ -17,13 +17,13 @@ export function thresholdsOf(config: Foreign, notes: ImportNotes): string[] {
   const ensure = record(config['ensure'] ?? member(config['plugins'], 'ensure'))
   const limits = [
     ...list(ensure['thresholds']).flatMap((one) =>
-      Object.entries(record(one)).map(([metric, most]) => ({ metric, operator: '<', limit: text(most) ?? '' })),
+      Object.entries(record(one)).map(([metric, max]) => ({ metric, operator: '<', limit: text(max) ?? '' })),
     ),
-    ...Object.entries(ensure).flatMap(([name, most]) =>
+    ...Object.entries(ensure).flatMap(([name, max]) =>
       name === 'maxErrorRate'
-        ? [{ metric: name, operator: '<=', limit: text(most) ?? '' }]
+        ? [{ metric: name, operator: '<=', limit: text(max) ?? '' }]
         : /^(?:min|max|mean|median|p\d+)$/.test(name)
-          ? [{ metric: `http.response_time.${name}`, operator: '<', limit: text(most) ?? '' }]
+          ? [{ metric: `http.response_time.${name}`, operator: '<', limit: text(max) ?? '' }]
           : [],
     ),
     ...list(ensure['conditions']).flatMap((one) => conditionsIn(record(one), notes)),

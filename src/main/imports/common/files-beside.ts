@@ -35,14 +35,14 @@ export class FilesBeside {
     return found ?? usual
   }
 
-  /** The first `most` characters of a data file; empty if it cannot be read. Without `encoding`, it is detected. */
-  startOf(written: string, most = 65_536, encoding?: DataEncoding): string {
+  /** The first `max` characters of a data file; empty if it cannot be read. Without `encoding`, it is detected. */
+  startOf(written: string, max = 65_536, encoding?: DataEncoding): string {
     const opened = fileNamed(written, this.#opened)
-    if (opened !== undefined) return opened.text.slice(0, most).replace(/^\ufeff/, '')
-    const length = most * MAX_BYTES_PER_CHARACTER
+    if (opened !== undefined) return opened.text.slice(0, max).replace(/^\ufeff/, '')
+    const length = max * MAX_BYTES_PER_CHARACTER
     const [bytes] = candidatesFor(written).flatMap((path) => this.#read(path, length) ?? [])
     if (bytes === undefined) return ''
-    return decode(bytes, encoding ?? detectEncoding(bytes, bytes.length < length) ?? 'utf-8').slice(0, most)
+    return decode(bytes, encoding ?? detectEncoding(bytes, bytes.length < length) ?? 'utf-8').slice(0, max)
   }
 
   /** The content of a file that is sent; null if it is not available, which is reported. */
@@ -63,9 +63,9 @@ export class FilesBeside {
   }
 
   /** Null if there is no such file. One that the reader refuses counts as empty. */
-  #read(path: string, most: number): Buffer | null {
+  #read(path: string, max: number): Buffer | null {
     try {
-      return Buffer.from(this.#readFile?.(path, most) ?? [])
+      return Buffer.from(this.#readFile?.(path, max) ?? [])
     } catch (error) {
       return (error as Error).cause === undefined ? Buffer.alloc(0) : null
     }

@@ -37,8 +37,8 @@ export interface ImportOptions {
   location?: string | undefined
 }
 
-/** With `most`, only the first `most` bytes are read, and the file may have any size. */
-export type ReadFile = (path: string, most?: number) => Uint8Array
+/** With `max`, only the first `max` bytes are read, and the file may have any size. */
+export type ReadFile = (path: string, max?: number) => Uint8Array
 export type ReadPart = (path: string) => Promise<string>
 
 /** The result of a parser. */

@@ -145,7 +145,7 @@ export function mainSite(entries: readonly HarEntry[]): string | null {
   for (const { url } of entries) counts.set(siteOf(url), (counts.get(siteOf(url)) ?? 0) + 1)
   return (
     [...counts].reduce<[string, number] | null>(
-      (most, one) => (most === null || one[1] > most[1] ? one : most),
+      (max, one) => (max === null || one[1] > max[1] ? one : max),
       null,
     )?.[0] ?? null
   )

@@ -84,10 +84,10 @@ export class PlanData {
       }
       case 'RandomVariableConfig': {
         if (properties.text('variableName').trim() !== name) return null
-        const [least, most] = ['minimumValue', 'maximumValue'].map((one) =>
+        const [min, max] = ['minimumValue', 'maximumValue'].map((one) =>
           Math.round(this.#values.number(properties.text(one))),
         ) as [number, number]
-        this.#values.defineDrawn(name, this.#randomNumber(element, Math.min(least, most), Math.max(least, most)))
+        this.#values.defineDrawn(name, this.#randomNumber(element, Math.min(min, max), Math.max(min, max)))
         return `draw.${this.#values.nameOf(name)}`
       }
       case 'CounterConfig': {
@@ -233,8 +233,8 @@ export class PlanData {
     return [columnsOf(names), ...values.map((row) => names.map((_, i) => row[i] ?? ''))]
   }
 
-  #textOf(element: PlanElement, most?: number): string {
-    return this.#files.startOf(this.#writtenPath(element), most, encodingOf(element))
+  #textOf(element: PlanElement, max?: number): string {
+    return this.#files.startOf(this.#writtenPath(element), max, encodingOf(element))
   }
 
   /** Without *Allow quoted data*, JMeter splits the lines at each delimiter and keeps quotes and spaces. */
@@ -247,12 +247,12 @@ export class PlanData {
   }
 
   /** The format is a prefix followed by zeros, which give the minimum number of digits. */
-  #randomNumber(element: PlanElement, least: number, most: number): string {
+  #randomNumber(element: PlanElement, min: number, max: number): string {
     const format = element.properties.text('outputFormat').trim()
     const [, prefix = '', zeros] = /^([^0#.,;%'\d]*)#*(0+)$/.exec(format) ?? []
-    if (format !== '' && (zeros === undefined || (least < 0 && zeros !== '0')))
+    if (format !== '' && (zeros === undefined || (min < 0 && zeros !== '0')))
       this.#notes.skip(element.place, 'number-format')
-    return `${prefix}{{int ${least < 0 ? least : String(least).padStart(zeros?.length ?? 0, '0')} ${most}}}`
+    return `${prefix}{{int ${min < 0 ? min : String(min).padStart(zeros?.length ?? 0, '0')} ${max}}}`
   }
 
   /** The delimiter for the task. If that of the plan is not supported, one is chosen that does not occur in the file. */

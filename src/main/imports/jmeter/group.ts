@@ -211,7 +211,7 @@ function secondsOf({ stages, duration, requests, rate }: NonNullable<Draft['load
 function estimatedSeconds({ load = {}, steps, flow }: Draft, users: number): number {
   const secondsFor = (name: string): number => {
     const pause = parseThinkTime(steps.find((step) => step.name === name)?.thinkTime ?? '0s')
-    return (pause?.mostMs ?? 0) / 1000 + SECONDS_PER_REQUEST
+    return (pause?.maxMs ?? 0) / 1000 + SECONDS_PER_REQUEST
   }
   const ofIteration = sumOfFlow(flow ?? steps.map(({ name }) => name), 'most', secondsFor)
   const seconds = parseFloat(load.ramp ?? '0') + ((load.requests ?? users) / users) * ofIteration

@@ -48,7 +48,7 @@ export function loadOf(
     Math.max(0, values.number(properties.text(`ThreadGroup.${name}`), otherwise))
   const shaped = groupStages(group, values)
   if (shaped !== null) {
-    const users = 'rate' in shaped || shaped.stages === undefined ? (shaped.connections ?? 1) : mostUsers(shaped.stages)
+    const users = 'rate' in shaped || shaped.stages === undefined ? (shaped.connections ?? 1) : maxUsers(shaped.stages)
     const { load, seconds } = { load: shaped, seconds: secondsOf(shaped) }
     return {
       load: timed === null || 'rate' in load ? load : rateLoad(timed, users, { seconds }, notes),
@@ -106,7 +106,7 @@ function withoutStages(stages: StageSpec[]): LoadSpec {
     : { stages }
 }
 
-function mostUsers(stages: readonly (StageSpec | UserStage)[]): number {
+function maxUsers(stages: readonly (StageSpec | UserStage)[]): number {
   return Math.max(1, ...stages.map((stage) => ('users' in stage ? stage.users : 1)))
 }
 

@@ -64,9 +64,9 @@ export class GroupSteps {
       const isFirst = sampler === samplers[0] && size.iterations === size.users
       const areTogether = size.users === 1 || (isFirst && waitForAll(sampler, size.users, values))
       const pause = pauseIn(sampler.scope, values, notes, areTogether)
-      const { leastMs, mostMs } = options.thinkTime === false ? { leastMs: 0, mostMs: 0 } : pause
+      const { minMs, maxMs } = options.thinkTime === false ? { minMs: 0, maxMs: 0 } : pause
       const { pauseMs } = sampler
-      return { ...sampler, extracted, pause: { leastMs: leastMs + pauseMs, mostMs: mostMs + pauseMs } }
+      return { ...sampler, extracted, pause: { minMs: minMs + pauseMs, maxMs: maxMs + pauseMs } }
     })
     this.#extracted = new Set(this.#drafts.flatMap(({ extracted }) => extracted.map(({ name }) => name)))
   }

@@ -8,8 +8,8 @@ import type { PlanValues } from './values.ts'
 /** Timers. All in scope pause before each request, one after the other. */
 
 export interface Pause {
-  leastMs: number
-  mostMs: number
+  minMs: number
+  maxMs: number
 }
 
 /** Timers that set a rate, see `load.ts`. */
@@ -38,12 +38,12 @@ export function pauseIn(
       MAX_THINK_MS,
       pauses.reduce((total, pause) => total + pause[key], 0),
     )
-  return { leastMs: sum('leastMs'), mostMs: sum('mostMs') }
+  return { minMs: sum('minMs'), maxMs: sum('maxMs') }
 }
 
 /** As in the steps of a task: `500ms`, `1s-3s`. Undefined without a pause. */
-export function thinkTimeOf({ leastMs, mostMs }: Pause): string | undefined {
-  return mostMs < 1 ? undefined : formatThinkTime({ leastMs: Math.round(leastMs), mostMs: Math.round(mostMs) })
+export function thinkTimeOf({ minMs, maxMs }: Pause): string | undefined {
+  return maxMs < 1 ? undefined : formatThinkTime({ minMs: Math.round(minMs), maxMs: Math.round(maxMs) })
 }
 
 function pauseOf(element: PlanElement, values: PlanValues, notes: ImportNotes): Pause {
@@ -52,15 +52,15 @@ function pauseOf(element: PlanElement, values: PlanValues, notes: ImportNotes): 
   const range = Math.max(0, values.number(properties.text('RandomTimer.range')))
   switch (type) {
     case 'ConstantTimer':
-      return { leastMs: delay, mostMs: delay }
+      return { minMs: delay, maxMs: delay }
     case 'UniformRandomTimer':
-      return { leastMs: delay, mostMs: delay + range }
+      return { minMs: delay, maxMs: delay + range }
     // Tasks only have uniformly distributed pauses, so use the mean ± one standard deviation (`range`).
     case 'GaussianRandomTimer':
-      return { leastMs: Math.max(0, delay - range), mostMs: delay + range }
+      return { minMs: Math.max(0, delay - range), maxMs: delay + range }
     case 'PoissonRandomTimer':
-      return { leastMs: delay + range, mostMs: delay + range }
+      return { minMs: delay + range, maxMs: delay + range }
   }
   if (/Timer$/.test(type) && !RATE_TIMERS.test(type) && !isScript(element)) notes.skip(element.place, 'unsupported')
-  return { leastMs: 0, mostMs: 0 }
+  return { minMs: 0, maxMs: 0 }
 }

@@ -12,12 +12,12 @@ const PREFERRED = 'aA1!'
 const OTHERS = [...'bcdefghijklmnopqrstuvwxyzBCDEFGHIJKLMNOPQRSTUVWXYZ234567890-_.+@#$%&*/:;,=?~^|\\"\'`()[]{}<> ']
 
 /** Undefined if the pattern is invalid, or if it only matches very long texts. */
-export function textMatching(pattern: string, leastLength: number): string | undefined {
+export function textMatching(pattern: string, minLength: number): string | undefined {
   try {
     const unicode = /\\[pu]\{/i.test(pattern)
     const { alternatives } = new RegExpParser().parsePattern(pattern, 0, pattern.length, { unicode })
     const shortest = new Writer(unicode, 0).write(alternatives)
-    const missing = Math.max(1, leastLength) - shortest.length
+    const missing = Math.max(1, minLength) - shortest.length
     return missing <= 0 ? shortest : new Writer(unicode, missing).write(alternatives)
   } catch {
     return undefined

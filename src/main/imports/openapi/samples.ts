@@ -130,8 +130,8 @@ export class Samples {
 
   #objectOf(schema: Schema, attempt: Attempt): Foreign {
     const { required, properties, discriminator } = schema
-    const most = number(schema.get('maxProperties')) ?? Infinity
-    let optionalLeft = attempt.around.length <= attempt.optionalDepth ? most - required.size : 0
+    const max = number(schema.get('maxProperties')) ?? Infinity
+    let optionalLeft = attempt.around.length <= attempt.optionalDepth ? max - required.size : 0
     const more = schema.get('additionalProperties')
     if (properties.size === 0 && typeof more === 'object') properties.set('key', [more])
     const members = new Map<string, unknown>()
@@ -152,13 +152,13 @@ export class Samples {
   #listOf(schema: Schema, name: string, attempt: Attempt): unknown[] {
     const written = schema.all('items').filter((one) => !Array.isArray(one))
     const first = list(schema.get('prefixItems') ?? schema.get('items'))
-    const least = Math.max(number(schema.get('minItems')) ?? 0, first.length)
-    const length = Math.min(Math.max(1, least), number(schema.get('maxItems')) ?? Infinity, MAX_REQUIRED_VALUES)
+    const min = Math.max(number(schema.get('minItems')) ?? 0, first.length)
+    const length = Math.min(Math.max(1, min), number(schema.get('maxItems')) ?? Infinity, MAX_REQUIRED_VALUES)
     const items: unknown[] = []
     for (let index = 0; index < length && attempt.valuesLeft >= 0; index += 1) {
       const item = index < first.length ? this.schemaOf(first[index]) : this.schemaOf(...written)
       const value = this.#valueOf(item, name.replace(/s$/, ''), attempt)
-      if (value === undefined && item.type !== undefined && index >= least) break
+      if (value === undefined && item.type !== undefined && index >= min) break
       const one = value === undefined ? emptyValue(item) : value
       items.push(schema.get('uniqueItems') === true && items.includes(one) ? anotherValue(one, item, index) : one)
     }
@@ -197,14 +197,14 @@ function numberFor(schema: Schema): number {
     return { at: number(open) ?? number(schema.get(keyword)), isOpen: open === true || number(open) !== undefined }
   }
   const [low, high] = [limit('minimum', 'exclusiveMinimum'), limit('maximum', 'exclusiveMaximum')]
-  const [least, most] = [low.at ?? -Infinity, high.at ?? Infinity]
-  const near = Math.min(Math.max(1, least), most)
+  const [min, max] = [low.at ?? -Infinity, high.at ?? Infinity]
+  const near = Math.min(Math.max(1, min), max)
   const candidates =
     step === undefined
-      ? [near, near + 1, near - 1, (least + most) / 2]
+      ? [near, near + 1, near - 1, (min + max) / 2]
       : [0, 1, -1].map((offset) => Number(((Math.ceil(near / step) + offset) * step).toPrecision(15)))
   const isAllowed = (one: number): boolean =>
-    (low.isOpen ? one > least : one >= least) && (high.isOpen ? one < most : one <= most)
+    (low.isOpen ? one > min : one >= min) && (high.isOpen ? one < max : one <= max)
   return candidates.find(isAllowed) ?? near
 }
 

@@ -84,7 +84,7 @@ export class CollectionScripts {
     return { checks: [...new Set(checks)], extract: variables.extract, headers }
   }
 
-  /** Merges the lines per script, because a script of a folder is read once for each request. */
+  /** Remembers lines that could not be converted. A folder's script is read for every request, but is reported once. */
   #leaveOut(event: ScriptEvent, lines: readonly number[]): void {
     const key = `${event.place}: ${event.listen}`
     const all = this.#leftOut.get(key)?.lines ?? new Set()

@@ -29,7 +29,7 @@ export function inheritRuns(deps: MasterDeps, onChange: () => void): InheritedRu
   return withoutOrphanedScenarios(inherited)
 }
 
-/** Moves scenario runs to the lost ones if the run of the whole does not exist or cannot be continued. */
+/** Marks the runs of scenarios as lost if their parent run is missing or cannot be continued. */
 function withoutOrphanedScenarios({ active, wholes, ended, lost }: InheritedRuns): InheritedRuns {
   const isOrphaned = (runId: string): boolean => {
     const whole = wholeOf(runId)

@@ -107,8 +107,8 @@ export class RunClock {
     const reports = state.participants.flatMap((participant) => this.#progressFrom(run, participant) ?? [])
     this.#applyReports(run, reports)
     // The run is at least as far as its reports and samples, whatever the clock says.
-    const leastMs = Math.max(reportedMs, ...reports.map((each) => each.elapsedMs))
-    if (this.#elapsed(run) < leastMs) move(run, this.#worker.clusterNow() - leastMs - state.startAt)
+    const minMs = Math.max(reportedMs, ...reports.map((each) => each.elapsedMs))
+    if (this.#elapsed(run) < minMs) move(run, this.#worker.clusterNow() - minMs - state.startAt)
   }
 
   /**

@@ -151,17 +151,17 @@ export class RunManager implements ScenarioRun {
   }
 
   /**
-   * The instant of the run, ms, before which the pieces of the load profile can be merged into one: all earlier seconds
-   * are closed, and every live node has received every change. Returns 0 if a node of the first release takes part,
-   * because it needs the complete profile.
+   * The time of the run, ms, up to which the load profile can be compacted. Before it, all seconds are closed and every
+   * live node has received every change. Returns 0 if a node of the first release takes part, because it needs the
+   * complete profile.
    */
   #settledMs(round: Round): number {
     const { state } = this.run
-    const canSumUp = state.participants.every(
+    const canCompact = state.participants.every(
       ({ status, nodeId, boot }) =>
         status === 'out' || (round.nodes.find(nodeId, boot)?.protocol.minor ?? 0) >= MINOR_WITH_MERGED_PAST,
     )
-    return canSumUp ? Math.min(this.#results.aggregate.atMs, elapsedOf(state, round.now) - RECEIVED_WITHIN_MS) : 0
+    return canCompact ? Math.min(this.#results.aggregate.atMs, elapsedOf(state, round.now) - RECEIVED_WITHIN_MS) : 0
   }
 
   stop({ revision }: Task, round: Round): void {

@@ -180,7 +180,9 @@ export class WorkRun {
     if (atMs < this.#stopAtMs) this.#stopEngine(atMs, graceOf(this.#assignment.spec))
   }
 
-  /** If other nodes have this node's share: counts the open iterations as cancelled, and ends with a last sample. */
+  /**
+   * Cancels the open iterations and sends a last sample. Does nothing while this node still has a share of the load.
+   */
   cancelOpen(): void {
     if (this.#begun && !this.#complete && measure(this.#assignment.share) === 0) this.#stopEngine(0, 0)
   }

@@ -50,7 +50,7 @@ function trust({ data: { summary }, seconds, words, sentence }: ReportView): Mar
     health: { ok, problems },
     scheduleLag,
   } = summary
-  const cpu = Math.round(seconds.reduce((most, { cpuPercent }) => Math.max(most, cpuPercent), 0))
+  const cpu = Math.round(seconds.reduce((max, { cpuPercent }) => Math.max(max, cpuPercent), 0))
   const items = problems.map(({ atMs, untilMs, node, detail: english, messages }) => {
     const detail = messages?.['detail'] === undefined ? english : sentence(messages['detail'], english)
     return html`<li>${words('report.until', { from: elapsed(atMs), to: elapsed(untilMs), node, detail })}</li>`

@@ -32,9 +32,9 @@ const MAX_STEPS = 3_000_000
 export function followValues(
   modules: readonly SourceModule[],
   followedLibraries: ReadonlySet<SourceModule>,
-  mostSteps = MAX_STEPS,
+  maxSteps = MAX_STEPS,
 ): ScriptValues {
-  limitSteps(mostSteps)
+  limitSteps(maxSteps)
   const script: ScriptValues = {
     sites: [],
     functions: [],

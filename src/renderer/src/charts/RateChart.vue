@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useText } from '../locales/use-text.ts'
 import ChartSurface from './ChartSurface.vue'
 import LinePlotView from './LinePlotView.vue'
-import { lastRate, mostCompleted, rateColumns } from '../../../shared/charts/columns.ts'
+import { lastRate, maxCompleted, rateColumns } from '../../../shared/charts/columns.ts'
 import type { LinePlot } from './line-plot.ts'
 import { planPoints } from '../../../shared/charts/plan-line.ts'
 import { RATE_INSET, type PlotBox } from '../../../shared/charts/plot-box.ts'
@@ -21,7 +21,7 @@ const { t } = useText()
 const plan = computed(() => charts.planned.value.plan)
 const peak = computed(() => {
   const planned = Math.max(0, ...plan.value.map(([, rate]) => rate))
-  return Math.max(planned * 1.15, mostCompleted(charts.points.value) * 1.05, 1)
+  return Math.max(planned * 1.15, maxCompleted(charts.points.value) * 1.05, 1)
 })
 const endMs = computed(() => (charts.live.value ? Infinity : charts.view.value.elapsedMs))
 const plot = computed<LinePlot>(() => {

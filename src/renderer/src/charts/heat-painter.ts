@@ -44,9 +44,9 @@ function pictureOf(cells: readonly HeatCell[], ramp: readonly Rgb[]): HeatPictur
   const columnMs = first.toMs - first.fromMs
   const image = new OffscreenCanvas(Math.round((last.toMs - first.fromMs) / columnMs), BINS)
   const pixels = new ImageData(image.width, BINS)
-  const most = Math.log(Math.max(fullestCell(cells), 2))
+  const max = Math.log(Math.max(fullestCell(cells), 2))
   for (const { fromMs, bin, count } of cells) {
-    const [red, green, blue] = ramp[Math.round((Math.log(count) / most) * (SHADES - 1))] ?? [0, 0, 0]
+    const [red, green, blue] = ramp[Math.round((Math.log(count) / max) * (SHADES - 1))] ?? [0, 0, 0]
     pixels.data.set(
       [red, green, blue, 255],
       4 * ((BINS - 1 - bin) * image.width + Math.round((fromMs - first.fromMs) / columnMs)),

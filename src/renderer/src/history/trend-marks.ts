@@ -35,9 +35,9 @@ export function trendPlot(
   dateOf: (run: TrendRun) => string,
 ): TrendPlot {
   const box = plotBox(width, height, INSET)
-  const most = Math.max(...runs.map(({ values }) => values[metric] ?? 0), Number.MIN_VALUE) * 1.1
+  const max = Math.max(...runs.map(({ values }) => values[metric] ?? 0), Number.MIN_VALUE) * 1.1
   const xOf = (place: number): number => box.left + (box.width * (place + 0.5)) / runs.length
-  const yOf = (value: number): number => box.top + box.height * (1 - value / most)
+  const yOf = (value: number): number => box.top + box.height * (1 - value / max)
   const newest = runs.findLast(({ series }) => series !== null)?.series
   const marks = runs.flatMap((run, place): TrendMark[] => {
     const value = run.values[metric]
@@ -53,7 +53,7 @@ export function trendPlot(
     box,
     marks,
     lines,
-    levels: linearTicks(most, 3).map((value) => ({ y: yOf(value), value })),
+    levels: linearTicks(max, 3).map((value) => ({ y: yOf(value), value })),
     labels: labelsOf(runs, xOf, box, dateOf),
   }
 }

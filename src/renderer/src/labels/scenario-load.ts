@@ -24,12 +24,12 @@ export function joinedLoad(spec: TaskSpec): JoinedLoad {
   const whole = wholeLoad(loads)
   return {
     rate: rates.length === 0 ? 0 : peakRate(sumOfProfiles(rates)),
-    users: users.length === 0 ? 0 : mostUsers(wholeLoad(users)),
+    users: users.length === 0 ? 0 : maxUsers(wholeLoad(users)),
     durationMs: whole.model === 'open' ? profileDuration(whole.profile) : whole.durationMs,
   }
 }
 
-function mostUsers(load: LoadPlan): number {
+function maxUsers(load: LoadPlan): number {
   if (load.model === 'open') return 0
   return load.users === undefined ? load.connections : peakRate(load.users)
 }

@@ -93,11 +93,11 @@ function ofStretch(stretch: Stretch): ReturnType<typeof ofRun> {
     p99: time(stretch.p99),
     max: latency(stretch.max),
     serviceP50: '',
-    serviceP99: most(stretch.mostServiceP99, latency(stretch.mostServiceP99)),
+    serviceP99: most(stretch.maxServiceP99, latency(stretch.maxServiceP99)),
     errorRate: stretch.errorRate,
     counts: stretch,
-    inFlight: props.scenario === null ? most(stretch.mostInFlight, count(stretch.mostInFlight)) : '–',
-    lag: most(stretch.mostLagP99, latency(stretch.mostLagP99)),
+    inFlight: props.scenario === null ? most(stretch.maxInFlight, count(stretch.maxInFlight)) : '–',
+    lag: most(stretch.maxLagP99, latency(stretch.maxLagP99)),
     isLate: false,
   }
 }

@@ -2,7 +2,7 @@ import { computed, shallowRef, watch, type ComputedRef, type ShallowRef } from '
 import { changeFigure, changeText, isUnsteady } from '../../../shared/compare/change-text.ts'
 import {
   changeBetween,
-  leastNoise,
+  minNoise,
   type Change,
   type ComparedFigure,
   type Comparison,
@@ -123,8 +123,8 @@ function unjudged(metric: TileMetric, now: RunTotals, base: RunTotals): Compared
   const [value, from] = [figureOf(metric, now), figureOf(metric, base)]
   if (value === null || from === null) return null
   const change = changeBetween(metric, from, value)
-  const isSmall = change !== null && Math.abs(change) <= leastNoise(metric)
-  return { value, change, noise: isSmall ? leastNoise(metric) : null, verdict: isSmall ? 'within-noise' : 'not-judged' }
+  const isSmall = change !== null && Math.abs(change) <= minNoise(metric)
+  return { value, change, noise: isSmall ? minNoise(metric) : null, verdict: isSmall ? 'within-noise' : 'not-judged' }
 }
 
 function figureOf(metric: TileMetric, totals: RunTotals): number | null {

@@ -58,7 +58,7 @@ class Block {
     this.atMs = Uint32Array.from(points, ({ atMs }) => atMs)
     this.warmup = Uint8Array.from(points, ({ warmup }) => Number(warmup))
     this.figures = new Columns(FIGURES, points)
-    const steps = points.reduce((most, point) => Math.max(most, point.steps?.length ?? 0), 0)
+    const steps = points.reduce((max, point) => Math.max(max, point.steps?.length ?? 0), 0)
     this.steps = Array.from({ length: steps }, (_, place) => new StepBlock(points.map((point) => point.steps?.[place])))
     // Problems are rare: a block without any stores no lists.
     this.problems = points.some(({ problems }) => problems.length > 0)
@@ -145,8 +145,8 @@ class NumberLists {
   constructor(lists: readonly ArrayLike<number>[]) {
     let end = 0
     this.#ends = Uint32Array.from(lists, ({ length }) => (end += length))
-    const most = lists.reduce((found, list) => Math.max(found, greatest(list)), 0)
-    this.#numbers = most < 2 ** 8 ? new Uint8Array(end) : most < 2 ** 16 ? new Uint16Array(end) : new Uint32Array(end)
+    const max = lists.reduce((found, list) => Math.max(found, greatest(list)), 0)
+    this.#numbers = max < 2 ** 8 ? new Uint8Array(end) : max < 2 ** 16 ? new Uint16Array(end) : new Uint32Array(end)
     lists.forEach((list, i) => this.#numbers.set(list, this.#startOf(i)))
   }
 
@@ -160,9 +160,9 @@ class NumberLists {
 }
 
 function greatest(list: ArrayLike<number>): number {
-  let most = 0
-  for (let i = 0; i < list.length; i++) most = Math.max(most, list[i] ?? 0)
-  return most
+  let max = 0
+  for (let i = 0; i < list.length; i++) max = Math.max(max, list[i] ?? 0)
+  return max
 }
 
 /** One second of a block, with the same properties as the point that was packed. */

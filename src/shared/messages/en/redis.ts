@@ -79,7 +79,7 @@ export const redis = {
   'redis.step.secret-new': 'the namespace {namespace} is free: this node would start the cluster',
   'redis.step.secret-other': 'the namespace {namespace} belongs to a cluster with another secret',
   'redis.step.secret-other.cure': 'Give this node the same secret, or use another namespace.',
-  'redis.step.secret-needed': 'there is none, but other machines can access Redis',
+  'redis.step.secret-needed': 'no secret is set, although other machines can access Redis',
   'redis.step.secret-needed.cure': 'Generate one and give it to every node of the cluster.',
   'redisAddress.example':
     'Write redis://host:6379, rediss://user:password@host:6380 for TLS, redis+sentinel://host1,host2/name or redis+cluster://host1,host2. In a password, write %40 for @, %2F for / and %25 for %.',

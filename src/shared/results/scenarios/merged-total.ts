@@ -13,7 +13,7 @@ export interface MergedTotal {
   delay: GeneratorDelay
   parts: MeasuredPart[]
   /** Maximum number of requests of one iteration. */
-  mostRequests: number
+  maxRequests: number
   timedChecks: TimedCheck[]
 }
 
@@ -26,7 +26,7 @@ export function mergeTotals(runs: readonly Measured[], named: ReadonlySet<string
     total: new TallyTotal(),
     delay: new GeneratorDelay({ timeoutMs: Infinity, runMs: Infinity, reads: 1 }),
     parts: [{ name: OTHERS, most: 1 }],
-    mostRequests: Math.max(1, ...runs.map(({ mostRequests }) => mostRequests)),
+    maxRequests: Math.max(1, ...runs.map(({ maxRequests }) => maxRequests)),
     timedChecks: [],
   }
   for (const run of runs) {

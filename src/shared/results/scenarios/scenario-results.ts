@@ -416,11 +416,11 @@ export class ScenarioResults implements MeasuredRun {
   }
 
   #figuresWithoutDelay(measured: readonly Measured[]): ThresholdFigures {
-    const { total, delay, parts, timedChecks, mostRequests } = this.#total
-    const whole = withoutDelay(this.#figures(measured), total, delay, timedChecks, parts, mostRequests)
+    const { total, delay, parts, timedChecks, maxRequests } = this.#total
+    const whole = withoutDelay(this.#figures(measured), total, delay, timedChecks, parts, maxRequests)
     return this.#withScenarios(whole, (i) => {
       const run = measured[i]!
-      return withoutDelay(run.figures, run.total, run.delay, run.timedChecks, run.parts, run.mostRequests)
+      return withoutDelay(run.figures, run.total, run.delay, run.timedChecks, run.parts, run.maxRequests)
     })
   }
 

@@ -56,14 +56,14 @@ describe('Pacer', () => {
   it.each([
     [5000, 0.3],
     [20_000, 0.5],
-  ])('limits the wake-ups at %i/s, and is late by at most %f ms', (rate, mostMs) => {
+  ])('limits the wake-ups at %i/s, and is late by at most %f ms', (rate, maxMs) => {
     const { timers, pacer, wakes, lateness } = paced(1000 / rate, true)
     pacer.tune(rate, 10)
     pacer.start()
     timers.advanceTo(1000)
     expect(lateness.length).toBeGreaterThan(rate * 0.998)
-    expect(wakes.length).toBeLessThanOrEqual(1000 / mostMs + 2)
-    expect(Math.max(...lateness)).toBeLessThanOrEqual(mostMs + 1e-6)
+    expect(wakes.length).toBeLessThanOrEqual(1000 / maxMs + 2)
+    expect(Math.max(...lateness)).toBeLessThanOrEqual(maxMs + 1e-6)
   })
 
   it('uses timers when there is no ticker', () => {

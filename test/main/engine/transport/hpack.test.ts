@@ -5,7 +5,7 @@ import {
   CODE_LENGTHS,
   encodeHuffman,
   huffmanLength,
-  mostDecoded,
+  maxDecoded,
   decodeHuffman,
 } from '../../../../src/main/engine/transport/http2/hpack-tables.ts'
 import {
@@ -81,7 +81,7 @@ describe('HPACK Huffman code', () => {
       fc.property(fc.uint8Array({ maxLength: 300 }), (text) => {
         const coded = encodeHuffman(text)
         expect(coded).toHaveLength(huffmanLength(text))
-        const out = Buffer.alloc(mostDecoded(coded.length))
+        const out = Buffer.alloc(maxDecoded(coded.length))
         expect(out.subarray(0, decodeHuffman(coded, 0, coded.length, out))).toEqual(Buffer.from(text))
       }),
     )
@@ -90,7 +90,7 @@ describe('HPACK Huffman code', () => {
   it('decodes or refuses any bytes, and never writes beyond the buffer', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
-        const out = Buffer.alloc(mostDecoded(bytes.length))
+        const out = Buffer.alloc(maxDecoded(bytes.length))
         const length = decodeHuffman(bytes, 0, bytes.length, out)
         if (length >= 0) expect(encodeHuffman(out.subarray(0, length))).toEqual(Buffer.from(bytes))
       }),

@@ -15,16 +15,16 @@ export function compilePattern(source: string, path: string): Pattern {
 }
 
 /**
- * Returns a function that finds the first `most` matches of an expression. A match yields its first group, or its whole
+ * Returns a function that finds the first `max` matches of an expression. A match yields its first group, or its whole
  * text if the expression has no group. Matches without the group are left out. Throws like {@link compilePattern}.
  */
-export function compileFinder(source: string, path: string): (text: string, most: number) => string[] {
+export function compileFinder(source: string, path: string): (text: string, max: number) => string[] {
   const compiled = compiledOf(source, path)
   const group = Math.min(1, compiled.groupCount())
-  return (text, most) => {
+  return (text, max) => {
     const matcher = compiled.matcher(text)
     const found: string[] = []
-    while (found.length < most && matcher.find()) {
+    while (found.length < max && matcher.find()) {
       const match = matcher.group(group)
       if (match !== null) found.push(match)
     }

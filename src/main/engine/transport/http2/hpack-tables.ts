@@ -141,12 +141,12 @@ export function encodeHuffman(text: Uint8Array): Buffer {
 }
 
 /** Upper limit for the length of a decoded text: the shortest codes have 5 bits. */
-export function mostDecoded(length: number): number {
+export function maxDecoded(length: number): number {
   return Math.floor((length * 8) / 5)
 }
 
 /**
- * Decodes `[start, end)` into `out`, which must hold {@link mostDecoded} bytes. Returns the length of the text, or −1
+ * Decodes `[start, end)` into `out`, which must hold {@link maxDecoded} bytes. Returns the length of the text, or −1
  * for an invalid code, an end-of-string symbol within the text, or wrong padding (§5.2).
  */
 export function decodeHuffman(bytes: Uint8Array, start: number, end: number, out: Uint8Array): number {

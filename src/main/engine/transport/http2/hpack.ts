@@ -1,6 +1,6 @@
 import type { Text } from '../../../../shared/messages/message.ts'
 import { msg } from '../../../../shared/messages/en/lanes.ts'
-import { STATIC_TABLE, mostDecoded, decodeHuffman, huffmanLength, encodeHuffman } from './hpack-tables.ts'
+import { STATIC_TABLE, maxDecoded, decodeHuffman, huffmanLength, encodeHuffman } from './hpack-tables.ts'
 import { FIRST_TABLE_BYTES } from './http2-frames.ts'
 
 /** Overhead that counts for each table entry (RFC 7541 §4.1). */
@@ -145,9 +145,9 @@ export class HpackReader {
   /** Reads an integer (RFC 7541 §5.1). @param prefix number of its bits in the first byte. */
   integer(prefix: number): number {
     if (this.at >= this.end) return -1
-    const most = (1 << prefix) - 1
-    const first = this.bytes[this.at++]! & most
-    return first < most ? first : this.longInteger(first)
+    const max = (1 << prefix) - 1
+    const first = this.bytes[this.at++]! & max
+    return first < max ? first : this.longInteger(first)
   }
 
   /** Reads a text (RFC 7541 §5.2) as Latin-1. */
@@ -185,7 +185,7 @@ export class HpackReader {
 }
 
 function decoded(bytes: Uint8Array, start: number, end: number): string | null {
-  const needed = mostDecoded(end - start)
+  const needed = maxDecoded(end - start)
   if (scratch.length < needed) scratch = Buffer.allocUnsafeSlow(needed)
   const length = decodeHuffman(bytes, start, end, scratch)
   return length < 0 ? null : scratch.toString('latin1', 0, length)
@@ -238,10 +238,10 @@ function encodeText(text: string): Buffer {
  * that byte.
  */
 export function encodeInteger(value: number, prefix: number, flags: number): Buffer {
-  const most = (1 << prefix) - 1
-  if (value < most) return Buffer.from([flags | value])
-  const bytes = [flags | most]
-  let rest = value - most
+  const max = (1 << prefix) - 1
+  if (value < max) return Buffer.from([flags | value])
+  const bytes = [flags | max]
+  let rest = value - max
   for (; rest >= 128; rest = Math.floor(rest / 128)) bytes.push((rest % 128) | 128)
   return Buffer.from([...bytes, rest])
 }

@@ -199,8 +199,8 @@ export function encode(method: CallableMethod, message: unknown): Buffer {
   }
 }
 
-function tooLarge(length: number, most: number): UnaryEnd {
-  const message = `trying to send message larger than max (${length} vs. ${most})`
+function tooLarge(length: number, max: number): UnaryEnd {
+  const message = `trying to send message larger than max (${length} vs. ${max})`
   return { code: RESOURCE_EXHAUSTED, message, details: null, headers: [], trailers: [], durationMs: 0, response: null }
 }
 

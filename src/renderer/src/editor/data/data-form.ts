@@ -138,18 +138,18 @@ function startsAsJson(bytes: Uint8Array, { encoding }: Chosen): boolean {
 }
 
 /** Returns the first rows of a file that is stored in the task, with its secret columns masked. */
-export function previewRows(row: DataRow, most: number): string[][] {
+export function previewRows(row: DataRow, max: number): string[][] {
   const isSecret = row.columns.map((column) => row.secret.includes(column))
-  return firstRows(row, most).map((cells) => cells.map((cell, i) => (isSecret[i] === true ? MASK : cell)))
+  return firstRows(row, max).map((cells) => cells.map((cell, i) => (isSecret[i] === true ? MASK : cell)))
 }
 
-function firstRows({ content, format, delimiter, columns }: DataRow, most: number): string[][] {
+function firstRows({ content, format, delimiter, columns }: DataRow, max: number): string[][] {
   const text = (content ?? '').slice(0, PREVIEW_CHARACTERS)
-  if (format === 'csv') return parseCsv(text, delimiter ?? ',').rows.slice(1, most + 1)
+  if (format === 'csv') return parseCsv(text, delimiter ?? ',').rows.slice(1, max + 1)
   const lines = text
     .split(/[\r\n]+/)
     .filter((line) => line.trim() !== '')
-    .slice(0, most)
+    .slice(0, max)
   return lines
     .map(objectOf)
     .flatMap((object) => (object === null ? [] : [columns.map((column) => textOfValue(object[column]))]))

@@ -43,7 +43,7 @@ export function loadForm(load: LoadSpec): LoadForm {
     rate: String(load.rate ?? peak),
     duration: load.duration ?? (load.requests === undefined ? lengthOf(load.stages ?? []) : ''),
     ramp: load.ramp ?? '10s',
-    users: String(mostUsers(load)),
+    users: String(maxUsers(load)),
     connections: isClosed(load) || load.connections === undefined ? '' : String(load.connections),
     requests: load.requests === undefined ? null : String(load.requests),
     steps: stepsOf(stages) ?? [1, 2, 3].map((n) => ({ target: String((peak * n) / 2), hold: '10s' })),
@@ -55,7 +55,7 @@ export function loadForm(load: LoadSpec): LoadForm {
     userStages:
       users.length > 0
         ? users.map(({ duration, users: count }) => ({ duration, users: String(count) }))
-        : customFrom(load, mostUsers(load)).map(({ duration, target }) => ({ duration, users: target })),
+        : customFrom(load, maxUsers(load)).map(({ duration, target }) => ({ duration, users: target })),
     maxInFlight: load.maxInFlight === undefined ? '' : String(load.maxInFlight),
     warmup: load.warmup ?? '',
     arrivals: load.arrivals ?? 'uniform',
@@ -146,7 +146,7 @@ function customFrom(load: LoadSpec, peak: number): LoadForm['stages'] {
 }
 
 /** The highest number of virtual users, or a default if the load has a rate instead. */
-function mostUsers(load: LoadSpec): number {
+function maxUsers(load: LoadSpec): number {
   if (load.stages !== undefined && isClosed(load)) return Math.max(...userStages(load).map(({ users }) => users))
   return (isClosed(load) ? load.connections : undefined) ?? 10
 }
