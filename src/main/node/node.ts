@@ -40,10 +40,7 @@ export interface NodeOptions {
   threads?: number
   /** Also judge runs in which the load generator was saturated. */
   allowSaturated?: boolean
-  /**
-   * How much load a node gets when it joins during a run: `never` (default), only load that no node executes;
-   * `on-join`, its part of everything.
-   */
+  /** Whether load is taken from other nodes for a node that joins during a run. Default: `never`. */
   rebalance?: Rebalance
   /**
    * Whether this node may send to a task's target; throws AppError `target-not-allowed`. By default it may send to any.

@@ -165,7 +165,7 @@ export interface ErrorTally extends Translatable {
   /** HTTP status of a failed status check, otherwise 0. */
   status: number
   /**
-   * For example `503 Service Unavailable`, `no answer within 10 s` or `connect ECONNREFUSED 127.0.0.1:80`. Must not
+   * For example `503 Service Unavailable`, `no response within 10 s` or `connect ECONNREFUSED 127.0.0.1:80`. Must not
    * contain values that differ for each request, because failures are grouped by it.
    */
   message: string

@@ -22,13 +22,13 @@ export interface BaseNodeDriver extends Candidate {
 
 export interface Candidate {
   /**
-   * One attempt, if it is this node's turn. Null: another node is master or goes first. `remembered`: epoch of the last
-   * term of this process, 0: none.
+   * Tries once to become master. Returns null if another node is master or may try first.
+   * @param remembered the epoch in which this process was last master; 0 if it never was.
    */
   tryBeMaster(remembered: number): Promise<Acquired | null>
   /**
-   * Calls `wake` when it is worth trying at once; otherwise there is one try per second. Returns the function that
-   * unsubscribes.
+   * Calls `wake` when this node should try to become master at once. Without such a call, it tries once a second.
+   * Returns the function that unsubscribes.
    */
   onChance?(wake: () => void): () => void
 }
@@ -72,7 +72,10 @@ export interface WorkNodeDriver extends BaseNodeDriver {
   clusterNow(): number
   /** Sum of all jumps of the cluster's clock since this node started, ms. */
   readonly steppedMs: number
-  /** The part of `steppedMs` by which the last master has corrected start times, ms. The next one applies the rest. */
+  /**
+   * How much of `steppedMs` the last master has already applied to the start times of runs, ms. The next master applies
+   * the rest.
+   */
   readonly followedMs: number
   /** How long this node has been in contact with the cluster state without a break or a jump of its clock, ms. */
   readonly watchedMs: number
@@ -246,8 +249,8 @@ export interface MasterDeps {
 }
 
 /**
- * What a joining node gets: `never`, only load that no node executes; `on-join`, its part of everything, taken from the
- * others.
+ * Whether load is taken from other nodes when a node joins. With `never`, the new node gets only load that no node
+ * executes. With `on-join`, it gets its full share.
  */
 export type Rebalance = 'never' | 'on-join'
 

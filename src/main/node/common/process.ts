@@ -4,8 +4,8 @@ import { QUIET_MS } from '../../../shared/cluster/timings.ts'
 import type { HeartbeatReply, LastHeartbeat } from '../../backend/cluster-state.ts'
 
 /**
- * Version of the protocol between nodes. Nodes of another major version get no work. Since minor version 1, nodes also
- * find large parts of a task that are stored apart (`redis/large-texts.ts`).
+ * Version of the protocol between nodes. Nodes of another major version get no work. Since minor version 1, nodes can
+ * read large parts of a task that are stored separately (`redis/large-texts.ts`).
  */
 export const PROTOCOL = { major: 1, minor: 1 }
 /** From this minor version on, nodes understand a load profile whose past is merged into one piece. */

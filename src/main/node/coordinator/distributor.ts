@@ -32,7 +32,7 @@ const REPORT_AGAIN_MS = 3000
 interface Runs {
   /** Active runs by id, including those that the previous master began. */
   active: Map<string, RunManager>
-  /** Active runs of tasks with several scenarios, by id. Each scenario has a run of its own in `active`. */
+  /** The parent runs of tasks with several scenarios, by id. Each scenario has a run of its own in `active`. */
   wholes: Map<string, WholeRun>
   ended: EndedRuns
   clock: Pick<RunClock, 'isSynced'>

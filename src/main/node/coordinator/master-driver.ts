@@ -29,7 +29,10 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
   readonly #distributor: Distributor
   readonly #results: ResultProcessor
   readonly #clock: RunClock
-  /** Null: not read yet. Manifests written before that would end runs that the cluster state has lost. */
+  /**
+   * Null until the tasks were read. No manifests may be written before that: they would end runs that the cluster state
+   * has lost.
+   */
   #pendingTasks: Task[] | null = null
   #tasks: Task[]
   #rememberedAt = -Infinity

@@ -13,8 +13,8 @@ export interface RestoreDeps {
 }
 
 /**
- * Restores tasks, runs and counts that the cluster state has lost, from the memory of this process, if it was the last
- * master. Workers send the samples again that they still have; those already counted are recognised by their numbers.
+ * If this process was the last master, it restores from memory the tasks, runs and counts that the cluster state has
+ * lost. Workers send the samples again that they still have; those already counted are recognised by their numbers.
  * Resolves with the state that the term starts from; null: the term is over.
  */
 export async function restoreLost(

@@ -7,8 +7,8 @@ import type { TaskStore } from '../../backend/task-store.ts'
 
 /**
  * The task store for the master: each scenario of a task is an ordinary task too. The runs of single scenarios are not
- * stored, because the run of the whole contains their results. Only the whole reports its state. A stop of one
- * scenario, for example because a threshold failed, stops the whole.
+ * stored, because their parent run contains their results. Only the parent run reports its state. A stop of one
+ * scenario, for example because a threshold failed, stops all of them.
  */
 export function withScenarioTasks(store: TaskStore): TaskStore {
   const scenarioTask = async (whole: { id: string; index: number }): Promise<Task | null> => {

@@ -25,8 +25,8 @@ export interface JobPlan {
 const REST_MS = 100
 
 /**
- * Manages jobs that consist of pieces, for one term: divides the open pieces among the available nodes, again when
- * these change, and concludes finished jobs. All its state is in the cluster state, so the next master can continue.
+ * Manages jobs that consist of pieces, for one term. It divides the open pieces among the nodes whenever the nodes
+ * change, and concludes finished jobs. All its state is in the cluster state, so the next master can continue.
  */
 export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
   readonly #plan: JobPlan
@@ -34,7 +34,7 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
   readonly #shares: JobShares
   readonly #settings: NodeSettings
   readonly #manifests: ManifestCommits
-  /** Null before jobs were first read: until then no work may be taken from a node. */
+  /** Null until the jobs were read. No work may be taken from a node before that. */
   #open: JobStanding[] | null = null
 
   constructor(deps: MasterDeps, plan: JobPlan) {

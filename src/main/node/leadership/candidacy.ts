@@ -244,7 +244,7 @@ export class MasterCandidate {
     this.#isDisabled = isDisabled
   }
 
-  /** Calls `wake` when it is worth trying. Returns the function that unsubscribes. */
+  /** Calls `wake` when this node should try to become master. Returns the function that unsubscribes. */
   onChance(wake: () => void): () => void {
     this.#wake = wake
     return () => {
@@ -253,7 +253,10 @@ export class MasterCandidate {
     }
   }
 
-  /** One attempt, if it is this node's turn. `remembered`: epoch of the last term of this process, 0: none. */
+  /**
+   * Tries once to become master, if it is this node's turn.
+   * @param remembered the epoch in which this process was last master; 0 if it never was.
+   */
   async tryBeMaster(remembered: number): Promise<Acquired | null> {
     const { cluster, self, timings, monotonic } = this.#deps
     const me = { ...self(), remembered, hasTried: this.#hasTried }

@@ -223,9 +223,9 @@ function withoutEffects(memory: SentinelMemory): Decision {
 /** One poll of the cluster state. Times are of the sentinel's monotonic clock, ms. */
 export interface SentinelPoll {
   view: SentinelView
-  /** When the request was sent. A value that the reply shows unchanged had not changed by this time. */
+  /** When the request was sent. If the reply shows no change, there was none until at least this time. */
   askedAt: number
-  /** When the reply arrived. A value that the reply shows changed had changed by this time. */
+  /** When the reply arrived. If it shows a change, that happened before this time. */
   at: number
   /** A number that rises as long as the master's control loop works; null: unknown. */
   progress: number | null

@@ -9,7 +9,7 @@ import { PROTOCOL } from '../common/process.ts'
 export interface Succession {
   /** Elected nodes, best first; empty: no node can be master. */
   deputies: string[]
-  /** Every node with reasons: first those that can be elected, best first, then the others. */
+  /** All nodes, each with the reasons for its rank. Those that can be elected come first, starting with the best. */
   considered: Considered[]
 }
 

@@ -159,8 +159,8 @@ export class ClusterNodes {
   }
 
   /**
-   * Whether this is a late heartbeat of the node's previous process, by the clock of their machine. If that clock was
-   * set back, the newer process is accepted once the other is silent.
+   * Whether this is a late heartbeat of the node's previous process, judging by the start times of both. If the
+   * machine's clock was set back in between, the newer process is accepted only when the other is silent.
    */
   #isOutdated({ id, boot, startedAt = 0 }: NodeInfo, known: NodeInfo): boolean {
     return (

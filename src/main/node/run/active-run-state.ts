@@ -98,8 +98,8 @@ export interface Participant extends ShareHolder {
    */
   readonly sentAhead: number
   /**
-   * How far its virtual users have got, including those that it gave up. It is missing if they have no fixed number of
-   * iterations.
+   * The progress of its virtual users, including those that have moved to other nodes. It is missing if they have no
+   * fixed number of iterations.
    */
   readonly progress?: UserProgress[]
   /** How far the users of its newest share had got when the share was assigned. */
@@ -333,8 +333,8 @@ export function isDone(state: ActiveRunState, participant: Participant): boolean
 }
 
 /**
- * Whether all samples have arrived from a node that ended without a final one, because it was stopped before it began
- * or while it restarted after a sleep.
+ * Whether all samples have arrived from a node that sends no final sample. A node sends none if it is stopped before it
+ * begins, or while it restarts after a sleep.
  */
 export function hasSentAllSamples({ report, countedSamples }: Participant): boolean {
   return report?.phase === 'stop' && report.samples !== undefined && countedSamples >= report.samples

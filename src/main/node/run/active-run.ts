@@ -423,7 +423,7 @@ export class ActiveRun {
     this.#set(participant, { shareAssignments: asGivenUp(participant, atMs, this.#aheadUntil(participant, atMs)) })
   }
 
-  /** Takes back a node that was given up and is alive. It has no share at first. */
+  /** Lets a node take part again that was declared lost but is alive. It has no share at first. */
   #takeBack(participant: Participant, atMs: number): void {
     this.#set(participant, { status: 'in', lostAtMs: null })
     this.#report(atMs, 'node-joined', { node: participant.name, share: 0 })

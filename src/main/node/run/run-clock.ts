@@ -41,8 +41,8 @@ interface ElapsedReport {
 
 interface Progress extends Required<Pick<WorkReport, 'startAt' | 'elapsedMs'>> {
   /**
-   * Whether this report was not evaluated before, and certainly sent in this term: its node follows a manifest of this
-   * master. The age of other reports is unknown. They only prove that the run was this far.
+   * True if the report is read for the first time and its node follows a manifest of this master, so it was sent in
+   * this term. The age of other reports is unknown: they give only a minimum for the elapsed time.
    */
   isNew: boolean
   /**
@@ -65,7 +65,7 @@ export class RunClock {
   readonly #known = new WeakSet<ActiveRun>()
   /** Since when a report on the elapsed time is awaited, monotonic ms. */
   readonly #askedSince = new WeakMap<ActiveRun, number>()
-  /** The last report of each process, and the first of the undelayed reports before it. */
+  /** The last report of each process, and the report with which its current series of undelayed reports began. */
   readonly #latest = new Map<string, ElapsedReport & { beat: number; first: ElapsedReport; isFresh: boolean }>()
   #followedMs: number
 

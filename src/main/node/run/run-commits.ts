@@ -74,9 +74,9 @@ export class RunCommits {
   }
 
   /**
-   * False if this node is no longer master. `events`: new ones. `compose` is called when they are part of
-   * {@link events}. If it is unknown whether the write succeeded, throws; the caller keeps its events for the next
-   * attempt. If it did succeed, that attempt is refused and ends the term.
+   * Writes the run with new events. Returns false if this node is no longer master. `compose` is called after the
+   * events were added to {@link events}. Throws if it is unknown whether the write succeeded. The caller then passes
+   * its events again with the next attempt. If the first write did succeed, that attempt is refused and ends the term.
    */
   async write(events: readonly RunEvent[], compose: () => RunSnapshot, cursor = this.#cursor): Promise<boolean> {
     const points = this.#points.splice(0)

@@ -33,7 +33,7 @@ interface SavedRun extends RunState, SavedResults {
   active: StoredState
   /** Cluster clock, ms. */
   savedAt: number
-  /** Only of a scenario run that has ended, for the run of the whole. */
+  /** Set when the run of a scenario has ended. Its parent run needs it. */
   summary?: Summary
 }
 
@@ -100,7 +100,7 @@ export class RunManager implements ScenarioRun {
     return this.#commits.events
   }
 
-  // ── For the run of the whole, if this is the run of a scenario ──
+  // ── For the parent run, if this is the run of a scenario ──
 
   get scenario(): string {
     return this.run.state.run.scenarioOf?.name ?? ''

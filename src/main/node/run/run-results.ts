@@ -219,9 +219,9 @@ export class Collector {
   }
 
   /**
-   * Null if the sample was taken before. Otherwise `gap` has the missing seconds before it that will never come: lost,
-   * or never measured. `hole`: not taken, because sample numbers before it were skipped. {@link readAgain} shows
-   * whether they exist.
+   * Decides whether a sample is counted. Returns null for a duplicate, and `hole` if earlier sample numbers are
+   * missing; {@link readAgain} shows whether those exist. Otherwise the sample counts, and `gap` lists the seconds
+   * before it that were lost or never measured.
    */
   accept(result: Result, now: number): { gap: { from: number; to: number } | null } | 'hole' | null {
     const { seq, sample, gapBefore } = result

@@ -22,7 +22,7 @@ import type { RunArchive } from './run-archive.ts'
 import { RunCommits, type RunSnapshot } from './run-commits.ts'
 import { startTogether } from './run-start.ts'
 
-/** The run of a single scenario, as the run of the whole needs it. `RunManager` is one. */
+/** What the parent run needs from the run of one scenario. `RunManager` implements it. */
 export interface ScenarioRun {
   readonly scenario: string
   /** Missing if it ended before this term. */
@@ -37,7 +37,7 @@ export interface ScenarioRun {
   readonly summary: Summary | null
 }
 
-/** What the master saves of the whole each second. The scenario runs that have not ended are saved by themselves. */
+/** What the master saves of the parent run each second. Scenario runs that have not ended are saved separately. */
 type SavedWhole = ScenariosState & {
   /** Makes masters of earlier releases treat the run as ended, because they cannot continue it. */
   active: { run: { endedAt: number } }
@@ -48,8 +48,8 @@ type SavedWhole = ScenariosState & {
 }
 
 /**
- * The run of a task with several scenarios. No node executes it: its results are computed from the runs of the scenarios,
- * which start together. It ends when all of them have.
+ * The parent run of a task with several scenarios. No node executes it: its results are computed from the runs of the
+ * scenarios, which start together. It ends when all of them have.
  */
 export class WholeRun {
   /** As last read; null: not read yet. */
@@ -65,7 +65,7 @@ export class WholeRun {
   /** Revisions of the scenario runs when the whole was last saved. */
   #followed = ''
   #final: { view: RunView; summary: Summary } | null = null
-  /** Results of scenario runs that have ended, as saved with the whole. */
+  /** Results of scenario runs that have ended, as saved with the parent run. */
   readonly #ended = new Map<ScenarioRun, string>()
 
   /** @param scenarios in the order of the task. */
@@ -92,8 +92,8 @@ export class WholeRun {
   }
 
   /**
-   * Continues the run of a whole from what the previous master committed. `scenarioRun` is called for each scenario
-   * that was not saved with the whole. Returns null if the run of a scenario is lost.
+   * Continues a parent run from what the previous master committed. `scenarioRun` is called for each scenario that was
+   * saved separately. Returns null if the run of a scenario is lost.
    */
   static restore(
     { revision, cursor, state }: Snapshot['aggregates'][number],
@@ -140,8 +140,8 @@ export class WholeRun {
   }
 
   /**
-   * Whether all scenarios have to be stopped: one of them cannot be executed, or a threshold of the whole failed and the
-   * task asks to stop then. Each scenario run decides itself for its own results.
+   * Whether all scenarios have to be stopped: one of them cannot be executed, or a threshold of the whole task failed
+   * and the task asks to stop then. Each scenario run decides itself for its own results.
    */
   mustStop(): boolean {
     const active = this.#scenarios.filter(({ summary }) => summary === null)

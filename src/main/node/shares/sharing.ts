@@ -122,8 +122,8 @@ function sharesShrunkForGoals(
 }
 
 /**
- * Gives away free arrivals that no node can still be executing: those that are free soon, or else those that become
- * free when all changes are in force.
+ * Assigns free arrivals from an instant at which no node executes them any more: soon if possible, otherwise when all
+ * changes are in force.
  */
 function grownShares(nodes: readonly SharingNode[], targets: readonly Share[], times: ChangeTimes): ShareChange[] {
   const free = unowned(targets)

@@ -31,7 +31,7 @@ export interface WorkRunDeps {
   toLocal: (at: number) => number
   /** Called when the report has changed; a heartbeat should be sent. */
   onChange: () => void
-  /** Called with remarks on how a data file was read that its author may not expect. */
+  /** Called if a data file was read in a way that its author may not expect. */
   onNote: (note: Problem) => void
   /** Called when there is a new sample. */
   onSample: () => void
@@ -73,7 +73,7 @@ export class WorkRun {
   #executed = 0
   #leaseUntilMs = Infinity
 
-  /** `ring`: samples of the same run from before this node had to leave it. Their numbers are continued. */
+  /** @param ring the earlier samples of this node if it joins the same run again. Their numbering continues. */
   constructor(assignment: Assignment, stamp: Applied, deps: WorkRunDeps, ring?: SampleRing) {
     this.ring = ring ?? new SampleRing(assignment.runId)
     this.#users = new UserHandover(ring !== undefined)
