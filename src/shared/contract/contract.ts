@@ -72,8 +72,8 @@ export interface Api {
   /** Compares two to four runs with the first of them. */
   'run.compare'(input: { ids: string[] }): Promise<Comparison>
   /**
-   * The figures of the newest finished runs of a task, by default 50, and since when they are worse or better. `taskName`
-   * finds the runs of all tasks with this name, as `stampede run` creates them.
+   * Returns the figures of a task's last finished runs (default: 50), and the runs at which they became worse or
+   * better. `taskName` finds the runs of all tasks with this name, as `stampede run` creates them.
    */
   'run.trend'(input: Pick<RunFilter, 'taskId' | 'taskName' | 'limit'>): Promise<Trend>
   /** The same comparison as one HTML file. */

@@ -59,7 +59,7 @@ export function functionValue(name: string, given: readonly (string | null)[], a
       return stored({ variable: /^true$/i.test(first) ? at.userIteration() : 'seq' }, second)
     case 'iterationNum':
       return stored({ variable: at.userIteration() })
-    // Stands for the number of users that a throughput timer needs. Its maximum, the third argument, is used.
+    // JMeter computes how many users a throughput timer needs. The import uses the upper limit, the third argument.
     case 'tstFeedback':
       return stored({ text: third })
     case 'threadGroupName':
