@@ -9,7 +9,7 @@ import type { Step } from './recorded-step.ts'
 export const MAX_SENT = 1000
 
 /** Keeps the most needed requests in their order. @param givesValue whether a later request needs a value from it. */
-export function maxNeeded<T extends { request: RecordedRequest }>(
+export function mostNeeded<T extends { request: RecordedRequest }>(
   steps: readonly T[],
   max: number,
   givesValue: (step: T) => boolean = () => false,

@@ -12,7 +12,7 @@ import { pauseOf } from '../imports/formats/har-entries.ts'
 import { basicLogin, type Credentials } from './credentials.ts'
 import { correlate } from './correlate.ts'
 import type { DrawnValues } from './drawn-values.ts'
-import { isGone, maxNeeded, MAX_SENT, withoutRows } from './fewer-steps.ts'
+import { isGone, mostNeeded, MAX_SENT, withoutRows } from './fewer-steps.ts'
 import { resultChecks } from './json-results.ts'
 import { writesFirst, foreignRequests, lostRequest } from './left-out.ts'
 import { pausesOf } from './pauses.ts'
@@ -54,7 +54,7 @@ export function readRecording(document: unknown): Recording {
   if (requests.every(({ response }) => response.body === ''))
     throw new AppError('bad-input', msg('record.noResponses'), { hint: msg('record.saveWithContent') })
   const sent = withoutPolls(requests)
-  const needed = maxNeeded(
+  const needed = mostNeeded(
     sent.map((request) => ({ request })),
     MAX_SENT,
   ).map(({ request }) => request)
@@ -110,7 +110,7 @@ export async function correlateRecording(
   const { requests, typed } = recording
   const found = await correlate(requests, typed, credentials, play, onStep)
   const useful = withoutRows(found.steps.filter((step) => !isGone(step)))
-  const steps = maxNeeded(useful, MAX_STEPS, ({ extract }) => extract.size > 0)
+  const steps = mostNeeded(useful, MAX_STEPS, ({ extract }) => extract.size > 0)
   const late = useful.flatMap((step) => (steps.includes(step) ? [] : [step.request]))
   const own = { name: typed.user?.value ?? '', password: typed.password?.value ?? '' }
   return {

@@ -7,20 +7,12 @@ import type { Language } from '../../shared/messages/message.ts'
 import { errorLabel, judgedLabel, thresholdValue } from '../../shared/results/labels.ts'
 import { allThresholds } from '../../shared/results/scenarios/all-thresholds.ts'
 import { rateUnitOf, requestRateOf } from '../../shared/results/iterations.ts'
-import { outcomeOf, type Outcome } from '../../shared/results/outcome.ts'
+import { OUTCOME_MARKS, outcomeOf } from '../../shared/results/outcome.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { reportWords, type ReportWords } from './page/view.ts'
 
-const MARKS: Record<Outcome, string> = {
-  passed: '✅',
-  failed: '❌',
-  'could-not-run': '❌',
-  'no-response': '❌',
-  'not-trustworthy': '⚠️',
-  'no-thresholds': '⬜',
-  aborted: '⬜',
-}
+const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜' } as const
 const MAX_ERRORS = 5
 
 /** The run as a comment for a pull request: verdict, thresholds, figures and errors. */
@@ -29,7 +21,7 @@ export function markdownOf(summary: Summary, baseline: Comparison | null, langua
   const { run } = summary
   const outcome = outcomeOf(summary)
   const parts = [
-    `### ${MARKS[outcome]} ${plain(run.name)}: ${words(`report.${outcome}`)}`,
+    `### ${EMOJI[OUTCOME_MARKS[outcome].tone]} ${plain(run.name)}: ${words(`report.${outcome}`)}`,
     plain(translate(language, summary.sentence)),
     `${summary.scenarios === undefined ? code(`${run.method} ${maskUrl(run.target)}`) : words('report.scenarioCount', { count: summary.scenarios.length })}, ${elapsed(run.durationMs)}, ${words('report.run', { id: run.id })}`,
     thresholdRows(summary, words),
@@ -49,7 +41,7 @@ function scenarioRows({ scenarios }: Summary, words: ReportWords): string {
     scenarios.map((scenario) => {
       const { name, rate: rates, ledger, responseTime: time } = scenario
       return [
-        MARKS[outcomeOf(scenario)],
+        EMOJI[OUTCOME_MARKS[outcomeOf(scenario)].tone],
         plain(name),
         rate(rates.achieved, rateUnitOf(scenario)),
         percent(ledger.completed === 0 ? null : ledger.failed / ledger.completed),

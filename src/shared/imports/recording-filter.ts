@@ -55,7 +55,7 @@ const MAX_OF_BODY = 2 ** 21
  * Limit for all response bodies together. Each body may use a part of what is left, so that later ones keep at least
  * their beginning. Bodies that are cut for this reason get the field `_isShortened`.
  */
-const ALL_BODIES = { most: 24 * 2 ** 20, part: 1 / 8, minOfEach: 2 ** 13 }
+const ALL_BODIES = { max: 24 * 2 ** 20, part: 1 / 8, minOfEach: 2 ** 13 }
 /** A character that is no part of an escape sequence, so that a string can end before it. */
 const PLAIN = /[^"\\/bfnrtu\dA-Fa-f]/
 
@@ -79,7 +79,7 @@ export class RecordingFilter {
   #length = 0
   /** Limit of the current response, and what is left for all further ones. */
   #limit = MAX_OF_BODY
-  #left = ALL_BODIES.most
+  #left = ALL_BODIES.max
   /** The previous chunk ended with a backslash that escapes the next character. */
   #escaped = false
   /** Nesting depth within the removed value; 0 outside. */

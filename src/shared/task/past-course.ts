@@ -2,7 +2,9 @@ import { cumulative, plannedTotal, type LoadProfile } from './load.ts'
 
 type Piece = LoadProfile['pieces'][number]
 
-/** The past of a profile with more than MAX_PIECES pieces is merged; the last KEPT_PIECES are left unchanged. */
+/**
+ * When a load profile has more than MAX_PIECES pieces, the old ones are merged into one. The newest KEPT_PIECES stay.
+ */
 const MAX_PIECES = 128
 const KEPT_PIECES = 64
 
@@ -16,12 +18,11 @@ interface Border {
 }
 
 /**
- * Limits the number of pieces of a profile by merging its past into one piece of the mean rate. So a run whose rate has
- * changed a thousand times costs no more than one with a few changes.
- *
- * From `foldedMs` on, N(t) and the instants of all arrivals stay identical to the last bit; otherwise nodes could send
- * an arrival twice or not at all. Nothing is changed before `fromMs` (the warm-up, which decides which arrivals count)
- * or after `toMs` (instants that can still be requested).
+ * Limits the number of pieces of a profile by merging the old ones into one piece with their mean rate. So a run whose
+ * rate has changed a thousand times costs no more than one with a few changes. From `foldedMs` on, N(t) and the
+ * instants of all arrivals stay identical to the last bit; otherwise nodes could send an arrival twice or not at all.
+ * Nothing is changed before `fromMs` (the warm-up, which decides which arrivals count) or after `toMs` (instants that
+ * can still be requested).
  */
 export function withPastSummedUp(profile: LoadProfile, fromMs: number, toMs: number): LoadProfile {
   if (profile.pieces.length <= MAX_PIECES) return profile
@@ -37,8 +38,8 @@ export function withPastSummedUp(profile: LoadProfile, fromMs: number, toMs: num
 }
 
 /**
- * Adds the total of the profile before a change of rate to the changed profile. Once the past has been merged, no totals
- * are kept, because their list would grow with each change.
+ * Records in the changed profile how many arrivals were planned before the rate was changed. This stops once old pieces
+ * have been merged, because the list would grow with each change.
  */
 export function withEarlierTotal(changed: LoadProfile, before: LoadProfile, atMs: number): LoadProfile {
   const { earlierTotals: _copied, ...profile } = changed
@@ -108,7 +109,8 @@ function exactMean(from: number, to: number, durationMs: number): number | null 
 }
 
 /**
- * Instant (ms) before which two profiles of the same run may differ, because the past of one of them has been merged.
+ * Returns the time (ms) up to which old pieces were merged in either profile. Before it, two profiles of the same run
+ * may differ.
  */
 export function sameUntilMs(a: LoadProfile, b: LoadProfile): number {
   return Math.max(a.foldedMs ?? 0, b.foldedMs ?? 0)

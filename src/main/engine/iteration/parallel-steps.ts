@@ -19,18 +19,22 @@ export class ParallelSteps {
   #open = 0
   readonly #openTo = new Map<unknown, number>()
   readonly #serverOf: (step: number) => unknown
-  readonly #maxTo: (step: number) => number
+  readonly #maxAtOnce: (step: number) => number
 
-  /** @param serverOf identifies the server of a step. @param maxTo how many requests can be sent to it at once. */
-  constructor(steps: readonly ParallelStep[], serverOf: (step: number) => unknown, maxTo: (step: number) => number) {
+  /** @param serverOf identifies the server of a step. @param maxAtOnce how many requests can be sent to it at once. */
+  constructor(
+    steps: readonly ParallelStep[],
+    serverOf: (step: number) => unknown,
+    maxAtOnce: (step: number) => number,
+  ) {
     this.#waiting = [...steps]
     this.#serverOf = serverOf
-    this.#maxTo = maxTo
+    this.#maxAtOnce = maxAtOnce
   }
 
   /** Takes the next step that can be sent now; undefined if there is none. */
   next(): ParallelStep | undefined {
-    const at = this.#waiting.findIndex(({ step }) => this.#openWith(step) < this.#maxTo(step))
+    const at = this.#waiting.findIndex(({ step }) => this.#openWith(step) < this.#maxAtOnce(step))
     const [next] = at < 0 ? [] : this.#waiting.splice(at, 1)
     if (next !== undefined) this.#count(next.step, 1)
     return next

@@ -10,10 +10,10 @@ import type { ThreadVitals } from '../measure/health.ts'
  */
 export class VitalsMeter {
   readonly #intervalMs: number
-  #cpu = { at: performance.now(), cpuMs: threadCpu() }
-  #earlierCpu = this.#cpu
+  /** The time and the CPU time at the start of the current window, and at the start of the last CPU measurement. */
+  #start = { at: performance.now(), cpuMs: threadCpu() }
+  #earlierStart = this.#start
   #utilization = performance.eventLoopUtilization()
-  #since = performance.now()
   #lastTick = performance.now()
   #blocks: number[] = []
 
@@ -34,31 +34,31 @@ export class VitalsMeter {
   /** Returns the measurements since the last call. @param lateness in µs; is cleared. */
   drain(lateness: Histogram): ThreadVitals {
     const now = performance.now()
-    const windowMs = now - this.#since
+    const windowMs = now - this.#start.at
     const utilization = performance.eventLoopUtilization()
     const vitals: ThreadVitals = {
       windowMs,
-      cpuPercent: this.#cpuPercent(now),
+      cpuPercent: this.#closeWindow(now),
       busyPercent: 100 * performance.eventLoopUtilization(utilization, this.#utilization).utilization,
       loopLagMs: delayPercentile(this.#blocks, windowMs),
       latenessMs: (lateness.percentile(99) ?? 0) / 1000,
     }
     this.#utilization = utilization
-    this.#since = now
     this.#blocks = []
     lateness.clear()
     return vitals
   }
 
   /**
-   * CPU of the thread, % of a core. The system counts CPU time in steps of several milliseconds, so a short window, such
-   * as the last one of a run, is measured together with the one before it.
+   * Starts the next window, and returns the CPU use in the one that has ended, % of a core. The system counts CPU time
+   * in steps of several milliseconds. So a short window, such as the last of a run, is measured together with the one
+   * before it.
    */
-  #cpuPercent(now: number): number {
+  #closeWindow(now: number): number {
     const reading = { at: now, cpuMs: threadCpu() }
-    const from = now - this.#cpu.at < SHORTEST_WINDOW_MS ? this.#earlierCpu : this.#cpu
-    this.#earlierCpu = from
-    this.#cpu = reading
+    const from = now - this.#start.at < SHORTEST_WINDOW_MS ? this.#earlierStart : this.#start
+    this.#earlierStart = from
+    this.#start = reading
     return (100 * (reading.cpuMs - from.cpuMs)) / Math.max(1, now - from.at)
   }
 }

@@ -1,12 +1,9 @@
-import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { texts } from '../../../shared/messages/message.ts'
-import type { RunEvent } from '../../../shared/results/summary.ts'
 import { newerFeatureOf } from '../../../shared/task/newer-features.ts'
 import type { TaskPart } from '../../../shared/task/scenario-parts.ts'
-import { fractionOf, openedRun, participantOf, type ActiveRunState } from '../run/active-run-state.ts'
+import { fractionOf, openedRun, participantOf, runEvent, type ActiveRunState } from '../run/active-run-state.ts'
 import type { Round } from '../run/round.ts'
 
 /**
@@ -18,7 +15,8 @@ export function firstStateOf({ scenario, task }: TaskPart, wholeId: string, roun
   const scenarioOf = scenario === null ? {} : { scenarioOf: { runId: wholeId, name: scenario } }
   const state = { ...opened, run: { ...opened.run, ...scenarioOf } }
   const nodes = round.usableFor(task.spec)
-  const feature = nodes.length < round.usable().length ? newerFeatureOf(task.spec) : null
+  const oldNodes = round.usable().filter(isFirstRelease)
+  const feature = oldNodes.length > 0 ? newerFeatureOf(task.spec) : null
   if (feature !== null && nodes.length === 0) throw new AppError('bad-input', msg('run.nodesTooOld', { feature }))
   const shares = round.firstShares(nodes, state)
   const participants = nodes
@@ -28,15 +26,6 @@ export function firstStateOf({ scenario, task }: TaskPart, wholeId: string, roun
   const events =
     feature === null
       ? []
-      : round
-          .usable()
-          .filter(isFirstRelease)
-          .map((node) => tooOldEvent(node, feature))
+      : oldNodes.map(({ name }) => runEvent(0, 'node-lost', { node: name, share: 0 }, msg('node.tooOld', { feature })))
   return { ...state, participants, dividedAmong: participants.length, events: [...state.events, ...events] }
-}
-
-function tooOldEvent({ name }: NodeInfo, feature: string): RunEvent {
-  const { messages, ...shown } = texts({ reason: msg('node.tooOld', { feature }) })
-  const detail = { node: name, share: 0, ...shown }
-  return { atMs: 0, kind: 'node-lost', detail, ...(messages === undefined ? {} : { messages }) }
 }

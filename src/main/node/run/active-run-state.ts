@@ -5,6 +5,7 @@ import type { UserProgress } from '../../../shared/results/sample.ts'
 import { roundedRate } from '../../../shared/format.ts'
 import type { AssignmentPhase, Run } from '../../../shared/results/run.ts'
 import { newRun } from '../../../shared/results/run-view.ts'
+import { texts, type Text } from '../../../shared/messages/message.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
 import {
   cumulative,
@@ -179,6 +180,12 @@ export function openedRun(task: Task, runId: string, now: number, wall: number =
 }
 
 export type NewNode = Pick<NodeInfo, 'id' | 'boot' | 'name'>
+
+/** Creates an event. Its reason is stored as English text in `detail`, and as a message that can be translated. */
+export function runEvent(atMs: number, kind: RunEvent['kind'], detail: RunEvent['detail'], reason?: Text): RunEvent {
+  const { messages, ...shown } = texts({ reason })
+  return { atMs, kind, detail: { ...detail, ...shown }, ...(messages === undefined ? {} : { messages }) }
+}
 
 /** A participant that executes a share from the start. */
 export function participantOf({ id, boot, name }: NewNode, share: Share, invitedAt: number): Participant {

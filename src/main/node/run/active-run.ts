@@ -59,6 +59,7 @@ import {
   type NewNode,
   type Participant,
   type PendingCommand,
+  runEvent,
 } from './active-run-state.ts'
 
 /** How many changes of the load profile are kept. */
@@ -595,8 +596,7 @@ export class ActiveRun {
   }
 
   #report(atMs: number, kind: RunEvent['kind'], detail: RunEvent['detail'], reason?: Text): void {
-    const { messages, ...shown } = texts({ reason })
-    this.addEvent({ atMs, kind, detail: { ...detail, ...shown }, ...(messages === undefined ? {} : { messages }) })
+    this.addEvent(runEvent(atMs, kind, detail, reason))
   }
 
   /** Adds an event when the next manifests are in force. */

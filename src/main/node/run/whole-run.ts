@@ -140,8 +140,8 @@ export class WholeRun {
   }
 
   /**
-   * Whether all scenarios have to be stopped: one of them cannot be executed, or a threshold of the whole task failed
-   * and the task asks to stop then. Each scenario run decides itself for its own results.
+   * Whether all scenarios have to be stopped. That is the case if one of them cannot be executed, or if the task has
+   * `abortOnFail` and one of its thresholds fails. The thresholds of a scenario are checked by its own run.
    */
   mustStop(): boolean {
     const active = this.#scenarios.filter(({ summary }) => summary === null)

@@ -45,14 +45,15 @@ export function generators(view: ReportView): Markup {
   )
 }
 
-function trust({ data: { summary }, seconds, words, sentence }: ReportView): Markup {
+function trust({ data: { summary }, seconds, words, fieldText }: ReportView): Markup {
   const {
     health: { ok, problems },
     scheduleLag,
   } = summary
   const cpu = Math.round(seconds.reduce((max, { cpuPercent }) => Math.max(max, cpuPercent), 0))
-  const items = problems.map(({ atMs, untilMs, node, detail: english, messages }) => {
-    const detail = messages?.['detail'] === undefined ? english : sentence(messages['detail'], english)
+  const items = problems.map((problem) => {
+    const { atMs, untilMs, node } = problem
+    const detail = fieldText(problem, 'detail')
     return html`<li>${words('report.until', { from: elapsed(atMs), to: elapsed(untilMs), node, detail })}</li>`
   })
   const list = problems.length > 0 && html`<ul>${items}</ul>`

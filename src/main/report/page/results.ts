@@ -96,12 +96,12 @@ export function responses({ data: { summary }, words, section }: ReportView): Ma
 }
 
 /** Errors by kind, with samples. */
-export function errors({ data: { summary, requests }, words, causeOf, section }: ReportView): Markup | null {
+export function errors({ data: { summary, requests }, words, fieldText, section }: ReportView): Markup | null {
   if (summary.errors.length === 0) return null
   const total = summary.errors.reduce((sum, { count: n }) => sum + n, 0)
   const shown = summary.errors.slice(0, MAX_GROUPS)
   const rows = shown.map((group) => [
-    html`<i class="key err-${familyOf(group.kind, group.status)}" aria-hidden="true"></i>${errorLabel(group, causeOf(group), words)}`,
+    html`<i class="key err-${familyOf(group.kind, group.status)}" aria-hidden="true"></i>${errorLabel(group, fieldText(group, 'message'), words)}`,
     group.kind,
     { shown: count(group.count), by: group.count },
     { shown: percent(group.count / total), by: group.count },
@@ -111,7 +111,7 @@ export function errors({ data: { summary, requests }, words, causeOf, section }:
   return card(
     `${section}errors`,
     words('report.errors'),
-    html`${table(words('report.errors'), [words('report.error'), '', words('report.count'), words('report.share'), words('report.first')], rows)}${more > 0 && html`<p class="note">${words('report.moreErrors', { count: more })}</p>`}${samples(shown, requests, words, causeOf, nodeNames(summary.nodes))}`,
+    html`${table(words('report.errors'), [words('report.error'), '', words('report.count'), words('report.share'), words('report.first')], rows)}${more > 0 && html`<p class="note">${words('report.moreErrors', { count: more })}</p>`}${samples(shown, requests, words, fieldText, nodeNames(summary.nodes))}`,
   )
 }
 
@@ -124,12 +124,12 @@ function samples(
   groups: readonly ErrorGroup[],
   requests: readonly RequestBody[],
   words: ReportView['words'],
-  causeOf: ReportView['causeOf'],
+  fieldText: ReportView['fieldText'],
   nodes: ReadonlyMap<string, string>,
 ): Markup | null {
   const known = groups.flatMap((group) => group.samples)
   if (known.length === 0) return null
-  return html`<details class="samples"><summary>${words('report.samples')}</summary>${known.map((sample) => sampleOf({ ...sample, message: causeOf(sample) }, bodyOfSample(requests, sample), nodes.get(sample.nodeId ?? ''), words))}</details>`
+  return html`<details class="samples"><summary>${words('report.samples')}</summary>${known.map((sample) => sampleOf({ ...sample, message: fieldText(sample, 'message') }, bodyOfSample(requests, sample), nodes.get(sample.nodeId ?? ''), words))}</details>`
 }
 
 function sampleOf(

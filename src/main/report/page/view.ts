@@ -20,10 +20,10 @@ export interface ReportView {
   section: string
   language: Language
   words: ReportWords
-  /** Translates the cause of failed requests. */
-  causeOf: (failure: { message: string } & Translatable) => string
-  /** Writes a message. @param fallback is used if the message is unknown. */
-  sentence: (message: MessageData, fallback?: string) => string
+  /** Translates a text field of an object, such as the `message` of an error. */
+  fieldText: <K extends string>(object: Translatable & { readonly [N in K]: string }, field: K) => string
+  /** Writes a message. */
+  sentence: (message: MessageData) => string
 }
 
 export function viewReport(data: ReportData, language: Language = data.language): ReportView {
@@ -34,9 +34,11 @@ export function viewReport(data: ReportData, language: Language = data.language)
     section: '',
     language,
     words: reportWords(language),
-    causeOf: ({ message, messages }) =>
-      messages?.['message'] === undefined ? message : write(texts, messages['message'], message),
-    sentence: (message, fallback) => write(texts, message, fallback),
+    fieldText: (object, field) => {
+      const message = object.messages?.[field]
+      return message === undefined ? object[field] : write(texts, message, object[field])
+    },
+    sentence: (message) => write(texts, message),
   }
 }
 

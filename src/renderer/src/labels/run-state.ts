@@ -39,10 +39,10 @@ export const CHANGES: Record<Change, { mark: string; tone: string }> = {
   'not-judged': { mark: '', tone: 'dim' },
 }
 
-/** Returns the label of a run in a list. */
 /** A run, or its short form in the list of tasks. */
 type RunOutcome = Pick<Run, 'status' | 'verdict' | 'sentence'> | TaskRow['recent'][number]
 
+/** Returns the label of a run in a list. */
 export function runState(run: RunOutcome): StateLabel {
   switch (run.status) {
     case 'starting':
