@@ -51,8 +51,8 @@ function withValidInput<C extends CommandName>(name: C, command: Api[C]): Api[C]
 }
 
 /**
- * The commands that a short command line call can send to a cluster without joining it. They are those of the api, with
- * the same checks.
+ * The part of the API that a short-lived CLI command can use without joining the cluster. It validates input in the
+ * same way.
  */
 export type ClientApi = Pick<
   Api,

@@ -113,10 +113,10 @@ function firstView(
   }
 }
 
-/** The commands that execute a hold; they are the ones that every client uses. */
+/** The ordinary API commands with which the search runs each rate. */
 export type HoldCommands = Pick<Api, 'task.start' | 'task.stop' | 'run.summary' | 'run.get'>
 
-/** Warm-up before a hold is measured: connections open and the code is compiled, ms. */
+/** Warm-up before each rate is measured, so that connections are open and the code is compiled, ms. */
 const SETTLE_MS = 3000
 /** A hold is ended early once a threshold has failed for this long, ms. */
 const CLEARLY_FAILED_MS = 3000
@@ -124,8 +124,8 @@ const CLEARLY_FAILED_MS = 3000
 const LOOK_EVERY_MS = 200
 
 /**
- * One search for capacity. Each rate is held by a separate run with its own verdict, so that a hold is judged like any
- * other run, on this machine or on a cluster, and can be opened in the history.
+ * One search for capacity. Each rate is tested in a separate, ordinary run, called a hold. So it has its own verdict,
+ * works on a cluster too, and can be opened in the history.
  */
 class CapacityRun {
   readonly #parts: ApiParts

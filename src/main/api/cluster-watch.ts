@@ -36,7 +36,7 @@ export class ClusterWatch {
   readonly #here: ThisNode
   readonly #clocks: Clocks
   readonly #members = new Membership(OWN_PAUSE_MS)
-  /** Silent nodes that the cluster state has removed. They are shown as lost for a while. */
+  /** Nodes that were removed from the cluster because their heartbeats stopped. They are shown as lost for a while. */
   readonly #removed = new Set<string>()
   /** Nodes that are not shown any more, with their last heartbeats. */
   readonly #former = new Map<string, NodeInfo>()
@@ -173,7 +173,7 @@ export class ClusterWatch {
     if (this.#members.silentMs(info.id) > FORGOTTEN_MS) this.forget(info.id)
   }
 
-  /** A node that was not silent before it disappeared has left cleanly, and is not shown as lost. */
+  /** A node that sent heartbeats until it disappeared has left cleanly, and is not shown as lost. */
   #noteMissing(id: string): void {
     const silentMs = this.#members.silentMs(id)
     if (silentMs < QUIET_MS || silentMs > FORGOTTEN_MS) this.forget(id)

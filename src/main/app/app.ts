@@ -267,7 +267,7 @@ function apiParts(
   }
 }
 
-/** Starts everything that happens when something changes. Returns the function that stops it. */
+/** Starts the watchers of tasks, runs and nodes, which emit the events. Returns the function that stops them. */
 function startFeeds({ hub, board, backend, tasks, background, settings, stages }: Context, api: Api): () => void {
   const { cluster, live, local, mode } = backend
   const reportStoreNotices = (): void =>

@@ -25,8 +25,8 @@ interface StartedRun {
 }
 
 /**
- * Executes the steps that a task executes once per run: its setup before the run, and its teardown after it. This happens
- * only on the node on which the run was started. Their requests are not part of the results.
+ * Executes a task's setup steps before its run, and its teardown steps after it. This happens only on the node on which
+ * the run was started. Their requests are not part of the results.
  */
 export class StepStages {
   readonly #allowedHosts: () => Promise<readonly string[]>

@@ -16,9 +16,9 @@ export interface ClusterState {
   /** Sends this node's state, and returns in the same step everything that it has to follow. */
   heartbeat(info: NodeInfo, applied: Applied): Promise<HeartbeatReply>
   /**
-   * Claims a node id for this boot, before its first heartbeat. Null: the id is granted. Otherwise returns the process
-   * that used it last. If that one has ended, calling again with it as `former` grants the id, to only one of several
-   * callers.
+   * Claims a node id for this process, before its first heartbeat. Returns null if the id is granted, and otherwise the
+   * process that used it last. If that process has ended, call again and pass it as `former`. If several callers do so,
+   * only one gets the id.
    */
   claim(nodeId: string, boot: string, former: Pick<Occupant, 'boot' | 'beat'> | null): Promise<Occupant | null>
   /** Removes this boot of the node. Its share is free at once. */
@@ -201,8 +201,8 @@ export interface AggregateCommit {
   /** Revision of the previous aggregate; 0: none. */
   expectRevision: number
   /**
-   * Must be new for every attempt, also if the result of the last one is unknown. The cursor cannot show a repeated
-   * attempt, as it may not have moved.
+   * Must be new for every attempt, also if the result of the last one is unknown. It tells attempts apart, which the
+   * cursor cannot do, because it may not have moved.
    */
   revision: number
   cursor: string

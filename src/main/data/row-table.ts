@@ -90,7 +90,7 @@ export class RowIndex {
     this.#push(bytes)
   }
 
-  /** Returns the starts of all blocks and the end, in memory shared between threads. */
+  /** Returns the offset of each block, followed by the end of the file, in memory shared between threads. */
   shared(): Float64Array {
     const shared = new Float64Array(new SharedArrayBuffer(this.#blocks * 8))
     shared.set(this.#starts.subarray(0, this.#blocks))

@@ -283,7 +283,7 @@ class Unreadable {
     for (const place of places.slice(0, MAX_NAMED - this.lines.length)) this.lines.push(line + lineAt(text, place) - 1)
   }
 
-  /** Whether most non-ASCII characters are unreadable. That means a wrong encoding, not a few damaged bytes. */
+  /** Whether most non-ASCII characters are invalid. That indicates a wrong encoding, not a few damaged bytes. */
   get isMost(): boolean {
     return this.#count * 2 > this.#beyondAscii
   }

@@ -15,8 +15,8 @@ interface ClosingParts {
 }
 
 /**
- * Keeps live runs alive when a window is closed: the window is hidden, and shown again when the run has ended. Quitting
- * asks for confirmation if a run is live, and closes the app cleanly before the process exits.
+ * Keeps runs going when the user closes the window: it is only hidden, and shown again when the run has ended. Quitting
+ * during a run asks for confirmation. The app is closed cleanly before the process exits.
  */
 export class Closing {
   readonly #parts: ClosingParts

@@ -22,7 +22,7 @@ export async function openRecordedWindow({ insecure }: { insecure: boolean }): P
 
 type Listener = (params: never, session: string) => void
 
-/** The first window of a recording and all that its pages open, as one browser that speaks the DevTools protocol. */
+/** Presents all windows of a recording, including pop-ups, as one browser that speaks the DevTools protocol. */
 class RecordedWindows implements RecordedBrowser {
   readonly #windows = new Set<BrowserWindow>()
   readonly #listeners = new Map<string, Listener>()

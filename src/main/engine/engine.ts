@@ -32,8 +32,7 @@ import { decideLane } from './transport/choose-lane.ts'
 import type { LaneChoice, LaneName } from './transport/common/lane-choice.ts'
 
 /**
- * If the start instant has passed, the run begins this much later than now, so that every thread receives the command
- * in time.
+ * If the start time has already passed, the run begins after this delay, so that every thread gets the command in time.
  */
 const HANDOVER_MS = 5
 

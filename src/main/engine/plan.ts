@@ -42,17 +42,17 @@ export interface EngineRun {
    */
   begin(startAt: number, fromMs?: number): void
   /**
-   * Allows sending load until this instant of the monotonic clock; unlimited by default. After it nothing is started,
-   * and what was due then is neither executed later nor counted. If there is a limit, the same holds for what was due
-   * while the whole process was suspended. Requests in flight continue.
+   * Allows sending load until this instant of the monotonic clock; unlimited by default. Requests in flight continue
+   * after it. Iterations that become due without a valid lease are skipped and not counted. With a limited lease, so
+   * are those that became due while the process was suspended.
    */
   extendLease(untilMs: number): void
   /** Changes the profile; takes effect where it differs from the current one. A higher rate can raise the limits. */
   setProfile(profile: LoadProfile): void
   /**
-   * Changes the share from `fromMs` of the run on: of the arrivals due then, or of the virtual users. The limits of
-   * connections and iterations change with it. Users with a fixed number of iterations continue from `progress`; those
-   * that it does not list, and that were not executed here, begin with their first iteration.
+   * Changes this engine's share of the arrivals or virtual users, from `fromMs` of the run on. The limits of
+   * connections and iterations change with it. Users with a fixed number of iterations continue from `progress`. A user
+   * that is not listed there, and has not run here, begins with its first iteration.
    */
   setShare(share: Share, fromMs: number, progress?: UserProgress[]): void
   /**

@@ -60,8 +60,8 @@ export type ScriptReport =
   | { type: 'failed'; error: WireError }
 
 /**
- * By how much the monotonic clock of this process (`steadyNow`) is ahead of the one that all processes of the machine
- * share, ms. The difference between two processes converts an instant of one to the clock of the other.
+ * How far this process's monotonic clock (`steadyNow`) is ahead of the machine's, ms. Two processes exchange this value
+ * to convert times between their clocks.
  */
 export function clockLead(): number {
   return steadyNow() - Number(process.hrtime.bigint()) / 1e6

@@ -86,8 +86,8 @@ export function warmConnections({
 }
 
 /**
- * The node's own limit of iterations, if it made the node drop arrivals in the second of this sample. If less than half of
- * it is in use, the drops have another cause.
+ * Returns the node's own limit of iterations if that limit caused the drops in this sample. If less than half of the
+ * limit is in use, the drops have another cause.
  */
 export function reachedLimit({ load, share, maxInFlight }: EnginePlan, sample: Sample): Pick<Sample, 'reachedLimit'> {
   if (load.model === 'closed' || maxInFlight == null || maxInFlight >= load.maxInFlight * measure(share)) return {}

@@ -137,8 +137,8 @@ export const FORMATS: Readonly<Record<ImportFormat, Format>> = {
 }
 
 /**
- * Null for a document, whose format depends on its content. Throws AppError `bad-input` for a format that is known but
- * not supported.
+ * Returns null for JSON and YAML, whose format is only known after parsing. Throws AppError `bad-input` for a format
+ * that is known but not supported.
  */
 export function formatOfText(content: string): ImportFormat | null {
   const start = content.trimStart()

@@ -89,7 +89,7 @@ export interface ScenarioInput
   load: LoadInput & { startAfter?: string | number }
 }
 
-/** A task with one request, whose fields of `request`, `load` and `transport` are written side by side. */
+/** A task with one request in short form: the fields of `request`, `load` and `transport` are at the top level. */
 export type UrlInput = SharedFields & RequestInput & LoadInput & TransportInput
 
 export interface RunOptions {

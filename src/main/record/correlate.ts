@@ -55,7 +55,7 @@ export async function correlate(
     await playing.playStep(step)
   }
   const { texts, drawn } = playing.entered
-  // Some pages ask whether an id is free before they use it, so earlier steps need the generated id too.
+  // Some pages check that an id is unused before they use it, so earlier steps need the generated id too.
   for (const step of playing.steps)
     step.values = step.values.map((value) =>
       value.origin === 'fixed' ? (playing.entered.madeId(value.place) ?? value) : value,
@@ -160,8 +160,8 @@ class Playing {
   }
 
   /**
-   * The field `id` in the body of `PUT /posts/5` is that of the post, although users can have the same id. The path can
-   * also be sent in the query, such as `?route=/posts/5`.
+   * The field `id` in the body of `PUT /posts/5` belongs to the post, even if a user has the same id. The path can also
+   * be in the query, such as `?route=/posts/5`.
    */
   #idOfAddress(place: Place, values: readonly PlaceValue[], step: Step): PlaceValue | null {
     const { where, name, value, within } = place

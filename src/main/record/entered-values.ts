@@ -18,7 +18,7 @@ const NEAR_MS = 60_000
 const OF_BROWSER = /^(?:user-agent|accept-language)$/i
 const SEARCH = /^(?:q|s|query|search|keywords?|terms?|filter)$/i
 const USER_FIELD = /^(?:user(?:name)?|e?mail|login|name)$/i
-/** Names of users that are also other words in a site, such as `/admin/orders`. */
+/** User names that also occur as ordinary words on a site, as in `/admin/orders`. */
 const GENERAL_NAME = /^(?:.{0,2}|admin(?:istrator)?|root|user|test|guest|demo|me)$/i
 
 export class EnteredValues {
@@ -174,8 +174,8 @@ export class EnteredValues {
   }
 
   /**
-   * Whether the user's name counts in a field of any name. It does in a request with the password, and in requests sent
-   * after the name but before the password was typed, which ask how this user logs in.
+   * Whether a value that equals the user's name is taken for the login name, whatever its field is called. This is so
+   * in a request with the password, and in requests sent between typing the name and typing the password.
    */
   #isNameAtLogin(place: Place, { request: { at }, places: { places } }: Step): boolean {
     const { user, password } = this.#typed
@@ -237,7 +237,7 @@ export class EnteredValues {
   }
 }
 
-/** Names of the ids that pages make for new things, and for requests that must not count twice. */
+/** Field names of ids that pages generate: for new objects, and as idempotency keys. */
 const OF_NEW = /^(?:_?id|u?uid|guid|key)$|idempot|(?:request|mutation|transaction|message|operation)[-_]?id$/i
 const MIN_RANDOM = 10
 /** A long hexadecimal id. It can have too few letters for `isRandomText`. */

@@ -8,7 +8,10 @@ import type { Step } from './recorded-step.ts'
 /** At most this many requests are replayed to find out which of them return values that others need. */
 export const MAX_SENT = 1000
 
-/** Keeps the most needed requests in their order. @param givesValue whether a later request needs a value from it. */
+/**
+ * Keeps the most important requests, in their original order.
+ * @param givesValue whether a later request needs a value from it.
+ */
 export function mostNeeded<T extends { request: RecordedRequest }>(
   steps: readonly T[],
   max: number,
@@ -46,7 +49,9 @@ export function withoutRows(steps: readonly Step[]): Step[] {
   })
 }
 
-/** Length of the responses in which lists are searched, in characters. Pages ask for the elements soon after the list. */
+/**
+ * How many characters of the latest responses are searched for lists. Pages request the elements soon after the list.
+ */
 const MAX_OF_LISTS = 2 * 2 ** 20
 
 /** The lists in the latest JSON responses. */

@@ -4,7 +4,7 @@ import type { Place } from './request-places.ts'
 import { source, type Searched, type Source } from './source.ts'
 import { isWord, singular } from './text.ts'
 
-/** Where a value stands in JSON, and whether its name there fits the place in the request. */
+/** Finds a value in JSON responses, and checks whether its field name matches the place where the request sends it. */
 
 /** Names of fields with the id of the object itself, and with the id of another object. */
 const OWN_ID = /^(?:_?id|slug|key|u?uid|uuid|guid|name|number|ref|code|bare_id|iid|pk)$/
@@ -33,7 +33,7 @@ export function jsonSources(
     const isNamed = isNamedLike(leaf, json, place, path)
     if (!isNamed && !isToken) return []
     const at = leaf.path.findLastIndex((key) => typeof key === 'number')
-    // A value that the user has chosen, such as a status, must not be taken from a list element that has it too.
+    // A value that the user chose, such as a status, may also occur in a list element. Do not extract it from there.
     if (at >= 0 && !isToken && isChoice(place)) return []
     const rank = (isNamed ? 3 : 3.5) + leaf.path.length / 100
     const plain = { ...source(rank, { source: 'json', path: { steps: leaf.path }, which: 1 }), isInList: at >= 0 }
@@ -83,8 +83,8 @@ function titleIn({ path, value }: Leaf, json: JsonValues, at: number): [key: str
 }
 
 /**
- * Whether the field has the same name, or is the id of the thing that the place names: `postId`, `/posts/5` and `POST:5`
- * are the `id` of a post.
+ * Whether the JSON field matches the place in the request: by having the same name, or by being the id of that kind of
+ * object. `postId`, `/posts/5` and `POST:5` all match the `id` of a post.
  */
 function isNamedLike({ path }: Leaf, json: JsonValues, place: Place, url: string): boolean {
   const key = keyOf({ path })

@@ -27,7 +27,9 @@ export function ownSources(place: Place, step: Step, { request: { url, response 
   })
 }
 
-/** The id of the object that contains a field. Without an id field, an object outside lists has the id in the URL. */
+/**
+ * The id of the object that contains a field. If it has no id field and is not in a list, the id in the URL is used.
+ */
 function idBeside(path: readonly JsonKey[], { request: { url }, places: { places } }: Step): string | undefined {
   const object = path.slice(0, -1).join('\0')
   const beside = places.find(

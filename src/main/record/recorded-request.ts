@@ -90,7 +90,7 @@ export function headerOf({ headers }: Pick<Answer, 'headers'>, name: string): st
   return headers.find(([other]) => other === name)?.[1]
 }
 
-/** Requests of these kinds have no response that ends, or are sent by the browser itself. */
+/** Requests of these kinds are endless streams, or are sent by the browser itself. */
 const BROWSER_ONLY = /^(?:eventsource|prefetch|websocket)$/
 
 /** Whether it is a request of Socket.IO, which uses long polling until its WebSocket is open. */

@@ -7,7 +7,7 @@ import { otherRedirect, redirectQuery, refusalIn } from './refusals.ts'
 import type { Place, RequestPlaces } from './request-places.ts'
 import { singular, variableName, type Piece } from './text.ts'
 
-/** A recorded request that becomes a step of the task, with the values in it and the response that it got this time. */
+/** A recorded request that becomes a step of the task, with its values and its response in the replay. */
 export interface Step {
   request: RecordedRequest
   places: RequestPlaces
@@ -78,8 +78,8 @@ export function placeName({ name, before }: Place): string {
 }
 
 /**
- * How the site refuses the request in the replay, even if the status is as recorded: its error text, or the target of
- * its redirect. Null if it does not refuse.
+ * Detects that the site refused the request in the replay, even with the recorded status. Returns its error text or the
+ * target of its redirect; null if it was not refused.
  */
 export function refusalOf(step: Step): string | null {
   if (step.live === null) return null
@@ -114,7 +114,7 @@ function redirectsOf({ request: { response, url }, live }: Step): (URL | undefin
   })
 }
 
-/** The part of the query by which the redirect after a saved form can be recognised; null: there is none. */
+/** The query parameter that identifies the redirect after a form was saved; null if there is none. */
 export function redirectQueryOf(step: Step): string | null {
   const { method, url } = step.request
   const [recorded, now] = redirectsOf(step)
@@ -179,8 +179,8 @@ export function showsPageInstead({ request: { response }, live }: Step): boolean
 }
 
 /**
- * The page to which both responses redirect, up to the first id or name of a user in its path; null: none, or different
- * ones.
+ * The path to which both the recorded and the replayed response redirect, cut before the first id or user name. Null if
+ * they do not redirect, or to different pages.
  */
 export function redirectOf(step: Step, user = ''): string | null {
   const {

@@ -50,8 +50,8 @@ function showsLogin({ body }: Answer): boolean {
 const LOGIN_PATH = /(?:^|[/_.-])(?:log-?in|log-?on|sign-?in)(?![a-z])/i
 
 /**
- * Where a site redirects instead of to the recorded page: to the login, or back to the form, without naming what was
- * saved. Null: it redirects as recorded.
+ * Detects a redirect that signals a refusal: to the login, or back to the form without the id of a saved object.
+ * Returns its target; null if the site redirects as recorded.
  * @param saves whether the request can change data.
  */
 export function otherRedirect(recorded: URL, live: URL, saves: boolean): string | null {

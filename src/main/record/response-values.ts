@@ -12,7 +12,7 @@ import { source, type Searched, type Source } from './source.ts'
 import { isWord } from './text.ts'
 import { isIdPlace, occursIn, textAreaSources } from './text-sources.ts'
 
-/** A value of an earlier response: where it stands, and what it was this time. */
+/** A value in an earlier response: where it is, and what it was in the replay. */
 interface Found {
   step: Step
   expression: string
@@ -51,14 +51,14 @@ export class ResponseValues {
   readonly #entered: EnteredValues
   /** Finds the name of the recorded user in an expression. */
   readonly #ownName: RegExp | null
-  /** Dynamic values by what was recorded: a value is always taken from the same place. */
+  /** Dynamic values, keyed by their recorded text, so that the same value is always extracted from the same place. */
   readonly #known = new Map<string, Found>()
   readonly #names = new Set<string>()
   /** The steps whose recorded response contains a text. */
   readonly #holders = new Map<string, Step[]>()
   /** By text: whether it is a token. Cached, because the same values are looked up for many requests. */
   readonly #tokens = new Map<string, boolean>()
-  /** By field and value: how often in a row it has turned out to be always the same. */
+  /** For each field and value: how many searches in a row have found that it is fixed. */
   readonly #timesFixed = new Map<string, number>()
 
   constructor(steps: readonly Step[], entered: EnteredValues) {
@@ -122,8 +122,8 @@ export class ResponseValues {
   }
 
   /**
-   * The text that a text area had when the page was opened, such as the quotation in an answer. The user can have typed
-   * before and after it. It is always taken from the page, because each user can have another one.
+   * Finds the prefilled text of a text area, such as the quotation in a reply. The user may have typed before and after
+   * it. It is always extracted from the page, because it can differ between users.
    */
   keptText(place: Place, step: Step): PlaceValue | null {
     if (!/^(?:form|part)$/.test(place.where) || this.#entered.drawn.get(place.value) !== undefined) return null
@@ -191,7 +191,7 @@ export class ResponseValues {
     })
   }
 
-  /** A number that stands beside a token, both in the response and in a header that joins them. */
+  /** Finds a number that is next to a token in the response, and that a header sends together with this token. */
   besideToken(part: Place, parts: readonly PlaceValue[]): PlaceValue | null {
     if (part.where !== 'header' || !/^\d+$/.test(part.value)) return null
     for (const { place, from } of parts) {
@@ -240,7 +240,7 @@ export class ResponseValues {
       // Each user can have their own object with this title, and so another id.
       (/^\$.*(?:id|key|slug)$/i.test(expression) && /\d/.test(value)) ||
       isOfUser(name === '' ? before : name) ||
-      // A form gives its fields back, such as the id or the title of what it changes.
+      // A form sends its prefilled fields back, such as the id or title of the object that it edits.
       (/[\d\s]/.test(value) && expression.startsWith('input ')) ||
       (/\d/.test(value) && /^body "name=/.test(expression) && isIdPlace(place)) ||
       this.#entered.isOwn(value)
@@ -321,7 +321,7 @@ export class ResponseValues {
     return holders
   }
 
-  /** A token differs when the requests are sent again: the responses that contained it do not contain it this time. */
+  /** A text is a token if the responses that contained it in the recording do not contain it in the replay. */
   #isToken(text: string): boolean {
     const known = this.#tokens.get(text)
     if (known !== undefined) return known
@@ -380,7 +380,7 @@ function lettersOf(text: string): string {
   return text.replace(/[-_.]/g, '').toLowerCase()
 }
 
-/** Short values can stand in each of many long responses. Then only the latest are searched. */
+/** A short value can occur in many long responses. Then only the latest of them are searched. */
 function latestOf(holders: readonly Step[]): Step[] {
   let length = 0
   const first = holders.findLastIndex(({ request }) => (length += request.response.body.length) > MAX_SEARCHED)

@@ -1,7 +1,10 @@
 import type { Answer } from './recorded-request.ts'
 import { isAsRecorded, type Step } from './recorded-step.ts'
 
-/** Whether an id stands for the same thing when another user sends it. A page without the thing often has status 200, too. */
+/**
+ * Checks whether an id refers to the same object when another user sends it. The status is not enough, because a page
+ * for a missing object often has status 200 too.
+ */
 
 /** Results by response. Cached, because a response is compared once for each id in its request. */
 const known = new WeakMap<Answer, boolean>()

@@ -23,8 +23,8 @@ interface Message {
 }
 
 /**
- * Messages that the page has sent over a WebSocket since the user first entered something, without passwords. A task
- * cannot send them. First those that contain what was entered. Similar ones are named once.
+ * The messages that the page sent over a WebSocket after the user first entered something, without passwords. A task
+ * cannot send them. Messages with entered text come first, and similar ones are listed once.
  */
 export function socketMessages(
   document: unknown,
@@ -64,7 +64,7 @@ function enteredAt(log: Foreign): number {
   return Math.min(...list(log['_typed']).map((one) => number(record(one)['at']) ?? Infinity))
 }
 
-/** The password and its beginnings, because some pages send it after each letter. */
+/** The password and its prefixes, because some pages send it after each keystroke. */
 function secretsOf(log: Foreign, password: string): string[] {
   const typed = list(log['_typed'])
     .map(record)

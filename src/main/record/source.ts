@@ -3,7 +3,7 @@ import type { JsonKey } from './json-leaves.ts'
 
 /** Where a value of a request can come from: an expression that extracts it from an earlier response. */
 export interface Source {
-  /** Lower is more certain: 1 to 4 name the value, 5 and 6 only describe the text before it. */
+  /** Lower is more reliable. Ranks 1 to 4 find the value by its name, 5 and 6 only by the text before it. */
   rank: number
   expression: string
   /** The expression selects a list element by its position, where another element can be next time. */
@@ -12,7 +12,10 @@ export interface Source {
   isOnlyIn?: (body: string) => boolean
   /** The value can be missing in the responses to other users, who then send the recorded one. */
   mayBeMissing?: boolean
-  /** A field of an object of the user, which the page sends back, or an option that only this user can have. */
+  /**
+   * The value belongs to the user: a field of their own object that the page sends back, or an option that only they
+   * have.
+   */
   isOwn?: boolean
   /** Within an element of a list, which can be empty for other users. */
   isInList?: boolean

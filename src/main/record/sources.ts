@@ -72,7 +72,7 @@ export function yieldsValue(answer: Answer, { expression }: Source, value: strin
 const foundSources = new ResponseCache<Source[]>()
 
 /**
- * The expressions that could give a text for a place. Not all do: see `yieldsValue`.
+ * Candidate expressions for extracting the value of a place. `yieldsValue` tests which of them work.
  * @param path of the request that the response belongs to.
  */
 export function sourcesOf(place: Place, searched: Searched, answer: Answer, path: string): Source[] {

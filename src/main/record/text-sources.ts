@@ -14,7 +14,10 @@ import { source, type Searched, type Source } from './source.ts'
 
 /** Fields with the same name are searched up to this number. */
 export const MAX_FIELDS = 50
-/** Longest text before a value that an expression contains, and how many places with the value are tried. */
+/**
+ * An expression contains at most this much of the text before a value. The second limit is for occurrences of the
+ * value.
+ */
 const MAX_BEFORE = 90
 const MAX_PLACES = 20
 /** Maximum number of characters between a value and the text beside it. */
@@ -22,7 +25,7 @@ const MAX_BESIDE = 2000
 /** Longest text before a value that can name it. */
 const MAX_LEAD = 200
 const WORD_BEFORE = /[\w-]*\W{1,4}$/
-/** Between an id and the first text of the same record, as in `addRow(8, {"subject": "A trip"`. */
+/** Matches the text between an id and the first string of the same record, as in `addRow(8, {"subject": "A trip"`. */
 const IN_RECORD = /^["'\\]*,[^()<>}\]]{0,40}$/
 /** A name such as `cid`, which is too short to say what it identifies. */
 const ONE_LETTER_ID = /^[a-z]id$/
@@ -140,8 +143,8 @@ function namesOf(place: Place): (text: string) => string | undefined {
 }
 
 /**
- * The only id of its kind on a page: in a link, such as `/accounts/12/payments`, or in the settings of a script, such as
- * `"uid":12`. Another user can have another one there.
+ * Finds an id that is the only one of its kind on a page: in a link such as `/accounts/12/payments`, or in a script's
+ * settings such as `"uid":12`. Other users may get a different id there.
  * @param path of the request that sends the id.
  */
 export function onlySources(place: Place, path: string, body: string): Source[] {
@@ -215,7 +218,7 @@ export function textAreaSources({ name }: Pick<Place, 'name'>, body: string): So
   return [source(1, { source: 'body', pattern, which: 1, isDecoded: true })]
 }
 
-/** A field of a form in a page that stands in JSON or in a script, so that its quotes are escaped. */
+/** Finds a form field in HTML that is embedded in JSON or a script, where its quotes are escaped. */
 export function escapedFieldSources({ name }: Pick<Place, 'name'>, value: string, body: string): Source[] {
   const [, quote] = new RegExp(`name=(\\\\+(?:"|u0022))${escaped(name)}\\1`).exec(body) ?? []
   if (quote === undefined) return []

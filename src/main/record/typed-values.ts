@@ -22,7 +22,10 @@ export interface TypedValues {
 }
 
 const PASSWORD = /pass(?:word|wd|phrase)?|^pwd$|^pw$/i
-/** Inputs in one field within this time count as one text, unless a request sent data between them, ms. */
+/**
+ * Keystrokes in one field belong to the same text if they are at most this many ms apart, and no request sent data in
+ * between.
+ */
 const ONE_TEXT_MS = 20_000
 
 /**

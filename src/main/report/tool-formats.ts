@@ -152,7 +152,7 @@ function quoted(column: string, scenario: string): string {
   return /[",]/.test(head) ? `"${head.replaceAll('"', '""')}"` : head
 }
 
-/** Lines printed each time the distance to 100% is halved, as in the writers of HdrHistogram. */
+/** Number of lines for each halving of the distance to 100 %, as in HdrHistogram. */
 const PER_HALVING = 5
 
 /**

@@ -244,8 +244,8 @@ function judge(
 }
 
 /**
- * How much of a percentile may be delay that the load generator caused, ms. It is known for some percentiles; the next
- * higher one is an upper limit.
+ * The part of a percentile that the load generator's own delay may have caused, ms. It is stored only for some
+ * percentiles; for the others, the next higher one is used as an upper limit.
  */
 function delayOf(metric: Metric, { generatorDelay }: Summary): number {
   if (generatorDelay === undefined || !metric.startsWith('p')) return 0

@@ -131,7 +131,9 @@ class Level {
   /** The first run of the level. */
   first: ComparableRun
   readonly #changes: TrendChange[] = []
-  /** The last run, if it differs from the level. A second one like it begins a new level. */
+  /**
+   * The last run, if it was worse or better than the current level. If the next run confirms that, a new level begins.
+   */
   #next: Candidate | null = null
 
   constructor(metric: TrendMetric, first: ComparableRun) {

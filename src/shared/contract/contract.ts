@@ -175,7 +175,10 @@ export type CommandName = keyof Api
 export type Input<C extends CommandName> = Parameters<Api[C]>[0]
 export type Output<C extends CommandName> = Awaited<ReturnType<Api[C]>>
 
-/** Events, sent after the fact. A client that missed some can request the data again with `run.points`. */
+/**
+ * Events report changes that have already happened. A client that missed some can request the data again with
+ * `run.points`.
+ */
 export interface Events {
   /** A task was created, changed or deleted, or its status changed. */
   'task:changed': { id: string }
@@ -471,7 +474,7 @@ export interface RecordCorrelateInput {
 export interface Settings {
   theme: 'system' | 'dark' | 'light'
   language: 'system' | 'en' | 'zh-CN'
-  /** Whether the desktop app shows a notification when a run ends in the background. */
+  /** Whether the desktop app shows a notification when a run ends while its window is in the background. */
   notifications: boolean
   /** Whether the desktop app prevents the machine from sleeping during a run. */
   keepAwake: boolean

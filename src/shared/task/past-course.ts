@@ -38,8 +38,8 @@ export function withPastSummedUp(profile: LoadProfile, fromMs: number, toMs: num
 }
 
 /**
- * Records in the changed profile how many arrivals were planned before the rate was changed. This stops once old pieces
- * have been merged, because the list would grow with each change.
+ * Stores the planned total from before a rate change in the new profile. Once old pieces have been merged, no more
+ * totals are stored, so that the list does not grow without limit.
  */
 export function withEarlierTotal(changed: LoadProfile, before: LoadProfile, atMs: number): LoadProfile {
   const { earlierTotals: _copied, ...profile } = changed

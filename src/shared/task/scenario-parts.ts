@@ -42,7 +42,10 @@ export function partsOf(task: Task): TaskPart[] {
   }))
 }
 
-/** The requested rate of one scenario. If none was ever requested, it stays `running` during a change of rate. */
+/**
+ * The requested rate and the status of one scenario. A scenario whose rate was never changed stays `running` while
+ * others change.
+ */
 function wantedOf({ status, revision, wantedRates = {} }: Task, name: string): Partial<Task> {
   const wanted = wantedRates[name]
   const isChanging = status === 'pending-rate-change'

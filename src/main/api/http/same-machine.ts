@@ -9,7 +9,7 @@ export function isFromThisMachine({ socket, headers }: Pick<IncomingMessage, 'so
   return !isForwarded && socket.remoteAddress === socket.localAddress
 }
 
-/** The API for users of other machines, who would not see a window that opens on this one. */
+/** Refuses commands that open a window on this machine. For users of other machines, who could not see that window. */
 export function withoutWindows(api: Api): Api {
   return {
     ...api,

@@ -358,8 +358,8 @@ export class RedisClusterState implements ClusterState {
   }
 
   /**
-   * Whether a heartbeat contains more than a new number. If not, the others need no notification, because the master
-   * polls anyway.
+   * Whether anything but the sequence number has changed since the last heartbeat. If not, the others need no
+   * notification, because the master polls anyway.
    */
   #hasChanged({ boot, drained, priority, work }: NodeInfo): boolean {
     // `startAt` is measured again with each heartbeat, so a change of it is ignored.

@@ -7,7 +7,7 @@ import { AppError, reasonOf } from '../../../shared/errors.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Task, TaskSpec, TaskStatus } from '../../../shared/task/task.ts'
 
-/** How long a statement waits for another process to finish its write, ms. It blocks this thread. */
+/** How long a statement waits for another process to finish writing, ms. This thread is blocked meanwhile. */
 const BUSY_MS = 1000
 
 /**

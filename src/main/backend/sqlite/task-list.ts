@@ -6,7 +6,7 @@ import { taskOf, type SqliteDatabase } from './database.ts'
 /** Maximum number of characters of specs that stay in memory. Further tasks are parsed each time. */
 const MAX_CHARACTERS = 2 ** 24
 
-/** Tasks that are parsed at once, in a few ms. Other work of this process goes on in between. */
+/** Tasks are parsed in batches of this size, which take a few ms each. Other work of this process runs between them. */
 const SLICE = 200
 
 /** Returns all ids and revisions as one JSON text, because reading thousands of rows takes ten times as long. */

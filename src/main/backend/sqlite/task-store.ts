@@ -124,7 +124,7 @@ class SqliteTaskStore implements LocalTaskStore {
 
   async runs(filter: RunFilter): Promise<Run[]> {
     return filteredRuns(
-      // A statement for each case, because SQLite uses an index only for plain conditions.
+      // Each combination of filters has its own SQL statement, because SQLite uses an index only for simple conditions.
       async ({ taskId, before = Number.MAX_SAFE_INTEGER, baseline, limit }) =>
         this.#database.map(
           `SELECT run FROM runs WHERE ${taskId === undefined ? '' : 'task_id = ? AND '}started_at < ? ${baseline ? IS_BASELINE : ''} ORDER BY started_at DESC, id DESC LIMIT ?`,

@@ -21,7 +21,7 @@ const MARKS = { worse: '✕', better: '✓' } as const
 const OTHER = '≠'
 const WIDTHS: Record<TrendMetric, number> = { p50: 11, p95: 11, p99: 11, rate: 16, errors: 9 }
 
-/** `stampede trend`: the figures of a task from run to run, and since when they are worse or better. */
+/** `stampede trend`: shows how the results of a task changed from run to run, and in which run each change began. */
 export async function trend(task: string, flags: TrendFlags): Promise<number> {
   const limit = Number(flags.limit)
   if (!Number.isInteger(limit) || limit < 1 || limit > MAX_RUNS)

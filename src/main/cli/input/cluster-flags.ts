@@ -57,8 +57,8 @@ export function addClusterFlags(command: Command): Command {
 }
 
 /**
- * Adds the flags of every command that joins a cluster. @param nameFlag sets the name of the node; `--name` where it is
- * free.
+ * Adds the flags of every command that joins a cluster.
+ * @param nameFlag the flag for the node's name: `--name`, unless the command uses that for the task.
  */
 export function addNodeFlags(command: Command, nameFlag: '--name' | '--node-name' = '--name'): Command {
   addClusterFlags(command)

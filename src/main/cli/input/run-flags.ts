@@ -74,7 +74,7 @@ export interface RunFlags extends NodeFlags, DataFlags {
   out?: string[]
   /** `last`, a run, or a file of results. */
   baseline?: string
-  /** Verdict of the comparison with the baseline that ends the run with an exit code of its own: `worse`. */
+  /** `worse`: the command fails if the run is worse than its baseline. */
   failOn?: string
   quiet?: boolean
   /** `json`: messages on stderr as JSON. */

@@ -59,7 +59,7 @@ export async function readScriptTask(
   const { task: raw, notes: found } = taskOfScript(read, {
     name: basename(path),
     scenario,
-    // The load of a task file replaces several scenarios of the script, like one given by flags.
+    // If the task file sets a load, it replaces the scenarios of the script, as the load flags do.
     load: replaced.load ?? (hasSeveral && isRecord(task.load) ? task.load : null),
     scenarios,
   })

@@ -23,7 +23,7 @@ export interface StoreFlags extends ClusterFlags {
 export interface StoreAccess {
   store: TaskStore
   /**
-   * Null for this machine. There, the process that executes a run finds new commands in the store within half a second.
+   * Null without a cluster. No notification is needed then, because the running process polls the store twice a second.
    */
   cluster: ClusterClient['cluster'] | null
   /** Sends commands to the cluster; null for this machine. */

@@ -67,8 +67,8 @@ function hostPart(url: string): string {
 }
 
 /**
- * Moves the requests of a valid task. Returns also what was moved, as a sentence. Throws AppError `bad-input` if it is
- * not clear which host is that of the task.
+ * Points the requests of a valid task at the other server. Also returns a sentence that says what was changed. Throws
+ * AppError `bad-input` if the task's main host is ambiguous.
  */
 export function moveTask(task: Fields, to: URL): { task: Fields; moved: string } {
   const places = requestUrls(task).map(placeOf)

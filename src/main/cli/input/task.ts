@@ -76,7 +76,7 @@ export async function readTask(
   }
 }
 
-/** Refuses the flags of k6 unless the task names the file of a script. Artillery has `--config` too. */
+/** Refuses the flags of k6 unless the task is a script. `--config` is also allowed for Artillery. */
 function misplacedK6Flags({ script }: RawTask, { k6 = {} }: RunFlags): Problem[] {
   return K6_SETTINGS.filter(({ name }) => typeof script !== 'string' && name in k6 && name !== 'config').map(
     ({ flags = '' }) => ({
@@ -87,7 +87,7 @@ function misplacedK6Flags({ script }: RawTask, { k6 = {} }: RunFlags): Problem[]
   )
 }
 
-/** Warns of flags that have no effect on this kind of task, or that work differently from curl. */
+/** Warns about flags that have no effect on this kind of task, or that work differently than in curl. */
 function unusedFlags({ script, scenarios, request }: TaskSpec, flags: RunFlags): Problem[] {
   const warnings: Problem[] = []
   if (flags.var !== undefined && script !== undefined)

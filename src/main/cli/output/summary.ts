@@ -311,7 +311,7 @@ function generatorLines(summary: Summary, language: Language, paint: Paint): str
   const cpu = Math.max(0, ...summary.points.map((point) => point.cpuPercent))
   const state = summary.health.ok ? paint('green', `✓ ${word('keptUp')}`) : paint('yellow', `▲ ${word('gaveWay')}`)
   const own = summary.generatorDelay?.p99 ?? 0
-  // A kind of problem can occur in many periods, each with another figure. The longest period stands for all of them.
+  // The same kind of problem can occur in several periods of the run. Only the longest one is shown.
   const longestFirst = summary.health.problems.toSorted((a, b) => b.untilMs - b.atMs - (a.untilMs - a.atMs))
   const problems = [...Map.groupBy(longestFirst, ({ kind }) => kind).values()]
     .slice(0, 3)

@@ -14,8 +14,8 @@ export interface StepLanes {
 }
 
 /**
- * Chooses one lane per target, so that all steps to it share connections. Throws AppError `bad-input` like
- * {@link compileSteps}.
+ * Chooses one lane per target, so that all steps with the same target share connections. Throws AppError `bad-input`
+ * like {@link compileSteps}.
  */
 export async function decideStepLanes(spec: TaskSpec & { steps: StepSpec[] }): Promise<StepLanes> {
   const requests = compileSteps(spec, {}, () => '').steps.map(({ request }) => request)

@@ -86,11 +86,11 @@ export interface EmbeddedFiles {
 }
 
 export interface StepSources extends Partial<Pick<ValueSources, 'seed' | 'data' | 'token' | 'seedNumber'>> {
-  /** Returns when the iteration whose request is being built was due, ms since 1970; the time for drawn dates. */
+  /** Returns the due time of the current iteration, ms since 1970. Dates in `draw` are relative to it. */
   startedAt?: () => number
 }
 
-/** For heads that are searched for cookies and redirects, which may be large; this is the limit of the parsers. */
+/** The whole response head is kept if it is searched for cookies and redirects. The parsers accept no larger one. */
 export const WHOLE_HEAD_BYTES = 65_536
 
 /**

@@ -73,10 +73,7 @@ export class FlowProgram {
   }
 }
 
-/**
- * Is notified when an iteration begins and ends a transaction. An iteration that stops or is cancelled does not end its
- * transactions.
- */
+/** Is notified when a transaction begins and ends. If the iteration stops or is cancelled, the end is not reported. */
 export interface TransactionWatcher {
   begin(iteration: Iteration, transaction: number): void
   end(iteration: Iteration, transaction: number): void

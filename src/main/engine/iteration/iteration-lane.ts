@@ -21,7 +21,7 @@ import { ThinkQueue } from './think-queue.ts'
  * much of a response is collected.
  */
 export type IterationOptions = Omit<LaneOptions, 'maxBodyBytes' | 'maxHeadBytes'> & {
-  /** Whether files of pages may be requested from a host that no step sends to. By default none is. */
+  /** Whether a page's files may be loaded from a host that no step uses. By default they may not. */
   mayLoadFrom?: MayReach
 }
 
@@ -65,8 +65,8 @@ export class IterationLane implements Lane {
   readonly #free: Iteration[] = []
   readonly #freeParallel: Iteration[] = []
   /**
-   * Iterations whose response was reported but whose connection is not free yet: last in, first out, because the calls
-   * of the lanes nest.
+   * Iterations whose response was reported, but whose connection is not free yet. A stack, because the callbacks of the
+   * lanes are nested.
    */
   readonly #over: Iteration[] = []
   readonly #thinking: ThinkQueue
@@ -312,7 +312,10 @@ export class IterationLane implements Lane {
     }
   }
 
-  /** Goes on after a step, or after all parallel ones. @param stops the iteration ends, because a step has failed. */
+  /**
+   * Continues after a step or a group of parallel steps.
+   * @param stops true if a failed step ends the iteration.
+   */
   #continue(iteration: Iteration, pauseMs: number, stops: boolean, now: number): void {
     const { compiled, sink } = this.#parts
     const next = stops ? -1 : compiled.next(iteration)

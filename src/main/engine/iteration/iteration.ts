@@ -41,7 +41,7 @@ export class Iteration {
   whole: Iteration | null = null
   /** The parallel requests of the current step; null if it is a single one. */
   parallel: ParallelSteps | null = null
-  /** Only for the request of a file of a page, whose iteration is {@link whole}. */
+  /** Set only if this object loads a file of a page. The page's own iteration is then {@link whole}. */
   file: FileRequest | null = null
   /** The files of the page that the step has received. */
   loading: PageLoad | null = null
@@ -114,7 +114,9 @@ export class Iteration {
     this.prepared = 0
   }
 
-  /** Makes this object a parallel request of the iteration `whole`, or the request for a file of its page. */
+  /**
+   * Attaches this object to the iteration `whole`, as one of its parallel requests or as a request for a page's file.
+   */
   join(whole: Iteration, { step, seedNumber }: ParallelStep, file: FileRequest | null = null): void {
     this.isActive = true
     this.whole = whole
@@ -150,7 +152,7 @@ export class Iteration {
 }
 
 /**
- * Receives the results of a `IterationLane`, like `LaneSink` for other lanes but including the steps. The iteration
+ * Receives the results of an `IterationLane`, like `LaneSink` for other lanes but including the steps. The iteration
  * says which step it is at and when that was due and sent.
  */
 export interface IterationSink {

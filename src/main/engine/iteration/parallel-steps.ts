@@ -8,7 +8,7 @@ export interface ParallelStep {
   seedNumber: number
 }
 
-/** Requests that one iteration sends in parallel: which of them can be sent now, and what follows from their results. */
+/** Tracks the parallel requests of one iteration: which of them can be sent now, and whether any has failed. */
 export class ParallelSteps {
   /** The longest think time of the steps that have ended, ms. */
   pauseMs = 0

@@ -9,7 +9,7 @@ const WALKED = 1
 const PARSED = 2
 const REFUSED = 3
 
-/** If more of a body than this would be parsed after walking it, parsing all of it at once is cheaper. */
+/** If the wanted values make up more than this fraction of a body, it is cheaper to parse the whole body. */
 const LARGE_PART = 0.5
 
 /**

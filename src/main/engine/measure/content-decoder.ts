@@ -95,8 +95,8 @@ export class ContentDecoder {
   }
 
   /**
-   * Decoders return all of their output or none, so this searches for a part of the input whose output is long enough
-   * and within the limit.
+   * A decoder returns nothing if its output exceeds the limit. So this searches for a prefix of the input that decodes
+   * to enough bytes without exceeding it.
    */
   #beginning(coding: Coding, bytes: Buffer): Buffer {
     let [found, enough, tooMuch] = [bytes.subarray(0, 0), 0, bytes.length]

@@ -117,9 +117,9 @@ function exhaustion(errors: ErrorTally[]): HealthProblem[] {
 }
 
 /**
- * Percentile of the delay of an event that arrives at a random moment of the window, given the periods in which the
- * event loop was blocked: within a block of B ms the delay is anything from 0 to B. It is v where Σ max(0, B − v) = (1
- * − p)·window.
+ * Estimates a percentile of the event-loop delay from the periods in which the loop was blocked. An event that arrives
+ * during a block of B ms waits between 0 and B ms. So the percentile p is the v for which Σ max(0, B − v) = (1 −
+ * p)·window.
  */
 export function delayPercentile(blocksMs: readonly number[], windowMs: number, p = 0.99): number {
   const sorted = [...blocksMs].sort((a, b) => b - a)

@@ -41,7 +41,7 @@ export class LiveTally {
   readonly metrics = new MetricTotals()
   /** Empty for a task without steps. */
   readonly steps: readonly LiveStepTally[]
-  /** Counts by names that are only known during the run; null for a task without a script. */
+  /** Counts for the steps and checks of a script, whose names are only known during the run; null without a script. */
   readonly script: ScriptTally | null
 
   /** @param steps number of checks of each step, in order. @param names the names a script has used so far. */

@@ -108,7 +108,7 @@ export interface TokenKeeperOptions {
   timers?: Timers
 }
 
-/** How long before its end a token is renewed, ms; at most a quarter of its lifetime. */
+/** How long before it expires a token is renewed, ms; at most a quarter of its lifetime. */
 const AHEAD_MS = 60_000
 /** Time between attempts to renew a token, ms. */
 const PAUSE_MS = 1_000

@@ -72,7 +72,7 @@ export function mayReachFor(spec: TaskSpec, allowedHosts: readonly string[]): Ma
   return async (host, resolve) => isAllowed(host, allowed) || isPrivateTarget(host, resolve)
 }
 
-/** Like {@link mayReachFor}, for the files of pages. A host in the task does not also allow its subdomains. */
+/** Like {@link mayReachFor}, for the files of pages. Subdomains of the task's hosts are not allowed automatically. */
 export function mayLoadFor(spec: TaskSpec, allowedHosts: readonly string[]): MayReach {
   const allowed = [...reachedHosts(spec).map(({ host }) => host), ...allowedHosts]
   return async (host, resolve) => isAllowed(host, allowed) || isPrivateTarget(host, resolve)

@@ -5,8 +5,8 @@ import { randomUuid, type VariableValue } from './random-values.ts'
 import { valueOf, type Rows, type ValueSources } from './variables.ts'
 
 /**
- * The values of `draw`, as one more row of data. They depend on the name of the value and on the iteration, so that they
- * are the same in all requests of the iteration, in whatever order the steps of several iterations are sent.
+ * Provides the values of `draw` like a row of a data file. Each depends only on its name and the iteration number, so
+ * all requests of an iteration get the same value, even if iterations overlap.
  */
 class DrawnRow implements Rows {
   readonly columns: readonly string[]

@@ -234,7 +234,7 @@ class Spellings {
     let [before, at] = [start, start]
     for (const character of this.#characters) {
       character.lastIndex = at
-      // The first character of a cut escape sequence may have matched on its own, so the position before counts too.
+      // Also try one position earlier: the first character of a truncated escape sequence may have matched by itself.
       if (!character.test(text))
         return isCut && (isHalfCharacter(text, at) || isHalfCharacter(text, before)) ? text.length : null
       ;[before, at] = [at, character.lastIndex]

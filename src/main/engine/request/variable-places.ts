@@ -30,7 +30,7 @@ export function inUrl(value: string): string {
   return UNRESERVED.test(value) ? value : encodeURIComponent(value.toWellFormed())
 }
 
-/** All but the characters of a URL (RFC 3986 §2) and existing percent-encoding. */
+/** Matches characters that a URL cannot contain (RFC 3986 §2). Existing percent-encoding does not match. */
 const NOT_IN_URL = /%(?![\da-f]{2})|[^\w.~!$&'()*+,;=:@/?%[\]-]+/gi
 
 /**

@@ -11,7 +11,7 @@ export interface ArrivalStream {
   /** Moves to the next arrival. Returns false, without moving, when there is none. */
   advance(): boolean
   /**
-   * Sets the total of the run to `total`, by changing arrivals from position `fromX` on. If the stream is already past
+   * Changes the arrivals from position `fromX` on, so that the run has `total` of them. If the stream is already past
    * that position, it may move back.
    */
   replan(fromX: number, total: number): void

@@ -65,7 +65,7 @@ export function commonArrivals(a: LoadProfile, b: LoadProfile): number {
     return Math.abs(n - dueByB(ms)) > 1e-9 * (1 + n)
   }
   for (const to of borders) {
-    // Between two borders both are parabolas that are equal at `from`; if they are equal at two more points, they are
+    // Within one stage, both curves are parabolas and equal at `from`. If they agree at two more points, they are
     // identical.
     if (differ((from + to) / 2) || differ(to)) return cumulative(a, from)
     from = to

@@ -11,9 +11,9 @@ export function userCount({ connections }: ClosedLoad, share: Share): number {
 }
 
 /**
- * How many virtual users of a share are active at an instant. User i of the whole load is active while `usersAt` is at
- * least i. The shares that users belong to alternate like those of arrivals, so each share always has nearly its
- * proportion of the active users, and all of its own users when the number is highest.
+ * Counts the virtual users of a share that are active at an instant. User i of the whole load is active while `usersAt`
+ * is at least i. Users are spread evenly over the shares, like arrivals. So each share always has about its proportion
+ * of the active users, and exactly its proportion at the peak.
  */
 export class ActiveUsers {
   readonly #load: ClosedLoad

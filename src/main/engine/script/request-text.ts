@@ -21,7 +21,10 @@ export interface RequestTarget {
 
 /** Headers as they are sent over HTTP/1.1. */
 export interface HeaderText {
-  /** Why they cannot be sent; then the rest is not valid. The lanes write names and values as they are. */
+  /**
+   * Set if the headers are invalid; the other fields are then meaningless. The lanes do not validate headers
+   * themselves.
+   */
   flaw: Failure | null
   /** Null if the script has not set it. */
   host: string | null

@@ -253,8 +253,8 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
 }
 
 /**
- * Whether a request was sent, and then timed out or lost its connection. As in k6, its wait is its response time, so that
- * a threshold does not pass because the slowest requests failed.
+ * Whether a request was sent, and then timed out or lost its connection. As in k6, the time until the failure counts as
+ * its response time. Otherwise a threshold could pass because the slowest requests failed.
  */
 function failedAfterSending({ sentAt }: Exchange, failure: Failure | null): boolean {
   return sentAt > 0 && (failure?.kind === 'timeout' || failure?.kind === 'reset' || failure?.kind === 'eof')

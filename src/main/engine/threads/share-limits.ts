@@ -13,7 +13,7 @@ export class ShareLimits {
   readonly #inForce: Limits
   readonly #inProgress: () => number
   #started = 0
-  /** Delayed limits. They apply when the number of ended iterations in this run has reached `ended`. */
+  /** Lower limits that do not apply yet. They take effect once `ended` iterations of this run have ended. */
   #waiting: { limits: Limits; ended: number } | null = null
 
   /** @param inForce the object from which the lane reads its limits. It is changed in place. */

@@ -191,7 +191,7 @@ export class ThreadRun {
     return this.#batchSize > 0 && !this.#ended && now >= this.#startedAt && this.#lease.holds(now + BATCH_MS)
   }
 
-  /** Without room within the limits, a batch would wait for connections or be dropped, although the target keeps up. */
+  /** A batch that exceeds the limits would wait for connections or be dropped, although the target keeps up. */
   #hasRoomFor(iterations: number): boolean {
     const { recorder, limits } = this.#parts
     return recorder.outstanding + iterations <= Math.min(limits.maxConnections, limits.maxInFlight)

@@ -112,7 +112,7 @@ export function askForFineClock(
     const setInformation = kernel.func(
       'int __stdcall SetProcessInformation(intptr_t process, int informationClass, void *information, uint32_t size)',
     )
-    // The version, the flags this call sets, and their values: neither slowed down nor given coarse timers.
+    // The structure's version, the flags to change, and their new values. This turns off CPU and timer throttling.
     const state = Buffer.from(Uint32Array.of(VERSION, EXECUTION_SPEED | IGNORE_TIMER_RESOLUTION, 0).buffer)
     setInformation(self(), PROCESS_POWER_THROTTLING, state, state.length)
     multimedia.func('uint32_t __stdcall timeBeginPeriod(uint32_t ms)')(1)

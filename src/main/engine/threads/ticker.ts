@@ -21,7 +21,7 @@ export interface TickerLink {
 
 const MEMORY_BYTES = 24
 
-/** A request for an instant that is earlier than the expected one by less than this does not wake the ticker. */
+/** The ticker is woken only if the requested instant is more than this much earlier than the one it expects. */
 const TOLERANCE_MS = 0.02
 
 /** First message of the thread: whether it is more precise than a timer, as measured at the start. */

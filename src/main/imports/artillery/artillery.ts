@@ -90,7 +90,7 @@ export function parseArtillery(document: unknown, options: ImportOptions): Found
   }
 }
 
-/** One of the scenarios for each iteration, and what is executed before and after the test. */
+/** Builds a flow in which each iteration chooses one scenario. `before` and `after` are executed once per run. */
 function flowOf({ scenarios, before, after }: Script, reader: FlowReader, notes: ImportNotes): FlowPart[] {
   const once = before === null ? [] : reader.read(before, 'setup')
   const choices = scenarios.flatMap((scenario) => {
@@ -205,12 +205,13 @@ class StepBuilder {
     return calls.map((call, i) => {
       const checks = [...new Set([...expected[i]!, ...matchedOf(call, values, notes)])]
       const isExpected = expected[i]!.length > 0
-      // Artillery continues after an error status. So does the step, unless a value is missing.
+      // Like Artillery, the step continues after an error status, unless a value that it must capture is missing.
       const isLenient = !captured[i]!.some(({ isStrict }) => isStrict) && call.once === undefined
-      // A limit on errors counts failed iterations, so a request without a response must then end its iteration.
+      // A threshold on errors counts failed iterations. If there is one, a request without a response must end its
+      // iteration.
       const mustStop = isLenient && captured[i]!.length === 0 && limitsErrors && calls.length > 1
       const continues = isLenient && !mustStop && !(isExpected && plugin!.endsUser)
-      // An `expect` that was ignored may expect an error status, so the step accepts any status.
+      // An ignored `expect` might allow an error status, so the step accepts any status.
       const mayBeWanted = !isExpected && call.request['expect'] !== undefined && (!continues || limitsErrors)
       const takesAnyStatus = mustStop || mayBeWanted || (this.hasExpectations && call.once === undefined)
       if (takesAnyStatus && !checks.some((check) => check.startsWith('status'))) checks.push(ANY_STATUS)

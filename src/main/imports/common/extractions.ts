@@ -1,4 +1,4 @@
-/** Writes extractions as in the steps of a task, from what other tools use to find a value in a response. */
+/** Converts the extractors of other tools, which find a value in a response, to the `extract` entries of a step. */
 
 /** @param which of several matches, as in the steps of a task; empty for the first. */
 export function jsonExtraction(written: string, which: string): string {

@@ -62,7 +62,7 @@ export class FilesBeside {
     return null
   }
 
-  /** Null if there is no such file. One that the reader refuses counts as empty. */
+  /** Null if there is no such file. A file that may not be read counts as empty. */
   #read(path: string, max: number): Buffer | null {
     try {
       return Buffer.from(this.#readFile?.(path, max) ?? [])

@@ -1,6 +1,9 @@
 import { isVariableName } from '../../../shared/task/names-schema.ts'
 
-/** A name for a scenario or step that no other has, whatever its case. @param otherwise the name of one without a name. */
+/**
+ * Returns a unique name for a scenario or step, ignoring case.
+ * @param otherwise used if the given name is empty.
+ */
 export function uniqueName(written: string, taken: readonly string[], otherwise: string): string {
   const base = cleaned(written) || otherwise
   let name = base

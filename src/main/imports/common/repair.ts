@@ -79,7 +79,7 @@ function withoutField(draft: Draft, path: string, message: Problem['message'], n
   return { ...others, steps }
 }
 
-/** An iteration has to send a request. Null if the flow has no condition at its top. */
+/** Removes the first top-level condition, because an iteration has to send a request. Null if there is none. */
 function withoutFirstCondition(flow: readonly FlowPart[]): { flow: FlowPart[]; condition: string } | null {
   const at = flow.findIndex((part) => typeof part === 'object' && ('if' in part || 'choose' in part))
   const block = flow[at]

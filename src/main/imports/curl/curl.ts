@@ -59,7 +59,10 @@ export function readCurl(text: string, options: ImportOptions): Found {
   )
 }
 
-/** Whether an error status keeps the next request from being sent. @param parts of the command, joined by `--next`. */
+/**
+ * Whether an error status prevents the next request.
+ * @param parts the requests of the command, separated by `--next`.
+ */
 function stopsAfter(part: CurlLine, parts: readonly CurlLine[], command: Command): boolean {
   const has = ({ flags }: CurlLine, ...names: string[]): boolean => flags.some(({ name }) => names.includes(name))
   // Without these flags, curl succeeds with any status.

@@ -69,8 +69,8 @@ export class WordBuilder {
 const PLAIN = /[^\s\u00a0\u200b\ufeff\\'"‘’“”„$`#|;&<>]+/y
 
 /**
- * Adds the characters from the index that have no special meaning in any shell (at least the first one), and returns
- * their end.
+ * Adds the character at the index, and the following ones that are not special in any shell. Returns the index after
+ * them.
  */
 export function plainRun(text: string, index: number, words: WordBuilder): number {
   PLAIN.lastIndex = index

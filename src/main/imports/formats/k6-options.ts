@@ -29,8 +29,8 @@ export function k6Load(options: Foreign, notes: ImportNotes): LoadSpec | null {
 }
 
 /**
- * `rps`, the rate limit for virtual users, becomes the target rate. A load with a rate ends after a duration or a
- * number of requests, and its number of connections cannot change.
+ * Converts k6's rate limit `rps` to a target rate. A load with a rate needs either a duration or a number of requests,
+ * and cannot have stages of virtual users.
  */
 function withRateOf(rps: number, load: LoadSpec, notes: ImportNotes): LoadSpec {
   const most = Math.max(...userStages(load).map(({ users }) => users))
@@ -63,7 +63,7 @@ function scenario(name: string, options: Foreign, notes: ImportNotes): LoadSpec 
   const iterations = number(options['iterations']) ?? 1
   switch (options['executor']) {
     case 'externally-controlled':
-      // Nothing controls the users from outside here, so this executor needs a duration.
+      // Stampede has no equivalent of k6's REST API for changing the users, so this executor needs a duration.
       if (k6Duration(options['duration']) === undefined) break
       return closed(vus, k6Duration(options['duration']), undefined)
     case 'constant-vus':
@@ -199,8 +199,8 @@ export function noteThresholds(n: number, notes: ImportNotes): void {
 const OF_SCRIPT = /^(http_req_failed|group_duration\{.*|(grpc|ws)_\w+|\w+\s*\{\s*name\s*:\s*https?:\/\/.*)$/
 
 /**
- * A threshold without an equivalent refers to its metric by name and tags. This is a metric that the script creates, or
- * one of k6, which is then measured for the threshold. An exact value becomes a lower and an upper limit.
+ * Converts a threshold for which Stampede has no figure of its own. It names the metric and tags as in k6, and that
+ * metric is then measured just for the threshold. `==` becomes a lower and an upper limit.
  */
 function scriptThresholds(written: string, expression: string): (ParsedThreshold | null)[] {
   if (!OF_SCRIPT.test(written) && isK6Metric(written.replace(/\{.*/s, '').trim())) {

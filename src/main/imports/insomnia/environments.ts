@@ -8,15 +8,15 @@ export type Variables = ReadonlyMap<string, string>
 
 export interface ChosenEnvironment {
   variables: Variables
-  /** Names of environments that were not used, although the user has chosen none. */
+  /** Names of the environments that were ignored. Only set if the user has not chosen one. */
   unused: readonly string[]
 }
 
 const MAX_DEPTH = 20
 
 /**
- * The variables of the base environment, of the environment that the user has chosen, and of other files. Without a
- * choice, the environments only supply variables that have no value yet, because it is unknown which one Insomnia used.
+ * Merges the variables of the base environment, the chosen environment and other files. If none is chosen, it is
+ * unknown which one Insomnia used, so the environments only fill in variables that have no value yet.
  */
 export async function chosenEnvironment(
   { base, others }: InsomniaFile,
@@ -48,7 +48,7 @@ function namedEnvironment(chosen: string, others: InsomniaFile['others']): Forei
   )
 }
 
-/** The variables of an exported environment, also of Postman, or of an object with values. */
+/** Reads variables from an Insomnia or Postman environment, or from a plain object. */
 async function variablesOfFile(content: string): Promise<Foreign> {
   const { parse } = await import('yaml')
   let document: Foreign = {}

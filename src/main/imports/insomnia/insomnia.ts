@@ -78,7 +78,7 @@ function collectionItems(
     const request = postmanRequest(item.fields, around, (written) => templates.translated(written, scope, tag))
     return { item, folders, request, before }
   })
-  // A second pass, because only now is it known which values other requests take from each response.
+  // This needs a second pass, because the first one finds out which values are taken from each response.
   const items = read.map(({ item, folders, request, before }): CollectionItem => {
     const nodes = [...folders, item].map(({ fields }) => fields)
     const scripts = (name: string): string[] => nodes.map((node) => postmanScript(text(node[name])))

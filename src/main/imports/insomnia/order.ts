@@ -13,8 +13,8 @@ export interface CollectionItem {
 const SET = /\bset\(\s*(["'`])(.+?)\1/g
 
 /**
- * Puts requests before those that need their responses, such as a login. In Insomnia, the user sends them by hand, and
- * new requests are often at the top.
+ * Moves a request, such as a login, before the requests that use its response. The order in Insomnia is arbitrary,
+ * because the user sends requests by hand.
  */
 export function inOrder(items: readonly CollectionItem[]): CollectionItem[] {
   const sources = new Map<string, CollectionItem>()

@@ -1,6 +1,8 @@
 import type { InsomniaFile } from './tree.ts'
 
-/** Scripts of Insomnia, which has the functions of Postman under another name. */
+/**
+ * Converts an Insomnia script to a Postman script. The functions are the same; only the global object has another name.
+ */
 
 export function postmanScript(written = ''): string {
   return written.replace(/\binsomnia\.baseEnvironment\b/g, 'pm.globals').replace(/\binsomnia\.(?=[a-z])/g, 'pm.')

@@ -10,8 +10,8 @@ export function chosen(choices: FlowChoice[]): FlowPart[] {
 }
 
 /**
- * Executes all lists in a random order. Any list can be the first, and any two can follow each other. Only for up to
- * three lists does this cover every possible order.
+ * Builds a flow that executes all lists in a random order. With more than three lists, not every order is possible, but
+ * any list can come first and any two can follow each other.
  */
 export function inRandomOrder(lists: readonly FlowPart[][]): FlowPart[] {
   const turned = [lists, lists.toReversed()].flatMap((all) =>
@@ -40,7 +40,7 @@ export function withJoinedShares(parts: readonly FlowPart[]): FlowPart[] {
   return joined
 }
 
-/** The choices of a share, and the percentage of iterations that execute none. */
+/** For a part that runs in a share of the iterations: its choices, and the percentage of iterations that skip it. */
 function shareIn(part: FlowPart | undefined): { choices: FlowChoice[]; rest: number } | null {
   if (typeof part !== 'object' || !('choose' in part)) return null
   const choices = part.choose.filter((choice) => choice.do.length > 0)

@@ -1,7 +1,7 @@
 import { piecesOf } from './expressions.ts'
 import type { PlanValues } from './values.ts'
 
-/** Conditions of If and While controllers, as far as they compare one variable with a fixed value. */
+/** Conditions of If and While controllers. Only comparisons of one variable with a fixed value are supported. */
 
 export type PlanCondition =
   /** The condition as in the flow of a task. `name` is the variable of the plan. */
@@ -15,8 +15,7 @@ const COMPARISON = new RegExp(
 const EQUALS = new RegExp(String.raw`^\s*(!?)\s*(["']?)${VARIABLE}\2\.equals\(\s*["']([^"']*)["']\s*\)\s*$`)
 
 /**
- * Null if a task has nothing like it.
- *
+ * Null if a task cannot express the condition.
  * @param isExtracted whether a request changes a variable. The plan then only gives its initial value.
  */
 export function readCondition(

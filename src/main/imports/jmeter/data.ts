@@ -43,7 +43,7 @@ export class PlanData {
     this.#files = files
   }
 
-  /** The variable of the task for one that an element in scope sets; null if none does. */
+  /** Translates a JMeter variable that an element in scope sets to a task variable. Null if no element sets it. */
   variable(name: string, scope: readonly PlanElement[], size: GroupSize): string | null {
     for (const element of scope) {
       const found = this.#variableOf(name, element, size)
@@ -136,7 +136,7 @@ export class PlanData {
     return `${name}.number`
   }
 
-  /** The number of the iteration, or rows with the numbers, which are used in turn. */
+  /** Translates a counter: to the iteration number if possible, otherwise to data rows that list its values. */
   #counterOf(element: PlanElement, { users, iterations }: GroupSize): string {
     const known = this.#known.get(element)
     if (known !== undefined) return `${known}.number`

@@ -33,7 +33,7 @@ export function noteForeign(element: PlanElement, notes: ImportNotes): void {
     notes.skip(element.place, reasonFor(element))
 }
 
-/** Whether it is a link parser without effect, because no request has a pattern that it could replace by a link. */
+/** Whether the element is an *HTML Link Parser* that has no effect, because no request contains a pattern for it. */
 function isIdleParser({ type, parent }: PlanElement): boolean {
   const requests = parent === null ? [] : [parent, ...parent.all()].filter(isRequest)
   return type === 'AnchorModifier' && !requests.some(({ properties }) => /\.[*+]/.test(properties.allText()))

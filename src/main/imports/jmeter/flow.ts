@@ -20,7 +20,7 @@ export interface Sampler {
   element: PlanElement
   /** The elements that apply to it, the nearest first. */
   scope: readonly PlanElement[]
-  /** The pause before the request that comes from an element of its own rather than a timer, ms. */
+  /** The pause before this request from a *Flow Control Action*, ms. Timers are not included. */
   pauseMs: number
   /** It is not part of every iteration, see {@link StepSpec.once}. */
   once: StepSpec['once']
@@ -65,7 +65,7 @@ export class FlowReader {
     this.#parts = parts
   }
 
-  /** Whether a thread group ends in a loop without end. What comes before it is executed once per user. */
+  /** Whether a thread group ends with an endless loop. The steps before the loop are then executed once per user. */
   get isEndless(): boolean {
     return this.#isEndless
   }
@@ -203,7 +203,7 @@ export class FlowReader {
     return defined.length > 0 ? parts : this.#noted(element, 'once-per-iteration', parts)
   }
 
-  /** Waits until a request extracts a certain value, for example the state of a job. */
+  /** Converts a While controller that repeats until a request extracts a certain value, such as the state of a job. */
   #while(element: PlanElement, parts: FlowPart[]): FlowPart[] {
     if (parts.length === 0) return []
     const written = element.properties.text('WhileController.condition').trim()

@@ -1,9 +1,7 @@
 import { parseDateFormat } from '../../../shared/task/date-format.ts'
 import { wordOf } from '../common/template-parts.ts'
 
-/**
- * Functions of JMeter, such as `${__Random(1,10)}`, and what stands for them in a task.
- */
+/** Translates JMeter functions, such as `${__Random(1,10)}`, to task variables. */
 
 /** A fixed text, or a variable of the task without its braces. */
 export type FunctionValue = { text: string } | { variable: string }
@@ -31,7 +29,8 @@ const TIME_FORMATS: Readonly<Record<string, string>> = { YMD: 'yyyyMMdd', HMS: '
 const SHIFT = /^([+-]?)P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/i
 
 /**
- * Null if a task has nothing like it. @param given the arguments; null for one whose value is only known during the run.
+ * Null if a task has no equivalent.
+ * @param given the arguments; null for one whose value is only known during the run.
  */
 export function functionValue(name: string, given: readonly (string | null)[], at: FunctionContext): Translated | null {
   const [first = '', second = '', third = '', fourth = '', fifth = ''] = given.map((one) => one ?? undefined)

@@ -142,7 +142,7 @@ export class GroupReader {
     return { group, task: own, delay, seconds: seconds ?? estimatedSeconds(own, users), isEstimated: seconds === null }
   }
 
-  /** The requests that are not part of every iteration. With a target rate, none can be sent once per user. */
+  /** Finds the requests that are sent only once per run or per user. A load with a target rate has no users. */
   #onceOf(
     samplers: readonly Sampler[],
     parts: readonly FlowPart[],
@@ -159,7 +159,7 @@ export class GroupReader {
     return new Map(separate.map((sampler) => [sampler.name, sampler.once]))
   }
 
-  /** What ends after a failed request: nothing, the iteration, or the whole run. */
+  /** Decides whether a failed request ends the iteration, the whole run, or neither. */
   #afterErrors(
     group: PlanElement,
     isOnce: boolean,

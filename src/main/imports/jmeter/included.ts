@@ -4,7 +4,7 @@ import type { ImportNotes } from '../common/notes.ts'
 import { Properties } from './plan.ts'
 import { readXml, type XmlNode } from './xml.ts'
 
-/** Puts the elements of other plans where include controllers refer to them, as if the plan contained them itself. */
+/** Replaces each Include controller by the elements of the plan that it refers to. */
 
 const MAX_LEVELS = 5
 const MAX_FILES = 200

@@ -91,7 +91,7 @@ export function parseJMeter(written: string, options: ImportOptions): Found {
   return { spec, notes, requests: known.map(labelIn(known)), chosen: kept.map(labelIn(known)) }
 }
 
-/** The error for a plan of which no request can be sent. Names the requests that are switched off. */
+/** The error for a plan without any usable request. It names the disabled requests. */
 function nothingIn(plan: PlanElement, notes: ImportNotes): Error {
   const visit = (element: PlanElement, isOff: boolean): void => {
     if (isOff && isRequest(element)) notes.skip(element.place, 'disabled')

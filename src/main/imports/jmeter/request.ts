@@ -70,7 +70,7 @@ export function noteNoHost({ values, notes, element }: RequestSource, texts: rea
   else notes.skip(`\${__P(${name})}`, 'host-value', { name, server })
 }
 
-/** The server of the whole URLs in a data file; null if the path begins with something else. */
+/** If the path is a data column that holds complete URLs, returns their server. Otherwise null. */
 function serverIn(part: Part | undefined, notes: ImportNotes): string | null {
   const { variable = '', examples = '' } = typeof part === 'object' ? part : {}
   const urls = examples.split('\n').filter((one) => /^https?:\/\//i.test(one))

@@ -43,13 +43,13 @@ export function tcpChecks(checks: readonly string[], sampler: PlanElement, notes
   return checks.filter((check) => !ofHead.includes(check))
 }
 
-/** The sign at the end of a response, which the plan gives as a number; null if there is none. */
+/** The character that ends a response, which the plan gives as a number; null if there is none. */
 function endOf(written: string): string | null {
   const code = /^\d+$/.test(written.trim()) ? Number(written) : NaN
   return code <= 0x7f ? String.fromCharCode(code) : null
 }
 
-/** One of the clients writes the length of the message before it, in two bytes. */
+/** JMeter's `LengthPrefixedBinaryTCPClientImpl` sends the length in two bytes before the message. */
 function withLength(client: string, hex: string): string {
   return client.includes('LengthPrefixed') ? (hex.length / 2).toString(16).padStart(4, '0') + hex : hex
 }

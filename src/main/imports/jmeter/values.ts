@@ -26,7 +26,7 @@ export interface PlanContext {
 
 /** Where a text is used. */
 export interface Place extends FunctionContext {
-  /** The variable of the task that stands for one of the plan, without braces; null if the plan defines none here. */
+  /** Translates a JMeter variable to a task variable, without braces. Null if it is not defined here. */
   variable: (name: string) => string | null
   /** Some values of a variable that comes from a data file. */
   examplesOf: (variable: string) => string | undefined
@@ -59,7 +59,10 @@ export class PlanValues {
     if (name.trim() !== '') this.#defined.set(name.trim(), given.get(name.trim()) ?? text)
   }
 
-  /** Scripts set the variable to different values. @param place of the script, for a note. */
+  /**
+   * Records that several scripts set this variable to different values.
+   * @param place of the script, for a note.
+   */
   defineSeveral(name: string, place: string): void {
     this.#several.set(name, place)
   }
@@ -77,7 +80,7 @@ export class PlanValues {
     return this.#defined.has(name)
   }
 
-  /** The variable of the task for one that the plan defines; null if there is none. */
+  /** Translates a variable that the plan defines to a task variable; null if there is none. */
   reference(name: string, place: Place): string | null {
     const [part, ...others] = this.isDefined(name) ? this.#variable(name, place, 0) : []
     return typeof part === 'object' && others.length === 0 ? part.variable : null
@@ -123,7 +126,7 @@ export class PlanValues {
     return fromUser.get(name) ?? property(name) ?? (call === 'P' ? given[1] : given[2])
   }
 
-  /** The property without a value, or with an empty one, on which a text depends; null if there is none. */
+  /** Returns a property that the text uses and that is unset or empty; null if there is none. */
   missingProperty(text: string, level = 0): string | null {
     for (const piece of level > MAX_LEVELS ? [] : piecesOf(text)) {
       if (typeof piece === 'string') continue

@@ -1,8 +1,8 @@
 import { RegExpParser, type AST } from '@eslint-community/regexpp'
 
 /**
- * Creates a text that matches the `pattern` of a schema. The pattern as a whole is never executed, because one from a
- * foreign file could take forever.
+ * Creates a text that matches the `pattern` of a schema. The pattern is never run as a whole, because a malicious one
+ * could take forever.
  */
 
 const MAX_CHARACTERS = 5000

@@ -1,7 +1,7 @@
 import { literally } from '../common/foreign.ts'
 
 /**
- * Variables that Postman fills with random values, and what stands for them in a task. Names and places are chosen from
+ * Translates Postman's random variables, such as `{{$randomInt}}`, to task variables. Names and places are chosen from
  * a short list.
  */
 const DATE = `EEE MMM dd yyyy HH:mm:ss 'GMT+0000'`

@@ -28,7 +28,10 @@ function condition(yes: string | null, no: string | null, about?: ScriptValue): 
   return about?.is === 'json' ? { ...found, also: { yes: furtherFor(yes, about), no: furtherFor(no, about) } } : found
 }
 
-/** Further checks that make a check of a JSON value fail whenever the script would; null if that is impossible. */
+/**
+ * A check on a JSON value can pass where the script would fail. Returns the extra checks that prevent this; null if
+ * there are none that do.
+ */
 function furtherFor(check: string | null, { path, holder, isConverted }: JsonValue): string[] | null {
   const operator = check?.slice(formatJsonPath(path).length + 1) ?? ''
   if (isConverted && !/^(?:not )?(?:contains|matches) /.test(operator)) return null
@@ -36,7 +39,7 @@ function furtherFor(check: string | null, { path, holder, isConverted }: JsonVal
   return passesIfMissing && holder !== undefined && holder.steps.length > 0 ? [`${formatJsonPath(holder)} is set`] : []
 }
 
-/** Adds what a test has to check as well, if it expects the condition or its opposite. */
+/** Adds extra checks that are needed whether the test expects the condition to be true or false. */
 export function needing(found: Condition | null, yes: readonly string[], no: readonly string[]): Condition | null {
   return found && { ...found, also: alsoOf(found, { ...found, also: { yes, no } }) }
 }

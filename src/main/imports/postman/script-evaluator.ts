@@ -306,7 +306,7 @@ export class ScriptEvaluator {
   }
 }
 
-/** A member that is read in a way that throws no error, as in `json.user?.id`. */
+/** Reads a member with optional chaining, as in `json.user?.id`, which cannot throw. */
 function optionalMember(value: ScriptValue | null): ScriptValue | null {
   return value?.is === 'json' ? { ...value, holder: undefined } : value
 }

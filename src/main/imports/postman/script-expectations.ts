@@ -18,7 +18,7 @@ import type { Condition, Expectation, JsonValue, ScriptValue } from './script-va
 
 /**
  * Expectations in the style of Chai, such as `pm.expect(json.id).to.eql(5)` and `pm.response.to.have.status(200)`, as
- * conditions. Each function returns null if there is nothing like it.
+ * conditions. Each function returns null if a task cannot express the expectation.
  */
 
 /** Words that expect nothing by themselves. */

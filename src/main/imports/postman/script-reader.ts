@@ -12,8 +12,7 @@ import type { Sandbox } from './script-sandbox.ts'
 import { NOTHING, type Condition, type ScriptValue, type TextPart } from './script-values.ts'
 
 /**
- * Reads what a script of Postman plainly does: it takes values of the response, sets variables and checks the response.
- * Nothing is executed.
+ * Analyses simple Postman scripts, which read values of the response, set variables and run tests. Nothing is executed.
  */
 
 /** Code that changes variables, requests or results. Other code has no effect on the task. */

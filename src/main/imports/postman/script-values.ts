@@ -45,7 +45,7 @@ export type ScriptValue =
 export interface JsonValue {
   is: 'json'
   path: JsonPath
-  /** The value of which it is a member. The script throws an error if that is missing or null. */
+  /** Path of the parent value. The script throws an error if the parent is missing or null. */
   holder?: JsonPath | undefined
   /** The script has changed it, for example with `Number()`, so that its type is not that in the response. */
   isConverted?: true
@@ -75,8 +75,8 @@ export interface Expectation {
 }
 
 /**
- * Text of Postman, a value of the response as in `extract`, text of a task that is drawn once, or a variable of the task
- * that has been set before.
+ * A part of a text. It is literal text in Postman's syntax, a value to `extract` from the response, a value to `draw`
+ * once per iteration, or a task variable that was set before.
  */
 export type TextPart = string | { extract: string } | { template: string } | { variable: string }
 

@@ -6,7 +6,7 @@ import { list, record, text, writtenOf, type Foreign } from '../common/foreign.t
 import type { ImportNotes } from '../common/notes.ts'
 import { flagOf, listOf, millisecondsOf } from './values.ts'
 
-/** Pass/fail criteria. Each says when a test fails, a threshold says what must be true. */
+/** Converts pass/fail criteria to thresholds. A criterion says when a test fails, so its condition is inverted. */
 
 const SHORT =
   /^([\w?*.-]+)(?:\s+of\s+([^<>=]*?[^<>=\s]))?\s*([<>]=?|==?)\s*([\w.%]+)(?:\s+(?:for|within|over)\s+(\w+))?(?:\s*,\s*(stop|continue)(?:\s+as\s+(failed|non-failed))?)?/

@@ -152,7 +152,7 @@ export class Crosshair {
   }
 }
 
-/** For a long run: the two points of a pair, one with the lowest and one with the highest values. */
+/** Long runs are stored as pairs of points, with the lowest and the highest values. Returns the pair of this point. */
 function partnersOf(point: Point, seconds: readonly Point[], spanMs: number): Point[] {
   if (spanMs === 1000) return [point]
   const pairOf = ({ atMs }: Point): number => Math.floor((atMs - 1) / (2 * spanMs))

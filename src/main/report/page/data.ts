@@ -191,8 +191,8 @@ function unpackSeconds(
 }
 
 /**
- * Joins seconds in pairs of periods: one point has the lowest values of both, the other the highest. So no peak is
- * lost, and no value is an average.
+ * Reduces the seconds to two points for every two periods: one with the lowest values and one with the highest. So no
+ * peak is lost, and no value is an average.
  */
 export function joinSeconds(points: readonly Point[]): { spanMs: number; joined: Point[] } {
   const last = points.at(-1)?.atMs ?? 0

@@ -14,7 +14,7 @@ export interface GlobalSource {
 
 export type GlobalValue = (user: User, file: string) => unknown
 
-/** Names of Node that k6 does not have. Libraries would take them for a sign that they run in Node or in a browser. */
+/** Node globals that k6 lacks. They are hidden, because libraries would conclude that they run in Node or a browser. */
 const HIDDEN = ['process', 'Buffer', 'fetch', 'WebSocket', 'EventSource', 'navigator', 'setImmediate', 'clearImmediate']
 
 /** The names that a script can use without an import: their values for a user in one file. */

@@ -12,7 +12,7 @@ export interface CallSite {
   place: CallPlace
   /** The functions that are called, as far as the values are known. */
   targets: ValueSet | undefined
-  /** Functions that other objects have under the same name. They count if the object is not known. */
+  /** Methods of the same name on other objects. They are possible targets if the object is not known. */
   sameNamed?: ValueSet | undefined
   /** The object whose method is called. */
   object?: ValueSet | undefined

@@ -18,7 +18,7 @@ export interface FlowContext {
   functionOfArguments: FunctionValue
   own: ModuleValues
   script: ScriptValues
-  /** Follows the values inside of a node. Returns what an expression can be, or undefined for data. */
+  /** Analyses a syntax node. Returns the possible values of an expression, or undefined if it is plain data. */
   follow(node: AnyNode | null | undefined, context: FlowContext): ValueSet | undefined
 }
 

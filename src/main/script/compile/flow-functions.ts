@@ -111,7 +111,7 @@ function implicitConstructor(
     base.forEach((superclass) => {
       if (superclass instanceof FunctionValue) superclass.accept(value.rest!.elements)
     })
-    // A class with fields cannot wait for its superclass: they would be created before its constructor has finished.
+    // A class with fields cannot await `super()`: the fields would be initialized before that constructor has finished.
     const hasFields = node.body.body.some((member) => member.type === 'PropertyDefinition' && !member.static)
     const place = hasFields ? 'superclass' : 'body'
     script.sites.push({ node, module, caller: value, place, targets: base, arguments: [] })

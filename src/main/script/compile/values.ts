@@ -218,7 +218,7 @@ export class LibraryValue {
   }
 }
 
-/** Returns what the elements of arrays, and the values of other objects, can be. */
+/** Returns the possible elements of these arrays, and the possible property values of other objects. */
 export function elementsOf(set: ValueSet | undefined): ValueSet | undefined {
   if (set === undefined) return undefined
   const elements = new ValueSet()

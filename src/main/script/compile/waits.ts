@@ -83,7 +83,7 @@ class WaitFinder {
     }
   }
 
-  /** Starts from the functions of k6 that wait, and goes on to the functions that call them. */
+  /** Finds all functions that wait. It starts from those of k6, and works backwards through their callers. */
   find(): Waits {
     for (let value = this.changed.pop(); value !== undefined; value = this.changed.pop()) {
       for (const site of this.sitesOf.get(value) ?? []) this.examine(site)
@@ -236,7 +236,9 @@ function callsBack(site: CallSite): boolean {
   return site.targets?.values.some((value) => value instanceof BuiltInFunction && value.kind === 'callsBack') === true
 }
 
-/** Returns the values of sets, and on demand those in objects, such as the functions that `check` gets. */
+/**
+ * Returns the values of sets. Optionally includes the properties of objects, such as the functions passed to `check`.
+ */
 function valuesIn(sets: readonly (ValueSet | undefined)[], withContents: boolean): Value[] {
   const values = sets.flatMap((set) => set?.values ?? [])
   if (!withContents) return values

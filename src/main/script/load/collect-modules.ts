@@ -13,8 +13,8 @@ export interface CollectedModules {
 }
 
 /**
- * Reads a script with all modules that it imports. The compiler finds them, and cannot wait; so it starts again when
- * missing modules have been loaded from the web. Throws AppError `bad-input`.
+ * Reads a script with all modules that it imports. The compiler is synchronous, so it is started again after missing
+ * modules have been downloaded. Throws AppError `bad-input`.
  * @param text of the script itself, if it is not in a file.
  */
 export async function collectModules(

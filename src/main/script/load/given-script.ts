@@ -10,7 +10,7 @@ import { readingFrom } from './read-modules.ts'
 
 export interface GivenScript {
   exports: ScriptExports
-  /** The script with all modules and files. Those that it has used are stored under the path that it asked for. */
+  /** The script with all modules and files. Each one that it has used is stored under the path that the script gave. */
   script: ScriptSpec
 }
 
@@ -82,7 +82,7 @@ class GivenEntries {
 /** An imported or opened file on a line of code. */
 const REFERENCE = /\b(from|import|require\s*\(|open\s*\()\s*(['"`])([^'"`]+)\2/g
 
-/** Finds the other missing files in the text, because a script ends at the first one. */
+/** Searches the source for further missing files, because executing the script only reveals the first one. */
 function missingFiles(texts: GivenEntries, contents: GivenEntries): Problem[] {
   return Object.entries(texts.all()).flatMap(([file, text]) =>
     text.split('\n').flatMap((line, index) =>

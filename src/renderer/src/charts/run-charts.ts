@@ -83,8 +83,8 @@ export function useRunCharts(): RunCharts {
 }
 
 /**
- * Limits the charts to one step or scenario. Only the first `known` steps have data per second: a point holds a limited
- * number of steps, and none in runs of older versions.
+ * Limits the charts to one step or scenario. Only the first `known` steps have data per second, because a point holds a
+ * limited number of steps. Runs of older versions have none.
  */
 export function useStepFilter() {
   const { step, view, allInView } = useRunCharts()

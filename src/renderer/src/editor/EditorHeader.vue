@@ -28,8 +28,8 @@ const runLabel = computed(() => {
   return durationMs === null ? t('tasks.run') : t('editor.run', { duration: durationText(durationMs) })
 })
 /**
- * The problem that prevents saving the task, or running it once the user has tried to. It is shown here because its
- * field may be on another tab.
+ * The problem that prevents saving the task or, after a click on Run, running it. It is shown here because its field
+ * may be on another tab.
  */
 const obstacle = computed(() => {
   const { showAll, problems, problemAt, saveError } = props.draft

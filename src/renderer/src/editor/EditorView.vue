@@ -51,7 +51,7 @@ const imports = useImport(
   },
 )
 const { attempt, trying, tryOnce } = useAttempt()
-/** The scenario of the last attempt. Its responses are not shown for other scenarios. */
+/** The scenario that was tried last. Its responses are hidden while another scenario is selected. */
 const tried = shallowRef<ScenarioForm>()
 const readRecording = useReadRecording()
 const starting = ref(false)

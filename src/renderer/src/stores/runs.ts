@@ -22,7 +22,7 @@ export interface LiveRun {
 
 /** Number of seconds that are loaded first, so that the charts of a long run appear soon. */
 const FIRST_PAGE = 300
-/** Number of seconds that are loaded at once. The server needs about 10 ms for them, in which it does nothing else. */
+/** Number of seconds that are loaded with one request. Reading them blocks the server for about 10 ms. */
 const PAGE = 900
 const DRAWN_AT_ONCE = 12 * PAGE
 

@@ -100,8 +100,8 @@ function usedAt(row: TaskRow): number {
 }
 
 /**
- * Returns a function that reloads once for many changes at a time (a start causes three). A change during a reload
- * causes another one, because the reply may not contain it.
+ * Returns a function that combines simultaneous changes into one reload; a start causes three changes. A change during
+ * a reload causes another one, because the reply may not contain it.
  */
 function reloadOnce(load: () => Promise<void>): () => void {
   let [isStale, isLoading] = [false, false]

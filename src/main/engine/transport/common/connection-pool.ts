@@ -69,8 +69,8 @@ export class ConnectionPool<C extends Pooled & { above: C | null; below: C | nul
   }
 
   /**
-   * Withdraws a connection after its last response and lets the server close it. The side that closes first keeps the
-   * port in TIME_WAIT: if we did, the local ports would run out at about 470 connections a second.
+   * Stops using a connection after its last response, and waits for the server to close it. The side that closes first
+   * keeps the port in TIME_WAIT: if we did, the local ports would run out at about 470 connections a second.
    */
   retire(connection: C, now: number): void {
     this.withdraw(connection)

@@ -100,7 +100,7 @@ function spanOf(ms: number): string {
   return ms % 1000 === 0 ? `${ms / 1000} s` : `${ms} ms`
 }
 
-/** The failures of iterations that took too long, by what was missing at their deadline. */
+/** One timeout failure for each thing that an iteration can be waiting for. */
 export type Timeouts = Readonly<
   Record<'lookup' | 'connection' | 'freeConnection' | 'response' | 'wholeResponse', Failure>
 >

@@ -145,9 +145,8 @@ export class IterationQueue implements ConnectorOwner {
   }
 
   /**
-   * The target cannot be reached at the moment. Each failed attempt fails one iteration; if it was the last attempt and
-   * nothing is open, all waiting iterations fail. A connect timeout fails none, because each iteration has its own
-   * timeout.
+   * Handles a failed connection attempt by failing one waiting iteration. If no other connection is open or being
+   * opened, all waiting iterations fail. A connect timeout fails none, because each iteration has its own timeout.
    */
   unreachable(failure: Failure): void {
     const hasNoConnection = this.owner.open + this.connector.connecting === 0

@@ -52,7 +52,7 @@ export const INCOMPLETE = -1
 /** Finds a delimiter, even one cut by the end of a read, and examines every byte once (Knuth, Morris and Pratt). */
 export class DelimiterFinder {
   private readonly delimiter: Buffer
-  /** By length of the match so far: how much of it still matches when the next byte does not fit. */
+  /** For each length of a partial match: the length to fall back to when the next byte does not match. */
   private readonly fallback: number[]
   private matched = 0
 

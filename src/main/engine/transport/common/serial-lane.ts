@@ -74,8 +74,8 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
   /** Closed connections whose request is to be resent on a new one. */
   private readonly unfinished: SerialConnection[] = []
   /**
-   * Whether the server keeps its connections open after a response. Some servers close each of them without notice.
-   * Once a request has been lost that way, connections are not reused, because a POST could not be sent again.
+   * Whether the server keeps its connections open after a response. Some servers close every one without notice. Once a
+   * request has been lost that way, connections are not reused, because a POST could not be sent again.
    */
   private reuse: 'untried' | 'works' | 'fails' = 'untried'
   private readonly expire = (connection: SerialConnection): void => this.expired(connection)

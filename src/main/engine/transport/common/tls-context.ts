@@ -20,7 +20,9 @@ export const loadTls = (): typeof Tls => loadModule('node:tls') as typeof Tls
 let known: string[] | null | undefined
 /** The contexts that were created last, by their settings as JSON. */
 const recent = new Map<string, Tls.SecureContext>()
-/** A task needs up to three: for its targets, for other servers after a redirect, and for an HTTPS proxy. */
+/**
+ * A task needs up to three TLS contexts: for its targets, for other servers after a redirect, and for an HTTPS proxy.
+ */
 const MAX_RECENT = 3
 
 /**

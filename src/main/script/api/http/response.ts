@@ -7,7 +7,7 @@ import type { ResponseType } from '../user/http-settings.ts'
 import { encodeForm } from './request-body.ts'
 import { MISSING, selectJson } from './select-json.ts'
 
-/** What a script gets from `http.get()`. Most scripts read few fields, so each is made when it is first read. */
+/** The result of `http.get()`. Most scripts read few fields, so each field is computed on first use. */
 export class Response extends LazyFields implements HttpResponse {
   readonly #user: UserContext
   readonly #request: ScriptRequest

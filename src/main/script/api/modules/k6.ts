@@ -19,7 +19,7 @@ export const createK6 = createModule<User>({
   },
 })
 
-/** Functions of the checks get the value; one that waits for a response returns a promise. */
+/** Calls the function of each check with the value. A function that sends a request returns a promise. */
 function check(
   user: User,
   value: unknown,

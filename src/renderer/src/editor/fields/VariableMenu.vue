@@ -20,7 +20,7 @@ type Field = HTMLInputElement | HTMLTextAreaElement
 const MAX = 8
 const { t } = useText()
 interface Open {
-  /** The `{{` that the user has begun; null: there is none, and a choice replaces the whole text of the field. */
+  /** The unclosed `{{` that the user has typed. If null, a suggestion replaces the whole text of the field. */
   braces: OpenBraces | null
   offers: (Pick<Offer, 'name'> & Partial<Offer>)[]
   left: number
