@@ -41,6 +41,21 @@ test('a refused run leaves existing result files unchanged', async () => {
   expect(readdirSync(folder.path).sort()).toEqual(['data', 'points.ndjson', 'r.json'])
 })
 
+test('the extension of a result file shows its format', async () => {
+  const names = ['r.JSON', 'r.html', 'r.xml', 'r.ndjson']
+  const outs = names.flatMap((name) => ['-o', file(name)])
+  expect((await runCommand(['demo', ...SHORT, ...outs], { dataDir })).code).toBe(0)
+  const [json, html, junit, lines] = names.map((name) => readFileSync(file(name), 'utf8'))
+  expect(JSON.parse(json!)).toMatchObject({ schema: 'stampede.summary/1' })
+  expect(html).toMatch(/^<!doctype html>/i)
+  expect(junit).toContain('<testsuite')
+  expect(JSON.parse(lines!.split('\n')[0]!)).toMatchObject({ atMs: 1000 })
+  for (const wrong of [file('r.pdf'), `xml=${file('r.xml')}`, 'json']) {
+    const { code, stderr } = await runCommand(['demo', ...SHORT, '-o', wrong], { dataDir })
+    expect([code, stderr]).toEqual([2, expect.stringContaining('is not a valid output')])
+  }
+})
+
 test('a result file can be the baseline of the next run and be overwritten by it', async () => {
   const out = file('r.json')
   expect((await runCommand(['demo', ...SHORT, '-o', `json=${out}`], { dataDir })).code).toBe(0)

@@ -28,6 +28,7 @@ import { rateUnit } from '../../../shared/task/steps.ts'
 import { exportComparison, exportFormat, exportRun } from '../../report/exports.ts'
 import { findRun, readRuns, shortId, withStore, type StoreFlags } from '../input/stored.ts'
 import { EXIT } from '../output/exit-codes.ts'
+import { extensionOf, formatOfFile } from '../output/file-format.ts'
 import { ResultFile, unwritable } from '../output/result-file.ts'
 import { renderSummary } from '../output/summary.ts'
 import { displayWidth, fit, languageOf, localTime, pad, painter, visible } from '../output/terminal.ts'
@@ -96,16 +97,6 @@ export interface ReportFlags extends StoreFlags {
   lang?: string
 }
 
-const FORMAT_OF_EXTENSION: Record<string, ExportFormat> = {
-  html: 'html',
-  htm: 'html',
-  md: 'md',
-  xml: 'junit',
-  csv: 'csv',
-  json: 'json',
-  hgrm: 'hgrm',
-}
-
 /** `stampede report`: converts a stored run, or a results file, into one document. */
 export async function report(wanted: string, flags: ReportFlags): Promise<number> {
   const out = flags.out ?? '-'
@@ -124,7 +115,7 @@ export async function report(wanted: string, flags: ReportFlags): Promise<number
 }
 
 function formatOfPath(path: string): ExportFormat {
-  const format = FORMAT_OF_EXTENSION[/\.(\w+)$/.exec(path)?.[1]?.toLowerCase() ?? 'html']
+  const format = extensionOf(path) === '' ? 'html' : formatOfFile(path)
   if (format !== undefined) return format
   throw new AppError('bad-input', `The name ${path} does not show which format to write.`, {
     hint: 'Add --format with html, md, junit, csv, json, k6 or hgrm.',
@@ -174,7 +165,7 @@ export async function compare(wanted: readonly string[], flags: CompareFlags): P
 }
 
 function formatOfComparison(path: string): 'html' | 'json' {
-  const format = FORMAT_OF_EXTENSION[/\.(\w+)$/.exec(path)?.[1]?.toLowerCase() ?? '']
+  const format = formatOfFile(path)
   if (format === 'html' || format === 'json') return format
   throw new AppError('bad-input', `A comparison can be written as HTML or JSON, not as ${path}.`, {
     hint: 'Write a file name that ends with .html or .json.',

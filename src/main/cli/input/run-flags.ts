@@ -236,7 +236,7 @@ const ROWS: FlagRow[] = [
   { flags: '--ndjson', text: 'print one JSON line per second, then the summary' },
   {
     flags: '-o, --out <format=file>',
-    text: 'write html=F, md=F, junit=F, csv=F, json=F, ndjson=F, k6=F or hgrm=F; repeatable',
+    text: 'write report.html, or html=F, md=F, junit=F, csv=F, json=F, ndjson=F, k6=F or hgrm=F; repeatable',
     many: true,
   },
   { flags: '--summary-export <file>', text: 'write the result in the format of k6 --summary-export' },

@@ -5,6 +5,7 @@ import type { RunView } from '../../../shared/results/run.ts'
 import type { Point } from '../../../shared/results/summary.ts'
 import { comparisonOf, exportRun, type ExportSource } from '../../report/exports.ts'
 import type { RunFlags } from '../input/run-flags.ts'
+import { extensionOf, formatOfFile } from './file-format.ts'
 import type { MetricsSender } from './otlp.ts'
 import { ResultFile } from './result-file.ts'
 
@@ -90,12 +91,16 @@ function printedFormat({ json, ndjson }: RunFlags, wanted: readonly { format: Fo
   return forms[0] ?? null
 }
 
+/** Reads `format=file`, or the name of a file whose extension shows the format. */
 function parseOutput(output: string): { format: Format; path: string } {
+  const implied = extensionOf(output) === 'ndjson' ? 'ndjson' : formatOfFile(output)
+  // `xml=result.xml` is a wrong format, not the name of a file.
+  if (implied !== undefined && !output.includes('=')) return { format: implied, path: output }
   const [format = '', ...rest] = output.split('=')
   const path = rest.join('=')
   if ((FORMATS as readonly string[]).includes(format) && path !== '') return { format: format as Format, path }
   throw new AppError('bad-input', `--out: "${output}" is not a valid output.`, {
-    hint: `Write format=file, e.g. json=result.json. The formats are ${FORMATS.join(', ')}. To send metrics during the run, write otlp=http://collector:4318.`,
+    hint: `Write a file such as report.html, or format=file, such as k6=summary.json. The formats are ${FORMATS.join(', ')}. To send metrics during the run, write otlp=http://collector:4318.`,
   })
 }
 
