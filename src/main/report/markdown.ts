@@ -10,7 +10,7 @@ import { rateUnitOf, requestRateOf } from '../../shared/results/iterations.ts'
 import { OUTCOME_MARKS, outcomeOf } from '../../shared/results/outcome.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
-import { reportWords, type ReportWords } from './page/view.ts'
+import { generatorSentence, reportWords, type ReportWords } from './page/view.ts'
 
 const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜' } as const
 const MAX_ERRORS = 5
@@ -28,7 +28,7 @@ export function markdownOf(summary: Summary, baseline: Comparison | null, langua
     scenarioRows(summary, words),
     figures(summary, baseline, words, language),
     errorRows(summary, words, language),
-    summary.health.ok ? words('report.say.trust') : `⚠️ ${words('report.say.doubt')}`,
+    `${summary.health.ok ? '' : '⚠️ '}${generatorSentence(summary, words)}`,
   ]
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`
 }

@@ -41,15 +41,14 @@ export function longestProblem({
   fromMs,
   toMs,
 }: Pick<Evidence, 'health' | 'fromMs' | 'toMs'>): LongestProblem | null {
-  return hadLastingProblems(health, fromMs, toMs)
-    ? longestOf(lastingProblems(health, toMs - fromMs), fromMs, toMs)
-    : null
+  const lasting = lastingProblems(health, toMs - fromMs)
+  const covered = coveredMs(lasting, fromMs, toMs)
+  return covered >= 1000 && covered > SIGNIFICANT_SHARE * (toMs - fromMs) ? longestOf(lasting, fromMs, toMs) : null
 }
 
-/** Whether any generator had problems for at least one second and more than 5 % of the run. */
-export function hadLastingProblems(health: readonly HealthRange[], fromMs: number, toMs: number): boolean {
-  const covered = coveredMs(lastingProblems(health, toMs - fromMs), fromMs, toMs)
-  return covered >= 1000 && covered > SIGNIFICANT_SHARE * (toMs - fromMs)
+/** Whether the generators had no lasting problem, and no shorter one that puts the result in doubt. */
+export function wereGeneratorsHealthy(evidence: Evidence): boolean {
+  return longestProblem(evidence) === null && doubtOf(evidence) === null
 }
 
 type LongestProblem = HealthRange & { coveredMs: number }

@@ -14,7 +14,7 @@ import type { TaskSpec } from '../task/task.ts'
 import { ITERATION_DURATION } from './iterations.ts'
 import { imbalanceOf } from './node-total.ts'
 import type { Ledger, Point, RunEvent, Summary } from './summary.ts'
-import { hadLastingProblems } from './doubt.ts'
+import { wereGeneratorsHealthy } from './doubt.ts'
 import type { Evidence, JudgedThreshold } from './evidence.ts'
 import type { MeasuredRun } from './measured-run.ts'
 import { remarksOn } from './remarks.ts'
@@ -56,7 +56,8 @@ export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
   const { run } = meta
   const ledger = aggregate.ledger()
   const imbalance = imbalanceOf(ledger) ?? (meta.complete === true ? shortOfProfile(aggregate, meta, ledger) : null)
-  const judged = judge(aggregate, meta, imbalance)
+  const evidence = evidenceOf(aggregate, meta, imbalance)
+  const judged = judge(aggregate, meta, evidence)
   const { targetRate, achievedRate, requestRate } = aggregate.rates()
   const { requests, resent, bytesSent, bytesReceived } = aggregate.sent()
   return {
@@ -118,7 +119,7 @@ export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
         ]
       : aggregate.steps(),
     nodes: nodesOf(aggregate, meta),
-    health: healthOf(aggregate, meta),
+    health: { ok: wereGeneratorsHealthy(evidence), problems: [...evidence.health] },
     events: [...meta.events],
     points: [...meta.points],
   }
@@ -132,7 +133,7 @@ export function judgeLive(aggregate: MeasuredRun, meta: LiveMeta, queued: number
   return liveVerdict({ ...evidenceOf(aggregate, meta, null), queued })
 }
 
-function judge(aggregate: MeasuredRun, meta: SummaryMeta, imbalance: Text | null): Judged {
+function judge(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence): Judged {
   if (meta.status === 'failed')
     return {
       verdict: 'no-thresholds',
@@ -147,11 +148,9 @@ function judge(aggregate: MeasuredRun, meta: SummaryMeta, imbalance: Text | null
       thresholds: aggregate.thresholds(),
       ...streamOf(aggregate),
     })
-  const evidence = { ...evidenceOf(aggregate, meta, imbalance), remarks }
-  return verdictOf(evidence, {
-    allowSaturated: meta.allowSaturated === true,
-    stopped: meta.status === 'aborted' || aggregate.stoppedAtMs !== null,
-  })
+  const allowSaturated = meta.allowSaturated === true
+  const stopped = meta.status === 'aborted' || aggregate.stoppedAtMs !== null
+  return verdictOf({ ...evidence, remarks }, { allowSaturated, stopped })
 }
 
 function evidenceOf(
@@ -268,11 +267,6 @@ function nodesOf(aggregate: MeasuredRun, { nodes }: SummaryMeta): Summary['nodes
       lostAtMs: node?.lostAtMs ?? null,
     }
   })
-}
-
-function healthOf(aggregate: MeasuredRun, { nodes }: SummaryMeta): Summary['health'] {
-  const problems = aggregate.health().map(({ node, ...range }) => ({ ...range, node: nameOf(nodes, node) }))
-  return { ok: !hadLastingProblems(problems, aggregate.load.warmupMs, aggregate.atMs), problems }
 }
 
 function nameOf(nodes: SummaryMeta['nodes'], id: string): string {

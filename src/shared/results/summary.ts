@@ -317,6 +317,7 @@ export interface Summary {
     loopLagMsP99: number
     lostAtMs: number | null
   }[]
+  /** `ok` is false if a generator had a lasting problem, or its delay puts the result in doubt. */
   health: { ok: boolean; problems: HealthRange[] }
   events: RunEvent[]
   points: Point[]

@@ -52,6 +52,15 @@ test('Markdown is short enough for a comment, and escapes markup in names', asyn
   expect(text.length).toBeLessThan(4000)
 })
 
+test.each(['md', 'html'] as const)('%s does not vouch for a result that is not trustworthy', async (format) => {
+  const health = { ok: true, problems: [] }
+  /** The script of the page contains all texts. */
+  const shown = async (changes: Partial<Summary>) => (await exportAs(format, changes)).split('<script')[0]
+  expect(await shown({ health })).toContain('these figures describe the target')
+  expect(await shown({ health, verdict: 'not-trustworthy' })).not.toContain('these figures describe the target')
+  expect(await shown({ health: { ...health, ok: false } })).toContain('these times include their own delay')
+})
+
 test('reports name the rates of iterations and of requests, if an iteration sends several requests', async () => {
   const changes: Partial<Summary> = {
     rate: { target: 10, achieved: 10 },

@@ -141,13 +141,27 @@ test('a run is not trustworthy if more than 5 % of the load was sent late', () =
   expect(summaryOf(['p95<500ms'], lateBy1500Ms(5)).verdict).toBe('passed')
   expect(summaryOf(['p95<500ms'], lateBy1500Ms(6))).toMatchObject({
     verdict: 'not-trustworthy',
-    reason: 'Not trustworthy: 6.0% of the load was sent too late or not at all; the generator could not keep the rate.',
+    reason:
+      'Not trustworthy: at least 6.0% of the load was sent too late or not at all; the generator could not keep the rate.',
   })
   // 5 % of 10 s is 500 ms.
   expect(summaryOf(['p95<500ms'], { response: times(100, 20_000), late: times(50, 450_000) }).verdict).toBe('passed')
   expect(summaryOf(['p95<500ms'], { response: times(100, 20_000), late: times(50, 550_000) }).verdict).toBe(
     'not-trustworthy',
   )
+})
+
+test('a short problem of the generator counts as unhealthy if it makes the result not trustworthy', () => {
+  const lateInOneSecond = (n: number): Summary =>
+    summaryFor(
+      runOf(['p95<500ms'], (s) => [
+        s === 4
+          ? sample(s, { response: times(100, 20_000), late: times(n, 1_500_000) }, { problems: [late] })
+          : sample(s, { response: times(100, 20_000) }),
+      ]),
+    )
+  expect(lateInOneSecond(10)).toMatchObject({ verdict: 'passed', health: { ok: true } })
+  expect(lateInOneSecond(100)).toMatchObject({ verdict: 'not-trustworthy', health: { ok: false } })
 })
 
 test('errors that the generator may have caused make the result not trustworthy, others make it fail', () => {

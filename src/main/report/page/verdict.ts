@@ -12,7 +12,7 @@ import type { Summary } from '../../../shared/results/summary.ts'
 import { judgedLabel, thresholdValue } from '../../../shared/results/labels.ts'
 import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
 import { card, html, table, type Markup } from './markup.ts'
-import { moment, type ReportView, type ReportWords } from './view.ts'
+import { generatorSentence, moment, type ReportView, type ReportWords } from './view.ts'
 
 type Figures = Omit<Summary, 'points'>
 
@@ -55,7 +55,6 @@ function sentences(summary: Figures, words: ReportWords): string[] {
     rate: { target, achieved },
     ledger,
     responseTime,
-    health,
   } = summary
   if (ledger.completed === 0 || answersOf(ledger, summary.errors, summary.statusCodes) === 0) return []
   const unit = rateUnitOf(summary)
@@ -75,9 +74,9 @@ function sentences(summary: Figures, words: ReportWords): string[] {
         }),
     ledger.dropped > 0 && words('report.say.dropped', { dropped: count(ledger.dropped) }),
     ledger.lost > 0 && words('report.say.lost', { lost: count(ledger.lost) }),
-    health.ok ? words('report.say.trust') : words('report.say.doubt'),
+    generatorSentence(summary, words),
   ]
-  return said.filter((sentence) => sentence !== false)
+  return said.filter((sentence) => sentence !== false).filter((sentence) => sentence !== '')
 }
 
 /** Six key figures, each with a value to compare it with. */

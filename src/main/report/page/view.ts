@@ -8,7 +8,7 @@ import { reportText } from '../../../shared/locales/report.ts'
 import { runText } from '../../../shared/locales/run.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { wordsIn, type Words } from '../../../shared/locales/words.ts'
-import type { Point } from '../../../shared/results/summary.ts'
+import type { Point, Summary } from '../../../shared/results/summary.ts'
 import { latencyThresholds } from '../../../shared/results/labels.ts'
 import { secondsIn, type ReportData } from './data.ts'
 
@@ -91,6 +91,18 @@ export type ReportWords = Words<keyof typeof TEXTS>
 /** The texts of the screens, and those that are only in reports. */
 export function reportWords(language: Language): ReportWords {
   return wordsIn(language, TEXTS)
+}
+
+/**
+ * Says whether the figures describe the target or include the generators' delay. Empty if the result is not
+ * trustworthy for another reason, such as a lost node.
+ */
+export function generatorSentence(
+  { health, verdict }: Pick<Summary, 'health' | 'verdict'>,
+  words: ReportWords,
+): string {
+  if (!health.ok) return words('report.say.doubt')
+  return verdict === 'not-trustworthy' ? '' : words('report.say.trust')
 }
 
 /** `2026-11-23 14:02:11` in the time zone of the author, so that it reads the same wherever it is opened. */

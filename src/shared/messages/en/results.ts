@@ -65,7 +65,7 @@ export const results = {
   'verdict.generator.others':
     'Not trustworthy: other programs used the CPU of {node} for {seconds} s of {total} s, so the load was not sent in time. End them, or send from another machine.',
   'verdict.unsent':
-    'Not trustworthy: {part} of the load was sent too late or not at all; the generator could not keep the rate.',
+    'Not trustworthy: at least {part} of the load was sent too late or not at all; the generator could not keep the rate.',
   'verdict.doubt':
     'Not trustworthy: delays of the load generator may have changed the result of {expression}; {name} was {value}.',
   'verdict.doubt.others':

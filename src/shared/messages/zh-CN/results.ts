@@ -50,7 +50,7 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.generator.sockets': '结果不可信：{node} 有 {seconds} 秒（共 {total} 秒）文件描述符耗尽；与被测服务无关。',
   'verdict.generator.others':
     '结果不可信：其他程序占用了 {node} 的 CPU，共 {seconds} 秒（总计 {total} 秒），负载未能按时发出。请结束这些程序，或改用其他机器发压。',
-  'verdict.unsent': '结果不可信：{part} 的负载发出过晚或未发出；发压端未能保持目标速率。',
+  'verdict.unsent': '结果不可信：至少 {part} 的负载发出过晚或未发出；发压端未能保持目标速率。',
   'verdict.doubt': '结果不可信：发压端自身的延迟可能影响了 {expression} 的判定；{name} 为 {value}。',
   'verdict.doubt.others':
     '结果不可信：发压端自身的延迟可能影响了 {expression} 的判定；{name} 为 {value}。其他程序占用了 {node} 的 CPU：请结束它们，或改用其他机器发压。',
