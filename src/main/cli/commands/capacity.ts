@@ -10,6 +10,7 @@ import type { RunFlags } from '../input/run-flags.ts'
 import { taskOf } from '../input/task.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import { languageOf, pad, painter } from '../output/terminal.ts'
+import { words } from '../output/words.ts'
 import { withApp, type Entries } from './open-app.ts'
 import { stopOnSignal } from './signals.ts'
 
@@ -111,8 +112,16 @@ function holdLine(
 ): string {
   const paint = painter(process.stderr, color)
   const mark = outcome === null ? ' ' : paint(COLORS[outcome], MARKS[outcome])
-  const why = outcome === 'held' || sentence === null ? '' : `  ${translate(language, sentence)}`
-  return ` ${mark} ${pad(rate(perSecond, unit), 14)} ${pad(rate(achievedRate, unit), 14)} p99 ${pad(latency(p99), 9)} ${pad(percent(errorRate), 7)}${why}`
+  const word = words(language)
+  const cells = [
+    mark,
+    pad(rate(perSecond, unit), 14),
+    `${word('achieved')} ${pad(rate(achievedRate, unit), 14)}`,
+    `p99 ${pad(latency(p99), 9)}`,
+    `${word('errors')} ${pad(percent(errorRate), 7)}`,
+    outcome === 'held' || sentence === null ? '' : translate(language, sentence),
+  ]
+  return ` ${cells.join(' ').trimEnd()}`
 }
 
 function exitCodeOf({ status, bounds, holds }: CapacityView): number {

@@ -9,7 +9,7 @@ import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.
 import type { Point } from '../../../shared/results/summary.ts'
 import { shownThreshold } from '../../../shared/results/threshold-value.ts'
 import { rateUnit } from '../../../shared/task/steps.ts'
-import { liveScenarioLines, STATE_MARKS, STATE_STYLES } from './scenario-rows.ts'
+import { LABEL_WIDTH, liveScenarioLines, STATE_MARKS, STATE_STYLES } from './scenario-rows.ts'
 import { fit, pad, painter, progressBar, sparkline } from './terminal.ts'
 import { causeOf, eventLine, isPrinted, words } from './words.ts'
 
@@ -22,6 +22,11 @@ const WIDTH = 80
 const REDRAW_MS = 250
 const SHOWN_NODES = 6
 const SHOWN_EVENTS = 3
+/** One row for the cursor, and one above the view: tmux copies the screen to its history if the top row is erased. */
+const SPARE_ROWS = 2
+/** Escape sequences that switch the terminal's wrapping of long lines off and on. */
+const NO_WRAP = '\x1b[?7l'
+const WRAP = '\x1b[?7h'
 
 /** The live view in the terminal: redraws in place, at most 4 times a second, at most 80 columns wide. */
 export class LiveView {
@@ -85,12 +90,13 @@ export class LiveView {
     })
   }
 
+  /** Each line must take exactly one row of the screen. Otherwise `#erase` would leave parts of the view behind. */
   #draw(): void {
     if (!this.#dirty || this.#view === null) return
     this.#dirty = false
-    const lines = this.#lines(this.#view)
+    const lines = withinRows(this.#lines(this.#view), (this.#out.rows || Infinity) - SPARE_ROWS)
     this.#erase()
-    this.#out.write(`${lines.join('\n')}\n`)
+    this.#out.write(`${NO_WRAP}${lines.join('\n')}\n${WRAP}`)
     this.#drawn = lines.length
   }
 
@@ -116,8 +122,9 @@ export class LiveView {
       recent.targetRate === null
         ? ''
         : `  ${word('of')} ${rate(recent.targetRate, unit)}  ${recent.targetRate > 0 ? percent(recent.achievedRate / recent.targetRate) : ''}`
-    const label = (text: string): string => paint('dim', pad(text, 9))
+    const label = (text: string): string => paint('dim', pad(text, LABEL_WIDTH))
     const times = `${elapsed(view.elapsedMs)}${view.plannedMs === null ? '' : ` / ${elapsed(view.plannedMs)}`}`
+    const barWidth = Math.max(8, this.#columns() - 32)
     const groups = view.errors
       .slice(0, 3)
       .map((group) => `${causeOf(group, this.#options.language)} ${count(group.count)}`)
@@ -125,7 +132,7 @@ export class LiveView {
     return [
       fit(` ${paint('bold', view.run.taskName)}  ${subject(view, word)}`, this.#columns() + 8),
       '',
-      ` ${paint('cyan', progressBar(view.elapsedMs, view.plannedMs, 48))}  ${times}   ● ${state}`,
+      ` ${paint('cyan', progressBar(view.elapsedMs, view.plannedMs, barWidth))}  ${times}   ● ${state}`,
       ` ${label(word('rate'))}${pad(`${rate(recent.achievedRate, unit)}${goal}`, 44)} ${sparkline(
         this.#points.map((point) => point.completed),
         20,
@@ -140,7 +147,7 @@ export class LiveView {
         ` ${label(word('errors'))}${percent(recent.errorRate)}  ${count(view.totals.failed)}   ${groups}`,
         this.#columns() + 8,
       ),
-      ` ${label(word('sender'))}${word('lag')} p99 ${latency(recent.lagP99)}   ${word('inFlight')} ${count(recent.inFlight)}`,
+      ` ${label(word('generator'))}${word('lag')} p99 ${latency(recent.lagP99)}   ${word('inFlight')} ${count(recent.inFlight)}`,
       ...liveScenarioLines(view.scenarios ?? [], word('scenario'), paint),
       ...this.#nodeLines(view, paint),
       '',
@@ -168,11 +175,11 @@ export class LiveView {
           : now === undefined
             ? '–'
             : `${rate(now.started, rateUnit(view.run.spec))}  cpu ${Math.round(now.cpuPercent)}%  ${word('lag')} ${latency(now.lagP99)}`
-      return ` ${paint('dim', pad(index === 0 ? word('node') : '', 9))}${pad(fit(name, 16), 18)}${pad(percent(share), 7)}${state}`
+      return ` ${paint('dim', pad(index === 0 ? word('node') : '', LABEL_WIDTH))}${pad(fit(name, 16), 18)}${pad(percent(share), 7)}${state}`
     })
     const more =
       view.nodes.length > SHOWN_NODES && rows.length > 0
-        ? [` ${' '.repeat(9)}+ ${view.nodes.length - SHOWN_NODES}`]
+        ? [` ${' '.repeat(LABEL_WIDTH)}+ ${view.nodes.length - SHOWN_NODES}`]
         : []
     const deficit =
       view.deficitPerSecond > 0
@@ -191,6 +198,13 @@ function subject({ run: { spec }, scenarios }: RunView, word: ReturnType<typeof 
   return scenarios === undefined
     ? `${spec.request.method} ${spec.request.url}`
     : `${scenarios.length} ${word('scenarios')}`
+}
+
+/** Shortens the view for a low terminal. Empty lines are left out first. The last line stays, because it shows the input. */
+function withinRows(lines: string[], rows: number): string[] {
+  if (lines.length <= rows) return lines
+  const filled = lines.filter((line) => line !== '')
+  return [...filled.slice(0, -1).slice(0, Math.max(0, rows - 1)), ...filled.slice(-1)]
 }
 
 /** All thresholds of the run, but only the failing ones of scenarios, so that the view fits into the terminal. */

@@ -24,7 +24,7 @@ export function scenarioRows(
     `${pad(fit(name, width), width + 2)}${[26, 12, 10, 12, 0].map((size, i) => pad(figures[i] ?? '', size)).join('')}`
   return [
     '',
-    row('scenarios', paint('dim', cells('', word('rate'), word('ledger'), word('failed'), 'p50', 'p99'))),
+    row('scenarios', paint('dim', cells('', word('rate'), word('iterations'), word('failed'), 'p50', 'p99'))),
     ...scenarios.map((scenario) =>
       row(
         '',
@@ -50,6 +50,8 @@ export function stepsOfScenarios({ scenarios = [] }: Summary): Summary['steps'] 
 
 export const STATE_MARKS = { ok: '✓', bad: '✕', warn: '▲', pending: '◐', plain: '●' } as const
 export const STATE_STYLES = { ok: 'green', bad: 'red', warn: 'yellow', pending: 'cyan', plain: 'cyan' } as const
+/** Width of the first column of the live view. */
+export const LABEL_WIDTH = 10
 /** The live view must fit into a small terminal. */
 const SHOWN_LIVE = 8
 
@@ -68,9 +70,11 @@ export function liveScenarioLines(scenarios: readonly ScenarioView[], label: str
       recent.requestRate === undefined ? 'req/s' : 'iter/s',
     )
     const figures = `p50 ${latency(recent.p50)}  p99 ${latency(recent.p99)}  ${percent(recent.errorRate)}`
-    return ` ${paint('dim', pad(index === 0 ? label : '', 9))}${paint(STATE_STYLES[tone], STATE_MARKS[tone])} ${pad(fit(name, width), width + 1)}${pad(rates, 21)} ${figures}`
+    return ` ${paint('dim', pad(index === 0 ? label : '', LABEL_WIDTH))}${paint(STATE_STYLES[tone], STATE_MARKS[tone])} ${pad(fit(name, width), width + 1)}${pad(rates, 21)} ${figures}`
   })
-  return shown.length < scenarios.length ? [...lines, ` ${' '.repeat(9)}+ ${scenarios.length - shown.length}`] : lines
+  return shown.length < scenarios.length
+    ? [...lines, ` ${' '.repeat(LABEL_WIDTH)}+ ${scenarios.length - shown.length}`]
+    : lines
 }
 
 /** `198/200 req/s`, or only the achieved rate for virtual users. */

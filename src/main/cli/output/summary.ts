@@ -43,15 +43,21 @@ export function renderSummary(
     row(
       'requests',
       pad(count(summary.requests.sent), 14),
-      `${rate(requestRateOf(summary))} ${word('mean')}${rateUnitOf(summary) === 'req/s' ? ofPlan(summary, word) : ''}`,
+      `${rate(requestRateOf(summary))} ${word('mean')}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}`,
     ),
     ...(summary.requests.resent === undefined
       ? []
       : [row('', pad(count(summary.requests.resent), 14), word('resent'))]),
-    row('ledger', ledger(summary, word)),
+    row('iterations', ledger(summary, word)),
     ...(rateUnitOf(summary) === 'req/s'
       ? []
-      : [row('', pad('', 14), `${rate(summary.rate.achieved, 'iter/s')} ${word('mean')}${ofPlan(summary, word)}`)]),
+      : [
+          row(
+            '',
+            pad('', 14),
+            `${rate(summary.rate.achieved, 'iter/s')} ${word('mean')}${againstTarget(summary, word)}`,
+          ),
+        ]),
     row(
       'received',
       pad(bytes(summary.bytes.received), 14),
@@ -79,7 +85,7 @@ export function renderSummary(
     ...summary.events
       .filter(isPrinted)
       .map((event, index) => row(index === 0 ? 'events' : '', eventLine(event, language))),
-    ...generatorLines(summary, language, paint).map((text, index) => row(index === 0 ? 'sender' : '', text)),
+    ...generatorLines(summary, language, paint).map((text, index) => row(index === 0 ? 'generator' : '', text)),
     row('lane', summary.run.lane),
     '',
   ]
@@ -110,9 +116,11 @@ function headline(summary: Summary, language: Language, paint: Paint): string {
   return ` ${paint(STATE_STYLES[tone], `${mark} ${label}`)}   ${text}`
 }
 
-function ofPlan(summary: Summary, word: (word: Word) => string): string {
-  const { planned, started } = summary.ledger
-  return summary.run.model === 'open' && planned > 0 ? `, ${percent(started / planned)} ${word('ofPlan')}` : ''
+/** The target rate, and how much of it was achieved. Empty for virtual users. */
+function againstTarget(summary: Summary, word: (word: Word) => string): string {
+  const { target, achieved } = summary.rate
+  if (target === null || target === 0) return ''
+  return `, ${word('target')} ${rate(target, rateUnitOf(summary))} (${percent(achieved / target)})`
 }
 
 function ledger({ ledger: entry, imbalance }: Summary, word: (word: Word) => string): string {
@@ -309,7 +317,7 @@ function checkRows({ checks }: Summary, row: Row, paint: Paint): string[] {
 function generatorLines(summary: Summary, language: Language, paint: Paint): string[] {
   const word = words(language)
   const cpu = Math.max(0, ...summary.points.map((point) => point.cpuPercent))
-  const state = summary.health.ok ? paint('green', `✓ ${word('keptUp')}`) : paint('yellow', `▲ ${word('gaveWay')}`)
+  const state = summary.health.ok ? paint('green', `✓ ${word('keptUp')}`) : paint('yellow', `▲ ${word('sentLate')}`)
   const own = summary.generatorDelay?.p99 ?? 0
   // The same kind of problem can occur in several periods of the run. Only the longest one is shown.
   const longestFirst = summary.health.problems.toSorted((a, b) => b.untilMs - b.atMs - (a.untilMs - a.atMs))

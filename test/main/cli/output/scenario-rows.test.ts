@@ -43,6 +43,6 @@ test('the live view shows at most 8 scenarios, first those with problems', () =>
   const [browse, buy] = view.scenarios!
   const lines = liveScenarioLines([...Array.from({ length: 10 }, () => browse!), buy!], 'scenario', plain)
   expect(lines).toHaveLength(9)
-  expect(lines[0]).toMatch(/^ scenario ✕ buy +10\/10 req\/s +p50 500 ms {2}p99 500 ms {2}0%$/)
+  expect(lines[0]).toMatch(/^ scenario {2}✕ buy +10\/10 req\/s +p50 500 ms {2}p99 500 ms {2}0%$/)
   expect(lines.at(-1)).toMatch(/\+ 3$/)
 })

@@ -20,13 +20,18 @@ test('the summary names the rates of requests and of iterations, if an iteration
   const at = rows.findIndex((row) => row.trim().startsWith('requests'))
   expect(rows[at]).toMatch(/requests +900 +30 req\/s mean$/)
   expect(rows[at + 1]).toMatch(/iterations +planned 300 +started 300 +completed 300$/)
-  expect(rows[at + 2]).toMatch(/^ +10 iter\/s mean, 100% of plan$/)
+  expect(rows[at + 2]).toMatch(/^ +10 iter\/s mean, target 10 iter\/s \(100%\)$/)
 })
 
 test('the summary has only one rate, if every iteration is a single request', () => {
   const rows = rowsOf({ requests: { ...summary.requests, sent: 300 } })
-  expect(rows.join('\n')).toMatch(/requests +300 +10 req\/s mean, 100% of plan\n/)
+  expect(rows.join('\n')).toMatch(/requests +300 +10 req\/s mean, target 10 req\/s \(100%\)\n/)
   expect(rows.join('\n')).not.toContain('iter/s')
+})
+
+test('the summary compares the achieved rate with the target rate, also if every request was sent', () => {
+  const rows = rowsOf({ requests: { ...summary.requests, sent: 300 }, rate: { target: 10, achieved: 5 } })
+  expect(rows.join('\n')).toContain('5 req/s mean, target 10 req/s (50%)')
 })
 
 test('the summary says if the same user was signed in several times when errors occurred', () => {
