@@ -90,26 +90,26 @@ function isIndex(value: unknown): value is number {
   return typeof value === 'number' && value >= 0 && Number.isSafeInteger(value)
 }
 
-function integer(value: unknown, [least, most]: readonly [number, number], name: string): number {
+function integer(value: unknown, [min, max]: readonly [number, number], name: string): number {
   const number = typeof value === 'string' && /^-?\d+(\.0+)?$/.test(value) ? Number(value) : value
-  if (typeof number === 'number' && Number.isInteger(number) && number >= least && number <= most) return number
+  if (typeof number === 'number' && Number.isInteger(number) && number >= min && number <= max) return number
   throw new MessageError(
     msg('proto.valueInvalid', { value: show(value), type: name }),
-    msg('number.range', { least, most }),
+    msg('number.range', { least: min, most: max }),
   )
 }
 
-function bigInteger(value: unknown, [least, most]: readonly [bigint, bigint], name: string): bigint {
+function bigInteger(value: unknown, [min, max]: readonly [bigint, bigint], name: string): bigint {
   const number =
     typeof value === 'number' && Number.isInteger(value)
       ? BigInt(value)
       : typeof value === 'string' && /^-?\d{1,20}$/.test(value)
         ? BigInt(value)
         : null
-  if (number !== null && number >= least && number <= most) return number
+  if (number !== null && number >= min && number <= max) return number
   throw new MessageError(
     msg('proto.valueInvalid', { value: show(value), type: name }),
-    msg('proto.integerRange', { least: String(least), most: String(most) }),
+    msg('proto.integerRange', { least: String(min), most: String(max) }),
   )
 }
 

@@ -3,7 +3,7 @@ import { FEW_FOR_ANY, pooledSeconds } from './pooled-seconds.ts'
 
 /**
  * Converts the seconds of a run to the columns of line charts. `spanMs` is the length of one point: a second by
- * default, more if several were joined for a long run. `most` limits the number of values. If there are more,
+ * default, more if several were joined for a long run. `maxValues` limits the number of values. If there are more,
  * neighbours are reduced to their lowest and highest value, so two values per pixel are sufficient.
  */
 
@@ -33,13 +33,13 @@ type Figure = (point: ChartPoint) => number | null
 function columnsOf<Key extends string>(
   points: readonly ChartPoint[],
   spanMs: number,
-  most: number,
+  maxValues: number,
   picks: Readonly<Record<Key, Figure>>,
 ): Columns<Key> {
   const steps = withEdges(withGaps(points, spanMs), spanMs)
   const columns = {} as Record<Key, Column>
   for (const key of Object.keys(picks) as Key[]) columns[key] = columnOf(steps, picks[key])
-  return reduced({ x: timesOf(steps), columns }, most)
+  return reduced({ x: timesOf(steps), columns }, maxValues)
 }
 
 function timesOf(steps: readonly Step[]): number[] {
@@ -58,15 +58,15 @@ function columnOf(steps: readonly Step[], pick: Figure): Column {
  * Reduces each group of neighbours to two values per column, the lowest and the highest in their original order. A
  * group never spans the border of a gap.
  */
-function reduced<Key extends string>({ x, columns }: Columns<Key>, most: number): Columns<Key> {
-  if (x.length <= most) return { x, columns }
+function reduced<Key extends string>({ x, columns }: Columns<Key>, maxValues: number): Columns<Key> {
+  if (x.length <= maxValues) return { x, columns }
   const keys = Object.keys(columns) as Key[]
   const all = keys.map((key) => columns[key])
   const thin: Columns<Key> = {
     x: [],
     columns: Object.fromEntries(keys.map((key) => [key, [] as Column])) as Record<Key, Column>,
   }
-  const width = Math.ceil((2 * x.length) / most)
+  const width = Math.ceil((2 * x.length) / maxValues)
   for (let from = 0; from < x.length;) {
     const to = endOfStretch(all, from, Math.min(from + width, x.length))
     const single = to - from === 1
@@ -82,11 +82,11 @@ function reduced<Key extends string>({ x, columns }: Columns<Key>, most: number)
   return thin
 }
 
-/** End of the group that starts at `from`: its elements are either all gaps or all values. At most `most`. */
-function endOfStretch(columns: readonly Column[], from: number, most: number): number {
+/** End of the group that starts at `from`: its elements are either all gaps or all values. At most `limit`. */
+function endOfStretch(columns: readonly Column[], from: number, limit: number): number {
   const gap = isGap(columns, from)
   let to = from + 1
-  while (to < most && isGap(columns, to) === gap) to++
+  while (to < limit && isGap(columns, to) === gap) to++
   return to
 }
 
@@ -149,10 +149,10 @@ const RATE = {
 export function latencyColumns(
   points: readonly ChartPoint[],
   spanMs = 1000,
-  most = Infinity,
+  maxValues = Infinity,
 ): Columns<keyof typeof LATENCY> {
   const pooled = pooledSeconds(points, spanMs)
-  return columnsOf(pooled.points, pooled.spanMs, most, LATENCY)
+  return columnsOf(pooled.points, pooled.spanMs, maxValues, LATENCY)
 }
 
 /**
@@ -162,10 +162,10 @@ export function latencyColumns(
 export function rateColumns(
   points: readonly ChartPoint[],
   spanMs = 1000,
-  most = Infinity,
+  maxValues = Infinity,
   endMs = Infinity,
 ): Columns<keyof typeof RATE> {
-  return columnsOf(untilEnd(points, spanMs, endMs), spanMs, most, RATE)
+  return columnsOf(untilEnd(points, spanMs, endMs), spanMs, maxValues, RATE)
 }
 
 /** The last second of the line drawn from `rateColumns`; null without points. */
@@ -192,12 +192,12 @@ export function untilEnd(points: readonly ChartPoint[], spanMs: number, endMs: n
 
 /**
  * Dots drawn separately from the lines: the maximum of each second or pool, and its p99 if there are few responses. If there
- * are more than `most` seconds, neighbours are reduced to their highest values.
+ * are more than `maxValues` seconds, neighbours are reduced to their highest values.
  */
-export function latencyDots(seconds: readonly ChartPoint[], secondMs = 1000, most = Infinity): Dot[] {
+export function latencyDots(seconds: readonly ChartPoint[], secondMs = 1000, maxValues = Infinity): Dot[] {
   // The same pools as for the lines, so that no maximum lies below a percentile.
   const { points, spanMs } = pooledSeconds(seconds, secondMs)
-  const width = Math.max(Math.ceil(points.length / most), 1)
+  const width = Math.max(Math.ceil(points.length / maxValues), 1)
   const dots: Dot[] = []
   for (let i = 0; i < points.length; i++) {
     const point = points[i] as ChartPoint
@@ -235,9 +235,9 @@ function higher(one: number | null, other: number | null): number | null {
 
 /** The highest number of responses in any second; 0 without points. */
 export function maxCompleted(points: readonly ChartPoint[]): number {
-  let most = 0
-  for (const { completed } of points) most = Math.max(most, completed)
-  return most
+  let highest = 0
+  for (const { completed } of points) highest = Math.max(highest, completed)
+  return highest
 }
 
 /**

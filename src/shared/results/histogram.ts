@@ -256,7 +256,7 @@ function readSlots(reader: ByteReader, { slots, counts }: Cells): void {
 /** Checks that the histogram is consistent. The comparisons are written so that they fail for NaN. */
 function verify({ count, sum, min, max, slots, counts }: Cells): void {
   let counted = 0
-  let least = 0
+  let minSum = 0
   let previous = -1
   for (let i = 0; i < slots.length; i++) {
     const slot = slots[i]!
@@ -264,12 +264,12 @@ function verify({ count, sum, min, max, slots, counts }: Cells): void {
     if (!(slot > previous && slot < SLOTS && inSlot > 0)) throw corrupt(msg('histogram.slotInvalid'))
     previous = slot
     counted += inSlot
-    least += lowOf(slot) * inSlot
+    minSum += lowOf(slot) * inSlot
   }
   if (!(count > 0 && counted === count)) throw corrupt(msg('histogram.countsInvalid'))
   if (!(min <= max && slotOf(min) === slots[0] && slotOf(max) === slots.at(-1)))
     throw corrupt(msg('histogram.rangeInvalid'))
-  if (!(sum >= Math.min(least, Number.MAX_SAFE_INTEGER) && sum <= max * count))
+  if (!(sum >= Math.min(minSum, Number.MAX_SAFE_INTEGER) && sum <= max * count))
     throw corrupt(msg('histogram.sumInvalid'))
 }
 

@@ -10,7 +10,7 @@ export interface MeasuredPart {
   name: string
   transaction?: true
   /** Maximum number of requests of one execution: 1 unless it is a transaction. */
-  most: number
+  maxRequests: number
 }
 
 /** Result of a part that no iteration has reached. */
@@ -19,9 +19,13 @@ export const NO_STEP: StepTotal = { requests: 0, failed: 0, response: new Histog
 /** The steps, the transactions and the files of pages of a task, in the order of the tallies. Empty for a task without steps. */
 export function measuredParts({ steps = [], flow = [] }: TaskSpec): MeasuredPart[] {
   return [
-    ...steps.map(({ name }) => ({ name, most: 1 })),
-    ...transactionsIn(flow).map((name) => ({ name, transaction: true as const, most: maxRequestsOf(name, flow) })),
-    ...fileParts(steps).map((name) => ({ name, most: 1 })),
+    ...steps.map(({ name }) => ({ name, maxRequests: 1 })),
+    ...transactionsIn(flow).map((name) => ({
+      name,
+      transaction: true as const,
+      maxRequests: maxRequestsOf(name, flow),
+    })),
+    ...fileParts(steps).map((name) => ({ name, maxRequests: 1 })),
   ]
 }
 
@@ -30,7 +34,7 @@ export function foundParts({ names, steps, counts }: Pick<TallyTotal, 'names' | 
   return names.steps.map((found, place) => ({
     ...found,
     // It is unknown which requests a group contains, so assume that it contains all of them.
-    most: found.transaction === true ? Math.ceil(counts.requests / Math.max(1, steps[place]?.requests ?? 0)) : 1,
+    maxRequests: found.transaction === true ? Math.ceil(counts.requests / Math.max(1, steps[place]?.requests ?? 0)) : 1,
   }))
 }
 

@@ -80,6 +80,7 @@ function scenariosOf(spec: TaskSpec, summaries: readonly ScenarioSummary[]): Sce
     return {
       name: summary.name,
       status: summary.status,
+      verdict: summary.verdict,
       ...planOf(loadOf(own, summary)),
       ...resultsOf(own, summary),
       pending: null,

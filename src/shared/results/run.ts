@@ -90,6 +90,8 @@ export interface RunView {
 export interface ScenarioView extends Omit<RunView, 'run' | 'events' | 'nodes' | 'scenarios'> {
   name: string
   status: Run['status']
+  /** Null until the scenario has ended. Missing if the master is of an older version. */
+  verdict?: Verdict | null
 }
 
 /** Progress of a node with its part of a run. */

@@ -44,7 +44,7 @@ const TRIED = [0, 10, 25, 50, 75, 90, 95, 99, 99.9, 100]
  * Thresholds on the schedule lag measure the delay itself, so their values are unchanged.
  *
  * @param parts what the step totals belong to.
- * @param most the most requests of one iteration.
+ * @param maxRequests how many requests one iteration can send.
  */
 export function withoutDelay(
   shown: ThresholdFigures,
@@ -52,13 +52,13 @@ export function withoutDelay(
   delay: GeneratorDelay,
   timed: readonly TimedCheck[],
   parts: readonly MeasuredPart[] = [],
-  most = 1,
+  maxRequests = 1,
 ): ThresholdFigures {
   const { counts, checks, times, steps } = total
   // No response is assumed to be faster than the fastest measured one, unless the generators were saturated most of the
   // time.
   const fastestMs = 2 * delay.saturated > counts.planned ? 0 : (statMs(times.service, 'min') ?? 0)
-  const least = (histogram: Histogram, stat: Stat): number | null => {
+  const lowestMs = (histogram: Histogram, stat: Stat): number | null => {
     const ms = statMs(histogram, stat)
     return ms === null ? null : Math.min(ms, Math.max(fastestMs, minUs(histogram, delay.delays, stat) / 1000))
   }
@@ -73,8 +73,8 @@ export function withoutDelay(
   const withHeldBack = (requests: number): number =>
     requests + heldBack * (counts.completed === 0 ? 1 : requests / counts.completed)
   return {
-    responseMs: (stat) => least(times.response, stat),
-    serviceMs: (stat) => least(times.service, stat),
+    responseMs: (stat) => lowestMs(times.response, stat),
+    serviceMs: (stat) => lowestMs(times.service, stat),
     firstByteMs: (stat) => {
       const ms = statMs(times.firstByte, stat)
       return ms === null ? null : Math.min(ms, Math.max(0, minUs(times.firstByte, delay.delays, stat) / 1000))
@@ -101,7 +101,7 @@ export function withoutDelay(
           const ms = metric.stat(stat)
           return ms === null
             ? null
-            : Math.min(ms, Math.max(0, minUs(inMicros(iterations), delay.delays, stat, most) / 1000))
+            : Math.min(ms, Math.max(0, minUs(inMicros(iterations), delay.delays, stat, maxRequests) / 1000))
         },
       }
     },
@@ -112,31 +112,31 @@ export function withoutDelay(
       const within = part.transaction === true ? timed : timed.filter(({ step }) => step === place)
       const failed = within.reduce((sum, check) => sum + (checks[check.place]?.failed ?? 0), 0)
       const result = steps[place] ?? NO_STEP
-      return { ...stepWithoutDelay(result, part.most, failed, delay), requests: withHeldBack(result.requests) }
+      return { ...stepWithoutDelay(result, part.maxRequests, failed, delay), requests: withHeldBack(result.requests) }
     },
   }
 }
 
 /**
  * The best results of a step or transaction.
- * @param most the most requests of one execution, each of which can be delayed.
+ * @param maxRequests how many requests one execution can send; each of them can be delayed.
  * @param slow number of failed checks on the response time.
  */
 function stepWithoutDelay(
   { requests, failed, response, service }: StepTotal,
-  most: number,
+  maxRequests: number,
   slow: number,
   { delays, failures }: GeneratorDelay,
 ): Omit<StepFigures, 'requests'> {
   const fastestMs = statMs(service, 'min') ?? 0
-  const least = (histogram: Histogram, stat: Stat): number | null => {
+  const lowestMs = (histogram: Histogram, stat: Stat): number | null => {
     const ms = statMs(histogram, stat)
-    return ms === null ? null : Math.min(ms, Math.max(fastestMs, minUs(histogram, delays, stat, most) / 1000))
+    return ms === null ? null : Math.min(ms, Math.max(fastestMs, minUs(histogram, delays, stat, maxRequests) / 1000))
   }
   const mayHavePassed = failures + Math.min(slow, delays.count)
   return {
-    responseMs: (stat) => least(response, stat),
-    serviceMs: (stat) => least(service, stat),
+    responseMs: (stat) => lowestMs(response, stat),
+    serviceMs: (stat) => lowestMs(service, stat),
     errorRate: requests === 0 ? null : Math.max(0, failed - mayHavePassed) / requests,
   }
 }
@@ -152,24 +152,24 @@ function inMicros(values: ValueHistogram): Times {
 
 /**
  * A lower bound for a statistic without the delay, µs.
- * @param most how many delays one measured time can contain: one per request. If they add up to more than `most * us`,
- * at least one of them is longer than `us`.
+ * @param maxRequests how many delays one measured time can contain: one per request. If they add up to more than
+ * `maxRequests * us`, at least one of them is longer than `us`.
  */
-function minUs(shown: Times, delays: Histogram, stat: Stat, most = 1): number {
+function minUs(shown: Times, delays: Histogram, stat: Stat, maxRequests = 1): number {
   if (delays.count === 0) return Infinity
   if (stat === 'mean') return shown.mean! - sumUpTo(delays, shown.max!) / shown.count
-  if (stat === 'min') return shown.min! - most * delays.max!
+  if (stat === 'min') return shown.min! - maxRequests * delays.max!
   const percentile = stat === 'max' ? 100 : stat
   return triedDelays(delays).reduce((best, us) => {
     const p = percentile - (100 * delays.above(us)) / shown.count
-    return p > 0 ? Math.max(best, shown.percentile(p)! - most * us) : best
+    return p > 0 ? Math.max(best, shown.percentile(p)! - maxRequests * us) : best
   }, 0)
 }
 
-/** Sum of the delays, each capped at `most`, because no delay is longer than the slowest response. */
-function sumUpTo(delays: Histogram, most: number): number {
+/** Sum of the delays, each capped at `maxUs`, because no delay is longer than the slowest response. */
+function sumUpTo(delays: Histogram, maxUs: number): number {
   let sum = 0
-  delays.forEach((us, count) => (sum += Math.min(us, most) * count))
+  delays.forEach((us, count) => (sum += Math.min(us, maxUs) * count))
   return sum
 }
 

@@ -107,7 +107,7 @@ function unusedStep(name: string, i: number): Problem {
 }
 
 function lengthProblems(flow: readonly FlowPart[]): Problem[] {
-  const max = sumOfFlow(flow, 'most', () => 1)
+  const max = sumOfFlow(flow, 'max', () => 1)
   if (max > MAX_REQUESTS)
     return [
       problem(
@@ -116,7 +116,7 @@ function lengthProblems(flow: readonly FlowPart[]): Problem[] {
         msg('flow.shorten', { most: MAX_REQUESTS.toLocaleString('en') }),
       ),
     ]
-  return sumOfFlow(flow, 'least', () => 1) === 0
+  return sumOfFlow(flow, 'min', () => 1) === 0
     ? [problem('flow', msg('flow.maySendNothing'), msg('flow.alwaysSend'))]
     : []
 }
@@ -142,7 +142,7 @@ function walk(
       // From the second time on, a part can also use what later parts of the block have extracted.
       const { sometimes } = withNames(values, stepsIn(part.do).flatMap(extractedBy))
       const after = within(part.do, `${at}.do`, { always: values.always, sometimes })
-      return repetitionsOf(part.repeat).least > 0 ? after : merged([values, after])
+      return repetitionsOf(part.repeat).min > 0 ? after : merged([values, after])
     }
     if ('if' in part) {
       const parsed = parseCondition(part.if)

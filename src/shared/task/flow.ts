@@ -15,7 +15,7 @@ export function transactionsIn(parts: readonly FlowPart[]): string[] {
 /** Maximum number of requests that one execution of a transaction sends. */
 export function maxRequestsOf(name: string, parts: readonly FlowPart[]): number {
   const blocks = transactionBlocks(parts).filter(({ transaction }) => transaction === name)
-  return Math.max(...blocks.map((block) => sumOfFlow(block.do, 'most', () => 1)))
+  return Math.max(...blocks.map((block) => sumOfFlow(block.do, 'max', () => 1)))
 }
 
 function transactionBlocks(parts: readonly FlowPart[]): Extract<FlowBlock, { transaction: string }>[] {
@@ -32,9 +32,9 @@ function listsIn(block: FlowBlock): FlowPart[][] {
 }
 
 /** How often a block is executed; both ends are included. */
-export function repetitionsOf(repeat: number | string): { least: number; most: number } {
-  const [least = 1, most = least] = String(repeat).split('-').map(Number)
-  return { least, most }
+export function repetitionsOf(repeat: number | string): { min: number; max: number } {
+  const [min = 1, max = min] = String(repeat).split('-').map(Number)
+  return { min, max }
 }
 
 /**
@@ -43,10 +43,10 @@ export function repetitionsOf(repeat: number | string): { least: number; most: n
  */
 export function sumOfFlow(
   parts: readonly FlowPart[],
-  extreme: 'least' | 'most',
+  extreme: 'min' | 'max',
   costOf: (step: string) => number,
 ): number {
-  const choose = extreme === 'least' ? Math.min : Math.max
+  const choose = extreme === 'min' ? Math.min : Math.max
   const sumOf = (list: readonly FlowPart[]): number => sumOfFlow(list, extreme, costOf)
   return parts.reduce((sum, part) => {
     if (typeof part === 'string') return sum + costOf(part)

@@ -22,7 +22,7 @@ export interface LoadProfile {
   /** The load begins at this instant (ms): the rate before it is 0, and cannot be changed. Default: 0. */
   waitMs?: number
   /**
-   * The profile before this instant (ms) has been merged into one piece (`past-course.ts`). For instants before it,
+   * The profile before this instant (ms) has been merged into one piece (`merged-profile.ts`). For instants before it,
    * `cumulative` is only approximate.
    */
   foldedMs?: number

@@ -167,7 +167,7 @@ function highestSum(
   const first = sumOf(steps.filter(({ once }) => once === 'user'))
   if (flow !== undefined) {
     const costs = new Map(steps.map((step) => [step.name, costOf(step)]))
-    return first + sumOfFlow(flow, 'most', (name) => costs.get(name) ?? 0)
+    return first + sumOfFlow(flow, 'max', (name) => costs.get(name) ?? 0)
   }
   return first + (stepOrder === 'weighted' ? Math.max(0, ...repeated.map(costOf)) : sumOf(repeated))
 }

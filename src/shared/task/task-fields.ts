@@ -50,27 +50,30 @@ export function field<T>(read: (value: unknown, refuse: Refuse) => T | undefined
     })
 }
 
-/** Converts `500`, `500/s`, `30000/m`, `12k` or `1,200` to iterations per second, between `least` and ten million. */
-export function readRate(value: unknown, refuse: Refuse, least = MIN_RATE): number | undefined {
+/** Converts `500`, `500/s`, `30000/m`, `12k` or `1,200` to iterations per second, between `min` and ten million. */
+export function readRate(value: unknown, refuse: Refuse, min = MIN_RATE): number | undefined {
   const rate = typeof value === 'string' ? rateOf(value) : value
   if (typeof rate !== 'number' || Number.isNaN(rate))
     return refuse(msg('load.rateInvalid', { value: show(value) }), msg('load.rateExample'))
-  if (rate < least)
-    return refuse(msg('load.rateTooLow', { least }), least === 0 ? msg('hint.zeroOrMore') : msg('load.rateLowExample'))
+  if (rate < min)
+    return refuse(
+      msg('load.rateTooLow', { least: min }),
+      min === 0 ? msg('hint.zeroOrMore') : msg('load.rateLowExample'),
+    )
   if (rate > MAX_RATE) return refuse(msg('load.rateTooHigh'), msg('load.checkUnit'))
   return rate
 }
 
-/** Reads a whole number from `least` to `most`; also accepts `1,000` and `2k`. */
-export function readCount(least: number, most: number) {
+/** Reads a whole number from `min` to `max`; also accepts `1,000` and `2k`. */
+export function readCount(min: number, max: number) {
   return (value: unknown, refuse: Refuse): number | undefined => {
     const count = typeof value === 'string' ? signed(value) : value
     // Built only when needed: the first `toLocaleString` loads the locale data, which takes 16 ms at every start.
-    const range = (): Text => msg('number.range', { least, most: most.toLocaleString('en') })
+    const range = (): Text => msg('number.range', { least: min, most: max.toLocaleString('en') })
     if (typeof count !== 'number' || Number.isNaN(count))
       return refuse(msg('number.invalid', { value: show(value) }), range())
-    if (count < least) return refuse(msg('number.tooLow', { least }), range())
-    if (count > most) return refuse(msg('number.tooHigh', { most: most.toLocaleString('en') }), range())
+    if (count < min) return refuse(msg('number.tooLow', { least: min }), range())
+    if (count > max) return refuse(msg('number.tooHigh', { most: max.toLocaleString('en') }), range())
     return Number.isInteger(count)
       ? count
       : refuse(msg('number.notInteger', { value: count }), msg('hint.didYouMeanValue', { value: Math.round(count) }))
@@ -135,12 +138,12 @@ const DURATION = String.raw`^\s*(\d+(\.\d+)?|(?=\d)(\d+(\.\d+)?h)?(\d+(\.\d+)?m)
 
 /**
  * A rate such as `500`, `500/s` or `12k`.
- * @param least lowest rate, in iterations per second.
+ * @param min lowest rate, in iterations per second.
  */
-export function rateMeta(description: string, least: number) {
+export function rateMeta(description: string, min: number) {
   return {
     type: ['number', 'string'],
-    minimum: least,
+    minimum: min,
     maximum: 10_000_000,
     pattern: RATE,
     description,
@@ -159,11 +162,11 @@ export function durationMeta(description: string, examples: string[]) {
   }
 }
 
-export function countMeta(description: string, most: number, examples: number[]) {
+export function countMeta(description: string, max: number, examples: number[]) {
   return {
     type: ['integer', 'string'],
     minimum: 1,
-    maximum: most,
+    maximum: max,
     pattern: String.raw`^\s*${DECIMAL}\s*$`,
     description,
     examples,

@@ -4,6 +4,7 @@ import { createRunCharts } from '../../../src/renderer/src/charts/run-charts.ts'
 import { joinedLoad } from '../../../src/renderer/src/labels/scenario-load.ts'
 import { sliderScale } from '../../../src/renderer/src/run/rates/slider-scale.ts'
 import { plannedNow, ratePlan } from '../../../src/renderer/src/run/rates/use-rate.ts'
+import { runState } from '../../../src/renderer/src/labels/run-state.ts'
 import { beginsAt, usersOf, viewOfScenario } from '../../../src/renderer/src/run/scenarios/scenario-view.ts'
 import { SCENARIO_SPEC, withScenarioPoints, withScenarios } from '../scenario-scenes.ts'
 import { points, runView } from '../synthetic-run.ts'
@@ -24,14 +25,11 @@ test('shows a scenario like a run of its own', () => {
 
 test('a scenario that has ended has its own verdict, not that of the whole run', () => {
   const failed = { ...view, run: { ...view.run, status: 'finished', verdict: 'failed', endedAt: 1 } } as const
-  const verdictOf = (whole, tone) => viewOfScenario(whole, { ...buy!, status: 'finished', tone }).run.verdict
-  expect(['ok', 'bad', 'warn', 'plain'].map((tone) => verdictOf(failed, tone))).toEqual([
-    'passed',
-    'failed',
-    'not-trustworthy',
-    'no-thresholds',
-  ])
-  expect(verdictOf(view, 'bad')).toBe('failed')
+  const labelOf = (whole, scenario) => runState(viewOfScenario(whole, { ...buy!, status: 'finished', ...scenario }).run)
+  expect(labelOf(failed, { verdict: 'passed' }).key).toBe('state.passed')
+  expect(labelOf(view, { verdict: 'failed' }).key).toBe('state.failed')
+  const unanswered = { verdict: 'no-thresholds', tone: 'bad', sentence: { key: 'verdict.no-response', params: {} } }
+  expect(labelOf(failed, unanswered).key).toBe('run.noResponse')
   expect(viewOfScenario(view, buy!).run.verdict).toBeNull()
 })
 

@@ -296,7 +296,7 @@ test('the times of transactions and iterations without the generator delay are n
         for (const request of iteration) if (request.delayUs > 0) delay.delays.record(request.delayUs)
       }
       total.steps.push({ requests: all.length, failed: 0, response: measured, service: truth })
-      const parts = [{ name: 'checkout', transaction: true as const, most: 3 }]
+      const parts = [{ name: 'checkout', transaction: true as const, maxRequests: 3 }]
       const shown = figuresOf(total, { ofTarget: 1, achieved: 1 }, parts)
       const least = withoutDelay(shown, total, delay, [], parts, 3)
       for (const stat of [10, 50, 90, 99, 100, 'mean', 'min', 'max'] as const) {

@@ -105,7 +105,7 @@ class Position {
 type Instruction =
   | { do: 'step'; step: number }
   /** Determines how often the block up to `end` is executed, and skips it for 0. */
-  | { do: 'repeat'; least: number; most: number; seed: number; end: number }
+  | { do: 'repeat'; min: number; max: number; seed: number; end: number }
   /** At the end of a block: returns to its start until it has been executed as often as `repeat` has determined. */
   | { do: 'again'; repeat: number }
   | { do: 'if'; holds: (value: string | null) => boolean; place: number; otherwise: number }
@@ -123,8 +123,8 @@ function follow(
 ): number {
   switch (instruction.do) {
     case 'repeat': {
-      const { least, most, seed, end } = instruction
-      const times = least === most ? least : least + Math.floor(position.random(seed, at, n) * (most - least + 1))
+      const { min, max, seed, end } = instruction
+      const times = min === max ? min : min + Math.floor(position.random(seed, at, n) * (max - min + 1))
       position.left[at] = times
       return times === 0 ? end : at + 1
     }

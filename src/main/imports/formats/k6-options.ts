@@ -33,10 +33,10 @@ export function k6Load(options: Foreign, notes: ImportNotes): LoadSpec | null {
  * and cannot have stages of virtual users.
  */
 function withRateOf(rps: number, load: LoadSpec, notes: ImportNotes): LoadSpec {
-  const most = Math.max(...userStages(load).map(({ users }) => users))
-  if (load.stages !== undefined) notes.skip('stages', 'ramping-users', { most })
+  const maxUsers = Math.max(...userStages(load).map(({ users }) => users))
+  if (load.stages !== undefined) notes.skip('stages', 'ramping-users', { most: maxUsers })
   const { duration, requests, connections } =
-    load.stages === undefined ? load : { duration: lengthOf(load.stages), connections: most }
+    load.stages === undefined ? load : { duration: lengthOf(load.stages), connections: maxUsers }
   return {
     rate: rps,
     ...(connections === undefined ? {} : { connections }),
@@ -123,8 +123,8 @@ function rampingRate(options: Foreign): LoadSpec {
 
 /** A virtual user of k6 runs one iteration at a time, so their maximum number limits the iterations in flight. */
 function bound(options: Foreign): Pick<LoadSpec, 'maxInFlight'> {
-  const most = number(options['maxVUs']) ?? number(options['preAllocatedVUs'])
-  return most === undefined || most < 1 ? {} : { maxInFlight: most }
+  const maxUsers = number(options['maxVUs']) ?? number(options['preAllocatedVUs'])
+  return maxUsers === undefined || maxUsers < 1 ? {} : { maxInFlight: maxUsers }
 }
 
 function perSecond(rate: number, options: Foreign): number {

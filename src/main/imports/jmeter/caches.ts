@@ -32,7 +32,7 @@ export function noteCaches(
     const savesRequests = cache.properties.flag('useExpires')
     if (!savesRequests && !STATIC.test(page)) continue
     const isKept = !isOnce && !cache.properties.flag('clearEachIteration')
-    if (isKept || sumOfFlow(flow, 'most', (step) => (pages.get(step) === page ? 1 : 0)) > 1)
+    if (isKept || sumOfFlow(flow, 'max', (step) => (pages.get(step) === page ? 1 : 0)) > 1)
       notes.skip(cache.place, 'cache')
   }
 }

@@ -217,7 +217,7 @@ export class FlowReader {
     if (condition === false) return []
     const check = condition === null ? null : this.#conditionText(condition)
     if (check === null) return this.#noted(element, 'once-per-iteration', parts)
-    const requests = sumOfFlow(parts, 'most', () => 1)
+    const requests = sumOfFlow(parts, 'max', () => 1)
     const most = Math.max(1, Math.floor(MAX_WAITING / requests))
     this.#parts.notes.skip(element.place, 'at-most', { most })
     return [{ repeat: most, do: [{ if: check, do: parts }] }]

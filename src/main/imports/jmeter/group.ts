@@ -213,7 +213,7 @@ function estimatedSeconds({ load = {}, steps, flow }: Draft, users: number): num
     const pause = parseThinkTime(steps.find((step) => step.name === name)?.thinkTime ?? '0s')
     return (pause?.maxMs ?? 0) / 1000 + SECONDS_PER_REQUEST
   }
-  const ofIteration = sumOfFlow(flow ?? steps.map(({ name }) => name), 'most', secondsFor)
+  const ofIteration = sumOfFlow(flow ?? steps.map(({ name }) => name), 'max', secondsFor)
   const seconds = parseFloat(load.ramp ?? '0') + ((load.requests ?? users) / users) * ofIteration
   return Math.min(LONGEST_ESTIMATE, Math.ceil(seconds))
 }

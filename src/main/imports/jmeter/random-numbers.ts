@@ -1,8 +1,8 @@
 /** Expressions of Java, Groovy and JavaScript that compute a random whole number. */
 
 export interface Range {
-  least: number
-  most: number
+  min: number
+  max: number
 }
 
 /** Names of the sources of random numbers, without their methods. */
@@ -18,8 +18,8 @@ export function randomRange(code: string): Range | null {
   const written = withoutBrackets(code.trim())
   const [term, offset] = withoutOffset(written)
   if (offset !== 0) return moved(randomRange(term), offset)
-  const [, most] = BELOW.exec(written) ?? []
-  if (most !== undefined) return upTo(0, constantOf(most))
+  const [, max] = BELOW.exec(written) ?? []
+  if (max !== undefined) return upTo(0, constantOf(max))
   const [, first, end] = BETWEEN.exec(written) ?? []
   if (first !== undefined) return upTo(constantOf(first), constantOf(end!))
   const floor = FLOOR.exec(written)
@@ -31,12 +31,12 @@ export function randomRange(code: string): Range | null {
 }
 
 /** @param end is not included. */
-function upTo(least: number | null, end: number | null): Range | null {
-  return least === null || end === null || end <= least ? null : { least, most: end - 1 }
+function upTo(min: number | null, end: number | null): Range | null {
+  return min === null || end === null || end <= min ? null : { min, max: end - 1 }
 }
 
 function moved(range: Range | null, offset: number): Range | null {
-  return range === null ? null : { least: range.least + offset, most: range.most + offset }
+  return range === null ? null : { min: range.min + offset, max: range.max + offset }
 }
 
 /** Splits `random + 5` or `5 + random`. The offset is 0 if there is none. */

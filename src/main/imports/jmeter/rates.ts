@@ -22,7 +22,7 @@ export function timedRate(
     const limited = new Set(samplers.filter(({ scope }) => scope.includes(timer)).map(({ name }) => name))
     const count = Math.max(
       1,
-      sumOfFlow(flow, 'most', (name) => (limited.has(name) ? 1 : 0)),
+      sumOfFlow(flow, 'max', (name) => (limited.has(name) ? 1 : 0)),
     )
     const { properties } = timer
     if (timer.type === 'VariableThroughputTimer')
@@ -44,8 +44,7 @@ export function timedRate(
     (timer) =>
       timer.type === 'ConstantThroughputTimer' &&
       !SHARED.test(timer.properties.text('calcMode')) &&
-      sumOfFlow(flow, 'most', (name) => (samplers.find((one) => one.name === name)!.scope.includes(timer) ? 1 : 0)) <=
-        1,
+      sumOfFlow(flow, 'max', (name) => (samplers.find((one) => one.name === name)!.scope.includes(timer) ? 1 : 0)) <= 1,
   )
   return rates.length === 0 ? null : { rate: Math.min(...(rates as number[])), isFirstFree }
 }

@@ -109,7 +109,7 @@ function elementOf(code: string, locals: Locals): string | undefined {
   const drawn = locals.texts.get(written)
   const range = randomRange(withNumbers(written, locals))
   const isAny =
-    drawn === randomText({ least: 0, most: list.length - 1 }) || (range?.least === 0 && range.most === list.length - 1)
+    drawn === randomText({ min: 0, max: list.length - 1 }) || (range?.min === 0 && range.max === list.length - 1)
   return isAny ? `\${__chooseRandom(${list.map((one) => one.replace(/[\\,]/g, '\\$&')).join(',')},)}` : undefined
 }
 
@@ -132,10 +132,10 @@ function sumOf(terms: readonly string[], locals: Locals, level: number): string 
   if (terms.some((term) => LITERAL.test(term.trim()) || /\.toString\(\)$|\bvars\.get\(/.test(term.trim())))
     return texts.join('')
   const [first = '', second = '', ...others] = texts as string[]
-  const [, least, most] = /^\$\{__Random\((\d+),(\d+)\)\}$/.exec(first) ?? []
-  return others.length > 0 || least === undefined || !/^\d+$/.test(second)
+  const [, min, max] = /^\$\{__Random\((\d+),(\d+)\)\}$/.exec(first) ?? []
+  return others.length > 0 || min === undefined || !/^\d+$/.test(second)
     ? null
-    : randomText({ least: Number(least) + Number(second), most: Number(most) + Number(second) })
+    : randomText({ min: Number(min) + Number(second), max: Number(max) + Number(second) })
 }
 
 /** Splits at `+` outside of quotes and brackets; null if these are not balanced. */
@@ -185,6 +185,6 @@ function dateText(format = '', shift?: string): string {
   return shift === undefined ? `\${__time(${pattern})}` : `\${__timeShift(${pattern},,${shift},,)}`
 }
 
-function randomText({ least, most }: Range): string {
-  return `\${__Random(${least},${most})}`
+function randomText({ min, max }: Range): string {
+  return `\${__Random(${min},${max})}`
 }

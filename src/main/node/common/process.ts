@@ -5,11 +5,10 @@ import type { HeartbeatReply, LastHeartbeat } from '../../backend/cluster-state.
 
 /**
  * Version of the protocol between nodes. Nodes of another major version get no work. Since minor version 1, nodes can
- * read large parts of a task that are stored separately (`redis/large-texts.ts`).
+ * read large parts of a task that are stored separately (`redis/large-texts.ts`), and load profiles whose old
+ * pieces are merged (`merged-profile.ts`).
  */
 export const PROTOCOL = { major: 1, minor: 1 }
-/** From this minor version on, nodes understand a load profile whose past is merged into one piece. */
-export const MINOR_WITH_MERGED_PAST = 1
 
 /** One process of a node. After a restart the node has the same id and another boot. */
 export interface Boot {

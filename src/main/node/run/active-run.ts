@@ -15,7 +15,7 @@ import { endedRun } from '../../../shared/results/run-view.ts'
 import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { TIMINGS } from '../../../shared/cluster/timings.ts'
 import { rateAt } from '../../../shared/task/load.ts'
-import { withEarlierTotal, withPastSummedUp } from '../../../shared/task/past-course.ts'
+import { withEarlierTotal, withOldPiecesMerged } from '../../../shared/task/merged-profile.ts'
 import { changedProfile, withProfile } from '../../../shared/task/task-load.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
 import { longestIterationMs } from '../../../shared/task/steps.ts'
@@ -195,7 +195,7 @@ export class ActiveRun {
     state.wantedRate = rate
     if (load.model === 'open') {
       const atMs = elapsedOf(state, now) + leadMs
-      const before = withPastSummedUp(load.profile, load.warmupMs, settledMs)
+      const before = withOldPiecesMerged(load.profile, load.warmupMs, settledMs)
       const { spec } = state.run
       const changed = changedProfile(spec, before, atMs, rate)
       const profile = load.arrivals === 'poisson' ? withEarlierTotal(changed, before, atMs) : changed

@@ -5,9 +5,9 @@ import type { RunView } from '../../../shared/results/run.ts'
 import { resultOf, type RunState } from '../../../shared/results/run-state.ts'
 import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import type { Task, TaskReport } from '../../../shared/task/task.ts'
+import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
 import type { Snapshot } from '../../backend/cluster-state.ts'
 import type { MasterDeps, RememberedRun } from '../common/driver.ts'
-import { MINOR_WITH_MERGED_PAST } from '../common/process.ts'
 import { elapsedOf, fractionOf, movingUntil, wasStoppedDirectly, type ActiveRunState } from './active-run-state.ts'
 import { ActiveRun } from './active-run.ts'
 import { inheritRun } from './inherited-run.ts'
@@ -157,11 +157,11 @@ export class RunManager implements ScenarioRun {
    */
   #settledMs(round: Round): number {
     const { state } = this.run
-    const canCompact = state.participants.every(
-      ({ status, nodeId, boot }) =>
-        status === 'out' || (round.nodes.find(nodeId, boot)?.protocol.minor ?? 0) >= MINOR_WITH_MERGED_PAST,
-    )
-    return canCompact ? Math.min(this.#results.aggregate.atMs, elapsedOf(state, round.now) - RECEIVED_WITHIN_MS) : 0
+    const canMerge = state.participants.every(({ status, nodeId, boot }) => {
+      const node = round.nodes.find(nodeId, boot)
+      return status === 'out' || (node != null && !isFirstRelease(node))
+    })
+    return canMerge ? Math.min(this.#results.aggregate.atMs, elapsedOf(state, round.now) - RECEIVED_WITHIN_MS) : 0
   }
 
   stop({ revision }: Task, round: Round): void {

@@ -123,8 +123,8 @@ export function heatChart(scene: ChartScene): Markup {
 /**
  * One path per colour. A cell is a stroke as thick as its row, and adjacent cells of the same colour are one stroke.
  */
-function shaded(plot: Plot, { scale }: ChartScene, cells: readonly HeatCell[], most: number): Markup {
-  const shades = Map.groupBy(cells, ({ count }) => Math.round((Math.log(count) / most) * (SHADES - 1)))
+function shaded(plot: Plot, { scale }: ChartScene, cells: readonly HeatCell[], maxLog: number): Markup {
+  const shades = Map.groupBy(cells, ({ count }) => Math.round((Math.log(count) / maxLog) * (SHADES - 1)))
   const first = cells[0]
   const thick = first === undefined ? 0 : rowHeight(plot, scale, first)
   return html`${[...shades].sort(([a], [b]) => a - b).map(([shade, group]) => html`<path class="cell h${shade}" stroke-width="${px(thick + 0.2)}" d="${strokes(plot, scale, group)}"/>`)}`

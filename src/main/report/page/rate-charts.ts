@@ -15,7 +15,10 @@ const FEW = 20
 export function rateChart(scene: ChartScene): Markup {
   const plot = plotOf(RATE_HEIGHT, RATE_INSET, scene.window)
   const { x, columns } = rateColumns(scene.seconds, scene.spanMs, Infinity, scene.endMs)
-  const peak = scene.seconds.reduce((most, { target, completed }) => Math.max(most, target * 1.15, completed * 1.05), 1)
+  const peak = scene.seconds.reduce(
+    (highest, { target, completed }) => Math.max(highest, target * 1.15, completed * 1.05),
+    1,
+  )
   const part = (rate: number): number => rate / peak
   const open = scene.seconds.some(({ target }) => target > 0)
   const line = (column: (number | null)[]): string => linePath(plot, x, column, part)
@@ -62,7 +65,7 @@ export function errorChart(scene: ChartScene): Markup {
   const plot = plotOf(ERROR_HEIGHT, TIME_INSET, scene.window)
   const seen = pointsWithin(scene.seconds, fromMs, toMs, scene.spanMs)
   const bars = errorBars(seen, (toMs - fromMs) / plot.box.width, scene.spanMs)
-  const max = Math.max(bars.reduce((most, { total }) => Math.max(most, total), 0) * 1.15, 2)
+  const max = Math.max(bars.reduce((highest, { total }) => Math.max(highest, total), 0) * 1.15, 2)
   const levels = linearTicks(max, 3).map((value) => ({ part: value / max, label: shortTick(value) }))
   return svg(
     plot,

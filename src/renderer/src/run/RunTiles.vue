@@ -79,7 +79,7 @@ function ofRun(view: RunView) {
 function ofStretch(stretch: Stretch): ReturnType<typeof ofRun> {
   const time = (ms: number | null): string => (stretch.exact ? latency(ms) : latencyAbout(ms))
   // A single second and a value of 0 are exact.
-  const most = (value: number | null, text: string): string => (stretch.exact || !value ? text : `≤ ${text}`)
+  const upperBound = (value: number | null, text: string): string => (stretch.exact || !value ? text : `≤ ${text}`)
   return {
     title: t('tile.stretch'),
     span: `${elapsed(stretch.fromMs)} – ${elapsed(stretch.toMs)}`,
@@ -93,11 +93,11 @@ function ofStretch(stretch: Stretch): ReturnType<typeof ofRun> {
     p99: time(stretch.p99),
     max: latency(stretch.max),
     serviceP50: '',
-    serviceP99: most(stretch.maxServiceP99, latency(stretch.maxServiceP99)),
+    serviceP99: upperBound(stretch.maxServiceP99, latency(stretch.maxServiceP99)),
     errorRate: stretch.errorRate,
     counts: stretch,
-    inFlight: props.scenario === null ? most(stretch.maxInFlight, count(stretch.maxInFlight)) : '–',
-    lag: most(stretch.maxLagP99, latency(stretch.maxLagP99)),
+    inFlight: props.scenario === null ? upperBound(stretch.maxInFlight, count(stretch.maxInFlight)) : '–',
+    lag: upperBound(stretch.maxLagP99, latency(stretch.maxLagP99)),
     isLate: false,
   }
 }

@@ -6,10 +6,10 @@ import { latency } from '../../../shared/format.ts'
 const props = defineProps<{ values: readonly (number | null)[]; label: string }>()
 const HEIGHT = 16
 const bars = computed(() => {
-  const most = Math.max(...props.values.map((value) => value ?? 0))
+  const highest = Math.max(...props.values.map((value) => value ?? 0))
   return props.values.map((value, i) => ({
     x: i * 7,
-    height: value === null || most === 0 ? 0 : Math.max((value / most) * HEIGHT, 2),
+    height: value === null || highest === 0 ? 0 : Math.max((value / highest) * HEIGHT, 2),
   }))
 })
 const spoken = computed(() => `${props.label}: ${props.values.map((value) => latency(value)).join(', ')}`)

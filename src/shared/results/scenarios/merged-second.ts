@@ -39,7 +39,7 @@ export function mergeSeconds(
   }
   const [response, service, lag] = [merged('response'), merged('service'), merged('lag')]
   const sum = (name: (typeof COUNTS)[number] | 'target'): number => points.reduce((all, point) => all + point[name], 0)
-  const most = (name: 'cpuPercent' | 'loopLagMs'): number => Math.max(0, ...points.map((point) => point[name]))
+  const highestOf = (name: 'cpuPercent' | 'loopLagMs'): number => Math.max(0, ...points.map((point) => point[name]))
   const point: Point = {
     atMs: (second + 1) * 1000,
     warmup: (second + 1) * 1000 <= measuredFromMs,
@@ -49,8 +49,8 @@ export function mergeSeconds(
     ...(points.every(({ requests }) => requests === undefined)
       ? {}
       : { requests: points.reduce((all, { requests, started }) => all + (requests ?? started), 0) }),
-    cpuPercent: most('cpuPercent'),
-    loopLagMs: most('loopLagMs'),
+    cpuPercent: highestOf('cpuPercent'),
+    loopLagMs: highestOf('loopLagMs'),
     problems: [...new Set(points.flatMap(({ problems }) => problems))],
     errors: errorsOf(points),
     statuses: statusesOf(points),

@@ -25,7 +25,7 @@ export function mergeTotals(runs: readonly Measured[], named: ReadonlySet<string
   const merged: MergedTotal = {
     total: new TallyTotal(),
     delay: new GeneratorDelay({ timeoutMs: Infinity, runMs: Infinity, reads: 1 }),
-    parts: [{ name: OTHERS, most: 1 }],
+    parts: [{ name: OTHERS, maxRequests: 1 }],
     maxRequests: Math.max(1, ...runs.map(({ maxRequests }) => maxRequests)),
     timedChecks: [],
   }
@@ -61,6 +61,6 @@ function placeOf(parts: MeasuredPart[], part: MeasuredPart, named: ReadonlySet<s
   if (!named.has(part.name)) return 0
   const known = parts.findIndex(({ name, transaction }) => name === part.name && transaction === part.transaction)
   if (known < 0) return parts.push({ ...part }) - 1
-  parts[known]!.most = Math.max(parts[known]!.most, part.most)
+  parts[known]!.maxRequests = Math.max(parts[known]!.maxRequests, part.maxRequests)
   return known
 }

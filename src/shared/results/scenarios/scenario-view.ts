@@ -52,7 +52,7 @@ export function viewOfScenarios(
 
 function scenarioView({ name, view }: ViewedScenario): ScenarioView {
   const { run, events: _, nodes: __, scenarios: ___, ...rest } = view
-  return { name, status: run.status, ...rest }
+  return { name, status: run.status, verdict: run.verdict, ...rest }
 }
 
 function judge(

@@ -10,7 +10,7 @@ import {
   withRate,
 } from '../../../../src/shared/task/load.ts'
 import type { LoadProfile } from '../../../../src/shared/task/load.ts'
-import { withEarlierTotal, withPastSummedUp } from '../../../../src/shared/task/past-course.ts'
+import { withEarlierTotal, withOldPiecesMerged } from '../../../../src/shared/task/merged-profile.ts'
 import { intervals, subdivide } from '../../../../src/shared/cluster/split.ts'
 import { constant, profiles, rate } from '../../../support/profiles.ts'
 
@@ -348,7 +348,7 @@ describe('a course with a summarized past', () => {
             })
             return numbers
           }
-          expect(numbersOf(folded, (profile, nowMs) => withPastSummedUp(profile, 0, nowMs - 30_000))).toEqual(
+          expect(numbersOf(folded, (profile, nowMs) => withOldPiecesMerged(profile, 0, nowMs - 30_000))).toEqual(
             numbersOf(whole, (profile) => profile),
           )
           expect(folded.profile.pieces.length).toBeLessThanOrEqual(132)

@@ -36,16 +36,16 @@ const course = computed(() => {
   }
 })
 const measured = computed(() => settings.capabilities?.measuredRate ?? null)
-const most = computed(() => settings.capabilities?.mostRate ?? null)
+const maxRate = computed(() => settings.capabilities?.mostRate ?? null)
 const tooMuch = computed(
-  () => props.plan?.model === 'open' && most.value !== null && peakRate(props.plan.profile) > most.value * 1.05,
+  () => props.plan?.model === 'open' && maxRate.value !== null && peakRate(props.plan.profile) > maxRate.value * 1.05,
 )
 const note = computed(() => {
   if (props.plan?.model !== 'open') return t(props.plan === null ? 'editor.noPreview' : 'editor.closedNote')
   const total = t(props.unit === 'req/s' ? 'editor.total' : 'editor.totalIterations', {
     count: count(plannedTotal(props.plan.profile)),
   })
-  if (tooMuch.value) return sentences([total, t('editor.beyondMeasured', { rate: rateShort(most.value) })])
+  if (tooMuch.value) return sentences([total, t('editor.beyondMeasured', { rate: rateShort(maxRate.value) })])
   return measured.value === null ? total : sentences([total, t('editor.measured', { rate: rateShort(measured.value) })])
 })
 </script>

@@ -29,8 +29,8 @@ const highest = computed(() => Math.max(rate.value, ...ratePlan(props.scenario ?
 const scale = ref(sliderScale(highest.value))
 let timer: ReturnType<typeof setTimeout> | undefined
 
-watch(highest, (most) => {
-  if (moved.value === null && most > scale.value.max * 0.9) scale.value = sliderScale(most)
+watch(highest, (rate) => {
+  if (moved.value === null && rate > scale.value.max * 0.9) scale.value = sliderScale(rate)
 })
 onBeforeUnmount(() => clearTimeout(timer))
 

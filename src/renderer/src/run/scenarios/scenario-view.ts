@@ -1,23 +1,14 @@
 import { usersIn } from '../../../../shared/charts/plan-line.ts'
 import type { Run, RunView, ScenarioView } from '../../../../shared/results/run.ts'
-import type { Verdict } from '../../../../shared/results/summary.ts'
 import { scenarioTasks } from '../../../../shared/task/scenarios.ts'
 
 /** Returns a scenario in the form of a run, so that the cards for a run can show its results. */
-export function viewOfScenario({ run, nodes, events }: RunView, { name, status, ...results }: ScenarioView): RunView {
-  const spec = scenarioTasks(run.spec).find((scenario) => scenario.name === name)?.spec ?? run.spec
+export function viewOfScenario({ run, nodes, events }: RunView, scenario: ScenarioView): RunView {
+  const { name, status, verdict = null, ...results } = scenario
+  const spec = scenarioTasks(run.spec).find((one) => one.name === name)?.spec ?? run.spec
   const endedAt = run.endedAt ?? (hasEnded(status) ? run.startedAt + results.elapsedMs : null)
-  const verdict = endedAt === null ? null : VERDICTS[results.tone]
-  return { ...results, run: { ...run, spec, status, endedAt, verdict }, nodes, events }
-}
-
-/** The view of a scenario has no verdict. Once the scenario has ended, its tone shows which one it got. */
-const VERDICTS: Record<RunView['tone'], Verdict | null> = {
-  ok: 'passed',
-  bad: 'failed',
-  warn: 'not-trustworthy',
-  plain: 'no-thresholds',
-  pending: null,
+  const sentence = endedAt === null ? null : results.sentence
+  return { ...results, run: { ...run, spec, status, endedAt, verdict, sentence }, nodes, events }
 }
 
 export function hasEnded(status: Run['status']): boolean {

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { cumulative, instantOf, profileDuration, withRate, type LoadProfile } from '../../../src/shared/task/load.ts'
-import { ascending, withPastSummedUp } from '../../../src/shared/task/past-course.ts'
+import { ascending, withOldPiecesMerged } from '../../../src/shared/task/merged-profile.ts'
 import { constant, profiles } from '../../support/profiles.ts'
 
 const HOUR = 3_600_000
@@ -16,9 +16,9 @@ function changed(
     constant(100, HOUR),
   )
 }
-const folding = (profile: LoadProfile, nowMs: number) => withPastSummedUp(profile, 0, nowMs - 30_000)
+const merging = (profile: LoadProfile, nowMs: number) => withOldPiecesMerged(profile, 0, nowMs - 30_000)
 
-describe('withPastSummedUp', () => {
+describe('withOldPiecesMerged', () => {
   test('gives exactly the same times and totals from then on, after any number of rate changes', () => {
     fc.assert(
       fc.property(
@@ -28,14 +28,14 @@ describe('withPastSummedUp', () => {
         }),
         fc.integer({ min: 200, max: 4000 }),
         (rates, everyMs) => {
-          const [whole, folded] = [changed(rates, everyMs), changed(rates, everyMs, folding)]
-          const { foldedMs = 0 } = folded
-          expect(profileDuration(folded)).toBe(profileDuration(whole))
-          expect(cumulative(folded, Infinity)).toBe(cumulative(whole, Infinity))
+          const [whole, merged] = [changed(rates, everyMs), changed(rates, everyMs, merging)]
+          const { foldedMs = 0 } = merged
+          expect(profileDuration(merged)).toBe(profileDuration(whole))
+          expect(cumulative(merged, Infinity)).toBe(cumulative(whole, Infinity))
           for (let ms = foldedMs; ms < foldedMs + 120_000; ms += 7_919) {
             const n = cumulative(whole, ms)
-            expect(cumulative(folded, ms)).toBe(n)
-            if (n > cumulative(whole, foldedMs)) expect(instantOf(folded, n)).toBe(instantOf(whole, n))
+            expect(cumulative(merged, ms)).toBe(n)
+            if (n > cumulative(whole, foldedMs)) expect(instantOf(merged, n)).toBe(instantOf(whole, n))
           }
         },
       ),
@@ -45,7 +45,7 @@ describe('withPastSummedUp', () => {
 
   test('limits the number of pieces after many changes', () => {
     const rates = Array.from({ length: 1000 }, (_, k) => 100 + ((k * 37) % 400))
-    const sizes = [100, 300, 600, 1000].map((count) => changed(rates.slice(0, count), 1000, folding).pieces.length)
+    const sizes = [100, 300, 600, 1000].map((count) => changed(rates.slice(0, count), 1000, merging).pieces.length)
     expect(Math.max(...sizes)).toBeLessThanOrEqual(132)
     expect(changed(rates, 1000).pieces.length).toBeGreaterThan(1900)
   })
@@ -53,11 +53,11 @@ describe('withPastSummedUp', () => {
   test('keeps the warm-up and the recent past', () => {
     const rates = Array.from({ length: 400 }, (_, k) => 100 + k)
     const whole = changed(rates, 1000)
-    const folded = withPastSummedUp(whole, 60_500, 200_000)
+    const merged = withOldPiecesMerged(whole, 60_500, 200_000)
     for (const ms of [0, 1, 30_250, 60_499, 60_500, 60_501, 200_000, 321_000])
-      expect(cumulative(folded, ms)).toBe(cumulative(whole, ms))
-    expect(folded.foldedMs).toBeLessThanOrEqual(200_000)
-    expect(withPastSummedUp(whole, 0, 0)).toBe(whole)
+      expect(cumulative(merged, ms)).toBe(cumulative(whole, ms))
+    expect(merged.foldedMs).toBeLessThanOrEqual(200_000)
+    expect(withOldPiecesMerged(whole, 0, 0)).toBe(whole)
   })
 })
 

@@ -24,15 +24,15 @@ interface Border {
  * Nothing is changed before `fromMs` (the warm-up, which decides which arrivals count) or after `toMs` (instants that
  * can still be requested).
  */
-export function withPastSummedUp(profile: LoadProfile, fromMs: number, toMs: number): LoadProfile {
+export function withOldPiecesMerged(profile: LoadProfile, fromMs: number, toMs: number): LoadProfile {
   if (profile.pieces.length <= MAX_PIECES) return profile
   const borders = bordersOf(profile)
   const from = borders.find(({ ms }) => ms >= fromMs)
   const last = borders.findLast(({ index, ms }) => ms <= toMs && index <= profile.pieces.length - KEPT_PIECES)
   if (from === undefined || last === undefined) return profile
   for (let index = last.index; index > from.index + 2; index--) {
-    const folded = foldedBetween(profile, from, borders[index]!)
-    if (folded !== null) return folded
+    const merged = mergedBetween(profile, from, borders[index]!)
+    if (merged !== null) return merged
   }
   return profile
 }
@@ -69,7 +69,7 @@ function bordersOf({ startRate, pieces }: LoadProfile): Border[] {
  * Merges the pieces between two borders. Null if no floating-point rate gives exactly this number of arrivals in this
  * time.
  */
-function foldedBetween(profile: LoadProfile, from: Border, to: Border): LoadProfile | null {
+function mergedBetween(profile: LoadProfile, from: Border, to: Border): LoadProfile | null {
   const { pieces } = profile
   const durationMs = to.ms - from.ms
   if (durationMs <= 0 || from.ms + durationMs !== to.ms) return null
