@@ -10,7 +10,7 @@ const CLI = fileURLToPath(new URL('../../out/main/cli.js', import.meta.url))
 const folder = temporaryFolder()
 const dataDir = join(folder.path, 'data')
 const target = await holdRefusingPort()
-const env = { ...process.env, NODE: process.execPath, CLI, TARGET: target.url }
+const env = { ...process.env, NODE: process.execPath, CLI, TARGET: target.url, TERM: 'xterm' }
 afterAll(async () => {
   await target.release()
   folder.remove()
@@ -112,4 +112,10 @@ test.concurrent('Ctrl-C in the live view ends with the summary, also where signa
   expect(await new Promise((resolve) => child.once('close', resolve))).toBe(130)
   expect(screen).toContain('\x1b[?25h')
   expect(screen.slice(screen.indexOf('\x1b[?25h'))).toMatch(/p99/)
+})
+
+test.concurrent('a dumb terminal gets no escape sequences', async () => {
+  const { stdout } = await shell(`TERM=dumb script -qec "\\"$NODE\\" \\"$CLI\\" ${DEMO} -d 1s" /dev/null </dev/null`)
+  expect(stdout).toContain('PASSED')
+  expect(stdout).not.toContain('\x1b')
 })

@@ -16,7 +16,15 @@ import type { MeasuredRun } from './measured-run.ts'
 import { addSample, ledgerOf, newNodeTotal, type NodeTotal } from './node-total.ts'
 import { timesOf, type MergedSecond, type SavedSecond, OpenSeconds } from './open-second.ts'
 import { recentTotals } from './recent-totals.ts'
-import { achievedRate, plannedRate, sendingEndMs, sendingMsOf, targetRate, type RateBasis } from '../task/run-rates.ts'
+import {
+  achievedRate,
+  plannedRate,
+  reachableRate,
+  sendingEndMs,
+  sendingMsOf,
+  targetRate,
+  type RateBasis,
+} from '../task/run-rates.ts'
 import type { Sample, ScriptFailure } from './sample.ts'
 import { isShortOfTarget } from './evidence.ts'
 import { ReachedLimits, type HoldingLimits, type SavedLimits } from './reached-limits.ts'
@@ -564,7 +572,7 @@ export class RunAggregate implements MeasuredRun {
 
   #figures(): ThresholdFigures {
     const basis = this.#basis()
-    const target = targetRate(basis)
+    const target = reachableRate(basis)
     const achieved = achievedRate(basis)
     const ofTarget = target === null || target === 0 ? null : achieved / target
     return figuresOf(this.#total, { ofTarget, achieved, seconds: this.#judgedSeconds }, this.#measured)

@@ -1,4 +1,4 @@
-import { cumulative, profileDuration, type LoadPlan, type OpenLoad } from './load.ts'
+import { arrivalsBetween, cumulative, profileDuration, type LoadPlan, type OpenLoad } from './load.ts'
 
 /** The figures from which the rates of a run are computed. */
 export interface RateBasis {
@@ -41,6 +41,19 @@ export function plannedRate(load: LoadPlan, stopAtMs: number | null, fromMs: num
 /** Mean target rate of the run so far, from the end of the warm-up to the end of sending. */
 export function targetRate({ load, stopAtMs, atMs }: RateBasis): number | null {
   return plannedRate(load, stopAtMs, load.warmupMs, Math.min(atMs, sendingEndMs(load, stopAtMs)))
+}
+
+/**
+ * The target rate, as far as whole iterations can reach it. 20 per minute for 10 s are 3.33 iterations, but only 3 are
+ * due, so 18 per minute meet the target.
+ */
+export function reachableRate(basis: RateBasis): number | null {
+  const { load } = basis
+  const sendingMs = sendingMsOf(basis)
+  const target = targetRate(basis)
+  if (target === null || load.model === 'closed' || sendingMs <= 0) return target
+  const { first, end } = arrivalsBetween(load.profile, load.warmupMs, load.warmupMs + sendingMs)
+  return Math.min(target, ((end - first) * 1000) / sendingMs)
 }
 
 /**

@@ -15,7 +15,7 @@ test('a change is given with its noise, unless the values are too unsteady to ju
 
 test('a percentile of too few responses says why it has no verdict', () => {
   const figure = { value: 1, change: 0.38, noise: null, verdict: 'not-judged' as const }
-  expect(changeText({ unit: 'ms', metric: 'p99' }, figure, words)).toBe('+38%, too few responses to judge')
+  expect(changeText({ unit: 'ms', metric: 'p99' }, figure, words)).toBe('+38%, too little data to judge')
   expect(changeText({ unit: 'ms', metric: 'max' }, figure, words)).toBe('+38%')
 })
 

@@ -172,6 +172,18 @@ describe('RunAggregate', () => {
     expect(run.recent()).toEqual(run.totals())
   })
 
+  it.each([
+    { completed: 3, ok: true },
+    { completed: 2, ok: false },
+  ])('judges the rate by whole iterations: $completed of the 3.33 in 10 s at 20 per minute', ({ completed, ok }) => {
+    const run = aggregateOf({ rate: 20 / 60, duration: '10s' }, ['rate>=95%'])
+    for (const [i, second] of [1, 4, 7].entries())
+      run.add('a', sample(second, i < completed ? { response: [1000] } : { dropped: 1 }))
+    for (let second = 0; second < 10; second++) run.closeSecond(second)
+    run.end(10_000)
+    expect(run.thresholds()).toMatchObject([{ ok }])
+  })
+
   it('reports since when a threshold fails, and when it holds again', () => {
     const run = aggregateOf({ rate: 10, duration: '10s' }, ['p50<5ms', 'errors<1%'])
     const counts = [10, 30, 100]

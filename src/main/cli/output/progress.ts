@@ -22,7 +22,8 @@ export async function openProgress(
   options: { quiet: boolean; hasScript: boolean; color: boolean; language: Language } & LiveViewActions,
 ): Promise<Progress> {
   if (options.quiet) return options.hasScript ? { ...SILENT, notice: plainProgress(options.language).notice } : SILENT
-  if (!process.stderr.isTTY) return plainProgress(options.language)
+  // A dumb terminal, as in Emacs and some CI systems, cannot move the cursor.
+  if (!process.stderr.isTTY || process.env['TERM'] === 'dumb') return plainProgress(options.language)
   const { LiveView } = await import('./live-view.ts')
   return new LiveView(process.stderr, process.stdin, options)
 }

@@ -116,11 +116,15 @@ function headline(summary: Summary, language: Language, paint: Paint): string {
   return ` ${paint(STATE_STYLES[tone], `${mark} ${label}`)}   ${text}`
 }
 
+/** With fewer iterations, the share of the target rate is distorted by rounding to whole iterations. */
+const MIN_FOR_SHARE = 100
+
 /** The target rate, and how much of it was achieved. Empty for virtual users. */
 function againstTarget(summary: Summary, word: (word: Word) => string): string {
   const { target, achieved } = summary.rate
   if (target === null || target === 0) return ''
-  return `, ${word('target')} ${rate(target, rateUnitOf(summary))} (${percent(achieved / target)})`
+  const share = summary.ledger.planned < MIN_FOR_SHARE ? '' : ` (${percent(achieved / target)})`
+  return `, ${word('target')} ${rate(target, rateUnitOf(summary))}${share}`
 }
 
 function ledger({ ledger: entry, imbalance }: Summary, word: (word: Word) => string): string {

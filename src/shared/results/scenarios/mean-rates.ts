@@ -1,4 +1,4 @@
-import { achievedRate, sendingEndMs, targetRate } from '../../task/run-rates.ts'
+import { achievedRate, reachableRate, sendingEndMs, targetRate } from '../../task/run-rates.ts'
 import type { Measured } from '../aggregate.ts'
 
 /** The period in which a scenario was planned to send, from the end of its warm-up, ms. */
@@ -24,7 +24,7 @@ export function meanRates(measured: readonly Measured[]): { target: number; achi
 /** Achieved rate of the scenarios with a target rate, divided by their target rate. */
 export function rateOfTarget(measured: readonly Measured[]): number | null {
   const open = measured.filter(({ basis }) => basis.load.model === 'open')
-  const target = weighted(open, ({ basis }) => targetRate(basis) ?? 0)
+  const target = weighted(open, ({ basis }) => reachableRate(basis) ?? 0)
   return target === 0 ? null : weighted(open, ({ basis }) => achievedRate(basis)) / target
 }
 
