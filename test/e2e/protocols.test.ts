@@ -267,7 +267,7 @@ test('Postman collection: becomes steps, and reports what was skipped', async ()
       buffer: Buffer.from(JSON.stringify(collection)),
     })
   await page.getByTestId('import-strip').waitFor(TIMEOUT)
-  expect(await page.getByTestId('import-strip').innerText()).toMatch(/Imported from Postman.*Skipped/s)
+  expect(await page.getByTestId('import-strip').innerText()).toMatch(/Imported from Postman.*Left out or changed/s)
   expect(await page.getByTestId('step-strip').getByRole('radio').allInnerTexts()).toEqual(
     expect.arrayContaining([expect.stringContaining('login'), expect.stringContaining('orders')]),
   )

@@ -15,7 +15,7 @@ export const editorText = {
   'editor.filled': { en: 'Imported from {from}: {what}.', 'zh-CN': '已从{from}导入：{what}。' },
   'editor.filledWhole': { en: 'Imported from a task file.', 'zh-CN': '已从任务文件导入。' },
   'editor.moreSkipped': { en: '1 more | {n} more', 'zh-CN': '另外 {n} 项' },
-  'editor.skipped': { en: 'Skipped', 'zh-CN': '已跳过' },
+  'editor.skipped': { en: 'Left out or changed:', 'zh-CN': '已跳过或更改：' },
   'editor.method': { en: 'Method', 'zh-CN': '方法' },
   'editor.url': { en: 'URL', 'zh-CN': 'URL' },
   'editor.urlPlaceholder': {

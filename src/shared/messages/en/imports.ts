@@ -101,7 +101,7 @@ export const imports = {
   'imports.skipped.no-value':
     'No value yet. Import its environment too (--env FILE), or give single values: --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.unknown-host':
-    'Its host has no value, so {server} is used: import its environment too (--env FILE), or set the server (--server URL).',
+    'Its host has no value, so {server} is used. Import its environment too (--env FILE), or set the server (--server URL).',
   'imports.skipped.response-host': 'Its address comes from a response. The path is used, and sent to {server}.',
   'imports.skipped.path-value': 'It has no value; 1 is used.',
   'imports.skipped.no-host': 'It has no host, so {server} is used. Set the server with --server URL.',

@@ -18,13 +18,7 @@ const format = computed(() => {
   return sentenceText({ key: `imports.format.${known ?? (whole === true ? 'task' : 'curl')}`, params: {} })
 })
 const taken = computed(() => props.imported.taken.map(sentenceText).join(language.value === 'en' ? ', ' : '、'))
-/** What was left out, with the reason: `body (is a file)`. */
-const skipped = computed(() =>
-  notesByReason(props.imported.skipped, language.value).map(({ what, sentence }) => ({
-    what,
-    why: sentence.replace(/[.。]$/, ''),
-  })),
-)
+const skipped = computed(() => notesByReason(props.imported.skipped, language.value))
 const showAll = ref(false)
 const shown = computed(() => (showAll.value ? skipped.value : skipped.value.slice(0, FEW)))
 const hidden = computed(() => skipped.value.length - shown.value.length)
@@ -38,21 +32,20 @@ watch(
 <template>
   <div class="strip" role="status" data-testid="import-strip">
     <i aria-hidden="true">✓</i>
-    <p>
-      {{ taken === format ? t('editor.filledWhole') : t('editor.filled', { what: taken, from: format }) }}
-      <template v-if="skipped.length > 0">
-        {{ t('editor.skipped') }}
-        <template v-for="({ what, why }, i) in shown" :key="i"
-          >{{ i === 0 ? '' : ', ' }}<b>{{ what }}</b> ({{ why }})</template
-        ><template v-if="hidden === 0">.</template>
-        <template v-else
-          >,
+    <div class="text">
+      <p>
+        {{ taken === format ? t('editor.filledWhole') : t('editor.filled', { what: taken, from: format }) }}
+        {{ skipped.length > 0 ? t('editor.skipped') : '' }}
+      </p>
+      <ul v-if="skipped.length > 0">
+        <li v-for="({ what, sentence }, i) in shown" :key="i"><b>{{ what }}</b> – {{ sentence }}</li>
+        <li v-if="hidden > 0">
           <button type="button" class="link" @click="showAll = true">
             {{ t('editor.moreSkipped', { n: hidden }) }}
           </button>
-        </template>
-      </template>
-    </p>
+        </li>
+      </ul>
+    </div>
     <button
       v-if="imported.recording"
       type="button"
@@ -93,10 +86,16 @@ watch(
   border-radius: var(--radius-banner);
   background: var(--ok-bg);
 }
-p {
+.text {
   flex: 1;
   max-height: 160px;
+  padding: 4px 0;
   overflow: auto;
+}
+ul {
+  margin: 2px 0 0;
+  padding-left: 18px;
+  list-style: disc;
 }
 i {
   font-style: normal;
