@@ -18,8 +18,8 @@ import { timesOf, type MergedSecond, type SavedSecond, OpenSeconds } from './ope
 import { recentTotals } from './recent-totals.ts'
 import {
   achievedRate,
+  dueRate,
   plannedRate,
-  reachableRate,
   sendingEndMs,
   sendingMsOf,
   targetRate,
@@ -247,11 +247,10 @@ export class RunAggregate implements MeasuredRun {
     const basis = this.#basis()
     const sendingMs = sendingMsOf(basis)
     if (this.#load.model === 'closed' || sendingMs <= 0) return true
-    const planned = this.ledger().planned - (this.ended ? 0 : this.#open.due)
-    const dueRate = Math.min(targetRate(basis) ?? 0, (planned * 1000) / sendingMs)
+    const expected = Math.min(targetRate(basis) ?? 0, dueRate(basis) ?? 0)
     const achieved = achievedRate(basis)
-    const isNegligible = !this.ended && ((dueRate - achieved) * sendingMs) / 1000 <= FEW_ITERATIONS
-    return isNegligible || !isShortOfTarget({ targetRate: dueRate, achievedRate: achieved })
+    const isNegligible = !this.ended && ((expected - achieved) * sendingMs) / 1000 <= FEW_ITERATIONS
+    return isNegligible || !isShortOfTarget({ targetRate: expected, achievedRate: achieved })
   }
 
   get hasOnlyWarmup(): boolean {
@@ -563,6 +562,7 @@ export class RunAggregate implements MeasuredRun {
       stopAtMs: this.#stopAtMs,
       atMs: this.atMs,
       ended: this.ended,
+      planned: this.ledger().planned - (this.ended ? 0 : this.#open.due),
       completed,
       late: Math.min(this.#late, completed),
       cancelled: this.#total.counts.cancelled,
@@ -572,9 +572,9 @@ export class RunAggregate implements MeasuredRun {
 
   #figures(): ThresholdFigures {
     const basis = this.#basis()
-    const target = reachableRate(basis)
+    const due = dueRate(basis)
     const achieved = achievedRate(basis)
-    const ofTarget = target === null || target === 0 ? null : achieved / target
+    const ofTarget = due === null || due === 0 ? null : achieved / due
     return figuresOf(this.#total, { ofTarget, achieved, seconds: this.#judgedSeconds }, this.#measured)
   }
 }

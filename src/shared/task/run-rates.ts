@@ -1,4 +1,4 @@
-import { arrivalsBetween, cumulative, profileDuration, type LoadPlan, type OpenLoad } from './load.ts'
+import { cumulative, profileDuration, type LoadPlan, type OpenLoad } from './load.ts'
 
 /** The figures from which the rates of a run are computed. */
 export interface RateBasis {
@@ -9,6 +9,8 @@ export interface RateBasis {
   atMs: number
   /** True when no more responses are expected. */
   ended: boolean
+  /** Iterations that were due between the end of the warm-up and `atMs`, including those of lost nodes. */
+  planned: number
   /** Iterations completed between the end of the warm-up and `atMs`. */
   completed: number
   /** The part of `completed` that ended after the last second in which any iterations were due. */
@@ -44,16 +46,13 @@ export function targetRate({ load, stopAtMs, atMs }: RateBasis): number | null {
 }
 
 /**
- * The target rate, as far as whole iterations can reach it. 20 per minute for 10 s are 3.33 iterations, but only 3 are
- * due, so 18 per minute meet the target.
+ * The rate at which iterations were really due; null in the closed model. It differs from the target rate with random
+ * arrivals, and by rounding: 20 per minute for 10 s are 3.33 iterations, but only 3 are due.
  */
-export function reachableRate(basis: RateBasis): number | null {
-  const { load } = basis
+export function dueRate(basis: RateBasis): number | null {
+  if (basis.load.model === 'closed') return null
   const sendingMs = sendingMsOf(basis)
-  const target = targetRate(basis)
-  if (target === null || load.model === 'closed' || sendingMs <= 0) return target
-  const { first, end } = arrivalsBetween(load.profile, load.warmupMs, load.warmupMs + sendingMs)
-  return Math.min(target, ((end - first) * 1000) / sendingMs)
+  return sendingMs > 0 ? (basis.planned * 1000) / sendingMs : 0
 }
 
 /**

@@ -41,7 +41,7 @@ export type ParsedThreshold = { ok: true; threshold: Threshold } | { ok: false; 
 export interface ThresholdFigures extends StepFigures {
   firstByteMs(stat: Stat): number | null
   lagMs(stat: Stat): number | null
-  /** Achieved rate divided by the target rate; 1 if the target was met. Null in the closed model. */
+  /** Achieved rate divided by the rate at which iterations were due; 1 if the target was met. Null in the closed model. */
   rateOfTarget: number | null
   /** Passed checks as a share of all checks, 0–1. */
   checksRate: number | null

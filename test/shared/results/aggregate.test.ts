@@ -184,6 +184,15 @@ describe('RunAggregate', () => {
     expect(run.thresholds()).toMatchObject([{ ok }])
   })
 
+  it('does not fail the rate if fewer random arrivals fall after the warm-up than on average', () => {
+    const run = aggregateOf({ rate: 10, duration: '2s', warmup: '1s', arrivals: 'poisson' }, ['rate>=95%'])
+    run.add('a', sample(0, {}, { warmup: tally({ response: times(14, 1000) }) }))
+    for (const second of [1, 2]) run.add('a', sample(second, { response: times(8, 1000) }))
+    for (const second of [0, 1, 2]) run.closeSecond(second)
+    run.end(3000)
+    expect(run.thresholds()).toMatchObject([{ ok: true, value: 100 }])
+  })
+
   it('reports since when a threshold fails, and when it holds again', () => {
     const run = aggregateOf({ rate: 10, duration: '10s' }, ['p50<5ms', 'errors<1%'])
     const counts = [10, 30, 100]

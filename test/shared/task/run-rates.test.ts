@@ -14,6 +14,7 @@ const basis = (more: Partial<RateBasis>): RateBasis => ({
   stopAtMs: null,
   atMs: 10_003,
   ended: true,
+  planned: 10_000,
   completed: 10_000,
   late: 3,
   cancelled: 0,

@@ -1,4 +1,4 @@
-import { achievedRate, reachableRate, sendingEndMs, targetRate } from '../../task/run-rates.ts'
+import { achievedRate, dueRate, sendingEndMs, targetRate } from '../../task/run-rates.ts'
 import type { Measured } from '../aggregate.ts'
 
 /** The period in which a scenario was planned to send, from the end of its warm-up, ms. */
@@ -21,11 +21,11 @@ export function meanRates(measured: readonly Measured[]): { target: number; achi
   }
 }
 
-/** Achieved rate of the scenarios with a target rate, divided by their target rate. */
+/** Achieved rate of the scenarios with a target rate, divided by the rate at which their iterations were due. */
 export function rateOfTarget(measured: readonly Measured[]): number | null {
   const open = measured.filter(({ basis }) => basis.load.model === 'open')
-  const target = weighted(open, ({ basis }) => reachableRate(basis) ?? 0)
-  return target === 0 ? null : weighted(open, ({ basis }) => achievedRate(basis)) / target
+  const due = weighted(open, ({ basis }) => dueRate(basis) ?? 0)
+  return due === 0 ? null : weighted(open, ({ basis }) => achievedRate(basis)) / due
 }
 
 function weighted(measured: readonly Measured[], rateOf: (run: Measured) => number): number {
