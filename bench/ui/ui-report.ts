@@ -29,9 +29,8 @@ export async function writeUiReport(file: string, rows: readonly Row[], command:
 }
 
 const METHOD = [
-  'How to read it: the screens are those of the product. Each second they receive the events of a run (its point, its',
-  'view and the nodes) as text and with new figures, as from the product. The events of two and a half minutes are sent',
-  'beforehand, so that compiling is not measured. CPU is that of the process of the page with all its threads, minus that',
-  'of the same page without events. At rest, product and browser are measured as a whole, minus the same browser with an',
-  'empty page. Without a graphics card Chromium draws with the CPU, which is included.',
+  'How to read it: the real screens receive simulated events of a run once a second, in the same format as from the',
+  'server. The events of two and a half minutes are sent first, so that the code is compiled before it is measured. CPU',
+  `is the use of the page's process, minus its use without events. The rows "at rest" measure Stampede and the browser`,
+  'together, minus a browser with an empty page. Without a graphics card, the CPU time for drawing is included.',
 ]

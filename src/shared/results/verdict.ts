@@ -7,6 +7,8 @@ import type { Summary, Verdict } from './summary.ts'
 import { shownThreshold } from './threshold-value.ts'
 import { msg } from '../messages/en/results.ts'
 import { textOf, type Message } from '../messages/message.ts'
+import { parseThreshold } from '../task/threshold-parser.ts'
+import type { Threshold } from '../task/threshold.ts'
 
 export type Tone = 'ok' | 'bad' | 'warn' | 'pending' | 'plain'
 
@@ -16,7 +18,7 @@ export interface Judged {
   tone: Tone
 }
 
-/** If more than this share of the load was not sent, the result is not trustworthy. */
+/** Above this share, unsent load makes the result not trustworthy, and errors are named even if the run has passed. */
 const SIGNIFICANT_SHARE = 0.05
 /** The verdict mentions timeouts above this share of the responses, because so many can change p99. */
 const NOTICEABLE_SHARE = 0.01
@@ -90,13 +92,25 @@ function withoutFailure(evidence: Evidence, stopped: boolean): Judged {
  * Names failures that make the figures look better than the target is. Requests that time out have no response time,
  * except in a script.
  */
-function withHiddenFailures(judged: Judged, { errors, responses, isScript, remarks = [] }: Evidence): Judged {
+function withHiddenFailures(judged: Judged, evidence: Evidence): Judged {
+  const { errors, responses, isScript, remarks = [], totals } = evidence
   const timeouts = errors.reduce((sum, group) => (group.kind === 'timeout' ? sum + group.count : sum), 0)
   let { sentence } = judged
   if (isScript !== true && timeouts > NOTICEABLE_SHARE * responses)
     sentence = msg('verdict.timeouts', { sentence, n: count(timeouts) })
+  if (totals.failed > SIGNIFICANT_SHARE * totals.completed && ignoresErrors(evidence.thresholds))
+    sentence = msg('verdict.unlimited-errors', { sentence, errors: percent(totals.failed / totals.completed) })
   for (const remark of remarks) sentence = msg('verdict.remark', { sentence, remark })
   return sentence === judged.sentence ? judged : { ...judged, sentence, tone: 'warn' }
+}
+
+/** The metrics of thresholds that can limit failures. A script's own metric may count them too. */
+const OF_FAILURES: ReadonlySet<Threshold['metric']> = new Set(['errors', 'checks', 'custom'])
+
+/** Whether there are thresholds, but none of them limits failures. Without thresholds, the verdict names the errors. */
+function ignoresErrors(thresholds: readonly JudgedThreshold[]): boolean {
+  const parsed = thresholds.map(({ expression }) => parseThreshold(expression))
+  return parsed.length > 0 && parsed.every((one) => one.ok && !OF_FAILURES.has(one.threshold.metric))
 }
 
 /**

@@ -53,10 +53,7 @@ export function scenariosIn(task: unknown): [name: string, scenario: Fields][] |
   })
 }
 
-/**
- * The fields of a scenario as those of an ordinary task, with everything that it shares with the others.
- * @param task as written, or as read by the schema; `scenario` likewise.
- */
+/** Turns a scenario into an ordinary task by adding the fields that it inherits. Works before and after validation. */
 export function withSharedFields(task: Fields, scenario: Fields): Fields {
   const { scenarios: _, load: __, thresholds: ___, request, steps, stepOrder, flow, cookies, ...shared } = task
   const has = (name: string): boolean => scenario[name] !== undefined

@@ -24,6 +24,19 @@ function summaryOf(task: TaskSpec, more: Partial<Tally>): Summary {
 }
 
 test.each([
+  [['p95<500ms'], 1000, true],
+  [['p95<500ms'], 50, false],
+  [['p95<500ms', 'errors<50%'], 100, false],
+  [[], 1000, false],
+])('the verdict with the thresholds %j and %i errors points them out: %s', (thresholds, count, isNamed) => {
+  const errors = [{ kind: 'check' as const, status: 401, message: '401 Unauthorized', count }]
+  const { reason, verdict } = summaryOf(spec(LOAD, thresholds), { failed: count, errors })
+  expect(verdict).toBe(thresholds.length > 0 ? 'passed' : 'no-thresholds')
+  expect(reason.includes(`However, the error rate was ${count / 10}%.`)).toBe(isNamed)
+  expect(reason.includes('However')).toBe(isNamed)
+})
+
+test.each([
   ['sse', 0, ' No response contained an event. To count this as an error, set expect to "events 1".'],
   ['chunks', 0, ' No response contained a chunk. To count this as an error, set expect to "chunks 1".'],
   ['sse', 1000, ''],

@@ -56,12 +56,12 @@ describe('parseExtraction', () => {
   it.each([
     ['', 'is empty'],
     ['jq .token', 'Known: $.path'],
-    ['$.token == 1', 'Nothing can follow the path $.token'],
+    ['$.token == 1', 'unexpected text after the path $.token'],
     ['$..', 'not a valid JSON path'],
     ['$.a[?(@.b =~ /x/)]', 'has a filter that is not supported'],
     ['$.a[?(@..b == 1)]', 'has a filter that is not supported'],
     ['$.a[?(@.b == "\\x")]', 'has a filter that is not supported'],
-    ['$.token or none', 'Nothing can follow'],
+    ['$.token or none', 'unexpected text after'],
     ['body', 'body "token='],
     ['body "a', 'not closed'],
     ['body "(?=a)"', 'linear time'],
@@ -71,11 +71,11 @@ describe('parseExtraction', () => {
     ['cookie a b', 'name of a cookie'],
     ['body "a" 0', 'Write a number from 1 to'],
     ['body "a" lst', '"lst" does not choose'],
-    ['$.a 20000', 'Nothing can follow'],
+    ['$.a 20000', 'unexpected text after'],
     ['input', 'Write for example: input csrf_token'],
     ['meta a b c', 'Write for example: meta csrf-token'],
     ['input a third', 'last or random'],
-    ['status 200', 'Nothing can follow status'],
+    ['status 200', 'unexpected text after status'],
     ['x'.repeat(5000), 'longer than'],
   ])('refuses %s with a hint', (written, text) => {
     expect(refusal(written)).toContain(text)

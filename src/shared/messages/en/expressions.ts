@@ -68,7 +68,7 @@ export const expressions = {
   'extract.afterStatus': 'Nothing can follow status.',
   'extract.statusExample': 'Write: status',
   'extract.sourceUnknown': '{value} cannot be extracted.',
-  'extract.afterPath': 'Nothing can follow the path {path}.',
+  'extract.afterPath': 'There is unexpected text after the path {path}.',
   'extract.headerExample': 'Write for example: header location',
   'extract.tagInvalid': '{value} is not a valid name after {source}.',
   'extract.whichInvalid': '{value} does not choose one of several matches.',

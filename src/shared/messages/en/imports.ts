@@ -129,7 +129,7 @@ export const imports = {
   'imports.skipped.external-ref':
     'It is in another file. The command line reads files beside the document; for others, bundle the document first.',
   'imports.skipped.base-path':
-    'The document puts this before each path, but your server is used as given. To keep it, write --server {server}',
+    'This is the base path of the document. Your server address lacks it. To include it, write --server {server}',
   'imports.skipped.made-up':
     'A made-up value is sent. Give the real one with --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.placeholder-file': 'A short text is sent instead of a real file; replace it in the task.',
