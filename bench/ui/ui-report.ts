@@ -31,6 +31,6 @@ export async function writeUiReport(file: string, rows: readonly Row[], command:
 const METHOD = [
   'How to read it: the real screens receive simulated events of a run once a second, in the same format as from the',
   'server. The events of two and a half minutes are sent first, so that the code is compiled before it is measured. CPU',
-  `is the use of the page's process, minus its use without events. The rows "at rest" measure Stampede and the browser`,
+  `is the use of the page's process, minus its use without events. Idle use is that of Stampede and the browser`,
   'together, minus a browser with an empty page. Without a graphics card, the CPU time for drawing is included.',
 ]

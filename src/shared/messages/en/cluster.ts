@@ -77,12 +77,14 @@ export const cluster = {
   'run.importAlone': 'Open the file in a Stampede that is not connected to a cluster.',
   'cluster.fixed': 'This process stays in the cluster with which it was started.',
   'cluster.restart': 'Restart it to change the cluster.',
-  'run.orphaned': 'A run ended because its process ended. Its results until then are stored.',
-  'run.orphanedMany': '{count} runs ended because their process ended. Their results until then are stored.',
+  'run.orphaned': 'A run was interrupted because its process exited. Its results up to that point are stored.',
+  'run.orphanedMany':
+    '{count} runs were interrupted because their process exited. Their results up to that point are stored.',
   'cluster.joined': 'Joined the cluster at {label}.',
   'cluster.worksAlone': '{problem} Until then this machine works alone.',
   'cluster.setOutside': 'The cluster of this process was set when it was started.',
-  'cluster.startWithout': 'Start it without --redis, STAMPEDE_REDIS_URL and a redis in its configuration.',
+  'cluster.startWithout':
+    'Start it without --redis and STAMPEDE_REDIS_URL, and remove redis from its configuration file.',
   'cluster.runActive': 'A run has not ended yet.',
   'cluster.waitForRun': 'Wait until it ends, or stop it.',
   'proto.noUnaryMethod': 'No service in these files has a method that accepts a single message.',

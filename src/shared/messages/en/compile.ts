@@ -23,7 +23,7 @@ export const compile = {
   'hint.returnArray': 'Write a normal function that returns an array.',
   'hint.writeMethod': 'Write a method instead, for example setUser(name).',
   'hint.callBefore': 'Call it before, and use its result here.',
-  'hint.callBeforeCallback': 'Call it before, for example in a loop, and use the results in the callback.',
+  'hint.callBeforeCallback': 'Call it beforehand, for example in a loop, and use the results in the callback.',
   'hint.setInBody': 'Set the value in the body of the function.',
   'hint.setInConstructor': 'Set the field in the constructor.',
   'hint.readWithDot': 'Read the property with a dot, for example const token = session.token.',

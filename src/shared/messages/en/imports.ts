@@ -113,7 +113,8 @@ export const imports = {
   'imports.skipped.first-bytes':
     'Its response is complete with the first bytes, not when the server closes the connection.',
   'imports.skipped.least-rate': 'This rate is too low, so the lowest possible one is used: {least}/s.',
-  'imports.skipped.several-servers': 'Its values name several servers. All requests are sent to {server}.',
+  'imports.skipped.several-servers':
+    'The values of this variable name several servers. All requests are sent to {server}.',
   'imports.skipped.file-part': 'A file that cannot be read from here; add it to the task.',
   'imports.skipped.body-file':
     'Its body is in a file that cannot be read from here; use stampede import where the file is.',
@@ -150,13 +151,14 @@ export const imports = {
   'imports.skipped.submetric':
     'Thresholds apply to the whole run, a step or a transaction, not to requests with other tags.',
   'imports.skipped.step-threshold':
-    'It limits a step, which is in the k6 script. Add the step, and the threshold {threshold}.',
-  'imports.skipped.abort': 'Either all thresholds end the run, or none; here only some of them do.',
+    'This threshold is for a request of the k6 script. Add that request as a step, then add the threshold {threshold}.',
+  'imports.skipped.abort': 'Only some thresholds have abortOnFail, but a task can set it only for all of them.',
   'imports.skipped.further-certificates': 'Only the first client certificate is used.',
   'imports.skipped.k6-inner': 'It only affects the output or the internals of k6.',
   'imports.skipped.glob': 'curl would send one request per value of the pattern; it is sent as written.',
   'imports.skipped.condition': 'This condition cannot be expressed, so its requests are always sent.',
-  'imports.skipped.every-nth': 'Its requests are sent in one of {n} cases at random, not after a fixed count.',
+  'imports.skipped.every-nth':
+    'Its requests are sent at random, once in {n} times on average, instead of after a fixed count.',
   'imports.skipped.in-turn': 'Its parts are chosen at random, not in turn.',
   'imports.skipped.at-random': 'One of its parts is chosen at random.',
   'imports.skipped.every-iteration': 'Its requests are sent in each iteration.',
@@ -197,7 +199,7 @@ export const imports = {
   'imports.skipped.number-unknown': 'Its value is only known when it is executed; {value} is used.',
   'imports.skipped.pause-unknown': 'The length of this pause is only known when it is executed.',
   'imports.skipped.pause-after-loop': 'A pause after a loop is left out.',
-  'imports.skipped.last-pause': 'The pause at the end does not count for the limit of virtual users.',
+  'imports.skipped.last-pause': 'The final pause is left out, so each virtual user becomes free sooner.',
   'imports.skipped.first-element': 'The list comes from a response; only its first element is used.',
   'imports.skipped.not-strict': 'It does not decide whether the test passes.',
   'imports.skipped.certificate': 'Add the certificates to the task, under transport.',

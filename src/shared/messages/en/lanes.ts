@@ -80,7 +80,7 @@ export const lanes = {
   'failure.redirects': 'more than {most} redirects',
   'failure.redirectTarget': 'redirect to something that is not an http or https URL',
   'tls.passphraseWays': 'transport.passphrase in the task, or --key-pass-env NAME or --key-pass-file FILE.',
-  'tls.pfxOld': 'The .pfx file is encrypted in an old way that OpenSSL no longer reads.',
+  'tls.pfxOld': 'The .pfx file uses an old encryption algorithm that OpenSSL no longer supports.',
   'tls.pfxConvert': 'Convert it to PEM: openssl pkcs12 -legacy -in client.pfx -out client.pem',
   'tls.keyEncrypted': 'The key of the client certificate is encrypted.',
   'tls.givePassphrase': 'Give its passphrase: {ways}',

@@ -11,7 +11,7 @@ export const proto = {
   'proto.typeMissing': 'The type of {name} is not described.',
   'proto.valueInvalid': '{value} is not a valid {type}.',
   'proto.objectExample': 'Write an object, for example {"id": 1}.',
-  'proto.integerRange': 'Write a whole number from {least} to {most}; in quotes beyond 2^53.',
+  'proto.integerRange': 'Write a whole number from {least} to {most}. Put numbers above 2^53 in quotes.',
   'proto.notNumber': '{value} is not a number.',
   'proto.numberExample': 'Write for example 1.5.',
   'proto.notBoolean': '{value} is neither true nor false.',

@@ -47,7 +47,7 @@ export const redis = {
   'redis.loading.cure': 'Stampede tries again.',
   'redis.cluster': 'Redis at {label} is part of a Redis Cluster.',
   'redis.cluster.cure': 'Write redis+cluster://host1,host2.',
-  'redis.foreign-keys': 'Redis at {label} has other data where the cluster stores its state.',
+  'redis.foreign-keys': 'Redis at {label} has unexpected data in the keys that the cluster uses.',
   'redis.foreign-keys.cure': 'Use a separate namespace, or delete the other keys.',
   'redis.not-connected': 'Redis at {label} is not connected.',
   'redis.not-connected.cure': 'Stampede tries again.',

@@ -100,7 +100,7 @@ export const request = {
   'grpc.useMessage': 'Use message.',
   'grpc.protoNotRead': 'The .proto file has not been read.',
   'grpc.protoHint':
-    'The command line reads files. Elsewhere, send the descriptor, or remove proto to ask the server by reflection.',
+    'Only the command line can read .proto files. Set descriptor instead, or remove proto to use server reflection.',
   'grpc.methodInUrl': 'Over gRPC the URL names the method.',
   'grpc.variablesInUrl':
     'The URL of a gRPC request cannot contain variables, because each method has its own messages.',

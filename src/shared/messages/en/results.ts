@@ -126,7 +126,7 @@ export const results = {
   'capacity.none': 'No rate meets the thresholds, down to {rate}.',
   'capacity.ceiling': '{holds} meets the thresholds. This is the highest rate of the search.',
   'capacity.generator':
-    'At least {holds}. At {rate} the generator reached its limit before the target did. Add workers to continue.',
+    'The target handles at least {holds}. At {rate} the generator reached its limit before the target did. Add workers to continue.',
   'capacity.generator.none':
     'The generator reached its limit at {rate}, so the target could not be tested. Start with a lower rate, or add workers.',
   'capacity.stopped': 'Stopped. {holds} met the thresholds so far.',

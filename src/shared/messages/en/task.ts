@@ -280,7 +280,7 @@ export const task = {
   'scenario.nameInvalid': '{name} is not a valid name of a scenario.',
   'scenario.nameRule': 'Write 1 to {most} characters in one line, without spaces around them.',
   'scenario.nameTwice': 'The scenarios {one} and {other} have the same name.',
-  'scenario.uniqueNames': 'Give each scenario its own name; capital letters make no difference.',
+  'scenario.uniqueNames': 'Give each scenario its own name. Names that differ only in case count as the same.',
   'scenario.uniqueData': 'The scenarios {scenarios} would use the same rows of {data}, although its mode is unique.',
   'scenario.separateData': 'Give each scenario its own data file, or use another mode.',
   'threshold.scenarioUnknown': 'There is no scenario named {name}.',

@@ -503,7 +503,7 @@ describe('invalid data in Redis', () => {
       await admin.commands.call('SADD', key(name), 'a member')
       if (name !== 'runs') await admin.commands.hset(key('runs'), 'run', '1')
       for (const message of await callEverything(cluster, lease))
-        expect(message).toContain('has other data where the cluster stores')
+        expect(message).toContain('has unexpected data in the keys')
     },
   )
 

@@ -172,7 +172,7 @@ describe('tasks and runs in RedisTaskStore', () => {
       await admin.commands.set(key(name), 'a text')
     const unavailable = expect.objectContaining({
       code: 'store-unavailable',
-      message: expect.stringContaining('has other data where the cluster stores'),
+      message: expect.stringContaining('has unexpected data in the keys'),
     })
     const attempts = await Promise.allSettled([
       store.tasks(),
