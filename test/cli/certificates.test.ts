@@ -122,7 +122,7 @@ describe('client certificate', () => {
       'The passphrase does not open the key of the client certificate.',
     )
     expect(await errorOf([...trusting(), '--cert', pfx('old.pfx', '-legacy'), '--key-pass-file', passphrase])).toMatch(
-      /old way/,
+      /old encryption algorithm/,
     )
   })
 

@@ -93,24 +93,25 @@ function withoutFailure(evidence: Evidence, stopped: boolean): Judged {
  * except in a script.
  */
 function withHiddenFailures(judged: Judged, evidence: Evidence): Judged {
-  const { errors, responses, isScript, remarks = [], totals } = evidence
+  const { errors, responses, isScript, remarks = [] } = evidence
   const timeouts = errors.reduce((sum, group) => (group.kind === 'timeout' ? sum + group.count : sum), 0)
   let { sentence } = judged
   if (isScript !== true && timeouts > NOTICEABLE_SHARE * responses)
     sentence = msg('verdict.timeouts', { sentence, n: count(timeouts) })
-  if (totals.failed > SIGNIFICANT_SHARE * totals.completed && ignoresErrors(evidence.thresholds))
-    sentence = msg('verdict.unlimited-errors', { sentence, errors: percent(totals.failed / totals.completed) })
-  for (const remark of remarks) sentence = msg('verdict.remark', { sentence, remark })
+  for (const remark of [...unlimitedErrors(evidence), ...remarks])
+    sentence = msg('verdict.remark', { sentence, remark })
   return sentence === judged.sentence ? judged : { ...judged, sentence, tone: 'warn' }
 }
 
 /** The metrics of thresholds that can limit failures. A script's own metric may count them too. */
 const OF_FAILURES: ReadonlySet<Threshold['metric']> = new Set(['errors', 'checks', 'custom'])
 
-/** Whether there are thresholds, but none of them limits failures. Without thresholds, the verdict names the errors. */
-function ignoresErrors(thresholds: readonly JudgedThreshold[]): boolean {
+/** A remark if there are many errors and no threshold limits them. Without thresholds, the verdict names them anyway. */
+function unlimitedErrors({ thresholds, totals: { failed, completed } }: Evidence): Message[] {
+  if (thresholds.length === 0 || failed <= SIGNIFICANT_SHARE * completed) return []
   const parsed = thresholds.map(({ expression }) => parseThreshold(expression))
-  return parsed.length > 0 && parsed.every((one) => one.ok && !OF_FAILURES.has(one.threshold.metric))
+  const isLimited = parsed.some((one) => one.ok && OF_FAILURES.has(one.threshold.metric))
+  return isLimited ? [] : [msg('remark.errors', { errors: percent(failed / completed) })]
 }
 
 /**

@@ -29,7 +29,7 @@ describe('parseExpectation', () => {
   it.each([
     ['', 'is not a valid expectation.', 'Known: any'],
     ['ecco', 'is not a valid expectation.', 'Did you mean "echo"?'],
-    ['echo please', 'Nothing can follow echo.', 'Write: echo'],
+    ['echo please', 'unexpected text after echo.', 'Write: echo'],
     ['bytes', 'is not a valid number of bytes', 'bytes 7'],
     ['bytes 0', 'is not a valid number of bytes', 'bytes 7'],
     ['bytes 1.5', 'is not a valid number of bytes', 'bytes 7'],

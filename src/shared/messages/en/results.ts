@@ -30,9 +30,8 @@ export const results = {
   'verdict.only-warmup.rows':
     'The warm-up used all rows of {data}, so nothing was measured. Add rows, or shorten the warm-up.',
   'verdict.timeouts': '{sentence} Timeouts ({n}) are not part of the response times.',
-  'verdict.unlimited-errors':
-    '{sentence} However, the error rate was {errors}. To fail such a run, add a threshold such as errors<1%.',
   'verdict.remark': '{sentence} {remark}',
+  'remark.errors': 'However, the error rate was {errors}. To fail such a run, add a threshold such as errors<1%.',
   'remark.continued':
     'Failed steps with onFailure: continue ({n}) do not count as errors. To fail the run, add the threshold “{threshold}” to their task or scenario.',
   'remark.empty.sse': 'No response contained an event. To count this as an error, set expect to "events 1".',

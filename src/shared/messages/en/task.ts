@@ -188,7 +188,7 @@ export const task = {
   'variable.useFewer': 'Use fewer.',
   'variable.empty': 'The braces {{ }} are empty.',
   'variable.writeExample': 'Write a variable, for example {{seq}}. {braces}',
-  'variable.nothingAfter': 'Nothing can follow the name in {variable}.',
+  'variable.nothingAfter': 'There is unexpected text after the name in {variable}.',
   'variable.invalid': '{value} is not a valid variable.',
   'variable.intExample': 'Write for example {{int 1 5}} for a number from 1 to 5.',
   'variable.intNumbers': '{{int}} needs two whole numbers.',
