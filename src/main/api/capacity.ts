@@ -116,7 +116,7 @@ function firstView(
 /** The ordinary API commands with which the search runs each rate. */
 export type HoldCommands = Pick<Api, 'task.start' | 'task.stop' | 'run.summary' | 'run.get'>
 
-/** Warm-up before each rate is measured, so that connections are open and the code is compiled, ms. */
+/** Length of the warm-up at each rate, ms. It opens the connections and lets V8 compile the code. */
 const SETTLE_MS = 3000
 /** A hold is ended early once a threshold has failed for this long, ms. */
 const CLEARLY_FAILED_MS = 3000

@@ -66,8 +66,7 @@ export class RunStages {
   async #tearDownIfCancelled(taskId: string, runId: string): Promise<void> {
     const { tasks, live } = this.#parts
     try {
-      // Read the task first and the run second. In the other order, a run that begins and ends in between would look
-      // cancelled.
+      // Read the task first. If the run were read first, one that begins and ends in between would look cancelled.
       const task = await tasks.task(taskId)
       const hasBegun = live.view(runId) !== null || (await tasks.run(runId)) !== null
       if (hasBegun) this.#stopWaiting(runId)

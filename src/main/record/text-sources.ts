@@ -14,11 +14,9 @@ import { source, type Searched, type Source } from './source.ts'
 
 /** Fields with the same name are searched up to this number. */
 export const MAX_FIELDS = 50
-/**
- * An expression contains at most this much of the text before a value. The second limit is for occurrences of the
- * value.
- */
+/** An expression contains at most this many characters of the text before a value. */
 const MAX_BEFORE = 90
+/** At most this many occurrences of a value are tried. */
 const MAX_PLACES = 20
 /** Maximum number of characters between a value and the text beside it. */
 const MAX_BESIDE = 2000

@@ -82,7 +82,10 @@ function reduced<Key extends string>({ x, columns }: Columns<Key>, maxValues: nu
   return thin
 }
 
-/** End of the group that starts at `from`: its elements are either all gaps or all values. At most `limit`. */
+/**
+ * End of the group that starts at `from`: its elements are either all gaps or all values. The result is at most
+ * `limit`.
+ */
 function endOfStretch(columns: readonly Column[], from: number, limit: number): number {
   const gap = isGap(columns, from)
   let to = from + 1
@@ -191,11 +194,11 @@ export function untilEnd(points: readonly ChartPoint[], spanMs: number, endMs: n
 }
 
 /**
- * Dots drawn separately from the lines: the maximum of each second or pool, and its p99 if there are few responses. If there
- * are more than `maxValues` seconds, neighbours are reduced to their highest values.
+ * Returns the dots of the latency chart: each point's maximum, and its p99 if it has few responses. If there are more
+ * than `maxValues` points, neighbouring points share one dot with their highest value.
  */
 export function latencyDots(seconds: readonly ChartPoint[], secondMs = 1000, maxValues = Infinity): Dot[] {
-  // The same pools as for the lines, so that no maximum lies below a percentile.
+  // Join the seconds in the same way as for the lines, so that no maximum lies below a percentile.
   const { points, spanMs } = pooledSeconds(seconds, secondMs)
   const width = Math.max(Math.ceil(points.length / maxValues), 1)
   const dots: Dot[] = []

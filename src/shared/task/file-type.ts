@@ -12,9 +12,14 @@ const TYPES: Record<string, string> = {
   xml: 'application/xml',
 }
 
+/** Returns the extension of a file in lower case: `html` for `Report.HTML`. Empty if the file has none. */
+export function extensionOf(path: string): string {
+  return /\.(\w+)$/.exec(path)?.[1]?.toLowerCase() ?? ''
+}
+
 /** Undefined for an unknown extension; the file is then sent as `application/octet-stream`. */
 export function fileTypeOf(path: string): string | undefined {
-  const ending = /\.(\w+)$/.exec(path)?.[1]?.toLowerCase() ?? ''
+  const ending = extensionOf(path)
   return Object.hasOwn(TYPES, ending) ? TYPES[ending] : undefined
 }
 

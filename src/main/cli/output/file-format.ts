@@ -1,4 +1,5 @@
 import type { ExportFormat } from '../../../shared/contract/contract.ts'
+import { extensionOf } from '../../../shared/task/file-type.ts'
 
 const FORMAT_OF_EXTENSION = new Map<string, ExportFormat>([
   ['html', 'html'],
@@ -10,12 +11,7 @@ const FORMAT_OF_EXTENSION = new Map<string, ExportFormat>([
   ['hgrm', 'hgrm'],
 ])
 
-/** In lower case and without the dot; empty if the file has none. */
-export function extensionOf(path: string): string {
-  return /\.(\w+)$/.exec(path)?.[1]?.toLowerCase() ?? ''
-}
-
-/** The format that the name of a result file stands for; undefined for an unknown extension. */
+/** Returns the format of a result file from its extension; undefined if the extension is unknown. */
 export function formatOfFile(path: string): ExportFormat | undefined {
   return FORMAT_OF_EXTENSION.get(extensionOf(path))
 }

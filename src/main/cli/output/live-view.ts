@@ -200,7 +200,10 @@ function subject({ run: { spec }, scenarios }: RunView, word: ReturnType<typeof 
     : `${scenarios.length} ${word('scenarios')}`
 }
 
-/** Shortens the view for a low terminal. Empty lines are left out first. The last line stays, because it shows the input. */
+/**
+ * Shortens the view to fit a terminal with few rows. Empty lines are left out first. The last line always stays,
+ * because it shows the keys or the rate that the user is typing.
+ */
 function withinRows(lines: string[], rows: number): string[] {
   if (lines.length <= rows) return lines
   const filled = lines.filter((line) => line !== '')

@@ -119,7 +119,7 @@ function headline(summary: Summary, language: Language, paint: Paint): string {
 /** With fewer iterations, the share of the target rate is distorted by rounding to whole iterations. */
 const MIN_FOR_SHARE = 100
 
-/** The target rate, and how much of it was achieved. Empty for virtual users. */
+/** Returns a text such as `, target 400 req/s (50%)`. Empty if the load has no target rate. */
 function againstTarget(summary: Summary, word: (word: Word) => string): string {
   const { target, achieved } = summary.rate
   if (target === null || target === 0) return ''

@@ -118,8 +118,8 @@ function exhaustion(errors: ErrorTally[]): HealthProblem[] {
 
 /**
  * Estimates a percentile of the event-loop delay from the periods in which the loop was blocked. An event that arrives
- * during a block of B ms waits between 0 and B ms. So the percentile p is the v for which Σ max(0, B − v) = (1 −
- * p)·window.
+ * during a block of B ms waits between 0 and B ms. So the percentile p is the v for which
+ * Σ max(0, B − v) = (1 − p)·window.
  */
 export function delayPercentile(blocksMs: readonly number[], windowMs: number, p = 0.99): number {
   const sorted = [...blocksMs].sort((a, b) => b - a)

@@ -13,7 +13,7 @@ export function userCount({ connections }: ClosedLoad, share: Share): number {
 /**
  * Counts the virtual users of a share that are active at an instant. User i of the whole load is active while `usersAt`
  * is at least i. Users are spread evenly over the shares, like arrivals. So each share always has about its proportion
- * of the active users, and exactly its proportion at the peak.
+ * of the active users, and all of its own users are active at the peak.
  */
 export class ActiveUsers {
   readonly #load: ClosedLoad

@@ -39,7 +39,7 @@ function furtherFor(check: string | null, { path, holder, isConverted }: JsonVal
   return passesIfMissing && holder !== undefined && holder.steps.length > 0 ? [`${formatJsonPath(holder)} is set`] : []
 }
 
-/** Adds extra checks that are needed whether the test expects the condition to be true or false. */
+/** Adds extra checks: `yes` for a test that expects the condition to be true, `no` for one that expects false. */
 export function needing(found: Condition | null, yes: readonly string[], no: readonly string[]): Condition | null {
   return found && { ...found, also: alsoOf(found, { ...found, also: { yes, no } }) }
 }

@@ -17,8 +17,8 @@ import { memberOf } from './script-sandbox.ts'
 import type { Condition, Expectation, JsonValue, ScriptValue } from './script-values.ts'
 
 /**
- * Expectations in the style of Chai, such as `pm.expect(json.id).to.eql(5)` and `pm.response.to.have.status(200)`, as
- * conditions. Each function returns null if a task cannot express the expectation.
+ * Converts Chai assertions, such as `pm.expect(json.id).to.eql(5)` and `pm.response.to.have.status(200)`, to
+ * conditions. Each function returns null if a task cannot express the assertion.
  */
 
 /** Words that expect nothing by themselves. */

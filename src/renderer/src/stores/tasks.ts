@@ -100,8 +100,8 @@ function usedAt(row: TaskRow): number {
 }
 
 /**
- * Returns a function that combines simultaneous changes into one reload; a start causes three changes. A change during
- * a reload causes another one, because the reply may not contain it.
+ * Returns a function that requests a reload. Requests that arrive together, such as the three when a run starts, cause
+ * only one. A request during a reload causes a second one, because the first may have missed the change.
  */
 function reloadOnce(load: () => Promise<void>): () => void {
   let [isStale, isLoading] = [false, false]
