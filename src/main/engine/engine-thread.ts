@@ -29,6 +29,9 @@ const CONNECTS_PER_TURN = 8
 
 const port = parentPort!
 
+// Node provides `performance` through a getter. A plain value saves 1 % of the CPU time of a request.
+Object.defineProperty(globalThis, 'performance', { value: performance, writable: true })
+
 /** The current OAuth 2.0 access token. */
 let token = ''
 
