@@ -1,3 +1,4 @@
+import { binLowMs } from '../results/heat.ts'
 import type { ChartPoint } from '../results/summary.ts'
 import { FEW_FOR_ANY, pooledSeconds } from './pooled-seconds.ts'
 
@@ -243,14 +244,18 @@ export function maxCompleted(points: readonly ChartPoint[]): number {
   return highest
 }
 
+export type RangePoint = Pick<ChartPoint, 'p50' | 'max'> & Partial<Pick<ChartPoint, 'heat'>>
+
 /**
- * Range of the latency axis, ms: from half of the lowest p50, to leave room for the half of the responses below it on
- * the heat map, up to the highest maximum. Null without responses.
+ * Range of the axis of response times, ms: from half of the lowest p50 up to the highest maximum. If the points have
+ * cells of the heat map, the range also includes the lowest cell. Null without responses.
  */
-export function latencyRange(points: readonly Pick<ChartPoint, 'p50' | 'max'>[]): { low: number; high: number } | null {
+export function latencyRange(points: readonly RangePoint[]): { low: number; high: number } | null {
   let low = Infinity
   let high = 0
-  for (const { p50, max } of points) {
+  for (const { p50, max, heat } of points) {
+    const lowestBin = heat?.[0]
+    if (lowestBin !== undefined) low = Math.min(low, binLowMs(lowestBin))
     if (p50 !== null && p50 > 0) low = Math.min(low, p50 / 2)
     if (max !== null) high = Math.max(high, max)
   }

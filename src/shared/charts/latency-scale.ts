@@ -1,5 +1,4 @@
-import type { ChartPoint } from '../results/summary.ts'
-import { latencyRange } from './columns.ts'
+import { latencyRange, type RangePoint } from './columns.ts'
 import { decadeTicks, decadesAround, linearTicks } from './ticks.ts'
 
 /** The vertical axis of latency charts, ms. */
@@ -12,7 +11,7 @@ export interface LatencyScale {
 
 /** The axis shared by the percentile chart and the heat map. `thresholds` (ms) are always within its range. */
 export function latencyScale(
-  points: readonly Pick<ChartPoint, 'p50' | 'max'>[],
+  points: readonly RangePoint[],
   kind: 'log' | 'linear',
   thresholds: readonly number[],
 ): LatencyScale {

@@ -40,8 +40,8 @@ test('error kinds are grouped by cause', () => {
 
 test('percentiles and heat map share one scale that includes the thresholds', () => {
   const scale = latencyScale(seconds, 'log', [2000])
-  expect(scale).toMatchObject({ min: 1, max: 10_000, log: true })
-  expect([heightOn(scale, 0.5), heightOn(scale, 100), heightOn(scale, 1e6)]).toEqual([0, 0.5, 1])
+  expect(scale).toMatchObject({ min: 0.1, max: 10_000, log: true })
+  expect([heightOn(scale, 0.05), heightOn(scale, 10 ** 1.5), heightOn(scale, 1e6)]).toEqual([0, 0.5, 1])
   expect(latencyScale([], 'log', []).ticks).toEqual([1, 10, 100, 1000])
 })
 

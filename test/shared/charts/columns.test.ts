@@ -36,10 +36,15 @@ test('p99 is a dot below 100 responses, and only the maximum is shown below 20',
 })
 
 test('the latency range leaves space below p50', () => {
-  const range = latencyRange(seconds)
+  const range = latencyRange(seconds.map(({ p50, max }) => ({ p50, max })))
   expect(range?.low).toBe(Math.min(...seconds.map(({ p50 }) => p50 ?? Infinity)) / 2)
   expect(range?.high).toBe(Math.max(...seconds.map(({ max }) => max ?? 0)))
   expect(latencyRange([])).toBeNull()
+})
+
+test('the latency range includes fast responses far below p50, such as those from a cache', () => {
+  // 30 responses in the bin that begins at 0.1 ms, and 70 in that at 10 ms.
+  expect(latencyRange([{ p50: 11, max: 13, heat: [8, 30, 24, 70] }])).toEqual({ low: expect.closeTo(0.1), high: 13 })
 })
 
 test('columns are reduced to the width of the chart, keeping extremes and gaps', () => {
