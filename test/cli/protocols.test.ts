@@ -189,7 +189,7 @@ describe('run', () => {
     )
     expect(ended.code, ended.stderr).toBe(0)
     expect(ended.stdout).toMatch(
-      /stream +60 pieces[\s\S]*until the first +p50 [\d.]+ ms[\s\S]*between two +p50 [\d.]+ ms/,
+      /stream +60 chunks[\s\S]*to first chunk +p50 [\d.]+ ms[\s\S]*between chunks +p50 [\d.]+ ms/,
     )
     const task = file(
       'events.yaml',

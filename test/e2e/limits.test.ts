@@ -36,7 +36,7 @@ test('the error limit in the settings stops a failing run, which shows the reaso
       .poll(() => page.getByTestId('verdict').innerText(), TIMEOUT)
       .toContain('100% of the requests in the last five seconds failed, more than the limit of 50%.')
     expect(await page.getByTestId('event-text').allInnerTexts()).toEqual(
-      expect.arrayContaining([expect.stringContaining('100% failed, limit 50%: stopped')]),
+      expect.arrayContaining([expect.stringContaining('stopped: 100% failed, the limit is 50%')]),
     )
   } finally {
     await host.close()

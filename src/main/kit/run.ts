@@ -98,7 +98,7 @@ async function follow(
     signal?.addEventListener('abort', onAbort)
     if (stopped.aborted) stop()
     if (signal?.aborted === true) onAbort()
-    await watch.follow(runId, 'en', {
+    await watch.follow(runId, {
       view: () => undefined,
       // Also catches what an async callback throws.
       point: ({ point }) => void new Promise((resolve) => resolve(onSecond?.(point))).catch(cancel),

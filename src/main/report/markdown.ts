@@ -21,7 +21,7 @@ export function markdownOf(summary: Summary, baseline: Comparison | null, langua
   const { run } = summary
   const outcome = outcomeOf(summary)
   const parts = [
-    `### ${EMOJI[OUTCOME_MARKS[outcome].tone]} ${plain(run.name)}: ${words(`report.${outcome}`)}`,
+    `### ${EMOJI[OUTCOME_MARKS[outcome].tone]} ${plain(run.name)}: ${words(`outcome.${outcome}`)}`,
     plain(translate(language, summary.sentence)),
     `${summary.scenarios === undefined ? code(`${run.method} ${maskUrl(run.target)}`) : words('report.scenarioCount', { count: summary.scenarios.length })}, ${elapsed(run.durationMs)}, ${words('report.run', { id: run.id })}`,
     thresholdRows(summary, words),

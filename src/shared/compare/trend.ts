@@ -47,6 +47,12 @@ export interface TrendChange {
   to: number
 }
 
+/** Whether at least two runs can be compared with each other. Otherwise a trend without changes says nothing. */
+export function hasComparableRuns({ runs }: Trend): boolean {
+  const series = runs.flatMap((run) => (run.series === null ? [] : [run.series]))
+  return new Set(series).size < series.length
+}
+
 const RELEASE_TAGS = ['release', 'version', 'git']
 
 /**

@@ -5,7 +5,7 @@ export const chartText = {
   'chart.target': { en: 'target', 'zh-CN': '目标' },
   'chart.targetRate': { en: 'Target', 'zh-CN': '目标' },
   'chart.service': { en: 'service p99', 'zh-CN': '服务 p99' },
-  'chart.serviceP99': { en: 'Service p99', 'zh-CN': '服务耗时 p99' },
+  'chart.serviceP99': { en: 'Service p99', 'zh-CN': '服务时间 p99' },
   'chart.errors': { en: 'Errors', 'zh-CN': '错误' },
   'chart.users': { en: 'Virtual users', 'zh-CN': '虚拟用户' },
   'chart.usersUpTo': { en: 'dotted: virtual users, up to {n}', 'zh-CN': '点线：虚拟用户，最多 {n} 个' },
@@ -21,12 +21,12 @@ export const chartText = {
     'zh-CN': '请求速率随时间变化。用方向键移动光标。',
   },
   'chart.latencyLabel': {
-    en: 'Latency percentiles over time. Arrow keys move the cursor.',
-    'zh-CN': '延迟分位随时间变化。用方向键移动光标。',
+    en: 'Percentiles of the response time over time. Arrow keys move the cursor.',
+    'zh-CN': '响应时间分位随时间变化。用方向键移动光标。',
   },
   'chart.heatLabel': {
-    en: 'Latency heat map over time. Arrow keys move the cursor.',
-    'zh-CN': '延迟热力图。用方向键移动光标。',
+    en: 'Heat map of response times over time. Arrow keys move the cursor.',
+    'zh-CN': '响应时间热力图。用方向键移动光标。',
   },
   'chart.errorLabel': {
     en: 'Errors per second by type. Arrow keys move the cursor.',

@@ -19,6 +19,19 @@ interface RateFacts extends Pick<Summary, 'steps' | 'metrics'> {
   scenarios?: readonly RateFacts[]
 }
 
+/** With fewer iterations, a single one changes the share of the target rate by more than a percent. */
+const FEW_ITERATIONS = 100
+
+/**
+ * The achieved rate as a share of the target rate, for display. Null without a target rate. Also null if few iterations
+ * were planned and the difference is at most one of them: 20 per minute for 10 s are 3 iterations, which is not 90 %.
+ */
+export function shareOfTarget({ achieved, target }: Summary['rate'], planned: number): number | null {
+  if (target === null || target === 0) return null
+  const share = achieved / target
+  return planned < FEW_ITERATIONS && Math.abs(share - 1) * planned <= 1 ? null : share
+}
+
 /** Requests per second. Summaries of older versions contain the rate of iterations in `requests.perSecond`. */
 export function requestRateOf({ rate, requests, ledger }: Pick<Summary, 'rate' | 'requests' | 'ledger'>): number {
   return requestsPerSecond(rate, requests.sent, ledger)

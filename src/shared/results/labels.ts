@@ -1,4 +1,4 @@
-import { latency, percent, count, shortTick } from '../format.ts'
+import { latency, percent, count, rate } from '../format.ts'
 import type { JudgedThreshold } from './evidence.ts'
 import type { ThresholdResult, RunEvent, ErrorGroup } from './summary.ts'
 import { shownValue } from './threshold-value.ts'
@@ -46,7 +46,7 @@ function limitOf(threshold: Threshold): string {
 }
 
 /**
- * Thresholds on the response time, for the dotted lines in the latency chart.
+ * Thresholds on the response time, for the dotted lines in the chart of response times.
  * @param step the step or transaction that the chart shows. Default: the whole run.
  */
 export function latencyThresholds(
@@ -84,8 +84,8 @@ function plainEventText({ kind, detail }: RunEvent, t: Words<RunTextKey>, nameOf
   switch (kind) {
     case 'rate-changed':
       return detail.from === undefined
-        ? t('event.rateTo', { to: short(detail.to ?? detail.rate) })
-        : t('event.rate', { from: short(detail.from), to: short(detail.to ?? detail.rate) })
+        ? t('event.rateTo', { to: perSecond(detail.to ?? detail.rate) })
+        : t('event.rate', { from: perSecond(detail.from), to: perSecond(detail.to ?? detail.rate) })
     case 'node-joined':
       return t('event.nodeJoined', { node })
     case 'node-lost':
@@ -104,7 +104,7 @@ function plainEventText({ kind, detail }: RunEvent, t: Words<RunTextKey>, nameOf
     case 'gap':
       return t('event.gap', { node })
     case 'deficit':
-      return detail.perSecond === 0 ? t('event.deficitOver') : t('event.deficit', { rate: short(detail.perSecond) })
+      return detail.perSecond === 0 ? t('event.deficitOver') : t('event.deficit', { rate: perSecond(detail.perSecond) })
     case 'overload':
       return t('event.overload', { count: count(Number(detail.count ?? 0)) })
     case 'threshold-crossed':
@@ -131,8 +131,8 @@ function share(part: unknown): string {
   return percent(typeof part === 'number' ? part : null)
 }
 
-function short(rate: unknown): string {
-  return typeof rate === 'number' ? shortTick(rate) : '–'
+function perSecond(value: unknown): string {
+  return typeof value === 'number' ? rate(value, '/s') : '–'
 }
 
 /**

@@ -14,12 +14,19 @@ export const OUTCOME_MARKS = {
   aborted: { mark: '■', tone: 'plain' },
 } as const satisfies Record<Outcome, { mark: string; tone: string }>
 
-/** The verdict of an ended run. Without thresholds the verdict says nothing, so the way the run ended is used. */
-export function outcomeOf(run: Pick<Run, 'status' | 'verdict' | 'sentence'>): Outcome {
-  if (run.status === 'failed') return 'could-not-run'
-  if (run.verdict !== null && run.verdict !== 'no-thresholds') return run.verdict
-  if (run.status === 'aborted') return 'aborted'
-  return endedWithoutResponse(run) ? 'no-response' : 'no-thresholds'
+/** A run, or its short form in the list of tasks. */
+export type ListedRun = Pick<Run, 'status' | 'verdict'> & (Pick<Run, 'sentence'> | { noResponse?: true })
+
+/**
+ * How an ended run is labelled. A run is aborted if its process died or all its nodes stopped responding. Its results
+ * are then incomplete, so its verdict is not used. A run that the user stops is finished, not aborted.
+ */
+export function outcomeOf(run: ListedRun): Outcome {
+  const { status, verdict } = run
+  if (status === 'failed') return 'could-not-run'
+  if (status === 'aborted') return 'aborted'
+  const isUnanswered = 'sentence' in run ? endedWithoutResponse(run) : run.noResponse === true
+  return isUnanswered ? 'no-response' : (verdict ?? 'no-thresholds')
 }
 
 /** Whether a run without thresholds has ended without any response. */

@@ -31,7 +31,7 @@ const MAX_NAMES = 3
  * generators that may have changed the outcome (`doubt.ts`), a target that never responded, too many failures to
  * continue, thresholds.
  * @param allowSaturated gives a verdict even if the generator was saturated.
- * @param stopped the user ended the run early.
+ * @param stopped the run ended before its time.
  */
 export function verdictOf(evidence: Evidence, options: { allowSaturated?: boolean; stopped?: boolean } = {}): Judged {
   const { imbalance, thresholds, scriptFailure = null } = evidence
@@ -65,13 +65,19 @@ export function verdictOf(evidence: Evidence, options: { allowSaturated?: boolea
       }),
       tone: 'bad',
     }
-  if (thresholds.some(({ ok }) => !ok)) return { verdict: 'failed', sentence: failedSentence(evidence), tone: 'bad' }
-  return withHiddenFailures(withoutFailure(evidence, options.stopped === true), evidence)
+  const stopped = options.stopped === true
+  if (thresholds.some(({ ok }) => !ok))
+    return { verdict: 'failed', sentence: withStop(failedSentence(evidence), evidence, stopped), tone: 'bad' }
+  return withHiddenFailures(withoutFailure(evidence, stopped), evidence)
+}
+
+function withStop(sentence: Message, { toMs }: Evidence, stopped: boolean): Message {
+  return stopped ? msg('verdict.stopped', { at: elapsed(toMs), sentence }) : sentence
 }
 
 /** The verdict of a run in which no threshold has failed. */
 function withoutFailure(evidence: Evidence, stopped: boolean): Judged {
-  const { thresholds, toMs } = evidence
+  const { thresholds } = evidence
   if (thresholds.length === 0)
     return {
       verdict: 'no-thresholds',
@@ -81,11 +87,7 @@ function withoutFailure(evidence: Evidence, stopped: boolean): Judged {
   if (fallsShort(evidence))
     return { verdict: 'passed', sentence: shortOfRateText('verdict.passed', evidence), tone: 'warn' }
   const sentence = passedThresholdsText('verdict.passed', thresholds)
-  return {
-    verdict: 'passed',
-    sentence: stopped ? msg('verdict.stopped', { at: elapsed(toMs), sentence }) : sentence,
-    tone: 'ok',
-  }
+  return { verdict: 'passed', sentence: withStop(sentence, evidence, stopped), tone: 'ok' }
 }
 
 /**
@@ -128,8 +130,10 @@ export function verdictAfter(
     ({ ok, value }, i) => ok !== thresholds[i]?.ok || (!ok && value !== thresholds[i].value),
   )
   if (!isChanged) return same
-  if (verdict === 'passed' || sentence.key.startsWith('verdict.failed')) {
-    const after = failed.length > 0 ? failedThresholdsText(failed) : passedThresholdsText('verdict.passed', thresholds)
+  const isStopped = sentence.key === 'verdict.stopped'
+  if (verdict === 'passed' || isStopped || sentence.key.startsWith('verdict.failed')) {
+    const text = failed.length > 0 ? failedThresholdsText(failed) : passedThresholdsText('verdict.passed', thresholds)
+    const after = isStopped ? msg('verdict.stopped', { at: String(sentence.params['at']), sentence: text }) : text
     return { verdict: failed.length > 0 ? 'failed' : 'passed', reason: after.text, sentence: after }
   }
   // A script without responses is judged by its thresholds too, but the sentence does not name them.

@@ -58,10 +58,6 @@ export function withoutDelay(
   // No response is assumed to be faster than the fastest measured one, unless the generators were saturated most of the
   // time.
   const fastestMs = 2 * delay.saturated > counts.planned ? 0 : (statMs(times.service, 'min') ?? 0)
-  const lowestMs = (histogram: Histogram, stat: Stat): number | null => {
-    const ms = statMs(histogram, stat)
-    return ms === null ? null : Math.min(ms, Math.max(fastestMs, minUs(histogram, delay.delays, stat) / 1000))
-  }
   const slow = timed.reduce(
     (sum, { place, ms }) =>
       sum + Math.min(checks[place]?.failed ?? 0, mayHaveBeenWithin(times.response, delay.delays, ms)),
@@ -73,12 +69,9 @@ export function withoutDelay(
   const withHeldBack = (requests: number): number =>
     requests + heldBack * (counts.completed === 0 ? 1 : requests / counts.completed)
   return {
-    responseMs: (stat) => lowestMs(times.response, stat),
-    serviceMs: (stat) => lowestMs(times.service, stat),
-    firstByteMs: (stat) => {
-      const ms = statMs(times.firstByte, stat)
-      return ms === null ? null : Math.min(ms, Math.max(0, minUs(times.firstByte, delay.delays, stat) / 1000))
-    },
+    responseMs: (stat) => lowestMs(times.response, stat, delay.delays, fastestMs),
+    serviceMs: (stat) => lowestMs(times.service, stat, delay.delays, fastestMs),
+    firstByteMs: (stat) => lowestMs(times.firstByte, stat, delay.delays, 0),
     lagMs: (stat) => shown.lagMs(stat),
     errorRate: shown.errorRate === null ? null : Math.max(0, counts.failed - delay.failures - slow) / counts.completed,
     rateOfTarget:
@@ -129,16 +122,18 @@ function stepWithoutDelay(
   { delays, failures }: GeneratorDelay,
 ): Omit<StepFigures, 'requests'> {
   const fastestMs = statMs(service, 'min') ?? 0
-  const lowestMs = (histogram: Histogram, stat: Stat): number | null => {
-    const ms = statMs(histogram, stat)
-    return ms === null ? null : Math.min(ms, Math.max(fastestMs, minUs(histogram, delays, stat, maxRequests) / 1000))
-  }
   const mayHavePassed = failures + Math.min(slow, delays.count)
   return {
-    responseMs: (stat) => lowestMs(response, stat),
-    serviceMs: (stat) => lowestMs(service, stat),
+    responseMs: (stat) => lowestMs(response, stat, delays, fastestMs, maxRequests),
+    serviceMs: (stat) => lowestMs(service, stat, delays, fastestMs, maxRequests),
     errorRate: requests === 0 ? null : Math.max(0, failed - mayHavePassed) / requests,
   }
+}
+
+/** The lowest value that a statistic may have without the delays, ms. It is assumed to be at least `fastestMs`. */
+function lowestMs(shown: Histogram, stat: Stat, delays: Histogram, fastestMs: number, maxRequests = 1): number | null {
+  const ms = statMs(shown, stat)
+  return ms === null ? null : Math.min(ms, Math.max(fastestMs, minUs(shown, delays, stat, maxRequests) / 1000))
 }
 
 /** Measured times in µs. */

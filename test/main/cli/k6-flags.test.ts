@@ -184,7 +184,9 @@ test('a quiet run prints what the script logs, and why it has failed', async () 
     { OF_SYSTEM: 'set', K6_SUMMARY_EXPORT: path('export.json') },
   )
   expect([code, stdout]).toEqual([99, 'avg|p(99)'])
-  expect(stderr).toMatch(/^in setup\n.*in iteration set\nin teardown\niterations was 1, the threshold is .*\n$/)
+  expect(stderr).toMatch(
+    /^in setup\n.*in iteration set\nin teardown\nThe number of iterations was 1, the threshold is .*\n$/,
+  )
   expect(existsSync(path('export.json'))).toBe(true)
 })
 

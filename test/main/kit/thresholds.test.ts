@@ -47,7 +47,7 @@ test('applies thresholds to a step and to a transaction', async () => {
   const summary = await run({ thresholds: ['login: errors < 1%', 'login: p95 < 1m', 'checkout: errors < 1%'] })
   expect(summary).toMatchObject({
     verdict: 'failed',
-    reason: 'checkout: errors was 100%, the threshold is checkout: errors<1%.',
+    reason: 'checkout: The error rate was 100%, the threshold is checkout: errors<1%.',
     thresholds: [
       { expression: 'login: errors<1%', value: 0, ok: true },
       { expression: 'login: p95<60s', ok: true },
@@ -66,7 +66,7 @@ test('counts requests and iterations, and waits until the end for lower limits',
   ]
   const summary = await run({ thresholds, abortOnFail: false })
   expect(summary).toMatchObject({
-    reason: 'iterations was 20, the threshold is iterations>20; 1 more failed.',
+    reason: 'The number of iterations was 20, the threshold is iterations>20; 1 more failed.',
     thresholds: [
       { value: 60, unit: '', ok: true },
       { value: 20, unit: '', ok: true },

@@ -216,11 +216,14 @@ test('rates in the report leave out the warm-up, like the counts that they come 
   expect(text).toContain('>777<')
 })
 
-test('the dots of the rate chart lie on its line, also in a partial last second', () => {
+test('the dots and labels of the rate chart lie on its line, also in a partial last second', () => {
   const short = syntheticSummary(4)
   const points = short.points.map((point) => ({ ...point, target: 100, completed: point.atMs > 3000 ? 50 : 100 }))
   const view = viewReport(packReport(reportInput({ ...short, points, run: { ...short.run, durationMs: 3500 } })))
   const dots = /class="dot accent" d="([^"]*)"/.exec(overTime(view).text)![1]!
   const heights = [...dots.matchAll(/ ([\d.]+)h0/g)].map(([, y]) => y)
   expect(heights).toEqual(Array.from({ length: 4 }, () => heights[0]))
+  const labels = [...overTime(view).text.matchAll(/class="name[^"]*" x="[^"]*" y="([\d.]+)">(?:target|achieved)</g)]
+  // Both lines end at the same height, so the second label is one line below the first.
+  expect(labels.map(([, y]) => Math.round(Number(y) - Number(heights[0])))).toEqual([4, 18])
 })

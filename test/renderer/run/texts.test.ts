@@ -8,7 +8,7 @@ import type { ErrorGroup } from '../../../src/shared/results/summary.ts'
 test('splits the verdict after its first clause, never within a number', () => {
   expect(verdictParts('p99 was 112 ms, the threshold is p99<100ms.')).toEqual({
     lead: 'p99 was 112 ms,',
-    rest: 'the threshold is p99<100ms.',
+    rest: ' the threshold is p99<100ms.',
   })
   expect(verdictParts('It holds 99.7% so far.')).toEqual({ lead: 'It holds 99.7% so far.', rest: '' })
   expect(verdictParts('目前结果不可信：w3 过载。')).toEqual({ lead: '目前结果不可信：', rest: 'w3 过载。' })
@@ -36,8 +36,8 @@ test('never shows a run as stopped while a node still sends', () => {
 
 test('a run without thresholds that got no response is not labelled as finished', () => {
   const labelOf = (key) => runState({ status: 'finished', verdict: 'no-thresholds', sentence: { key, params: {} } })
-  expect(labelOf('verdict.no-response.reason')).toEqual({ shape: '✕', tone: 'bad', key: 'run.noResponse' })
-  expect(labelOf('verdict.done').key).toBe('state.finished')
+  expect(labelOf('verdict.no-response.reason')).toEqual({ shape: '✕', tone: 'bad', key: 'outcome.no-response' })
+  expect(labelOf('verdict.done').key).toBe('outcome.no-thresholds')
 })
 
 function failures(kind: ErrorKind, count: number): ErrorGroup {

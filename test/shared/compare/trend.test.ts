@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { trendChangeText } from '../../../src/shared/compare/trend-text.ts'
-import { TrendBuilder, type Trend } from '../../../src/shared/compare/trend.ts'
+import { hasComparableRuns, TrendBuilder, type Trend } from '../../../src/shared/compare/trend.ts'
 import { trendText } from '../../../src/shared/locales/trend.ts'
 import { wordsIn } from '../../../src/shared/locales/words.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
@@ -28,6 +28,12 @@ const times = (n: number, run: Past): Past[] => Array.from({ length: n }, () => 
 /** Changes of one figure, as `worse r4`. */
 const changes = (trend: Trend, metric = 'p50'): string[] =>
   trend.changes.filter((change) => change.metric === metric).map(({ verdict, since }) => `${verdict} ${since}`)
+
+test('a trend needs two runs with the same load to say anything', () => {
+  expect(hasComparableRuns(trendOf([{}]))).toBe(false)
+  expect(hasComparableRuns(trendOf([{}, { verdict: 'not-trustworthy' }]))).toBe(false)
+  expect(hasComparableRuns(trendOf([{}, {}]))).toBe(true)
+})
 
 test('the first run with a new level is found, and named with its release', () => {
   const trend = trendOf([...times(4, { release: '1.4.1' }), ...times(3, { release: '1.4.2', medianMs: 30 })])

@@ -71,7 +71,8 @@ describe('delay of the generator', () => {
   test('makes the result not trustworthy if a threshold holds only without it', () => {
     expect(summaryOf(['errors<1%', 'p95<50ms'], counts, { problems: [late] })).toMatchObject({
       verdict: 'not-trustworthy',
-      reason: 'Not trustworthy: delays of the load generator may have changed the result of p95<50ms; p95 was 60.0 ms.',
+      reason:
+        'Not trustworthy: delays of the load generator may have changed the result of p95<50ms; the measured value was 60.0 ms.',
     })
     expect(summaryOf(['p95<50ms', 'p50<15ms'], counts)).toMatchObject({ verdict: 'failed' })
     expect(summaryOf(['p95<50ms'], counts, { problems: [{ ...late, others: true }] }).reason).toMatch(

@@ -145,7 +145,7 @@ describe('summarize', () => {
       thresholds: ['errors<1%'],
       each: () => ({ ...good(), errors: [{ kind: 'check', status: 503, message: '503', count: 10 }] }),
     })
-    expect(share.reason).toBe('errors was 10%, the threshold is errors<1%.')
+    expect(share.reason).toBe('The error rate was 10%, the threshold is errors<1%.')
     const none = summaryOf({ thresholds: ['service.p99<1s'], each: () => ({ response: [], dropped: 100 }), seconds: 1 })
     expect(none.verdict).toBe('failed')
   })
@@ -164,6 +164,13 @@ describe('summarize', () => {
     expect(summaryOf({ thresholds: ['errors<1%'], each: good, seconds: 4, meta: { status: 'aborted' } })).toMatchObject(
       { verdict: 'passed', reason: 'Stopped at 00:04. The threshold errors<1% is met.' },
     )
+  })
+
+  it('says that a run with a failed threshold was stopped early', () => {
+    expect(summaryOf({ thresholds: ['p99<1ms'], each: good, seconds: 4, meta: { status: 'aborted' } })).toMatchObject({
+      verdict: 'failed',
+      reason: 'Stopped at 00:04. p99 was 4.21 ms, the threshold is p99<1ms.',
+    })
   })
 
   it('is not trustworthy if a generator without CPU may have affected the result, but passes if the problem had no effect', () => {
@@ -263,7 +270,7 @@ describe('summarize', () => {
       reason: 'The target handled only 70 req/s of 100 req/s; the generator was fast enough. No thresholds were set.',
     })
     expect(summaryOf({ each: slow, thresholds: ['rate>=95%'] }).reason).toBe(
-      'rate was 70%, the threshold is rate>=95%; the target handled only 70 req/s of 100 req/s, the generator was fast enough.',
+      'The achieved rate was 70%, the threshold is rate>=95%; the target handled only 70 req/s of 100 req/s, the generator was fast enough.',
     )
     expect(summaryOf({ each: slow, thresholds: ['errors<1%'] })).toMatchObject({
       verdict: 'passed',

@@ -1,6 +1,6 @@
 import { AppError } from '../../../shared/errors.ts'
 import type { Events, Notice } from '../../../shared/contract/contract.ts'
-import { textOf, type Language, type Text } from '../../../shared/messages/message.ts'
+import { textOf, type Text } from '../../../shared/messages/message.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type { App } from '../../app/app.ts'
 
@@ -50,14 +50,14 @@ export class RunWatch {
    * Resolves when the run has ended and the listener has received all of its events. Throws AppError `store-unavailable`
    * if Redis stays unavailable, and `cannot-start` if the task ends before a master has opened its run.
    */
-  async follow(runId: string, language: Language, listener: RunListener): Promise<void> {
+  async follow(runId: string, listener: RunListener): Promise<void> {
     this.#receive = (update) => this.#deliver(update, runId, listener)
     this.#early.splice(0).forEach(this.#receive)
     this.#stops.push(this.#app.on('notice', (notice) => listener.notice(notice)))
     if (this.#app.address === null) return this.#ended.promise
     const { clusterNotices, startNotices } = await import('../output/notices.ts')
-    const noticeOf = clusterNotices(language)
-    const start = startNotices(language, (notice) => listener.notice(notice))
+    const noticeOf = clusterNotices()
+    const start = startNotices((notice) => listener.notice(notice))
     this.#stops.push(
       () => start.close(),
       this.#app.on('run:changed', (view) => {

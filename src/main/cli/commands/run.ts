@@ -125,7 +125,7 @@ async function runOnce(
       setRate: (rate) => app.api['task.setRate']({ id: taskId, rate }),
       stop,
     })
-    const ended = watch.follow(runId, language, {
+    const ended = watch.follow(runId, {
       view(view) {
         progress.show(view)
         outputs.view(view)

@@ -15,6 +15,7 @@ import { dataDirOf } from '../../config/sources.ts'
 import { downloadSource, isUrl, readSource } from '../input/import-source.ts'
 import { importedFrom, withDataPaths, type ImportFlags as FileFlags } from '../input/imported.ts'
 import { languageOf } from '../output/terminal.ts'
+import { words } from '../output/words.ts'
 
 /** `stampede init`: writes a commented task file. Never overwrites a file. */
 export async function init(file: string): Promise<number> {
@@ -100,18 +101,13 @@ function knownFormat(format: string): ImportInput['format'] {
 
 function printNotes({ spec, taken, skipped }: Imported, { output, lang }: ImportFlags): void {
   const language = languageOf(lang)
+  const word = words(language)
   const print = (line: string): void => void process.stderr.write(`${line}\n`)
   const sentences = taken.map((sentence) => translate(language, sentence)).join(', ')
-  if (language === 'zh-CN') print(`已导入 ${spec.name}：${sentences}。`)
-  else print(`Imported ${spec.name}: ${sentences}.`)
-  if (skipped.length > 0) print(language === 'zh-CN' ? '未导入：' : 'Left out:')
+  print(word('imported', { name: spec.name, what: sentences }))
+  if (skipped.length > 0) print(word('leftOut'))
   for (const { what, sentence } of notesByReason(skipped, language)) print(`  ${what}: ${sentence}`)
-  if (output !== undefined)
-    print(
-      language === 'zh-CN'
-        ? `已写入 ${output}。运行：stampede run ${output}`
-        : `Wrote ${output}. Run it: stampede run ${output}`,
-    )
+  if (output !== undefined) print(word('wrote', { file: output }))
 }
 
 /**

@@ -1,5 +1,11 @@
 import { trendChangeText, trendValue } from '../../../shared/compare/trend-text.ts'
-import { TREND_METRICS, type Trend, type TrendMetric, type TrendRun } from '../../../shared/compare/trend.ts'
+import {
+  hasComparableRuns,
+  TREND_METRICS,
+  type Trend,
+  type TrendMetric,
+  type TrendRun,
+} from '../../../shared/compare/trend.ts'
 import { metricName } from '../../../shared/compare/change-text.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { trendText } from '../../../shared/locales/trend.ts'
@@ -61,7 +67,7 @@ function view(found: Trend, task: string, { lang, color = true }: TrendFlags): s
       const text = visible(trendChangeText(change, found, ({ id }) => words('trend.run', { run: shortId(id) }), words))
       return ` ${paint(change.verdict === 'worse' ? 'red' : 'green', `${MARKS[change.verdict]} ${text}`)}`
     }),
-    ...(found.changes.length === 0 ? [` ${words('trend.allSteady')}`] : []),
+    ...(found.changes.length === 0 ? [` ${words(hasComparableRuns(found) ? 'trend.allSteady' : 'trend.single')}`] : []),
     ...(others.length === 0 ? [] : [` ${OTHER} ${words('trend.other')}`]),
     '',
   ].join('\n')}\n`

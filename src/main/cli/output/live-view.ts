@@ -2,6 +2,7 @@ import { translate } from '../../../shared/locales/translate.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import type { Notice } from '../../../shared/contract/contract.ts'
 import { count, elapsed, latency, percent, rate } from '../../../shared/format.ts'
+import { shareOfTarget } from '../../../shared/results/iterations.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import { thresholdValue } from '../../../shared/results/labels.ts'
 import type { JudgedThreshold } from '../../../shared/results/evidence.ts'
@@ -118,10 +119,11 @@ export class LiveView {
             ? word('starting')
             : word('running')
     const unit = rateUnit(view.run.spec)
+    const share = shareOfTarget({ achieved: recent.achievedRate, target: recent.targetRate }, recent.planned)
     const goal =
       recent.targetRate === null
         ? ''
-        : `  ${word('of')} ${rate(recent.targetRate, unit)}  ${recent.targetRate > 0 ? percent(recent.achievedRate / recent.targetRate) : ''}`
+        : `  ${word('of')} ${rate(recent.targetRate, unit)}  ${share === null ? '' : percent(share)}`
     const label = (text: string): string => paint('dim', pad(text, LABEL_WIDTH))
     const times = `${elapsed(view.elapsedMs)}${view.plannedMs === null ? '' : ` / ${elapsed(view.plannedMs)}`}`
     const barWidth = Math.max(8, this.#columns() - 32)
@@ -138,7 +140,7 @@ export class LiveView {
         20,
       )}`,
       ...(recent.requestRate === undefined ? [] : [` ${label(word('requests'))}${rate(recent.requestRate)}`]),
-      ` ${label(word('latency'))}${pad(`p50 ${latency(recent.p50)}  p95 ${latency(recent.p95)}  p99 ${latency(recent.p99)}`, 44)} ${sparkline(
+      ` ${label(word('response'))}${pad(`p50 ${latency(recent.p50)}  p95 ${latency(recent.p95)}  p99 ${latency(recent.p99)}`, 44)} ${sparkline(
         this.#points.map((point) => point.p99),
         20,
       )}`,
@@ -171,7 +173,7 @@ export class LiveView {
       const now = last?.nodes.find((node) => node.id === id)
       const state =
         lostAtMs !== null
-          ? paint('red', `✕ ${word('lost')} ${elapsed(lostAtMs)}`)
+          ? paint('red', `✕ ${word('nodeLost')} ${elapsed(lostAtMs)}`)
           : now === undefined
             ? '–'
             : `${rate(now.started, rateUnit(view.run.spec))}  cpu ${Math.round(now.cpuPercent)}%  ${word('lag')} ${latency(now.lagP99)}`
@@ -197,7 +199,7 @@ export class LiveView {
 function subject({ run: { spec }, scenarios }: RunView, word: ReturnType<typeof words>): string {
   return scenarios === undefined
     ? `${spec.request.method} ${spec.request.url}`
-    : `${scenarios.length} ${word('scenarios')}`
+    : word('scenarioCount', { n: scenarios.length })
 }
 
 /**

@@ -11,8 +11,8 @@ import type { Distribution, Summary } from '../../../shared/results/summary.ts'
 import { displayWidth, fit, nameWidth, pad, painter } from './terminal.ts'
 import { causeOf, eventLine, isPrinted, words, type Word } from './words.ts'
 import { busyUsers } from '../../../shared/results/busy-users.ts'
-import { rateUnitOf, requestRateOf } from '../../../shared/results/iterations.ts'
-import { OUTCOME_MARKS, outcomeOf, type Outcome } from '../../../shared/results/outcome.ts'
+import { rateUnitOf, requestRateOf, shareOfTarget } from '../../../shared/results/iterations.ts'
+import { OUTCOME_MARKS, outcomeOf } from '../../../shared/results/outcome.ts'
 import { metricText } from '../../../shared/results/metric-text.ts'
 import { thresholdValue } from '../../../shared/results/labels.ts'
 import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
@@ -43,7 +43,7 @@ export function renderSummary(
     row(
       'requests',
       pad(count(summary.requests.sent), 14),
-      `${rate(requestRateOf(summary))} ${word('mean')}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}`,
+      `${word('mean', { rate: rate(requestRateOf(summary)) })}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}`,
     ),
     ...(summary.requests.resent === undefined
       ? []
@@ -55,7 +55,7 @@ export function renderSummary(
           row(
             '',
             pad('', 14),
-            `${rate(summary.rate.achieved, 'iter/s')} ${word('mean')}${againstTarget(summary, word)}`,
+            `${word('mean', { rate: rate(summary.rate.achieved, 'iter/s') })}${againstTarget(summary, word)}`,
           ),
         ]),
     row(
@@ -68,7 +68,7 @@ export function renderSummary(
       ? []
       : [
           '',
-          row('latency', paint('dim', summary.run.model === 'open' ? word('responseNote') : word('closedNote'))),
+          row('times', paint('dim', word(summary.run.model === 'open' ? 'openNote' : 'closedNote'))),
           ...distribution(summary, word, paint, against),
         ]),
     ...(baseline?.warnings ?? []).map((warning) => row('', paint('yellow', '▲ '), translate(language, warning))),
@@ -93,41 +93,28 @@ export function renderSummary(
 }
 
 /** What the run has sent. */
-function subject({ run, scenarios }: Summary, word: (word: Word) => string): string {
-  return scenarios === undefined ? `${run.method} ${run.target}` : `${scenarios.length} ${word('scenarios')}`
-}
-
-const HEADLINES: Record<Outcome, Word> = {
-  passed: 'PASSED',
-  failed: 'FAILED',
-  'could-not-run': 'FAILED',
-  'no-response': 'NO_RESPONSE',
-  'not-trustworthy': 'UNTRUSTED',
-  'no-thresholds': 'FINISHED',
-  aborted: 'ABORTED',
+function subject({ run, scenarios }: Summary, word: Words<Word>): string {
+  return scenarios === undefined ? `${run.method} ${run.target}` : word('scenarioCount', { n: scenarios.length })
 }
 
 function headline(summary: Summary, language: Language, paint: Paint): string {
   const outcome = outcomeOf(summary)
   const { mark, tone } = OUTCOME_MARKS[outcome]
-  const label = words(language)(HEADLINES[outcome])
+  const label = wordsIn(language, runText)(`outcome.${outcome}`).toUpperCase()
   // Some sentences begin with the label, because they also stand alone.
   const text = translate(language, summary.sentence).replace(new RegExp(`^${label}(: |：)`, 'i'), '')
   return ` ${paint(STATE_STYLES[tone], `${mark} ${label}`)}   ${text}`
 }
 
-/** With fewer iterations, the share of the target rate is distorted by rounding to whole iterations. */
-const MIN_FOR_SHARE = 100
-
 /** Returns a text such as `, target 400 req/s (50%)`. Empty if the load has no target rate. */
-function againstTarget(summary: Summary, word: (word: Word) => string): string {
-  const { target, achieved } = summary.rate
+function againstTarget(summary: Summary, word: Words<Word>): string {
+  const { target } = summary.rate
   if (target === null || target === 0) return ''
-  const share = summary.ledger.planned < MIN_FOR_SHARE ? '' : ` (${percent(achieved / target)})`
-  return `, ${word('target')} ${rate(target, rateUnitOf(summary))}${share}`
+  const share = shareOfTarget(summary.rate, summary.ledger.planned)
+  return `${word('ofTarget', { rate: rate(target, rateUnitOf(summary)) })}${share === null ? '' : ` (${percent(share)})`}`
 }
 
-function ledger({ ledger: entry, imbalance }: Summary, word: (word: Word) => string): string {
+function ledger({ ledger: entry, imbalance }: Summary, word: Words<Word>): string {
   const parts: [Word, number][] = [
     ['planned', entry.planned],
     ['started', entry.started],
@@ -168,17 +155,23 @@ interface Baseline {
  */
 function distribution(
   { responseTime, serviceTime }: Summary,
-  word: (word: Word) => string,
+  word: Words<Word>,
   paint: Paint,
   against: Baseline | null,
 ): string[] {
-  const base = against === null ? '' : `  ${word('baseline')} ${against.baseline.runs[0]?.id.slice(-8) ?? ''}`
-  const head = `   ${' '.repeat(12)}${pad('', 8)}${pad(word('latency'), 14)}${paint('dim', `${pad(`${word('service')} (${word('serviceNote')})`, against === null ? 0 : 34)}${base}`)}`
+  const line = (name: string, response: string, service: string, change: string): string =>
+    `   ${pad('', 12)}${pad(name, 8)}${pad(response, 16)}${paint('dim', pad(service, change === '' ? 0 : 16))}${change}`
+  const base =
+    against === null ? '' : paint('dim', `${word('baseline')} ${against.baseline.runs[0]?.id.slice(-8) ?? ''}`)
   return [
-    head,
-    ...ROWS.map(
-      (name) =>
-        `   ${' '.repeat(12)}${pad(name, 8)}${pad(latency(responseTime[name]), 14)}${paint('dim', pad(latency(serviceTime[name]), against === null ? 0 : 36))}${against === null ? '' : changeOf(name, against, paint)}`,
+    line('', word('responseTime'), word('serviceTime'), base),
+    ...ROWS.map((name) =>
+      line(
+        name,
+        latency(responseTime[name]),
+        latency(serviceTime[name]),
+        against === null ? '' : changeOf(name, against, paint),
+      ),
     ),
   ]
 }
@@ -191,23 +184,23 @@ function changeOf(name: (typeof ROWS)[number], { baseline, words }: Baseline, pa
   return now.verdict === 'worse' ? paint('red', text) : now.verdict === 'better' ? paint('green', text) : text
 }
 
-/** For streamed responses: the number of pieces, the time until the first one, and the time between two. */
-function streamRows({ stream }: Summary, row: Row, word: (word: Word) => string): string[] {
+/** For streamed responses: the number of chunks, the time until the first one, and the time between two. */
+function streamRows({ stream }: Summary, row: Row, word: Words<Word>): string[] {
   if (stream === undefined) return []
   const times = (distribution: Distribution): string =>
     (['p50', 'p95', 'p99', 'max'] as const).map((name) => `${name} ${latency(distribution[name])}`).join('  ')
   return [
     '',
-    row('stream', pad(`${count(stream.chunks)} ${word('pieces')}`, 22)),
-    row('', pad(word('firstPiece'), 22), times(stream.firstChunk)),
-    row('', pad(word('gapOfPieces'), 22), times(stream.gap)),
+    row('stream', pad(word('chunks', { n: count(stream.chunks) }), 22)),
+    row('', pad(word('firstChunk'), 22), times(stream.firstChunk)),
+    row('', pad(word('betweenChunks'), 22), times(stream.gap)),
   ]
 }
 
 type Row = (label: Word | '', ...cells: string[]) => string
 
 /** One row per step, if there are several, and below them one per transaction. */
-function stepRows(steps: Summary['steps'], row: Row, word: (word: Word) => string, paint: Paint): string[] {
+function stepRows(steps: Summary['steps'], row: Row, word: Words<Word>, paint: Paint): string[] {
   if (steps.length < 2) return []
   const width = nameWidth(steps)
   const cells = (name: string, requests: string, failed: string, p50: string, p99: string, service: string): string =>
@@ -283,7 +276,7 @@ function busyUserRows(summary: Summary, spec: Pick<TaskSpec, 'data'>, row: Row, 
   return busy === null ? [] : [row('', wordsIn(language, runText)('run.busyUsers', { ...busy })), '']
 }
 
-function thresholdRows(summary: Summary, row: Row, word: (word: Word) => string, paint: Paint): string[] {
+function thresholdRows(summary: Summary, row: Row, word: Words<Word>, paint: Paint): string[] {
   const thresholds = allThresholds(summary)
   const width = expressionWidth(thresholds.map(shownThreshold))
   return thresholds.map((threshold, index) => {
@@ -341,7 +334,7 @@ function generatorLines(summary: Summary, language: Language, paint: Paint): str
 const NAME_WIDTH = 20
 
 /** One row per node, for a run on several nodes: `w1  50%  2,500 started  cpu 31%  lag 0.4 ms`. */
-export function nodeRows({ nodes }: Summary, word: (word: Word) => string): string[] {
+export function nodeRows({ nodes }: Summary, word: Words<Word>): string[] {
   if (nodes.length < 2) return []
   return nodes.map(({ name, share, started, cpuPercent, loopLagMsP99, lostAtMs }) =>
     [
@@ -350,7 +343,7 @@ export function nodeRows({ nodes }: Summary, word: (word: Word) => string): stri
       pad(`${word('started')} ${count(started)}`, 20),
       lostAtMs === null
         ? `cpu ${Math.round(cpuPercent)}%  ${word('loopLag')} ${latency(loopLagMsP99)}`
-        : `✕ ${word('lost')} ${elapsed(lostAtMs)}`,
+        : `✕ ${word('nodeLost')} ${elapsed(lostAtMs)}`,
     ].join(''),
   )
 }

@@ -101,14 +101,13 @@ export function linePath(
   heightOf: (value: number) => number,
 ): string {
   let path = ''
-  let pen = 'M'
+  let lastY: string | null = null
   xs.forEach((ms, i) => {
     const value = column[i] ?? null
-    if (value === null) pen = 'M'
-    else {
-      path += `${pen}${px(xOf(ms))} ${px(yOf(heightOf(value)))}`
-      pen = 'L'
-    }
+    const [x, y] = [px(xOf(ms)), value === null ? null : px(yOf(heightOf(value)))]
+    // `H`, a horizontal line, keeps the file small.
+    if (y !== null) path += y === lastY ? `H${x}` : `${lastY === null ? 'M' : 'L'}${x} ${y}`
+    lastY = y
   })
   return path
 }
@@ -125,7 +124,7 @@ export function areaPath(
     .split('M')
     .filter((piece) => piece !== '')
     .map((piece) => {
-      const corners = piece.split('L')
+      const corners = piece.split(/[LH]/)
       const [first, last] = [corners[0]?.split(' ')[0], corners.at(-1)?.split(' ')[0]]
       return `M${piece}L${last} ${foot}L${first} ${foot}Z`
     })

@@ -48,8 +48,8 @@ export function rateChart(scene: ChartScene): Markup {
 }
 
 /** If both lines end at about the same height, the labels are placed below each other. */
-function endLabels(plot: Plot, { seconds, words }: ChartScene, peak: number, open: boolean): Markup {
-  const last = seconds.findLast(({ atMs }) => atMs <= plot.toMs + 1)
+function endLabels(plot: Plot, { seconds, spanMs, endMs, words }: ChartScene, peak: number, open: boolean): Markup {
+  const last = untilEnd(seconds, spanMs, endMs).findLast(({ atMs }) => atMs <= plot.toMs + 1)
   const target = plot.yOf((last?.target ?? 0) / peak)
   const achieved = plot.yOf((last?.completed ?? 0) / peak)
   const x = plot.box.left + plot.box.width + 6

@@ -2,7 +2,7 @@ import { changeText, metricName, metricValue } from '../../../shared/compare/cha
 import type { ComparedMetric, Comparison } from '../../../shared/compare/compare.ts'
 import { METRICS } from '../../../shared/compare/metrics.ts'
 import { bytes, bytesPerSecond, count, countShort, elapsed, latency, percent, rate } from '../../../shared/format.ts'
-import { rateUnitOf, requestRateOf } from '../../../shared/results/iterations.ts'
+import { rateUnitOf, requestRateOf, shareOfTarget } from '../../../shared/results/iterations.ts'
 import type { JudgedThreshold } from '../../../shared/results/evidence.ts'
 import { OUTCOME_MARKS, outcomeOf } from '../../../shared/results/outcome.ts'
 import { answersOf } from '../../../shared/results/answers.ts'
@@ -40,13 +40,13 @@ export function head(view: ReportView): Markup {
 export function verdictMark(scenario: Pick<Summary, 'status' | 'verdict' | 'sentence'>, words: ReportWords): Markup {
   const outcome = outcomeOf(scenario)
   const { mark, tone } = OUTCOME_MARKS[outcome]
-  return html`<span class="mark ${tone}" role="img" aria-label="${words(`report.${outcome}`)}">${mark}</span>`
+  return html`<span class="mark ${tone}" role="img" aria-label="${words(`outcome.${outcome}`)}">${mark}</span>`
 }
 
 function verdict({ data: { summary }, language, words, sentence }: ReportView): Markup {
   const outcome = outcomeOf(summary)
   const { mark, tone } = OUTCOME_MARKS[outcome]
-  return html`<section class="verdict ${tone}" aria-labelledby="verdict"><h2 id="verdict"><span aria-hidden="true">${mark}</span> ${words(`report.${outcome}`)}</h2><p>${[sentence(summary.sentence), ...sentences(summary, words)].join(language === 'zh-CN' ? '' : ' ')}</p></section>`
+  return html`<section class="verdict ${tone}" aria-labelledby="verdict"><h2 id="verdict"><span aria-hidden="true">${mark}</span> ${words(`outcome.${outcome}`)}</h2><p>${[sentence(summary.sentence), ...sentences(summary, words)].join(language === 'zh-CN' ? '' : ' ')}</p></section>`
 }
 
 /** Additional sentences: since when a threshold failed, what was sent, and whether the result can be trusted. */
@@ -91,10 +91,13 @@ export function tiles({ data: { summary }, seconds: points, words }: ReportView)
   const answered = ledger.completed > 0
   const seconds = measuredMs({ run, points }) / 1000
   const unit = rateUnitOf(summary)
+  const share = shareOfTarget(summary.rate, ledger.planned)
   const planned =
     target === null || target === 0
       ? words('report.requests', { count: count(summary.requests.sent) })
-      : words('report.ofTarget', { percent: percent(achieved / target), target: rate(target, unit) })
+      : share === null
+        ? `${words('tile.target')} ${rate(target, unit)}`
+        : words('report.ofTarget', { percent: percent(share), target: rate(target, unit) })
   const ofTarget = unit === 'req/s' ? planned : `${planned}, ${rate(requestRateOf(summary))}`
   return html`<dl class="tiles">
     ${tile(words('report.meanRate'), 'accent', answered ? rate(achieved, unit) : '–', ofTarget)}

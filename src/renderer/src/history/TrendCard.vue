@@ -2,7 +2,13 @@
 import { computed, ref, shallowRef, watch } from 'vue'
 import { metricName } from '../../../shared/compare/change-text.ts'
 import { trendChangeText } from '../../../shared/compare/trend-text.ts'
-import { TREND_METRICS, type Trend, type TrendMetric, type TrendRun } from '../../../shared/compare/trend.ts'
+import {
+  hasComparableRuns,
+  TREND_METRICS,
+  type Trend,
+  type TrendMetric,
+  type TrendRun,
+} from '../../../shared/compare/trend.ts'
 import type { RunFilter } from '../../../shared/results/run-filter.ts'
 import CardBox from '../components/CardBox.vue'
 import SegmentedControl from '../components/SegmentedControl.vue'
@@ -82,7 +88,9 @@ const changes = computed(() => {
         }}</RouterLink>
       </li>
     </ul>
-    <p v-else data-testid="trend-changes">{{ t('trend.steady', { metric: metricName(metric, t) }) }}</p>
+    <p v-else data-testid="trend-changes">
+      {{ hasComparableRuns(trend) ? t('trend.steady', { metric: metricName(metric, t) }) : t('trend.single') }}
+    </p>
     <TrendChart :trend="trend" :metric="metric" />
   </CardBox>
 </template>

@@ -81,6 +81,8 @@ export function useHistoryFilter() {
   return { task, verdict, span, tag, text, options, filter, only, isNarrow, clear }
 }
 
+const VERDICTS: readonly Verdict[] = ['passed', 'failed', 'not-trustworthy', 'no-thresholds']
+
 /** Limit for the tasks in the filter, which lists the newest. The search field finds the runs of the others. */
 const MAX_TASKS = 100
 
@@ -97,10 +99,7 @@ function useFilterOptions(selectedTask: () => string, selectedTag: () => string,
       tasks: [{ value: 'all', label: t('history.all') }, ...names.map((name) => ({ value: `=${name}`, label: name }))],
       verdicts: [
         { value: 'all' as const, label: t('history.anyResult') },
-        { value: 'passed' as const, label: t('state.passed') },
-        { value: 'failed' as const, label: t('state.failed') },
-        { value: 'not-trustworthy' as const, label: t('state.notTrustworthy') },
-        { value: 'no-thresholds' as const, label: t('state.finished') },
+        ...VERDICTS.map((value) => ({ value, label: t(`outcome.${value}`) })),
       ],
       spans: [
         { value: 'any' as const, label: t('history.anyTime') },

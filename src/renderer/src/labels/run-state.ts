@@ -1,10 +1,8 @@
 import type { Change } from '../../../shared/compare/compare.ts'
-import type { TaskRow } from '../../../shared/contract/contract.ts'
 import { answersOf } from '../../../shared/results/answers.ts'
-import { endedWithoutResponse } from '../../../shared/results/outcome.ts'
-import type { Run, RunView } from '../../../shared/results/run.ts'
+import { OUTCOME_MARKS, outcomeOf, type ListedRun, type Outcome } from '../../../shared/results/outcome.ts'
+import type { RunView } from '../../../shared/results/run.ts'
 import type { TaskStatus } from '../../../shared/task/task.ts'
-import type { Verdict } from '../../../shared/results/summary.ts'
 import type { TextKey } from '../locales/index.ts'
 
 export type Tone = 'ok' | 'bad' | 'warn' | 'pending' | 'plain'
@@ -15,13 +13,6 @@ export interface StateLabel {
   tone: Tone
   key: TextKey
   params?: Record<string, number>
-}
-
-const VERDICTS: Record<Verdict, StateLabel> = {
-  passed: { shape: '✓', tone: 'ok', key: 'state.passed' },
-  failed: { shape: '✕', tone: 'bad', key: 'state.failed' },
-  'no-thresholds': { shape: '■', tone: 'plain', key: 'state.finished' },
-  'not-trustworthy': { shape: '▲', tone: 'warn', key: 'state.notTrustworthy' },
 }
 
 /** Labels while nodes have not yet confirmed a command. */
@@ -39,11 +30,8 @@ export const CHANGES: Record<Change, { mark: string; tone: string }> = {
   'not-judged': { mark: '', tone: 'dim' },
 }
 
-/** A run, or its short form in the list of tasks. */
-type RunOutcome = Pick<Run, 'status' | 'verdict' | 'sentence'> | TaskRow['recent'][number]
-
 /** Returns the label of a run in a list. */
-export function runState(run: RunOutcome): StateLabel {
+export function runState(run: ListedRun): StateLabel {
   switch (run.status) {
     case 'starting':
       return { shape: '◐', tone: 'pending', key: 'state.starting' }
@@ -52,17 +40,15 @@ export function runState(run: RunOutcome): StateLabel {
     case 'stopping':
       return { shape: '◐', tone: 'pending', key: 'state.stopping' }
     case 'failed':
-      return { shape: '✕', tone: 'bad', key: 'state.couldNotRun' }
     case 'aborted':
-      return { shape: '■', tone: 'plain', key: 'state.aborted' }
     case 'finished':
-      return finishedState(run)
+      return outcomeLabel(outcomeOf(run))
   }
 }
 
-function finishedState(run: RunOutcome): StateLabel {
-  const isUnanswered = 'sentence' in run ? endedWithoutResponse(run) : run.noResponse === true
-  return isUnanswered ? { shape: '✕', tone: 'bad', key: 'run.noResponse' } : VERDICTS[run.verdict ?? 'no-thresholds']
+export function outcomeLabel(outcome: Outcome): StateLabel {
+  const { mark, tone } = OUTCOME_MARKS[outcome]
+  return { shape: mark, tone, key: `outcome.${outcome}` }
 }
 
 /** Returns the label of the open run, with the number of nodes that have not confirmed the last command yet. */
@@ -80,7 +66,7 @@ export function viewState(view: RunView): StateLabel {
 }
 
 /** Returns the label of a task: its state, or the result of its last run if it is not running. */
-export function taskState(status: TaskStatus, last: RunOutcome | undefined): StateLabel {
+export function taskState(status: TaskStatus, last: ListedRun | undefined): StateLabel {
   if (status === 'pending-run') return { shape: '◐', tone: 'pending', key: 'state.starting' }
   if (status === 'running') return { shape: '●', tone: 'ok', key: 'state.running' }
   if (status === 'pending-rate-change') return { shape: '◐', tone: 'pending', key: 'state.changingRate' }

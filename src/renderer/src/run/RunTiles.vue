@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { targetAt } from '../../../shared/charts/plan-line.ts'
 import { count, countShort, elapsed, latency, latencyAbout, percent, rate, rateNumber } from '../../../shared/format.ts'
+import { shareOfTarget } from '../../../shared/results/iterations.ts'
 import type { RunTotals, RunView } from '../../../shared/results/run.ts'
 import type { Stretch } from '../../../shared/results/stretch.ts'
 import { rateUnit } from '../../../shared/task/steps.ts'
@@ -13,7 +14,7 @@ import { usersOf } from './scenarios/scenario-view.ts'
 
 /**
  * The key figures: of the last 5 s during a run, of the whole run afterwards, or of the time range that the charts are
- * zoomed to (`stretch`). A rate is always shown with its target, and a latency with its percentile. `scenario`: the
+ * zoomed to (`stretch`). A rate is always shown with its target, and a response time with its percentile. `scenario`: the
  * name of the scenario, if the view covers only one.
  */
 const props = defineProps<{ view: RunView; stretch: Stretch | null; scenario: string | null }>()
@@ -32,10 +33,7 @@ const hasPlan = computed(() => props.view.plan.length > 0)
 /** Only some scenarios have a target rate. */
 const isMixed = computed(() => !hasPlan.value && ratePlan(props.view).length > 0)
 const figures = computed(() => (props.stretch === null ? ofRun(props.view) : ofStretch(props.stretch)))
-const ofTarget = computed(() => {
-  const { target, achieved } = figures.value.rates
-  return target === null || target === 0 ? null : achieved / target
-})
+const ofTarget = computed(() => figures.value.ofTarget)
 const isShort = computed(() => ofTarget.value !== null && ofTarget.value < ENOUGH)
 /**
  * Requests per second, if an iteration can send several. While the target rate is met, this replaces the percentage of
@@ -56,7 +54,7 @@ function ofRun(view: RunView) {
     title: span,
     span,
     achieved: rateNumber(now.completed === 0 ? null : now.achievedRate),
-    rates: { achieved: now.achievedRate, target: now.targetRate },
+    ofTarget: shareOfTarget({ achieved: now.achievedRate, target: now.targetRate }, now.planned),
     requests: now.requestRate,
     // Before the first second is complete, the target comes from the plan.
     target: rateNumber(now.planned === 0 ? targetAt(view.plan, view.elapsedMs) : now.targetRate),
@@ -80,11 +78,12 @@ function ofStretch(stretch: Stretch): ReturnType<typeof ofRun> {
   const time = (ms: number | null): string => (stretch.exact ? latency(ms) : latencyAbout(ms))
   // A single second and a value of 0 are exact.
   const upperBound = (value: number | null, text: string): string => (stretch.exact || !value ? text : `≤ ${text}`)
+  const planned = (stretch.targetRate * (stretch.toMs - stretch.fromMs)) / 1000
   return {
     title: t('tile.stretch'),
     span: `${elapsed(stretch.fromMs)} – ${elapsed(stretch.toMs)}`,
     achieved: rateNumber(stretch.achievedRate),
-    rates: { achieved: stretch.achievedRate, target: stretch.targetRate },
+    ofTarget: shareOfTarget({ achieved: stretch.achievedRate, target: stretch.targetRate }, planned),
     requests: stretch.requestRate,
     target: rateNumber(stretch.targetRate),
     p50: time(stretch.p50),
@@ -116,7 +115,7 @@ function ofStretch(stretch: Stretch): ReturnType<typeof ofRun> {
     >
       <template v-if="hasPlan">
         <b>{{ t('tile.target') }} {{ figures.target }}</b
-        ><template v-if="requests === null || isShort">
+        ><template v-if="ofTarget !== null && (requests === null || isShort)">
           · <span :class="{ warn: isShort }">{{ percent(ofTarget) }}</span></template
         >
       </template>

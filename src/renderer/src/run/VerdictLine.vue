@@ -9,7 +9,7 @@ import { MARKS, thresholdChips } from '../labels/threshold-chips.ts'
 
 /** The verdict of the run and its reason, in one sentence, followed by the thresholds. */
 const props = defineProps<{ view: RunView }>()
-const { t, sentenceText, sentences, language } = useText()
+const { t, sentenceText, sentences } = useText()
 const ICONS: Record<RunView['tone'], IconName> = {
   ok: 'ok',
   bad: 'bad',
@@ -32,7 +32,7 @@ const chips = computed(() => thresholdChips(props.view.thresholds, t))
 <template>
   <section class="verdict" :class="view.tone" :aria-label="t('run.verdict')" data-testid="verdict">
     <AppIcon :name="ICONS[view.tone]" :size="18" class="icon" />
-    <p aria-live="polite"><b>{{ parts.lead }}</b>{{ language === 'zh-CN' ? '' : ' ' }}<span>{{ parts.rest }}</span></p>
+    <p aria-live="polite"><b>{{ parts.lead }}</b><span>{{ parts.rest }}</span></p>
     <ul v-if="chips.length > 0" :aria-label="t('run.thresholds')">
       <li v-for="chip in chips" :key="chip.key" :class="chip.state" :title="chip.since">
         <i :aria-label="t(`threshold.${chip.state}`)" role="img">{{ MARKS[chip.state] }}</i>{{ chip.label }}

@@ -3,9 +3,9 @@
  * space, so that figures such as 99.7 stay whole; a full-width mark needs none.
  */
 export function verdictParts(sentence: string): { lead: string; rest: string } {
-  const match = /^(.*?(?:[:.;,](?=\s)|[：。；，]))\s*(.*)$/s.exec(sentence)
+  const match = /^(.*?(?:[:.;,](?=\s)|[：。；，]))(.*)$/s.exec(sentence)
   const [, lead = sentence, rest = ''] = match ?? []
-  return rest === '' ? { lead: sentence, rest: '' } : { lead, rest }
+  return rest.trim() === '' ? { lead: sentence, rest: '' } : { lead, rest }
 }
 
 /**

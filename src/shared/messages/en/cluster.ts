@@ -94,6 +94,12 @@ export const cluster = {
   'node.waitForFormer': 'Waiting until the previous process of this node has ended, 12 s at most.',
   'sentinel.masterDown': 'The master {name} cannot be reached from this sentinel.',
   'sentinel.masterStuck': 'The master {name} renews its lease, but makes no progress.',
+  'notice.cutOff': '{address} does not respond. Workers that cannot reach it either stop sending in {time}.',
+  'notice.masterLost': 'The master does not respond. The load continues while a new master is elected.',
+  'notice.namedMasterLost': 'The master {name} does not respond. The load continues while a new master is elected.',
+  'notice.recovered': 'The cluster works again. Its master is {name}.',
+  'notice.reconnected': 'The cluster works again. Its master is not elected yet.',
+  'notice.waiting': 'Waiting until these nodes are ready: {names}{more}.',
 } as const
 
 export const msg = messagesOf({ ...common, ...cluster })

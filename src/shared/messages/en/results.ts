@@ -10,6 +10,12 @@ export const results = {
   'verdict.passed.one': 'The threshold {expression} is met.',
   'verdict.passed.bound':
     'The thresholds are met, but the target handled only {achieved} of {target}; the generator was fast enough.',
+  'figure.errors': '{of}The error rate',
+  'figure.rate': '{of}The achieved rate',
+  'figure.checks': '{of}The share of passed checks',
+  'figure.requests': '{of}The number of requests',
+  'figure.iterations': '{of}The number of iterations',
+  'figure.dropped': '{of}The number of dropped iterations',
   'verdict.failed': '{name} was {value}, the threshold is {expression}.',
   'verdict.failed.more': '{name} was {value}, the threshold is {expression}; {n} more failed.',
   'verdict.failed.unmeasured': 'Nothing was measured for the threshold {expression}.',
@@ -68,9 +74,9 @@ export const results = {
   'verdict.unsent':
     'Not trustworthy: at least {part} of the load was sent too late or not at all; the generator could not keep the rate.',
   'verdict.doubt':
-    'Not trustworthy: delays of the load generator may have changed the result of {expression}; {name} was {value}.',
+    'Not trustworthy: delays of the load generator may have changed the result of {expression}; the measured value was {value}.',
   'verdict.doubt.others':
-    'Not trustworthy: delays of the load generator may have changed the result of {expression}; {name} was {value}. Other programs used the CPU of {node}: end them, or send from another machine.',
+    'Not trustworthy: delays of the load generator may have changed the result of {expression}; the measured value was {value}. Other programs used the CPU of {node}: end them, or send from another machine.',
   'verdict.doubt.figure': 'Not trustworthy: {name} was {value}, of which {delay} may be the generator’s own delay.',
   'verdict.doubt.figure.others':
     'Not trustworthy: {name} was {value}, of which {delay} may be the generator’s own delay. Other programs used the CPU of {node}: end them, or send from another machine.',
@@ -102,7 +108,7 @@ export const results = {
     'Only {achieved} of {target} are reached, because a node allows only {iterations} iterations in progress. If the target can handle more at once, raise its --node-max-in-flight.',
   'live.passing': 'All {n} thresholds are met so far.',
   'live.passing.one': 'The threshold {expression} is met so far.',
-  'live.failing': '{expression} has not been met since {since}; {name} is now {value}.',
+  'live.failing': '{expression} has not been met since {since}; the value is now {value}.',
   'live.pending': 'Running. {n} thresholds are not reached yet.',
   'live.pending.one': 'Running. {name} is {value} so far, the threshold is {expression}.',
   'live.running': 'Running. No thresholds are set.',

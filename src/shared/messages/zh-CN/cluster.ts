@@ -84,4 +84,10 @@ export const cluster: Record<keyof typeof english, string> = {
   'node.waitForFormer': '正在等待本节点的前一进程确认消失，最多 12 秒。',
   'sentinel.masterDown': '从此哨兵看，主节点{name}已下线。',
   'sentinel.masterStuck': '主节点{name}仍在续租，但没有进展。',
+  'notice.cutOff': '{address} 无响应。同样无法连接它的工作节点将在 {time} 后停止发送。',
+  'notice.masterLost': '主节点无响应。正在选举新的主节点，负载继续。',
+  'notice.namedMasterLost': '主节点 {name} 无响应。正在选举新的主节点，负载继续。',
+  'notice.recovered': '集群已恢复，主节点为 {name}。',
+  'notice.reconnected': '集群已恢复，尚未选出主节点。',
+  'notice.waiting': '正在等待这些节点就绪：{names}{more}。',
 }

@@ -39,9 +39,12 @@ export function decisiveThresholds(scenarios: readonly JudgedScenario[]): Judged
     .flatMap(({ name, thresholds }) => thresholds.map((threshold) => ({ ...threshold, scenario: name })))
 }
 
-/** The key of a sentence, without the remarks that follow it. */
+/** Keys of the sentences that add a remark to another one. */
+const WITH_REMARK: ReadonlySet<string> = new Set(['verdict.timeouts', 'verdict.remark', 'verdict.stopped'])
+
+/** The key of a sentence, without its remarks. */
 function mainKeyOf({ key, messages }: MessageData): string {
-  const main = key === 'verdict.timeouts' || key === 'verdict.remark' ? messages?.['sentence'] : undefined
+  const main = WITH_REMARK.has(key) ? messages?.['sentence'] : undefined
   return main === undefined ? key : mainKeyOf(main)
 }
 

@@ -23,7 +23,7 @@ function follow(
     api: { 'run.summary': () => summary((performance.now() - from) / 60_000), 'task.get': async () => task },
   } as unknown as App
   const listener = { view: vi.fn(), point: vi.fn(), notice: vi.fn() }
-  const ended = new RunWatch(app, 'task').follow('run', 'en', listener).then(
+  const ended = new RunWatch(app, 'task').follow('run', listener).then(
     () => 'ended',
     (error: Error) => error.message,
   )

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest'
 import { clusterNotices } from '../../../../src/main/cli/output/notices.ts'
+import '../../../../src/shared/locales/load-chinese.ts'
+import { translate } from '../../../../src/shared/locales/translate.ts'
 import type { ClusterView } from '../../../../src/shared/contract/contract.ts'
 
 const LED: ClusterView = {
@@ -19,8 +21,10 @@ const LED: ClusterView = {
   sentinelCommand: null,
 }
 const textsOf = (views: ClusterView[], language: 'en' | 'zh-CN' = 'en'): unknown[] => {
-  const news = clusterNotices(language)
-  return views.map(news).flatMap((notice) => (notice === null ? [] : [[notice.level, notice.sentence.params['text']]]))
+  const news = clusterNotices()
+  return views
+    .map(news)
+    .flatMap((notice) => (notice === null ? [] : [[notice.level, translate(language, notice.sentence)]]))
 }
 
 test('prints nothing while the cluster is healthy, or when the master changes within seconds', () => {
@@ -49,6 +53,6 @@ test('reports a lost master, an unreachable Redis and each recovery once', () =>
 
 test('reports in Chinese', () => {
   expect(textsOf([{ ...LED, connected: false, workersStopInMs: 8000 }], 'zh-CN')).toEqual([
-    ['warn', 'redis://10.0.0.5:6379 无应答。同样得不到应答的工作节点将在 00:08 后自行停止。'],
+    ['warn', 'redis://10.0.0.5:6379 无响应。同样无法连接它的工作节点将在 00:08 后停止发送。'],
   ])
 })

@@ -25,7 +25,7 @@ test('the summary in the terminal has a row for each scenario, and names it at i
   expect(text).toMatch(/buy +10\/10 req\/s +100 +0 +500 ms +500 ms\n/)
   expect(text).toMatch(/✓ browse: p99<20ms +10\.0 ms\n/)
   expect(text).toMatch(/✕ buy: p95<100ms +500 ms\n/)
-  expect(renderSummary(summary, 'zh-CN', false)).toContain('2 场景')
+  expect(renderSummary(summary, 'zh-CN', false)).toContain('2 个场景')
 })
 
 test('the progress has a line for each scenario that sends', () => {

@@ -34,6 +34,14 @@ test('the summary compares the achieved rate with the target rate, also if every
   expect(rows.join('\n')).toContain('5 req/s mean, target 10 req/s (50%)')
 })
 
+test.each([
+  [3, { target: 0.333, achieved: 0.3 }, '0.3 req/s mean, target 0.33 req/s\n'],
+  [50, { target: 10, achieved: 5 }, '5 req/s mean, target 10 req/s (50%)\n'],
+])('a run of %i iterations shows the share of the target rate only if more than one is missing', (n, rate, text) => {
+  const ledger = { ...summary.ledger, planned: n, started: n, completed: n }
+  expect(rowsOf({ requests: { ...summary.requests, sent: n }, ledger, rate }).join('\n')).toContain(text)
+})
+
 test('the summary says if the same user was signed in several times when errors occurred', () => {
   const errors = [
     { kind: 'check' as const, status: 401, message: 'status 401', count: 3, firstAtMs: 1000, samples: [] },

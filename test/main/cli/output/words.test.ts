@@ -14,16 +14,16 @@ const events: RunEvent[] = [
 
 test('eventLine describes a cluster event in a few words with its time', () => {
   expect(events.map((event) => eventLine(event, 'en'))).toEqual([
-    '00:01 rate from 100/s to 200/s',
+    '00:01 rate 100/s → 200/s',
     '00:05 w4 lost',
-    '00:06 its load moved to w1, w2',
-    '01:02 w2 is master, epoch 8, after 3.40 s',
-    '01:03 no node can execute 50/s',
+    '00:06 load of w4 moved to w1, w2',
+    '01:02 w2 is master, after 3.40 s',
+    '01:03 no node can take 50/s',
   ])
   expect(events.slice(1, 4).map((event) => eventLine(event, 'zh-CN'))).toEqual([
-    '00:05 w4 失联',
-    '00:06 负载已移交 w1, w2',
-    '01:02 w2 成为主节点，任期 8，历时 3.40 s',
+    '00:05 w4 离线',
+    '00:06 w4 的负载移至 w1, w2',
+    '01:02 w2 成为主节点，历时 3.40 s',
   ])
 })
 

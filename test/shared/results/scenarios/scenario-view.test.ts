@@ -76,7 +76,7 @@ describe('viewOfScenarios', () => {
     run.states[1]!.aggregate.end(3000)
     expect(viewOfScenarios(run.run, run.results, viewsOf(run), [])).toMatchObject({
       tone: 'bad',
-      sentence: { text: 'buy: requests was 30, the threshold is buy: requests>1000.' },
+      sentence: { text: 'buy: The number of requests was 30, the threshold is buy: requests>1000.' },
     })
   })
 

@@ -43,7 +43,7 @@ onMounted(() => {
     card.value?.$el.querySelector('button')?.focus()
 })
 
-/** `p99 latency`, `login: errors`. An unknown metric is shown as written. */
+/** `p99 response time`, `login: errors`. An unknown metric is shown as written. */
 function metricLabel(written: string): string {
   const { step, name: metric } = splitMetric(written)
   return `${step}${labelOf(metric)}`
