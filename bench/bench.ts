@@ -17,7 +17,7 @@ import { stall } from './groups/stall.ts'
 import { start } from './groups/start.ts'
 import { chooseCores, describeMachine, idleNoise } from './machine.ts'
 import { formatNoise } from './noise.ts'
-import { HELP, isComplete, parseOptions, type GroupName, type Options } from './options.ts'
+import { HELP, isComplete, parseOptions, shownCommand, type GroupName, type Options } from './options.ts'
 import { haveNeeded } from './peers/programs.ts'
 import { markdownOf, rowLine, updatedMarkdown, type GroupResult } from './report.ts'
 import { emptyRow, outcomeOf, type Outcome, type Row } from './row.ts'
@@ -89,7 +89,7 @@ function write(options: Options, results: GroupResult[]): void {
   const path = options.out ?? inRepository(isComplete(options) || options.update ? 'docs' : '.bench', 'benchmarks.md')
   const measured = results.filter(({ rows }) => rows.length > 0)
   const machine = describeMachine(chooseCores())
-  const command = ['npm run bench --', ...process.argv.slice(2)].join(' ').replace(/ --$/, '')
+  const command = shownCommand(process.argv.slice(2))
   mkdirSync(dirname(path), { recursive: true })
   writeFileSync(
     path,

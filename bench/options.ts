@@ -84,3 +84,9 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
 export function isComplete({ groups, quick }: Options): boolean {
   return groups.length === GROUPS.length && !quick
 }
+
+/** The command as the page of results shows it. Absolute paths differ between machines, so only their last part is kept. */
+export function shownCommand(argv: readonly string[]): string {
+  const words = argv.map((word) => word.replace(/^(--[\w-]+=)?\/.*?([^/]+)\/?$/, '$1../$2'))
+  return words.length === 0 ? 'npm run bench' : `npm run bench -- ${words.join(' ')}`
+}

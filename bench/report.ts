@@ -117,9 +117,11 @@ function tableLine(row: Row): string {
     unit === '' || !Number.isFinite(value) ? formatFigure(value) : `${formatFigure(value)} ${unit}`
   const range = spread.n === 0 ? '–' : `${formatFigure(spread.min)} – ${formatFigure(spread.max)}`
   const outcome = outcomeOf(row)
-  const remarks = [quiet ? '' : 'busy machine', discarded > 0 ? `${discarded} loud rounds discarded` : '', note].filter(
-    (remark) => remark !== '',
-  )
+  const remarks = [
+    quiet ? '' : 'busy machine',
+    discarded > 0 ? `${discarded} disturbed rounds discarded` : '',
+    note,
+  ].filter((remark) => remark !== '')
   return `| ${[what, goal === null ? '' : `≤ ${withUnit(goal)}`, withUnit(spread.median), range, spread.n, outcome === 'not met' ? '**not met**' : outcome, remarks.join('; ')].join(' | ')} |`
 }
 

@@ -57,7 +57,7 @@ class LightWorker {
     this.#info.work = this.#report()
     const { manifest } = await this.#cluster.heartbeat(this.#info, this.#applied)
     if (manifest !== null) this.#applyManifest(manifest)
-    await this.#tellSeconds()
+    await this.#reportSeconds()
   }
 
   #applyManifest({ epoch, revision, assignments }: Manifest): void {
@@ -83,7 +83,7 @@ class LightWorker {
     ]
   }
 
-  async #tellSeconds(): Promise<void> {
+  async #reportSeconds(): Promise<void> {
     const assignment = this.#assignment
     if (assignment === null || assignment.startAt === 0 || assignment.load.model === 'closed') return
     const { runId, startAt, load } = assignment

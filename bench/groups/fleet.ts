@@ -115,7 +115,7 @@ function rowsOf(workers: number, windows: Second[], goals: boolean, costs: Scrip
     windows.map((window) => (100 * of(window)) / window.master.wallSeconds)
   const shown = windows.flatMap(({ master }) => master.shownAfterMs)
   const { totals } = windows.at(-1)?.master as MasterFigures
-  const note = `${windows.reduce((all, { master }) => all + master.points, 0)} seconds shown in ${windows.length} s; ${totals.planned - totals.started - totals.dropped} arrivals unaccounted for${workers > MAX_WHOLE ? '; workers reduced to what they say' : ''}`
+  const note = `${windows.reduce((all, { master }) => all + master.points, 0)} seconds shown in ${windows.length} s; ${totals.planned - totals.started - totals.dropped} arrivals missing in the counts${workers > MAX_WHOLE ? '; simplified workers that only send heartbeats and samples' : ''}`
   return [
     plainRow(
       `${what}: master`,
@@ -136,7 +136,7 @@ function rowsOf(workers: number, windows: Second[], goals: boolean, costs: Scrip
       null,
       windows.map(({ master }) => master.memoryMb),
     ),
-    plainRow(`${what}: from the end of a second to its being shown`, 'ms', null, shown),
+    plainRow(`${what}: delay until a second is shown`, 'ms', null, shown),
     ...(costs === null
       ? []
       : [

@@ -40,7 +40,7 @@ async function held(bench: Bench, what: string, scheme: string, target: string):
   const perConnection = (run: Idle | undefined): number => (run === undefined ? NaN : run.addedKb / run.connections)
   return [
     rowOf(name, 'KB', null, rounds, ([run]) => perConnection(run)),
-    rowOf(`100,000 of them, on paper: ${what}s`, 'MB', null, rounds, ([run]) => (perConnection(run) * 100_000) / 1024),
+    rowOf(`extrapolated to 100,000: ${what}s`, 'MB', null, rounds, ([run]) => (perConnection(run) * 100_000) / 1024),
   ]
 }
 

@@ -98,7 +98,7 @@ async function webSocket(bench: Bench): Promise<Row[]> {
     )
     return rowsOf('WebSocket', rounds, [
       ['ws', 0.5],
-      ['the same bytes, nothing understood', null],
+      ['the same bytes without parsing', null],
     ])
   } finally {
     await end(server)

@@ -23,13 +23,13 @@ export async function stall(bench: Bench): Promise<Row[]> {
     return [
       ...(['p95', 'p99', 'max'] as const).flatMap((stat) => [
         rowOf(
-          `response time ${stat}, truth ${TRUTH[stat]} ms`,
+          `response time ${stat}, true value ${TRUTH[stat]} ms`,
           'ms',
           null,
           rounds,
           ([run]) => run?.summary.responseTime[stat] ?? NaN,
         ),
-        rowOf(`response time ${stat}: off the truth`, '%', 10, rounds, ([run]) =>
+        rowOf(`response time ${stat}: deviation from the true value`, '%', 10, rounds, ([run]) =>
           percentOff(run?.summary.responseTime[stat] ?? NaN, TRUTH[stat]),
         ),
       ]),

@@ -68,7 +68,7 @@ async function memoryFlatOut(bench: Bench): Promise<Row> {
   const seconds = bench.options.quick ? 3 : 10
   const rounds = await roundsOfOurs(bench, ['-c', String(CONNECTIONS)], seconds, noProbe)
   return rowOf(
-    `peak RSS of a run with ${CONNECTIONS} connections flat out`,
+    `peak RSS of a run with ${CONNECTIONS} virtual users`,
     'MB',
     110,
     rounds,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { GROUPS, isComplete, parseOptions } from '../../bench/options.ts'
+import { GROUPS, isComplete, parseOptions, shownCommand } from '../../bench/options.ts'
 
 describe('parseOptions', () => {
   test('without arguments, measures all groups and writes the page of the docs', () => {
@@ -28,4 +28,12 @@ describe('parseOptions', () => {
     expect(() => parseOptions(['cpus'])).toThrow('no group "cpus"')
     expect(() => parseOptions(['--fast'])).toThrow('--fast')
   })
+})
+
+test.each([
+  [[], 'npm run bench'],
+  [['cpu', '--against', '/home/ada/builds/00ce4e2/'], 'npm run bench -- cpu --against ../00ce4e2'],
+  [['--against=/old', '--out', 'a/b.md'], 'npm run bench -- --against=../old --out a/b.md'],
+])('the page shows the arguments %j without absolute paths', (argv, command) => {
+  expect(shownCommand(argv)).toBe(command)
 })
