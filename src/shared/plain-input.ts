@@ -27,7 +27,7 @@ export function plainInput(input: unknown): PlainInput {
         msg('input.keepDataInFiles'),
       )
     if (depth > MAX_DEPTH)
-      throw refusal(shorten(path), msg('input.tooDeep', { most: MAX_DEPTH }), msg('input.fourLevels'))
+      throw refusal(shorten(path), msg('input.tooDeep', { most: MAX_DEPTH }), msg('input.nestLess'))
     if (Array.isArray(value)) return value.map((item: unknown, index) => copy(item, `${path}[${index}]`, depth + 1))
     if (!isPlain(value)) throw refusal(path, msg('input.notPlain'), msg('input.writeJsonOrYaml'))
     return copyObject(value, path, (item, at) => copy(item, at, depth + 1))

@@ -174,7 +174,7 @@ describe.concurrent('commands on a cluster', () => {
       /^1 load node at redis:\/\/127\.0\.0\.1:\d+\. desk is master \(epoch \d+\)\. 1 sentinel; start 2 more\.\n/,
     )
     expect(table).toMatch(
-      / Name +Role +State +CPU +Memory +Loop lag +RTT +Load +Prio +Version\n desk +master\+worker +[●▲] (ok|hot) /,
+      / Name +Role +State +CPU +Memory +Loop lag +RTT +Load +Prio +Version\n desk +master\+worker +[●▲] (ok|overloaded) /,
     )
     expect(table).toMatch(/ w1 +worker +✕ silent /)
     expect(table).not.toContain('\u001b')

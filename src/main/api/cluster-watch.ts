@@ -192,7 +192,7 @@ export class ClusterWatch {
     return this.#lease !== null && this.#seenAt(now) - this.#renewedAt < UNRENEWED_MS
   }
 
-  /** Without a connection, silence is measured up to the last response. */
+  /** The instant up to which the silence of nodes is measured: now, or the last response if there is no connection. */
   #seenAt(now: number): number {
     return this.#connected ? now : (this.#answeredAt ?? now)
   }

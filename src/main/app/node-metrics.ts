@@ -34,7 +34,7 @@ export function infoMetric({ name, version }: Pick<NodeInfo, 'name' | 'version'>
 
 /** Counts the results that a node has delivered to its cluster since it started, without warm-ups. */
 export class DeliveredResults {
-  /** To be used by the node. */
+  /** The cluster state that the node must use, so that its calls are counted. */
   readonly cluster: ClusterState
   readonly #totals: Record<Count, number> = {
     planned: 0,

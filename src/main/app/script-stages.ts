@@ -7,7 +7,7 @@ import type { TaskSpec } from '../../shared/task/task.ts'
 import type { CalledScript, StageResults } from '../engine/script/call-script.ts'
 import { NO_RESULTS, type Stages } from './stage-results.ts'
 
-/** As in k6. */
+/** Time limits for `setup()`, `teardown()` and `handleSummary()`, the same as in k6. */
 const STAGE_LIMIT_MS = 60_000
 const SUMMARY_LIMIT_MS = 120_000
 

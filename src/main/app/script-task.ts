@@ -21,7 +21,7 @@ import { divideThresholds, joinThresholds } from './scenario-thresholds.ts'
 
 type Fields = Record<string, unknown>
 
-/** As in k6. */
+/** The default timeout of a request in k6. */
 const TIMEOUT = '60s'
 /** Options that change what k6 sends, but have no effect here. */
 const WITHOUT_EFFECT = [

@@ -57,7 +57,7 @@ function mergedMetrics(summary: Summary, { setup, teardown }: Stages): MetricTot
     const ofRun = talliesOf(summary, name)
     if (ofRun === null) continue
     const named = ({ metrics }: StageResults): MetricTally[] => metrics.filter((metric) => metric.name === name)
-    // With equal times, the last value of a gauge is the one that is added last.
+    // All gauges get the same time, so the value that is added last is the one that is kept.
     const metrics = [...named(setup), ...ofRun, ...named(teardown)]
     totals.addAll({ metrics: metrics.map((metric) => (metric.type === 'gauge' ? { ...metric, atMs: 0 } : metric)) })
   }

@@ -13,7 +13,7 @@ import type { Point, RunEvent, Summary } from '../../shared/results/summary.ts'
  * arrive, so polling is needed as well.
  */
 export interface ClusterState {
-  /** Sends this node's state, and returns in the same step everything that it has to follow. */
+  /** Sends the state of this node. The reply contains all of its current instructions. */
   heartbeat(info: NodeInfo, applied: Applied): Promise<HeartbeatReply>
   /**
    * Claims a node id for this process, before its first heartbeat. Returns null if the id is granted, and otherwise the
@@ -160,11 +160,12 @@ export interface NotAcquired {
 
 /** Everything that a new master needs to continue. */
 export interface Snapshot {
-  /** The epoch before this one; 0: none, or the data is lost. */
+  /** The previous epoch; 0 if there was none, or if the data is lost. */
   epoch: number
   revision: number
   manifests: Manifest[]
   aggregates: { runId: string; revision: number; cursor: string; state: string }[]
+  /** The last heartbeat of each node. */
   heard: LastHeartbeat[]
 }
 
@@ -189,7 +190,7 @@ export interface Poll {
 
 export interface Commit {
   expectRevision: number
-  /** Must be new for every attempt, also if the result of the last one is unknown. */
+  /** Must be new for every attempt, even if it is unknown whether the last one succeeded. */
   revision: number
   manifests: Manifest[]
   /** Lost nodes to remove. Each must still have this boot and heartbeat number, otherwise nothing is written. */
@@ -213,7 +214,7 @@ export interface AggregateCommit {
   events: RunEvent[]
   /** What all screens of the cluster show of the run. */
   view: RunView
-  /** The result without points, with the last commit of a run. */
+  /** The result without its points. Set only in the last commit of a run. */
   summary: Summary | null
 }
 
@@ -224,7 +225,7 @@ export interface LiveRun {
   summary: Summary | null
 }
 
-/** Result of an operation that needs a lease: `fenced` if the lease no longer holds the mastership. */
+/** The result of an operation that needs the master's lease; `fenced` if that lease is no longer valid. */
 export type Guarded<T = 'done'> =
   | { ok: true; value: T }
   | { ok: false; fenced: { epoch: number; nodeId: string } | null }
@@ -251,8 +252,8 @@ export interface SentinelState {
    */
   stand(sentinelId: string, claimed: number, epoch: number): Promise<{ term: number } | null>
   /**
-   * Votes for the candidate of this term. A second vote changes nothing. Returns the number of votes; null if the term
-   * is over.
+   * Votes for the candidate of this term. A second vote changes nothing. Returns the number of votes, or null if the
+   * term is over.
    */
   vote(sentinelId: string, term: number): Promise<number | null>
   /**
@@ -266,7 +267,10 @@ export interface SentinelState {
   elections(): Promise<ElectionRecord[]>
 }
 
-/** The nodes that may become master now, each 2 s after the one before. Valid until one does, at most 8 s. */
+/**
+ * The nodes that may become master now. Each gets its turn 2 s after the one before. The election ends when one of them
+ * is master, or after 8 s.
+ */
 export interface Election {
   deputies: string[]
   /** Cluster clock, ms since the epoch. */
@@ -333,7 +337,7 @@ export interface ElectionRecord extends Translatable {
   reason?: string
 }
 
-/** The durations named in the comments on the sentinels above, ms. */
+/** The durations that the comments on `SentinelState` mention, ms. */
 export const SENTINEL_TIMES = {
   opinion: 3000,
   candidacy: 1500,
@@ -342,7 +346,10 @@ export const SENTINEL_TIMES = {
   alive: 5000,
   registered: 600_000,
 } as const
-/** How many nodes of an election are stored with reasons, best first. A record of a thousand nodes would be too big. */
+/**
+ * How many nodes of an election are stored with the reasons for their rank. A record of a thousand nodes would be too
+ * big.
+ */
 export const KEPT_CONSIDERED = 50
 /** How many elections are kept. */
 export const KEPT_ELECTIONS = 100

@@ -45,7 +45,7 @@ export function claimNodeId(dataDir: string, kind: 'node' | 'sentinel', options:
         }
     }
   } catch {
-    // folder full or not writable: the node gets a new id at its next start
+    // The folder is full or not writable, so the node gets a new id at its next start.
   }
   return { id: ulid(now()), release: () => undefined, renew: () => ulid(now()) }
 }

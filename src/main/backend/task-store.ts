@@ -96,8 +96,8 @@ export interface LocalTaskStore extends TaskStore {
 /** The store that all machines of a cluster share. */
 export interface ClusterTaskStore extends TaskStore {
   /**
-   * Removes a task for good, also one that is deleted already, and masks the secrets in its runs. Throws `conflict` while
-   * the task runs.
+   * Permanently removes a task, even one that is already deleted, and masks the secrets in its runs. Throws `conflict`
+   * while the task runs.
    */
   discard(id: string): Promise<void>
 }

@@ -50,7 +50,7 @@ export interface NodeConfig {
   strategy: (typeof STRATEGIES)[number]
 }
 
-/** The cluster from the settings. It is used as a whole, or not at all. */
+/** The cluster that is saved in the settings. Either all of its fields are used, or none. */
 export interface StoredCluster {
   address: string
   namespace: string

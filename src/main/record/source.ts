@@ -30,9 +30,9 @@ export interface Source {
 /** A text that is searched for in responses. */
 export interface Searched {
   text: string
-  /** Of the request that sends it. */
+  /** The path of the request that sends the value. */
   path: string
-  /** Only a token may be matched without a fitting name next to it. */
+  /** Whether the value looks like a token. Other values are only matched if a fitting name stands next to them. */
   isToken: boolean
   /** The texts that the user has entered and that are new each time. */
   entered: readonly string[]

@@ -124,7 +124,7 @@ const COLUMNS = [
   'requests',
 ] as const satisfies readonly (keyof Point)[]
 
-/** These follow for each scenario, such as `p99 (browse)`. */
+/** The figures that are repeated for each scenario, such as `p99 (browse)`. */
 const OF_SCENARIO = [
   'planned',
   'completed',

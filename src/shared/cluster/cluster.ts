@@ -13,7 +13,7 @@ export type Role = 'auto' | 'worker' | 'sentinel'
 export interface NodeInfo {
   id: string
   name: string
-  /** Random for each start of the process, so that a restarted node does not obey an old manifest. */
+  /** Random for each start of the process, so that a restarted node does not follow an old manifest. */
   boot: string
   /**
    * When this process started, by the clock of its machine, ms since the epoch. If two processes use the same node id,
@@ -54,7 +54,7 @@ export interface NodeInfo {
    * current instructions.
    */
   parked: boolean
-  /** Highest epoch that this node has ever obeyed. It ignores masters with a lower one. */
+  /** The highest epoch that this node has ever followed. It ignores masters with a lower one. */
   maxEpoch: number
   /** The runs that this node takes part in. */
   work: WorkReport[]
@@ -127,8 +127,8 @@ export interface Assignment {
    */
   shareFromMs: number
   /**
-   * Not an order to the node: arrivals that it may still execute under an earlier assignment. The next master needs
-   * this information.
+   * Arrivals that the node may still execute under an earlier assignment. This is information for the next master; the
+   * node ignores it.
    */
   former?: Share
   /**
@@ -143,7 +143,9 @@ export interface Assignment {
   stopAtMs: number | null
 }
 
-/** Desired state of one node. Always complete, so that a missed manifest does no harm; a node obeys only newer ones. */
+/**
+ * Desired state of one node. It is always complete, so a missed manifest does no harm. A node applies only newer ones.
+ */
 export interface Manifest {
   nodeId: string
   boot: string

@@ -15,7 +15,7 @@ export type UserRange = Pick<UserProgress, 'first' | 'end'>
 /** A closed load that ends after a number of iterations. */
 type CountedLoad = ClosedLoad & { requests: number }
 
-/** More iterations than a virtual user can execute in a millisecond, even on loopback. */
+/** An upper bound for the iterations that a virtual user executes in a millisecond, even on loopback. */
 const MAX_ROUNDS_PER_MS = 64
 
 export function isCounted(load: LoadPlan): load is CountedLoad {

@@ -20,7 +20,7 @@ export interface MessageData {
   key: string
   /** Values by name. For a value that is itself a message, this is its English text. */
   params: Record<string, string | number>
-  /** Those values that are messages. */
+  /** The values of `params` that are messages themselves, so that they can be translated too. */
   messages?: Record<string, MessageData>
 }
 

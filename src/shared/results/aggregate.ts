@@ -465,7 +465,7 @@ export class RunAggregate implements MeasuredRun {
     return this.#next
   }
 
-  /** For the results of several runs together: what the results of this run are computed from. */
+  /** The measurements behind the results of this run. They are merged with those of other scenarios. */
   measured(): Measured {
     return {
       total: this.#total,

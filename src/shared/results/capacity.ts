@@ -111,7 +111,7 @@ export interface CapacityHold {
   runId: string
   /** Null while it is running, and if it was stopped. */
   outcome: HoldOutcome | null
-  /** Reason of its verdict; null while it is running. */
+  /** The reason for the verdict at this rate; null while it is being measured. */
   sentence: MessageData | null
   achievedRate: number | null
   /** Percentiles of the response time, ms. */

@@ -10,7 +10,7 @@ export const MAX_NAMES = 100
 export class FoundNames {
   readonly steps: FoundStep[] = []
   readonly checks: string[] = []
-  /** At least one tally contained names, so the results are those of a script. */
+  /** Whether any tally contained names. If so, these are the results of a script. */
   isUsed = false
   readonly #requests: Places
   readonly #groups: Places

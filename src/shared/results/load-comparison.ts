@@ -38,7 +38,7 @@ export class LoadComparison {
   readonly #missingUsers: MissingUsers | null
   #reported: number
   /**
-   * The latest consecutive closed seconds in which more was executed than was due: the first of them and the number of
+   * The latest series of closed seconds in which more was executed than was due: its first second, and the number of
    * excess arrivals.
    */
   #overSince: SavedComparison['overSince']

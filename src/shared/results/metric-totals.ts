@@ -58,7 +58,7 @@ export class MetricTotals {
     }
   }
 
-  /** Adds times that a histogram contains. `kind`: a trend of times. */
+  /** Adds the times of a histogram to a metric. `kind` must be a trend of times. */
   addTimes(kind: MetricKind, times: Histogram): void {
     const metric = this.#metrics.get(kind.name) ?? this.#add(kind)
     metric?.values?.mergeTimes(times)

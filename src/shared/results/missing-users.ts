@@ -67,7 +67,7 @@ export class MissingUsers {
     return { planned: this.#planned, reported: this.#reported, open: [...this.#open], next: this.#next, until }
   }
 
-  /** The sample may have come late, so seconds that are already closed are taken out again. */
+  /** The sample may have come late, so seconds that were already compared are removed from the totals. */
   #endAt(second: number): void {
     for (let closed = second; closed < this.#next; closed++) this.#planned -= this.#plannedIn(closed)
     this.#until = second

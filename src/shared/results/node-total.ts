@@ -15,7 +15,7 @@ export interface NodeTotal {
   loopLagMs: number
   /** Some of its seconds are missing for good. */
   gap: boolean
-  /** Its last sample has arrived. */
+  /** Whether the last sample of the node has arrived. */
   ended: boolean
   /** When the node was given up, in ms since the start of the run; null if it was not, or has returned. */
   lostAtMs: number | null

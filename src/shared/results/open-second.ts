@@ -25,7 +25,7 @@ export interface SecondTimes {
   response: Histogram
   service: Histogram
   lag: Histogram
-  /** May have more elements than the task has steps, left from an earlier second. */
+  /** Can be longer than the task's list of steps, because the array is reused from an earlier second. */
   steps: StepTotal[]
 }
 

@@ -5,8 +5,8 @@ import type { Point } from './summary.ts'
 /** A limit is reported only if it held iterations back for more than this share of the run. */
 const MIN_SHARE = 0.05
 /**
- * The connection limit counts as reached from this share on, because it is divided among nodes and threads, which do
- * not all reach their parts at once.
+ * The connection limit counts as reached when this share of it is in use. It is divided among nodes and threads, which
+ * do not all reach their parts at once.
  */
 const CONNECTIONS_IN_USE = 0.95
 

@@ -57,7 +57,7 @@ export interface UserProgress {
   /** The users from `first` up to, but not including, `end`. */
   first: number
   end: number
-  /** Their next round. */
+  /** The round in which these users continue. */
   round: number
   /** How many iterations each of them still has to execute after the warm-up. */
   left: number

@@ -23,7 +23,7 @@ interface Second {
  * for missing ones. It ends when the counts have been right for {@link LATE_RATE_SECONDS}.
  */
 interface Deviation {
-  /** Its latest second with missing or excess arrivals. */
+  /** The latest second of this period with missing or excess arrivals. */
   lastSecond: number
   /** Missing arrivals minus excess ones. */
   missing: number
@@ -33,7 +33,7 @@ interface Deviation {
 
 /** Running totals of lost and excess arrivals. */
 interface Sums {
-  /** Without the arrivals missing in `deviation`, because they may still be sent. */
+  /** Lost arrivals. Those that are missing in `deviation` are not included, because they may still be sent. */
   lost: number
   over: number
   /** The latest deviation, until it has ended. */

@@ -95,7 +95,7 @@ export class ThresholdWatch {
   }
 }
 
-/** The limit for a metric that is not a time has no unit: `basket_size: p(95)<300`. */
+/** The threshold as it is shown. If its metric is not a time, the limit has no unit: `basket_size: p(95)<300`. */
 export function withUnit(threshold: Threshold, expression: string, unit: ThresholdResult['unit']): string {
   return 'stat' in threshold && unit === '' ? formatPlainThreshold(threshold) : expression
 }

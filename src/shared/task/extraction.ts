@@ -232,7 +232,7 @@ function parsePattern(
   make: (pattern: string, which: Which) => Extraction,
 ): ParsedExtraction {
   const text = given.replace(/^matches\s+/i, '')
-  // Only text in quotes can be followed by a choice.
+  // A choice such as `last` or `random` can only follow a pattern in quotes.
   const [, quoted = '', choice] = /^(["'][^]*["'])\s+([^\s"']+)$/.exec(text) ?? []
   const isChosen = choice !== undefined && unquoteExpression(quoted) !== null
   const which = isChosen ? parseWhich(choice) : 1

@@ -83,9 +83,9 @@ export function wholeSpec(spec: TaskSpec, read: (hash: string) => string | null)
 }
 
 /**
- * The `data` of a light task when one of its scenarios runs as a separate task: the extra entry lists only the parts of
- * this scenario.
- * @param index of the scenario.
+ * The `data` for one scenario of a task whose large texts are stored separately. The entry that lists these texts is
+ * reduced to those of this scenario.
+ * @param index the index of the scenario.
  */
 export function dataForScenario(data: TaskSpec['data'], index: number): TaskSpec['data'] {
   const missing = missingIn({ data })

@@ -35,12 +35,12 @@ export const scenarioRecord = z
 /** Fields of a task or scenario, as written or as read by the schema. */
 type Fields = Record<string, unknown>
 
-/** These describe what an iteration sends. */
+/** The fields that describe what an iteration sends. */
 const SENDS = ['request', 'steps'] as const
 const ORDER = ['stepOrder', 'flow'] as const
 /** For these fields, the values of the task and of the scenario are merged. */
 const MERGED = ['transport', 'tags', 'vars', 'draw', 'script'] as const
-/** Only the task has these. */
+/** Fields that only the task can have, not its scenarios. */
 const OF_TASK = ['data', 'env']
 
 /** The scenarios of a task that are objects, by name; null if the task has no object of scenarios. */

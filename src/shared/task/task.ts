@@ -311,7 +311,7 @@ export interface ScenarioSpec extends Partial<
   load: LoadSpec
   /** What this scenario executes of the task's script. */
   script?: Pick<ScriptSpec, 'exec' | 'env'>
-  /** In addition to those of the task; `vars`, `draw` and `tags` likewise. */
+  /** Added to the checks of the task. `vars`, `draw` and `tags` are added in the same way. */
   checks?: string[]
   vars?: Record<string, string>
   draw?: Record<string, string>

@@ -112,7 +112,7 @@ export class Presence {
     this.#space = space
   }
 
-  /** Subscribes to the channel of this boot. Returns whether the next heartbeat has to note the subscription. */
+  /** Subscribes to the channel of this boot. Returns whether the next heartbeat has to announce the subscription. */
   join(node: Boot): boolean {
     const channel = this.#channelOf(node)
     const isListening = this.#own.get(channel)
@@ -121,8 +121,8 @@ export class Presence {
   }
 
   /**
-   * To be called after a heartbeat, with whether it contained the note. If Redis has lost its data, the subscription
-   * must be noted again.
+   * Call this after a heartbeat. `wasSent`: whether it announced the subscription. If Redis has lost its data, it must
+   * be announced again.
    */
   noted(node: Boot, wasSent: boolean, incarnation: string): void {
     const channel = this.#channelOf(node)
@@ -144,7 +144,7 @@ export class Presence {
     })
   }
 
-  /** For a node that has noted its subscription. Null: Redis does not provide the count. */
+  /** Whether a node that has announced its subscription is still connected; null if Redis does not say. */
   async isConnected(node: Boot): Promise<boolean | null> {
     if (this.#space.subscriber instanceof Cluster) return null
     const count = (await this.#count([this.#channelOf(node)])).get(this.#channelOf(node))

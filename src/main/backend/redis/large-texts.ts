@@ -8,7 +8,7 @@ import { script } from './script.ts'
 import { nodeShape } from './shapes.ts'
 import { pairsOf, textOf, type RedisSpace } from './space.ts'
 
-/** First minor version of the protocol whose nodes find parts that are stored apart. */
+/** The first minor version of the protocol in which nodes can read large texts that are stored separately. */
 const FINDS_TEXTS = 1
 
 /**

@@ -138,7 +138,7 @@ class RedisTaskStore implements ClusterTaskStore {
     return this.#runs.open(run)
   }
 
-  /** Ignores the state, because the next master continues from the cluster state. */
+  /** The state is not stored, because the next master continues from the cluster state. */
   appendPoints(runId: string, points: Point[], events: RunEvent[]): Promise<void> {
     return this.#runs.append(runId, points, events)
   }
@@ -175,7 +175,7 @@ class RedisTaskStore implements ClusterTaskStore {
     return this.#runs.delete(id)
   }
 
-  /** There are none, because the next master continues the runs of a dead one. */
+  /** A cluster has no orphaned runs, because the next master continues those of a dead one. */
   async closeOrphans(): Promise<string[]> {
     return []
   }

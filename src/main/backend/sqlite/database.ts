@@ -102,7 +102,7 @@ export class SqliteDatabase {
     try {
       writeFileSync(marker(this.#path), '')
     } catch {
-      // if the marker cannot be written, the failing statement reports the problem
+      // If the marker cannot be written, the failing statement reports the problem.
     }
   }
 

@@ -295,7 +295,7 @@ class SqliteTaskStore implements LocalTaskStore {
       this.#database.run('UPDATE runs SET owner = NULL WHERE owner = ? AND ended_at IS NULL', this.#owner)
       this.#database.run('UPDATE tasks SET owner = NULL WHERE owner = ?', this.#owner)
     } catch {
-      // the store cannot be written: other processes will find this one dead
+      // The store cannot be written. Other processes will notice that this one has ended.
     }
     this.#database.close()
   }

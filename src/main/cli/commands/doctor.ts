@@ -133,7 +133,7 @@ interface Check {
   name: string
   ok: boolean
   value: string
-  /** It works, but could be better. */
+  /** Set if the check has passed, but something could be better. */
   warning?: boolean
   /** What to do about a failure or a warning. */
   cure?: string

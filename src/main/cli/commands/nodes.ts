@@ -129,10 +129,13 @@ function stateOf({ parked, drained, cpuPercent, loopLagMs }: NodeInfo): NodeLine
   return cpuPercent > HOT_CPU_PERCENT || loopLagMs > HOT_LOOP_LAG_MS ? 'hot' : 'ok'
 }
 
-const STATE_MARKS = { ok: '●', hot: '▲', drained: '◐', parked: '◐', silent: '✕' } as const satisfies Record<
-  NodeLine['state'],
-  string
->
+const STATE_LABELS: Record<NodeLine['state'], string> = {
+  ok: '● ok',
+  hot: '▲ overloaded',
+  drained: '◐ drained',
+  parked: '◐ paused',
+  silent: '✕ silent',
+}
 const COLUMNS = ['Name', 'Role', 'State', 'CPU', 'Memory', 'Loop lag', 'RTT', 'Load', 'Prio', 'Version']
 
 function render(facts: ClusterFacts): string {
@@ -153,7 +156,7 @@ function cellsOf({ info, isMaster, state }: NodeLine): string[] {
   return [
     info.name,
     isSentinel ? 'sentinel' : isMaster ? 'master+worker' : 'worker',
-    `${STATE_MARKS[state]} ${state}`,
+    STATE_LABELS[state],
     percent(info.cpuPercent / 100),
     `${percent(info.memoryPercent / 100)} of ${bytes(info.memoryBytes)}`,
     isSentinel ? '–' : latency(info.loopLagMs),

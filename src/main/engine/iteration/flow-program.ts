@@ -86,7 +86,7 @@ class Position {
   steps = 0
   /** By instruction: how often this iteration has executed it; only for random choices. */
   readonly executions: Uint32Array
-  /** By instruction: how often a block is still to be executed. */
+  /** For each instruction, how many repetitions of its block are left. */
   readonly left: Uint32Array
 
   constructor(instructions: number) {

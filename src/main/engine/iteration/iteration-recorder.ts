@@ -243,7 +243,7 @@ interface OpenTransaction {
 class TransactionRecorder extends IterationRecorder implements TransactionWatcher {
   readonly #recorder: Recorder
   readonly #steps: number
-  /** By the slot of the iteration, the innermost one last. */
+  /** The open transactions of each iteration, indexed by its slot. The innermost one is last. */
   readonly #open: OpenTransaction[][] = []
 
   constructor(recorder: Recorder, steps: readonly CompiledStep[], log: (text: Text) => void, program: FlowProgram) {

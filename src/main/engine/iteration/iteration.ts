@@ -11,7 +11,7 @@ import type { ParallelStep, ParallelSteps } from './parallel-steps.ts'
 export interface Kept {
   cookies: boolean
   files: boolean
-  /** By the index of an extracted value. */
+  /** Whether each extracted value is kept, by its index. */
   values: readonly boolean[]
 }
 
@@ -55,7 +55,7 @@ export class Iteration {
   dueAt = 0
   sentAt = 0
   failed = false
-  /** At least one step has ended. */
+  /** Whether at least one step has ended. */
   isUnderway = false
 
   step = 0

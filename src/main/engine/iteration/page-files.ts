@@ -3,7 +3,7 @@ import { tagReader } from './html-tags.ts'
 /** A file that a page or a style sheet loads. */
 export interface PageFile {
   url: string
-  /** It can load further files: it is a page in a frame, or a style sheet. */
+  /** Whether the file can load further files, because it is a page in a frame or a style sheet. */
   canLoad: boolean
 }
 

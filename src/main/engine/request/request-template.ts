@@ -18,7 +18,7 @@ import type { Credential, ValueSources } from './variables.ts'
  */
 export interface MarkedRequest {
   request: RequestSpec
-  /** By the number in the mark. */
+  /** The variables, indexed by the number in their mark. */
   variables: (Variable | Credential)[]
   /** Matches a mark; the group is its number. */
   mark: RegExp

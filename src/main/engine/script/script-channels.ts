@@ -130,7 +130,7 @@ export class ScriptChannels {
     const name = authority === null ? null : (URL.parse(`${scheme}://${authority}`)?.hostname ?? authority)
     const origin = {
       ...request,
-      // Also without TLS, the default port of gRPC is that of https.
+      // The default port of gRPC is 443, even without TLS.
       port: /:\d+$/.test(address) ? request.port : 443,
       tls:
         request.tls === null || tls === null

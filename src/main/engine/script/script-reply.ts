@@ -15,7 +15,7 @@ export const KEPT_CONNECTION: OpeningTimes = { lookingUp: 0, connecting: 0, tlsH
 export interface ReplyTimes {
   /** From the call in the script until the request was sent. */
   untilSent: number
-  /** Until the head was complete, and until the end of the response. */
+  /** Time until the response head was complete. `receiving` is the time from then to the end of the response. */
   waiting: number
   receiving: number
   opening: OpeningTimes

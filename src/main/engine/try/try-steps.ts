@@ -118,7 +118,7 @@ function atOnce(compiled: CompiledSteps, each: boolean): CompiledSteps {
 /** Stores all results. Head and body are copied, because they are valid only during the call. */
 function watch({ compiled, requests }: PreparedSteps, seen: Seen[], over: () => void): IterationSink {
   const nothing = (): void => {}
-  /** By the slot of the iteration. */
+  /** The requests of each iteration, by its slot. */
   const built = new Map<number, Partial<CompiledRequest>>()
   const sent = new Map<number, CompiledRequest>()
   watchRequests(requests, (slot, parts) => built.set(slot, parts))

@@ -65,7 +65,7 @@ function expressionOf(capture: Foreign, inside: string): string | null {
   const json = text(capture['json'])
   if (json !== undefined) {
     const path = `${plainPath(json)}${plainPath(inside)}`
-    // Of several values, Artillery takes a random one.
+    // If several values match, Artillery takes a random one.
     return jsonExtraction(path, /\[\*\]|\.\.|\.\*|\[\?/.test(path) ? ' random' : '')
   }
   if (inside !== '') return null

@@ -37,7 +37,7 @@ interface Loop {
   /** The names of the variables for the number of the repetition, and for the element of the list. */
   index: string
   element: string
-  /** For notes. */
+  /** The place in the script, as import notes name it. */
   place: string
 }
 

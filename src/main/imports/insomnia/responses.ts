@@ -49,7 +49,7 @@ function expressionOf(field: string, filter: string): string | null {
   if (anywhere !== undefined) return `pm.response.text().match(/"${anywhere}"\\s*:\\s*"?([^",}\\]\\s]+)/)[1]`
   const parsed = parseJsonPath(filter.replace(/\.(?=\[)/g, ''))
   if (!parsed.ok || parsed.rest !== '') return null
-  // Of several values, the first one is taken.
+  // If several values match, the first one is taken.
   const members = parsed.path.steps.map((step) => `[${JSON.stringify(step ?? 0)}]`)
   return `${RESPONSE_TAG}(pm.response.json()${members.join('')})`
 }

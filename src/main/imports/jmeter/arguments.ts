@@ -11,7 +11,7 @@ export interface Argument {
   isPlain: boolean
   /** Between name and value. */
   sign: string
-  /** Of a part of a multipart form. */
+  /** The content type, if the argument is a part of a multipart form. */
   contentType: string
 }
 

@@ -22,7 +22,7 @@ type Sent = Pick<RequestSpec, 'body' | 'bodyBase64' | 'form' | 'multipart'>
 
 interface SentFile {
   path: string
-  /** Of the part in a form; empty if the file is the whole body. */
+  /** The name of its part in a multipart form; empty if the file is the whole body. */
   name: string
   contentType: string
 }

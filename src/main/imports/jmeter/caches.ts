@@ -3,7 +3,7 @@ import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Sampler } from './flow.ts'
 
-/** Only for these files do servers usually answer that they have not changed. */
+/** Static files. Servers rarely answer "304 Not Modified" for anything else. */
 const STATIC = /\.(?:js|mjs|css|png|jpe?g|gif|svg|ico|woff2?)(?:\?|$)/i
 
 /**

@@ -20,7 +20,7 @@ const EXAMPLE_CHARACTERS = 10_000
 /** How much a thread group executes. */
 export interface GroupSize {
   users: number
-  /** Of all users together; Infinity if that depends on the responses. */
+  /** The number of iterations of all users together; Infinity if it depends on the responses. */
   iterations: number
 }
 

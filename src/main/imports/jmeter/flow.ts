@@ -22,7 +22,7 @@ export interface Sampler {
   scope: readonly PlanElement[]
   /** The pause before this request from a *Flow Control Action*, ms. Timers are not included. */
   pauseMs: number
-  /** It is not part of every iteration, see {@link StepSpec.once}. */
+  /** Set if the step is not executed in every iteration, see {@link StepSpec.once}. */
   once: StepSpec['once']
 }
 

@@ -76,7 +76,7 @@ export class Properties {
     this.#node = node
   }
 
-  /** Of an element in a list. */
+  /** The `name` attribute, which the elements of a list have. */
   get name(): string {
     return this.#node.attributes['name'] ?? ''
   }

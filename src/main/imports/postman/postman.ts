@@ -38,7 +38,7 @@ interface Leaf {
   auth: AuthSpec | null
   /** Postman's settings for sending (`protocolProfileBehavior`), combined with those of its folders. */
   behavior: Foreign
-  /** Its scripts, after those of its folders. */
+  /** The scripts of its folders, followed by its own. */
   events: readonly ScriptEvent[]
 }
 

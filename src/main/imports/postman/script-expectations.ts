@@ -56,7 +56,7 @@ const COMPARISONS: Readonly<Record<string, string>> = {
 /** The result of reading one link of a chain: the chain so far, and the condition that the link expects. */
 export interface Expected {
   next: Expectation
-  /** Null: nothing yet. */
+  /** The condition that the chain expresses; null if the chain is not complete yet. */
   condition: Condition | boolean | null
 }
 

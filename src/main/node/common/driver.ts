@@ -58,7 +58,7 @@ export interface MasterDriver extends BaseNodeDriver {
   listenTask(signal: AbortSignal): Promise<void>
   /** Turns pending commands into manifests for the nodes. */
   distributeTask(signal: AbortSignal): Promise<void>
-  /** What the next term of this process restores if the cluster state has lost its data; null: nothing. */
+  /** What this process restores in its next term if the cluster state has lost its data; null if there is nothing. */
   memory(): MasterMemory | null
 }
 
@@ -106,7 +106,7 @@ export interface Carried {
   /** Reports on the runs, as sent with heartbeats. */
   readonly reports: WorkReport[]
   readonly startedPerSecond: number
-  /** Nothing is being done or will be, and all results have arrived. */
+  /** Whether the node has no work, now or later, and all its results have arrived. */
   readonly isIdle: boolean
   /** Time since the start of a run, by this node's clock, ms; null if it has not begun here. */
   elapsed(runId: string): number | null
@@ -116,12 +116,13 @@ export interface Carried {
   obey(manifest: Manifest, order: Applied): void
   obeyStops(stops: HeartbeatReply['stops']): void
   /**
-   * Takes note of which results the cluster state has accepted. `sentAt`: when the heartbeat was sent, monotonic ms.
+   * Receives which results the cluster state has accepted.
+   * @param sentAt when the heartbeat was sent, monotonic ms.
    */
   hearAccepted(accepted: HeartbeatReply['accepted'], sentAt: number): void
   /** Uploads results to the cluster state. Called once a second, and after `onSample`. */
   upload(): Promise<void>
-  /** The work may continue until then, by the steady clock; 0: it has to pause until the next call. */
+  /** Lets the work continue until this time of the steady clock. 0 pauses it until the next call. */
   extendLease(untilMs: number): void
   /** The clocks of this machine stood still for a while (sleep). */
   rejoin(): void
@@ -261,7 +262,7 @@ export type Rebalance = 'never' | 'on-join'
 export interface MasterMemory {
   /** The highest revision that was written. */
   revision: number
-  /** As last written. */
+  /** The manifests that the master wrote last. */
   manifests: Manifest[]
   runs: RememberedRun[]
   /** All tasks as of a few seconds ago. Tasks that are running are up to date in `runs`. */
@@ -271,6 +272,6 @@ export interface MasterMemory {
 export interface RememberedRun {
   task: Task
   run: Run
-  /** As last committed, with the points and events that are still in memory. */
+  /** The results that were saved last, with the points and events that are still in memory. */
   aggregate: Omit<AggregateCommit, 'expectRevision' | 'revision'>
 }

@@ -10,7 +10,7 @@ import type { HeartbeatReply, LastHeartbeat } from '../../backend/cluster-state.
  */
 export const PROTOCOL = { major: 1, minor: 1 }
 
-/** One process of a node. After a restart the node has the same id and another boot. */
+/** Identifies one process of a node. After a restart, the node has the same id but a new boot id. */
 export interface Boot {
   nodeId: string
   boot: string
@@ -20,7 +20,7 @@ export function bootKey({ nodeId, boot }: Boot): string {
   return `${nodeId}#${boot}`
 }
 
-/** Random, and sorted by start time. Boot ids of the first release are not sorted. */
+/** Returns a random boot id. Ids sort by their start time, except those of the first release. */
 export function newBoot(): string {
   return ulid()
 }

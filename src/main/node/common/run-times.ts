@@ -6,7 +6,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 export interface LeadTimes {
   /** From the moment when all nodes are ready to the first arrival. */
   startMs: number
-  /** For a change of rate, a stop, and load that no node executes now. */
+  /** Lead time for a change of rate, a stop, and the assignment of load that no node executes now. */
   commandMs: number
   /** For a share that moves between two live nodes: one gives it up, acknowledges that, then the other gets it. */
   moveMs: number
@@ -21,7 +21,7 @@ const ROUND_TRIPS = 5
  * away gets its manifests late.
  */
 export const LONGEST_LEAD_MS = 2000
-/** A move takes two manifests and one acknowledgement. */
+/** Moving a share takes three messages: a manifest to the old node, its acknowledgement, and one to the new node. */
 const LEADS_PER_MOVE = 3
 export const LONGEST_MOVE_MS = LEADS_PER_MOVE * LONGEST_LEAD_MS
 
@@ -37,8 +37,8 @@ export function leadTimes(nodes: readonly Pick<NodeInfo, 'id' | 'rttMs'>[], self
 }
 
 /**
- * How long after the end of its last share a node's engine is stopped, ms. Without it, rounding could cut off the last
- * arrival.
+ * How long after the end of its last share a node's engine is stopped, ms. Without this margin, rounding could cut off
+ * the last arrival.
  */
 export const AFTER_LAST_MS = 1
 

@@ -78,7 +78,7 @@ export class Distributor {
 
   /** One round. `pending`: tasks with a command to carry out. */
   async distribute(pending: readonly Task[]): Promise<void> {
-    if (!this.#nodes.hasLooked) return
+    if (!this.#nodes.hasMemberList) return
     await this.#loadTasks()
     const round = this.#round()
     for (const task of pending) await this.#apply(task, round)
@@ -230,7 +230,7 @@ export class Distributor {
       if (lost.length === 0) return 'done'
       const outcome = await this.#manifests.write(this.#all(), lost)
       if (outcome === 'fenced') return outcome
-      if (typeof outcome === 'object') this.#nodes.acquit(outcome.alive)
+      if (typeof outcome === 'object') this.#nodes.markAlive(outcome.alive)
       else this.#markLost(lost, round)
     }
   }
@@ -255,7 +255,8 @@ export class Distributor {
   }
 
   /**
-   * True only for `REPORT_AGAIN_MS` after the report: a store that still lists the command then has lost the report.
+   * Whether the command was reported as carried out within the last `REPORT_AGAIN_MS`. If the store still lists it
+   * after that time, the store has lost the report.
    */
   #hasReported({ id, revision }: Task): boolean {
     const reported = this.#reported.get(id)
@@ -277,7 +278,7 @@ export class Distributor {
   }
 }
 
-/** Notes the newest version of a task. The list of pending tasks may be older. */
+/** Keeps the newer of two versions of a task, because the list of pending tasks can be outdated. */
 function keepNewest(run: { task: Task | null }, task: Task): void {
   if (task.revision >= (run.task?.revision ?? 0)) run.task = task
 }

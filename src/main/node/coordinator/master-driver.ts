@@ -125,7 +125,7 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
 
   async #distribute(signal: AbortSignal): Promise<void> {
     this.#followClock()
-    if (this.clusterNodes.hasLooked) await this.#nodeCommands.carryOut()
+    if (this.clusterNodes.hasMemberList) await this.#nodeCommands.carryOut()
     if (!signal.aborted && this.#pendingTasks !== null) await this.#distributor.distribute(this.#pendingTasks)
   }
 

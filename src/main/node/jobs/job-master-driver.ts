@@ -93,7 +93,7 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
   distributeTask(signal: AbortSignal): Promise<void> {
     return rounds(
       async () => {
-        if (!this.clusterNodes.hasLooked || this.#open === null) return
+        if (!this.clusterNodes.hasMemberList || this.#open === null) return
         await this.#nodeCommands.carryOut()
         if (signal.aborted) return
         this.#shares.divide(
@@ -110,7 +110,7 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
     return REST_MS
   }
 
-  /** Also removes lost nodes from the cluster, unless one of them turns out to be alive. */
+  /** Writes the manifests, and removes lost nodes from the cluster unless one of them turns out to be alive. */
   async #writeManifests(): Promise<void> {
     const contents = this.clusterNodes
       .known()
@@ -125,7 +125,7 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
       (header) => contents.map((content) => ({ ...content, ...header, assignments: [] })),
       this.clusterNodes.lost(),
     )
-    if (typeof outcome === 'object') this.clusterNodes.acquit(outcome.alive)
+    if (typeof outcome === 'object') this.clusterNodes.markAlive(outcome.alive)
   }
 
   async #conclude(jobId: string): Promise<void> {
@@ -153,7 +153,10 @@ class JobShares {
   #nodes = ''
   readonly #shares = new Map<string, Map<string, Share>>()
 
-  /** `manifests`: of the previous master. Their division stays as long as the nodes are the same. */
+  /**
+   * @param manifests those of the previous master. Their division of the work is kept as long as the nodes are the
+   * same.
+   */
   constructor(strategy: Strategy, manifests: readonly Manifest[]) {
     this.#strategy = strategy
     const withJobs = manifests.filter(({ jobs = [] }) => jobs.length > 0)

@@ -114,8 +114,8 @@ export function dependsOnOthers(seen: MasterObservation, self: Pick<CandidateInf
 }
 
 /**
- * The lock is in this node's own name, although it is not master: left from its last term, or from an attempt whose
- * reply was lost.
+ * Whether the lock has this node's name although it is not master. This happens after its last term, or after an
+ * attempt whose reply was lost.
  */
 function isOwnLock({ nodeId }: { nodeId: string }, { id, hasTried }: Pick<CandidateInfo, 'id' | 'hasTried'>): boolean {
   return hasTried && nodeId === id
@@ -179,8 +179,8 @@ function afterWaiting(waitMs: number, { noMasterSince }: MasterObservation, at: 
 }
 
 /**
- * How many nodes go first: all that would be better masters, and the previous master if it is alive, as it may know
- * what the cluster state has lost.
+ * How many nodes may try before this one: all that would be better masters, and the previous master if it is alive,
+ * because it may have data that the cluster state has lost.
  */
 function rankOf({ lastMaster }: MasterObservation, self: CandidateInfo, nodes: readonly Sighting[]): number {
   const otherCandidates = nodes.filter(({ info, silentMs }) => {

@@ -223,7 +223,7 @@ function withoutEffects(memory: SentinelMemory): Decision {
 /** One poll of the cluster state. Times are of the sentinel's monotonic clock, ms. */
 export interface SentinelPoll {
   view: SentinelView
-  /** When the request was sent. If the reply shows no change, there was none until at least this time. */
+  /** When the request was sent. If the reply shows no change, nothing had changed up to this time. */
   askedAt: number
   /** When the reply arrived. If it shows a change, that happened before this time. */
   at: number
@@ -306,7 +306,7 @@ function watchedMaster(
   }
 }
 
-/** The state of the master in the view of this sentinel; `down` also if there was a master and the lock is now free. */
+/** The state of the master as this sentinel sees it. A master whose lock has become free also counts as `down`. */
 function masterStateOf({ master, polledAt }: Watched, view: SentinelView): 'up' | 'down' | 'stuck' {
   if (master.epoch === 0) return 'up' // a new cluster: the first master needs no election
   if (polledAt - master.since >= (view.master === null ? FREE_AFTER_MS : DOWN_MS)) return 'down'

@@ -90,7 +90,7 @@ export class SentinelDriver implements BaseNodeDriver {
       this.#notify('warn', msg('cluster.unreachable', { reason: reasonOf(error) }))
     await Promise.all([
       rounds(() => this.sendNodeInfo(), { everyMs: HEARTBEAT_MS, signal, onError }),
-      // Not woken by the nodes' heartbeats: with a thousand nodes that would be one poll per millisecond.
+      // Heartbeats do not trigger a poll, because a thousand nodes would cause one poll per millisecond.
       rounds(() => this.#poll(), {
         everyMs: POLL_MS,
         signal,

@@ -48,7 +48,7 @@ export class ClusterNodes {
   }
 
   /** False before the first member list was read. Until then no node may be treated as lost. */
-  get hasLooked(): boolean {
+  get hasMemberList(): boolean {
     return this.#membership.readAt !== null
   }
 
@@ -96,7 +96,7 @@ export class ClusterNodes {
     const info = this.#membership.find(id)
     if (info?.boot === boot) return this.#presenceOf(info)
     if (info !== null || this.#gone.has(bootKey({ nodeId: id, boot }))) return 'gone'
-    // Known from the previous master: it may not have been listed again yet.
+    // Only the previous master has seen this node. It may be alive, but not listed again yet.
     return this.readAt - (this.#watchedSince ?? 0) > this.#timings.lostAfterMs ? 'gone' : 'silent'
   }
 
@@ -108,7 +108,10 @@ export class ClusterNodes {
     )
   }
 
-  /** Lost nodes that can be removed. Their heartbeat numbers show whether they have sent another heartbeat since. */
+  /**
+   * Lost nodes that can be removed, each with its last heartbeat number. The removal is refused if a newer heartbeat
+   * has arrived.
+   */
   lost(): Commit['removed'] {
     return this.#membership
       .all()
@@ -117,14 +120,14 @@ export class ClusterNodes {
   }
 
   /** Treats a node as alive again, because the cluster state has received a newer heartbeat from it. */
-  acquit(id: string): void {
+  markAlive(id: string): void {
     this.#membership.confirm(id)
     const listed = this.#listed.get(id)
     if (listed !== undefined) listed.isDeclaredDead = false
   }
 
   /** Declares a node dead on a user's command. Returns false, and does nothing, if the node is not silent. */
-  writeOff(id: string): boolean {
+  declareDead(id: string): boolean {
     const listed = this.#listed.get(id)
     if (listed === undefined || this.#membership.silentMs(id) < this.#timings.goneAfterMs) return false
     listed.isDeclaredDead = true

@@ -45,7 +45,7 @@ export class NodeCommands {
       case 'set-priority':
         return this.#settings.change(node.id, node.boot, { priority: value ?? null })
       case 'mark-lost':
-        return this.#nodes.writeOff(nodeId) ? undefined : this.#notify(msg('node.alive', { name: node.name }))
+        return this.#nodes.declareDead(nodeId) ? undefined : this.#notify(msg('node.alive', { name: node.name }))
       case 'make-master':
         return this.#handOver(node, reason)
       default:

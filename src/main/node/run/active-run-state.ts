@@ -83,8 +83,8 @@ export interface Participant extends ShareHolder {
   /** When it was asked to get ready, cluster clock, ms. */
   readonly invitedAt: number
   /**
-   * The fraction of all arrivals that it should get, even if other nodes must give some up. Null: it gets only shares
-   * that no node has.
+   * The fraction of all arrivals that the node should get, even if other nodes must give some up. If null, it gets only
+   * shares that no node has.
    */
   readonly goal: number | null
   /** Its first arrivals are due at this instant of the run, ms. */
@@ -94,8 +94,7 @@ export interface Participant extends ShareHolder {
   /** How far the run was in the node's last heartbeat, ms; null: unknown. States of older releases do not have it. */
   readonly lastHeartbeatMs?: number | null
   /**
-   * If a lower rate reached the node late, it has sent too fast. It may then have executed its share up to this arrival
-   * number.
+   * The arrival number up to which the node may already have executed its share, because a lower rate reached it late.
    */
   readonly sentAhead: number
   /**
@@ -394,8 +393,9 @@ export function aheadUntil(
 }
 
 /**
- * The new value of {@link Participant.sentAhead}. It rises if this report is the first to confirm a new load profile.
- * `sentMs`: the node may have followed the previous profile until this instant.
+ * Returns the new value of {@link Participant.sentAhead}. The value rises only if this report is the first to confirm a
+ * new load profile.
+ * @param sentMs the instant until which the node may have followed the previous profile.
  */
 export function executedAhead(
   { load, changes }: ActiveRunState,

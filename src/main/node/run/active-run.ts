@@ -254,7 +254,10 @@ export class ActiveRun {
     return this.#state.participants.filter((participant) => participant.status !== 'out' || !participant.hasFinalSample)
   }
 
-  /** What a node has to do. `isRemoved`: as it will be when the node has been removed from the cluster. */
+  /**
+   * What a node has to do.
+   * @param isRemoved returns the assignment that the node will have once it is removed from the cluster.
+   */
   assignmentOf(participant: Participant, isRemoved = false): Assignment {
     if (isRemoved) return this.assignmentOf(withoutShare(this.#state, participant))
     const { run, load, orderNo, startAt } = this.#state

@@ -40,7 +40,7 @@ export function inheritRun(
     participants: saved.participants.map((participant) => ({ ...participant })),
   }
   followManifests(active, manifests, now)
-  // The node may receive the request only now, so its time to get ready starts again.
+  // Joining nodes may only now receive their manifest, so their time to get ready starts again.
   for (const participant of active.participants) if (participant.status === 'joining') participant.invitedAt = now
   const atMs = elapsedOf(active, now)
   const detail = { node, epoch, afterMs: Math.max(0, Math.round(now - savedAt)) }
@@ -71,7 +71,9 @@ function followManifests(active: WritableRunState, manifests: readonly Manifest[
 
 type Participant = WritableRunState['participants'][number]
 
-/** Whether a joining node has its first share only in the saved state. In the manifests it is still getting ready. */
+/**
+ * Whether a joining node has its first share in the saved state, while the manifests still show it as getting ready.
+ */
 function isJoinUnwritten({ status, shareAssignments }: Participant): boolean {
   return (
     status === 'in' &&
@@ -250,8 +252,8 @@ function skipUsersAhead(active: WritableRunState, participant: Participant, now:
 }
 
 /**
- * Whether the saved state contains the share of this manifest. It is then kept, because it also says whether the node still
- * executes an older share.
+ * Whether the saved state already contains the share of this manifest. If so, the saved state is kept, because only it
+ * says whether the node still executes an older share.
  */
 function isKnown({ shareAssignments }: Participant, { share, shareFromMs, stamp }: WrittenAssignment): boolean {
   const last = shareAssignments.at(-1)

@@ -30,7 +30,7 @@ interface ViewContext {
   events: readonly RunEvent[]
   /** Cluster clock, ms. */
   now: number
-  /** Of the current master. */
+  /** The epoch of the current master. */
   epoch: number
 }
 

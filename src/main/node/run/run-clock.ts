@@ -20,10 +20,10 @@ const REPORT_AGE_MS = 2000
 /** If no node reports a run's elapsed time within this time, the master relies on its own clock, ms. */
 const WAIT_FOR_REPORT_MS = 4000
 /**
- * A series of heartbeats counts as undelayed if they span at least `lastMs`, are at least `apartMs` apart, and their
- * delays differ by at most `waysMs`.
+ * A series of heartbeats counts as undelayed if they span at least `spanMs`, are at least `apartMs` apart, and their
+ * delays differ by at most `jitterMs`.
  */
-const UNDELAYED = { lastMs: 1500, apartMs: 500, waysMs: 500 }
+const UNDELAYED = { spanMs: 1500, apartMs: 500, jitterMs: 500 }
 
 type Worker = Pick<WorkNodeDriver, 'steppedMs' | 'followedMs' | 'clusterNow' | 'hasTime' | 'elapsed'>
 
@@ -46,8 +46,8 @@ interface Progress extends Required<Pick<WorkReport, 'startAt' | 'elapsedMs'>> {
    */
   isNew: boolean
   /**
-   * Whether it was not delayed: several reports arrived at the intervals at which they were sent. Two alone could both
-   * be delayed.
+   * Whether the report was not delayed. This is known once several reports have arrived at the intervals at which they
+   * were sent; two are not enough, because both could be delayed.
    */
   isFresh: boolean
 }
@@ -159,7 +159,7 @@ export class RunClock {
       isInStep(before.first, beat)
         ? before.first
         : beat
-    const isFresh = beat.at - first.at >= UNDELAYED.lastMs
+    const isFresh = beat.at - first.at >= UNDELAYED.spanMs
     this.#latest.set(key, { ...beat, beat: info.beat, first, isFresh })
     return { startAt, elapsedMs, isNew: true, isFresh }
   }
@@ -170,10 +170,10 @@ export class RunClock {
 }
 
 function isInStep(before: ElapsedReport, beat: ElapsedReport): boolean {
-  return Math.abs(beat.at - before.at - (beat.elapsedMs - before.elapsedMs)) <= UNDELAYED.waysMs
+  return Math.abs(beat.at - before.at - (beat.elapsedMs - before.elapsedMs)) <= UNDELAYED.jitterMs
 }
 
-/** Whether a run that was reported at `reportedMs` can be at `elapsedMs` now. */
+/** Whether the run can be at `elapsedMs` now, given that a node has reported `reportedMs`. */
 function isPlausible(elapsedMs: number, reportedMs: number): boolean {
   return elapsedMs >= reportedMs - STEP_MS && elapsedMs <= reportedMs + REPORT_AGE_MS
 }

@@ -40,7 +40,7 @@ interface SavedRun extends RunState, SavedResults {
 /** Manages one run for a term: applies commands, decides on the next step, counts results, and saves everything. */
 export class RunManager implements ScenarioRun {
   readonly run: ActiveRun
-  /** As last read; null: not read yet. */
+  /** The task as it was last read from the store; null before the first read. */
   task: Task | null = null
   readonly #deps: MasterDeps
   readonly #results: RunResults
@@ -182,7 +182,7 @@ export class RunManager implements ScenarioRun {
 
   // ── Results, once in each round of processing ──
 
-  /** False if sample numbers before it were skipped. {@link readAgain} may find them. */
+  /** Adds a sample. Returns false if earlier sample numbers are missing; {@link readAgain} may find them. */
   add(result: Result, now: number): boolean {
     return this.#results.add(result, now)
   }

@@ -59,7 +59,7 @@ export class RunResults {
     return endMs > 0 ? endMs - 1000 : -Infinity
   }
 
-  /** False if sample numbers before it were skipped. {@link readAgain} may find them. */
+  /** Adds a sample. Returns false if earlier sample numbers are missing; {@link readAgain} may find them. */
   add(result: Result, now: number): boolean {
     const participant = this.#participantOf(result)
     const accepted = participant === undefined ? null : this.#collector.accept(result, now)
@@ -101,8 +101,8 @@ export class RunResults {
   }
 
   /**
-   * Returns whether the run was stopped early. Nodes can also be stopped without a master; then the run ended when they
-   * did.
+   * Ends the results, and returns whether the run was stopped early. If the nodes were stopped without a master, the
+   * run ends at the time when they stopped.
    */
   end(now: number): boolean {
     const { state } = this.#run
@@ -195,7 +195,8 @@ export interface CollectorState {
   /** The first second that is not closed yet. */
   next: number
   /**
-   * Last sample number taken per source. The next master reads uncommitted samples again; this makes each count once.
+   * The last sample number that was counted, per source. The next master reads uncommitted samples again, and uses this
+   * to count each only once.
    */
   taken: Record<string, number>
   /** The newest second per source. */
@@ -272,7 +273,10 @@ export class Collector {
     return structuredClone(this.#state)
   }
 
-  /** False if the same number was already skipped in an earlier reading: then the samples do not exist. */
+  /**
+   * Whether this sample number is missing for the first time. If it was missing in an earlier reading too, the samples
+   * do not exist.
+   */
   #isNewHole(source: string, seq: number): boolean {
     const known = this.#holes.get(source)
     if (known?.seq === seq) return known.reading === this.#reading

@@ -131,8 +131,8 @@ export class RunShares {
     const { commandMs, moveMs } = round.leadTimes(state)
     const moment = { nowMs, soonMs: nowMs + commandMs, plannedMs: nowMs + moveMs }
     const movingAtMs = movingUntil(state, nowMs)
-    // A change can be further ahead than the longest move. It then only skips arrivals that a node has sent too early,
-    // and does not count as a move.
+    // A change that is further ahead than the longest move is not a move. It only skips arrivals that a node has sent
+    // too early.
     const moveAtMs = nextMoveAt(movingAtMs > nowMs + LONGEST_MOVE_MS ? 0 : movingAtMs, moment)
     if (this.#mayRelease(state, round) && moveAtMs !== null)
       run.releaseDrained((participant) => round.isDrained(participant), round.now)

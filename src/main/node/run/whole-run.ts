@@ -52,7 +52,7 @@ type SavedWhole = ScenariosState & {
  * scenarios, which start together. It ends when all of them have.
  */
 export class WholeRun {
-  /** As last read; null: not read yet. */
+  /** The task as it was last read from the store; null before the first read. */
   task: Task | null = null
   readonly #deps: MasterDeps
   readonly #scenarios: readonly ScenarioRun[]

@@ -35,7 +35,7 @@ export function latestFromMs({ shareAssignments }: ShareHolder): number {
   return shareAssignments.at(-1)?.fromMs ?? 0
 }
 
-/** Everything that the node may execute of arrivals due at `ms` of the run or later. */
+/** The share that the node may execute of the arrivals that are due at `ms` of the run or later. */
 export function mayExecute({ shareAssignments }: ShareHolder, ms: number): Share {
   return union(shareAssignments.filter((_, index) => !isOver(shareAssignments, index, ms)).map(({ share }) => share))
 }

@@ -67,12 +67,15 @@ export function nextMoveAt(movingAtMs: number, times: ChangeTimes): number | nul
   return isFarAhead(movingAtMs, times) ? movingAtMs : null
 }
 
-/** Whether a move is in the first half of the time that the nodes have to acknowledge it. */
+/** Whether the nodes still have more than half of their time to acknowledge a move. */
 function isFarAhead(atMs: number, { soonMs, plannedMs }: ChangeTimes): boolean {
   return atMs > (soonMs + plannedMs) / 2
 }
 
-/** The first shares of a run: one piece per node, all arrivals together as far as the limits allow. */
+/**
+ * The first shares of a run, one interval per node. Together they cover all arrivals, as far as the limits of the nodes
+ * allow.
+ */
 export function firstShares(receivers: readonly Pick<SharingNode, 'weight' | 'cap'>[]): Share[] {
   let rest = WHOLE
   return apportion(
@@ -122,8 +125,8 @@ function sharesShrunkForGoals(
 }
 
 /**
- * Assigns free arrivals from an instant at which no node executes them any more: soon if possible, otherwise when all
- * changes are in force.
+ * Assigns the arrivals that no node has. Their new shares begin as soon as no other node can still execute them, at the
+ * latest when all changes are in force.
  */
 function grownShares(nodes: readonly SharingNode[], targets: readonly Share[], times: ChangeTimes): ShareChange[] {
   const free = unowned(targets)

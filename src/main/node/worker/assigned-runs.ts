@@ -52,7 +52,7 @@ export class AssignedRuns implements Carried {
     return this.#runs.get(runId)?.elapsed ?? null
   }
 
-  /** Nothing is being sent or will be, and all samples have arrived. */
+  /** Whether no run sends load, now or later, and all samples have arrived. */
   get isIdle(): boolean {
     return this.#all.every((run) => run.isIdle) && [...this.#removed.values()].every(({ ring }) => ring.allAccepted)
   }

@@ -154,7 +154,7 @@ interface Measured {
   errorMs: number
 }
 
-/** A difference beyond the errors of both measurements plus this is not drift: the cluster's clock was set, ms. */
+/** If two measurements differ by more than their errors plus this, the cluster's clock was set, ms. */
 const STEP_MS = 100
 
 /** How far the cluster's clock is ahead of this machine's, from the heartbeats' round trips (Cristian's algorithm). */

@@ -57,7 +57,7 @@ export class MemberDriver implements WorkNodeDriver {
   /** Offset of the cluster's clock before a jump that is not measured exactly yet; null: there was none. */
   #offsetBefore: number | null = null
   #settings = NO_SETTINGS
-  /** When this node last had a master and a confirmed manifest, or no work, monotonic ms. */
+  /** The last time at which this node had no work, or had both a master and a confirmed manifest, monotonic ms. */
   #confirmedAt: number
   #parked = false
   /** When a sleep of the machine was detected, monotonic ms. Replies to earlier requests are ignored. */
@@ -284,7 +284,7 @@ export class MemberDriver implements WorkNodeDriver {
     return true
   }
 
-  /** A parked node goes on only with a confirmed manifest: its work may belong to another node by now. */
+  /** A paused node continues only with a confirmed manifest, because its work may belong to another node by now. */
   #mayContinue(isConfirmed: boolean, hasMaster: boolean): boolean {
     const {
       monotonic,
@@ -330,7 +330,8 @@ export class MemberDriver implements WorkNodeDriver {
   }
 
   /**
-   * A master that renews its lease is alive, so it has corrected the start times for all earlier jumps of the clock.
+   * A master that renews its lease is alive, so it has already corrected the start times for earlier jumps of the
+   * clock.
    */
   #noteMaster(master: HeartbeatReply['master']): void {
     const renewal = master === null ? this.#renewal : `${master.epoch} ${master.renews}`
@@ -400,7 +401,7 @@ export class MemberDriver implements WorkNodeDriver {
   }
 }
 
-/** A report from which no other node can conclude how far the run is. */
+/** Removes the elapsed time from a report, so that no other node takes it for the progress of the run. */
 function withoutProgress({ elapsedMs: _, ...report }: WorkReport): WorkReport {
   return report
 }

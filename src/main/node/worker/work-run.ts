@@ -69,7 +69,9 @@ export class WorkRun {
   #cutShort = false
   #startTimer: NodeJS.Timeout | undefined
   #lastSample: Sample | null = null
-  /** Arrivals of the whole run that have been due so far, by the current load profile or a faster earlier one. */
+  /**
+   * How many arrivals of the whole run have been due so far, by the current load profile or by an earlier, faster one.
+   */
   #executed = 0
   #leaseUntilMs = Infinity
 
@@ -120,7 +122,7 @@ export class WorkRun {
     return this.#begun && !this.#hasClockStopped ? this.#deps.now() - this.#beginsAt : null
   }
 
-  /** Nothing is being sent or will be, and all samples have arrived. */
+  /** Whether the run sends no load, now or later, and all its samples have arrived. */
   get isIdle(): boolean {
     if (this.over) return true
     const { share, shareFromMs } = this.#assignment

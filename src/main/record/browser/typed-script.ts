@@ -29,7 +29,7 @@ export const TYPED_SCRIPT: string = `(() => {
       if (file.size <= ${MAX_OF_FILE}) reader.readAsDataURL(file)
     }
   }
-  const tellForm = ({ formData }) => {
+  const reportForm = ({ formData }) => {
     const fields = [...formData].map(([name, value]) =>
       typeof value === 'string' ? { name, value } : { name, file: nameOf(value), filename: value.name, type: value.type || 'application/octet-stream' })
     if (fields.some(({ file }) => file !== undefined)) globalThis.${BINDING}(JSON.stringify({ at: Date.now(), fields }))
@@ -37,5 +37,5 @@ export const TYPED_SCRIPT: string = `(() => {
   addEventListener('input', report, true)
   addEventListener('change', report, true)
   addEventListener('change', readFiles, true)
-  addEventListener('formdata', tellForm, true)
+  addEventListener('formdata', reportForm, true)
 })()`

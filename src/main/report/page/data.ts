@@ -141,7 +141,7 @@ interface PackedSeconds {
   figures: Record<Figure, (number | null)[]>
   /** For each point: the first non-empty bin of `heat.ts`, then the count of each bin from there on. */
   heat: number[][]
-  /** For each point: index into the error groups of the run, count, … */
+  /** The errors of each point, as pairs: the index of an error group of the run, and its count. */
   errors: number[][]
   statuses: Record<string, number>[]
   problems: Point['problems'][]

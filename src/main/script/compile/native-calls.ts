@@ -122,7 +122,7 @@ function containerOf(contents: Arguments): ObjectValue {
   return container
 }
 
-/** Returns what functions return. */
+/** The set of all values that these functions can return. */
 function returnsOf(functions: ValueSet | undefined): ValueSet | undefined {
   if (functions === undefined) return undefined
   const returned = new ValueSet()

@@ -45,7 +45,7 @@ export function printModule(module: SourceModule, waits: Waits, positions: Posit
 /** Edits from the outside to the inside, because several can start or end at the same place. */
 function printExpressions(code: MagicString, module: SourceModule, waits: Waits): void {
   const edits: { node: AnyNode; print: () => void }[] = []
-  // These come first, because they enclose an `await` of the same expression.
+  // Copies are printed first, because they enclose an `await` of the same expression.
   for (const node of copiedValues(module.program)) edits.push({ node, print: () => printCopy(code, node) })
   for (const [site, kind] of waits.calls) {
     if (site.module === module) edits.push({ node: site.node, print: () => printCall(code, site, kind) })

@@ -80,7 +80,7 @@ export function printFunction(code: MagicString, value: FunctionValue): void {
   if (kind === 'module' || isAsync || !('body' in node) || !('params' in node)) return
   const { body } = node
   if (kind === 'getter' || (isConstructor && node.type !== 'ArrowFunctionExpression')) {
-    // These cannot be async themselves, but can return a promise.
+    // Getters and constructors cannot be async, but they can return a promise.
     code.appendLeft(body.start + 1, ' return (async () => {')
     code.prependRight(body.end - 1, isConstructor ? '; return this })() ' : ' })() ')
     if (isConstructor) returnThis(code, node)

@@ -157,9 +157,9 @@ export class FunctionValue extends ObjectValue {
   readonly instance = new ObjectValue()
   /** The values of `this`. */
   readonly self = ValueSet.of(this.instance)
-  /** It contains an `await` of its own. */
+  /** Whether the function contains an `await` of its own. */
   awaits = false
-  /** It is called with `new`. */
+  /** Whether the function is called with `new`. */
   isConstructor: boolean
 
   constructor(node: AnyNode, module: SourceModule, kind: FunctionKind, isAsync: boolean) {

@@ -9,7 +9,7 @@ export interface ThresholdChip {
   label: string
   value: string
   state: keyof typeof MARKS
-  /** Since when it has not been met. */
+  /** The text that says since when the threshold has not been met. */
   since: string | undefined
 }
 

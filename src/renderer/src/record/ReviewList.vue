@@ -18,7 +18,7 @@ const recording = useRecording()
 const { attempt } = useRecordingCommands()
 const { t } = useText()
 const showsFixed = ref(false)
-/** Of long lists, this many lines are shown as examples. */
+/** How many lines of a long list are shown as examples. */
 const MAX_EXAMPLES = 10
 
 const isConstant = ({ origin, as, canBelongToUser }: ReviewItem): boolean =>

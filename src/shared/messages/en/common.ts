@@ -6,7 +6,7 @@ export const common = {
   'input.tooManyValues': 'The input has more than {most} values.',
   'input.keepDataInFiles': 'A task is a small document; put large data into files.',
   'input.tooDeep': 'The input has more than {most} nested levels.',
-  'input.fourLevels': 'A task needs only four levels.',
+  'input.nestLess': 'Put fewer lists and objects inside each other.',
   'input.notPlain': 'This must be an object, a list or a value.',
   'input.writeJsonOrYaml': 'Write it as JSON or YAML.',
   'input.unreadable': 'The input cannot be read.',

@@ -258,7 +258,7 @@ export const imports = {
   'import.k6': 'options of k6',
   'import.formatUnknown': 'This format cannot be imported.',
   'import.anyFormat': 'a file that can be imported',
-  'import.notDocument': 'This is not a document.',
+  'import.notDocument': 'This format cannot be imported from parsed JSON or YAML.',
   'import.giveText': 'Give it as text.',
   'import.tooSlow': 'Reading the file takes longer than {most} s.',
   'import.tooMuchMemory': 'Reading the file takes more than {most} MiB of memory.',

@@ -5,7 +5,7 @@ export const common: Record<keyof typeof english, string> = {
   'input.tooManyValues': '输入超过{most}个值。',
   'input.keepDataInFiles': '任务应为小文档；数据请放入文件。',
   'input.tooDeep': '输入嵌套超过{most}层。',
-  'input.fourLevels': '任务只需要四层。',
+  'input.nestLess': '请减少列表和对象的嵌套层数。',
   'input.notPlain': '这既不是对象或列表，也不是值。',
   'input.writeJsonOrYaml': '请按 JSON 或 YAML 的写法填写。',
   'input.unreadable': '无法读取输入。',

@@ -239,7 +239,7 @@ export const imports: Record<keyof typeof english, string> = {
   'import.k6': 'k6 选项',
   'import.formatUnknown': '无法导入此格式。',
   'import.anyFormat': '可导入的文件',
-  'import.notDocument': '这不是文档。',
+  'import.notDocument': '这种格式不能从已解析的 JSON 或 YAML 导入。',
   'import.giveText': '请以文本提供。',
   'import.tooSlow': '读取时间超过{most}秒。',
   'import.tooMuchMemory': '读取所需内存超过{most} MiB。',

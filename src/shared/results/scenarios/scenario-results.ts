@@ -49,7 +49,7 @@ import { wholeLoad } from '../../task/whole-load.ts'
  * - after the end of all scenario runs: `summarizeScenarios()`.
  */
 
-/** A scenario, and the results of its own run. They stay in use when that run has ended. */
+/** A scenario and the results of its own run, which are kept after that run has ended. */
 export interface MeasuredScenario {
   name: string
   aggregate: RunAggregate

@@ -59,7 +59,8 @@ export class WholeEvents {
   #isNew(event: RunEvent): boolean {
     const { scenario: _, ...detail } = event.detail
     const key = keyOf(event)
-    // A command for all scenarios is listed without a name. Once some have ended, it can turn up again with one.
+    // A command for all scenarios is listed without the name of a scenario. After some have ended, the same command can
+    // appear again with a name, and must not be listed twice.
     if (this.#listed.has(key) || this.#listed.has(keyOf({ ...event, detail }))) return false
     this.#listed.add(key)
     return true

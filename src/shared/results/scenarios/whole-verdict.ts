@@ -6,7 +6,7 @@ import { toneOf } from '../run-view.ts'
 import type { ScenarioSummary, Summary, ThresholdResult, Verdict } from '../summary.ts'
 import type { Tone } from '../verdict.ts'
 
-/** How a scenario, or the whole run without regard to the scenarios, was judged. */
+/** The verdict of a scenario, or that of the whole run before the verdicts of its scenarios are considered. */
 export interface Judged {
   /** Missing while the run continues. */
   verdict?: Verdict
@@ -71,7 +71,7 @@ export function judgeWhole<T extends Judged & { thresholds: readonly ThresholdRe
   return { ...judged, tone: worst.tone, sentence: msg('verdict.scenario', { name: worst.name, sentence }) }
 }
 
-/** A scenario without thresholds of its own must not say that none were set, if those of the run are met. */
+/** Rewords "No thresholds were set" for a scenario that has none of its own, if those of the whole run are met. */
 function asPassed(sentence: Message): Message {
   const { key, params } = sentence
   return SHORT_OF_TARGET.test(key) ? messageOf({ key: key.replace('.done.', '.passed.'), params }) : sentence

@@ -134,16 +134,16 @@ test('a node that only the previous master knew has 12 s to return', () => {
 test('a heartbeat that only the cluster state has received also counts', () => {
   const nodes = newNodes()
   watch(nodes, 0, 12_500, () => [nodeOf('a')])
-  nodes.acquit('a')
+  nodes.markAlive('a')
   expect([nodes.presenceOf('a', 'a-boot'), nodes.lost()]).toEqual(['alive', []])
 })
 
 test('a user can mark a node as lost only when it is silent', () => {
   const nodes = newNodes()
   watch(nodes, 0, 2000, () => [nodeOf('a')])
-  expect([nodes.writeOff('a'), nodes.presenceOf('a', 'a-boot')]).toEqual([false, 'alive'])
+  expect([nodes.declareDead('a'), nodes.presenceOf('a', 'a-boot')]).toEqual([false, 'alive'])
   watch(nodes, 2500, 3500, () => [nodeOf('a')])
-  expect([nodes.writeOff('a'), nodes.presenceOf('a', 'a-boot')]).toEqual([true, 'lost'])
+  expect([nodes.declareDead('a'), nodes.presenceOf('a', 'a-boot')]).toEqual([true, 'lost'])
   watch(nodes, 4000, 4000, () => [nodeOf('a', { beat: 2 })])
   expect(nodes.presenceOf('a', 'a-boot')).toBe('alive')
 })

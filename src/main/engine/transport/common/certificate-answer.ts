@@ -17,7 +17,7 @@ const REFUSED: Failure = { kind: 'tls', message: msg('socket.certificateRefused'
 export class CertificateAnswer {
   /** Called when a session ticket arrives. */
   onTicket: () => void = () => {}
-  /** From when silence counts as acceptance, `performance.now()` ms. */
+  /** The instant from which no answer counts as acceptance, `performance.now()` ms. */
   readonly dueAt: number
   private readonly socket: Socket
   private hasTicket = false
@@ -31,7 +31,7 @@ export class CertificateAnswer {
     })
   }
 
-  /** To be called on `secureConnect`. Returns null if no answer is to come. */
+  /** Call this on `secureConnect`. Returns null if there is no answer to wait for. */
   static after(socket: Socket, startedAt: number, secureAt: number): CertificateAnswer | null {
     const secured = socket as TLSSocket
     // A client learns the signature algorithms of the server only from a request for its certificate.
