@@ -3,16 +3,14 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { chromium } from 'playwright-core'
+import { chromiumPath } from './chromium.mjs'
 import { root } from './process.mjs'
 
 /** Files and their sizes, px: the image from which electron-builder makes all app icons, and the two tray icons. */
 const ICONS = { 'resources/icon.png': 1024, 'src/renderer/public/tray.png': 16, 'src/renderer/public/tray@2x.png': 32 }
 
 const svg = readFileSync(join(root, 'resources', 'icon.svg'), 'utf8')
-const browser = await chromium.launch({
-  executablePath: process.env.CHROMIUM_PATH ?? '/usr/bin/chromium',
-  args: ['--no-sandbox'],
-})
+const browser = await chromium.launch({ executablePath: chromiumPath(), args: ['--no-sandbox'] })
 for (const [path, size] of Object.entries(ICONS)) {
   const page = await browser.newPage({ viewport: { width: size, height: size } })
   await page.setContent(

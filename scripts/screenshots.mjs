@@ -8,6 +8,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { chromium } from 'playwright-core'
+import { chromiumPath } from './chromium.mjs'
 import { root, say } from './process.mjs'
 
 const images = join(root, 'docs', 'images')
@@ -70,10 +71,7 @@ async function main() {
     ...['w1', 'w2'].map((name) => stampede(name, ['worker', ...redis], /joined/)),
     ...['s1', 's2', 's3'].map((name) => stampede(name, ['sentinel', ...redis], /joined/)),
   ])
-  const browser = await chromium.launch({
-    executablePath: process.env.CHROMIUM_PATH ?? '/usr/bin/chromium',
-    args: ['--no-sandbox'],
-  })
+  const browser = await chromium.launch({ executablePath: chromiumPath(), args: ['--no-sandbox'] })
   const page = await (await browser.newContext({ viewport: SIZE, locale: 'en' })).newPage()
   await page.goto(url)
   const run = page.getByRole('button', { name: /^Run 30 s/ })

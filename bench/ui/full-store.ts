@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { chromium, type Page } from 'playwright-core'
 import { ulid } from 'ulid'
+import { chromiumPath } from '../../scripts/chromium.mjs'
 import { storePathOf } from '../../src/main/app/stored-data.ts'
 import { openSqliteTaskStore } from '../../src/main/backend/sqlite/task-store.ts'
 import type { LocalTaskStore } from '../../src/main/backend/task-store.ts'
@@ -17,7 +18,6 @@ const TASKS = 3000
 const RUNS = 2000
 const DAY_S = 86_400
 const CLI = inRepository('out', 'main', 'cli.js')
-const CHROMIUM = process.env['CHROMIUM_PATH'] ?? '/usr/bin/chromium'
 const VISITS = 3
 const LIVE = { rate: 500, seconds: 45 }
 /** The pages are opened after this time, ms, because every run compiles its code at the start. */
@@ -96,7 +96,7 @@ async function measure(folder: string, longRunId: string): Promise<FullStore> {
   })
   // The browser inherits this. It often runs on another machine, so it must not compete with the load.
   execFileSync('taskset', ['--all-tasks', '--cpu-list', '--pid', '1', String(process.pid)], { stdio: 'ignore' })
-  const browser = await chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] })
+  const browser = await chromium.launch({ executablePath: chromiumPath(), args: ['--no-sandbox'] })
   try {
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 } })
     const url = await consoleUrl(server)

@@ -4,11 +4,11 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { chromium, type Browser, type CDPSession, type Page } from 'playwright-core'
 import { build, preview } from 'vite'
+import { chromiumPath } from '../../scripts/chromium.mjs'
 
 const CONFIG = fileURLToPath(new URL('../../test/renderer/vite.gallery.config.ts', import.meta.url))
 /** The page receives the figures of this many seconds in a loop. */
 const KEPT = 300
-const CHROMIUM = process.env['CHROMIUM_PATH'] ?? '/usr/bin/chromium'
 
 /** The screens with simulated data, in a separate Chromium, so that its resources are those of the screens alone. */
 export interface GalleryPage {
@@ -22,7 +22,7 @@ export interface GalleryPage {
 }
 
 export async function browserVersion(): Promise<string> {
-  const browser = await chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] })
+  const browser = await chromium.launch({ executablePath: chromiumPath(), args: ['--no-sandbox'] })
   const version = `Chromium ${browser.version()}`
   await browser.close()
   return version
@@ -41,7 +41,7 @@ export async function openGallery(scene: string): Promise<GalleryPage> {
   // Uses a production build, because in the development server Vue runs additional checks.
   await build(config)
   const server = await preview(config)
-  const browser: Browser = await chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] })
+  const browser: Browser = await chromium.launch({ executablePath: chromiumPath(), args: ['--no-sandbox'] })
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } })
   const session = await page.context().newCDPSession(page)
   const whole = await browser.newBrowserCDPSession()

@@ -4,11 +4,11 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { chromium, type Page } from 'playwright-core'
+import { chromiumPath } from '../../scripts/chromium.mjs'
 import { inRepository } from '../bench-context.ts'
 import { residentMb, treeCpu } from '../proc.ts'
 import { consoleUrl } from './console-url.ts'
 
-const CHROMIUM = process.env['CHROMIUM_PATH'] ?? '/usr/bin/chromium'
 const SETTLE_MS = 10_000
 /** CPU time is counted in steps of 10 ms, so it is measured over a long period. */
 const WATCHED_MS = 30_000
@@ -32,7 +32,7 @@ export async function atRest(): Promise<Rest> {
     [inRepository('out', 'main', 'cli.js'), 'serve', '--port', '0', '--data-dir', folder],
     { stdio: ['ignore', 'pipe', 'inherit'] },
   )
-  const browser = await chromium.launchServer({ executablePath: CHROMIUM, args: ['--no-sandbox'] })
+  const browser = await chromium.launchServer({ executablePath: chromiumPath(), args: ['--no-sandbox'] })
   const pids = [server.pid!, browser.process().pid!]
   try {
     const page = await (

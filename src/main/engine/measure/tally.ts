@@ -142,7 +142,7 @@ export class LiveTally {
 export class LiveStepTally {
   requests = 0
   failed = 0
-  /** Views of the arrays of all steps. */
+  /** The counters of this step's checks. They share their memory with the counters of the whole tally. */
   readonly checksPassed: Float64Array
   readonly checksFailed: Float64Array
   readonly response = new Histogram()

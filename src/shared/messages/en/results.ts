@@ -114,7 +114,7 @@ export const results = {
   'live.running': 'Running. No thresholds are set.',
   'live.bound':
     'The target handles {achieved} of {target}; {waiting} requests are waiting. The generator is fast enough.',
-  'live.generator': 'Not trustworthy so far: {node}: {detail}.',
+  'live.generator': 'Not trustworthy so far: {node} does not keep up ({detail}).',
   'live.overload': 'Not trustworthy so far: {n} more iterations were sent than planned.',
   'live.missing-users':
     'Not trustworthy so far: the virtual users did not run for {part} of their time. A node was paused or had no contact with the cluster.',

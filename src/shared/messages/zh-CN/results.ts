@@ -97,7 +97,7 @@ export const results: Record<keyof typeof english, string> = {
   'live.pending.one': '运行中，{name}目前为 {value}，通过标准为 {expression}。',
   'live.running': '运行中，未设置通过标准。',
   'live.bound': '被测服务仅处理了 {achieved}（目标 {target}），{waiting} 个请求等待中；发压端运行正常。',
-  'live.generator': '目前结果不可信：{node}：{detail}。',
+  'live.generator': '目前结果不可信：{node} 跟不上（{detail}）。',
   'live.overload': '目前结果不可信：比计划多发送了 {n} 次迭代。',
   'live.missing-users': '目前结果不可信：虚拟用户有 {part} 的时间未在运行。有节点被暂停或与集群失去联系。',
   'live.missing-users.nodes': '目前结果不可信：由于 {nodes} 离线，虚拟用户有 {part} 的时间未在运行。',
