@@ -148,7 +148,7 @@ async function takeStates(page) {
   await page.keyboard.press('ControlOrMeta+n')
   await page.getByTestId('url-input').fill(url)
   await page.getByRole('tab', { name: /^Load/ }).click()
-  await page.locator('[data-path="load.rate"]').fill('90,000')
+  await page.locator('[data-path="load.rate"]').fill('2,000,000')
   await page.keyboard.press('ControlOrMeta+Enter')
   await page.getByTestId('remedy-banner').waitFor({ timeout: 60_000 })
   await take(page, 'generator-bound-dark', 'dark')

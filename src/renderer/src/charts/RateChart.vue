@@ -49,14 +49,13 @@ const userY = (box: PlotBox) => (count: number) =>
 const last = computed(() => lastRate(charts.points.value, 1000, endMs.value))
 const shown = computed(() => charts.nowMs.value >= charts.fromMs.value && charts.nowMs.value <= charts.toMs.value)
 const endTarget = computed(() => plan.value.at(-1)?.[1] ?? null)
-/** Keeps the two labels at the end of a run from overlapping. */
+/** Keeps the label of the achieved rate clear of that of the target rate, and of the time axis. */
 function labelY(box: PlotBox): number {
   const y = yOf(box)(last.value?.completed ?? 0)
   const target = endTarget.value
   const atEnd = charts.nowMs.value >= charts.toMs.value - 1
-  return atEnd && target !== null && Math.abs(y - yOf(box)(target)) < 14
-    ? yOf(box)(target) + 14
-    : y + (charts.live.value ? 14 : 0)
+  if (atEnd && target !== null && Math.abs(y - yOf(box)(target)) < 14) return yOf(box)(target) + 14
+  return charts.live.value ? Math.min(y + 14, box.top + box.height - 8) : y
 }
 </script>
 
