@@ -96,6 +96,24 @@ describe('a new master that does not execute the run, after the clock of Redis w
   })
 })
 
+test.each(JUMPS_MS)('the change of master has the right time if the clock of Redis was set before: %i ms', (byMs) =>
+  simulate({ seed: 1, rate: 20 }, async (fleet, user) => {
+    await fleet.pass(3000)
+    const killedAtMs = (await fleet.redis.cluster.node('a'))!.work[0]!.elapsedMs!
+    fleet.kill(fleet.nodes.get('a')!)
+    await fleet.pass(100)
+    fleet.redis.clockOffMs += byMs
+    const withoutMasterMs = (await fleet.until(() => fleet.master?.id === 'b', 20_000, 50))!
+    user.stop()
+    await fleet.pass(20_000)
+    const { events } = (await fleet.redis.tasks.summary('run-1'))!
+    const { atMs, detail } = events.find(({ kind }) => kind === 'master-changed')!
+    // The last report and the last save of `a` are up to a second old.
+    expect(Math.abs(atMs - killedAtMs - withoutMasterMs)).toBeLessThan(1200)
+    expect(Math.abs(Number(detail.afterMs) - withoutMasterMs)).toBeLessThan(1200)
+  }),
+)
+
 test('a node that was lost before it received a lower rate is not assumed to have sent for longer than its lease', async () => {
   const missing: string[] = []
   for (const seed of SEEDS)

@@ -159,8 +159,10 @@ function isUninterrupted({ injected }: FaultInjector): boolean {
 function checkUninterrupted({ traffic, invariants }: Fleet, user: SimulatedUser, stoppedAt: number): void {
   for (const runId of user.runs.flatMap((run) => user.executed(run))) {
     const sent = traffic.of(runId)
-    const last =
-      Math.max(0, ...[...sent].flatMap(([arrival, { at }]) => (at < stoppedAt ? [arrival] : []))) - AT_THE_END
+    const sentSince = (from: number): number[] =>
+      [...sent].flatMap(([arrival, { at }]) => (at >= from && at < stoppedAt ? [arrival] : []))
+    // A node that received a lower rate late has sent its arrivals in advance. Those of the others were not due yet.
+    const last = Math.min(Math.max(0, ...sentSince(0)) - AT_THE_END, ...sentSince(stoppedAt - 1000))
     const missing = Array.from({ length: Math.max(0, last) }, (_, index) => index + 1).filter(
       (arrival) => !sent.has(arrival),
     )

@@ -47,6 +47,8 @@ describe('simulated cluster', () => {
   test.each([
     ['shows a stop that the nodes have received, but the master has not', 'rate', 950_019_660],
     ['gives no epoch twice when Redis loses its data after its clock was set back', 'rate', 970_050_893],
+    ['gets a new master at once if the clock of Redis is set back during the election', 'rate', 990_037_885],
+    ['sends every arrival if one node receives a lower rate only after an outage of Redis', 'rate', 990_073_725],
     ['moves the share of a drained master that dies after Redis has lost its data', 'rate', 980_030_713],
     ['gives load to a node that slept while it was joining', 'rate', 950_013_466],
     ['repeats no iteration number if the master is lost right after a worker', 'iterations', 960_007_448],

@@ -3,9 +3,11 @@ import type { ClusterState, Proposal, SentinelState } from '../../src/main/backe
 import type { Lease } from '../../src/shared/cluster/cluster.ts'
 import { nodeOf } from './fixtures.ts'
 
+const HOUR_MS = 3_600_000
+
 export interface SentinelsUnderTest {
   cluster: ClusterState
-  /** Advances the clock of the cluster for the rules of sentinels, ms. */
+  /** Advances the clock of the cluster for the rules of sentinels, ms. A negative time sets it back. */
   pass(ms: number): Promise<void>
   /** Waits until a lease expires that is not renewed. */
   expireLease(): Promise<void>
@@ -126,6 +128,13 @@ export function describeSentinelState(name: string, open: () => Promise<Sentinel
         expect(await sentinels.stand('s2', 0, epoch)).not.toBeNull()
       })
 
+      test('does not block the next one if the clock is set back', async () => {
+        const { epoch } = await becomeMaster('a')
+        await sentinels.stand('s1', 0, epoch)
+        await subject.pass(-HOUR_MS)
+        expect(await sentinels.stand('s2', 0, epoch)).not.toBeNull()
+      })
+
       test('accepts one vote of each sentinel, and none after its term', async () => {
         const { epoch } = await becomeMaster('a')
         const term = (await sentinels.stand('s1', 0, epoch))?.term ?? 0
@@ -207,6 +216,15 @@ export function describeSentinelState(name: string, open: () => Promise<Sentinel
         await elected(await becomeMaster('a'))
         await subject.pass(8001)
         expect(await cluster.acquire('x', 0, 't')).toMatchObject({ acquired: true })
+      })
+
+      test('ends if the clock is set back, and does not apply again when the clock has caught up', async () => {
+        await elected(await becomeMaster('a'))
+        await subject.pass(-HOUR_MS)
+        expect(await sentinels.watch('s1')).toMatchObject({ election: null })
+        await cluster.release(await becomeMaster('x'))
+        await subject.pass(HOUR_MS)
+        expect(await sentinels.watch('s1')).toMatchObject({ election: null })
       })
 
       test('also names successors if the lease has already expired', async () => {

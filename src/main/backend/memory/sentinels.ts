@@ -74,7 +74,7 @@ export class MemorySentinels implements SentinelState {
   async stand(sentinelId: string, claimed: number, epoch: number): Promise<{ term: number } | null> {
     const now = this.#lock.now()
     if (epoch !== this.#lock.epoch() || this.election !== null) return null
-    if (this.#candidate !== null && now - this.#candidate.at < SENTINEL_TIMES.candidacy) return null
+    if (this.#candidate !== null && this.#isRecent(this.#candidate.at, SENTINEL_TIMES.candidacy)) return null
     this.#term = Math.max(this.#term + 1, claimed + 1, Math.floor(now))
     this.#candidate = { sentinelId, term: this.#term, epoch, at: now }
     this.#votes = new Set([sentinelId])
@@ -121,9 +121,7 @@ export class MemorySentinels implements SentinelState {
 
   /** The current result of an election; null: none. */
   get election(): Election | null {
-    return this.#election !== null && this.#lock.now() - this.#election.at < SENTINEL_TIMES.election
-      ? this.#election
-      : null
+    return this.#election !== null && this.#isRecent(this.#election.at, SENTINEL_TIMES.election) ? this.#election : null
   }
 
   get alive(): number {
@@ -148,6 +146,12 @@ export class MemorySentinels implements SentinelState {
     this.#records.push({ ...record, considered: record.considered.slice(0, KEPT_CONSIDERED), at })
     if (this.#records.length > KEPT_ELECTIONS) this.#records.shift()
     this.#lock.notify()
+  }
+
+  /** False for a time in the future: the clock was set back, and it can take long to catch up. */
+  #isRecent(at: number, withinMs: number): boolean {
+    const ageMs = this.#lock.now() - at
+    return ageMs >= 0 && ageMs < withinMs
   }
 
   #countDownVotes(epoch: number): number {

@@ -167,8 +167,8 @@ if e then
     place = place + 1
   end
   if not rank or clock() < whole(e[2]) + rank * ARGV[8] then return { 'wait' } end
-  redis.call('DEL', P .. 'elect')
 end
+redis.call('DEL', P .. 'elect')
 
 local former = whole(redis.call('GET', P .. 'epoch'))
 local now = math.floor(clock())

@@ -133,9 +133,10 @@ end
 
   election: `
 -- The current result of an election as {deputies by line, at, epoch, term}; nil if there is none.
+-- One from the future does not count: the clock was set back, and nobody could become master until it has caught up.
 local function election()
   local e = redis.call('HMGET', P .. 'elect', 'deputies', 'at', 'epoch', 'term')
-  if e[1] and e[2] then return { e[1], e[2], e[3] or '0', e[4] or '0' } end
+  if e[1] and e[2] and whole(e[2]) <= clock() then return { e[1], e[2], e[3] or '0', e[4] or '0' } end
   return nil
 end
 `,

@@ -207,7 +207,8 @@ const sentinelStand = script(
   `
 local candidate, now = P .. 'cand', clock()
 if int(whole(redis.call('GET', P .. 'epoch'))) ~= ARGV[3] or election() then return '' end
-if now - whole(redis.call('HGET', candidate, 'at')) < tonumber(ARGV[4]) then return '' end
+local age = now - whole(redis.call('HGET', candidate, 'at')) -- negative if the clock was set back
+if age >= 0 and age < tonumber(ARGV[4]) then return '' end
 
 local term = int(math.max(whole(redis.call('GET', P .. 'term')) + 1, tonumber(ARGV[2]) + 1, math.floor(now)))
 redis.call('SET', P .. 'term', term)

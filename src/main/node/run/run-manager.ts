@@ -81,8 +81,10 @@ export class RunManager implements ScenarioRun {
     const saved = JSON.parse(state) as SavedRun
     if (saved.active.run.endedAt !== null) return null
     const { workDriver, term } = deps
+    // The saved times do not include changes of the clock since the last master. `RunClock` adds those afterwards.
+    const unappliedMs = workDriver.steppedMs - workDriver.followedMs
     const active = inheritRun(fromStored(saved.active), saved.savedAt, term.snapshot.manifests, {
-      now: workDriver.clusterNow(),
+      now: workDriver.clusterNow() - unappliedMs,
       node: workDriver.info.name,
       epoch: term.lease.epoch,
     })
