@@ -29,6 +29,11 @@ export const FREQUENT_EVENTS: ReadonlySet<RunEvent['kind']> = new Set([
 const CHARACTER_PX = 7
 const GAP_PX = 4
 
+/** Numbers the events in the order of time. Some are added late, for example when the generator has had a problem. */
+export function flagsOf(events: readonly RunEvent[]): Flag[] {
+  return events.toSorted((one, other) => one.atMs - other.atMs).map((event, i) => ({ number: i + 1, event }))
+}
+
 /** @param flags in the order of time. */
 export function flagMarks(flags: readonly Flag[], xOf: (ms: number) => number): FlagMark[] {
   const isClose = (one: Label, other: Label): boolean =>

@@ -1,3 +1,4 @@
+import { flagsOf } from '../../../shared/charts/flag-marks.ts'
 import { bytes, count, elapsed, latency, percent } from '../../../shared/format.ts'
 import { rateUnitOf } from '../../../shared/results/iterations.ts'
 import { eventText } from '../../../shared/results/labels.ts'
@@ -74,8 +75,8 @@ export function events(view: ReportView): Markup {
     data: { summary },
     words,
   } = view
-  const rows = summary.events.map((event, i) => [
-    html`<b class="number">${i + 1}</b>`,
+  const rows = flagsOf(summary.events).map(({ number, event }) => [
+    html`<b class="number">${number}</b>`,
     { shown: elapsed(event.atMs), by: event.atMs },
     eventText(event, words, nameIn(view)),
   ])

@@ -1,6 +1,6 @@
 import { type MessageData, type Translatable, write } from '../../../shared/messages/message.ts'
 import { bandsOf, type Band } from '../../../shared/charts/bands.ts'
-import type { Flag } from '../../../shared/charts/flag-marks.ts'
+import { flagsOf, type Flag } from '../../../shared/charts/flag-marks.ts'
 import { latencyScale, type LatencyScale } from '../../../shared/charts/latency-scale.ts'
 import { chartText } from '../../../shared/locales/charts.ts'
 import { comparisonText } from '../../../shared/locales/comparison.ts'
@@ -59,7 +59,7 @@ export function sceneOf({ data, seconds, words }: ReportView, window: Band = who
       'log',
       thresholds.map(({ ms }) => ms),
     ),
-    flags: summary.events.map((event, i) => ({ number: i + 1, event })),
+    flags: flagsOf(summary.events),
     bands: bandsOf(seconds, spanMs),
   }
 }

@@ -11,7 +11,7 @@ import {
   type Ref,
 } from 'vue'
 import { bandsOf, type Band } from '../../../shared/charts/bands.ts'
-import type { Flag } from '../../../shared/charts/flag-marks.ts'
+import { flagsOf, type Flag } from '../../../shared/charts/flag-marks.ts'
 import { targetAt } from '../../../shared/charts/plan-line.ts'
 import { pointAt, pointsWithin } from '../../../shared/charts/plot-box.ts'
 import type { ChartPoint } from '../../../shared/results/summary.ts'
@@ -157,7 +157,7 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
     cursorMs,
     fromMs,
     toMs,
-    flags: computed(() => events.value.map((event, i) => ({ number: i + 1, event })).filter(isOfSelection)),
+    flags: computed(() => flagsOf(events.value).filter(isOfSelection)),
     bands: computed(() => bandsOf(points.value)),
     seconds: all,
     second: ref(null),
