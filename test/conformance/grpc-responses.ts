@@ -293,6 +293,6 @@ export const GRPC_RESPONSES: GrpcResponseCase[] = [
     name: 'headers sent twice',
     script: (id) => frames(head(id), head(id), trailers(id)),
     expected: 'protocol',
-    errorText: 'second head',
+    errorText: 'second set of headers',
   },
 ]

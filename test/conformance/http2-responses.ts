@@ -369,7 +369,11 @@ export const HTTP2_RESPONSES: Http2ResponseCase[] = [
   // Invalid responses
   bad('content before the headers', (id) => body(id), 'before the response headers', { completeAt: 9 }),
   bad('the end of the stream before the headers', (id) => body(id, ''), 'without response headers'),
-  bad('headers within the content', (id) => frames(head(id), body(id, 'go', 0), head(id), body(id)), 'second head'),
+  bad(
+    'headers within the content',
+    (id) => frames(head(id), body(id, 'go', 0), head(id), body(id)),
+    'second set of headers',
+  ),
   bad(
     'trailers with a status',
     (id) => frames(head(id), body(id, 'good', 0), head(id, OK, LAST)),

@@ -72,10 +72,7 @@ test('a result and a comparison are shared by a link that shows only them, until
     await page.getByTestId('share-revoke').click()
     await page.getByTestId('share-create').waitFor(TIMEOUT)
     const late = await openAsColleague(link)
-    expect([late.status, await late.page.locator('h1').innerText()]).toEqual([
-      404,
-      'This link does not work, or no longer.',
-    ])
+    expect([late.status, await late.page.locator('h1').innerText()]).toEqual([404, 'This link does not work.'])
 
     await page.goto(`${new URL(page.url()).origin}/#/compare/${ids.join(',')}`)
     await page.getByTestId('share-button').click()

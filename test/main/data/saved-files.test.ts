@@ -73,7 +73,7 @@ describe('a CSV file', () => {
       'with backslashes before quotes',
       'id,name\n1,"{\\"a\\":1,\\"b\\":\\"c\\\\\\"}"\n',
       [{ id: '1', name: '{"a":1,"b":"c\\"}' }],
-      ['The file writes quotes as \\", and was read in this way.'],
+      ['The file writes quotes as \\" instead of "". They were read as quotes.'],
     ],
     ['with a Windows folder in quotes', 'id,name\n1,"C:\\\\a\\"\n', [{ id: '1', name: 'C:\\\\a\\' }], []],
     [
@@ -109,7 +109,7 @@ describe('a CSV file', () => {
         { id: '2', name: 'Jos\ufffd' },
         { id: '3', name: '李' },
       ],
-      ['Line 3 has bytes that are not text; � stands for them.'],
+      ['Line 3 has bytes that are not text. They were replaced with �.'],
     ],
     [
       'in UTF-16 without a byte order mark, in Chinese',
@@ -211,7 +211,7 @@ describe('a file that is too large for the task', () => {
         Buffer.from(`49999,${FILLER}\n`),
       ]),
       {},
-      ['Line 50,003 has bytes that are not text; � stands for them.'],
+      ['Line 50,003 has bytes that are not text. They were replaced with �.'],
     ],
   ])('is read like a small one: %s', async (_, bytes, options, messages) => {
     const found = await read(bytes, options)
@@ -239,7 +239,7 @@ describe('a file that is too large for the task', () => {
     const notes: string[] = []
     for (let i = 0; i < 2; i++)
       await openData({ data: { d: { ...spec, csv: elsewhere } } }, ({ message }) => notes.push(message))
-    expect(notes).toEqual(['Line 50,003 has bytes that are not text; � stands for them.'])
+    expect(notes).toEqual(['Line 50,003 has bytes that are not text. They were replaced with �.'])
   })
 })
 

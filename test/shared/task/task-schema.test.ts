@@ -23,14 +23,14 @@ describe('parseTaskSpec', () => {
   it('accepts raw values only in a URL', () => {
     const request = { url: 'http://a.example/{{raw vars.a}}', headers: { 'x-a': '{{raw vars.a}}' } }
     expect(problemsOf({ load, vars: { a: '1' }, request })).toEqual({
-      'request.headers.x-a': '{{raw}} has a meaning only in a URL. Remove "raw".',
+      'request.headers.x-a': '{{raw}} works only in a URL. Remove "raw".',
     })
   })
 
   it('accepts JSON values only in a body', () => {
     const request = { method: 'POST', url: 'http://a.example/{{json vars.a}}', body: '{"a":{{json vars.a}}}' }
     expect(problemsOf({ load, vars: { a: '1' }, request })).toEqual({
-      'request.url': '{{json}} has a meaning only in a JSON body. Write the name without json.',
+      'request.url': '{{json}} works only in a JSON body. Write the name without json.',
     })
     expect(problemsOf({ load, request: { ...request, url: 'http://a.example/', body: '{{json}}' } })).toEqual({
       'request.body': '{{json}} needs the name of one value. Write for example {{json step.id}}.',

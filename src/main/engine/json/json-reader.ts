@@ -25,7 +25,7 @@ export class JsonReader {
   #state = UNREAD
   #root: unknown
 
-  /** Adds a path, before any body is read. Returns the place to pass to {@link values} and {@link count}. */
+  /** Adds a path, before any body is read. Returns its index, to pass to {@link values} and {@link count}. */
   add(path: JsonPath): number {
     const place = this.#paths.push(path) - 1
     if (isWalkable(path)) this.#walker.add(path, place)

@@ -148,7 +148,7 @@ interface PathNode {
   lastElement: PathNode | null
   /** For paths that continue with every member or element. */
   each: PathNode | null
-  /** Places of the paths that end here. */
+  /** Indexes of the paths that end here. */
   places: number[]
 }
 

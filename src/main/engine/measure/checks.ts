@@ -100,7 +100,7 @@ function bodyBytesFor(checks: readonly Check[]): number {
 /** What the checks of a task can examine. Head and body are null unless a check needs them. */
 export interface Exchange {
   status: number
-  /** Raw head, and collected body with its Content-Encoding undone. */
+  /** Raw head, and collected body after decompression. */
   head: Buffer | null
   body: Buffer | null
   /** Collected size of a body with a Content-Encoding, before decoding, bytes. */

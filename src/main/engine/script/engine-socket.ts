@@ -168,7 +168,7 @@ async function textOf(response: IncomingMessage): Promise<string> {
       if (body.length >= MAX_REFUSAL_BYTES) break
     }
   } catch {
-    // The connection was closed early. The status is known all the same.
+    // The connection was closed early, but the status is known.
   }
   return body.toString('utf8', 0, MAX_REFUSAL_BYTES)
 }

@@ -209,7 +209,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
       this.#limit(user!, metric, value, endedAt, [measured, request.tags])
   }
 
-  /** Counts a request and returns the place of its name. */
+  /** Counts a request and returns the index of its name. */
   #ended(exchange: Exchange, status: number, failure: Failure | null): number {
     const { user, name, received } = exchange
     const { tally } = user!

@@ -18,7 +18,7 @@ import type { LiveTally } from '../measure/tally.ts'
 export interface OpenGroup {
   name: string
   enteredAt: number
-  /** Pauses of the iteration until then, ms. */
+  /** Total time that the iteration had paused when it entered the group, ms. */
   pausedMs: number
   failed: boolean
 }

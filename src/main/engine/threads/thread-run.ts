@@ -75,7 +75,7 @@ export class ThreadRun {
   /** 0 ms of the run on the thread's clock; Infinity before {@link begin}. */
   #startedAt = Infinity
   #second = 0
-  /** When arrivals were last started; their delay counts up to here. */
+  /** When arrivals were last started. Their delay is the time from when they were due until this instant. */
   #passAt = 0
   #underway = false
   #isStarting = false

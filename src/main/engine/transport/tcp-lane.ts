@@ -82,7 +82,9 @@ class TcpConnection extends SerialSocket {
     super.ready()
   }
 
-  /** Bytes before the first request are a greeting and are ignored; later they would corrupt a response. */
+  /**
+   * Bytes before the first request are a greeting, and are ignored. Unexpected bytes after it would corrupt a response.
+   */
   protected override read(count: number, bytes: Uint8Array): boolean {
     const greeting = this.phase === 'idle' && this.message.payload !== null && (!this.used || this.finder === null)
     return greeting || super.read(count, bytes)

@@ -32,9 +32,10 @@ export function withCondition(parts: readonly FlowPart[], step: string, conditio
 }
 
 /**
- * Builds each step with the extracted values that it can use. If a value is only extracted on some ways through the
- * flow, the step gets a condition.
- * @param steps with what they extract. @param build gets the number of a step, and whether an extracted value exists.
+ * Builds each step with the extracted values that it can use. If only some paths through the flow extract a value, a
+ * step that uses it gets a condition.
+ * @param steps the steps and what they extract.
+ * @param build gets the number of a step, and whether an extracted value exists.
  */
 export function withKnownValues<T>(
   steps: readonly StepSpec[],

@@ -124,7 +124,7 @@ export function unsendable({ method, url, status, headers }: HarEntry): PlainRea
 
 export function isStatic({ method, url, resourceType, answerType }: HarEntry): boolean {
   if (resourceType === 'document') return false
-  // Some pages load their own files like data.
+  // Some pages load their static files with scripts, so the recorded type does not reveal them.
   if (resourceType === 'xhr' || resourceType === 'fetch')
     return method === 'GET' && STATIC_ENDINGS.test(url.pathname) && STATIC_TYPES.test(answerType)
   return (

@@ -114,7 +114,7 @@ function checksOfField(field: string, patterns: string[], kind: number): (string
     case '':
     case 'response_data':
     case 'response_data_as_document':
-      // "Not A or not B" is the same as "not (A and B)", which no expression can say.
+      // "Not A or not B" cannot be written as a check.
       if (isAny)
         return not
           ? [null]

@@ -292,7 +292,7 @@ export class PlanData {
     return this.#known.get(element) ?? this.#addRows(element, columnsOf(columns), users)
   }
 
-  /** Adds data that the plan itself contains. */
+  /** Adds data rows that are written in the plan instead of a file. */
   #addRows(element: PlanElement, columns: readonly string[], rows: readonly string[][]): string {
     const name = dataName(element.name, this.data)
     this.data[name] = { csv: `${name}.csv`, content: writeCsv([[...columns], ...rows], ',') }
@@ -301,7 +301,7 @@ export class PlanData {
   }
 }
 
-/** Whether the element is in a loop inside of the iterations, where a counter counts each round. */
+/** Whether the element is in a loop within an iteration. A counter there increases with each repetition. */
 function isInLoop({ parent }: PlanElement): boolean {
   if (parent === null) return false
   return (/^(?:Loop|While|Foreach)Controller$/.test(parent.type) && !isOnlyStep(parent)) || isInLoop(parent)

@@ -31,7 +31,7 @@ const MAX_SCENARIOS = 20
 const PROPERTY_FILES = ['jmeter.properties', 'user.properties', 'test.properties']
 /** Bytes of a file with texts or properties. */
 const MAX_TEXT = 1_048_576
-/** Variables in texts and in scripts, as they are written in XML. */
+/** Matches the variables in texts and scripts, in the XML of the plan. */
 const USED = /\$\{([^${}()]+)\}|vars\.get\w*\(\s*(?:["']|&quot;|&apos;|&#3[49];)([^"'&]+)/g
 
 /** Throws AppError `bad-input`. */

@@ -21,7 +21,7 @@ const MIN_RATE = 0.1
 export interface TimedRate {
   /** A constant rate, or one that changes. */
   rate: number | StageSpec[]
-  /** Each user sends its first iteration at once, and only the others are delayed. */
+  /** Each user sends its first iteration at once. The timers delay only the later ones. */
   isFirstFree: boolean
 }
 

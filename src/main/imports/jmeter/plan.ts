@@ -131,7 +131,7 @@ export class Properties {
   }
 }
 
-/** Some classes write the name and the value of a property as elements. */
+/** Some classes store the name and the value of a property in child elements instead of attributes. */
 function nameOf(node: XmlNode): string | undefined {
   return node.attributes['name'] ?? node.children.find(({ tag }) => tag === 'name')?.text
 }

@@ -266,7 +266,7 @@ export class PlanValues {
     const parts = this.parts(written, place, level)
     const [only] = parts
     if (parts.length === 1 && typeof only === 'object' && /^\w+\./.test(only.variable)) return parts
-    // Functions in user defined variables have one value for all places.
+    // A function in a user defined variable is evaluated once, so it has the same value wherever it is used.
     this.draw[ours] = templateOf(parts)
     return [{ variable: `draw.${ours}` }]
   }

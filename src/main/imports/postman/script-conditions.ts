@@ -129,7 +129,7 @@ function knownComparison(left: unknown, operator: string, right: unknown): Scrip
       return known(a !== b)
     case '==':
     case '!=':
-      // Loose, as in the script.
+      // The script compares with `==`, so the check ignores the type too.
       return known((a == b) === (operator === '=='))
     case '<':
       return known(a < b)
@@ -240,7 +240,7 @@ export function matching(value: ScriptValue, pattern: RegExp): Condition | null 
   return needing(found, [`${subject} is not object`, `${subject} is not array`], [`${subject} is not array`])
 }
 
-/** Whether a script takes a value for true. */
+/** The condition that a value is truthy in JavaScript. */
 export function truth(value: ScriptValue): Condition | boolean | null {
   switch (value.is) {
     case 'condition':

@@ -19,7 +19,7 @@ export type ScriptValue =
   | { is: 'body'; pattern?: string }
   | { is: 'cookie'; name: string }
   | { is: 'response' | 'status' | 'reason' | 'duration' | 'size' }
-  /** The number of characters or elements, less `minus`. */
+  /** The number of characters or elements, reduced by `minus`. */
   | { is: 'length'; of: ScriptValue; minus: number }
   | { is: 'type'; of: ScriptValue }
   /** The parts of a text between separators. */

@@ -29,7 +29,7 @@ export class PostmanVariables {
   readonly draw: Record<string, string> = {}
   /** What the current step extracts, by the name of the variable. */
   extract: Record<string, string> = {}
-  /** Where the request before was sent. */
+  /** The server of the previous request. */
   server: string | null = null
   readonly #scopes: Readonly<Record<VariableScope, Map<string, Entry>>>
   readonly #names = new Map<string, string>()
@@ -114,7 +114,7 @@ export class PostmanVariables {
     return typeof part === 'string' ? this.translated(part) : part.template
   }
 
-  /** Each time a script draws a value, it is a new one. */
+  /** Adds a random value. Each call adds a new one, as the script would get a new value each time. */
   #drawn(name: string, template: string): { variable: string } {
     const ours = free(this.#nameOf(name), (one) => Object.hasOwn(this.draw, one))
     this.draw[ours] = template

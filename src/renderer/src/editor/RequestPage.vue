@@ -30,7 +30,7 @@ watch(
   },
 )
 
-/** Goes to the next step, which can use a value of this one. */
+/** Selects the next step, which can use a value extracted by this one. */
 function goOn(): void {
   props.draft.selected++
   emit('jump', 'request.url')

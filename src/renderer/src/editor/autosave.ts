@@ -52,7 +52,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
    * @param isForImport whether a new task is about to be filled by an import, which must not mix with a draft.
    */
   async function open(taskId: string | null, isForImport = false): Promise<void> {
-    // What cannot be saved stays a draft.
+    // Changes that cannot be saved are kept as a draft.
     if (state.value === 'edited' || state.value === 'saving') await flush().catch(() => null)
     clearTimeout(timer)
     if (taskId === null && isForImport) {

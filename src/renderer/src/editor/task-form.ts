@@ -83,9 +83,9 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
 }
 
 /**
- * Fills the form from an import. A whole task replaces the form. Otherwise the load, the checks and the thresholds are
- * taken over always from k6 scripts, never from cURL commands, and from other formats only if the task is new.
- *
+ * Fills the form from an import. A whole task replaces the form. Otherwise it depends on the format whether the load,
+ * checks and thresholds are imported: from a k6 script always, from a cURL command never, from other formats only into
+ * a new task.
  * @param scenario the selected one. Imported requests go into it, unless the import has a script or scenarios.
  */
 export function importInto(

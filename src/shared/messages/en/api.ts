@@ -43,7 +43,7 @@ export const api = {
   'page.enter': 'Sign in',
   'page.linkUsed': 'This link has already been used, or Stampede has been started again since.',
   'page.wrongLink': 'That is not the link of this server. If Stampede was started again, use the new link.',
-  'share.unknown': 'This link does not work, or no longer.',
+  'share.unknown': 'This link does not work.',
   'share.askAgain': 'The result has been deleted, or is no longer shared. Ask the sender for a new link.',
   'api.internal': 'An internal error occurred in Stampede.',
   'api.seeTerminal': 'See the terminal in which Stampede runs.',

@@ -109,7 +109,7 @@ export const results = {
   'live.passing': 'All {n} thresholds are met so far.',
   'live.passing.one': 'The threshold {expression} is met so far.',
   'live.failing': '{expression} has not been met since {since}; the value is now {value}.',
-  'live.pending': 'Running. {n} thresholds are not reached yet.',
+  'live.pending': 'Running. {n} thresholds are not met yet.',
   'live.pending.one': 'Running. {name} is {value} so far, the threshold is {expression}.',
   'live.running': 'Running. No thresholds are set.',
   'live.bound':

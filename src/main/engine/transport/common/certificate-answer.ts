@@ -17,7 +17,7 @@ const REFUSED: Failure = { kind: 'tls', message: msg('socket.certificateRefused'
 export class CertificateAnswer {
   /** Called when a session ticket arrives. */
   onTicket: () => void = () => {}
-  /** The instant from which no answer counts as acceptance, `performance.now()` ms. */
+  /** If the server has not refused the certificate by this instant, it has accepted it; `performance.now()` ms. */
   readonly dueAt: number
   private readonly socket: Socket
   private hasTicket = false

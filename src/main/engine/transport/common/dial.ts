@@ -29,7 +29,7 @@ export interface OpenSocket {
   tlsMs: number
   /** When it became ready, `performance.now()` ms. */
   at: number
-  /** Set if the server answers to the client certificate after the handshake. */
+  /** Set if the server accepts or refuses the client certificate only after the handshake. */
   answer: CertificateAnswer | null
 }
 

@@ -37,7 +37,7 @@ export abstract class SerialSocket implements SerialConnection {
   protected socket!: Socket
   /** When bytes were last read. Used as the timestamp of everything that those bytes complete. */
   protected readAt = 0
-  /** Set if the server answers to the client certificate after the handshake. */
+  /** Set if the server accepts or refuses the client certificate only after the handshake. */
   protected answer: CertificateAnswer | null = null
   /** Null once the socket is open. */
   private attempt: Attempt | null

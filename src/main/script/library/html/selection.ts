@@ -141,7 +141,7 @@ export class Selection {
     return this.#with(this.#nodes.slice(start, end))
   }
 
-  /** The selection before the last step. */
+  /** The selection before the last call that changed it, as in jQuery. */
   end(): Selection {
     return this.#origin ?? this.#with([])
   }

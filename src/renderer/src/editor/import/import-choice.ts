@@ -28,7 +28,8 @@ export function inputOf(
   { chosen, server, address, environment }: Choice,
 ): ImportInput {
   const to = server === ELSEWHERE ? address.trim() : server === AS_WRITTEN ? '' : server
-  // Exception: a full selection is not listed once an environment is chosen, which can change the request names.
+  // Exception: if all requests are selected and an environment is chosen, they are not listed, because the environment
+  // can change their names.
   const isAll = environment !== undefined && requests.every((request) => chosen.has(request))
   return {
     format: format ?? 'auto',
