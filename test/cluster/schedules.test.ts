@@ -52,7 +52,7 @@ describe('simulated cluster', () => {
     ['moves the share of a drained master that dies after Redis has lost its data', 'rate', 980_030_713],
     ['gives load to a node that slept while it was joining', 'rate', 950_013_466],
     ['repeats no iteration number if the master is lost right after a worker', 'iterations', 960_007_448],
-    ['counts the iterations as lost that no node takes over from a drained one', 'iterations', 960_004_878],
+    ['moves virtual users to a node that had none at the start', 'iterations', 991_000_047],
   ] as const)('%s', async (_, load, seed) => {
     const { broken, missed } = await play(seed, { load })
     expect([...broken, ...missed]).toEqual([])

@@ -31,6 +31,11 @@ export function usersIn(share: Share, users: number): UserRange[] {
     .sort((a, b) => a.first - b.first)
 }
 
+/** How many of the virtual users of a closed load belong to a share. */
+export function userCount({ connections }: ClosedLoad, share: Share): number {
+  return usersIn(share, connections).reduce((sum, { first, end }) => sum + end - first, 0)
+}
+
 /** All users before the start. The iterations are divided equally, and the first users take the remainder. */
 export function initialProgress({ connections, requests }: ClosedLoad): UserProgress[] {
   const [each, more] = requests === null ? [Infinity, 0] : [Math.floor(requests / connections), requests % connections]

@@ -1,11 +1,11 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { isCounted, unknownProgress } from '../../../shared/cluster/user-progress.ts'
+import { isCounted, unknownProgress, userCount } from '../../../shared/cluster/user-progress.ts'
 import { lastMsOf } from '../../../shared/results/missing-users.ts'
 import type { Sample, UserProgress } from '../../../shared/results/sample.ts'
 import type { ClosedLoad } from '../../../shared/task/load.ts'
 import type { Schedule } from './schedule.ts'
 import { UserTurns } from './user-turns.ts'
-import { ActiveUsers, userCount } from './virtual-users.ts'
+import { ActiveUsers } from './virtual-users.ts'
 
 /** Starts an iteration. Returns false if it was dropped. @param n its number, counted over all nodes from 1. */
 export type StartIteration = (dueMs: number, n: number) => boolean

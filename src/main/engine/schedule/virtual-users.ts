@@ -1,14 +1,9 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { owns, positionOf } from '../../../shared/cluster/split.ts'
-import { usersIn, type UserRange } from '../../../shared/cluster/user-progress.ts'
+import { userCount, usersIn, type UserRange } from '../../../shared/cluster/user-progress.ts'
 import { usersAt, type ClosedLoad, type LoadPlan } from '../../../shared/task/load.ts'
 
 /** Divides the virtual users of a closed load among threads and nodes. */
-
-/** How many of the virtual users of a closed load belong to a share. */
-export function userCount({ connections }: ClosedLoad, share: Share): number {
-  return usersIn(share, connections).reduce((sum, { first, end }) => sum + end - first, 0)
-}
 
 /**
  * Counts the virtual users of a share that are active at an instant. User i of the whole load is active while `usersAt`

@@ -153,6 +153,11 @@ export class ActiveRun {
 
   /** Starts the run on all nodes at the same instant. Called when all are ready. */
   begin(now: number, leadMs: number, wall: number = Date.now()): void {
+    // A node without virtual users would finish at once, and could then not take over the users of a node that leaves.
+    if (isCounted(this.#state.load))
+      this.#state.participants = this.#state.participants.filter(
+        (participant) => participant.status !== 'in' || fractionOf(participant) > 0,
+      )
     this.#startAt(Math.ceil(now) + leadMs)
     this.#state.run = { ...this.#state.run, startedAt: wall + leadMs }
     const assigned = activeParticipants(this.#state).reduce((sum, participant) => sum + fractionOf(participant), 0)

@@ -1,5 +1,6 @@
 import type { NodeInfo, Share } from '../../../shared/cluster/cluster.ts'
 import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
+import { isCounted, userCount } from '../../../shared/cluster/user-progress.ts'
 import { instantOf, peakRate, profileDuration, type LoadPlan } from '../../../shared/task/load.ts'
 import { newerFeatureOf } from '../../../shared/task/newer-features.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -103,10 +104,18 @@ export class Round {
     return this.#view.strategy(nodes)
   }
 
-  /** Divides a run that has not begun among these nodes. */
+  /**
+   * Divides a run that has not begun among these nodes. If virtual users have a fixed number of iterations, a node that
+   * would get none of the users gets an empty share (see `ActiveRun.begin`).
+   */
   firstShares(nodes: readonly NodeInfo[], run: ActiveRunState): Share[] {
-    const weights = this.weights(nodes)
-    return firstShares(nodes.map((node, index) => ({ weight: weights[index] ?? 0, cap: this.cap(node, run) })))
+    const sharesBy = (weights: readonly number[]): Share[] =>
+      firstShares(nodes.map((node, index) => ({ weight: weights[index] ?? 0, cap: this.cap(node, run) })))
+    const { load } = run
+    const shares = sharesBy(this.weights(nodes))
+    if (!isCounted(load)) return shares
+    const users = shares.map((share) => userCount(load, share))
+    return users.includes(0) ? sharesBy(users) : shares
   }
 
   /** How far in the future a change must take effect, given the nodes that execute this run or are joining it. */

@@ -2,6 +2,7 @@ import { textOf } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import { cut, onGrid, WHOLE } from '../../../shared/cluster/share.ts'
+import { isCounted } from '../../../shared/cluster/user-progress.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
 import { bootKey } from '../common/process.ts'
 import { LONGEST_MOVE_MS } from '../common/run-times.ts'
@@ -84,8 +85,9 @@ export class RunShares {
     const nodes = round.newFor(state)
     if (missing > 0) {
       const plannedShare = cut(WHOLE, missing)[0]
+      const count = Math.min(MAX_JOINING_NODES, Math.ceil(usefulNodes(state, missing)))
       run.invite(
-        nodes.slice(0, MAX_JOINING_NODES).map((node) => ({ node, plannedShare, goal: null })),
+        nodes.slice(0, count).map((node) => ({ node, plannedShare, goal: null })),
         round.now,
       )
     } else if (round.rebalance === 'on-join' && nodes.length > 0) this.#rebalance(run, nodes, round)
@@ -115,7 +117,9 @@ export class RunShares {
       return onGrid(Math.min(round.cap(node, state), weight / Math.max(total, Number.MIN_VALUE)))
     })
     run.invite(
-      nodes.map((node, index) => ({ node, plannedShare: cut(WHOLE, goals[index]!)[0], goal: goals[index]! })),
+      nodes
+        .map((node, index) => ({ node, plannedShare: cut(WHOLE, goals[index]!)[0], goal: goals[index]! }))
+        .filter(({ goal }) => usefulNodes(state, goal) >= 1),
       round.now,
     )
     this.#rebalancedAt = round.now
@@ -165,6 +169,14 @@ export class RunShares {
   }
 }
 
+/**
+ * How many nodes can have work in a fraction of the load. If virtual users have a fixed number of iterations, a node
+ * needs at least one user. Without any, it finishes at once and can no longer take over the users of another node.
+ */
+function usefulNodes({ load }: ActiveRunState, fraction: number): number {
+  return isCounted(load) ? fraction * load.connections : Infinity
+}
+
 function hasTakenTooLong({ invitedAt, report }: Participant, { now }: Round): boolean {
   return now - invitedAt > (report?.phase === 'prepare' ? READY_IF_PREPARING_MS : READY_WITHIN_MS)
 }
@@ -181,12 +193,15 @@ function canJoinAgain(participant: Participant, state: ActiveRunState, round: Ro
  * 1, so that joining nodes get ready at once.
  */
 function missingFraction(state: ActiveRunState, round: Round): number {
-  return activeParticipants(state).length > 0 && !hasStayingNode(state, round) ? 1 : state.deficit
+  const isExecuted = activeParticipants(state).some(({ hasFinalSample }) => !hasFinalSample)
+  return isExecuted && !hasStayingNode(state, round) ? 1 : state.deficit
 }
 
-/** Whether the run has an executing node that is not about to leave. */
+/** Whether the run has an executing node that has neither finished nor is about to leave. */
 function hasStayingNode({ participants }: ActiveRunState, round: Round): boolean {
-  return participants.some((participant) => participant.status === 'in' && !round.isDrained(participant))
+  return participants.some(
+    (participant) => participant.status === 'in' && !participant.hasFinalSample && !round.isDrained(participant),
+  )
 }
 
 /** Whether no share is moving or free. */
