@@ -58,6 +58,14 @@ describe('simulated cluster', () => {
     expect([...broken, ...missed]).toEqual([])
   })
 
+  test.each([
+    ['Redis stops again while the master restores its data', 571],
+    ['Redis loses its data just before another node tries to become master', 284],
+  ])('keeps tasks and runs if %s', async (_, seed) => {
+    const { broken, missed } = await play(seed, { faults: ['redis-loss', 'redis-restart'] })
+    expect([...broken, ...missed]).toEqual([])
+  })
+
   test('has the same outcome with the same seed', async () => {
     expect(await play(7)).toEqual(await play(7))
   })

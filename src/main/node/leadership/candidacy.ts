@@ -15,7 +15,7 @@ export interface MasterObservation {
   /** Highest epoch known. */
   maxEpoch: number
   /** From the last heartbeat's reply; null: there was none yet. */
-  reply: Pick<HeartbeatReply, 'master' | 'epoch' | 'election' | 'sentinels'> | null
+  reply: Pick<HeartbeatReply, 'incarnation' | 'master' | 'epoch' | 'election' | 'sentinels'> | null
   /** When that heartbeat was sent. All times here are of this node's monotonic clock, ms. */
   askedAt: number
   /** Since when there has been no master; null: there is one. */
@@ -24,6 +24,8 @@ export interface MasterObservation {
   unrenewedSince: number
   /** The last known master. */
   lastMaster: string | null
+  /** The last data set (`incarnation`) that had a manifest for this node; null: none had. */
+  lastManifestIn: string | null
 }
 
 export const NO_OBSERVATION: MasterObservation = {
@@ -33,6 +35,7 @@ export const NO_OBSERVATION: MasterObservation = {
   noMasterSince: null,
   unrenewedSince: 0,
   lastMaster: null,
+  lastManifestIn: null,
 }
 
 /** Limits the wait of a candidate: those ranked further down wait as long as one with this rank. */
@@ -61,6 +64,7 @@ export function recordHeartbeat(
     noMasterSince: reply.master === null ? ((wasOutOfContact ? null : before.noMasterSince) ?? at) : null,
     unrenewedSince: isUnrenewed ? before.unrenewedSince : at,
     lastMaster: reply.master?.nodeId ?? before.lastMaster,
+    lastManifestIn: reply.confirmed || reply.manifest !== null ? reply.incarnation : before.lastManifestIn,
   }
 }
 
@@ -166,11 +170,11 @@ function waitOf(
   { sentinelGraceMs, raceStepMs }: Timings,
 ): number {
   const staggerMs = rankOf(seen, self, nodes) * raceStepMs
-  // The cluster state has lost epochs that nodes know of. Their last master may be about to restore its data.
-  const hasLostEpochs = newest > reply.epoch
+  // The cluster state has lost epochs or manifests that nodes know of. Their last master may be about to restore them.
+  const hasLostData = newest > reply.epoch || (seen.lastManifestIn ?? reply.incarnation) !== reply.incarnation
   // In a new cluster there has been no master yet, so sentinels have none to replace.
   const isLeftToSentinels = reply.sentinels > 0 && reply.epoch > 0
-  return hasLostEpochs || isLeftToSentinels ? sentinelGraceMs + staggerMs : staggerMs
+  return hasLostData || isLeftToSentinels ? sentinelGraceMs + staggerMs : staggerMs
 }
 
 function afterWaiting(waitMs: number, { noMasterSince }: MasterObservation, at: number): Choice {
@@ -261,7 +265,10 @@ export class MasterCandidate {
     const { cluster, self, timings, monotonic } = this.#deps
     const me = { ...self(), remembered, hasTried: this.#hasTried }
     if (this.#isDisabled || !canLead(me)) return null
-    const nodes = dependsOnOthers(this.#seen, me) ? this.#sightings(await cluster.nodes()) : []
+    const needsNodes = dependsOnOthers(this.#seen, me)
+    const nodes = needsNodes ? this.#sightings(await cluster.nodes()) : []
+    // If this node is not listed, the cluster state has lost data since the last heartbeat. The next one will show that.
+    if (needsNodes && !nodes.some(({ info }) => info.id === me.id)) return null
     const choice = choose(this.#seen, me, nodes, monotonic(), timings)
     if (!choice.shouldTry) return this.#retryIn(choice.inMs)
     const claimed = Math.max(this.maxEpoch, remembered, ...nodes.map(({ info }) => info.maxEpoch))

@@ -86,6 +86,14 @@ describe('a candidate for master', () => {
     expect(chosen(after(ledBy('m', 7), { epoch: 7 }), {}, [peer('b', { priority: 9 })])).toEqual({ shouldTry: true })
   })
 
+  test('leaves time for the last master until it has restored lost data, even if it has a new epoch already', () => {
+    const before = { ...ledBy('b', 7), confirmed: true }
+    const lost = { incarnation: 'new', epoch: 8 }
+    expect(chosen(after(before, lost))).toEqual({ shouldTry: false, inMs: TIMINGS.sentinelGraceMs })
+    expect(chosen(after(before, lost), { remembered: 8 })).toEqual({ shouldTry: true })
+    expect(chosen(after(before, { ...lost, ...ledBy('b', 8), confirmed: true }, lost))).toEqual({ shouldTry: true })
+  })
+
   test('does not wait for nodes that are silent or cannot be master', () => {
     const seen = after(ledBy('b', 7), { epoch: 7 })
     const nobody = [
