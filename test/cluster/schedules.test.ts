@@ -66,6 +66,11 @@ describe('simulated cluster', () => {
     expect([...broken, ...missed]).toEqual([])
   })
 
+  test('still shows a node as lost if it comes back while the result of a scenario is stored', async () => {
+    const { broken, missed } = await play(993_001_696, { load: 'users', scenarios: 2 })
+    expect([...broken, ...missed]).toEqual([])
+  })
+
   test('has the same outcome with the same seed', async () => {
     expect(await play(7)).toEqual(await play(7))
   })

@@ -117,11 +117,16 @@ export class Distributor {
     for (const whole of this.#runs.wholes.values()) whole.task ??= await this.#deps.tasks.task(whole.run.taskId)
   }
 
-  /**
-   * Runs that can be changed. A change takes effect at an instant of the run, so the run's elapsed time must be known.
-   */
   #changeableRuns(): RunManager[] {
-    return [...this.#runs.active.values()].filter(({ run }) => this.#runs.clock.isSynced(run))
+    return [...this.#runs.active.values()].filter((manager) => this.#isChangeable(manager))
+  }
+
+  /**
+   * A change takes effect at an instant of the run, so the run's elapsed time must be known. A run that has ended stays
+   * in the list while its result is stored, and must not change any more.
+   */
+  #isChangeable({ run }: RunManager): boolean {
+    return run.state.run.endedAt === null && this.#runs.clock.isSynced(run)
   }
 
   /**
@@ -144,7 +149,7 @@ export class Distributor {
     if (whole !== undefined) keepNewest(whole, task)
     for (const { manager, command } of commands) {
       keepNewest(manager, command)
-      if (!this.#runs.clock.isSynced(manager.run)) continue
+      if (!this.#isChangeable(manager)) continue
       if (command.status === 'pending-rate-change') manager.changeRate(command, round)
       if (command.status === 'pending-stop') manager.stop(command, round)
     }
