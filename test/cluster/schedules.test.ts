@@ -71,6 +71,11 @@ describe('simulated cluster', () => {
     expect([...broken, ...missed]).toEqual([])
   })
 
+  test('does not trust a result if virtual users were missing on a node that was drained while it slept', async () => {
+    const { broken, missed } = await play(7062, { load: 'users', faults: ['redis-pause', 'sleep', 'drain'] })
+    expect([...broken, ...missed]).toEqual([])
+  })
+
   test('has the same outcome with the same seed', async () => {
     expect(await play(7)).toEqual(await play(7))
   })

@@ -191,7 +191,8 @@ export class ClosedFeed implements Feed {
   sample(second: number, nowMs: number): Pick<Sample, 'activeUsers' | 'users'> {
     this.#changeShares(nowMs)
     const atMs = lastMsOf(second)
-    const hasFinished = this.ended(atMs) && userCount(this.#load, this.#share) > 0
+    // A node that is stopped before it could hand its users over has not finished: they continue elsewhere.
+    const hasFinished = this.ended(atMs) && userCount(this.#load, this.#share) > 0 && this.#pendingShares.length === 0
     return {
       ...(hasFinished ? {} : { activeUsers: atMs < this.#fromMs ? 0 : this.#active.at(atMs) }),
       ...(isCounted(this.#load) ? { users: { progress: this.#turns.progress, shareFromMs: this.#shareFromMs } } : {}),
