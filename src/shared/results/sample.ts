@@ -131,7 +131,7 @@ export type MetricTally = { name: string; /** The values are times in ms. */ isT
   | { type: 'trend'; values: Uint8Array }
 )
 
-/** The requests with the same name in a script, or a group as a transaction. */
+/** A step in the results of a script: all requests with the same name, or a `group()`, shown as a transaction. */
 export interface FoundStep {
   name: string
   transaction?: true
