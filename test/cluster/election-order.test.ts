@@ -1,15 +1,11 @@
 import { expect, test } from 'vitest'
-import { randomOf, VirtualTime } from '../main/node/virtual-time.ts'
-import { Fleet } from './fleet.ts'
+import { withFleet } from './simulate.ts'
 
 const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1)
 
 /** Kills the master of an idle cluster whose nodes send their heartbeats at different instants of a second. */
 async function successorWith(seed: number): Promise<string | undefined> {
-  const time = new VirtualTime()
-  const fleet = new Fleet(time, randomOf(seed))
-  time.install()
-  try {
+  return withFleet(seed, {}, async (fleet) => {
     const master = fleet.node('master', 'auto', 9)
     for (const [id, priority] of Object.entries({ best: 8, second: 7, third: 6 })) {
       await fleet.pass(1000 + 1000 * fleet.random())
@@ -19,10 +15,7 @@ async function successorWith(seed: number): Promise<string | undefined> {
     fleet.kill(master)
     await fleet.until(() => fleet.master !== null, 8000)
     return fleet.master?.id
-  } finally {
-    await fleet.end()
-    time.uninstall()
-  }
+  })
 }
 
 test('without sentinels, the node with the highest priority follows a dead master', async () => {

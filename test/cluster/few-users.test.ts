@@ -1,18 +1,12 @@
 import { describe, expect, test } from 'vitest'
 import type { Rebalance } from '../../src/main/node/common/driver.ts'
-import { randomOf, VirtualTime } from '../main/node/virtual-time.ts'
-import { Fleet } from './fleet.ts'
-import { COUNTED_SECONDS, ITERATION_MS } from './simulated-loads.ts'
+import { withFleet } from './simulate.ts'
+import { COUNTED_SECONDS, PER_USER } from './simulated-loads.ts'
 import { SimulatedUser } from './simulated-user.ts'
-
-const PER_USER = 1000 / ITERATION_MS
 
 /** Runs virtual users with a fixed number of iterations on five nodes, and drains a node with users several times. */
 async function drainRepeatedly(seed: number, users: number, drains: number, rebalance: Rebalance) {
-  const time = new VirtualTime()
-  const fleet = new Fleet(time, randomOf(seed), { master: (deps) => ({ ...deps, rebalance }) })
-  time.install()
-  try {
+  return withFleet(seed, { master: (deps) => ({ ...deps, rebalance }) }, async (fleet) => {
     for (const id of ['a', 'b', 'c', 'd', 'e']) fleet.node(id)
     await fleet.pass(3000)
     const user = new SimulatedUser(fleet, users * PER_USER, 0, false, 0, 'iterations')
@@ -31,10 +25,7 @@ async function drainRepeatedly(seed: number, users: number, drains: number, reba
       twice: fleet.traffic.twice.length,
       lostNodes: events.filter(({ kind }) => kind === 'node-lost').length,
     }
-  } finally {
-    await fleet.end()
-    time.uninstall()
-  }
+  })
 }
 
 describe.each(['never', 'on-join'] as const)('fewer virtual users than nodes, with rebalance %s', (rebalance) => {

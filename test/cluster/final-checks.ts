@@ -161,7 +161,7 @@ function checkUninterrupted({ traffic, invariants }: Fleet, user: SimulatedUser,
     const sent = traffic.of(runId)
     const sentSince = (from: number): number[] =>
       [...sent].flatMap(([arrival, { at }]) => (at >= from && at < stoppedAt ? [arrival] : []))
-    // A node that received a lower rate late has sent its arrivals in advance. Those of the others were not due yet.
+    // A node that received a lower rate late is ahead of the others. So check only as far as the slowest node has got.
     const last = Math.min(Math.max(0, ...sentSince(0)) - AT_THE_END, ...sentSince(stoppedAt - 1000))
     const missing = Array.from({ length: Math.max(0, last) }, (_, index) => index + 1).filter(
       (arrival) => !sent.has(arrival),

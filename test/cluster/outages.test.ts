@@ -1,17 +1,14 @@
 import { describe, expect, test } from 'vitest'
-import { randomOf, VirtualTime } from '../main/node/virtual-time.ts'
 import { arrivalsMissing } from './final-checks.ts'
-import { Fleet } from './fleet.ts'
+import type { Fleet } from './fleet.ts'
+import { withFleet } from './simulate.ts'
 import { SimulatedUser } from './simulated-user.ts'
 
 const RATE = 20
 
 /** Runs `script` while the nodes `a` and `b` execute a run, and `a` is master. */
 async function during(script: (fleet: Fleet, user: SimulatedUser) => Promise<void>): Promise<void> {
-  const time = new VirtualTime()
-  const fleet = new Fleet(time, randomOf(1))
-  time.install()
-  try {
+  return withFleet(1, {}, async (fleet) => {
     fleet.node('a', 'auto', 2)
     await fleet.pass(1000)
     fleet.node('b')
@@ -20,9 +17,7 @@ async function during(script: (fleet: Fleet, user: SimulatedUser) => Promise<voi
     await user.begin()
     await fleet.pass(8000)
     await script(fleet, user)
-  } finally {
-    time.uninstall()
-  }
+  })
 }
 
 /** Numbers of the arrivals that were not sent, except the newest ones. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { randomOf, VirtualTime } from '../main/node/virtual-time.ts'
-import { Fleet, type SimulatedNode } from './fleet.ts'
+import type { Defects, Fleet, SimulatedNode } from './fleet.ts'
+import { withFleet } from './simulate.ts'
 import { SimulatedUser } from './simulated-user.ts'
 
 const DURATION_MS = 24_000
@@ -8,13 +8,8 @@ const EXACT = { lost: 0, missing: 0, twice: 0, imbalance: null }
 
 /** Runs `script` during a run on six nodes in virtual time, and returns what is wrong with the load of the whole run. */
 async function flawsOf(seed: number, script: (fleet: Fleet, user: SimulatedUser) => Promise<void>) {
-  const time = new VirtualTime()
-  const fleet = new Fleet(time, randomOf(seed), {
-    notifications: 1,
-    master: (deps) => ({ ...deps, rebalance: 'on-join' }),
-  })
-  time.install()
-  try {
+  const defects: Defects = { notifications: 1, master: (deps) => ({ ...deps, rebalance: 'on-join' }) }
+  return withFleet(seed, defects, async (fleet) => {
     fleet.node('first', 'auto', 3)
     await fleet.pass(1000)
     fleet.node('second', 'auto', 2)
@@ -30,10 +25,7 @@ async function flawsOf(seed: number, script: (fleet: Fleet, user: SimulatedUser)
     const { ledger, imbalance } = (await fleet.redis.tasks.summary(runId))!
     const missing = ledger.planned - fleet.traffic.of(runId).size
     return { lost: ledger.lost, missing, twice: fleet.traffic.twice.length, imbalance }
-  } finally {
-    await fleet.end()
-    time.uninstall()
-  }
+  })
 }
 
 function drain({ redis }: Fleet, { id }: SimulatedNode): void {

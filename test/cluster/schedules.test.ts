@@ -1,12 +1,13 @@
 import { describe, expect, test } from 'vitest'
 import { VARIANTS, optionsOf, type VariantName } from './simpler-designs.ts'
-import { play } from './schedule.ts'
+import { play, type PlayOptions } from './schedule.ts'
 import { playSchedules } from './schedules.ts'
 
 /** `npm run test:chaos` runs 100,000, and with `--scenarios 2` as many for a task with scenarios. */
 const SCHEDULES = 60
 const SCENARIO_SCHEDULES = 20
 const LOAD_SCHEDULES = 8
+const REDIS_FAILS: PlayOptions = { faults: ['redis-loss', 'redis-restart'] }
 
 describe('simulated cluster', () => {
   test(`keeps its guarantees in ${SCHEDULES} schedules of faults`, async () => {
@@ -44,35 +45,29 @@ describe('simulated cluster', () => {
     }
   })
 
-  test.each([
-    ['shows a stop that the nodes have received, but the master has not', 'rate', 950_019_660],
-    ['gives no epoch twice when Redis loses its data after its clock was set back', 'rate', 970_050_893],
-    ['gets a new master at once if the clock of Redis is set back during the election', 'rate', 990_037_885],
-    ['sends every arrival if one node receives a lower rate only after an outage of Redis', 'rate', 990_073_725],
-    ['moves the share of a drained master that dies after Redis has lost its data', 'rate', 980_030_713],
-    ['gives load to a node that slept while it was joining', 'rate', 950_013_466],
-    ['repeats no iteration number if the master is lost right after a worker', 'iterations', 960_007_448],
-    ['moves virtual users to a node that had none at the start', 'iterations', 991_000_047],
-  ] as const)('%s', async (_, load, seed) => {
-    const { broken, missed } = await play(seed, { load })
-    expect([...broken, ...missed]).toEqual([])
-  })
-
-  test.each([
-    ['Redis stops again while the master restores its data', 571],
-    ['Redis loses its data just before another node tries to become master', 284],
-  ])('keeps tasks and runs if %s', async (_, seed) => {
-    const { broken, missed } = await play(seed, { faults: ['redis-loss', 'redis-restart'] })
-    expect([...broken, ...missed]).toEqual([])
-  })
-
-  test('still shows a node as lost if it comes back while the result of a scenario is stored', async () => {
-    const { broken, missed } = await play(993_001_696, { load: 'users', scenarios: 2 })
-    expect([...broken, ...missed]).toEqual([])
-  })
-
-  test('does not trust a result if virtual users were missing on a node that was drained while it slept', async () => {
-    const { broken, missed } = await play(7062, { load: 'users', faults: ['redis-pause', 'sleep', 'drain'] })
+  test.each<[string, number, PlayOptions]>([
+    ['shows a stop that the nodes have received, but the master has not', 950_019_660, {}],
+    ['gives no epoch twice when Redis loses its data after its clock was set back', 970_050_893, {}],
+    ['gets a new master at once if the clock of Redis is set back during the election', 990_037_885, {}],
+    ['sends every arrival if one node receives a lower rate only after an outage of Redis', 990_073_725, {}],
+    ['moves the share of a drained master that dies after Redis has lost its data', 980_030_713, {}],
+    ['gives load to a node that slept while it was joining', 950_013_466, {}],
+    ['repeats no iteration number if the master is lost right after a worker', 960_007_448, { load: 'iterations' }],
+    ['moves virtual users to a node that had none at the start', 991_000_047, { load: 'iterations' }],
+    ['keeps tasks and runs if Redis stops again while the master restores its data', 571, REDIS_FAILS],
+    ['keeps tasks and runs if Redis loses its data just before another node tries to become master', 284, REDIS_FAILS],
+    [
+      'still shows a node as lost if it comes back while the result of a scenario is stored',
+      993_001_696,
+      { load: 'users', scenarios: 2 },
+    ],
+    [
+      'does not trust a result if virtual users were missing on a node that was drained while it slept',
+      7062,
+      { load: 'users', faults: ['redis-pause', 'sleep', 'drain'] },
+    ],
+  ])('%s', async (_, seed, options) => {
+    const { broken, missed } = await play(seed, options)
     expect([...broken, ...missed]).toEqual([])
   })
 

@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { randomOf, VirtualTime } from '../main/node/virtual-time.ts'
-import { Fleet } from './fleet.ts'
+import { withFleet } from './simulate.ts'
 import { SimulatedUser } from './simulated-user.ts'
 
 /** Guarantee 4 in docs/cluster.md. */
@@ -19,18 +18,14 @@ interface Moved {
 
 /** Freezes the master, which also executes load, until the end. */
 async function freezeMaster(seed: number, sentinels: number): Promise<Moved> {
-  const time = new VirtualTime()
-  const random = randomOf(seed)
-  const fleet = new Fleet(time, random)
-  time.install()
-  try {
+  return withFleet(seed, {}, async (fleet) => {
     for (let k = 0; k < 3; k++) fleet.node(`n${k}`)
     for (let k = 0; k < sentinels; k++) fleet.sentinel(`s${k}`)
     await fleet.pass(3000)
     const user = new SimulatedUser(fleet, RATE, 60_000, false)
     await user.begin()
-    await fleet.pass(16_000 + random() * 1000)
-    const frozenAt = time.now
+    await fleet.pass(16_000 + fleet.random() * 1000)
+    const frozenAt = fleet.time.now
     fleet.stop(fleet.master!, 100_000)
     await fleet.pass(20_000)
     for (const node of fleet.alive) node.engine.catchUp()
@@ -42,9 +37,7 @@ async function freezeMaster(seed: number, sentinels: number): Promise<Moved> {
       afterMs: Math.round(sent.get(Math.max(...missing) + 1)!.at - frozenAt),
       twice: fleet.traffic.twice.length,
     }
-  } finally {
-    time.uninstall()
-  }
+  })
 }
 
 describe('load of a master that freezes', () => {

@@ -9,7 +9,8 @@ export type LoadKind = (typeof LOADS)[number]
 
 /** Duration of each iteration of a simulated virtual user. */
 export const ITERATION_MS = 250
-const PER_USER = 1000 / ITERATION_MS
+/** Iterations of one virtual user per second. */
+export const PER_USER = 1000 / ITERATION_MS
 /** How long a load with a fixed number of iterations takes. Long enough for the cluster to recover before it ends. */
 export const COUNTED_SECONDS = 70
 

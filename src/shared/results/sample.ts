@@ -52,12 +52,12 @@ export interface UsersSample {
   shareFromMs: number
 }
 
-/** Virtual users with the same progress. `cluster/user-progress.ts` explains users and rounds. */
+/** Virtual users that have got equally far. `cluster/user-progress.ts` explains how they are numbered. */
 export interface UserProgress {
   /** The users from `first` up to, but not including, `end`. */
   first: number
   end: number
-  /** The round in which these users continue. */
+  /** The number of each user's next iteration, counted from 0. */
   round: number
   /** How many iterations each of them still has to execute after the warm-up. */
   left: number

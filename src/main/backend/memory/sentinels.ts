@@ -148,7 +148,7 @@ export class MemorySentinels implements SentinelState {
     this.#lock.notify()
   }
 
-  /** False for a time in the future: the clock was set back, and it can take long to catch up. */
+  /** A time in the future means that the clock was set back. It is not recent, so it cannot block an election. */
   #isRecent(at: number, withinMs: number): boolean {
     const ageMs = this.#lock.now() - at
     return ageMs >= 0 && ageMs < withinMs

@@ -133,7 +133,7 @@ end
 
   election: `
 -- The current result of an election as {deputies by line, at, epoch, term}; nil if there is none.
--- One from the future does not count: the clock was set back, and nobody could become master until it has caught up.
+-- An election in the future means that the clock was set back. It is ignored, because it would block all nodes.
 local function election()
   local e = redis.call('HMGET', P .. 'elect', 'deputies', 'at', 'epoch', 'term')
   if e[1] and e[2] and whole(e[2]) <= clock() then return { e[1], e[2], e[3] or '0', e[4] or '0' } end

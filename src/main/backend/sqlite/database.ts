@@ -95,14 +95,14 @@ export class SqliteDatabase {
     }
   }
 
-  /** Marks a file that was found damaged while in use. The next start sets it aside, even if it can be opened. */
+  /** Marks the database as damaged. At the next start it is renamed and replaced, even if it can still be opened. */
   #mark(): void {
     if (this.#path === ':memory:' || existsSync(marker(this.#path))) return
     this.notices.push(msg('store.damaged', { path: this.#path }))
     try {
       writeFileSync(marker(this.#path), '')
     } catch {
-      // If the marker cannot be written, the failing statement reports the problem.
+      // Ignored, because the caller already throws an error for the damaged file.
     }
   }
 

@@ -129,7 +129,7 @@ function knownComparison(left: unknown, operator: string, right: unknown): Scrip
       return known(a !== b)
     case '==':
     case '!=':
-      // The script compares with `==`, so the check ignores the type too.
+      // Compares with `==`, as the script does, so that 1 equals '1'.
       return known((a == b) === (operator === '=='))
     case '<':
       return known(a < b)

@@ -122,9 +122,9 @@ export interface Carried {
   hearAccepted(accepted: HeartbeatReply['accepted'], sentAt: number): void
   /** Uploads results to the cluster state. Called once a second, and after `onSample`. */
   upload(): Promise<void>
-  /** Lets the work continue until this time of the steady clock. 0 pauses it until the next call. */
+  /** Allows the node to work until `untilMs`, a time of its steady clock. With 0, it pauses until the next call. */
   extendLease(untilMs: number): void
-  /** The clocks of this machine stood still for a while (sleep). */
+  /** Called after the machine has slept. Its clocks stood still, so the work must catch up with the other nodes. */
   rejoin(): void
   /** Cancels the requests in flight of work that other nodes have taken over. The results are still delivered. */
   cancelOpen(): void

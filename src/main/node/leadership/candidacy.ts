@@ -24,7 +24,10 @@ export interface MasterObservation {
   unrenewedSince: number
   /** The last known master. */
   lastMaster: string | null
-  /** The last data set (`incarnation`) that had a manifest for this node; null: none had. */
+  /**
+   * The `incarnation` of the cluster state when it last had a manifest for this node; null: it never had one. If the
+   * current one differs, data was lost and is not restored yet.
+   */
   lastManifestIn: string | null
 }
 
@@ -118,8 +121,8 @@ export function dependsOnOthers(seen: MasterObservation, self: Pick<CandidateInf
 }
 
 /**
- * Whether the lock has this node's name although it is not master. This happens after its last term, or after an
- * attempt whose reply was lost.
+ * Whether this node still holds the lock, although it does not act as master. Either it could not release the lock
+ * after its last term, or it took the lock and never received the reply.
  */
 function isOwnLock({ nodeId }: { nodeId: string }, { id, hasTried }: Pick<CandidateInfo, 'id' | 'hasTried'>): boolean {
   return hasTried && nodeId === id
@@ -170,7 +173,7 @@ function waitOf(
   { sentinelGraceMs, raceStepMs }: Timings,
 ): number {
   const staggerMs = rankOf(seen, self, nodes) * raceStepMs
-  // The cluster state has lost epochs or manifests that nodes know of. Their last master may be about to restore them.
+  // After a loss of data, wait for the last master, because only it can restore the data.
   const hasLostData = newest > reply.epoch || (seen.lastManifestIn ?? reply.incarnation) !== reply.incarnation
   // In a new cluster there has been no master yet, so sentinels have none to replace.
   const isLeftToSentinels = reply.sentinels > 0 && reply.epoch > 0
@@ -267,7 +270,7 @@ export class MasterCandidate {
     if (this.#isDisabled || !canLead(me)) return null
     const needsNodes = dependsOnOthers(this.#seen, me)
     const nodes = needsNodes ? this.#sightings(await cluster.nodes()) : []
-    // If this node is not listed, the cluster state has lost data since the last heartbeat. The next one will show that.
+    // If this node is not listed, data was lost after its last heartbeat. Decide again after the next heartbeat.
     if (needsNodes && !nodes.some(({ info }) => info.id === me.id)) return null
     const choice = choose(this.#seen, me, nodes, monotonic(), timings)
     if (!choice.shouldTry) return this.#retryIn(choice.inMs)

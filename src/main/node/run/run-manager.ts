@@ -81,7 +81,8 @@ export class RunManager implements ScenarioRun {
     const saved = JSON.parse(state) as SavedRun
     if (saved.active.run.endedAt !== null) return null
     const { workDriver, term } = deps
-    // The saved times do not include changes of the clock since the last master. `RunClock` adds those afterwards.
+    // If the clock was changed since the last master saved the run, use the old clock here. `RunClock` then corrects
+    // all times together.
     const unappliedMs = workDriver.steppedMs - workDriver.followedMs
     const active = inheritRun(fromStored(saved.active), saved.savedAt, term.snapshot.manifests, {
       now: workDriver.clusterNow() - unappliedMs,

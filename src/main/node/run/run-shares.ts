@@ -170,8 +170,8 @@ export class RunShares {
 }
 
 /**
- * How many nodes can have work in a fraction of the load. If virtual users have a fixed number of iterations, a node
- * needs at least one user. Without any, it finishes at once and can no longer take over the users of another node.
+ * How many nodes can share this fraction of the load. If virtual users have a fixed number of iterations, the limit is
+ * one node per user. A node without a user would finish at once, and could not take over users later.
  */
 function usefulNodes({ load }: ActiveRunState, fraction: number): number {
   return isCounted(load) ? fraction * load.connections : Infinity
@@ -193,15 +193,18 @@ function canJoinAgain(participant: Participant, state: ActiveRunState, round: Ro
  * 1, so that joining nodes get ready at once.
  */
 function missingFraction(state: ActiveRunState, round: Round): number {
-  const isExecuted = activeParticipants(state).some(({ hasFinalSample }) => !hasFinalSample)
-  return isExecuted && !hasStayingNode(state, round) ? 1 : state.deficit
+  return unfinishedParticipants(state).length > 0 && !hasStayingNode(state, round) ? 1 : state.deficit
 }
 
-/** Whether the run has an executing node that has neither finished nor is about to leave. */
-function hasStayingNode({ participants }: ActiveRunState, round: Round): boolean {
-  return participants.some(
-    (participant) => participant.status === 'in' && !participant.hasFinalSample && !round.isDrained(participant),
+/** Whether a node still executes the run and is not about to leave. */
+function hasStayingNode(state: ActiveRunState, round: Round): boolean {
+  return unfinishedParticipants(state).some(
+    (participant) => participant.status === 'in' && !round.isDrained(participant),
   )
+}
+
+function unfinishedParticipants(state: ActiveRunState): Participant[] {
+  return activeParticipants(state).filter(({ hasFinalSample }) => !hasFinalSample)
 }
 
 /** Whether no share is moving or free. */
