@@ -9,17 +9,23 @@ export class ByteWriter {
 
   /** @param value integer from 0 to 2^53 − 1. */
   write(value: number): void {
+    // Most numbers have one byte.
+    if (value < 128 && this.#length < this.#bytes.length) this.#bytes[this.#length++] = value
+    else this.#writeLong(value)
+  }
+
+  /** A copy of the written bytes, in a buffer of its own that can be transferred. */
+  take(): Uint8Array {
+    return this.#bytes.slice(0, this.#length)
+  }
+
+  #writeLong(value: number): void {
     if (this.#length + 8 > this.#bytes.length) this.#grow()
     while (value >= 128) {
       this.#bytes[this.#length++] = (value % 128) | 128
       value = Math.floor(value / 128)
     }
     this.#bytes[this.#length++] = value
-  }
-
-  /** A copy of the written bytes, in a buffer of its own that can be transferred. */
-  take(): Uint8Array {
-    return this.#bytes.slice(0, this.#length)
   }
 
   #grow(): void {
@@ -46,12 +52,15 @@ export class ByteReader {
    * necessary.
    */
   read(): number {
-    // Most numbers have one byte.
     const first = this.#bytes[this.#at]
     if (first !== undefined && first < 128) {
       this.#at++
       return first
     }
+    return this.#readLong()
+  }
+
+  #readLong(): number {
     let value = 0
     for (let scale = 1; scale <= 2 ** 49; scale *= 128) {
       const byte = this.#bytes[this.#at++]

@@ -24,11 +24,13 @@ const MIN = 2
 const MAX = 3
 const EMPTY = [0, 0, Infinity, -1]
 
+type Slots = Uint32Array | Float64Array
+
 export class Histogram {
   /**
-   * Uint32 until a count exceeds it, which happens only in totals of very long runs; then Float64, exact up to 2^53.
+   * Uint32 until a count could exceed it, which happens only in totals of very long runs; then Float64, exact up to 2^53.
    */
-  #slots: Uint32Array | Float64Array = new Uint32Array(SLOTS)
+  #slots: Slots = new Uint32Array(SLOTS)
   /**
    * Count, sum, minimum and maximum. A typed array, because doubles in fields would be boxed and record() would take
    * twice as long.
@@ -59,15 +61,7 @@ export class Histogram {
 
   /** Number of recorded values above this one. Values in the same slot are not included. */
   above(us: number): number {
-    let count = 0
-    for (
-      let slot = slotOf(Math.max(0, Math.floor(us))) + 1,
-        last = this.#totals[COUNT]! === 0 ? -1 : slotOf(this.#totals[MAX]!);
-      slot <= last;
-      slot++
-    )
-      count += this.#slots[slot]!
-    return count
+    return countIn(this.#slots, slotOf(Math.max(0, Math.floor(us))) + 1, this.#lastSlot)
   }
 
   get count(): number {
@@ -76,15 +70,15 @@ export class Histogram {
 
   /** In µs; null if the histogram is empty. The same applies to `max` and `mean`. */
   get min(): number | null {
-    return this.#totals[COUNT]! === 0 ? null : this.#totals[MIN]!
+    return this.count === 0 ? null : this.#totals[MIN]!
   }
 
   get max(): number | null {
-    return this.#totals[COUNT]! === 0 ? null : this.#totals[MAX]!
+    return this.count === 0 ? null : this.#totals[MAX]!
   }
 
   get mean(): number | null {
-    return this.#totals[COUNT]! === 0 ? null : this.#totals[SUM]! / this.#totals[COUNT]!
+    return this.count === 0 ? null : this.#totals[SUM]! / this.count
   }
 
   /**
@@ -92,33 +86,25 @@ export class Histogram {
    * empty.
    */
   percentile(p: number): number | null {
-    if (this.#totals[COUNT]! === 0) return null
+    const { count, min, max } = this
+    if (min === null || max === null) return null
     // Slightly reduced, so that 99.9 % of 1,000 gives rank 999 in floating point too.
-    const rank = Math.ceil(((this.#totals[COUNT]! * p) / 100) * (1 - 1e-12))
-    if (rank <= 1) return this.#totals[MIN]!
-    if (rank >= this.#totals[COUNT]!) return this.#totals[MAX]!
-    let left = rank
-    const slots = this.#slots
-    const last = slotOf(this.#totals[MAX]!)
-    for (let slot = slotOf(this.#totals[MIN]!); slot < last; slot++) {
-      left -= slots[slot]!
-      if (left <= 0) return Math.min(this.#totals[MAX]!, Math.max(this.#totals[MIN]!, middleOf(slot)))
-    }
-    return Math.min(this.#totals[MAX]!, Math.max(this.#totals[MIN]!, middleOf(last)))
+    const rank = Math.ceil(((count * p) / 100) * (1 - 1e-12))
+    if (rank <= 1) return min
+    if (rank >= count) return max
+    return Math.min(max, Math.max(min, middleOf(slotOfRank(this.#slots, this.#firstSlot, this.#lastSlot, rank))))
   }
 
   /** Calls `visit` for each non-empty slot in ascending order, with the middle of the slot (µs) and its count. */
   forEach(visit: (us: number, count: number) => void): void {
-    if (this.#totals[COUNT]! === 0) return
-    for (let slot = slotOf(this.#totals[MIN]!), last = slotOf(this.#totals[MAX]!); slot <= last; slot++) {
+    for (let slot = this.#firstSlot, last = this.#lastSlot; slot <= last; slot++) {
       const count = this.#slots[slot]!
       if (count > 0) visit(middleOf(slot), count)
     }
   }
 
   merge(other: Histogram): void {
-    if (other.#totals[COUNT]! === 0) return
-    for (let slot = slotOf(other.#totals[MIN]!), last = slotOf(other.#totals[MAX]!); slot <= last; slot++) {
+    for (let slot = other.#firstSlot, last = other.#lastSlot; slot <= last; slot++) {
       const count = other.#slots[slot]!
       if (count > 0) this.#add(slot, count)
     }
@@ -135,8 +121,9 @@ export class Histogram {
 
   /** Merges a histogram that {@link readCells} has decoded and verified. */
   mergeCells({ count, sum, min, max, slots, counts }: Cells): void {
-    for (let i = 0; i < slots.length; i++) this.#add(slots[i] ?? 0, counts[i] ?? 0)
     this.#addTotals(count, sum, min, max)
+    if (this.count > UINT32_MAX) this.#widen()
+    addCounts(this.#slots, slots, counts)
   }
 
   /**
@@ -144,24 +131,12 @@ export class Histogram {
    * to the previous one and the count. An empty histogram has no bytes.
    */
   encode(): Uint8Array {
+    const { count, min, max } = this
+    if (min === null || max === null) return new Uint8Array(0)
     const writer = new ByteWriter()
-    if (this.#totals[COUNT]! === 0) return writer.take()
-    for (const number of [
-      VERSION,
-      this.#totals[COUNT]!,
-      Math.min(this.#totals[SUM]!, Number.MAX_SAFE_INTEGER),
-      this.#totals[MIN]!,
-      this.#totals[MAX]!,
-    ])
+    for (const number of [VERSION, count, Math.min(this.#totals[SUM]!, Number.MAX_SAFE_INTEGER), min, max])
       writer.write(number)
-    let previous = 0
-    for (let slot = slotOf(this.#totals[MIN]!), last = slotOf(this.#totals[MAX]!); slot <= last; slot++) {
-      const count = this.#slots[slot]!
-      if (count === 0) continue
-      writer.write(slot - previous)
-      writer.write(count)
-      previous = slot
-    }
+    writeSlots(writer, this.#slots, this.#firstSlot, this.#lastSlot)
     return writer.take()
   }
 
@@ -173,8 +148,17 @@ export class Histogram {
   }
 
   clear(): void {
-    if (this.#totals[COUNT]! > 0) this.#slots.fill(0, slotOf(this.#totals[MIN]!), slotOf(this.#totals[MAX]!) + 1)
+    this.#slots.fill(0, this.#firstSlot, this.#lastSlot + 1)
     this.#totals.set(EMPTY)
+  }
+
+  /** The slots of the minimum and the maximum. In an empty histogram, the last is below the first. */
+  get #firstSlot(): number {
+    return this.count === 0 ? 0 : slotOf(this.#totals[MIN]!)
+  }
+
+  get #lastSlot(): number {
+    return this.count === 0 ? -1 : slotOf(this.#totals[MAX]!)
   }
 
   #add(slot: number, count: number): void {
@@ -193,6 +177,35 @@ export class Histogram {
 
   #widen(): void {
     if (this.#slots instanceof Uint32Array) this.#slots = Float64Array.from(this.#slots)
+  }
+}
+
+// Each long loop is a function of its own. Inside a larger method, V8 optimized and deoptimized it again and again,
+// because the code after the loop had not run yet.
+
+function countIn(slots: Slots, first: number, last: number): number {
+  let count = 0
+  for (let slot = first; slot <= last; slot++) count += slots[slot]!
+  return count
+}
+
+function slotOfRank(slots: Slots, first: number, last: number, rank: number): number {
+  let slot = first
+  for (let count = slots[slot]!; count < rank && slot < last; count += slots[slot]!) slot++
+  return slot
+}
+
+function addCounts(to: Slots, slots: readonly number[], counts: readonly number[]): void {
+  for (let i = 0; i < slots.length; i++) to[slots[i]!]! += counts[i]!
+}
+
+function writeSlots(writer: ByteWriter, slots: Slots, first: number, last: number): void {
+  for (let slot = first, previous = 0; slot <= last; slot++) {
+    const count = slots[slot]!
+    if (count === 0) continue
+    writer.write(slot - previous)
+    writer.write(count)
+    previous = slot
   }
 }
 
@@ -245,28 +258,31 @@ export function readCells(bytes: Uint8Array): Cells {
 }
 
 function readSlots(reader: ByteReader, { slots, counts }: Cells): void {
-  let slot = 0
-  while (!reader.ended) {
+  for (let slot = 0, previous = -1; !reader.ended; previous = slot) {
     slot += reader.read()
+    const count = reader.read()
+    if (!(slot > previous && slot < SLOTS && count > 0)) throw corrupt(msg('histogram.slotInvalid'))
     slots.push(slot)
-    counts.push(reader.read())
+    counts.push(count)
   }
+}
+
+function sumOf(counts: readonly number[]): number {
+  let sum = 0
+  for (let i = 0; i < counts.length; i++) sum += counts[i]!
+  return sum
+}
+
+function lowestSum(slots: readonly number[], counts: readonly number[]): number {
+  let sum = 0
+  for (let i = 0; i < slots.length; i++) sum += lowOf(slots[i]!) * counts[i]!
+  return sum
 }
 
 /** Checks that the histogram is consistent. The comparisons are written so that they fail for NaN. */
 function verify({ count, sum, min, max, slots, counts }: Cells): void {
-  let counted = 0
-  let minSum = 0
-  let previous = -1
-  for (let i = 0; i < slots.length; i++) {
-    const slot = slots[i]!
-    const inSlot = counts[i]!
-    if (!(slot > previous && slot < SLOTS && inSlot > 0)) throw corrupt(msg('histogram.slotInvalid'))
-    previous = slot
-    counted += inSlot
-    minSum += lowOf(slot) * inSlot
-  }
-  if (!(count > 0 && counted === count)) throw corrupt(msg('histogram.countsInvalid'))
+  const minSum = lowestSum(slots, counts)
+  if (!(count > 0 && sumOf(counts) === count)) throw corrupt(msg('histogram.countsInvalid'))
   if (!(min <= max && slotOf(min) === slots[0] && slotOf(max) === slots.at(-1)))
     throw corrupt(msg('histogram.rangeInvalid'))
   if (!(sum >= Math.min(minSum, Number.MAX_SAFE_INTEGER) && sum <= max * count))

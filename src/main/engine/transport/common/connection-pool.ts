@@ -80,10 +80,7 @@ export class ConnectionPool<C extends Pooled & { above: C | null; below: C | nul
     else this.wheel.reschedule(connection, now)
   }
 
-  /**
-   * Closes a connection in any state. A connection returned by {@link acquire} is not in the idle stack any more and must
-   * not be discarded in phase `idle`.
-   */
+  /** Closes a connection in any state. */
   discard(connection: C): void {
     if (connection.phase === 'lingering') this.lingering--
     if (connection.phase !== 'connecting') this.withdraw(connection)
