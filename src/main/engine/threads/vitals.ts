@@ -10,9 +10,8 @@ import type { ThreadVitals } from '../measure/health.ts'
  */
 export class VitalsMeter {
   readonly #intervalMs: number
-  /** The time and the CPU time at the start of the current window, and at the start of the last CPU measurement. */
-  #start = { at: performance.now(), cpuMs: threadCpu() }
-  #earlierStart = this.#start
+  readonly #cpuPercent = meterOf(threadCpu, percentOfCore)
+  #windowStart = performance.now()
   #utilization = performance.eventLoopUtilization()
   #lastTick = performance.now()
   #blocks: number[] = []
@@ -34,32 +33,20 @@ export class VitalsMeter {
   /** Returns the measurements since the last call. @param lateness in µs; is cleared. */
   drain(lateness: Histogram): ThreadVitals {
     const now = performance.now()
-    const windowMs = now - this.#start.at
+    const windowMs = now - this.#windowStart
     const utilization = performance.eventLoopUtilization()
     const vitals: ThreadVitals = {
       windowMs,
-      cpuPercent: this.#closeWindow(now),
+      cpuPercent: this.#cpuPercent(),
       busyPercent: 100 * performance.eventLoopUtilization(utilization, this.#utilization).utilization,
       loopLagMs: delayPercentile(this.#blocks, windowMs),
       latenessMs: (lateness.percentile(99) ?? 0) / 1000,
     }
+    this.#windowStart = now
     this.#utilization = utilization
     this.#blocks = []
     lateness.clear()
     return vitals
-  }
-
-  /**
-   * Starts the next window, and returns the CPU use in the one that has ended, % of a core. The system counts CPU time
-   * in steps of several milliseconds. So a short window, such as the last of a run, is measured together with the one
-   * before it.
-   */
-  #closeWindow(now: number): number {
-    const reading = { at: now, cpuMs: threadCpu() }
-    const from = now - this.#start.at < SHORTEST_WINDOW_MS ? this.#earlierStart : this.#start
-    this.#earlierStart = from
-    this.#start = reading
-    return (100 * (reading.cpuMs - from.cpuMs)) / Math.max(1, now - from.at)
   }
 }
 
@@ -71,33 +58,42 @@ function threadCpu(): number {
 
 /** Creates a meter that returns the CPU use of the whole process since its last call, % of one core. */
 export function processCpuMeter(): () => number {
-  let cpu = process.cpuUsage()
-  let at = performance.now()
-  return () => {
-    const { user, system } = process.cpuUsage(cpu)
-    const now = performance.now()
-    const percent = (user + system) / 10 / Math.max(1, now - at)
-    cpu = process.cpuUsage()
-    at = now
-    return percent
-  }
+  return meterOf(ownMs, percentOfCore)
 }
 
 /**
  * Creates a meter that returns how much CPU other programs have used since its last call, % of the whole machine; null
  * where the system does not report it.
  */
-export function otherProgramsMeter(): () => number | null {
-  let machine = processorTimes()
-  let own = ownMs()
+export function otherProgramsMeter(machineTimes = processorTimes): () => number | null {
+  return meterOf(
+    () => ({ ...machineTimes(), own: ownMs() }),
+    (from, to) => {
+      const total = to.total - from.total
+      const others = to.busy - from.busy - (to.own - from.own)
+      return total > 0 ? Math.max(0, (100 * others) / total) : null
+    },
+  )
+}
+
+/**
+ * Creates a meter that compares a CPU counter with its value at the last call. The system counts CPU time in steps of
+ * several milliseconds, so a short window is measured together with the one before it. Windows are short at the end of
+ * a run, and when several seconds are reported at once after a stall.
+ */
+function meterOf<T, R>(read: () => T, compare: (from: T, to: T, windowMs: number) => R): () => R {
+  let last = { at: performance.now(), value: read() }
+  let from = last
   return () => {
-    const [now, ownNow] = [processorTimes(), ownMs()]
-    const total = now.total - machine.total
-    const others = now.busy - machine.busy - (ownNow - own)
-    machine = now
-    own = ownNow
-    return total > 0 ? Math.max(0, (100 * others) / total) : null
+    const reading = { at: performance.now(), value: read() }
+    if (reading.at - last.at >= SHORTEST_WINDOW_MS) from = last
+    last = reading
+    return compare(from.value, reading.value, reading.at - from.at)
   }
+}
+
+function percentOfCore(fromMs: number, toMs: number, windowMs: number): number {
+  return (100 * (toMs - fromMs)) / Math.max(1, windowMs)
 }
 
 function ownMs(): number {

@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks'
 import { afterEach, expect, test, vi } from 'vitest'
-import { VitalsMeter } from '../../../../src/main/engine/threads/vitals.ts'
+import { otherProgramsMeter, VitalsMeter } from '../../../../src/main/engine/threads/vitals.ts'
 import { Histogram } from '../../../../src/shared/results/histogram.ts'
 
 afterEach(() => vi.restoreAllMocks())
@@ -17,4 +17,16 @@ test('a step of the CPU clock in a very short window does not look like a busy t
   expect(cpuAt(1000, 900)).toBe(90)
   expect(cpuAt(2000, 1000)).toBe(10)
   expect(cpuAt(2001, 1004)).toBeCloseTo(10.4, 1)
+})
+
+test('other programs are not blamed for a stall, whose seconds are all reported at once', () => {
+  const clock = { ms: 0, ownMs: 0, busy: 0, total: 0 }
+  vi.spyOn(performance, 'now').mockImplementation(() => clock.ms)
+  vi.spyOn(process, 'cpuUsage').mockImplementation(() => ({ user: clock.ownMs * 1000, system: 0 }))
+  const othersPercent = otherProgramsMeter(() => clock)
+  Object.assign(clock, { ms: 5000, ownMs: 5000, busy: 5000, total: 10_000 })
+  expect(othersPercent()).toBe(0)
+  // The system counts the times of the machine in steps of 10 ms.
+  Object.assign(clock, { ms: 5002, ownMs: 5002, busy: 5010, total: 10_010 })
+  expect(othersPercent()).toBeLessThan(1)
 })
