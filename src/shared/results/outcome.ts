@@ -1,5 +1,5 @@
 import type { Run } from './run.ts'
-import type { Verdict } from './summary.ts'
+import type { Summary, Verdict } from './summary.ts'
 
 /** How a run ended, in the one word that headlines and lists show. */
 export type Outcome = Verdict | 'could-not-run' | 'aborted' | 'no-response'
@@ -32,4 +32,9 @@ export function outcomeOf(run: ListedRun): Outcome {
 /** Whether a run without thresholds has ended without any response. */
 export function endedWithoutResponse({ verdict, sentence }: Pick<Run, 'verdict' | 'sentence'>): boolean {
   return verdict === 'no-thresholds' && sentence?.key.startsWith('verdict.no-response') === true
+}
+
+/** True if a run has sent nothing and reported no problem. Nobody then knows whether its generators were fast enough. */
+export function isHealthUnknown({ health, ledger }: Pick<Summary, 'health' | 'ledger'>): boolean {
+  return health.ok && ledger.started === 0
 }

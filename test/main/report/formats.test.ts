@@ -169,3 +169,14 @@ test('no report contains passwords or tokens', async () => {
       expect(text, format).not.toMatch(/hunter\d/)
     }
 })
+
+test.each(['md', 'html'] as const)(
+  '%s does not say that the generators were fast enough if nothing was sent',
+  async (format) => {
+    const health = { ok: true, problems: [] }
+    const ledger = { ...summary.ledger, started: 0, completed: 0, failed: 0 }
+    const shown = async (changes) => (await exportAs(format, changes)).replace(/<script[^]*?<\/script>/g, '')
+    expect(await shown({ health })).toContain('were fast enough')
+    expect(await shown({ health, ledger, errors: [] })).not.toMatch(/were fast enough|There were no errors/)
+  },
+)

@@ -12,7 +12,7 @@ import { displayWidth, fit, nameWidth, pad, painter } from './terminal.ts'
 import { causeOf, eventLine, isPrinted, words, type Word } from './words.ts'
 import { busyUsers } from '../../../shared/results/busy-users.ts'
 import { rateUnitOf, requestRateOf, shareOfTarget } from '../../../shared/results/iterations.ts'
-import { OUTCOME_MARKS, outcomeOf } from '../../../shared/results/outcome.ts'
+import { isHealthUnknown, OUTCOME_MARKS, outcomeOf } from '../../../shared/results/outcome.ts'
 import { metricText } from '../../../shared/results/metric-text.ts'
 import { thresholdValue } from '../../../shared/results/labels.ts'
 import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
@@ -86,7 +86,7 @@ export function renderSummary(
       .filter(isPrinted)
       .map((event, index) => row(index === 0 ? 'events' : '', eventLine(event, language))),
     ...generatorLines(summary, language, paint).map((text, index) => row(index === 0 ? 'generator' : '', text)),
-    row('lane', summary.run.lane),
+    ...(summary.run.lane === '' ? [] : [row('lane', summary.run.lane)]),
     '',
   ]
   return `${lines.join('\n')}\n`
@@ -312,6 +312,7 @@ function checkRows({ checks }: Summary, row: Row, paint: Paint): string[] {
 
 /** Whether the generator kept up, what its delay adds to the response times, and its problems. */
 function generatorLines(summary: Summary, language: Language, paint: Paint): string[] {
+  if (isHealthUnknown(summary)) return []
   const word = words(language)
   const cpu = Math.max(0, ...summary.points.map((point) => point.cpuPercent))
   const state = summary.health.ok ? paint('green', `✓ ${word('keptUp')}`) : paint('yellow', `▲ ${word('sentLate')}`)

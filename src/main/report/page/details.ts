@@ -1,4 +1,5 @@
 import { flagsOf } from '../../../shared/charts/flag-marks.ts'
+import { isHealthUnknown } from '../../../shared/results/outcome.ts'
 import { bytes, count, elapsed, latency, percent } from '../../../shared/format.ts'
 import { rateUnitOf } from '../../../shared/results/iterations.ts'
 import { eventText } from '../../../shared/results/labels.ts'
@@ -42,7 +43,7 @@ export function generators(view: ReportView): Markup {
   return card(
     'generators',
     words('run.generators'),
-    html`${summary.nodes.length > 0 && table(words('run.generators'), heads, rows)}${trust(view)}<p class="note">${ledger(summary, words)}${summary.requests.resent !== undefined && html` ${words('report.resent')}: ${count(summary.requests.resent)}.`}</p>`,
+    html`${summary.nodes.length > 0 && table(words('run.generators'), heads, rows)}${!isHealthUnknown(summary) && trust(view)}<p class="note">${ledger(summary, words)}${summary.requests.resent !== undefined && html` ${words('report.resent')}: ${count(summary.requests.resent)}.`}</p>`,
   )
 }
 

@@ -1,4 +1,5 @@
 import { type MessageData, type Translatable, write } from '../../../shared/messages/message.ts'
+import { isHealthUnknown } from '../../../shared/results/outcome.ts'
 import { bandsOf, type Band } from '../../../shared/charts/bands.ts'
 import { flagsOf, type Flag } from '../../../shared/charts/flag-marks.ts'
 import { latencyScale, type LatencyScale } from '../../../shared/charts/latency-scale.ts'
@@ -95,14 +96,11 @@ export function reportWords(language: Language): ReportWords {
 
 /**
  * Says whether the figures describe the target or include the generators' delay. Empty if the result is not
- * trustworthy for another reason, such as a lost node.
+ * trustworthy for another reason, such as a lost node, or if nothing was sent.
  */
-export function generatorSentence(
-  { health, verdict }: Pick<Summary, 'health' | 'verdict'>,
-  words: ReportWords,
-): string {
-  if (!health.ok) return words('report.say.doubt')
-  return verdict === 'not-trustworthy' ? '' : words('report.say.trust')
+export function generatorSentence(summary: Pick<Summary, 'health' | 'ledger' | 'verdict'>, words: ReportWords): string {
+  if (!summary.health.ok) return words('report.say.doubt')
+  return summary.verdict === 'not-trustworthy' || isHealthUnknown(summary) ? '' : words('report.say.trust')
 }
 
 /** `2026-11-23 14:02:11` in the time zone of the author, so that it reads the same wherever it is opened. */

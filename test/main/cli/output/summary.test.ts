@@ -131,3 +131,11 @@ test('the values of thresholds are in one column, also if an expression is long'
   const [first, second] = rowsOf({ thresholds }).filter((row) => row.includes('303 ms'))
   expect(first!.indexOf('303')).toBe(second!.indexOf('303'))
 })
+
+test('the summary of a run that sent nothing has no lines about the generator', () => {
+  const health = { ok: true, problems: [] }
+  const nothing = { ledger: { ...summary.ledger, started: 0, completed: 0 }, run: { ...summary.run, lane: '' } }
+  const labelsOf = (rows: string[]) => rows.flatMap((row) => /^ {3}(generator|engine)/.exec(row)?.[1] ?? [])
+  expect(labelsOf(rowsOf({ health }))).toEqual(['generator', 'engine'])
+  expect(labelsOf(rowsOf({ health }, nothing))).toEqual([])
+})
