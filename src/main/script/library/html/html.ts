@@ -1,3 +1,4 @@
+import type { Document } from 'domhandler'
 import { parse } from 'parse5'
 import { adapter } from 'parse5-htmlparser2-tree-adapter'
 import type { HtmlModule, ModuleFactory } from '../../user-context.ts'
@@ -13,8 +14,16 @@ const treeAdapter: typeof adapter = {
   setTemplateContent() {},
 }
 
+/**
+ * The page that was parsed last. Scripts often call `response.html()` several times, and parsing is slow.
+ * Users can share a page, because k6 has no methods that change one.
+ */
+let last: { source: string; document: Document } | null = null
+
 function parseHTML(text: string | null | undefined, url = ''): Selection {
-  return new Selection([parse(String(text ?? ''), { treeAdapter })], url)
+  const source = String(text ?? '')
+  if (last?.source !== source) last = { source, document: parse(source, { treeAdapter }) }
+  return new Selection([last.document], url)
 }
 
 const MODULE = { parseHTML, default: { parseHTML } } satisfies HtmlModule & { default: object }
