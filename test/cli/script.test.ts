@@ -253,6 +253,16 @@ export default () => http.get(__ENV.BASE)`,
     expect(counts).toEqual({})
   })
 
+  test('Ctrl-C ends the command while the init code of a user is in an endless loop', async () => {
+    const { start } = await given({
+      'a.js': `if (__VU === 1) { console.log('looping'); for (;;) {} }\nexport default () => {}`,
+    })
+    const { child, ended, waitForOutput } = start('a.js')
+    await waitForOutput(/looping/)
+    child.kill('SIGINT')
+    expect((await ended).code).toBe(130)
+  })
+
   test('a task file can name a script and set the load', async () => {
     const { counts, run } = await given({ ...SHOP, 'task.yaml': 'script: load/shop.js\nload: { requests: 4 }' })
     expect((await run('task.yaml')).code).toBe(0)

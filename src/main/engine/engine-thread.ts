@@ -122,22 +122,23 @@ async function laneForSteps(
   const { createRecordedLane } = await import('./iteration/iteration-recorder.ts')
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options = Object.assign(common, { mayLoadFrom: mayLoadFor(spec, allowedHosts) })
-  const log = (text: Text): void => send({ type: 'log', ...texts({ text }) })
-  return createRecordedLane(spec, { load, seed, stepLanes, options, data, token: () => token, log })
+  return createRecordedLane(spec, { load, seed, stepLanes, options, data, token: () => token, log: sendLog })
 }
 
 async function laneForScript(
   spec: TaskSpec & { script: ScriptSpec },
-  { load, share, script, allowedHosts }: ThreadPlan,
+  plan: ThreadPlan,
   options: CommonOptions,
 ): Promise<RecordedLane> {
+  const { load, share, script, allowedHosts } = plan
+  const { createInitialUsers } = await import('./initial-users.ts')
   const { createScriptLane } = await import('./script/create-script-lane.ts')
   const { limitedLog } = await import('./script/limited-log.ts')
   const { programOf } = await import('../script/load/script-program.ts')
   const log = limitedLog(scrubberOfScript(spec.script), (text) => send({ type: 'log', text }))
   const { preload } = await import('./script/preload.ts')
   const [program] = await Promise.all([programOf(spec, script!, log), preload(spec)])
-  return createScriptLane(spec, {
+  const recorded = createScriptLane(spec, {
     load,
     share,
     options,
@@ -145,6 +146,9 @@ async function laneForScript(
     createUser: (id, host) => program.createUser(id + (spec.script.userOffset ?? 0), host),
     log,
   })
+  const warning = await createInitialUsers(recorded.lane, plan)
+  if (warning !== null) sendLog(warning)
+  return recorded
 }
 
 function execute(run: ThreadRun, command: Exclude<ThreadCommand, { type: 'plan' | 'token' | 'lease' }>): void {
@@ -168,6 +172,10 @@ function close(lane: Lane, ticker: LinkedTicker | null): void {
 
 function send(report: ThreadReport): void {
   port.postMessage(report)
+}
+
+function sendLog(text: Text): void {
+  send({ type: 'log', ...texts({ text }) })
 }
 
 async function atMost(ms: number, promise: Promise<void>): Promise<void> {

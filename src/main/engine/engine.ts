@@ -48,11 +48,11 @@ export function createEngine(
 ): Engine {
   const inThreads = createThreadEngine(supply, allowedHosts)
   return {
-    async prepare(plan, onNote) {
+    async prepare(plan, onNote, signal) {
       if (plan.spec.script === undefined) return inThreads.prepare(plan, onNote)
       supply.close()
       const { createProcessEngine } = await import('./process-engine.ts')
-      return createProcessEngine(entries, allowedHosts).prepare(plan, onNote)
+      return createProcessEngine(entries, allowedHosts).prepare(plan, onNote, signal)
     },
   }
 }
@@ -249,7 +249,12 @@ class ThreadedRun implements EngineRun {
     const { worker, ticker } = supply.provide(part.load.model === 'open')
     if (ticker !== null) this.#tickers.push(ticker.worker)
     worker.on('message', (report: ThreadReport) => this.#receive(index, report))
-    worker.on('error', (error: Error) => this.#failThread(index, msg('thread.failed', { reason: reasonOf(error) })))
+    // Node clears the limits of a thread when it ends.
+    const heapMb = worker.resourceLimits?.maxOldGenerationSizeMb ?? 0
+    worker.on('error', (error: NodeJS.ErrnoException) => {
+      if (error.code === 'ERR_WORKER_OUT_OF_MEMORY' && this.#script !== undefined) this.#fail(outOfMemory(heapMb))
+      else this.#failThread(index, msg('thread.failed', { reason: reasonOf(error) }))
+    })
     worker.on('exit', () => this.#failThread(index, msg('thread.ended')))
     const plan: ThreadPlan = {
       ...part,
@@ -333,4 +338,8 @@ class ThreadedRun implements EngineRun {
     clearInterval(this.#watch?.timer)
     await Promise.all([...this.#workers, ...this.#tickers].map((worker) => worker.terminate()))
   }
+}
+
+function outOfMemory(heapMb: number): AppError {
+  return new AppError('internal', msg('thread.outOfMemory', { most: heapMb }), { hint: msg('script.saveMemory') })
 }

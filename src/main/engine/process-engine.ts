@@ -29,8 +29,9 @@ export function createProcessEngine(
   allowedHosts: (runId: string) => Promise<readonly string[]>,
 ): Engine {
   return {
-    async prepare(plan, onNote = () => undefined) {
+    async prepare(plan, onNote = () => undefined, signal) {
       const hosts = await allowedHosts(plan.runId)
+      signal?.throwIfAborted()
       const process = restrictedProcess<ProcessCommand, ProcessReport>({ entry: entries.process, threads: true })
       const run = new ProcessRun(process, onNote)
       // The process cannot read the limits of its container.
@@ -48,7 +49,9 @@ export function createProcessEngine(
           clockLead: clockLead(),
         },
       })
-      await run.ready
+      const cancel = (): void => process.kill()
+      signal?.addEventListener('abort', cancel)
+      await run.ready.finally(() => signal?.removeEventListener('abort', cancel))
       return run
     },
   }

@@ -26,7 +26,7 @@ export interface RestrictedOptions {
   env?: Readonly<Record<string, string>>
   /** Whether it may start threads. Start those that run foreign code with the flags of `threadRights()`. */
   threads?: boolean
-  /** Limit of the JavaScript heap of its main thread, MB. */
+  /** Limit of its JavaScript heap, MB. Not for a process with `threads`, which must limit each thread itself. */
   heapMb?: number
 }
 
@@ -68,9 +68,9 @@ class NodeProcess<Sent, Received> implements RestrictedProcess<Sent, Received> {
     const program = programFolder(entry)
     const flags = [
       ...rights([program, ...readable]),
-      ...(threads ? ['--allow-worker'] : []),
+      // A heap limit for the process would override the limits that its threads are started with.
+      threads ? '--allow-worker' : `--max-old-space-size=${heapMb}`,
       '--no-warnings',
-      `--max-old-space-size=${heapMb}`,
     ]
     this.#child = spawn(process.execPath, [...flags, fileURLToPath(entry)], {
       // Threads may always read the working directory (see `threadRights`).

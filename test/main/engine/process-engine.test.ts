@@ -1,6 +1,6 @@
 import { execFileSync, fork } from 'node:child_process'
 import { once } from 'node:events'
-import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { createProcessEngine } from '../../../src/main/engine/process-engine.ts'
 import { restrictedProcess } from '../../../src/main/system/restricted-process.ts'
 import { steadyNow } from '../../../src/shared/clock.ts'
@@ -113,18 +113,34 @@ describe('a run in a restricted process', () => {
   })
 })
 
-test('a process that needs too much memory reports it', async () => {
-  const plan = planOf({ rate: 1, duration: '60s' })
-  const restricted = restrictedProcess({ entry: entries.process, threads: true })
-  const failure = new Promise((resolve) => restricted.onMessage(({ error }) => error !== undefined && resolve(error)))
-  const { thread, ticker } = entries
-  restricted.send({
-    type: 'plan',
-    plan,
-    given: { thread: thread.href, ticker: ticker.href, allowedHosts: [], heapMb: 512, memoryMb: 10, clockLead: 0 },
+describe('too much memory', () => {
+  /** Prepares a plan with these limits, and resolves with the report that ends the preparation or the run. */
+  function reportOf(plan, limits, types = ['failed']) {
+    const restricted = restrictedProcess({ entry: entries.process, threads: true })
+    onTestFinished(() => {
+      restricted.kill()
+      return restricted.ended
+    })
+    const given = { thread: entries.thread.href, ticker: entries.ticker.href, allowedHosts: [], clockLead: 0 }
+    restricted.send({ type: 'plan', plan, given: { ...given, ...limits } })
+    return new Promise((resolve) => restricted.onMessage((report) => types.includes(report.type) && resolve(report)))
+  }
+
+  test('is reported for the whole process', async () => {
+    const { error } = await reportOf(planOf({ rate: 1, duration: '60s' }), { heapMb: 512, memoryMb: 10 })
+    expect(error.message).toBe('The script needs more than 10 MB of memory.')
   })
-  expect(await failure).toMatchObject({ message: 'The script needs more than 10 MB of memory.' })
-  restricted.kill()
+
+  test('is reported for a thread at its own limit, with advice', async () => {
+    const code = `const rows = Array.from({ length: 20_000 }, () => new Array(1000).fill(0.5))
+      export default () => rows`
+    const plan = planOf({ connections: 1, requests: 1 })
+    plan.spec = requireTaskSpec({ load: plan.spec.load, script: { file: 'a.js', modules: { 'a.js': code } } })
+    expect((await reportOf(plan, { heapMb: 64, memoryMb: 4096 }, ['failed', 'ready'])).error).toMatchObject({
+      message: 'The script needs more than 64 MB of memory in one thread.',
+      hint: expect.stringContaining('SharedArray'),
+    })
+  })
 })
 
 describe('SIGKILL', () => {

@@ -141,7 +141,7 @@ describe('the end of a restricted process', () => {
   })
 
   test('follows when it needs more memory than allowed', async () => {
-    const one = start({ heapMb: 32 })
+    const one = start({ threads: false, heapMb: 32 })
     void one.attempt({ what: 'exhaust memory', with: '' })
     expect(await one.ended).toBe('needed too much memory')
   })

@@ -130,14 +130,23 @@ export class ScriptLane implements Lane {
     return true
   }
 
+  /** Opens no connections, because the targets are unknown until the script sends to them. */
+  async warm(): Promise<void> {}
+
   /**
-   * Creates virtual users. The targets are unknown until the script sends to them. Rejects with what the init code
-   * throws.
+   * Creates up to `count` virtual users, as long as `mayContinue` returns true. Resolves with their number, or rejects
+   * with what the init code throws.
    */
-  async warm(connections: number): Promise<void> {
-    const users = Array.from({ length: connections }, () => this.#newUser())
-    await Promise.all(users.map((user) => this.#prepare(user)))
-    this.#free.push(...users)
+  async createUsers(count: number, mayContinue: () => boolean): Promise<number> {
+    const users: ScriptUser[] = []
+    while (users.length < count && mayContinue()) {
+      const user = this.#newUser()
+      await this.#prepare(user)
+      users.push(user)
+    }
+    // Reversed, so that a ramp begins with the lowest id.
+    for (const user of users.reverse()) this.#free.push(user)
+    return users.length
   }
 
   tick(now: number): void {

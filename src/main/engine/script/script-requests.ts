@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
-import type { ScriptReply, ScriptRequest } from '../../script/host.ts'
+import type { ScriptHost, ScriptReply, ScriptRequest } from '../../script/host.ts'
 import type { Exchange as CollectedResponse } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import { micros } from '../measure/recorder.ts'
@@ -66,11 +66,13 @@ export interface ScriptRequestSink<User> {
 
 export type ScriptRequestsParts<User> = Pick<ScriptTargetsParts, 'spec' | 'options' | 'mayReach' | 'perUser'> & {
   sink: ScriptRequestSink<User>
+  log: ScriptHost['log']
 }
 
 /** Sends the requests of all virtual users of a thread, and gives each of them its reply. */
 export class ScriptRequests<User> implements RequestSource {
   readonly #sink: ScriptRequestSink<User>
+  readonly #log: ScriptHost['log']
   readonly #targets: ScriptTargets
   readonly #exchanges: ScriptExchange<User>[] = []
   readonly #free: ScriptExchange<User>[] = []
@@ -79,8 +81,9 @@ export class ScriptRequests<User> implements RequestSource {
   /** Times of the connection that was opened in this call; its first request is sent in the same call. */
   #opened = KEPT_CONNECTION
 
-  constructor({ sink, ...parts }: ScriptRequestsParts<User>) {
+  constructor({ sink, log, ...parts }: ScriptRequestsParts<User>) {
     this.#sink = sink
+    this.#log = log
     this.#targets = new ScriptTargets({
       ...parts,
       source: this,
@@ -228,6 +231,8 @@ export class ScriptRequests<User> implements RequestSource {
       const wrong = this.#decoder.decode(response)
       if (wrong !== null) return this.#fail(exchange, { kind: 'protocol', message: wrong }, now)
       content = Buffer.from(response.body)
+      if (content.length === MAX_BODY_BYTES)
+        this.#log('warn', `${exchange.name}: a script gets only the first ${MAX_BODY_BYTES / 2 ** 20} MiB of a body.`)
     }
     this.#sink.responded(exchange, status, head, body)
     if (head !== null && target!.head?.equals(head) !== true) target!.head = new ResponseHead(head)

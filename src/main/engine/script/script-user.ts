@@ -107,6 +107,8 @@ export class ScriptUser implements ScriptHost {
   }
 
   pause(ms: number): Promise<void> {
+    // A `sleep()` in the init code would only delay the start.
+    if (this.program === null) return Promise.resolve()
     return this.isActive ? this.#services.pause(this, ms) : never()
   }
 

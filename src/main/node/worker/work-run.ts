@@ -50,6 +50,7 @@ export class WorkRun {
   readonly ring: SampleRing
   readonly #deps: WorkRunDeps
   readonly #users: UserHandover
+  readonly #preparation = new AbortController()
   #assignment: Assignment
   #stamp: Applied
   #engineRun: EngineRun | null = null
@@ -195,6 +196,7 @@ export class WorkRun {
     this.#stopped = true
     this.#cutShort ||= !this.#complete
     this.#end()
+    this.#preparation.abort()
     await this.#engineRun?.kill()
   }
 
@@ -215,6 +217,7 @@ export class WorkRun {
           seed: seedOf(runId),
         },
         this.#deps.onNote,
+        this.#preparation.signal,
       )
     } catch (error) {
       return this.#fail(error)

@@ -111,6 +111,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
     async createUser(id, host) {
       const [user, exports] = await load(id, host)
       user.main = functionOf(exports, exec, file)
+      if (input.setupData !== undefined) user.setupData = JSON.parse(input.setupData)
       shared.counts.users++
       return user
     },
@@ -140,7 +141,6 @@ function stateOf({
   env,
   options,
   scenario: chosen,
-  setupData,
   timeoutMs,
 }: ProgramInput): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'globalsOf'> {
   const seen = testOptions(options)
@@ -151,7 +151,6 @@ function stateOf({
     options: seen,
     http: httpSettings(options, timeoutMs),
     keepsCookies: options.noCookiesReset === true,
-    setupData,
     metrics: new Map(),
     arrays: new Map(),
     startedAt: 0,

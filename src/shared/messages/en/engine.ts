@@ -6,8 +6,15 @@ export const engine = {
   'engine.tokenExpired': 'The access token expired and could not be renewed. {reason}',
   'thread.failed': 'failed: {reason}',
   'thread.ended': 'ended before the run did.',
+  'thread.outOfMemory': 'The script needs more than {most} MB of memory in one thread.',
   'thread.problem': 'Engine thread {number} {problem}',
   'script.unprotected': 'This version of Node cannot limit the rights of scripts, so none is executed.',
+  'script.saveMemory':
+    'Each virtual user has its own copy of the script’s data. Put large data in a SharedArray, or use more threads (--threads) or machines.',
+  'users.tooSlow':
+    'Only {created} of {wanted} virtual users were created in {seconds} s. Creating the others during the run can delay requests. Put large data in a SharedArray.',
+  'users.tooLarge':
+    'The first {created} of {wanted} virtual users fill half of their thread’s memory. Creating the others during the run can delay requests. Put large data in a SharedArray.',
   'process.problem': 'The process that executes the script {problem}.',
   'process.tooMuchMemory': 'The script needs more than {most} MB of memory.',
   'process.notStarted': 'could not be started: {reason}',

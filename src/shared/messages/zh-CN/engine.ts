@@ -4,8 +4,15 @@ export const engine: Record<keyof typeof english, string> = {
   'engine.tokenExpired': '访问令牌已到期且无法续期。{reason}',
   'thread.failed': '失败：{reason}',
   'thread.ended': '在运行结束之前退出。',
+  'thread.outOfMemory': '脚本在一个线程中需要的内存超过 {most} MB。',
   'thread.problem': '引擎线程{number} {problem}',
   'script.unprotected': '此版本的 Node 无法限制脚本的权限，因此不执行任何脚本。',
+  'script.saveMemory':
+    '每个虚拟用户都有一份脚本数据的副本。请把大量数据放入 SharedArray，或使用更多线程（--threads）或机器。',
+  'users.tooSlow':
+    '{seconds} 秒内只创建了 {wanted} 个虚拟用户中的 {created} 个。在运行期间创建其余用户可能延迟请求。请把大量数据放入 SharedArray。',
+  'users.tooLarge':
+    '{wanted} 个虚拟用户中的前 {created} 个已占用其线程的一半内存。在运行期间创建其余用户可能延迟请求。请把大量数据放入 SharedArray。',
   'process.problem': '执行脚本的进程{problem}。',
   'process.tooMuchMemory': '脚本需要的内存超过 {most} MB。',
   'process.notStarted': '无法启动：{reason}',

@@ -46,6 +46,15 @@ describe('a script', () => {
     expect(sockets.size).toBe(MAX_LANES + 51)
   })
 
+  it('is warned if a body is cut off', async () => {
+    const { url } = await startServer((_, response) => response.end(Buffer.alloc(65 * 2 ** 20)))
+    const { logs } = await runScript(users(1, 1), async (host) => {
+      await host.send(get(`${url}/discarded`, { needsBody: false }))
+      await host.send(get(`${url}/video`))
+    })
+    expect(logs).toEqual(['warn: GET /video: a script gets only the first 64 MiB of a body.'])
+  })
+
   it('executes every iteration once, counts its requests by name and its checks by group', async () => {
     const { url, requests } = await startServer()
     const { aggregate } = await runScript(rate(200, 40), async (host, { ofRun }) => {

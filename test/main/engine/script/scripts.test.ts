@@ -192,6 +192,20 @@ describe('a k6 script', () => {
     expect(Object.keys(metrics)).toHaveLength(Object.keys(expected).length + 1)
   })
 
+  it('has all users of a ramp before its first iteration, and begins with user 1', async () => {
+    const { url, requests } = await startServer()
+    const code = `import http from 'k6/http'
+      import exec from 'k6/execution'
+      import { sleep } from 'k6'
+      sleep(0.01)
+      export default () => {
+        http.get('${url}/' + __VU + '/of/' + exec.instance.vusInitialized)
+        exec.test.abort()
+      }`
+    await runFlow(taskOf(code, { stages: ['0s:1users', '1h:1users', '1h:300users'] }))
+    expect(requests).toEqual(['GET /1/of/300'])
+  })
+
   it('does not start if its init code throws, with the line', async () => {
     const code = 'import http from "k6/http"\nthrow new Error("no users")\nexport default function () {}'
     await expect(runFlow(taskOf(code, { rate: 1, requests: 1 }))).rejects.toMatchObject({

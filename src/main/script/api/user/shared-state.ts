@@ -13,8 +13,6 @@ export interface SharedState {
   readonly files: readonly string[]
   /** Modules that the script can import, by specifier. */
   readonly modules: ReadonlyMap<string, ModuleFactory>
-  /** JSON text of what `setup()` returned. */
-  readonly setupData: string | undefined
   readonly metrics: Map<string, ScriptMetric>
   readonly arrays: Map<string, readonly unknown[]>
   /** When the first iteration started, ms since the epoch; 0: not yet. */

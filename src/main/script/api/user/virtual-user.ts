@@ -47,8 +47,9 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   isIdle = false
   /** The function that an iteration calls. */
   main: ScriptFunction | null = null
+  /** The argument of `main`: this user's own copy of what `setup()` returned. */
+  setupData: unknown = undefined
   #modules: Record<string, object> | null = null
-  #setupData: unknown = undefined
   /** Calls and timers under way. */
   #pending = 0
   #isBlocked = false
@@ -112,11 +113,8 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   iterate({ ofUser, ofRun }: IterationNumbers): Promise<IterationEnd> {
     this.iteration = ofUser
     this.iterationOfRun = ofRun
-    const { setupData } = this.shared
     if (this.shared.startedAt === 0) this.shared.startedAt = Date.now()
-    // Each user gets a copy, which it may change.
-    if (this.#setupData === undefined && setupData !== undefined) this.#setupData = JSON.parse(setupData)
-    return this.call(this.main!, this.#setupData)
+    return this.call(this.main!, this.setupData)
   }
 
   /** Calls a function of the script. Resolves when everything that it started has ended; never rejects. */

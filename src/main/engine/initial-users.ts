@@ -1,0 +1,53 @@
+import { resourceLimits } from 'node:worker_threads'
+import { measure } from '../../shared/cluster/split.ts'
+import { userCount } from '../../shared/cluster/user-progress.ts'
+import { msg } from '../../shared/messages/en/engine.ts'
+import type { Text } from '../../shared/messages/message.ts'
+import { scenarioOptions } from '../../shared/task/script.ts'
+import { warmConnections } from './thread-plans.ts'
+import type { ThreadPlan } from './threads/thread-messages.ts'
+import type { ScriptLane } from './script/script-lane.ts'
+
+/**
+ * Creates the virtual users of a script before the run starts, as k6 does. During the run, the init code of a new user
+ * would delay the requests of all other users of its thread.
+ */
+
+type Plan = Pick<ThreadPlan, 'spec' | 'load' | 'share' | 'maxConnections' | 'maxInFlight'>
+
+/** Shorter than the 20 s that a master waits for a node that is getting ready. */
+const LIMIT_SECONDS = 15
+/** The share of the thread's memory that the users may fill before the start. A ramp may be stopped before its peak. */
+const MAX_MEMORY_SHARE = 0.5
+
+/**
+ * Returns a warning if time or memory ran out; the lane then creates the other users when it needs them. Rejects with
+ * what the init code throws.
+ */
+export async function createInitialUsers(
+  lane: ScriptLane,
+  plan: Plan,
+  memoryShare: () => number = usedMemoryShare,
+): Promise<Text | null> {
+  const wanted = initialUserCount(plan)
+  const deadline = performance.now() + LIMIT_SECONDS * 1000
+  const hasTime = (): boolean => performance.now() < deadline
+  const created = await lane.createUsers(wanted, () => hasTime() && memoryShare() < MAX_MEMORY_SHARE)
+  if (created === wanted) return null
+  return hasTime()
+    ? msg('users.tooLarge', { created, wanted })
+    : msg('users.tooSlow', { created, wanted, seconds: LIMIT_SECONDS })
+}
+
+/** All virtual users of the thread. With a target rate, its share of `preAllocatedVUs`, or an estimate if that is more. */
+function initialUserCount(plan: Plan): number {
+  const { spec, load, share, maxInFlight } = plan
+  if (load.model === 'closed') return userCount(load, share)
+  const preAllocated = Number(spec.script && scenarioOptions(spec.script)['preAllocatedVUs']) || 0
+  return Math.max(warmConnections(plan), Math.min(maxInFlight, Math.ceil(preAllocated * measure(share))))
+}
+
+function usedMemoryShare(): number {
+  const { heapUsed, external } = process.memoryUsage()
+  return (heapUsed + external) / 2 ** 20 / (resourceLimits.maxOldGenerationSizeMb ?? Infinity)
+}
