@@ -15,8 +15,10 @@ import type { ScriptLane } from './script/script-lane.ts'
 
 type Plan = Pick<ThreadPlan, 'spec' | 'load' | 'share' | 'maxConnections' | 'maxInFlight'>
 
-/** Shorter than the 20 s that a master waits for a node that is getting ready. */
+/** Counted from the start of the script's process, because a master waits only 20 s for a node to get ready. */
 const LIMIT_SECONDS = 15
+/** The time that remains for the users if starting the process took very long. */
+const MIN_SECONDS = 2
 /** The share of the thread's memory that the users may fill before the start. A ramp may be stopped before its peak. */
 const MAX_MEMORY_SHARE = 0.5
 
@@ -30,8 +32,8 @@ export async function createInitialUsers(
   memoryShare: () => number = usedMemoryShare,
 ): Promise<Text | null> {
   const wanted = initialUserCount(plan)
-  const deadline = performance.now() + LIMIT_SECONDS * 1000
-  const hasTime = (): boolean => performance.now() < deadline
+  const deadline = Math.max(LIMIT_SECONDS, process.uptime() + MIN_SECONDS)
+  const hasTime = (): boolean => process.uptime() < deadline
   const created = await lane.createUsers(wanted, () => hasTime() && memoryShare() < MAX_MEMORY_SHARE)
   if (created === wanted) return null
   return hasTime()
