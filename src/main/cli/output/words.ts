@@ -66,8 +66,8 @@ const WORDS = {
     'zh-CN': '响应时间自计划发送时刻起，服务时间自实际发送时刻起',
   },
   closedNote: {
-    en: 'with virtual users: time spent waiting to send is not included',
-    'zh-CN': '使用虚拟用户时，不含等待发送的时间',
+    en: 'response: including the wait for a connection; service: from the actual send',
+    'zh-CN': '响应时间含等待连接的时间，服务时间自实际发送时刻起',
   },
   running: { en: 'running', 'zh-CN': '运行中' },
   starting: { en: 'starting', 'zh-CN': '启动中' },
