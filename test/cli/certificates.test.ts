@@ -119,7 +119,7 @@ describe('client certificate', () => {
     }
     expect(await errorOf(flags)).toMatch(/The key of the client certificate is encrypted\./)
     expect(await errorOf([...flags, '--key-pass-env', 'MINE'], { MINE: 'wrong' })).toContain(
-      'The passphrase does not open the key of the client certificate.',
+      'The passphrase for the key of the client certificate is wrong.',
     )
     expect(await errorOf([...trusting(), '--cert', pfx('old.pfx', '-legacy'), '--key-pass-file', passphrase])).toMatch(
       /old encryption algorithm/,

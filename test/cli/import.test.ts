@@ -373,7 +373,7 @@ test('files of all formats run as they are, also compressed', async () => {
   for (const command of ['run', 'import'])
     expect(await runCommand([command, file('locustfile.py')], options)).toMatchObject({
       code: 2,
-      stderr: expect.stringMatching(/Locust or Gatling is a program[^]*stampede record URL/),
+      stderr: expect.stringMatching(/Locust and Gatling tests are programs[^]*stampede record URL/),
     })
 })
 

@@ -222,13 +222,13 @@ export const GRPC_RESPONSES: GrpcResponseCase[] = [
     name: 'an invalid flag',
     script: content(message('good', { flag: 7 })),
     expected: 'protocol',
-    errorText: 'does not consist of messages',
+    errorText: 'not a sequence of gRPC messages',
   },
   {
     name: 'an HTML page instead of messages',
     script: content([...Buffer.from('<html>hello</html>')]),
     expected: 'protocol',
-    errorText: 'does not consist of messages',
+    errorText: 'not a sequence of gRPC messages',
   },
   {
     name: 'HTTP status 503',

@@ -280,7 +280,7 @@ export function mostRelevant(nodes: readonly Row[]): Row[] {
 /** How many sets of histograms are kept for reuse. */
 const MAX_SPARE = 3
 
-/** The seconds of a run that are not closed yet. A closed second passes its histograms on to a later one. */
+/** The seconds of a run that are not closed yet. The histograms of closed seconds are reused. */
 export class OpenSeconds {
   readonly #open = new Map<number, OpenSecond>()
   readonly #spare: SecondTimes[] = []

@@ -10,7 +10,7 @@ const LOOK_EVERY_MS = 250
 /** A node needs at most 10 s to leave cleanly. After this time the process exits anyway, ms. */
 const LEAVING_MS = 12_000
 
-/** Source of the log lines of a process that runs until it gets a signal. */
+/** Provides the log lines of a long-running command, such as `worker`. */
 export interface StatusSource {
   /** One line for each change since the last call. */
   changes(): Promise<string[]>

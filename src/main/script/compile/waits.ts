@@ -24,7 +24,7 @@ export interface Waits {
  */
 export type WaitingCall = 'await' | 'callback' | 'promise' | 'guard'
 
-/** Why a function, or a place in it, cannot wait. `name` is the function that runs a callback, or the method. */
+/** Why `await` is not possible at a place. `name` names the method, or the caller of a callback, such as `sort`. */
 export interface Obstacle {
   place: 'generator' | 'setter' | 'conversion' | 'callback' | 'parameter' | 'field' | 'pattern' | 'superclass'
   name: string

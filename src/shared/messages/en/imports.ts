@@ -111,7 +111,7 @@ export const imports = {
   'imports.skipped.other-group':
     'Another thread group sets this value while the test runs, but scenarios cannot share values.',
   'imports.skipped.first-bytes':
-    'Its response is complete with the first bytes, not when the server closes the connection.',
+    'The request ends when the first bytes arrive. It does not wait for the server to close the connection.',
   'imports.skipped.least-rate': 'This rate is too low, so the lowest possible one is used: {least}/s.',
   'imports.skipped.several-servers':
     'The values of this variable name several servers. All requests are sent to {server}.',
@@ -134,14 +134,14 @@ export const imports = {
   'imports.skipped.made-up':
     'A made-up value is sent. Give the real one with --env {name}=VALUE. In the console, open the Variables tab.',
   'imports.skipped.placeholder-file': 'A short text is sent instead of a real file; replace it in the task.',
-  'imports.skipped.only-some': 'A task has this setting for all requests or for none, but only some have it.',
-  'imports.skipped.dangling-ref': 'The document has nothing at the place that this refers to.',
+  'imports.skipped.only-some': 'Only some requests have this setting, but a task can set it only for all of them.',
+  'imports.skipped.dangling-ref': 'This $ref points to something that does not exist.',
   'imports.skipped.optional': 'Optional, and without an example.',
   'imports.skipped.parameter-place': 'It is unclear whether it belongs in the path, the query, a header or a cookie.',
   'imports.skipped.body-type': 'A body of this type cannot be generated; add it to the task.',
   'imports.skipped.no-sample': 'No body could be generated from its schema; add it to the task.',
   'imports.skipped.deprecated': 'It is deprecated; select it to import it.',
-  'imports.skipped.webhook': 'The server sends such requests.',
+  'imports.skipped.webhook': 'This is a request that the server sends, not one that it receives.',
   'imports.skipped.no-target': 'The options do not contain the target; set the URL.',
   'imports.skipped.ramping-users':
     'With rps the load is a rate, so the number of virtual users cannot change; {most} connections are used for the whole run.',
@@ -166,7 +166,7 @@ export const imports = {
   'imports.skipped.one-by-one': 'Its requests are sent one after the other.',
   'imports.skipped.in-order': 'Its requests are sent in the order of the plan.',
   'imports.skipped.at-once': 'Several virtual users can execute it at the same time.',
-  'imports.skipped.no-module': 'The plan has nothing at the place that it refers to.',
+  'imports.skipped.no-module': 'It refers to an element that is not in the plan.',
   'imports.skipped.not-http': 'Only HTTP requests can be imported.',
   'imports.skipped.no-property':
     'No value yet. Give it with --env {name}=VALUE. In the console, open the Variables tab.',
@@ -212,7 +212,7 @@ export const imports = {
   'file.unpackAndImportOne': 'Unpack it and import one of them.',
   'file.unpackUnsupported': '{name} cannot be unpacked here: {reason}.',
   'file.encrypted': 'it needs a password',
-  'file.packingUnknown': 'it is packed in an unusual way',
+  'file.packingUnknown': 'its compression method is not supported',
   'file.unpackAndImport': 'Unpack it and import the file in it.',
   'file.over4GiB': '{name} is larger than 4 GiB.',
   'file.exportLess': 'Export a smaller part.',
@@ -242,7 +242,7 @@ export const imports = {
   'import.webPage': 'This is a web page, not a file that can be imported.',
   'import.download': 'Download the file itself; you may have to sign in first.',
   'import.xml': 'XML cannot be imported.',
-  'import.code': 'This test of Locust or Gatling is a program, which cannot be imported.',
+  'import.code': 'Locust and Gatling tests are programs, so they cannot be imported.',
   'import.recordSite': 'Record a visit to the site instead: stampede record URL. Or import a HAR recording of a visit.',
   'import.k6Script': 'This is a k6 script. It does not have to be imported.',
   'import.runScript': 'Run it from the command line: stampede run script.js',

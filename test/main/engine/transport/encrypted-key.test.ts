@@ -29,7 +29,7 @@ test('a missing or wrong passphrase is named, also when the key seems to open', 
     'The key of the client certificate is encrypted.',
   )
   expect(() => secureContextOf({ tls: { key: OPENS_WITH_WRONG, passphrase: 'wrong' } })).toThrow(
-    'The passphrase does not open the key of the client certificate.',
+    'The passphrase for the key of the client certificate is wrong.',
   )
   expect(() => secureContextOf({ tls: { key: OPENS_WITH_WRONG, passphrase: 'geheim' } })).not.toThrow()
 })
