@@ -21,7 +21,7 @@ export interface ScriptProcessOptions {
  * @param entry of the process: `engine-process.ts`.
  * @param answer the report to wait for.
  */
-export async function inScriptProcess<T extends 'inspected' | 'read' | 'called'>(
+export async function inScriptProcess<T extends 'inspected' | 'read' | 'generated' | 'called'>(
   entry: URL,
   command: ScriptCommand,
   answer: T,

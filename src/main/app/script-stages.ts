@@ -1,7 +1,7 @@
 import { parseDuration } from '../../shared/duration.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
-import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
+import { mentions, withoutRunData, type ScriptSpec } from '../../shared/task/script.ts'
 import { hasScript } from '../../shared/task/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { CalledScript, StageResults } from '../engine/script/call-script.ts'
@@ -10,6 +10,10 @@ import { NO_RESULTS, type Stages } from './stage-results.ts'
 /** Time limits for `setup()`, `teardown()` and `handleSummary()`, the same as in k6. */
 const STAGE_LIMIT_MS = 60_000
 const SUMMARY_LIMIT_MS = 120_000
+/** Time limit for generating shared arrays, which executes the init code twice. */
+const ARRAYS_LIMIT_MS = 120_000
+/** A script without these words creates the same shared arrays every time. */
+const RANDOM_OR_TIME = /[rR]andom|uuid|generateKey|\bDate\b/
 
 type ScriptTask = TaskSpec & { script: ScriptSpec }
 /** Error codes for a timeout. k6 has separate exit codes for a timeout of `setup()` and of `teardown()`. */
@@ -52,17 +56,31 @@ export class ScriptStages {
     this.#parts = parts
   }
 
-  /** Returns the task with what `setup()` returned. Throws AppError if it fails. */
+  /** Returns the task with its generated arrays and with what `setup()` returned. Throws AppError if the script fails. */
   async setUp(spec: TaskSpec, runId: string): Promise<TaskSpec> {
     if (!hasScript(spec)) return spec
     for (const [id, { teardown }] of this.#runs) if (teardown !== null) this.#runs.delete(id)
-    const { setupData: _, ...script } = spec.script
+    const script = await this.#withArrays({ ...spec, script: withoutRunData(spec.script) })
     const called = await this.#execute('setup', { ...spec, script })
     refuseFailed('setup', called)
     const setupData = JSON.stringify(called?.value)
     const ready: ScriptTask = { ...spec, script: { ...script, ...(setupData === undefined ? {} : { setupData }) } }
     this.#runs.set(runId, { spec: ready, setup: called?.results ?? NO_RESULTS, teardown: null })
     return ready
+  }
+
+  /** Adds the shared arrays that each thread would otherwise create differently (`generated-arrays.ts`). */
+  async #withArrays(spec: ScriptTask): Promise<ScriptSpec> {
+    const { script } = spec
+    const mayVary =
+      mentions(script, 'SharedArray') && Object.values(script.modules).some((text) => RANDOM_OR_TIME.test(text))
+    if (!mayVary) return script
+    const { inScriptProcess } = await import('./script-process.ts')
+    const { sharedArrays } = await inScriptProcess(this.#parts.entry, { type: 'generate', spec }, 'generated', {
+      limitMs: ARRAYS_LIMIT_MS,
+      signal: this.#closing.signal,
+    })
+    return Object.keys(sharedArrays).length === 0 ? script : { ...script, sharedArrays }
   }
 
   /** To be called when the run has ended. Resolves when `teardown()` has ended; what it throws is printed and returned. */

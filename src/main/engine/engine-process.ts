@@ -48,14 +48,19 @@ function limitMemory(maxMb: number): void {
 }
 
 async function executeScript(command: ScriptCommand): Promise<void> {
+  const log: ScriptHost['log'] = (level, text) => node.send({ type: 'log', level, text })
   if (command.type === 'read') {
     const { readGivenScript } = await import('../script/load/given-script.ts')
     prepareThread()
     return node.send({ type: 'read', ...(await readGivenScript(command.script)) })
   }
+  if (command.type === 'generate') {
+    const { generatedArrays } = await import('../script/load/generated-arrays.ts')
+    prepareThread()
+    return node.send({ type: 'generated', sharedArrays: await generatedArrays(command.spec, log) })
+  }
   const { callScript, inspectScript } = await import('./script/call-script.ts')
   prepareThread()
-  const log: ScriptHost['log'] = (level, text) => node.send({ type: 'log', level, text })
   if (command.type === 'inspect') node.send({ type: 'inspected', ...(await inspectScript(command, log)) })
   else node.send({ type: 'called', end: await callScript(command, log) })
 }
@@ -81,7 +86,7 @@ function fail(error: unknown): void {
 }
 
 function isForScript(command: ProcessCommand | ScriptCommand): command is ScriptCommand {
-  return command.type === 'inspect' || command.type === 'read' || command.type === 'call'
+  return ['inspect', 'read', 'generate', 'call'].includes(command.type)
 }
 
 node.onMessage((command) => {

@@ -46,12 +46,15 @@ export type ProcessReport =
 
 /** Sent instead of a plan: the process executes a part of a script outside of a run, and is then ended. */
 export type ScriptCommand =
+  /** Creates the shared arrays that all threads of a run get. */
+  | { type: 'generate'; spec: ScriptCall['spec'] }
   | { type: 'inspect'; script: CompiledScript; folders: ScriptFolders; env: Record<string, string> }
   /** Reads a script that a browser has sent, with its modules and files. */
   | { type: 'read'; script: ScriptSpec }
   | ({ type: 'call' } & ScriptCall)
 
 export type ScriptReport =
+  | { type: 'generated'; sharedArrays: Record<string, string> }
   | { type: 'log'; level: Parameters<ScriptHost['log']>[0]; text: string }
   | { type: 'inspected'; exports: ScriptExports; files: Record<string, Uint8Array> }
   | ({ type: 'read' } & GivenScript)

@@ -37,6 +37,7 @@ const FIELDS = [
   'modules',
   'files',
   'setupData',
+  'sharedArrays',
 ]
 
 /**

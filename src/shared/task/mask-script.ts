@@ -2,7 +2,7 @@ import { fromBase64 } from '../base64.ts'
 import { K6_OPTION_NAMES } from './k6-option-names.ts'
 import { MASKED_FILE, maskAllValues, masksIn, objectOf, ofEach, unmaskedValues, type Plain } from './masked-values.ts'
 import { MASK } from './masking.ts'
-import type { ScriptSpec } from './script.ts'
+import { withoutRunData, type ScriptSpec } from './script.ts'
 
 /** Masks and restores the secrets in the script of a task. `mask-spec.ts` does this for the whole task. */
 
@@ -12,13 +12,13 @@ const MASKED_PARTS = ['env', 'files', 'options'] as const
 const LARGEST_KEY_FILE = 64 * 1024
 
 /**
- * Masks the environment of a script, its private keys, and options that it took from the environment. Removes what
- * `setup()` returned, which is often a token.
+ * Masks the environment of a script, its private keys, and options that it took from the environment. Removes the data
+ * of its last run.
  */
-export function maskScript({ setupData: _, ...script }: ScriptSpec): ScriptSpec {
+export function maskScript(script: ScriptSpec): ScriptSpec {
   const { env, files, options } = script
   return {
-    ...script,
+    ...withoutRunData(script),
     ...(env === undefined ? {} : { env: maskAllValues(env) }),
     ...(files === undefined ? {} : { files: ofEach(files, (file) => (hasKey(file) ? MASKED_FILE : file)) }),
     ...(options === undefined ? {} : { options: maskOptions(options, Object.values(env ?? {})) }),

@@ -18,7 +18,7 @@ const MAX_ENTRIES = 1000
 const MAX_VALUE_CHARACTERS = 65_536
 const MAX_SETUP_CHARACTERS = 1024 * 1024
 const EXAMPLE = msg('script.example')
-const KEYS = ['file', 'modules', 'files', 'env', 'options', 'scenario', 'exec', 'setupData']
+const KEYS = ['file', 'modules', 'files', 'env', 'options', 'scenario', 'exec', 'setupData', 'sharedArrays']
 /** Fields of tasks that describe their requests. A script does these things itself. */
 const OF_REQUESTS: Record<string, Text> = {
   request: msg('hint.remove'),
@@ -50,6 +50,9 @@ export const scriptField = field(readScript, {
     scenario: { type: 'string', description: 'Which of its scenarios is executed.' },
     exec: { type: 'string', description: 'Exported function that an iteration calls. Default: default.' },
     setupData: { type: 'string', description: 'What setup() returned, as JSON. Set when the run starts.' },
+    sharedArrays: texts(
+      'Generated shared arrays, as JSON. Ignored in a task file, because each run generates its own.',
+    ),
   },
   required: ['file', 'modules'],
   additionalProperties: false,

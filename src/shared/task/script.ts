@@ -16,10 +16,17 @@ export interface ScriptSpec {
   exec?: string
   /** What `setup()` returned, as JSON text. */
   setupData?: string
+  /** The shared arrays that were generated for this run, as JSON texts by name. */
+  sharedArrays?: Record<string, string>
   /** Only while a scenario of a task runs: thresholds of the whole task, whose metrics must be measured as well. */
   wholeThresholds?: string[]
   /** Set only while a scenario runs. It is added to `__VU`, so that scenarios do not share numbers. */
   userOffset?: number
+}
+
+/** Removes the values that were created for one run. They often contain tokens and passwords. */
+export function withoutRunData({ setupData: _, sharedArrays: __, ...script }: ScriptSpec): ScriptSpec {
+  return script
 }
 
 /** Name of the scenario that a script executes: the chosen or the only one, or `default` as in k6. */
@@ -50,3 +57,5 @@ export const SCRIPT_METHOD = 'SCRIPT'
 
 /** Limit for all files that a script opens. */
 export const MAX_FILE_BYTES: number = 6 * 1024 * 1024
+/** Limit for all `sharedArrays` of a script together. */
+export const MAX_ARRAYS_CHARACTERS: number = 4 * 1024 * 1024

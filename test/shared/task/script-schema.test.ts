@@ -98,3 +98,10 @@ test('a large script is stored separately, and restored', () => {
   expect(JSON.stringify(light).length).toBeLessThan(2000)
   expect(wholeSpec(light, (hash) => texts[Number(hash.slice(5))])).toEqual(spec)
 })
+
+it('the generated arrays of a run are neither shown nor kept for the next run', () => {
+  const task = requireTaskSpec({ load: { rate: 1, requests: 1 }, script })
+  const started = { ...task, script: { ...task.script, sharedArrays: { users: '["password"]' } } }
+  expect(maskSpec(started).script).not.toHaveProperty('sharedArrays')
+  expect(requireTaskSpec(started)).toEqual(task)
+})

@@ -5,6 +5,7 @@ import type { CompiledScript } from '../compile/compiled-script.ts'
 import { prepareScript, type ModuleExports } from '../compile/run-modules.ts'
 import type { IterationEnd, ScriptHost, VirtualUser } from '../host.ts'
 import { globalNames, resolvePath } from './global-names.ts'
+import { frozenArray } from './modules/data.ts'
 import { isBuiltInModule, loadModules } from './modules/registry.ts'
 import { withUsualNames } from '../../../shared/task/k6-option-names.ts'
 import { testOptions } from './test-options.ts'
@@ -19,6 +20,8 @@ import { User } from './user/virtual-user.ts'
 export interface ScriptProgram {
   /** Executes the script's init code once, to read what it exports. Throws AppError if the code throws. */
   readExports(log: ScriptHost['log']): Promise<ScriptExports>
+  /** Executes the init code once, and returns its shared arrays as JSON texts by name. */
+  readArrays(): Promise<Map<string, string>>
   /** Executes the init code for a new user with its own variables. Throws AppError if the code throws. */
   createUser(id: number, host: ScriptHost): Promise<VirtualUser>
   /** Calls an exported function once, as a user of its own: `setup`, `teardown` or `handleSummary`. */
@@ -51,6 +54,8 @@ export interface ProgramInput {
   exec?: string
   /** What `setup()` returned, as JSON text. */
   setupData?: string
+  /** JSON texts by name. These shared arrays are used instead of calling their functions. */
+  sharedArrays?: Record<string, string>
   /** The options of the run: those of the script, changed by flags. */
   options: Record<string, unknown>
   /** Name of the scenario in `options.scenarios`. Default: the only one, or `default`. */
@@ -108,6 +113,11 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
         metrics: [...shared.metrics.keys()],
       }
     },
+    async readArrays() {
+      const [user] = await load(0, initHost())
+      user.stop()
+      return new Map([...shared.arrays].map(([name, values]) => [name, JSON.stringify(values)]))
+    },
     async createUser(id, host) {
       const [user, exports] = await load(id, host)
       user.main = functionOf(exports, exec, file)
@@ -141,6 +151,7 @@ function stateOf({
   env,
   options,
   scenario: chosen,
+  sharedArrays = {},
   timeoutMs,
 }: ProgramInput): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'globalsOf'> {
   const seen = testOptions(options)
@@ -152,7 +163,7 @@ function stateOf({
     http: httpSettings(options, timeoutMs),
     keepsCookies: options.noCookiesReset === true,
     metrics: new Map(),
-    arrays: new Map(),
+    arrays: new Map(Object.entries(sharedArrays).map(([name, json]) => [name, frozenArray(json)])),
     startedAt: 0,
     scenario: { name: scenario, settings: scenarios[scenario] ?? {} },
     counts: { users: 0, active: 0, completed: 0, interrupted: 0 },
@@ -173,7 +184,7 @@ function functionOf(exports: ModuleExports, name: string, file: string): (...arg
 }
 
 /** The host for init code, which may only declare things. It refuses requests, checks and metric values. */
-function initHost(log: ScriptHost['log']): ScriptHost {
+function initHost(log: ScriptHost['log'] = () => {}): ScriptHost {
   const refuse = (): never => {
     throw new Error('This is only possible within functions.')
   }

@@ -26,11 +26,12 @@ export async function programOf(
   script: CompiledScript,
   log: ScriptHost['log'],
 ): Promise<ScriptProgram> {
-  const { files = {}, env = {}, exec, setupData, options, scenario } = task.script
+  const { files = {}, env = {}, exec, setupData, sharedArrays = {}, options, scenario } = task.script
   const timeoutMs = parseDuration(task.transport.timeout)
   const input: Omit<ProgramInput, 'options'> = {
     readFile: (path) => Buffer.from(entryOf(files, path), 'base64'),
     env,
+    sharedArrays,
     ...(timeoutMs === null ? {} : { timeoutMs }),
     ...(exec === undefined ? {} : { exec }),
     ...(setupData === undefined ? {} : { setupData }),

@@ -20,9 +20,14 @@ function sharedArray(user: User, name: string, load: unknown): readonly unknown[
   const loaded = (load as () => unknown)()
   if (!Array.isArray(loaded)) throw new Error(`The function of the SharedArray "${name}" must return an array.`)
   // As JSON, like in k6: functions are left out, and dates become texts.
-  const values = JSON.parse(JSON.stringify(loaded)) as unknown[]
-  freeze(values)
+  const values = frozenArray(JSON.stringify(loaded))
   arrays.set(name, values)
+  return values
+}
+
+export function frozenArray(json: string): readonly unknown[] {
+  const values = JSON.parse(json) as unknown[]
+  freeze(values)
   return values
 }
 

@@ -1,0 +1,49 @@
+import { MAX_ARRAYS_CHARACTERS, type ScriptSpec } from '../../../shared/task/script.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import type { ScriptHost } from '../host.ts'
+import { compileSpec, programOf } from './script-program.ts'
+
+/**
+ * In k6, a SharedArray is created once, so `setup()` can register random users with which the iterations log in. Here,
+ * `setup()` and each thread execute the init code by themselves. Arrays that would differ between them are therefore
+ * created once before the run, and sent with the task.
+ */
+
+/** Changes the minutes, seconds and milliseconds of a timestamp. */
+const CLOCK_SHIFT_MS = 61_001
+
+/**
+ * Executes the init code twice, and returns the shared arrays that came out differently, as JSON texts by name.
+ * @param log receives a warning for each such array that is too large.
+ */
+export async function generatedArrays(
+  task: Pick<TaskSpec, 'transport'> & { script: ScriptSpec },
+  log: ScriptHost['log'],
+): Promise<Record<string, string>> {
+  const script = compileSpec(task.script)
+  const create = async (): Promise<Map<string, string>> => (await programOf(task, script, () => {})).readArrays()
+  const first = await create()
+  const second = await withShiftedClock(create)
+  const found: [name: string, json: string][] = []
+  let room = MAX_ARRAYS_CHARACTERS
+  for (const [name, json] of first) {
+    if (json === second.get(name)) continue
+    if (json.length > room) {
+      log('warn', `The SharedArray "${name}" is too large to share. setup() and each thread generate different values.`)
+      continue
+    }
+    found.push([name, json])
+    room -= json.length
+  }
+  return Object.fromEntries(found)
+}
+
+async function withShiftedClock<T>(execute: () => Promise<T>): Promise<T> {
+  const RealDate = Date
+  const now = (): number => RealDate.now() + CLOCK_SHIFT_MS
+  globalThis.Date = new Proxy(RealDate, {
+    construct: (_, args, type) => Reflect.construct(RealDate, args.length === 0 ? [now()] : args, type) as Date,
+    get: (_, name) => (name === 'now' ? now : (Reflect.get(RealDate, name) as unknown)),
+  })
+  return execute().finally(() => (globalThis.Date = RealDate))
+}

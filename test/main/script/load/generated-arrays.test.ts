@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest'
+import { generatedArrays } from '../../../../src/main/script/load/generated-arrays.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+
+/** @param values for each shared array, the code of its only value. */
+async function generate(values) {
+  const arrays = Object.entries(values).map(([name, value]) => `new SharedArray('${name}', () => [${value}])`)
+  const code = ["import { SharedArray } from 'k6/data'", ...arrays, 'export default () => {}'].join('\n')
+  const task = requireTaskSpec({ load: { rate: 1, requests: 1 }, script: { file: 'a.js', modules: { 'a.js': code } } })
+  const warnings = []
+  return { found: await generatedArrays(task, (_, text) => warnings.push(text)), warnings }
+}
+
+test('finds the arrays that depend on chance or on the time, and generates them with the real clock', async () => {
+  const RealDate = Date
+  const { found } = await generate({
+    fixed: 'new Date(0)',
+    random: 'Math.random()',
+    seconds: 'Math.floor(Date.now() / 1000)',
+    minutes: 'new Date().getMinutes()',
+  })
+  expect(Object.keys(found)).toEqual(['random', 'seconds', 'minutes'])
+  expect(JSON.parse(found.seconds)[0]).toBeLessThanOrEqual(Date.now() / 1000)
+  expect(Date).toBe(RealDate)
+})
+
+test('warns about a generated array that no longer fits, but not about a large one that is always the same', async () => {
+  const large = "'x'.repeat(3e6)"
+  const random = `${large} + Math.random()`
+  const { found, warnings } = await generate({ first: random, second: random, fixed: large, small: 'Math.random()' })
+  expect(Object.keys(found)).toEqual(['first', 'small'])
+  expect(warnings).toEqual([expect.stringContaining('"second" is too large')])
+})
