@@ -39,7 +39,7 @@ export function jsonSources(
     const plain = { ...source(rank, { source: 'json', path: { steps: leaf.path }, which: 1 }), isInList: at >= 0 }
     const title = at < 0 ? undefined : titleIn(leaf, json, at)
     const isByPlace = json.isOneOfMany(leaf.path)
-    // A typed title changes in each iteration, so the path cannot select the element by it.
+    // If the user entered the title, it differs in each iteration. A fixed path then cannot find the list element.
     if (title !== undefined && isEntered(title[1]))
       return [{ ...plain, isByPlace, beside: { path: [...leaf.path.slice(0, at + 1), title[0]], text: title[1] } }]
     if (!isByPlace) return [plain]

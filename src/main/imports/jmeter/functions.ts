@@ -25,7 +25,7 @@ interface Translated {
 
 const LETTERS = 'abcdefghijklmnopqrstuvwxyz'
 const TIME_FORMATS: Readonly<Record<string, string>> = { YMD: 'yyyyMMdd', HMS: 'HHmmss', YMDHMS: 'yyyyMMdd-HHmmss' }
-/** A distance in time: `P2D`, `-PT1H30M`. */
+/** An ISO 8601 duration: `P2D`, `-PT1H30M`. */
 const SHIFT = /^([+-]?)P(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/i
 
 /**

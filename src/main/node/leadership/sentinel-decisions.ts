@@ -231,7 +231,7 @@ export interface SentinelPoll {
   progress: number | null
 }
 
-/** What a sentinel has seen, and since when it has not changed. */
+/** The master and the nodes as a sentinel last saw them, each with the time of its last change. */
 export interface Watched {
   /** When the state was last requested. */
   polledAt: number
