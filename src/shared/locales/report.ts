@@ -62,8 +62,8 @@ export const reportText = {
     'zh-CN': '每个点涵盖 {seconds} 秒，显示其中的最低与最高值，而非平均值。',
   },
   'report.noSeconds': {
-    en: 'The run lasted less than a second, so there are no charts.',
-    'zh-CN': '运行不足一秒，因此没有图表。',
+    en: 'Less than a second was measured, so there are no charts.',
+    'zh-CN': '测量时间不足一秒，因此没有图表。',
   },
   'report.logScale': {
     en: 'percentiles, from the planned send time, log scale',
@@ -90,8 +90,8 @@ export const reportText = {
     'zh-CN': '响应时间自计划发送时刻计，服务时间自实际发送时刻计，二者之差为发送延迟。',
   },
   'report.closedNote': {
-    en: 'Each virtual user waits for a response before it sends again. These times do not include that wait.',
-    'zh-CN': '每个虚拟用户收到响应后才再次发送，这些时间不包含此等待。',
+    en: 'Each virtual user waits for a response before it sends again. A slow target gets fewer requests, so these times can look too good.',
+    'zh-CN': '每个虚拟用户收到响应后才再次发送。被测服务变慢时收到的请求更少，因此这些时间可能偏乐观。',
   },
   'report.streams': { en: 'Streams', 'zh-CN': '流' },
   'report.pieces': { en: '{count} chunks', 'zh-CN': '{count} 个数据块' },

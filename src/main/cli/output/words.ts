@@ -66,8 +66,8 @@ const WORDS = {
     'zh-CN': '响应时间自计划发送时刻起，服务时间自实际发送时刻起',
   },
   closedNote: {
-    en: 'response: including the wait for a connection; service: from the actual send',
-    'zh-CN': '响应时间含等待连接的时间，服务时间自实际发送时刻起',
+    en: 'virtual users send less while the target is slow, so times can look too good',
+    'zh-CN': '被测服务变慢时虚拟用户发送得更少，因此时间可能偏乐观',
   },
   running: { en: 'running', 'zh-CN': '运行中' },
   starting: { en: 'starting', 'zh-CN': '启动中' },

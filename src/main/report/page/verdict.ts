@@ -66,10 +66,9 @@ function sentences(summary: Figures, words: ReportWords): string[] {
       ? words('report.say.closed', { achieved: rate(achieved, unit) })
       : words('report.say.rate', { achieved: rate(achieved, unit), target: rate(target, unit) }),
     unit !== 'req/s' && words('report.say.requests', { requests: rate(requestRateOf(summary)) }),
-    responseTime.p50 !== null &&
-      words('report.say.latency', { p50: latency(responseTime.p50), p99: latency(responseTime.p99) }),
+    words('report.say.latency', { p50: latency(responseTime.p50), p99: latency(responseTime.p99) }),
     ledger.failed === 0
-      ? ledger.completed > 0 && summary.errors.length === 0 && words('report.say.noErrors')
+      ? summary.errors.length === 0 && words('report.say.noErrors')
       : words(unit === 'req/s' ? 'report.say.errors' : 'report.say.failedIterations', {
           errors: percent(ledger.failed / ledger.completed),
         }),
