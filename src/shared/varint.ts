@@ -9,7 +9,7 @@ export class ByteWriter {
 
   /** @param value integer from 0 to 2^53 − 1. */
   write(value: number): void {
-    // Most numbers have one byte.
+    // Fast path: most numbers fit into one byte.
     if (value < 128 && this.#length < this.#bytes.length) this.#bytes[this.#length++] = value
     else this.#writeLong(value)
   }

@@ -6,7 +6,7 @@ import { QUIET_MS } from '../../shared/cluster/timings.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
 import { msg as taskMsg } from '../../shared/messages/en/task.ts'
-import { withoutRunData } from '../../shared/task/script.ts'
+import { mentions, withoutRunData } from '../../shared/task/script.ts'
 import { hasStageSteps } from '../../shared/task/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { ConnectionStep } from '../../shared/contract/contract.ts'
@@ -64,10 +64,9 @@ function withoutStages(spec: TaskSpec): TaskSpec {
   if (hasStageSteps(spec))
     throw new AppError('conflict', taskMsg('step.stagesNeedNode'), { hint: taskMsg('step.startElsewhere') })
   if (spec.script === undefined) return spec
-  const texts = Object.values(spec.script.modules)
-  if (!texts.some((text) => /\b(?:setup|teardown)\b/.test(text)))
-    return { ...spec, script: withoutRunData(spec.script) }
-  throw new AppError('conflict', msg('script.needsNode'), { hint: msg('script.startElsewhere') })
+  if (mentions(spec.script, /\b(?:setup|teardown)\b/))
+    throw new AppError('conflict', msg('script.needsNode'), { hint: msg('script.startElsewhere') })
+  return { ...spec, script: withoutRunData(spec.script) }
 }
 
 /**

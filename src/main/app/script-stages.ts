@@ -12,7 +12,7 @@ const STAGE_LIMIT_MS = 60_000
 const SUMMARY_LIMIT_MS = 120_000
 /** Time limit for generating shared arrays, which executes the init code twice. */
 const ARRAYS_LIMIT_MS = 120_000
-/** A script without these words creates the same shared arrays every time. */
+/** A script without these words is assumed to create the same shared arrays every time. */
 const RANDOM_OR_TIME = /[rR]andom|uuid|generateKey|\bDate\b/
 
 type ScriptTask = TaskSpec & { script: ScriptSpec }
@@ -72,9 +72,7 @@ export class ScriptStages {
   /** Adds the shared arrays that each thread would otherwise create differently (`generated-arrays.ts`). */
   async #withArrays(spec: ScriptTask): Promise<ScriptSpec> {
     const { script } = spec
-    const mayVary =
-      mentions(script, 'SharedArray') && Object.values(script.modules).some((text) => RANDOM_OR_TIME.test(text))
-    if (!mayVary) return script
+    if (!mentions(script, 'SharedArray') || !mentions(script, RANDOM_OR_TIME)) return script
     const { inScriptProcess } = await import('./script-process.ts')
     const { sharedArrays } = await inScriptProcess(this.#parts.entry, { type: 'generate', spec }, 'generated', {
       limitMs: ARRAYS_LIMIT_MS,

@@ -249,13 +249,14 @@ class ThreadedRun implements EngineRun {
     const { worker, ticker } = supply.provide(part.load.model === 'open')
     if (ticker !== null) this.#tickers.push(ticker.worker)
     worker.on('message', (report: ThreadReport) => this.#receive(index, report))
-    // Node clears the limits of a thread when it ends.
+    // Read the limit now, because it is no longer available after the thread has ended.
     const heapMb = worker.resourceLimits?.maxOldGenerationSizeMb ?? 0
     worker.on('error', (error: NodeJS.ErrnoException) => {
-      if (error.code === 'ERR_WORKER_OUT_OF_MEMORY' && this.#script !== undefined) this.#fail(outOfMemory(heapMb))
-      else this.#failThread(index, msg('thread.failed', { reason: reasonOf(error) }))
+      if (error.code === 'ERR_WORKER_OUT_OF_MEMORY' && this.#script !== undefined)
+        this.#failThread(index, msg('thread.outOfMemory', { most: heapMb }), { hint: msg('script.saveMemory') })
+      else this.#failThread(index, aboutThread(index, msg('thread.failed', { reason: reasonOf(error) })))
     })
-    worker.on('exit', () => this.#failThread(index, msg('thread.ended')))
+    worker.on('exit', () => this.#failThread(index, aboutThread(index, msg('thread.ended'))))
     const plan: ThreadPlan = {
       ...part,
       ...(this.#stepLanes === undefined ? {} : { stepLanes: this.#stepLanes }),
@@ -310,14 +311,9 @@ class ThreadedRun implements EngineRun {
     this.#watch = { silence, startAt, timer: setInterval(() => void check(), WATCH_MS).unref() }
   }
 
-  #failThread(index: number, what: Text): void {
+  #failThread(index: number, message: Text, options: { hint?: Text } = {}): void {
     if (this.#ended[index] === true) return
-    this.#fail(
-      new AppError(
-        this.#prepared ? 'internal' : 'cannot-start',
-        msg('thread.problem', { number: index + 1, problem: what }),
-      ),
-    )
+    this.#fail(new AppError(this.#prepared ? 'internal' : 'cannot-start', message, options))
   }
 
   /** Without one of its threads the result would be wrong, so the run ends with an error. */
@@ -340,6 +336,6 @@ class ThreadedRun implements EngineRun {
   }
 }
 
-function outOfMemory(heapMb: number): AppError {
-  return new AppError('internal', msg('thread.outOfMemory', { most: heapMb }), { hint: msg('script.saveMemory') })
+function aboutThread(index: number, what: Text): Text {
+  return msg('thread.problem', { number: index + 1, problem: what })
 }

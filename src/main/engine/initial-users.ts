@@ -15,16 +15,22 @@ import type { ScriptLane } from './script/script-lane.ts'
 
 type Plan = Pick<ThreadPlan, 'spec' | 'load' | 'share' | 'maxConnections' | 'maxInFlight'>
 
-/** Counted from the start of the script's process, because a master waits only 20 s for a node to get ready. */
+/**
+ * No more users are created once the script's process has run this long. A master waits only 20 s for a node to get
+ * ready.
+ */
 const LIMIT_SECONDS = 15
-/** The time that remains for the users if starting the process took very long. */
+/** Users are created for at least this long, even if the process was slow to start. */
 const MIN_SECONDS = 2
-/** The share of the thread's memory that the users may fill before the start. A ramp may be stopped before its peak. */
+/**
+ * No more users are created once this share of the thread's memory is used. So a ramp can start even if there is not
+ * enough memory for its peak.
+ */
 const MAX_MEMORY_SHARE = 0.5
 
 /**
- * Returns a warning if time or memory ran out; the lane then creates the other users when it needs them. Rejects with
- * what the init code throws.
+ * Returns a warning if time or memory ran out. The lane then creates the other users when it needs them. Throws if the
+ * script's init code fails.
  */
 export async function createInitialUsers(
   lane: ScriptLane,
@@ -41,7 +47,10 @@ export async function createInitialUsers(
     : msg('users.tooSlow', { created, wanted, seconds: LIMIT_SECONDS })
 }
 
-/** All virtual users of the thread. With a target rate, its share of `preAllocatedVUs`, or an estimate if that is more. */
+/**
+ * Closed model: all users of this thread. Open model: its share of `preAllocatedVUs`, but at least as many as the rate
+ * is expected to need.
+ */
 function initialUserCount(plan: Plan): number {
   const { spec, load, share, maxInFlight } = plan
   if (load.model === 'closed') return userCount(load, share)

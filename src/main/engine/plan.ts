@@ -28,7 +28,7 @@ export interface Engine {
    * Compiles the task, resolves names and starts threads. Resolves when everything is ready to send. Throws AppError
    * `bad-input` or `cannot-start`.
    * @param onNote receives notes about how a data file was read, if its author may not expect it.
-   * @param signal cancels the preparation of a script, whose init code can take any time.
+   * @param signal cancels the preparation of a script, whose init code may be slow or never end.
    */
   prepare(plan: EnginePlan, onNote?: (note: Problem) => void, signal?: AbortSignal): Promise<EngineRun>
 }

@@ -18,7 +18,7 @@ const USERS_PER_THREAD = 50
 
 /** Open model: expected service time, used to estimate how many connections to open before the start. */
 const EXPECTED_SERVICE_SECONDS = 0.02
-/** More would double the memory of a run with thousands of users, and overflow the backlog of small servers. */
+/** Opening thousands of connections in advance needs much memory, and overflows the backlog of small servers. */
 const MAX_WARM_CONNECTIONS = 200
 
 /** Number of engine threads for a plan: as requested, or by rate and cores; never more than connections. */

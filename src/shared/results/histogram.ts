@@ -123,7 +123,7 @@ export class Histogram {
   mergeCells({ count, sum, min, max, slots, counts }: Cells): void {
     this.#addTotals(count, sum, min, max)
     if (this.count > UINT32_MAX) this.#widen()
-    addCounts(this.#slots, slots, counts)
+    addToSlots(this.#slots, slots, counts)
   }
 
   /**
@@ -180,12 +180,11 @@ export class Histogram {
   }
 }
 
-// Each long loop is a function of its own. Inside a larger method, V8 optimized and deoptimized it again and again,
-// because the code after the loop had not run yet.
+// These loops are separate functions for speed. V8 needs much more CPU time to optimize them inside large methods.
 
-function countIn(slots: Slots, first: number, last: number): number {
+function countIn(counts: ArrayLike<number>, first: number, last: number): number {
   let count = 0
-  for (let slot = first; slot <= last; slot++) count += slots[slot]!
+  for (let i = first; i <= last; i++) count += counts[i]!
   return count
 }
 
@@ -195,7 +194,7 @@ function slotOfRank(slots: Slots, first: number, last: number, rank: number): nu
   return slot
 }
 
-function addCounts(to: Slots, slots: readonly number[], counts: readonly number[]): void {
+function addToSlots(to: Slots, slots: readonly number[], counts: readonly number[]): void {
   for (let i = 0; i < slots.length; i++) to[slots[i]!]! += counts[i]!
 }
 
@@ -267,12 +266,7 @@ function readSlots(reader: ByteReader, { slots, counts }: Cells): void {
   }
 }
 
-function sumOf(counts: readonly number[]): number {
-  let sum = 0
-  for (let i = 0; i < counts.length; i++) sum += counts[i]!
-  return sum
-}
-
+/** The lowest possible sum of all values: each counts as the lower limit of its slot. */
 function lowestSum(slots: readonly number[], counts: readonly number[]): number {
   let sum = 0
   for (let i = 0; i < slots.length; i++) sum += lowOf(slots[i]!) * counts[i]!
@@ -282,7 +276,7 @@ function lowestSum(slots: readonly number[], counts: readonly number[]): number 
 /** Checks that the histogram is consistent. The comparisons are written so that they fail for NaN. */
 function verify({ count, sum, min, max, slots, counts }: Cells): void {
   const minSum = lowestSum(slots, counts)
-  if (!(count > 0 && sumOf(counts) === count)) throw corrupt(msg('histogram.countsInvalid'))
+  if (!(count > 0 && countIn(counts, 0, counts.length - 1) === count)) throw corrupt(msg('histogram.countsInvalid'))
   if (!(min <= max && slotOf(min) === slots[0] && slotOf(max) === slots.at(-1)))
     throw corrupt(msg('histogram.rangeInvalid'))
   if (!(sum >= Math.min(minSum, Number.MAX_SAFE_INTEGER) && sum <= max * count))

@@ -41,9 +41,10 @@ export function scenarioName({
   return scenario ?? (others.length === 0 ? only : 'default')
 }
 
-/** Whether the source of a script contains a word. That tells cheaply whether it may export a function of this name. */
-export function mentions({ modules }: ScriptSpec, name: string): boolean {
-  return Object.values(modules).some((text) => new RegExp(`\\b${name}\\b`).test(text))
+/** Whether a word or pattern occurs in a script. This is a cheap way to rule out that the script uses a feature. */
+export function mentions({ modules }: ScriptSpec, word: string | RegExp): boolean {
+  const pattern = typeof word === 'string' ? new RegExp(`\\b${word}\\b`) : word
+  return Object.values(modules).some((text) => pattern.test(text))
 }
 
 /** The settings of the scenario that a script executes; empty if its options have none. */

@@ -137,6 +137,7 @@ describe('too much memory', () => {
     const plan = planOf({ connections: 1, requests: 1 })
     plan.spec = requireTaskSpec({ load: plan.spec.load, script: { file: 'a.js', modules: { 'a.js': code } } })
     expect((await reportOf(plan, { heapMb: 64, memoryMb: 4096 }, ['failed', 'ready'])).error).toMatchObject({
+      code: 'cannot-start',
       message: 'The script needs more than 64 MB of memory in one thread.',
       hint: expect.stringContaining('SharedArray'),
     })

@@ -134,8 +134,8 @@ export class ScriptLane implements Lane {
   async warm(): Promise<void> {}
 
   /**
-   * Creates up to `count` virtual users, as long as `mayContinue` returns true. Resolves with their number, or rejects
-   * with what the init code throws.
+   * Creates up to `count` virtual users, and returns how many were created. Stops early if `mayContinue` returns false.
+   * Throws if the script's init code fails.
    */
   async createUsers(count: number, mayContinue: () => boolean): Promise<number> {
     const users: ScriptUser[] = []

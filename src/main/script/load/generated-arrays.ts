@@ -9,7 +9,7 @@ import { compileSpec, programOf } from './script-program.ts'
  * created once before the run, and sent with the task.
  */
 
-/** Changes the minutes, seconds and milliseconds of a timestamp. */
+/** The clock is this far ahead in the second execution, so that arrays with timestamps come out differently. */
 const CLOCK_SHIFT_MS = 61_001
 
 /**
