@@ -94,9 +94,9 @@ export class ResultProcessor {
   async #advance(manager: RunManager): Promise<void> {
     const now = this.#deps.workDriver.clusterNow()
     manager.run.giveUpOverdue(now)
-    const seconds = manager.closeSeconds(this.#deps.now())
-    if (seconds > 0 && manager.mustStop()) await this.#stop(manager.run.state.run)
     const isOver = manager.run.isOver(now)
+    const seconds = manager.closeSeconds(this.#deps.now(), isOver)
+    if (seconds > 0 && manager.mustStop()) await this.#stop(manager.run.state.run)
     if ((seconds > 0 || manager.mustSave) && !(await manager.save(this.#cursor))) return this.#deps.term.fenced()
     if (isOver) await this.#end(manager)
   }

@@ -196,8 +196,8 @@ export class RunManager implements ScenarioRun {
   }
 
   /** Closes complete seconds and returns their number. */
-  closeSeconds(now: number): number {
-    const { seconds, points } = this.#results.closeSeconds(now)
+  closeSeconds(now: number, isOver: boolean): number {
+    const { seconds, points } = this.#results.closeSeconds(now, isOver)
     if (this.scenario === '') this.#commits.add(points)
     return seconds
   }

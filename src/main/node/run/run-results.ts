@@ -86,14 +86,18 @@ export class RunResults {
   /**
    * Closes complete seconds. Returns their number and their points. Empty seconds after the end of sending get no
    * point.
+   * @param isOver whether the run is over.
    */
-  closeSeconds(now: number): { seconds: number; points: Point[] } {
+  closeSeconds(now: number, isOver: boolean): { seconds: number; points: Point[] } {
     const { state } = this.#run
     const sources = state.participants.map((participant) => ({
       source: bootKey(participant),
       done: isDone(state, participant),
       fromSecond: Math.floor(participant.fromMs / 1000),
     }))
+    // If the last node has left in the middle of a second, another one may still join and add to that second.
+    if (!isOver && sources.every(({ done }) => done))
+      sources.push({ source: 'the next node', done: false, fromSecond: this.reportedMs / 1000 })
     const points = this.#collector
       .complete(sources, now)
       .map((second) => this.aggregate.closeSecond(second, this.#reportedFraction(second)))

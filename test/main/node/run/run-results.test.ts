@@ -131,9 +131,23 @@ test.each([
   const counts = { planned: 3, started: 3, completed: 3 }
   const last = { ...sample, tally: { ...tally, ...counts }, last: true, stoppedDirectly }
   results.add(result('a', 0, 'a-boot', { sample: last }), 0)
-  results.closeSeconds(0)
+  results.closeSeconds(0, true)
   expect(results.end(2000)).toBe(wasStopped)
   expect(results.aggregate.ledger().lost).toBe(lost)
+})
+
+test('a second contains the requests of the last node that left in it, and of the next one that joined', () => {
+  const run = new ActiveRun({ ...runOf({ a: WHOLE }), phase: 'run', startAt: 1 })
+  const results = new RunResults(run)
+  run.releaseDrained(() => true, 100)
+  results.add(result('a', 0, 'a-boot', { sample: sampleOf('run', 0, { tally: tallyOf(20), last: true }) }), 200)
+  const { points } = results.closeSeconds(200, run.isOver(200))
+
+  run.invite([{ node: { id: 'b', boot: 'b-boot', name: 'b' }, plannedShare: WHOLE, goal: null }], 300)
+  run.assign(run.state.participants, [{ index: 1, share: WHOLE, fromMs: 700 }], 400)
+  results.add(result('b', 0, 'b-boot', { sample: sampleOf('run', 0, { tally: tallyOf(30) }) }), 1000)
+  points.push(...results.closeSeconds(1000, run.isOver(1000)).points)
+  expect(points.map(({ started }) => started)).toEqual([50])
 })
 
 test('a node of the first release reports the time of whole iterations, which becomes iteration_duration', () => {
