@@ -18,6 +18,8 @@ export interface Counts {
   service?: number[]
   /** Delays in µs of the arrivals that were sent late. */
   late?: number[]
+  /** Schedule lags in µs; default: 50 for each response. */
+  lag?: number[]
 }
 
 /**
@@ -46,7 +48,7 @@ export function tally(counts: Counts = {}): Tally {
     checks: counts.checks ?? [{ passed: completed - failed, failed: 0 }],
     response: encoded(response),
     service: encoded(counts.service ?? response),
-    lag: encoded(response.map(() => 50)),
+    lag: encoded(counts.lag ?? response.map(() => 50)),
     firstByte: encoded(response),
     late: encoded(counts.late ?? []),
     connect: encoded([]),

@@ -566,7 +566,7 @@ export class RunAggregate implements MeasuredRun {
       completed,
       late: Math.min(this.#late, completed),
       cancelled: this.#total.counts.cancelled,
-      minMs: minIterationMs(this.#total),
+      minMs: minIterationMs(this.#total, this.#delay),
     }
   }
 
@@ -583,12 +583,20 @@ export class RunAggregate implements MeasuredRun {
  * How long an iteration would take if the target always responded as fast as it can, ms. This is the mean of its pauses
  * plus the fastest response time, but never less than the fastest iteration.
  */
-function minIterationMs({ metrics, times: { response, lag } }: TallyTotal): number {
-  const fastestMs = statMs(response, 'min') ?? 0
-  const iterations = metrics.get(ITERATION_DURATION.name)?.values
+function minIterationMs(total: TallyTotal, delay: GeneratorDelay): number {
+  const { response, service, lag } = total.times
+  // An overloaded generator delays even the fastest iteration. That time is not a pause.
+  const delayMs = typicalDelayMs(total, delay)
+  const fastestMs = Math.max((statMs(response, 'min') ?? 0) - delayMs, statMs(service, 'min') ?? 0)
+  const iterations = total.metrics.get(ITERATION_DURATION.name)?.values
   if (iterations == null || iterations.count === 0) return fastestMs
   const waitingMs = ((statMs(response, 'mean') ?? 0) * response.count) / iterations.count + (statMs(lag, 'mean') ?? 0)
-  return Math.max(iterations.min ?? 0, (iterations.mean ?? 0) - waitingMs + fastestMs)
+  return Math.max(0, (iterations.min ?? 0) - delayMs, (iterations.mean ?? 0) - waitingMs + fastestMs)
+}
+
+/** The part of the median schedule lag that the generators may have caused, ms. */
+function typicalDelayMs({ times: { lag } }: TallyTotal, { delays }: GeneratorDelay): number {
+  return delays.count > lag.count / 2 ? Math.min(statMs(lag, 50) ?? 0, statMs(delays, 50) ?? 0) : 0
 }
 
 function newLimits(spec: TaskSpec, saved?: SavedLimits): ReachedLimits {

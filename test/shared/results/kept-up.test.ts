@@ -8,7 +8,8 @@ import { sample, spec, tally, times } from '../samples.ts'
 
 /**
  * Summarizes a run whose iterations have one request and a pause.
- * @param iterations for each one, when it is due, its response time and its pause, all in ms.
+ * @param iterations for each one, when it is due, its response time and its pause, all in ms. `lateMs` is the
+ * part of the response time by which the generator sent it late.
  */
 function summaryOf(load, iterations, { stopAtMs = null, cancelAtMs = Infinity } = {}) {
   const task = spec(load, ['p95<60s'])
@@ -21,10 +22,14 @@ function summaryOf(load, iterations, { stopAtMs = null, cancelAtMs = Infinity } 
     const ended = iterations.filter((each) => isNow(endOf(each)))
     const metrics = new MetricTotals()
     for (const each of ended) metrics.record(ITERATION_DURATION, endOf(each) - each.dueMs, 0)
+    const lateUs = ended.map(({ lateMs = 0 }) => lateMs * 1000)
     const measured = sample(second, {
       started: iterations.filter(({ dueMs }) => isNow(dueMs)).length,
       cancelled: isNow(endMs) ? iterations.filter((each) => endOf(each) > endMs).length : 0,
       response: ended.map(({ responseMs }) => responseMs * 1000),
+      service: ended.map(({ responseMs, lateMs = 0 }) => (responseMs - lateMs) * 1000),
+      late: lateUs,
+      lag: lateUs,
     })
     run.add('a', { ...measured, tally: { ...measured.tally, ...metrics.encoded() } })
     run.closeSecond(second)
@@ -84,6 +89,25 @@ it('a target that falls behind is noticed in spite of random pauses', () => {
   const summary = summaryOf({ rate: 50, duration: '30s' }, iterations)
   expect(summary.rate.achieved).toBeCloseTo(40, 0)
   expect(summary.sentence.key).toBe('verdict.passed.bound')
+})
+
+describe('the achieved rate of a generator that stalls', () => {
+  const load = { rate: 50, duration: '10s' }
+  const stalledUntil = (untilMs, pauseMs) =>
+    arrivals(10, (i) => {
+      const lateMs = Math.max(0, untilMs - (10 + 20 * i))
+      return { lateMs, responseMs: lateMs + 5, pauseMs }
+    })
+
+  it.each([0, 1000])('is 20 per second if 500 iterations with a pause of %i ms are sent after 25 s', (pauseMs) => {
+    const { achieved } = summaryOf(load, stalledUntil(25_000, pauseMs)).rate
+    expect(achieved).toBeGreaterThan(19)
+    expect(achieved).toBeLessThanOrEqual(20)
+  })
+
+  it('is the target rate if it catches up during the run', () => {
+    expect(summaryOf(load, stalledUntil(2000, 3000)).rate.achieved).toBeCloseTo(50, 0)
+  })
 })
 
 describe('a run that ends in its warm-up', () => {
