@@ -9,8 +9,16 @@ import { lastLines, resultsOf } from './test-results.mjs'
 
 const modules = join(root, 'node_modules')
 const oxlint = [join(modules, 'oxlint', 'bin', 'oxlint')]
+/** Less optimizing and garbage collection in V8. This saves ESLint and vue-tsc about a fifth of their CPU time. */
+const V8_FLAGS = [
+  '--invocation-count-for-maglev=2000',
+  '--invocation-count-for-turbofan=50000',
+  '--min-semi-space-size=64',
+  '--initial-old-space-size=1500',
+]
 /** For Vue components and JavaScript. */
 const eslint = [
+  ...V8_FLAGS,
   join(modules, 'eslint', 'bin', 'eslint.js'),
   '--cache',
   '--cache-location',
@@ -23,7 +31,7 @@ const eslint = [
 const oxfmt = [join(modules, 'oxfmt', 'bin', 'oxfmt'), '--check']
 /** TypeScript 7 is several times as fast, but the checks of Vue files need the previous version. */
 const typesOfMain = [join(modules, 'typescript-native', 'bin', 'tsc'), '-p', 'tsconfig.node.json']
-const typesOfRenderer = [join(modules, 'vue-tsc', 'bin', 'vue-tsc.js'), '-p', 'tsconfig.web.json']
+const typesOfRenderer = [...V8_FLAGS, join(modules, 'vue-tsc', 'bin', 'vue-tsc.js'), '-p', 'tsconfig.web.json']
 
 const MISSING_TOOLS = { name: 'Installation of the programs that the tests need' }
 
