@@ -23,6 +23,8 @@ export interface Options {
   groups: GroupName[]
   /** One or two short rounds, to check that everything works; the figures are not reliable. */
   quick: boolean
+  /** Number of rounds of each repeated measurement. Null: each group has its own number. */
+  rounds: number | null
   /** Measures memory over 10 minutes instead of one. */
   long: boolean
   /** Also measures tools without a goal, and installs those that Debian has. */
@@ -38,6 +40,7 @@ export interface Options {
 export const HELP = `npm run bench -- [groups] [flags]
   groups    ${GROUPS.join(' ')}  (default: all, 15 to 40 minutes)
   --quick   short rounds, to see that everything works
+  --rounds N  rounds per measurement; use 15 or more if a ratio is within 10 % of its goal
   --long    memory over 10 minutes
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
   --against DIR  the group release compares this build with that of another checkout
@@ -53,6 +56,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     allowPositionals: true,
     options: {
       quick: { type: 'boolean' },
+      rounds: { type: 'string' },
       long: { type: 'boolean' },
       peers: { type: 'boolean' },
       against: { type: 'string' },
@@ -67,10 +71,13 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     throw new Error('The group "release" needs --against with the folder of another checkout.')
   if (values.update === true && values.quick === true)
     throw new Error('--update cannot be used with --quick, whose figures are not reliable.')
+  if (values.rounds !== undefined && !/^[1-9]\d*$/.test(values.rounds))
+    throw new Error(`--rounds must be a whole number above 0, not "${values.rounds}".`)
   const groups = positionals.length === 0 ? [...GROUPS] : GROUPS.filter((name) => positionals.includes(name))
   return {
     groups,
     quick: values.quick === true,
+    rounds: values.rounds === undefined ? null : Number(values.rounds),
     long: values.long === true,
     peers: values.peers === true,
     against: values.against ?? null,
@@ -78,6 +85,11 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     update: values.update === true,
     help: values.help === true,
   }
+}
+
+/** How many rounds to measure: the number from `--rounds`, otherwise `usual`, or `ifQuick` with `--quick`. */
+export function roundCount({ rounds, quick }: Options, usual: number, ifQuick = 1): number {
+  return rounds ?? (quick ? ifQuick : usual)
 }
 
 /** Only a complete run may replace all of docs/benchmarks.md. */

@@ -3,6 +3,7 @@ import { nodeCommand } from '../scripts/node-snapshot.mjs'
 import type { Summary } from '../src/shared/results/summary.ts'
 import { inRepository, type Bench } from './bench-context.ts'
 import { measure, type Measured, type Probe } from './measure.ts'
+import { roundCount } from './options.ts'
 import { interleave, type Rounds, type RoundsPlan } from './rounds.ts'
 
 /** The built command line of a checkout, which is measured as users start it. */
@@ -73,5 +74,5 @@ export function roundsOfOurs<P>(
 ): Promise<Rounds<OurRun<P>>> {
   const { nginx, options, say } = bench
   const run = (): Promise<OurRun<P>> => runOurs(bench, `${nginx.url}/`, load, seconds, nginx.pids, probe)
-  return interleave([run], { rounds: options.quick ? 1 : 3, say, ...plan })
+  return interleave([run], { rounds: roundCount(options, 3), say, ...plan })
 }

@@ -1,5 +1,6 @@
 import type { Bench } from '../bench-context.ts'
 import { measure, type Measured } from '../measure.ts'
+import { roundCount } from '../options.ts'
 import { autocannon, namedPeers, otherPeers, ours, wrk, type Contestant } from '../peers/contestants.ts'
 import { haveAutocannon } from '../peers/programs.ts'
 import { recordedTimesWrk } from '../peers/recorded.ts'
@@ -55,7 +56,7 @@ interface Loop extends Measured<Steady> {
 }
 
 async function compare(bench: Bench, target: Target, contestants: Contestant[]): Promise<Row[]> {
-  const rounds = await race(bench, target, contestants, bench.options.quick ? 2 : target === SMALL ? 7 : 4)
+  const rounds = await race(bench, target, contestants, roundCount(bench.options, target === SMALL ? 7 : 4, 2))
   const names = contestants.map(({ name }) => name)
   return [
     ...names.map((name, i) => rowOf(`${target.name}: ${name}`, 'µs/request', null, rounds, (round) => whole(round[i]))),
@@ -136,7 +137,7 @@ async function others(bench: Bench, rows: Row[]): Promise<Row[]> {
   const recorded = againstWrk.flatMap((row) => absent.map((name) => recordedRow(name, row)))
   if (here.length === 0) return recorded
   bench.say(`cpu, ${SMALL.name}, ${here.map(({ name }) => name).join(', ')}:`)
-  const rounds = await race(bench, SMALL, [ours(bench), ...here], bench.options.quick ? 1 : 3)
+  const rounds = await race(bench, SMALL, [ours(bench), ...here], roundCount(bench.options, 3))
   return [
     ...here.map(({ name }, i) =>
       rowOf(

@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { inRepository, type Bench } from '../bench-context.ts'
 import { measure, noProbe, type Measured } from '../measure.ts'
+import { roundCount } from '../options.ts'
 import { openFiles } from '../proc.ts'
 import { interleave } from '../rounds.ts'
 import { emptyRow, rowOf, type Row } from '../row.ts'
@@ -34,7 +35,7 @@ async function held(bench: Bench, what: string, scheme: string, target: string):
     return [emptyRow(name, 'KB', null, `only ${openFiles()} open files allowed (ulimit -n)`)]
   bench.say(`idle ${what}s:`)
   const rounds = await interleave([() => heldMemory(bench, scheme, target)], {
-    rounds: bench.options.quick ? 1 : 3,
+    rounds: roundCount(bench.options, 3),
     say: bench.say,
   })
   const perConnection = (run: Idle | undefined): number => (run === undefined ? NaN : run.addedKb / run.connections)
@@ -69,7 +70,7 @@ async function kept(bench: Bench): Promise<Row[]> {
   const target = await startRecordingTarget(bench.cores.server)
   try {
     const size = (connections: number) => (): Promise<Idle> => idleMemory(bench, target.url, target.pid, connections)
-    const rounds = await interleave([size(FEW), size(MANY)], { rounds: bench.options.quick ? 1 : 3, say: bench.say })
+    const rounds = await interleave([size(FEW), size(MANY)], { rounds: roundCount(bench.options, 3), say: bench.say })
     const perConnection = (run: Idle | undefined): number => (run === undefined ? NaN : run.addedKb / run.connections)
     return [
       rowOf(`idle connection, of ${FEW.toLocaleString('en')}`, 'KB', GOAL_KB, rounds, ([few]) => perConnection(few)),

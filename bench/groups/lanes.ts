@@ -3,6 +3,7 @@ import { createInterface } from 'node:readline'
 import { CONNECTIONS, inRepository, type Bench } from '../bench-context.ts'
 import { measure, noProbe } from '../measure.ts'
 import type { Noise } from '../noise.ts'
+import { roundCount } from '../options.ts'
 import { findProgram } from '../peers/programs.ts'
 import { interleave, type Rounds } from '../rounds.ts'
 import { emptyRow, rowOf, type Row } from '../row.ts'
@@ -140,7 +141,7 @@ function race(
   }
   return interleave(
     runners.map((runner) => () => run(runner)),
-    { rounds: options.quick ? 1 : 5, say },
+    { rounds: roundCount(options, 5), say },
   )
 }
 

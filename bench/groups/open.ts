@@ -1,5 +1,6 @@
 import type { Bench } from '../bench-context.ts'
 import { measure, type Measured } from '../measure.ts'
+import { roundCount } from '../options.ts'
 import { ourCommand } from '../our-cli.ts'
 import { ours, wrk } from '../peers/contestants.ts'
 import { findProgram } from '../peers/programs.ts'
@@ -30,7 +31,7 @@ export async function open(bench: Bench): Promise<Row[]> {
   const names = Object.keys(commands)
   const rounds = await interleave(
     names.map((name) => () => steadyRun(bench, commands[name]!, seconds)),
-    { rounds: options.quick ? 1 : 5, say },
+    { rounds: roundCount(options, 5), say },
   )
   const at = (round: readonly Measured<Steady>[], name: string): number => costOf(round[names.indexOf(name)])
   const rate = `${RATE.toLocaleString('en')}/s`

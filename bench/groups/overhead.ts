@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { inRepository, type Bench } from '../bench-context.ts'
 import { measure } from '../measure.ts'
 import { watchNoise, type Noise } from '../noise.ts'
+import { roundCount } from '../options.ts'
 import { treeCpu } from '../proc.ts'
 import { steadyBetween } from '../probes.ts'
 import { interleave } from '../rounds.ts'
@@ -24,7 +25,7 @@ export async function overhead(bench: Bench): Promise<Row[]> {
   bench.say(`overhead, ${RATE}/s:`)
   const seconds = bench.options.quick ? 5 : 12
   const rounds = await interleave([() => engineAlone(bench, seconds), () => wholeProduct(bench, seconds)], {
-    rounds: bench.options.quick ? 1 : 3,
+    rounds: roundCount(bench.options, 3),
     say: bench.say,
   })
   return [

@@ -1,6 +1,7 @@
 import { punctualityOf, type Punctuality } from '../arrivals.ts'
 import type { Bench } from '../bench-context.ts'
 import { noProbe, type Measured } from '../measure.ts'
+import { roundCount } from '../options.ts'
 import { runOurs } from '../our-cli.ts'
 import { interleave } from '../rounds.ts'
 import { rowOf, type Row } from '../row.ts'
@@ -27,7 +28,7 @@ async function atRate(bench: Bench, target: RecordingTarget, rate: number): Prom
   const seconds = bench.options.quick ? 4 : 10
   bench.say(`pace, ${rate}/s:`)
   const rounds = await interleave([() => oneRun(bench, target, rate, seconds)], {
-    rounds: bench.options.quick ? 1 : 3,
+    rounds: roundCount(bench.options, 3),
     say: bench.say,
   })
   const name = `${rate.toLocaleString('en')}/s`

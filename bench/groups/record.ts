@@ -1,5 +1,6 @@
 import { inRepository, type Bench } from '../bench-context.ts'
 import { measure, noProbe, type Measured } from '../measure.ts'
+import { roundCount } from '../options.ts'
 import { interleave } from '../rounds.ts'
 import { rowOf, type Row } from '../row.ts'
 
@@ -9,7 +10,7 @@ import { rowOf, type Row } from '../row.ts'
  */
 export async function record(bench: Bench): Promise<Row[]> {
   bench.say('record:')
-  const rounds = { rounds: bench.options.quick ? 1 : 5, say: bench.say }
+  const rounds = { rounds: roundCount(bench.options, 5), say: bench.say }
   const recorded = await interleave([() => figures<number>(bench, 'recording.ts')], rounds)
   const checked = await interleave([() => figures<{ checkUs: number; parseUs: number }>(bench, 'checking.ts')], rounds)
   return [

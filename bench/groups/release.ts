@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import type { Bench } from '../bench-context.ts'
 import { commitOf } from '../machine.ts'
 import { noProbe } from '../measure.ts'
+import { roundCount } from '../options.ts'
 import { CLI, cliOf, runProgram, type OurRun } from '../our-cli.ts'
 import { ourFlags } from '../peers/contestants.ts'
 import { interleave, type Rounds } from '../rounds.ts'
@@ -88,6 +89,6 @@ async function race(bench: Bench, { url, flags, rounds }: Case, other: string): 
   for (const build of builds) await run(build, ['-c', '1', '-n', '1', '-k'])
   return interleave(
     builds.map((build) => () => run(build, flags)),
-    { rounds: options.quick ? 1 : rounds, say },
+    { rounds: roundCount(options, rounds), say },
   )
 }

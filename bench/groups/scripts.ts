@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { CONNECTIONS, type Bench } from '../bench-context.ts'
 import { measure, noProbe } from '../measure.ts'
 import type { Noise } from '../noise.ts'
+import { roundCount } from '../options.ts'
 import { ourCommand } from '../our-cli.ts'
 import { recordedTimesWrk } from '../peers/recorded.ts'
 import { wrk } from '../peers/contestants.ts'
@@ -42,7 +43,7 @@ async function perRequest(bench: Bench): Promise<Row[]> {
   ]
   const rounds = await interleave(
     contestants.map((argv) => () => costOf(bench, argv)),
-    { rounds: bench.options.quick ? 1 : 5, say: bench.say },
+    { rounds: roundCount(bench.options, 5), say: bench.say },
   )
   const ratio = (round: Cost[], to: number): number => (round[0]?.cpu ?? NaN) / (round[to]?.cpu ?? NaN)
   return [
@@ -106,7 +107,7 @@ async function scenarios(bench: Bench): Promise<Row[]> {
   const alone = ourCommand(bench, url, ['-r', String(RATE), '-d', `${seconds}s`, '--allow-saturated'])
   const rounds = await interleave(
     [ourCommand(bench, file, ['--allow-saturated']), alone].map((argv) => () => run(bench, argv, seconds)),
-    { rounds: bench.options.quick ? 1 : 5, say: bench.say },
+    { rounds: roundCount(bench.options, 5), say: bench.say },
   )
   return [
     rowOf(

@@ -2,6 +2,7 @@ import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { CONNECTIONS, type Bench } from '../bench-context.ts'
 import { measure, noProbe, type Measured } from '../measure.ts'
+import { roundCount } from '../options.ts'
 import { ourCommand, roundsOfOurs, runProgram, type OurRun } from '../our-cli.ts'
 import { interleave } from '../rounds.ts'
 import { rowOf, type Row } from '../row.ts'
@@ -28,7 +29,7 @@ async function launches(bench: Bench, target: RecordingTarget): Promise<Row[]> {
   await launch(bench, target, {})
   const fresh = (): NodeJS.ProcessEnv => ({ NODE_COMPILE_CACHE: mkdtempSync(join(bench.folder, 'compile-cache-')) })
   const rounds = await interleave([() => launch(bench, target, {}), () => launch(bench, target, fresh())], {
-    rounds: bench.options.quick ? 2 : LAUNCHES,
+    rounds: roundCount(bench.options, LAUNCHES, 2),
     say: bench.say,
   })
   return [
@@ -60,7 +61,7 @@ async function startUp(bench: Bench): Promise<Row> {
   const { nginx, options, say } = bench
   const oneRequest = { url: `${nginx.url}/`, flags: ['-c', '1', '-n', '1'], seconds: 0 }
   const run = (): Promise<OurRun<null>> => runProgram(bench, oneRequest, nginx.pids, noProbe)
-  const rounds = await interleave([run], { rounds: options.quick ? 2 : 2 * LAUNCHES, say })
+  const rounds = await interleave([run], { rounds: roundCount(options, 2 * LAUNCHES, 2), say })
   return rowOf('CPU of a whole run with one request', 's', 0.5, rounds, ([measured]) => measured?.cpuSeconds ?? NaN)
 }
 

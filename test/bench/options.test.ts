@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { GROUPS, isComplete, parseOptions, shownCommand } from '../../bench/options.ts'
+import { GROUPS, isComplete, parseOptions, roundCount, shownCommand } from '../../bench/options.ts'
 
 describe('parseOptions', () => {
   test('without arguments, measures all groups and writes the page of the docs', () => {
@@ -22,6 +22,12 @@ describe('parseOptions', () => {
   test('does not update the page with quick rounds', () => {
     expect(parseOptions(['open', '--update']).update).toBe(true)
     expect(() => parseOptions(['open', '--update', '--quick'])).toThrow('cannot be used with --quick')
+  })
+
+  test('--rounds replaces the number of rounds of a group', () => {
+    const counts = [[], ['--quick'], ['--rounds', '15']].map((argv) => roundCount(parseOptions(argv), 5))
+    expect(counts).toEqual([5, 1, 15])
+    expect(() => parseOptions(['--rounds', '0'])).toThrow('whole number above 0')
   })
 
   test('refuses unknown groups and flags by name', () => {
