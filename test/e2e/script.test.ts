@@ -1,6 +1,7 @@
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { expect, onTestFinished, test } from 'vitest'
+import { runCli, summaryOf } from '../support/cli.ts'
 import { dropFiles } from './drop.ts'
 import { open } from './host.ts'
 
@@ -93,6 +94,25 @@ export const buy = () => http.get('${url}/' + (__ENV.SHOP || 'buy'))
     await page.getByTestId('stop-button').click()
     await page.getByTestId('rerun-button').waitFor(TIMEOUT)
     expect([...paths].sort()).toEqual(['/browse', '/toys'])
+  } finally {
+    await host.close()
+  }
+})
+
+test('a run whose script fails for one user shows the error instead of empty charts', async () => {
+  const host = await open('console', { locale: 'en' })
+  const { page, dataDir } = host
+  const input = `import { fail } from 'k6'
+if (__VU === 2) fail('No account')
+export const options = { vus: 2, iterations: 2 }
+export default function () {}`
+  try {
+    const { run } = summaryOf(await runCli(['run', '-', '--json'], { dataDir, input }))
+    await page.goto(new URL(`#/runs/${run.id}`, page.url()).href)
+    await expect.poll(() => page.getByTestId('verdict').innerText(), TIMEOUT).toMatch(/:2: No account$/)
+    expect(await page.getByRole('main').getByRole('heading', { level: 2 }).allInnerTexts()).toEqual([
+      'No load was sent',
+    ])
   } finally {
     await host.close()
   }

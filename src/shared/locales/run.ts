@@ -116,6 +116,11 @@ export const runText = {
       '最多有 {iterations} 次迭代同时进行，而 {data} 中只有 {users} 个用户，因此同一用户同时登录了多次。如果被测系统不允许，请增加用户或降低速率。',
   },
   'run.noErrors': { en: 'No errors', 'zh-CN': '没有错误' },
+  'run.notStarted': { en: 'No load was sent', 'zh-CN': '未发送任何负载' },
+  'run.notStartedAdvice': {
+    en: 'Fix the problem shown above, then run the task again.',
+    'zh-CN': '请先解决上面的问题，然后重新运行任务。',
+  },
   'run.noAnswersYet': { en: 'No responses yet', 'zh-CN': '尚无响应' },
   'run.statusCodes': { en: 'Status codes', 'zh-CN': '状态码' },
   'run.noResponse': { en: 'No response', 'zh-CN': '无响应' },

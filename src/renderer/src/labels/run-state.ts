@@ -74,6 +74,16 @@ export function taskState(status: TaskStatus, last: ListedRun | undefined): Stat
   return last === undefined ? { shape: '○', tone: 'plain', key: 'state.draft' } : runState(last)
 }
 
+/** Returns true if a run failed before its first iteration, so that it has no figures. */
+export function failedToStart({ run, totals, elapsedMs }: RunView): boolean {
+  return run.status === 'failed' && totals.started === 0 && elapsedMs === 0
+}
+
+/** The text for a card without responses. It says "yet" only while the run goes on. */
+export function noResponsesKey({ run }: RunView): TextKey {
+  return run.endedAt === null ? 'run.noAnswersYet' : 'silent.title'
+}
+
 /** Returns true if a run got no response at all. A card then explains why, in place of empty charts. */
 export function gotNoResponse(view: RunView): boolean {
   return view.totals.completed > 0 && answersOf(view.totals, view.errors, view.statusCodes) <= 0

@@ -11,6 +11,7 @@ import ErrorChart from '../charts/ErrorChart.vue'
 import { useRunCharts } from '../charts/run-charts.ts'
 import CardBox from '../components/CardBox.vue'
 import { useTaskActions } from '../composables/use-task-actions.ts'
+import { noResponsesKey } from '../labels/run-state.ts'
 import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
 import ErrorGroupRow from './ErrorGroupRow.vue'
@@ -78,7 +79,7 @@ const busy = computed(() => (total.value === 0 ? null : busyUsers(spec.value, ch
       {{
         t(
           view.totals.completed === 0 && Object.keys(view.statusCodes).length === 0
-            ? 'run.noAnswersYet'
+            ? noResponsesKey(view)
             : charts.stretch.value
               ? 'run.noStretchErrors'
               : 'run.noErrors',

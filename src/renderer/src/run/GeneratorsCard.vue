@@ -6,6 +6,7 @@ import type { RunView } from '../../../shared/results/run.ts'
 import { rateUnit } from '../../../shared/task/steps.ts'
 import CardBox from '../components/CardBox.vue'
 import ScrolledTable from '../components/ScrolledTable.vue'
+import { noResponsesKey } from '../labels/run-state.ts'
 import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
 import type { GeneratorRow, GeneratorState } from './generators.ts'
@@ -96,7 +97,7 @@ function open({ id }: GeneratorRow): void {
           <td :class="{ culprit: row.hot.lag }">{{ latency(row.lagP99) }}</td>
         </tr>
         <tr v-if="rows.length === 0">
-          <td colspan="6" class="dim">{{ t('run.noAnswersYet') }}</td>
+          <td colspan="6" class="dim">{{ t(noResponsesKey(view)) }}</td>
         </tr>
       </tbody>
     </ScrolledTable>

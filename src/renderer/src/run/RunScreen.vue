@@ -5,7 +5,8 @@ import { latencyScale, type LatencyScale } from '../../../shared/charts/latency-
 import { DEMO_NAME } from '../../../shared/task/demo-task.ts'
 import StripesLegend from '../charts/StripesLegend.vue'
 import { provideRunCharts } from '../charts/run-charts.ts'
-import { gotNoResponse } from '../labels/run-state.ts'
+import EmptyState from '../components/EmptyState.vue'
+import { failedToStart, gotNoResponse } from '../labels/run-state.ts'
 import { useShortcuts } from '../composables/use-keys.ts'
 import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
@@ -93,27 +94,30 @@ useShortcuts({
     <VerdictLine :view="view" />
     <ScenariosCard v-if="view.scenarios" :view="view" />
     <VerdictLine v-if="scenario" class="part" :view="shown" />
-    <RunTiles :view="shown" :stretch="charts.stretch.value" :scenario="scenario?.name ?? null" />
-    <RunHints v-if="view.run.endedAt !== null && tasks.rows.length < 2" :is-demo="view.run.spec.name === DEMO_NAME" />
-    <StripesLegend />
-    <div class="grid">
-      <div class="column">
-        <NoResponseCard v-if="gotNoResponse(shown)" :view="shown" />
-        <TimeCharts v-else :scale="scale" :thresholds="thresholds" :is-loading="series.isLoading.value" />
+    <EmptyState v-if="failedToStart(view)" :title="t('run.notStarted')" :text="t('run.notStartedAdvice')" />
+    <template v-else>
+      <RunTiles :view="shown" :stretch="charts.stretch.value" :scenario="scenario?.name ?? null" />
+      <RunHints v-if="view.run.endedAt !== null && tasks.rows.length < 2" :is-demo="view.run.spec.name === DEMO_NAME" />
+      <StripesLegend />
+      <div class="grid">
+        <div class="column">
+          <NoResponseCard v-if="gotNoResponse(shown)" :view="shown" />
+          <TimeCharts v-else :scale="scale" :thresholds="thresholds" :is-loading="series.isLoading.value" />
+        </div>
+        <div class="column">
+          <SecondCard v-if="charts.second.value !== null" class="whole" :view="view" />
+          <!-- With scenarios, `steps` holds the scenarios, which have their own card. -->
+          <StepsCard v-if="shown.steps.length > 0 && shown.scenarios === undefined" :view="shown" />
+          <ChecksCard v-if="shown.checks.length > 0 && (scenario || view.run.spec.script)" :checks="shown.checks" />
+          <MetricsCard v-if="shown.metrics" :metrics="shown.metrics" />
+          <StreamCard v-if="shown.stream" :stream="shown.stream" />
+          <ErrorsCard class="errors" :view="shown" />
+          <StatusCodesCard class="whole" :view="shown" />
+          <FiguresCard v-if="shown.figures" class="whole" :figures="shown.figures" />
+          <GeneratorsCard class="whole" :view="view" :rows="generators" />
+        </div>
       </div>
-      <div class="column">
-        <SecondCard v-if="charts.second.value !== null" class="whole" :view="view" />
-        <!-- With scenarios, `steps` holds the scenarios, which have their own card. -->
-        <StepsCard v-if="shown.steps.length > 0 && shown.scenarios === undefined" :view="shown" />
-        <ChecksCard v-if="shown.checks.length > 0 && (scenario || view.run.spec.script)" :checks="shown.checks" />
-        <MetricsCard v-if="shown.metrics" :metrics="shown.metrics" />
-        <StreamCard v-if="shown.stream" :stream="shown.stream" />
-        <ErrorsCard class="errors" :view="shown" />
-        <StatusCodesCard class="whole" :view="shown" />
-        <FiguresCard v-if="shown.figures" class="whole" :figures="shown.figures" />
-        <GeneratorsCard class="whole" :view="view" :rows="generators" />
-      </div>
-    </div>
+    </template>
   </div>
 </template>
 

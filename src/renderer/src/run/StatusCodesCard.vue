@@ -4,6 +4,7 @@ import { count } from '../../../shared/format.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import { useRunCharts } from '../charts/run-charts.ts'
 import CardBox from '../components/CardBox.vue'
+import { noResponsesKey } from '../labels/run-state.ts'
 import { useText } from '../locales/use-text.ts'
 import { statusShares } from '../../../shared/results/status-shares.ts'
 
@@ -29,7 +30,7 @@ const shares = computed(() => statusShares(props.view))
           share.status === 0 ? t('run.noResponse') : share.status
         }}<b>{{ count(share.count) }}</b>
       </li>
-      <li v-if="shares.length === 0" class="dim">{{ t('run.noAnswersYet') }}</li>
+      <li v-if="shares.length === 0" class="dim">{{ t(noResponsesKey(view)) }}</li>
     </ul>
   </CardBox>
 </template>

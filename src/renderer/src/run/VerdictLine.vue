@@ -40,7 +40,7 @@ const chips = computed(() => thresholdChips(props.view.thresholds, t))
       </li>
     </ul>
     <RouterLink
-      v-else-if="allThresholds(view).length === 0"
+      v-else-if="allThresholds(view).length === 0 && view.run.status !== 'failed'"
       class="link"
       :to="{ name: 'task', params: { id: view.run.taskId }, query: { focus: 'thresholds' } }"
     >
