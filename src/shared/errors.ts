@@ -1,5 +1,5 @@
 import { msg } from './messages/en/common.ts'
-import { english, textOf, texts, type Text, type Translatable } from './messages/message.ts'
+import { english, mapText, textOf, texts, type Text, type Translatable } from './messages/message.ts'
 
 /**
  * There are two kinds of failure (see "Errors" in CONTRIBUTING.md).
@@ -116,6 +116,17 @@ export class AppError extends TranslatableError {
     })
   }
 
+  /** Returns a copy with `change` applied to its message and to those of its problems. */
+  mapMessages(change: (text: string) => string): AppError {
+    const hint = textOf(this.toJSON(), 'hint')
+    return new AppError(this.code, mapText(reasonOf(this), change), {
+      ...(hint === undefined ? {} : { hint }),
+      problems: this.problems.map((each) =>
+        problem(each.path, mapText(textOf(each, 'message'), change), textOf(each, 'hint'), each.value),
+      ),
+    })
+  }
+
   /** The form in which the error is sent over IPC and HTTP. It never contains a stack trace. */
   toJSON(): WireError {
     return {
@@ -141,6 +152,19 @@ export function inputError(problems: readonly [Problem, ...Problem[]]): AppError
 export function reasonOf(error: unknown): Text {
   if (error instanceof TranslatableError) return textOf(error, 'message')
   return error instanceof Error ? error.message : String(error)
+}
+
+/**
+ * Like {@link reasonOf}, followed by the first problem of the error. Use it where a list of problems cannot be shown.
+ * Nothing is added to an error with a hint, because its message and hint already explain the problem.
+ */
+export function detailedReasonOf(error: unknown): Text {
+  const reason = reasonOf(error)
+  const first = error instanceof AppError && error.hint === undefined ? error.problems[0] : undefined
+  if (first === undefined) return reason
+  const details =
+    first.path === '' ? explanationOf(first) : msg('text.placed', { place: first.path, problem: explanationOf(first) })
+  return english(reason) === first.message ? details : msg('text.sentences', { first: reason, second: details })
 }
 
 /** The message of an error, followed by its hint. */

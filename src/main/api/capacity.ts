@@ -2,7 +2,7 @@ import { msg } from '../../shared/messages/en/api.ts'
 import { Message } from '../../shared/messages/message.ts'
 import type { Api, CapacityInput } from '../../shared/contract/contract.ts'
 import { formatDuration } from '../../shared/duration.ts'
-import { AppError, reasonOf } from '../../shared/errors.ts'
+import { AppError, detailedReasonOf } from '../../shared/errors.ts'
 import {
   CapacitySearch,
   type CapacityHold,
@@ -165,7 +165,7 @@ class CapacityRun {
           : { status: 'finished', rate: null, sentence: answer(this.#search.bounds, this.#view) },
       )
     } catch (error) {
-      this.#update({ status: 'failed', rate: null, sentence: failed(reasonOf(error)) })
+      this.#update({ status: 'failed', rate: null, sentence: failed(detailedReasonOf(error)) })
     } finally {
       if (this.#holder !== null) await this.#parts.tasks.delete(this.#holder).catch(() => undefined)
     }

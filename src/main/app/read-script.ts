@@ -33,7 +33,7 @@ export async function readScript(path: string, options: ScriptReading): Promise<
   const env = { ...namedVariables(modules, options.environment), ...options.env }
   const { exports, files } = await inScriptProcess(
     options.process,
-    { type: 'inspect', script, folders, env },
+    { type: 'inspect', script, modules, folders, env },
     'inspected',
     { limitMs: INIT_LIMIT_MS, readable: folders.readable },
   )

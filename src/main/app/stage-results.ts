@@ -1,4 +1,5 @@
 import { fromBase64 } from '../../shared/base64.ts'
+import { msg } from '../../shared/messages/en/results.ts'
 import { exact } from '../../shared/quantity.ts'
 import { FAILED_REQUESTS } from '../../shared/task/k6-metrics.ts'
 import { formatThreshold, holds, judgeMetric, type Judgement, type Threshold } from '../../shared/task/threshold.ts'
@@ -28,6 +29,20 @@ export const NO_RESULTS: StageResults = { checks: [], metrics: [] }
  * again. Returns the same summary if there is nothing to add.
  */
 export function withStageResults(summary: Summary, stages: Stages): Summary {
+  const failure = stages.setup.failure ?? stages.teardown.failure
+  const measured = withMeasurements(summary, stages)
+  return failure === undefined ? measured : markedAsFailed(measured, failure)
+}
+
+/** Applies `exec.test.fail()`. A run keeps its verdict if it was aborted, could not run, or is not trustworthy. */
+function markedAsFailed(summary: Summary, reason: string): Summary {
+  const isComplete = summary.status === 'finished' && summary.sentence.key !== 'verdict.script-ended'
+  if (!isComplete || summary.verdict === 'not-trustworthy') return summary
+  const sentence = msg('verdict.script-failed', { reason })
+  return { ...summary, verdict: 'failed', reason: sentence.text, sentence }
+}
+
+function withMeasurements(summary: Summary, stages: Stages): Summary {
   const checks = [...summary.checks, ...stages.setup.checks, ...stages.teardown.checks]
   const totals = mergedMetrics(summary, stages)
   if (checks.length === summary.checks.length && totals.all().length === 0) return summary

@@ -7,6 +7,7 @@ import { createThreadEngine } from './engine.ts'
 import type { EnginePlan, EngineRun } from './plan.ts'
 import { clockLead } from './process-messages.ts'
 import type { ProcessCommand, ProcessInput, ProcessReport, ScriptCommand, ScriptReport } from './process-messages.ts'
+import { scrubberOfScript, type Scrub } from './request/scrubber.ts'
 import { prepareThread } from './script/prepare-thread.ts'
 import { ThreadSupply } from './threads/thread-supply.ts'
 
@@ -18,13 +19,18 @@ import { ThreadSupply } from './threads/thread-supply.ts'
 const MEMORY_CHECK_MS = 250
 /** An iteration's objects live until its last response; with a small young generation, V8 would promote them all. */
 const YOUNG_GENERATION_MB = 32
+/** A script can throw a text of any length, which its node then sends with each heartbeat. */
+const MAX_ERROR_CHARS = 2000
 
 const node = connectToParent<ProcessReport | ScriptReport, ProcessCommand | ScriptCommand>()
 let run: EngineRun | null = null
 /** Difference between the monotonic clocks of this process and the node, ms. */
 let clockDifference = 0
+/** Removes the secrets of the script from its errors. */
+let scrub: Scrub = (text) => text
 
 async function prepare(plan: EnginePlan, given: ProcessInput): Promise<void> {
+  scrub = scrubberOfScript(plan.spec.script ?? {})
   clockDifference = clockLead() - given.clockLead
   const entries = { thread: new URL(given.thread), ticker: new URL(given.ticker) }
   const supply = new ThreadSupply(entries, {
@@ -48,6 +54,7 @@ function limitMemory(maxMb: number): void {
 }
 
 async function executeScript(command: ScriptCommand): Promise<void> {
+  scrub = scrubberOf(command)
   const log: ScriptHost['log'] = (level, text) => node.send({ type: 'log', level, text })
   if (command.type === 'read') {
     const { readGivenScript } = await import('../script/load/given-script.ts')
@@ -63,6 +70,11 @@ async function executeScript(command: ScriptCommand): Promise<void> {
   prepareThread()
   if (command.type === 'inspect') node.send({ type: 'inspected', ...(await inspectScript(command, log)) })
   else node.send({ type: 'called', end: await callScript(command, log) })
+}
+
+function scrubberOf(command: ScriptCommand): Scrub {
+  if (command.type === 'inspect') return scrubberOfScript(command)
+  return scrubberOfScript(command.type === 'read' ? command.script : command.spec.script)
 }
 
 function execute(command: Exclude<ProcessCommand, { type: 'plan' }>): void {
@@ -82,7 +94,7 @@ function execute(command: Exclude<ProcessCommand, { type: 'plan' }>): void {
 
 function fail(error: unknown): void {
   const known = error instanceof AppError ? error : new AppError('cannot-start', reasonOf(error))
-  node.send({ type: 'failed', error: known.toJSON() })
+  node.send({ type: 'failed', error: known.mapMessages((text) => scrub(text).slice(0, MAX_ERROR_CHARS)).toJSON() })
 }
 
 function isForScript(command: ProcessCommand | ScriptCommand): command is ScriptCommand {

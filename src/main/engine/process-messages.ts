@@ -5,11 +5,9 @@ import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadProfile } from '../../shared/task/load.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { ScriptExports } from '../script/api/program.ts'
-import type { CompiledScript } from '../script/compile/compiled-script.ts'
 import type { ScriptHost } from '../script/host.ts'
 import type { GivenScript } from '../script/load/given-script.ts'
-import type { ScriptFolders } from '../script/load/script-folders.ts'
-import type { CalledScript, ScriptCall } from './script/call-script.ts'
+import type { CalledScript, ScriptCall, ScriptInspection } from './script/call-script.ts'
 import type { EnginePlan, EngineRun } from './plan.ts'
 
 /** Messages between a node and the process that executes a run for it: the calls of `EngineRun`, and their results. */
@@ -48,7 +46,7 @@ export type ProcessReport =
 export type ScriptCommand =
   /** Creates the shared arrays that all threads of a run get. */
   | { type: 'generate'; spec: ScriptCall['spec'] }
-  | { type: 'inspect'; script: CompiledScript; folders: ScriptFolders; env: Record<string, string> }
+  | ({ type: 'inspect' } & ScriptInspection)
   /** Reads a script that a browser has sent, with its modules and files. */
   | { type: 'read'; script: ScriptSpec }
   | ({ type: 'call' } & ScriptCall)

@@ -126,6 +126,11 @@ export function english(text: Text): string {
   return isMessage(text) ? text.text : text
 }
 
+/** Whether a message has this key, or contains a message with it. */
+export function containsMessage({ key, messages = {} }: MessageData, wanted: string): boolean {
+  return key === wanted || Object.values(messages).some((inner) => containsMessage(inner, wanted))
+}
+
 /** Applies `change` to a plain string, or to the text and the values of a message. */
 export function mapText(text: Text, change: (text: string) => string): Text {
   return isMessage(text) ? new Message(mapMessage(text, change), change(text.text)) : change(text)

@@ -107,6 +107,9 @@ describe('stampede run script.js', () => {
     ['an iteration ends the test', "export const run = () => exec.test.abort('x')", 108],
     ['the first of many ends it', "export const options = { iterations: 20 }, run = () => exec.test.abort('x')", 108],
     ['an iteration marks the test as failed', "export const run = () => exec.test.fail('x')", 110],
+    ['setup() marks the test as failed', "export const setup = () => exec.test.fail('x')", 110],
+    ['teardown() marks the test as failed', "export const teardown = () => exec.test.fail('x')", 110],
+    ['the init code of a user ends the test', "if (__VU === 1) exec.test.abort('x')", 108],
     ['an iteration throws', "export const run = () => { throw new Error('x') }", 0],
     ['no server responds', "export const run = () => http.get('TARGET/')", 0],
     [
@@ -136,5 +139,35 @@ describe('stampede run script.js', () => {
     const { code, stderr } = await run(`${text}\n`)
     expect(stderr).toContain(message)
     expect(code).toBe(exitCode)
+  })
+
+  test.each([
+    ['when the script is read', '__VU === 0', '{}', 107],
+    ['for a user that is created before the start', '__VU === 2', '{ vus: 2, iterations: 2 }', 107],
+    [
+      'for a user that is created during the run',
+      '__VU > 20',
+      "{ scenarios: { a: { executor: 'constant-arrival-rate', rate: 40, duration: '1s', preAllocatedVUs: 1, maxVUs: 40 } } }",
+      0,
+    ],
+  ])('shows what the init code throws %s, without secrets', async (_, condition, options, exitCode) => {
+    const script = `import { sleep } from 'k6'
+      if (${condition}) throw new Error('No account for ' + __ENV.API_KEY)
+      export const options = ${options}
+      export default () => sleep(1)`
+    const { code, stdout, stderr } = await run(script, ['--json', '--allow-saturated'], { API_KEY: 'k3y-of-the-shop' })
+    expect(stdout + stderr).toContain('a.js:2: No account for ')
+    expect(stdout + stderr).not.toContain('k3y-of-the-shop')
+    expect(code).toBe(exitCode)
+  })
+
+  test('masks a value of k6/secrets that the init code logs or throws', async () => {
+    const script = `import secrets from 'k6/secrets'
+      const door = await secrets.get('DOOR')
+      console.log('Trying ' + door)
+      throw new Error('Wrong: ' + door)`
+    const { stderr } = await run(script, ['-e', 'DOOR=open-sesame'])
+    expect(stderr).toMatch(/Trying [^]*a\.js:4: Wrong: /)
+    expect(stderr).not.toContain('open-sesame')
   })
 })

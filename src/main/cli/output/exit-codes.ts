@@ -1,4 +1,5 @@
 import { AppError } from '../../../shared/errors.ts'
+import { containsMessage } from '../../../shared/messages/message.ts'
 import { answersOf } from '../../../shared/results/answers.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { SCRIPT_METHOD } from '../../../shared/task/script.ts'
@@ -27,7 +28,7 @@ export const EXIT = {
 /** The exit code of a finished run. @param signal the signal that ended it, if any. */
 export function exitCodeOf(summary: Summary, signal: NodeJS.Signals | null): number {
   if (signal !== null) return exitCodeOfSignal(signal)
-  if (summary.status === 'failed') return EXIT.couldNotStart
+  if (summary.status === 'failed') return exitCodeOfFailure(summary)
   if (summary.verdict === 'not-trustworthy') return EXIT.notTrustworthy
   if (summary.run.method === SCRIPT_METHOD) return exitCodeOfScript(summary)
   if (answersOf(summary.ledger, summary.errors, summary.statusCodes) === 0 && summary.ledger.started > 0)
@@ -38,6 +39,12 @@ export function exitCodeOf(summary: Summary, signal: NodeJS.Signals | null): num
 
 export function exitCodeOfSignal(signal: NodeJS.Signals | null): number {
   return signal === 'SIGTERM' ? EXIT.terminated : signal === 'SIGHUP' ? EXIT.terminalClosed : EXIT.interrupted
+}
+
+/** The exit code of a run that could not be executed. */
+function exitCodeOfFailure({ sentence }: Summary): number {
+  if (containsMessage(sentence, 'script.throwsAtStart')) return EXIT.scriptFailed
+  return containsMessage(sentence, 'script.abortsAtStart') ? EXIT.scriptAborted : EXIT.couldNotStart
 }
 
 /** As in k6, only thresholds and the script itself decide, not whether a server responded. */

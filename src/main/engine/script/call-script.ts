@@ -21,12 +21,20 @@ import { withoutScenarioTags } from './threshold-metrics.ts'
 const TICK_MS = 100
 const CONNECTIONS = 6
 
+export interface ScriptInspection {
+  script: CompiledScript
+  /** The source texts. They show which variables the script reads with `k6/secrets`. */
+  modules: ScriptSpec['modules']
+  folders: ScriptFolders
+  env: Record<string, string>
+}
+
 /** Executes the init code. Returns what the script exports, and the files that it has opened. */
 export async function inspectScript(
-  { script, folders, env }: { script: CompiledScript; folders: ScriptFolders; env: Record<string, string> },
+  { script, modules, folders, env }: ScriptInspection,
   log: ScriptHost['log'],
 ): Promise<{ exports: ScriptExports; files: Record<string, Uint8Array> }> {
-  const scrub = scrubberOfScript({ env })
+  const scrub = scrubberOfScript({ env, modules })
   const files: Record<string, Uint8Array> = {}
   const readFile = (path: string): Uint8Array => (files[path] ??= readScriptFile(folders, path))
   const program = await createProgram(script, { readFile, env, options: {} })
@@ -48,6 +56,8 @@ export interface StageResults {
   checks: Summary['checks']
   /** The script's own metrics, the metrics that its thresholds name, and the rate of failed requests. */
   metrics: MetricTally[]
+  /** The reason, if the function has called `exec.test.fail()`. */
+  failure?: string
 }
 
 /** How a call ended, and what it has measured. */
@@ -91,8 +101,10 @@ export async function callScript(
   const timer = setInterval(() => lane.tick(performance.now()), TICK_MS)
   try {
     lane.send(performance.now())
-    const end = await ended.promise
-    return { ...withPlainValue(name, withoutSecrets(end, scrub)), results: resultsIn(recorder.drain().tally) }
+    const { failsRun, ...end } = await ended.promise
+    const results = resultsIn(recorder.drain().tally)
+    if (failsRun !== undefined) results.failure = scrub(failsRun)
+    return { ...withPlainValue(name, withoutSecrets(end, scrub)), results }
   } finally {
     clearInterval(timer)
     lane.close()

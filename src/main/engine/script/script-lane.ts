@@ -10,7 +10,7 @@ import type {
   SocketRequest,
   VirtualUser,
 } from '../../script/host.ts'
-import { reasonOf } from '../../../shared/errors.ts'
+import { detailedReasonOf } from '../../../shared/errors.ts'
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import type { FoundNames } from '../../../shared/results/found-names.ts'
 import { ThinkQueue } from '../iteration/think-queue.ts'
@@ -185,7 +185,7 @@ export class ScriptLane implements Lane {
       const program = await this.#prepare(user)
       if (user.isActive) this.#iterate(user, program)
     } catch (error) {
-      this.#ended(user, { error: reasonOf(error) })
+      this.#ended(user, { error: detailedReasonOf(error) })
     }
   }
 

@@ -1,6 +1,6 @@
 import { texts } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, detailedReasonOf } from '../../../shared/errors.ts'
 import { newRun } from '../../../shared/results/run-view.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import { partIds, partsOf, wholeOf, type TaskPart } from '../../../shared/task/scenario-parts.ts'
@@ -190,7 +190,7 @@ export class Distributor {
       await this.#deps.tasks.change(task.id, {
         type: 'failed',
         runId: task.runId,
-        ...texts({ reason: reasonOf(error) }),
+        ...texts({ reason: detailedReasonOf(error) }),
       })
     }
   }

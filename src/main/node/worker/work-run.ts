@@ -1,7 +1,8 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
+import { textOf, texts } from '../../../shared/messages/message.ts'
 import type { Assignment, WorkReport } from '../../../shared/cluster/cluster.ts'
 import type { AssignmentPhase } from '../../../shared/results/run.ts'
-import { AppError, type Problem, reasonOf } from '../../../shared/errors.ts'
+import { AppError, detailedReasonOf, type Problem, reasonOf } from '../../../shared/errors.ts'
 import { cumulative, instantOf, type LoadProfile } from '../../../shared/task/load.ts'
 import type { Sample } from '../../../shared/results/sample.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -325,10 +326,9 @@ export class WorkRun {
 
   #fail(error: unknown): void {
     if (this.#stopped && !this.#begun) return this.#end()
-    const { problems: _, ...problem } = (
+    const known =
       error instanceof AppError ? error : new AppError('internal', msg('engine.failed', { reason: reasonOf(error) }))
-    ).toJSON()
-    this.#problem = problem
+    this.#problem = { code: known.code, ...texts({ message: detailedReasonOf(known), hint: textOf(known, 'hint') }) }
     void this.#engineRun?.kill()
     this.#end()
   }

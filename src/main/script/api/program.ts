@@ -94,11 +94,10 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
       user.stop()
       const { place, message } = describeError(error, files)
       const reason = error instanceof TranslatableError ? reasonOf(error) : message
-      throw new AppError(
-        error instanceof RunAborted ? 'script-aborted' : 'script-failed',
-        msg('script.throwsAtStart', { file }),
-        { problems: [problem(place, reason)] },
-      )
+      const problems = [problem(place, reason)]
+      throw error instanceof RunAborted
+        ? new AppError('script-aborted', msg('script.abortsAtStart', { file }), { problems })
+        : new AppError('script-failed', msg('script.throwsAtStart', { file }), { problems })
     }
   }
 
