@@ -9,6 +9,8 @@ import type { ErrorKind } from '../../shared/errors.ts'
 
 /** One virtual user, with its own copy of the state of the script's modules. */
 export interface VirtualUser {
+  /** The reason, once this user has called `exec.test.fail()`. */
+  readonly runFailure?: string | null
   /** Executes the script's function once. Resolves when everything that it started has ended; never rejects. */
   iterate(iteration: IterationNumbers): Promise<IterationEnd>
   /**

@@ -6,7 +6,7 @@ import { fallsShort, type Evidence, type JudgedThreshold } from './evidence.ts'
 import type { Summary, Verdict } from './summary.ts'
 import { shownThreshold } from './threshold-value.ts'
 import { msg } from '../messages/en/results.ts'
-import { textOf, type Message } from '../messages/message.ts'
+import { Message, textOf } from '../messages/message.ts'
 import { parseThreshold } from '../task/threshold-parser.ts'
 import type { Threshold } from '../task/threshold.ts'
 
@@ -68,7 +68,27 @@ export function verdictOf(evidence: Evidence, options: { allowSaturated?: boolea
   const stopped = options.stopped === true
   if (thresholds.some(({ ok }) => !ok))
     return { verdict: 'failed', sentence: withStop(failedSentence(evidence), evidence, stopped), tone: 'bad' }
-  return withHiddenFailures(withoutFailure(evidence, stopped), evidence)
+  const judged = withHiddenFailures(withoutFailure(evidence, stopped), evidence)
+  return { ...judged, sentence: withUnmeasured(judged.sentence, thresholds) }
+}
+
+/** As in k6, a script's threshold can pass without any values. The verdict names it, because its tag may be misspelled. */
+function withUnmeasured(sentence: Message, thresholds: readonly JudgedThreshold[]): Message {
+  const [first, ...others] = thresholds.filter(({ value }) => value === null)
+  if (first === undefined) return sentence
+  const { expression } = shownThreshold(first)
+  const remark =
+    others.length === 0
+      ? msg('remark.unmeasured.one', { expression })
+      : msg('remark.unmeasured', { expression, n: others.length + 1 })
+  return msg('verdict.remark', { sentence, remark })
+}
+
+/** The sentence of a summary without the remark of {@link withUnmeasured}. */
+function withoutUnmeasured({ sentence, reason }: Summary): Message {
+  const { sentence: main, remark } = sentence.messages ?? {}
+  const hasRemark = main !== undefined && remark?.key.startsWith('remark.unmeasured') === true
+  return hasRemark ? new Message(main, String(sentence.params['sentence'])) : new Message(sentence, reason)
 }
 
 function withStop(sentence: Message, { toMs }: Evidence, stopped: boolean): Message {
@@ -121,10 +141,19 @@ function unlimitedErrors({ thresholds, totals: { failed, completed } }: Evidence
  * @param thresholds those of the run in their order, then those of its scenarios.
  */
 export function verdictAfter(
-  { verdict, reason, sentence, thresholds: before, events }: Summary,
+  summary: Summary,
   thresholds: readonly JudgedThreshold[],
 ): Pick<Summary, 'verdict' | 'reason' | 'sentence'> {
-  const same = { verdict, reason, sentence }
+  const { verdict, sentence: main } = judgedAgain(summary, thresholds)
+  const isByThresholds = verdict === 'passed' && !isUnanswered(main) && main.key !== 'verdict.scenario'
+  const sentence = isByThresholds ? withUnmeasured(main, thresholds) : main
+  return { verdict, reason: sentence.text, sentence }
+}
+
+function judgedAgain(summary: Summary, thresholds: readonly JudgedThreshold[]): Omit<Judged, 'tone'> {
+  const { verdict, thresholds: before, events } = summary
+  const sentence = withoutUnmeasured(summary)
+  const same = { verdict, sentence }
   const failed = thresholds.filter(({ ok }) => !ok)
   const isChanged = before.some(
     ({ ok, value }, i) => ok !== thresholds[i]?.ok || (!ok && value !== thresholds[i].value),
@@ -134,12 +163,15 @@ export function verdictAfter(
   if (verdict === 'passed' || isStopped || sentence.key.startsWith('verdict.failed')) {
     const text = failed.length > 0 ? failedThresholdsText(failed) : passedThresholdsText('verdict.passed', thresholds)
     const after = isStopped ? msg('verdict.stopped', { at: String(sentence.params['at']), sentence: text }) : text
-    return { verdict: failed.length > 0 ? 'failed' : 'passed', reason: after.text, sentence: after }
+    return { verdict: failed.length > 0 ? 'failed' : 'passed', sentence: after }
   }
   // A script without responses is judged by its thresholds too, but the sentence does not name them.
-  const isUnanswered = sentence.key.startsWith('verdict.no-response')
-  const hasPassed = isUnanswered && failed.length === 0 && !events.some(({ kind }) => kind === 'error-limit')
+  const hasPassed = isUnanswered(sentence) && failed.length === 0 && !events.some(({ kind }) => kind === 'error-limit')
   return hasPassed ? { ...same, verdict: 'passed' } : same
+}
+
+function isUnanswered({ key }: Message): boolean {
+  return key.startsWith('verdict.no-response')
 }
 
 /**

@@ -110,6 +110,13 @@ describe('stampede run script.js', () => {
     ['setup() marks the test as failed', "export const setup = () => exec.test.fail('x')", 110],
     ['teardown() marks the test as failed', "export const teardown = () => exec.test.fail('x')", 110],
     ['the init code of a user ends the test', "if (__VU === 1) exec.test.abort('x')", 108],
+    ['the init code catches the error of abort()', "try { exec.test.abort('x') } catch {}", 108],
+    [
+      'an iteration marks the test as failed and is then cancelled',
+      `export const options = { scenarios: { a: { executor: 'constant-vus', duration: '1s', gracefulStop: '0s' } } }
+      export const run = () => { exec.test.fail('x'); sleep(60) }`,
+      110,
+    ],
     ['an iteration throws', "export const run = () => { throw new Error('x') }", 0],
     ['no server responds', "export const run = () => http.get('TARGET/')", 0],
     [
@@ -159,6 +166,20 @@ describe('stampede run script.js', () => {
     expect(stdout + stderr).toContain('a.js:2: No account for ')
     expect(stdout + stderr).not.toContain('k3y-of-the-shop')
     expect(code).toBe(exitCode)
+  })
+
+  test.each([
+    ['nothing', '', ' Nothing was measured for 2 thresholds, such as "checks{at:start}": rate>0.'],
+    ['setup()', "export const setup = () => pass('start')", ' Nothing was measured for "checks{at:end}": rate>0.'],
+    ['each stage', "export const setup = () => pass('start'), teardown = () => pass('end')", ''],
+  ])('names thresholds without values, if %s measures one', async (_, stages, remark) => {
+    const script = `import { check } from 'k6'
+      export const options = { thresholds: { 'checks{at:start}': ['rate>0'], 'checks{at:end}': ['rate>0'] } }
+      const pass = (at) => check(1, { one: true }, { at })
+      ${stages}
+      export default () => pass('run')`
+    const summary = summaryOf(await run(script, ['--json', '--allow-saturated']))
+    expect(summary).toMatchObject({ verdict: 'passed', reason: `All 2 thresholds are met.${remark}` })
   })
 
   test('masks a value of k6/secrets that the init code logs or throws', async () => {

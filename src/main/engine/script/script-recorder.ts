@@ -139,7 +139,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     const { tally } = user
     const error = abort === undefined ? thrown : msg('script.aborted', { reason: abort })
     if (abort !== undefined) this.#recorder.failure = { reason: this.#cleaned(abort), endsRun: true }
-    else if (failsRun !== undefined) this.#recorder.failure ??= { reason: this.#cleaned(failsRun), endsRun: false }
+    else if (failsRun !== undefined) this.#failRun(failsRun)
     this.#recorder.outstanding--
     tally.completed++
     if (user.failed || error !== null) tally.failed++
@@ -149,13 +149,18 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     this.#limit(user, 'iteration_duration', now - user.dueAt, now)
   }
 
-  iterationCancelled({ tally }: ScriptUser): void {
+  iterationCancelled({ tally, program }: ScriptUser): void {
+    if (program?.runFailure != null) this.#failRun(program.runFailure)
     this.#recorder.outstanding--
     tally.cancelled++
   }
 
   idle(now: number): void {
     this.#recorder.idle(now)
+  }
+
+  #failRun(reason: string): void {
+    this.#recorder.failure ??= { reason: this.#cleaned(reason), endsRun: false }
   }
 
   #cleaned(reason: string): string {

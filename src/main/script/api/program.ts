@@ -87,6 +87,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
     const user = new User(id, host, shared)
     try {
       const exports = await prepared.start(user)
+      if (user.aborted !== null) throw user.aborted
       user.isStarted = true
       updateOptions(exports.options, input.options)
       return [user, exports]

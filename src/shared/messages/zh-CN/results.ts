@@ -30,6 +30,8 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.only-warmup.rows': '预热用完了 {data} 的所有行，因此没有测得任何数据。请增加行数或缩短预热。',
   'verdict.timeouts': '{sentence}超时的请求（{n} 个）未计入响应时间。',
   'verdict.remark': '{sentence}{remark}',
+  'remark.unmeasured': '有 {n} 项通过标准没有任何测量值，例如 {expression}。',
+  'remark.unmeasured.one': '{expression} 没有任何测量值。',
   'remark.errors': '但错误率为 {errors}。要让这样的运行失败，请添加 errors<1% 之类的通过标准。',
   'remark.continued':
     '设置了 onFailure: continue 的步骤失败（{n} 次）不计为错误。要让运行失败，请在其任务或场景的通过标准中添加“{threshold}”。',

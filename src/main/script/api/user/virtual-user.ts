@@ -36,6 +36,8 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   metadata: Record<string, unknown> | null = null
   /** Why the script marked the run as failed. */
   runFailure: string | null = null
+  /** The error that `exec.test.abort()` has thrown. The run ends even if the script catches it. */
+  aborted: RunAborted | null = null
   /** The value of `globalThis`, if the script uses it. */
   ownGlobal: object | null = null
   timers: Timers | null = null
@@ -193,7 +195,8 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   /** Ends the iteration and the whole run: `exec.test.abort()`. */
   abort(reason: string): never {
     this.#end({ value: undefined, error: null, abort: reason })
-    throw new RunAborted(reason)
+    this.aborted = new RunAborted(reason)
+    throw this.aborted
   }
 
   /** What the script threw, with its line. */
