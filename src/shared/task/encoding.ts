@@ -21,10 +21,7 @@ const MARKS: [bytes: number[], encoding: DataEncoding][] = [
   [[0xff, 0xfe], 'utf-16le'],
   [[0xfe, 0xff], 'utf-16be'],
 ]
-/**
- * In Chinese text at least this share of the non-ASCII characters are common ones; in other text far fewer are, by
- * chance.
- */
+/** A text counts as Chinese if at least this share of its non-ASCII characters are common Chinese characters. */
 const COMMON_CHARACTER_SHARE = 0.5
 /** The replacement character, which the decoder inserts for invalid bytes. */
 const UNREADABLE = '\ufffd'

@@ -140,7 +140,7 @@ describe('capacity search', () => {
     const { id } = await tasks.create(spec)
     await expect(api['capacity.start']({ id })).rejects.toMatchObject({
       code: 'bad-input',
-      hint: 'Search with a task that has only the load of one of them.',
+      hint: 'Create a task with only one of the scenarios, and search with that.',
     })
     expect(started).toEqual([])
   })

@@ -118,7 +118,7 @@ test('opens browser windows only for users of the same machine', async () => {
   const refused = await ask('POST', '/api/record.start', headers, '{"url":"http://127.0.0.1/"}')
   expect([refused.status, JSON.parse(refused.text).message]).toEqual([
     503,
-    'The browser would open on another machine than yours.',
+    'The browser would open on the machine that serves this console, not on yours.',
   ])
 })
 

@@ -324,7 +324,7 @@ describe.concurrent('cluster settings', () => {
     const notices: string[] = []
     second.on('notice', ({ sentence }) => notices.push(String(sentence.params['text'])))
     expect(notices).toEqual([
-      expect.stringMatching(/refuses the connection\. .* Until then this machine works alone\.$/),
+      expect.stringMatching(/refuses the connection\. .* Until this is fixed, this machine works alone\.$/),
     ])
     expect((await second.api['cluster.get']({})).mode).toBe('local')
   })

@@ -170,7 +170,11 @@ describe('stampede run script.js', () => {
 
   test.each([
     ['nothing', '', ' Nothing was measured for 2 thresholds, such as "checks{at:start}": rate>0.'],
-    ['setup()', "export const setup = () => pass('start')", ' Nothing was measured for "checks{at:end}": rate>0.'],
+    [
+      'setup()',
+      "export const setup = () => pass('start')",
+      ' Nothing was measured for the threshold "checks{at:end}": rate>0.',
+    ],
     ['each stage', "export const setup = () => pass('start'), teardown = () => pass('end')", ''],
   ])('names thresholds without values, if %s measures one', async (_, stages, remark) => {
     const script = `import { check } from 'k6'

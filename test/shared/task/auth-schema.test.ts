@@ -61,7 +61,7 @@ describe('auth settings', () => {
       /^auth.in: in cannot be "cookie"/,
     )
     expect(read({ type: 'oauth2', tokenUrl: 'ftp://x', clientId: 'a', clientSecret: 'geheim' }).problems[0]).toMatch(
-      /^auth.tokenUrl: The token endpoint: ftp:\/\/ is not supported/,
+      /^auth.tokenUrl: The token URL is not valid: ftp:\/\/ is not supported/,
     )
     expect(read({ type: 'bearer', token: '{{env.OTHER}}' }).problems[0]).toMatch(
       /^auth.token: env has no value for "OTHER"/,

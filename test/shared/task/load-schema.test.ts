@@ -132,7 +132,7 @@ describe('load settings', () => {
     [{ stages: [{ duration: '5s', target: 5, users: 5 }] }, 'load.stages[0]', 'either a target rate or a number'],
     [{ stages: ['5s:xusers'] }, 'load.stages[0].users', 'not a valid number'],
     [{ stages: ['5s:-1users'] }, 'load.stages[0].users', 'at least 0'],
-    [{ stages: ['5s:0users', '0s:5users'] }, 'load.stages', 'never have a virtual user'],
+    [{ stages: ['5s:0users', '0s:5users'] }, 'load.stages', 'No stage runs any virtual users'],
     [{ stages: ['5s:5users'], connections: 5 }, 'load.connections', 'determine the number of virtual users'],
     [{ stages: ['5s:5users'], maxInFlight: 5 }, 'load.maxInFlight', 'needs a rate'],
     [{ connections: 5, duration: '5s', ramp: '6s' }, 'load.ramp', 'longer than the run'],

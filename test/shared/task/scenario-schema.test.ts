@@ -130,7 +130,7 @@ describe('parseTaskSpec with scenarios', () => {
   it.each([
     ['an unknown field', { think: 1 }, 'scenarios.buy.think', 'A scenario has no "think".'],
     ['a field in the wrong place', { rate: 1 }, 'scenarios.buy.rate', 'Did you mean load.rate?'],
-    ['a field of the task', { data: {} }, 'scenarios.buy.data', 'Write it beside scenarios'],
+    ['a field of the task', { data: {} }, 'scenarios.buy.data', 'Move it to the top level of the task'],
     ['a wrong value', { load: { ...load, rate: 'x' } }, 'scenarios.buy.load.rate', '"x" is not a valid rate.'],
     ['a load without an end', { load: { rate: 1 } }, 'scenarios.buy.load.duration', 'The load has no end.'],
     ['a load without an iteration', { load: { rate: 0.1, duration: 1 } }, 'scenarios.buy.load.duration', 'too small'],

@@ -76,7 +76,7 @@ describe('parseTemplate', () => {
     ['{{strnig 8}}', 'not a valid variable', '{{string 8}}'],
     ['{{date +1x}}', '"+1x" is not a valid offset', '{{date +1d yyyy-MM-dd}}'],
     ['{{date 1d}}', '"1d" is not a valid offset', '{{date +1d}}'],
-    ['{{date +2d +1d}}', 'ends before it starts', '{{date +1d +2d}}'],
+    ['{{date +2d +1d}}', 'the first value is greater', '{{date +1d +2d}}'],
     ['{{date yyyy-MM-dd HH:mm}}', 'followed by "HH:mm"', '"yyyy-MM-dd HH:mm"'],
     ['{{date yyyy-MM-DD}}', 'unknown field DD at character 9', 'Did you mean "dd"?'],
     [`{{date "yyyy 'T"}}`, 'quote at character 6 that is not closed', '{{date'],

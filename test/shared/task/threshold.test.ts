@@ -128,7 +128,7 @@ describe('thresholds', () => {
     ['requests>5%', 'is neither a number nor a rate.', 'requests>50/s'],
     ['iterations>3000/min', 'is neither a number nor a rate.', 'iterations>1000 for a total'],
     [`requests>${'9'.repeat(40)}`, 'is neither a number nor a rate.', 'requests>1000'],
-    ['rate>=50/s', 'is not a part of the target rate', 'iterations>=50/s'],
+    ['rate>=50/s', 'is not a percentage of the target rate', 'iterations>=50/s'],
     ['login: iterations>5', 'iterations applies to the whole run', 'login: requests>1000'],
     ['login: rate>=95%', 'rate applies to the whole run', 'login: errors<1%'],
     ['"Log in": lag.p99<1ms', 'lag.p99 applies to the whole run', '"Log in": p95<300ms'],

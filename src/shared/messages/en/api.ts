@@ -20,7 +20,7 @@ export const api = {
   'redisAddress.shortExample': 'Write redis://host:6379, or rediss://host:6380 for TLS.',
   'capacity.running': 'A capacity search is already running.',
   'capacity.hasScenarios': '"{name}" has several scenarios, but a capacity search changes a single load.',
-  'capacity.oneScenario': 'Search with a task that has only the load of one of them.',
+  'capacity.oneScenario': 'Create a task with only one of the scenarios, and search with that.',
   'capacity.stopFirst': 'Stop it first, or wait until it ends.',
   'capacity.notRunning': 'There is no running search {id}.',
   'node.unknown': 'There is no node {id}.',

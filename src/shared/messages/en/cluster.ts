@@ -44,7 +44,7 @@ export const cluster = {
   'value.oneRun': 'a run',
   'value.runs': '{count} runs',
   'run.storeFailed': 'The run "{name}" continues, but it is not stored: {reason}',
-  'run.storeBack': 'The run "{name}" is stored again, without a gap.',
+  'run.storeBack': 'The run "{name}" is being stored again. No results are missing.',
   'node.notReady': 'The node was not ready in time.',
   'node.namedNotReady': '{names} did not get ready in time.',
   'node.drained': 'The node is drained.',
@@ -74,14 +74,14 @@ export const cluster = {
   'run.errorLimitUnknown':
     'The master {name} has an older version, which cannot apply --stop-at-errors to a single run. Upgrade it, or use --threshold "errors<50%" --abort-on-fail instead.',
   'run.notOfCluster': 'This history belongs to a cluster, so a run from elsewhere cannot be added to it.',
-  'run.importAlone': 'Open the file in a Stampede that is not connected to a cluster.',
+  'run.importAlone': 'Open the file on a machine that is not connected to a cluster.',
   'cluster.fixed': 'This process stays in the cluster with which it was started.',
   'cluster.restart': 'Restart it to change the cluster.',
   'run.orphaned': 'A run was interrupted because its process exited. Its results up to that point are stored.',
   'run.orphanedMany':
     '{count} runs were interrupted because their process exited. Their results up to that point are stored.',
   'cluster.joined': 'Joined the cluster at {label}.',
-  'cluster.worksAlone': '{problem} Until then this machine works alone.',
+  'cluster.worksAlone': '{problem} Until this is fixed, this machine works alone.',
   'cluster.setOutside': 'The cluster of this process was set when it was started.',
   'cluster.startWithout':
     'Start it without --redis and STAMPEDE_REDIS_URL, and remove redis from its configuration file.',
@@ -94,7 +94,8 @@ export const cluster = {
   'node.waitForFormer': 'Waiting until the previous process of this node has ended, 12 s at most.',
   'sentinel.masterDown': 'The master {name} cannot be reached from this sentinel.',
   'sentinel.masterStuck': 'The master {name} renews its lease, but makes no progress.',
-  'notice.cutOff': '{address} does not respond. Workers that cannot reach it either stop sending in {time}.',
+  'notice.cutOff':
+    '{address} does not respond. If the workers cannot reach it either, they will stop sending in {time}.',
   'notice.masterLost': 'The master does not respond. The load continues while a new master is elected.',
   'notice.namedMasterLost': 'The master {name} does not respond. The load continues while a new master is elected.',
   'notice.recovered': 'The cluster works again. Its master is {name}.',

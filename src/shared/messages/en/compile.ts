@@ -8,7 +8,7 @@ export const compile = {
   'compile.checkImport': 'Check the import.',
   'compile.dynamicImport': 'import() cannot be used in a script.',
   'compile.importAtTop': "Import the module at the top of the file: import … from '…'.",
-  'compile.tooComplex': '{file} is too large to find out where it waits for responses.',
+  'compile.tooComplex': '{file} is too large to analyse: Stampede cannot find the calls that wait for a response.',
   'compile.useOriginals':
     'Run the original files instead of a bundle. Do not pass functions that send requests to libraries; pass their results.',
   'compile.cannotWait': '{call} has to wait, which is not possible in {place}.',
@@ -22,7 +22,7 @@ export const compile = {
   'place.superclass': 'the constructor of a superclass',
   'hint.returnArray': 'Write a normal function that returns an array.',
   'hint.writeMethod': 'Write a method instead, for example setUser(name).',
-  'hint.callBefore': 'Call it before, and use its result here.',
+  'hint.callBefore': 'Call it beforehand, and use its result here.',
   'hint.callBeforeCallback': 'Call it beforehand, for example in a loop, and use the results in the callback.',
   'hint.setInBody': 'Set the value in the body of the function.',
   'hint.setInConstructor': 'Set the field in the constructor.',

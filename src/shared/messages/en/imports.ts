@@ -177,7 +177,7 @@ export const imports = {
   'imports.skipped.k6-script': 'Run this k6 script by itself: stampede run {path}',
   'imports.skipped.plan-beside':
     'This JMeter plan cannot be read from here; use stampede import or stampede run where the file is.',
-  'imports.skipped.whole-run': 'It is checked over the whole run, not over a part of it.',
+  'imports.skipped.whole-run': 'It is checked for the whole run, not for a time window.',
   'imports.skipped.later-value': 'Its value is only known after a later request.',
   'imports.skipped.extraction': 'This value cannot be extracted; add it to the step.',
   'imports.skipped.check': 'This condition cannot be checked, or only in part.',

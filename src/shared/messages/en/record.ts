@@ -10,7 +10,7 @@ export const record = {
   'record.nameBrowser': 'Install one, or write its path: --browser PATH.',
   'record.installBrowser': 'Install one, or save the visit as a HAR file in another browser.',
   'record.noDisplay': 'This process has no display on which it can open a browser.',
-  'record.otherMachine': 'The browser would open on another machine than yours.',
+  'record.otherMachine': 'The browser would open on the machine that serves this console, not on yours.',
   'record.useOwnMachine': 'Run "stampede record" on your own machine, or save the visit as a HAR file.',
   'record.browserFailed': 'The browser {path} did not start.',
   'record.siteFailed': 'The browser cannot open {url} ({reason}).',

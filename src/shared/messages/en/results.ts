@@ -38,7 +38,7 @@ export const results = {
   'verdict.timeouts': '{sentence} Timeouts ({n}) are not part of the response times.',
   'verdict.remark': '{sentence} {remark}',
   'remark.unmeasured': 'Nothing was measured for {n} thresholds, such as {expression}.',
-  'remark.unmeasured.one': 'Nothing was measured for {expression}.',
+  'remark.unmeasured.one': 'Nothing was measured for the threshold {expression}.',
   'remark.errors': 'However, the error rate was {errors}. To fail such a run, add a threshold such as errors<1%.',
   'remark.continued':
     'Failed steps with onFailure: continue ({n}) do not count as errors. To fail the run, add the threshold “{threshold}” to their task or scenario.',

@@ -46,7 +46,10 @@ test('reports a lost master, an unreachable Redis and each recovery once', () =>
   ).toEqual([
     ['warn', 'The master w1 does not respond. The load continues while a new master is elected.'],
     ['info', 'The cluster works again. Its master is w1.'],
-    ['warn', 'redis://10.0.0.5:6379 does not respond. Workers that cannot reach it either stop sending in 00:08.'],
+    [
+      'warn',
+      'redis://10.0.0.5:6379 does not respond. If the workers cannot reach it either, they will stop sending in 00:08.',
+    ],
     ['info', 'The cluster works again. Its master is w1.'],
   ])
 })

@@ -12,7 +12,7 @@ import TextField from '../fields/TextField.vue'
 import ListField from './ListField.vue'
 import PemField from './PemField.vue'
 
-/** Protocol version, timeout, connections, proxy and TLS. `url`: that of the request, which decides what applies. */
+/** Settings for protocol version, timeout, connections, proxy and TLS. The request's `url` decides which are shown. */
 const props = defineProps<{ transport: TransportSpec; url: string }>()
 const { t } = useText()
 const isHttp = computed(() => protocolOf(props.url) === 'http')
