@@ -26,6 +26,7 @@ const node = connectToParent<ProcessReport | ScriptReport, ProcessCommand | Scri
 let run: EngineRun | null = null
 /** Difference between the monotonic clocks of this process and the node, ms. */
 let clockDifference = 0
+let siblingsPercent = 0
 /** Removes the secrets of the script from its errors. */
 let scrub: Scrub = (text) => text
 
@@ -38,7 +39,11 @@ async function prepare(plan: EnginePlan, given: ProcessInput): Promise<void> {
     heapMb: given.heapMb,
     youngMb: YOUNG_GENERATION_MB,
   })
-  const engine = createThreadEngine(supply, async () => given.allowedHosts)
+  const engine = createThreadEngine(
+    supply,
+    async () => given.allowedHosts,
+    () => siblingsPercent,
+  )
   limitMemory(given.memoryMb)
   run = await engine.prepare(plan, (note) => node.send({ type: 'note', note }))
   node.send({ type: 'ready', lane: run.lane, threads: run.threads })
@@ -89,6 +94,8 @@ function execute(command: Exclude<ProcessCommand, { type: 'plan' }>): void {
       return run?.setShare(command.share, command.fromMs, command.progress)
     case 'stop':
       return run?.stop(command.atMs, command.graceMs)
+    case 'siblings':
+      siblingsPercent = command.cpuPercent
   }
 }
 

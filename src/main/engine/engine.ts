@@ -47,20 +47,26 @@ export function createEngine(
   allowedHosts: (runId: string) => Promise<readonly string[]> = async () => [],
 ): Engine {
   const inThreads = createThreadEngine(supply, allowedHosts)
+  let inProcesses: Engine | undefined
   return {
     async prepare(plan, onNote, signal) {
       if (plan.spec.script === undefined) return inThreads.prepare(plan, onNote)
       supply.close()
       const { createProcessEngine } = await import('./process-engine.ts')
-      return createProcessEngine(entries, allowedHosts).prepare(plan, onNote, signal)
+      inProcesses ??= createProcessEngine(entries, allowedHosts)
+      return inProcesses.prepare(plan, onNote, signal)
     },
   }
 }
 
-/** Executes every run in threads of this process. See {@link createEngine}. */
+/**
+ * Executes every run in threads of this process. See {@link createEngine}.
+ * @param siblingsPercent see {@link otherProgramsMeter}.
+ */
 export function createThreadEngine(
   supply: ThreadSupply,
   allowedHosts: (runId: string) => Promise<readonly string[]>,
+  siblingsPercent?: () => number,
 ): Engine {
   return {
     async prepare(plan, onNote) {
@@ -78,6 +84,7 @@ export function createThreadEngine(
         },
         tokens,
         supply,
+        otherProgramsMeter(siblingsPercent),
       )
       run.onLog = (text) => onNote?.(problem(spec.script?.file ?? '', text))
       await run.ready()
@@ -161,7 +168,14 @@ class ThreadedRun implements EngineRun {
   #hasBegun = false
   #over = false
 
-  constructor(plan: EnginePlan, lanes: Lanes, given: SharedPlan, tokens: TokenRenewer | null, supply: ThreadSupply) {
+  constructor(
+    plan: EnginePlan,
+    lanes: Lanes,
+    given: SharedPlan,
+    tokens: TokenRenewer | null,
+    supply: ThreadSupply,
+    othersCpu: () => number | null,
+  ) {
     this.#plan = plan
     this.#script = given.script
     this.#tokens = tokens
@@ -169,7 +183,7 @@ class ThreadedRun implements EngineRun {
     this.#stepLanes = lanes.steps
     this.threads = threadsFor(plan)
     this.#shares = subdivide(plan.share, this.threads)
-    this.#merger = new ThreadMerger(plan.runId, this.threads, processCpuMeter(), otherProgramsMeter())
+    this.#merger = new ThreadMerger(plan.runId, this.threads, processCpuMeter(), othersCpu)
     this.#readiness = Array.from({ length: this.threads }, () => Promise.withResolvers<void>())
     this.#workers = threadPlans(plan, this.threads, this.lane.lane, this.#shares).map((part, index) =>
       this.#start(supply, { ...part, ...given, token: tokens?.text ?? '' }, index),

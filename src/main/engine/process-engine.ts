@@ -1,3 +1,4 @@
+import { steadyNow } from '../../shared/clock.ts'
 import type { Share } from '../../shared/cluster/cluster.ts'
 import { AppError } from '../../shared/errors.ts'
 import type { Problem } from '../../shared/errors.ts'
@@ -28,12 +29,13 @@ export function createProcessEngine(
   entries: EngineEntries,
   allowedHosts: (runId: string) => Promise<readonly string[]>,
 ): Engine {
+  const running = new Set<ProcessRun>()
   return {
     async prepare(plan, onNote = () => undefined, signal) {
       const hosts = await allowedHosts(plan.runId)
       signal?.throwIfAborted()
       const process = restrictedProcess<ProcessCommand, ProcessReport>({ entry: entries.process, threads: true })
-      const run = new ProcessRun(process, onNote)
+      const run = new ProcessRun(process, onNote, running)
       // The process cannot read the limits of its container.
       const threads = threadsFor(plan)
       const memoryMb = Math.round((memoryLimit() * MEMORY_SHARE) / 2 ** 20)
@@ -66,10 +68,20 @@ class ProcessRun implements EngineRun {
   readonly #process: RestrictedProcess<ProcessCommand, ProcessReport>
   readonly #readiness = Promise.withResolvers<void>()
   readonly #stream = new SampleStream()
+  /** All runs of this node that have begun and not ended. */
+  readonly #running: Set<ProcessRun>
+  #startAt = Infinity
+  /** From the latest sample, % of one core. */
+  #cpuPercent: number | null = null
   #prepared = false
   #over = false
 
-  constructor(process: RestrictedProcess<ProcessCommand, ProcessReport>, onNote: (note: Problem) => void) {
+  constructor(
+    process: RestrictedProcess<ProcessCommand, ProcessReport>,
+    onNote: (note: Problem) => void,
+    running: Set<ProcessRun>,
+  ) {
+    this.#running = running
     this.#process = process
     this.ready = this.#readiness.promise
     process.onMessage((report) => (report.type === 'note' ? onNote(report.note) : this.#receive(report)))
@@ -80,6 +92,9 @@ class ProcessRun implements EngineRun {
 
   begin(startAt: number, fromMs?: number): void {
     this.#process.send({ type: 'begin', startAt, fromMs })
+    this.#startAt = startAt + (fromMs ?? 0)
+    if (!this.#over) this.#running.add(this)
+    for (const run of this.#running) run.#reportSiblings()
   }
 
   extendLease(untilMs: number): void {
@@ -118,11 +133,23 @@ class ProcessRun implements EngineRun {
         return this.#readiness.resolve()
       case 'sample':
         this.#stream.push(report.sample)
-        if (report.sample.last) this.#end()
-        return
+        this.#cpuPercent = report.sample.vitals.processCpuPercent
+        return report.sample.last ? this.#end() : this.#reportSiblings()
       case 'failed':
         return this.#fail(AppError.from(report.error))
     }
+  }
+
+  /**
+   * Sends the process the CPU use that is expected of its siblings in its next second. Each scenario has its own
+   * process, and would otherwise count the others as "other programs". A sibling without a sample is assumed to be busy.
+   */
+  #reportSiblings(): void {
+    const secondEnd = Math.max(steadyNow(), this.#startAt) + 1000
+    const cpuPercent = [...this.#running]
+      .filter((run) => run !== this && run.#startAt < secondEnd)
+      .reduce((sum, run) => sum + (run.#cpuPercent ?? 100 * run.threads), 0)
+    this.#process.send({ type: 'siblings', cpuPercent })
   }
 
   #fail(error: AppError): void {
@@ -134,6 +161,7 @@ class ProcessRun implements EngineRun {
 
   #end(): void {
     this.#over = true
+    this.#running.delete(this)
     this.#process.kill()
   }
 }

@@ -21,6 +21,8 @@ export type ProcessCommand =
   | { type: 'profile'; profile: LoadProfile }
   | { type: 'share'; share: Share; fromMs: number; progress: UserProgress[] }
   | { type: 'stop'; atMs: number; graceMs: number }
+  /** CPU use of the node's other script processes, % of one core. */
+  | { type: 'siblings'; cpuPercent: number }
 
 export interface ProcessInput {
   /** URLs of the scripts of the threads. */

@@ -64,13 +64,17 @@ export function processCpuMeter(): () => number {
 /**
  * Creates a meter that returns how much CPU other programs have used since its last call, % of the whole machine; null
  * where the system does not report it.
+ * @param siblingsPercent CPU use of the node's other script processes, % of one core. They are not other programs.
  */
-export function otherProgramsMeter(machineTimes = processorTimes): () => number | null {
+export function otherProgramsMeter(
+  siblingsPercent = (): number => 0,
+  machineTimes = processorTimes,
+): () => number | null {
   return meterOf(
     () => ({ ...machineTimes(), own: ownMs() }),
-    (from, to) => {
+    (from, to, windowMs) => {
       const total = to.total - from.total
-      const others = to.busy - from.busy - (to.own - from.own)
+      const others = to.busy - from.busy - (to.own - from.own) - (siblingsPercent() / 100) * windowMs
       return total > 0 ? Math.max(0, (100 * others) / total) : null
     },
   )

@@ -23,10 +23,23 @@ test('other programs are not blamed for a stall, whose seconds are all reported 
   const clock = { ms: 0, ownMs: 0, busy: 0, total: 0 }
   vi.spyOn(performance, 'now').mockImplementation(() => clock.ms)
   vi.spyOn(process, 'cpuUsage').mockImplementation(() => ({ user: clock.ownMs * 1000, system: 0 }))
-  const othersPercent = otherProgramsMeter(() => clock)
+  const othersPercent = otherProgramsMeter(undefined, () => clock)
   Object.assign(clock, { ms: 5000, ownMs: 5000, busy: 5000, total: 10_000 })
   expect(othersPercent()).toBe(0)
   // The system counts the times of the machine in steps of 10 ms.
   Object.assign(clock, { ms: 5002, ownMs: 5002, busy: 5010, total: 10_010 })
   expect(othersPercent()).toBeLessThan(1)
+})
+
+test('the other processes of the same node are not other programs', () => {
+  const clock = { ms: 0, ownMs: 0, busy: 0, total: 0 }
+  vi.spyOn(performance, 'now').mockImplementation(() => clock.ms)
+  vi.spyOn(process, 'cpuUsage').mockImplementation(() => ({ user: clock.ownMs * 1000, system: 0 }))
+  const othersPercent = otherProgramsMeter(
+    () => 130,
+    () => clock,
+  )
+  // Two busy cores: 50 % of a core for this process, 130 % for its siblings, and 20 % for other programs.
+  Object.assign(clock, { ms: 1000, ownMs: 500, busy: 2000, total: 2000 })
+  expect(othersPercent()).toBe(10)
 })
