@@ -3,6 +3,7 @@ import { msg } from '../../shared/messages/en/script.ts'
 import { didYouMean } from '../../shared/suggest.ts'
 import { scenarioName, type ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
+import { scrubberOfScript } from '../engine/request/scrubber.ts'
 import { ImportNotes } from '../imports/common/notes.ts'
 import {
   isSet,
@@ -37,7 +38,8 @@ const WITHOUT_EFFECT = [
 /** Throws AppError `bad-input` with the places of wrong options. */
 export function checkOptions({ script, options, metrics }: ReadScript): void {
   const problems = optionProblems(options, lineFinder(script.file, script.modules[script.file] ?? ''), metrics)
-  if (problems.length > 0) throw new AppError('bad-input', msg('script.optionsWrong'), { problems })
+  if (problems.length > 0)
+    throw new AppError('bad-input', msg('script.optionsWrong'), { problems }).mapMessages(scrubberOfScript(script))
 }
 
 export interface ScriptChoice {

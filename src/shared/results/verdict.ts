@@ -258,7 +258,7 @@ function isFailed({ thresholds, errorLimit, isScript = false }: Evidence): boole
 }
 
 /** Explains why there was no response. Null if there was at least one. */
-function noResponse({ totals, responses, errors, endedInWarmup }: Evidence): Message | null {
+function noResponse({ totals, responses, errors, endedInWarmup, isScript }: Evidence): Message | null {
   if (responses > 0) return null
   // Dropped iterations could not get a response.
   const n = totals.started > 0 ? totals.started : totals.planned
@@ -268,10 +268,11 @@ function noResponse({ totals, responses, errors, endedInWarmup }: Evidence): Mes
   }
   if (n === 0) return msg('verdict.nothing-sent')
   const error = errors.find((one) => !isRemainder(one)) ?? errors[0]
-  if (error === undefined) return msg('verdict.no-response.silent', { n: count(n) })
+  // An iteration of a script can send any number of requests.
+  const key = isScript === true ? 'verdict.no-response.script' : 'verdict.no-response'
+  if (error === undefined) return msg(`${key}.silent`, { n: count(n) })
   const isUnreachable = ['refused', 'dns', 'connect-timeout'].includes(error.kind)
-  const figures = { n: count(n), message: textOf(error, 'message') }
-  return msg(isUnreachable ? 'verdict.no-response' : 'verdict.no-response.reason', figures)
+  return msg(isUnreachable ? key : `${key}.reason`, { n: count(n), message: textOf(error, 'message') })
 }
 
 /**

@@ -186,6 +186,31 @@ describe('stampede run script.js', () => {
     expect(summary).toMatchObject({ verdict: 'passed', reason: `All 2 thresholds are met.${remark}` })
   })
 
+  test.each([
+    ['the init code', 'logIn()'],
+    ['setup()', 'export const setup = async () => { logIn() }'],
+  ])('sends no load if %s does not await a function that throws', async (_, text) => {
+    const { code, stdout, stderr } = await run(`const logIn = async () => { throw new Error('no account') }
+      ${text}
+      export default () => {}`)
+    expect(stderr).toContain('a.js:1: no account')
+    expect({ code, stdout }).toEqual({ code: 107, stdout: '' })
+  })
+
+  test('does not count iterations as requests if no response arrives', async () => {
+    const script = `import http from 'k6/http'
+      export default () => { for (let i = 0; i < 3; i++) http.get('TARGET/') }`
+    const { stdout } = await run(script, ['--json'])
+    expect(JSON.parse(stdout).reason).toMatch(/^The script got no usable response: /)
+  })
+
+  test('masks a secret in a wrong option', async () => {
+    const script = 'export const options = { duration: __ENV.API_KEY }\nexport default () => {}'
+    const { stderr } = await run(script, [], { API_KEY: 'k3y-of-the-shop' })
+    expect(stderr).toContain('a.js:1: duration cannot be')
+    expect(stderr).not.toContain('k3y-of-the-shop')
+  })
+
   test('masks a value of k6/secrets that the init code logs or throws', async () => {
     const script = `import secrets from 'k6/secrets'
       const door = await secrets.get('DOOR')

@@ -86,9 +86,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
   const load = async (id: number, host: ScriptHost): Promise<[User, ModuleExports]> => {
     const user = new User(id, host, shared)
     try {
-      const exports = await prepared.start(user)
-      if (user.aborted !== null) throw user.aborted
-      user.isStarted = true
+      const exports = await user.initialize(() => prepared.start(user))
       updateOptions(exports.options, input.options)
       return [user, exports]
     } catch (error) {

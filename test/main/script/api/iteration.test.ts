@@ -75,6 +75,31 @@ describe('an iteration', () => {
   })
 })
 
+describe('the init code', () => {
+  test('ends only when its timers and async functions have ended', async () => {
+    const program = await programOf(`let key = 'missing'
+      const load = async () => {
+        for (let i = 0; i < 20; i++) await null
+        await new Promise((resolve) => setTimeout(resolve, 5))
+        key = 'loaded'
+      }
+      load()
+      exports.default = () => console.log(key)`)
+    const host = new ScriptedHost()
+    const user = await program.createUser(1, host)
+    await user.iterate({ ofUser: 0, ofRun: 0 })
+    expect(host.events).toEqual(['info: loaded'])
+  })
+
+  test('fails if one of its timers throws', async () => {
+    const program = await programOf(`setInterval(() => {\n fail('no key') }, 1); exports.default = () => {}`)
+    await expect(program.createUser(1, new ScriptedHost())).rejects.toMatchObject({
+      code: 'script-failed',
+      problems: [{ path: 'tests/shop.js:2', message: 'no key' }],
+    })
+  })
+})
+
 test('errors of async functions that nobody waited for are logged with their line', async () => {
   const { value, host } = await execute(`const f = async () => {\n fail('lost') }
     return f().catch((error) => error)`)
@@ -89,14 +114,15 @@ describe('timers', () => {
   afterEach(() => void vi.useRealTimers())
 
   test('prolong the iteration until they have ended', async () => {
-    const done = execute(`let n = 0
+    const program = await programOf(`exports.default = async () => { let n = 0
       const id = setInterval((step) => { n += step; console.log(n); if (n === 6) clearInterval(id) }, 100, 2)
       const cleared = setTimeout(() => console.log('never'), 10)
       clearTimeout(cleared)
-      setTimeout(async () => { await http.get(${URL}) }, 250)`)
+      setTimeout(async () => { await http.get(${URL}) }, 250) }`)
+    const host = new ScriptedHost()
+    const done = (await program.createUser(1, host)).iterate({ ofUser: 0, ofRun: 0 })
     await vi.advanceTimersByTimeAsync(1000)
-    const { host, end } = await done
-    expect(end.error).toBeNull()
+    expect((await done).error).toBeNull()
     expect(host.events).toEqual(['info: 2', 'info: 4', 'GET http://a.test/', 'info: 6'])
   })
 

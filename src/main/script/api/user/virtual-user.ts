@@ -61,6 +61,8 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   #queue: (() => void)[] | null = null
   #onDone: (() => void) | null = null
   #finish: ((end: CallEnd) => void) | null = null
+  /** Set while the init code is executed. */
+  #failInit: ((error: unknown) => void) | null = null
 
   constructor(id: number, host: ScriptHost, shared: SharedState) {
     this.id = id
@@ -83,6 +85,11 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
 
   get isWaitingForNothing(): boolean {
     return this.#finish !== null && this.#pending === 0
+  }
+
+  /** User 0 reads the script and executes `setup()` and `teardown()`. No other user runs at the same time. */
+  get runsAlone(): boolean {
+    return this.id === 0
   }
 
   /** The iteration was ended: code that is still left must not be executed. */
@@ -112,6 +119,24 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     return this.shared.globalsOf(this, file)
   }
 
+  /** Executes the init code. As in k6, it lasts until its timers and the functions that it did not await have ended. */
+  async initialize<T>(execute: () => T | Promise<T>): Promise<T> {
+    const complete = async (): Promise<T> => {
+      const result = await execute()
+      await nextTurn()
+      await this.#untilDone()
+      if (this.aborted !== null) throw this.aborted
+      return result
+    }
+    try {
+      return await Promise.race([new Promise<never>((_, reject) => (this.#failInit = reject)), complete()])
+    } finally {
+      this.#failInit = null
+      this.isStarted = true
+      this.#endCallbacks()
+    }
+  }
+
   iterate({ ofUser, ofRun }: IterationNumbers): Promise<IterationEnd> {
     this.iteration = ofUser
     this.iterationOfRun = ofRun
@@ -137,7 +162,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
       const returned = execute(argument)
       value = returned instanceof Promise ? await returned : returned
       // The function may have called an async function without awaiting it.
-      if (!(returned instanceof Promise)) await nextTurn()
+      if (!(returned instanceof Promise) || this.runsAlone) await nextTurn()
     } catch (thrown) {
       error = this.describe(thrown)
       this.#endCallbacks()
@@ -171,8 +196,9 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     finish(end)
   }
 
-  /** A callback of a timer or WebSocket threw an error. This ends the iteration. */
+  /** A callback of a timer or WebSocket threw an error. This ends the iteration or the init code. */
   fail(error: unknown): void {
+    this.#failInit?.(error)
     this.#callbackError ??= this.describe(error)
     this.#endCallbacks()
   }

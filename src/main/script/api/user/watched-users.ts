@@ -8,6 +8,8 @@ export interface WatchedUser {
   readonly isWaitingForNothing: boolean
   /** `isWaitingForNothing` was true at the last check, and the user has done nothing since. */
   isIdle: boolean
+  readonly runsAlone: boolean
+  fail(error: unknown): void
   endIteration(): void
 }
 
@@ -44,11 +46,16 @@ export function endIdleIterations(): void {
 }
 
 /**
- * Logs an error of an async function that the script did not await; its iteration is unknown. Errors that do not come
- * from the script are rethrown.
+ * Handles an error of an async function that the script did not await. Before and after the load, it makes the script
+ * fail. During the load it is only logged, because its user is unknown. Errors that do not come from the script are
+ * rethrown.
  */
 export function reportRejection(reason: unknown): void {
   if (latestUser === null || !isFromScript(reason, latestUser.shared.files)) throw reason
+  if (latestUser.runsAlone && users.has(latestUser)) {
+    latestUser.fail(reason)
+    return latestUser.endIteration()
+  }
   const { place, message } = describeError(reason, latestUser.shared.files)
   latestUser.host.log('error', `${place}: ${message} (in an async function that was called without await)`)
 }
