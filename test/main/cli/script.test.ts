@@ -117,6 +117,20 @@ describe('stampede run script.js', () => {
       export const run = () => { exec.test.fail('x'); sleep(60) }`,
       110,
     ],
+    [
+      'setup() catches the error of a promise after a pause',
+      "export const setup = async () => { const p = Promise.reject('x'); sleep(0.05); await p.catch(() => {}) }",
+      0,
+    ],
+    [
+      'promises that are not awaited fail outside of the code of the script',
+      `export const run = () => {
+        http.asyncRequest('GET', 'TARGET/', null, { throw: true })
+        Promise.resolve('{').then(JSON.parse)
+        Promise.any([Promise.reject(1)])
+      }`,
+      0,
+    ],
     ['an iteration throws', "export const run = () => { throw new Error('x') }", 0],
     ['no server responds', "export const run = () => http.get('TARGET/')", 0],
     [

@@ -12,6 +12,7 @@ import {
   UNAVAILABLE,
   type GrpcStatus,
 } from './grpc-status.ts'
+import { inBackground } from './in-background.ts'
 
 type Fields = [name: string, value: string][]
 
@@ -56,7 +57,7 @@ export class EngineCall implements GrpcCall {
     this.#reader = new MessageReader(request.maxReceiveBytes)
     const { timeoutMs } = request
     this.#timer = timeoutMs === Infinity ? null : setTimeout(() => this.#expire(), timeoutMs)
-    void this.#open()
+    inBackground(this.#open())
   }
 
   send(message: Buffer): void {
@@ -134,7 +135,7 @@ export class EngineCall implements GrpcCall {
     // The server has not processed the call, for example because it is closing the connection.
     if (reset === REFUSED_STREAM && this.#sent !== null && !this.#wasRefused) {
       this.#wasRefused = true
-      return void this.#open()
+      return inBackground(this.#open())
     }
     // A response without content has its status in the head.
     const isHeadOnly = this.#trailers.length === 0 && statusIn(this.#headers) !== null

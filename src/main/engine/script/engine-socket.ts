@@ -7,6 +7,7 @@ import { binary } from '../request/variable-places.ts'
 import { LaneFailure, timeoutsOf } from '../transport/common/failure.ts'
 import { isCloseCode } from '../transport/websocket/websocket-frames.ts'
 import { MAX_BODY_BYTES } from './script-targets.ts'
+import { inBackground } from './in-background.ts'
 
 /** How long to wait for the server's part of the closing handshake. */
 const CLOSING_MS = 1000
@@ -102,10 +103,12 @@ export class EngineSocket implements ScriptSocket {
           resolve({ ...replyOf(head), socket: this })
         })
         .once('unexpected-response', (_, response) => {
-          void textOf(response).then((body) => {
-            resolve({ ...replyOf(response), body })
-            this.#connection.destroy()
-          })
+          inBackground(
+            textOf(response).then((body) => {
+              resolve({ ...replyOf(response), body })
+              this.#connection.destroy()
+            }),
+          )
         })
         .on('error', (error: NodeJS.ErrnoException) => {
           // Once the WebSocket is open, an error is followed by the `close` event, which reports it.

@@ -27,6 +27,7 @@ import type { ScriptSockets } from './script-sockets.ts'
 import { never, ScriptUser } from './script-user.ts'
 import type { ScriptServices } from './script-user.ts'
 import { ThresholdMetrics } from './threshold-metrics.ts'
+import { inBackground } from './in-background.ts'
 
 export interface ScriptLaneParts extends Pick<
   ScriptRequestsParts<ScriptUser>,
@@ -126,7 +127,7 @@ export class ScriptLane implements Lane {
     this.#active.add(user)
     this.#recorder.began(user, n, dueAt, this.#timers.now())
     if (user.program !== null) this.#iterate(user, user.program)
-    else void this.#beginNew(user)
+    else inBackground(this.#beginNew(user))
     return true
   }
 
@@ -190,7 +191,7 @@ export class ScriptLane implements Lane {
   }
 
   #iterate(user: ScriptUser, program: VirtualUser): void {
-    void program.iterate({ ofUser: user.iterations - 1, ofRun: user.n - 1 }).then(user.whenEnded)
+    inBackground(program.iterate({ ofUser: user.iterations - 1, ofRun: user.n - 1 }).then(user.whenEnded))
   }
 
   #ended(user: ScriptUser, end: IterationEnd): void {
@@ -203,7 +204,7 @@ export class ScriptLane implements Lane {
     if (user.iterations === this.#parts.iterationsPerUser) {
       this.#finished++
       this.#retire(user)
-    } else if (restMs > 0) void this.#wait(user, restMs)
+    } else if (restMs > 0) inBackground(this.#wait(user, restMs))
     else this.#makeFree(user)
     if (end.abort !== undefined) this.cancel(now)
     this.#recorder.idle(now)

@@ -12,6 +12,7 @@ import { closeSurplus } from '../transport/common/surplus-lanes.ts'
 import { loadLane } from '../transport/load-lane.ts'
 import type { RequestTarget } from './request-text.ts'
 import type { Origin, ResponseHead } from './script-reply.ts'
+import { inBackground } from './in-background.ts'
 
 /** A server to which the script sends requests with similar timeouts. */
 export interface ScriptTarget extends RequestTarget, Origin {
@@ -124,7 +125,7 @@ export class ScriptTargets {
       waiting: [],
     }
     targets.set(timeoutMs, target)
-    void this.#open(target)
+    inBackground(this.#open(target))
     return target
   }
 

@@ -105,8 +105,6 @@ test('errors of async functions that nobody waited for are logged with their lin
     return f().catch((error) => error)`)
   reportRejection(value)
   expect(host.events).toEqual(['error: tests/shop.js:2: lost (in an async function that was called without await)'])
-  const own = new Error('of the program')
-  expect(() => reportRejection(own)).toThrow(own)
 })
 
 describe('timers', () => {
@@ -124,6 +122,21 @@ describe('timers', () => {
     await vi.advanceTimersByTimeAsync(1000)
     expect((await done).error).toBeNull()
     expect(host.events).toEqual(['info: 2', 'info: 4', 'GET http://a.test/', 'info: 6'])
+  })
+
+  test('do not interrupt a pause, and can still be cleared after it', async () => {
+    const program = await programOf(`exports.default = async () => {
+      const watchdog = setTimeout(() => fail('too slow'), 10)
+      setTimeout(() => console.log('timer'), 20)
+      await sleep(1)
+      console.log('after the pause')
+      clearTimeout(watchdog) }`)
+    const host = new ScriptedHost()
+    host.pause = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
+    const done = (await program.createUser(1, host)).iterate({ ofUser: 0, ofRun: 0 })
+    await vi.advanceTimersByTimeAsync(1000)
+    expect((await done).error).toBeNull()
+    expect(host.events).toEqual(['info: after the pause', 'info: timer'])
   })
 
   test('stop when the iteration fails', async () => {

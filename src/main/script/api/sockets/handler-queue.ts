@@ -42,7 +42,7 @@ export class HandlerQueue {
       // No code of the script is executed after the end of its iteration.
       if (this.#user.isOver) await new Promise(() => {})
       if (this.#handlers.length > 0 && this.#user.isBlocked) {
-        await untilFree(this.#user)
+        await this.#user.untilFree()
         continue
       }
       const handler = this.#handlers.shift()
@@ -52,15 +52,6 @@ export class HandlerQueue {
       } else if (this.#isClosed) return
       else await new Promise<void>((resolve) => (this.#wake = resolve))
     }
-  }
-}
-
-/** Waits until the user has no blocking call in progress, and the script does not start another one right away. */
-async function untilFree(user: User): Promise<void> {
-  // An empty blocking call queues behind the current one, and so waits for its end.
-  while (user.isBlocked) {
-    await user.block(async () => {})
-    await nextTurn()
   }
 }
 

@@ -21,11 +21,6 @@ export function describeError(error: unknown, files: readonly string[]): ScriptE
   return { place, message: error.name === 'Error' ? error.message : `${error.name}: ${error.message}` }
 }
 
-/** False for errors of the program itself. These always have a stack trace; what a script throws need not have one. */
-export function isFromScript(error: unknown, files: readonly string[]): boolean {
-  return !(error instanceof Error) || placeOf(error, files) !== null
-}
-
 /** The innermost line of the script in a stack trace. */
 function placeOf(error: unknown, files: readonly string[]): string | null {
   const stack = error instanceof Error ? (error.stack ?? '') : ''

@@ -1,5 +1,7 @@
 /** The user whose iteration lasts until all timers have ended. */
 interface TimerUser {
+  readonly isBlocked: boolean
+  untilFree(): Promise<void>
   hold(): void
   release(): void
   /** A callback threw an error. Ends all timers. */
@@ -21,6 +23,9 @@ export class Timers {
     const id = ++this.#lastId
     const ms = Number(delayMs) || 0
     const execute = async (): Promise<void> => {
+      // As in k6, a timer does not interrupt a request or `sleep()`. The script may clear the timer in the meantime.
+      if (this.#user.isBlocked) await this.#user.untilFree()
+      if (!this.#handles.has(id)) return
       try {
         await (callback as (...args: unknown[]) => unknown)(...args)
       } catch (error) {

@@ -267,6 +267,15 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     this.release()
   }
 
+  /** Waits until no blocking call is in progress, and the script does not start another one right away. */
+  async untilFree(): Promise<void> {
+    // An empty blocking call queues behind the current one, and so waits for its end.
+    while (this.#isBlocked) {
+      await this.block(async () => {})
+      await nextTurn()
+    }
+  }
+
   async waitFor<T>(promise: Promise<T>): Promise<T> {
     this.hold()
     try {

@@ -1,5 +1,5 @@
 import type { ScriptHost } from '../../host.ts'
-import { describeError, isFromScript } from './script-error.ts'
+import { describeError } from './script-error.ts'
 
 export interface WatchedUser {
   readonly host: ScriptHost
@@ -9,11 +9,15 @@ export interface WatchedUser {
   /** `isWaitingForNothing` was true at the last check, and the user has done nothing since. */
   isIdle: boolean
   readonly runsAlone: boolean
+  untilFree(): Promise<void>
+  waitFor<T>(promise: Promise<T>): Promise<T>
   fail(error: unknown): void
   endIteration(): void
 }
 
 const users = new Set<WatchedUser>()
+/** Promises that the script has handled after they were reported as unhandled. */
+const handledLater = new WeakSet<Promise<unknown>>()
 const IDLE_MS = 1000
 let latestUser: WatchedUser | null = null
 
@@ -22,6 +26,7 @@ export function watchUser(user: WatchedUser): void {
   if (latestUser === null) {
     setInterval(endIdleIterations, IDLE_MS).unref()
     process.on('unhandledRejection', reportRejection)
+    process.on('rejectionHandled', (promise) => handledLater.add(promise))
   }
   latestUser = user
   users.add(user)
@@ -47,15 +52,22 @@ export function endIdleIterations(): void {
 
 /**
  * Handles an error of an async function that the script did not await. Before and after the load, it makes the script
- * fail. During the load it is only logged, because its user is unknown. Errors that do not come from the script are
- * rethrown.
+ * fail. During the load it is only logged, because its user is unknown.
+ *
+ * Every unhandled rejection counts as such an error. Its stack trace need not name the script: after
+ * `.then(JSON.parse)`, it does not.
  */
-export function reportRejection(reason: unknown): void {
-  if (latestUser === null || !isFromScript(reason, latestUser.shared.files)) throw reason
-  if (latestUser.runsAlone && users.has(latestUser)) {
-    latestUser.fail(reason)
-    return latestUser.endIteration()
-  }
+export function reportRejection(reason: unknown, promise: Promise<unknown>): void {
+  if (latestUser === null) throw reason
+  if (latestUser.runsAlone && users.has(latestUser)) return void failUnlessHandled(latestUser, reason, promise)
   const { place, message } = describeError(reason, latestUser.shared.files)
   latestUser.host.log('error', `${place}: ${message} (in an async function that was called without await)`)
+}
+
+/** As in k6, the script may still handle the promise after its current requests and pauses. */
+async function failUnlessHandled(user: WatchedUser, reason: unknown, promise: Promise<unknown>): Promise<void> {
+  await user.waitFor(user.untilFree())
+  if (handledLater.has(promise)) return
+  user.fail(reason)
+  user.endIteration()
 }
