@@ -128,6 +128,8 @@ describe('stampede run script.js', () => {
         http.asyncRequest('GET', 'TARGET/', null, { throw: true })
         Promise.resolve('{').then(JSON.parse)
         Promise.any([Promise.reject(1)])
+        Promise.reject(Object.assign(new Error('x'), { stack: [] }))
+        queueMicrotask(JSON.parse)
       }`,
       0,
     ],

@@ -33,7 +33,7 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
     (name: string): GlobalValue =>
     (user) =>
       (user.builtIn('k6/timers') as Record<string, unknown>)[name]
-  return {
+  const names: Record<string, GlobalValue> = {
     console: (user) => createConsole(user),
     crypto: (user) => createWebCrypto(user),
     __ENV: () => source.env,
@@ -43,6 +43,12 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
     setInterval: timer('setInterval'),
     clearTimeout: timer('clearTimeout'),
     clearInterval: timer('clearInterval'),
+    // With the function of Node, an error in the callback would end the thread.
+    queueMicrotask: () => (callback: () => unknown) => void Promise.resolve().then(callback),
+  }
+  const ownGlobal: GlobalValue = (user, file) => (user.ownGlobal ??= globalObject(names, user, file))
+  return {
+    ...names,
     Math: (user) => Object.create(Math, { random: { value: () => user.random() } }) as Math,
     global: ownGlobal,
     globalThis: ownGlobal,
@@ -66,6 +72,7 @@ const BUILT_IN = Object.fromEntries(
 )
 
 /** Each user has a global object of its own, because scripts store their state there. */
-function ownGlobal(user: User): object {
-  return (user.ownGlobal ??= Object.assign(Object.create(null, BUILT_IN) as object, { crypto: createWebCrypto(user) }))
+function globalObject(names: Record<string, GlobalValue>, user: User, file: string): object {
+  const own = Object.entries(names).map(([name, valueOf]) => [name, valueOf(user, file)] as const)
+  return Object.assign(Object.create(null, BUILT_IN) as object, Object.fromEntries(own))
 }

@@ -60,6 +60,8 @@ export interface ProgramInput {
   options: Record<string, unknown>
   /** Name of the scenario in `options.scenarios`. Default: the only one, or `default`. */
   scenario?: string
+  /** See {@link SharedState.usesPromises}. */
+  usesPromises?: boolean
 }
 
 /** Prepares a script for the users of this thread. */
@@ -151,6 +153,7 @@ function stateOf({
   scenario: chosen,
   sharedArrays = {},
   timeoutMs,
+  usesPromises = false,
 }: ProgramInput): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'globalsOf'> {
   const seen = testOptions(options)
   const scenarios = seen.scenarios as Record<string, Record<string, unknown>>
@@ -160,6 +163,7 @@ function stateOf({
     options: seen,
     http: httpSettings(options, timeoutMs),
     keepsCookies: options.noCookiesReset === true,
+    usesPromises,
     metrics: new Map(),
     arrays: new Map(Object.entries(sharedArrays).map(([name, json]) => [name, frozenArray(json)])),
     startedAt: 0,

@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { AppError } from '../../../shared/errors.ts'
-import type { ScriptSpec } from '../../../shared/task/script.ts'
+import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { createProgram, type ProgramInput, type ScriptProgram } from '../api/program.ts'
 import { compileScript } from '../compile/compile-script.ts'
@@ -32,6 +32,7 @@ export async function programOf(
     readFile: (path) => Buffer.from(entryOf(files, path), 'base64'),
     env,
     sharedArrays,
+    usesPromises: mentions(task.script, /\b(?:async|Promise)\b|\.then\b/),
     ...(timeoutMs === null ? {} : { timeoutMs }),
     ...(exec === undefined ? {} : { exec }),
     ...(setupData === undefined ? {} : { setupData }),

@@ -10,6 +10,15 @@ describe('an iteration', () => {
     expect(host.events).toEqual(['pause 1000', 'end of pause', 'GET http://a.test/', 'pause 2000', 'end of pause'])
   })
 
+  test('waits for an async function that its own async function does not await', async () => {
+    const code = `const later = async () => { for (let i = 0; i < 20; i++) await null; await http.get(${URL}) }
+      exports.default = async () => { later() }`
+    const host = new ScriptedHost()
+    const user = await (await programOf(code, { usesPromises: true })).createUser(1, host)
+    await user.iterate({ ofUser: 0, ofRun: 0 })
+    expect(host.events).toEqual(['GET http://a.test/'])
+  })
+
   test('goes on while http.asyncRequest() waits', async () => {
     const { host } = await execute(`const reply = http.asyncRequest('GET', ${URL}); await sleep(1); await reply`)
     expect(host.events.slice(0, 2)).toEqual(['GET http://a.test/', 'pause 1000'])
@@ -137,6 +146,27 @@ describe('timers', () => {
     await vi.advanceTimersByTimeAsync(1000)
     expect((await done).error).toBeNull()
     expect(host.events).toEqual(['info: after the pause', 'info: timer'])
+  })
+
+  test.each([
+    [
+      'repeat without waiting for an async callback',
+      `const id = setInterval(async () => { n++; await new Promise((resolve) => setTimeout(resolve, 300)) }, 50)
+      setTimeout(() => clearInterval(id), 525)`,
+      10,
+    ],
+    ['do not fire at once if their delay is huge', 'setTimeout(clearTimeout, 100, setTimeout(() => n++, 2 ** 32))', 0],
+    ['can be cleared with their id as text', 'clearTimeout(String(setTimeout(() => n++, 10)))', 0],
+    ['are the same on globalThis', 'globalThis.setTimeout(() => n++, 800)', 1],
+  ])('%s', async (_, code, calls) => {
+    const program = await programOf(
+      `exports.default = () => { let n = 0; ${code}; setTimeout(() => console.log(n), 900) }`,
+    )
+    const host = new ScriptedHost()
+    const done = (await program.createUser(1, host)).iterate({ ofUser: 0, ofRun: 0 })
+    for (let ms = 0; ms < 2000; ms += 5) await vi.advanceTimersByTimeAsync(5)
+    await done
+    expect(host.events).toEqual([`info: ${calls}`])
   })
 
   test('stop when the iteration fails', async () => {

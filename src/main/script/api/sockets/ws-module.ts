@@ -2,6 +2,7 @@ import type { ScriptSocket, ScriptTags, SocketEvents, SocketReply } from '../../
 import { errorTextOf } from '../http/failures.ts'
 import { joinedHeaders } from '../http/response.ts'
 import { createModule } from '../user/create-module.ts'
+import { MAX_DELAY_MS } from '../user/timers.ts'
 import type { User } from '../user/virtual-user.ts'
 import { closeError, connect, METRICS, Pings, prepareSocket } from './connect.ts'
 import { callAll, HandlerQueue } from './handler-queue.ts'
@@ -31,6 +32,7 @@ async function connectAndWait(user: User, url: unknown, ...args: unknown[]): Pro
   const call = prepareSocket(user, String(url), params)
   const startedAt = performance.now()
   const session = new Session(user, setUp as Callback, call.tags)
+  user.socketCalls++
   return user.waitFor(
     (async () => {
       // The handlers may send requests, so the user is only blocked until the WebSocket is open.
@@ -39,7 +41,7 @@ async function connectAndWait(user: User, url: unknown, ...args: unknown[]): Pro
       user.host.record(METRICS.duration, performance.now() - startedAt, call.tags)
       if (reply.socket === null && user.http.throws) throw new Error(errorTextOf(reply) || 'websocket: bad handshake')
       return responseOf(reply, call.request.url)
-    })(),
+    })().finally(() => user.socketCalls--),
   )
 }
 
@@ -177,7 +179,8 @@ class Session implements SocketEvents {
         return (callback as Callback)()
       })
     }
-    this.#timers.add(name === 'setTimeout' ? setTimeout(execute, ms) : setInterval(execute, ms))
+    const start = name === 'setTimeout' ? setTimeout : setInterval
+    this.#timers.add(start(execute, Math.min(ms, MAX_DELAY_MS)))
   }
 
   #clearTimers(): void {

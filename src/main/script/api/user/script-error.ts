@@ -23,7 +23,7 @@ export function describeError(error: unknown, files: readonly string[]): ScriptE
 
 /** The innermost line of the script in a stack trace. */
 function placeOf(error: unknown, files: readonly string[]): string | null {
-  const stack = error instanceof Error ? (error.stack ?? '') : ''
+  const stack = error instanceof Error ? String(error.stack) : ''
   for (const line of stack.split('\n')) {
     const [, file = '', number] = FRAME.exec(line) ?? []
     if (files.includes(file)) return `${file}:${number}`

@@ -9,6 +9,8 @@ export interface SharedState {
   readonly http: HttpSettings
   /** `noCookiesReset`: users keep their cookies for the next iteration. */
   readonly keepsCookies: boolean
+  /** The script has async functions or promises of its own, so it can start work without awaiting it. */
+  readonly usesPromises: boolean
   /** Paths of the script and its imports, the script last. */
   readonly files: readonly string[]
   /** Modules that the script can import, by specifier. */

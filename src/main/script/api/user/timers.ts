@@ -1,6 +1,10 @@
+/** Node fires a timer with a longer delay at once. */
+export const MAX_DELAY_MS = 2 ** 31 - 1
+
 /** The user whose iteration lasts until all timers have ended. */
 interface TimerUser {
   readonly isBlocked: boolean
+  readonly socketCalls: number
   untilFree(): Promise<void>
   hold(): void
   release(): void
@@ -21,37 +25,36 @@ export class Timers {
   start(callback: unknown, delayMs: unknown, repeats: boolean, args: unknown[]): number {
     if (typeof callback !== 'function') throw new TypeError('A timer needs a function.')
     const id = ++this.#lastId
-    const ms = Number(delayMs) || 0
-    const execute = async (): Promise<void> => {
+    const ms = Math.min(Number(delayMs) || 0, MAX_DELAY_MS)
+    const schedule = (): void => {
+      const handle = setTimeout(() => void fire(), ms)
+      this.#handles.set(id, handle)
+    }
+    const fire = async (): Promise<void> => {
       // As in k6, a timer does not interrupt a request or `sleep()`. The script may clear the timer in the meantime.
       if (this.#user.isBlocked) await this.#user.untilFree()
       if (!this.#handles.has(id)) return
-      try {
-        await (callback as (...args: unknown[]) => unknown)(...args)
-      } catch (error) {
-        this.#user.fail(error)
-      }
-      if (!this.#handles.has(id)) return
-      if (repeats)
-        this.#handles.set(
-          id,
-          setTimeout(() => void execute(), ms),
-        )
+      await this.#execute(() => (callback as (...args: unknown[]) => unknown)(...args))
+      if (repeats && this.#handles.has(id)) schedule()
       else this.clear(id)
     }
     this.#user.hold()
-    this.#handles.set(
-      id,
-      setTimeout(() => void execute(), ms),
-    )
+    schedule()
     return id
   }
 
+  /** Waits for the blocking calls of a callback, but not for promises that it awaits. These must not delay an interval. */
+  async #execute(callback: () => unknown): Promise<void> {
+    const done = new Promise((resolve) => resolve(callback())).catch((error: unknown) => this.#user.fail(error))
+    await this.#user.untilFree()
+    if (this.#user.socketCalls > 0) await done
+  }
+
   clear(id: unknown): void {
-    const handle = this.#handles.get(id as number)
+    const handle = this.#handles.get(Number(id))
     if (handle === undefined) return
     clearTimeout(handle)
-    this.#handles.delete(id as number)
+    this.#handles.delete(Number(id))
     this.#user.release()
   }
 

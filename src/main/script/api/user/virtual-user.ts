@@ -43,6 +43,8 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   timers: Timers | null = null
   /** WebSockets and gRPC streams that stay open while the script continues; null until the first one is opened. */
   sockets: Set<{ abandon(): void }> | null = null
+  /** Calls of `ws.connect()` that have not returned. They do not block the user, because handlers can send requests. */
+  socketCalls = 0
   /** Set by `randomSeed()`. */
   seededRandom: (() => number) | null = null
   /** The iteration has done nothing since the last idle check, see `watched-users.ts`. */
@@ -162,7 +164,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
       const returned = execute(argument)
       value = returned instanceof Promise ? await returned : returned
       // The function may have called an async function without awaiting it.
-      if (!(returned instanceof Promise) || this.runsAlone) await nextTurn()
+      if (!(returned instanceof Promise) || this.shared.usesPromises) await nextTurn()
     } catch (thrown) {
       error = this.describe(thrown)
       this.#endCallbacks()
