@@ -11,7 +11,7 @@ import type { Point } from '../../../shared/results/summary.ts'
 import { shownThreshold } from '../../../shared/results/threshold-value.ts'
 import { rateUnit } from '../../../shared/task/steps.ts'
 import { LABEL_WIDTH, liveScenarioLines, STATE_MARKS, STATE_STYLES } from './scenario-rows.ts'
-import { fit, pad, painter, progressBar, sparkline } from './terminal.ts'
+import { fit, fitName, pad, painter, progressBar, sparkline } from './terminal.ts'
 import { causeOf, eventLine, isPrinted, words } from './words.ts'
 
 export interface LiveViewActions {
@@ -177,7 +177,7 @@ export class LiveView {
           : now === undefined
             ? '–'
             : `${rate(now.started, rateUnit(view.run.spec))}  cpu ${Math.round(now.cpuPercent)}%  ${word('lag')} ${latency(now.lagP99)}`
-      return ` ${paint('dim', pad(index === 0 ? word('node') : '', LABEL_WIDTH))}${pad(fit(name, 16), 18)}${pad(percent(share), 7)}${state}`
+      return ` ${paint('dim', pad(index === 0 ? word('node') : '', LABEL_WIDTH))}${pad(fitName(name, 16), 18)}${pad(percent(share), 7)}${state}`
     })
     const more =
       view.nodes.length > SHOWN_NODES && rows.length > 0

@@ -2,7 +2,7 @@ import { count, latency, percent, rate, type RateUnit } from '../../../shared/fo
 import { rateUnitOf } from '../../../shared/results/iterations.ts'
 import type { ScenarioView } from '../../../shared/results/run.ts'
 import type { ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
-import { fit, nameWidth, pad, type painter } from './terminal.ts'
+import { fitName, nameWidth, pad, type painter } from './terminal.ts'
 import type { Word } from './words.ts'
 
 type Row = (label: Word | '', ...cells: string[]) => string
@@ -21,7 +21,7 @@ export function scenarioRows(
     name: string,
     ...figures: [rate: string, completed: string, failed: string, p50: string, p99: string]
   ) =>
-    `${pad(fit(name, width), width + 2)}${[26, 12, 10, 12, 0].map((size, i) => pad(figures[i] ?? '', size)).join('')}`
+    `${pad(fitName(name, width), width + 2)}${[26, 12, 10, 12, 0].map((size, i) => pad(figures[i] ?? '', size)).join('')}`
   return [
     '',
     row('scenarios', paint('dim', cells('', word('rate'), word('iterations'), word('failed'), 'p50', 'p99'))),
@@ -70,7 +70,7 @@ export function liveScenarioLines(scenarios: readonly ScenarioView[], label: str
       recent.requestRate === undefined ? 'req/s' : 'iter/s',
     )
     const figures = `p50 ${latency(recent.p50)}  p99 ${latency(recent.p99)}  ${percent(recent.errorRate)}`
-    return ` ${paint('dim', pad(index === 0 ? label : '', LABEL_WIDTH))}${paint(STATE_STYLES[tone], STATE_MARKS[tone])} ${pad(fit(name, width), width + 1)}${pad(rates, 21)} ${figures}`
+    return ` ${paint('dim', pad(index === 0 ? label : '', LABEL_WIDTH))}${paint(STATE_STYLES[tone], STATE_MARKS[tone])} ${pad(fitName(name, width), width + 1)}${pad(rates, 21)} ${figures}`
   })
   return shown.length < scenarios.length
     ? [...lines, ` ${' '.repeat(LABEL_WIDTH)}+ ${scenarios.length - shown.length}`]

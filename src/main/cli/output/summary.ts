@@ -8,7 +8,7 @@ import { comparisonText, type ComparisonTextKey } from '../../../shared/locales/
 import { runText } from '../../../shared/locales/run.ts'
 import { wordsIn, type Words } from '../../../shared/locales/words.ts'
 import type { Distribution, Summary } from '../../../shared/results/summary.ts'
-import { displayWidth, fit, nameWidth, pad, painter } from './terminal.ts'
+import { displayWidth, fit, fitName, nameWidth, pad, painter } from './terminal.ts'
 import { causeOf, eventLine, isPrinted, words, type Word } from './words.ts'
 import { busyUsers } from '../../../shared/results/busy-users.ts'
 import { rateUnitOf, requestRateOf, shareOfTarget } from '../../../shared/results/iterations.ts'
@@ -204,7 +204,7 @@ function stepRows(steps: Summary['steps'], row: Row, word: Words<Word>, paint: P
   if (steps.length < 2) return []
   const width = nameWidth(steps)
   const cells = (name: string, requests: string, failed: string, p50: string, p99: string, service: string): string =>
-    `${pad(fit(name, width), width + 2)}${pad(requests, 12)}${pad(failed, 10)}${pad(p50, 12)}${pad(p99, 12)}${service}`
+    `${pad(fitName(name, width), width + 2)}${pad(requests, 12)}${pad(failed, 10)}${pad(p50, 12)}${pad(p99, 12)}${service}`
   const head = (first: Word): string =>
     paint('dim', cells('', word(first), word('failed'), 'p50', 'p99', `p99 ${word('service')}`))
   const rows = (list: Summary['steps']): string[] =>
@@ -251,23 +251,27 @@ function metricRows({ metrics = [] }: Summary, row: Row): string[] {
   if (metrics.length === 0) return []
   const width = nameWidth(metrics)
   const rows = metrics.map((metric, index) =>
-    row(index === 0 ? 'metrics' : '', pad(fit(metric.name, width), width + 2), metricText(metric)),
+    row(index === 0 ? 'metrics' : '', pad(fitName(metric.name, width), width + 2), metricText(metric)),
   )
   return ['', ...rows]
 }
 
+const MAX_ERRORS = 8
+const MAX_CAUSE_WIDTH = 300
+
 function errorRows(summary: Summary, row: Row, language: Language): string[] {
   const word = words(language)
-  const rows = summary.errors
-    .slice(0, 8)
-    .map((group, index) =>
-      row(
-        index === 0 ? 'errors' : '',
-        pad(fit(`${group.kind === 'check' ? '' : `${group.kind}: `}${causeOf(group, language)}`, 54), 56),
-        pad(count(group.count), 10),
-        `${word('first')} ${elapsed(group.firstAtMs)}`,
-      ),
+  const rows = summary.errors.slice(0, MAX_ERRORS).map((group, index) => {
+    const cause = `${group.kind === 'check' ? '' : `${group.kind}: `}${causeOf(group, language)}`.replace(/\s+/g, ' ')
+    return row(
+      index === 0 ? 'errors' : '',
+      // A long cause overflows its column, because it begins with a file or step and ends with what went wrong.
+      pad(`${fit(cause, MAX_CAUSE_WIDTH)}  `, 56),
+      pad(count(group.count), 10),
+      `${word('first')} ${elapsed(group.firstAtMs)}`,
     )
+  })
+  if (summary.errors.length > MAX_ERRORS) rows.push(row('', `+${summary.errors.length - MAX_ERRORS}`))
   return rows.length === 0 ? [] : [...rows, '']
 }
 
@@ -339,7 +343,7 @@ export function nodeRows({ nodes }: Summary, word: Words<Word>): string[] {
   if (nodes.length < 2) return []
   return nodes.map(({ name, share, started, cpuPercent, loopLagMsP99, lostAtMs }) =>
     [
-      pad(fit(name, NAME_WIDTH), NAME_WIDTH + 2),
+      pad(fitName(name, NAME_WIDTH), NAME_WIDTH + 2),
       pad(percent(share), 8),
       pad(`${word('started')} ${count(started)}`, 20),
       lostAtMs === null

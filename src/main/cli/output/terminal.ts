@@ -57,6 +57,17 @@ export function fit(text: string, width: number): string {
   return `${cut}…`
 }
 
+/** Cuts a name in the middle, because paths and names of machines often differ only at their end. */
+export function fitName(name: string, width: number): string {
+  if (displayWidth(name) <= width) return name
+  let end = ''
+  for (const character of Array.from(name).reverse()) {
+    if (displayWidth(character + end) > width / 2) break
+    end = character + end
+  }
+  return fit(name, width - displayWidth(end)) + end
+}
+
 /** Width of a column with these names, from 10 to 32. */
 export function nameWidth(rows: readonly { name: string }[]): number {
   return Math.min(32, Math.max(10, ...rows.map(({ name }) => displayWidth(name))))

@@ -139,3 +139,15 @@ test('the summary of a run that sent nothing has no lines about the generator', 
   expect(labelsOf(rowsOf({ health }))).toEqual(['generator', 'engine'])
   expect(labelsOf(rowsOf({ health }, nothing))).toEqual([])
 })
+
+test('the summary shows a long error in full on one line, and counts the errors that it leaves out', () => {
+  const message = 'tests/load/scenarios/checkout/pay-with-card.js:12: TypeError:\n  token is undefined'
+  const errors = Array.from({ length: 10 }, () => ({ kind: 'script', status: 0, message, count: 7, firstAtMs: 0 }))
+  expect(rowsOf({ errors }).join('\n')).toMatch(/card\.js:12: TypeError: token is undefined {2}7 +first 00:00\n +\+2\n/)
+})
+
+test('the summary keeps the end of long names, where they usually differ', () => {
+  const times = { requests: 1, failed: 0, responseTime: summary.responseTime, serviceTime: summary.serviceTime }
+  const steps = ['members', 'invoices'].map((end) => ({ name: `GET /api/v1/organizations/current/${end}`, ...times }))
+  expect(rowsOf({ steps }).join('\n')).toMatch(/GET \/api\S+…\S+\/members .*\n +GET \/api\S+…\S+\/invoices /)
+})
