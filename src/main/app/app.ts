@@ -326,7 +326,7 @@ function capabilitiesOf(host: Capabilities['host'], { place }: SecretStore): Api
   }
 }
 
-/** Closes the runs of processes that died as aborted, with the results recorded so far, and tells the user. */
+/** Closes the runs of processes that died as aborted, with the results recorded so far, and notifies the user. */
 async function closeOrphanedRuns({ local }: Backend, board: NoticeSender): Promise<void> {
   try {
     const { length } = await local.closeOrphans()

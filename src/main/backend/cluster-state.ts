@@ -202,7 +202,7 @@ export interface AggregateCommit {
   /** Revision of the previous aggregate; 0: none. */
   expectRevision: number
   /**
-   * Must be new for every attempt, also if the result of the last one is unknown. It tells attempts apart, which the
+   * Must be new for every attempt, also if the result of the last one is unknown. It identifies the attempt, which the
    * cursor cannot do, because it may not have moved.
    */
   revision: number

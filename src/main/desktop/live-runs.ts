@@ -102,7 +102,7 @@ export class RunTray {
   }
 
   /**
-   * Tells the user once where a hidden window can be found. Only Windows has balloons; elsewhere the tooltip is enough.
+   * Shows the user once where a hidden window can be found. Only Windows has balloons; elsewhere the tooltip is enough.
    */
   hint(): void {
     if (this.#hinted || this.#tray === null) return

@@ -71,7 +71,7 @@ export class ResponseValues {
   /** Null if no earlier response contains the value, or if it is the same for everybody. */
   valueOf(place: Place, step: Step): PlaceValue | null {
     const text = place.value
-    // These values are too common to tell where they come from.
+    // These values are so common that their source cannot be identified.
     if (text === '0' || (place.where === 'json' && /^(?:null|true|false)$/.test(place.raw))) return null
     const key = `${place.where} ${place.name} ${place.before} ${text}`
     const times = this.#timesFixed.get(key) ?? 0

@@ -6,7 +6,7 @@ export interface Flag {
   event: RunEvent
 }
 
-/** A mark on a chart, for one event or for several that are too close to be told apart. */
+/** A mark on a chart, for one event or for several that are too close to be drawn separately. */
 export interface FlagMark {
   /** `3` or `3–9`. */
   label: string

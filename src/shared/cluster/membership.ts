@@ -39,7 +39,7 @@ export function sightingsOf(nodes: ReadonlyMap<string, SeenNode>, at: number): S
   return [...nodes.values()].map(({ info, changedAt }) => ({ info, silentMs: Math.max(0, at - changedAt) }))
 }
 
-/** Reads the list twice, to tell which nodes have sent a heartbeat in between. `signal` ends the wait early. */
+/** Reads the list twice, to see which nodes have sent a heartbeat in between. `signal` ends the wait early. */
 export async function checkHeartbeats(
   read: () => Promise<readonly NodeInfo[]>,
   forMs: number,

@@ -1,5 +1,5 @@
 /**
- * Messages: what the program tells its users, in their language.
+ * Messages: the texts that the program shows its users, in their language.
  *
  * A message has an id (`key`) and values (`params`). Its English text is in `en/`, its Chinese text in `zh-CN/`. Text
  * fields of errors, results and events hold the English text; the messages behind them are stored and sent beside them,

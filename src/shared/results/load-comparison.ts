@@ -83,7 +83,7 @@ export class LoadComparison {
     const { second, tally, warmup } = sample
     const planned = tally.planned + (warmup?.planned ?? 0)
     this.#reported += planned
-    // A node that was given up and then told to stop has not finished: its users are still missing.
+    // A node that was declared lost and then stopped has not finished: its users are still missing.
     if (!isGivenUp || sample.activeUsers !== undefined) this.#missingUsers?.add(sample)
     const { load } = this.#plan
     if (!isLate || load.model === 'closed') return

@@ -1,5 +1,5 @@
 /**
- * Checks that depend on the type of a JSON value, which a comparison of texts cannot tell:
+ * Checks that depend on the type of a JSON value, which a comparison of texts cannot detect:
  *
  *     $.id is number · $.error is not set · $.items length > 0 · $.tags includes "new"
  */

@@ -51,7 +51,7 @@ function maskOptions(options: Plain, secrets: readonly string[]): Plain {
   const { scenarios, userAgent } = shown
   if (typeof scenarios === 'object' && scenarios !== null)
     shown['scenarios'] = ofEach(scenarios as Record<string, Plain>, withoutEnv)
-  // The user agent can contain a token, which tells a firewall to let the load test through.
+  // The user agent can contain a token, which makes a firewall let the load test through.
   if (typeof userAgent === 'string' && secrets.some((secret) => secret !== '' && userAgent.includes(secret)))
     shown['userAgent'] = MASK
   return shown

@@ -2,7 +2,7 @@ import { msg, type redis } from '../../../shared/messages/en/redis.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
 
-/** All known failures of Redis: the message keys that have a `.cure` text, which tells the user how to fix it. */
+/** All known failures of Redis: the message keys that have a `.cure` text, which explains how to fix it. */
 export type RedisFailure = keyof typeof redis extends infer K
   ? K extends `redis.${infer Name}.cure`
     ? Name extends `step.${string}`

@@ -41,7 +41,7 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
   if (isRate && (flags.rate ?? flags.stage) !== undefined) renewUsers(changed, notes)
 }
 
-/** Tells the user that `--rate` has also replaced the length of the task. */
+/** Notifies the user that `--rate` has also replaced the length of the task. */
 function lostLength(duration: unknown, requests: unknown): Problem[] {
   const [flag, length] = duration === undefined ? ['--requests', requests] : ['--duration', duration]
   if ((typeof length !== 'string' && typeof length !== 'number') || length === DEFAULT_DURATION) return []

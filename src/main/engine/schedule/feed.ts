@@ -211,7 +211,7 @@ export class ClosedFeed implements Feed {
   }
 
   /**
-   * Without a fixed number of iterations, nodes do not tell each other how far their users have got. The users then skip
+   * Without a fixed number of iterations, nodes do not report how far their users have got. The users then skip
    * ahead to iteration numbers that cannot have been used.
    */
   #assumedProgress(share: Share, atMs: number): UserProgress[] {

@@ -12,7 +12,7 @@ const BROWSER_FAMILIES = ['sec-ch-', 'sec-fetch-', 'sec-gpc', 'sec-purpose']
 export class ImportHeaders {
   /** Lower-case name → name in its first spelling, and the values. */
   readonly #headers = new Map<string, { name: string; values: string[] }>()
-  /** Given as `Name:`, which tells curl to leave the header out. */
+  /** Given as `Name:`, which makes curl leave the header out. */
   readonly #removed = new Set<string>()
   readonly #notes: ImportNotes
 

@@ -43,7 +43,7 @@ export function pickOf(texts: readonly string[]): string | null {
   return words.length === 0 || words.includes(null) || words.join(' ').length > 1000 ? null : `pick ${words.join(' ')}`
 }
 
-/** A text as an argument of a variable such as `pick`; null if it contains both kinds of quotes, or braces. */
+/** Quotes a text for use in a variable such as `{{pick …}}`. Returns null if it contains both kinds of quotes, or braces. */
 export function wordOf(text: string): string | null {
   if (/^[\w.@/:+-]+$/.test(text)) return text
   const quote = ['"', "'"].find((one) => !text.includes(one) && !/[{}]/.test(text))

@@ -39,7 +39,7 @@ export function parametersOf(
   provided: ReadonlySet<string>,
   parts: RequestParts,
 ): Parameters {
-  // Operations that share a path are often told apart by a fragment or by a part of their query.
+  // Operations that share a path often differ in a fragment or in a part of their query.
   const [, plainPath = '', fixedQuery = ''] = /^([^?#]*)(?:\?([^#]*))?/.exec(path)!
   const result: Parameters = { path: plainPath, query: [], headers: [], cookies: [] }
   let queryInPath = fixedQuery

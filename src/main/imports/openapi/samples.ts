@@ -110,7 +110,7 @@ export class Samples {
     return xml
   }
 
-  /** Undefined if the schema does not tell what to send. */
+  /** Undefined if the schema does not specify what to send. */
   #valueOf(schema: Schema, name: string, attempt: Attempt): unknown {
     if ((attempt.valuesLeft -= 1) < 0) return undefined
     const { example, type } = schema

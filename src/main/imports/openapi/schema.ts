@@ -15,7 +15,7 @@ export class Schema {
   readonly #document: OpenApiDocument
   /** Properties that must not be sent, because another alternative would then match as well. */
   readonly #excluded = new Set<string>()
-  /** The name of the referenced schema, by which a discriminator tells the alternatives apart. */
+  /** The name of the referenced schema. A discriminator selects an alternative by this name. */
   #reference: string | undefined
 
   /** @param written the schemas that apply to one value, as the document has them. */

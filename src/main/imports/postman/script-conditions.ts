@@ -224,7 +224,7 @@ export function isOneOf(value: ScriptValue, choices: readonly unknown[]): Script
   if (subject === null || !choices.every((one) => typeof one === 'string' || typeof one === 'number')) return null
   const pattern = JSON.stringify(`^(?:${choices.map((one) => escaped(String(one))).join('|')})$`)
   const found = condition(`${subject} matches ${pattern}`, `${subject} not matches ${pattern}`, value)
-  // The expression cannot tell 1 from "1".
+  // The expression cannot distinguish 1 from "1".
   if (value.is !== 'json' || value.isConverted || !choices.some((one) => isJson(String(one)))) return found
   const [kind, ...others] = new Set(choices.map((one) => typeof one))
   return others.length === 0 ? needing(found, [`${subject} is ${kind}`], []) : null

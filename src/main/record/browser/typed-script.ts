@@ -1,4 +1,4 @@
-/** Name of the function through which a page tells the recorder what the user types and sends. */
+/** Name of the function that a page calls to report what the user types and sends. */
 export const BINDING = '__stampedeTyped'
 
 /** Larger files are left out, bytes. */
