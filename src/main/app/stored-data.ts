@@ -28,9 +28,9 @@ export function openTasks(dataDir: string | undefined): TaskStore {
 }
 
 /**
- * Reads the cluster from the settings of this machine. `cluster` is null for a single machine, and if the store cannot
- * be read, which the next code that opens it will report. `allowedHosts` are public hosts that the user may load,
- * `notices` are messages from the store.
+ * Reads the cluster settings of this machine. `cluster` is null for a single machine. It is also null if the store
+ * cannot be read; that error is reported when the store is next opened. `allowedHosts` are the public hosts that the
+ * user has allowed as targets, and `notices` are messages from the store.
  */
 export async function readStoredCluster(
   storePath: string,

@@ -30,10 +30,10 @@ export interface ClusterState {
   members(): Promise<Member[]>
 
   /**
-   * Becomes master if there is none. `claimed`: highest epoch known to the caller. `stale`: a lease that was not
-   * renewed for twice its duration, by the caller's own clock. It is taken over if it is still unchanged, because it
-   * would not expire for a long time if the cluster's clock was set back. After an election only the elected nodes can
-   * become master, each in turn.
+   * Becomes master if there is none. After an election, only the elected nodes may do so, one after the other.
+   * @param claimed the highest epoch known to the caller.
+   * @param stale a lease that the caller has not seen renewed for twice its duration. If it is still unchanged, it is
+   *   taken over. Such a lease exists after the cluster's clock was set back.
    */
   acquire(nodeId: string, claimed: number, token: string, stale?: StaleLease): Promise<Acquired | NotAcquired>
   renew(lease: Lease): Promise<Guarded>

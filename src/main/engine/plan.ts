@@ -37,9 +37,10 @@ export interface EngineRun {
   readonly lane: LaneChoice
   readonly threads: number
   /**
-   * Starts the run: its 0 ms is at `startAt` of the monotonic clock (`clock.ts`); an instant in the past means now.
-   * With `fromMs` this engine joins a run that others already execute: `startAt` then stays in the past, what was due
-   * before `fromMs` is left to the others, and the first sample is of that second.
+   * Starts the run at `startAt` on the monotonic clock (`clock.ts`), or now if that time has passed.
+   *
+   * With `fromMs`, this engine joins a run in progress. `startAt` is then the original start of the run. The engine
+   * sends and reports only from `fromMs` on.
    */
   begin(startAt: number, fromMs?: number): void
   /**

@@ -1,12 +1,14 @@
 import type { ErrorKind } from '../errors.ts'
 
 /**
- * Number of iterations that received a response, successful or not.
+ * Returns the number of iterations that received a response, successful or not.
  *
- * Normally these are all completed iterations except those that failed for another reason than a check or an error of
- * the script. Statuses alone do not suffice, because TCP responses have none. With steps, an iteration can continue
- * after a failure, so there may be more failures than failed iterations. In that case only the statuses prove that there
- * was a response. If no iteration has completed yet, all statuses count.
+ * Normally these are the completed iterations, minus those with errors such as a timeout or a refused connection.
+ * Failed checks and script errors are not subtracted. Counting statuses would not be enough, because TCP responses have
+ * none.
+ *
+ * The statuses are needed in two cases: when iterations with steps continue after a failure and so fail several times,
+ * and when no iteration has completed yet.
  */
 export function answersOf(
   { completed, failed }: { completed: number; failed: number },

@@ -203,9 +203,9 @@ function errorLimitOf(events: readonly RunEvent[]): Evidence['errorLimit'] {
 }
 
 /**
- * Checks that the nodes together planned exactly the arrivals of the load profile. An arrival due exactly at the end of
- * the warm-up may count on either side. Random arrivals have a fixed number only together with those of the warm-up, and
- * the aggregate has already compared that.
+ * Checks that the nodes together planned exactly as many iterations as the load profile. An iteration that is due
+ * exactly at the end of the warm-up may be counted or not. Random arrivals are skipped: only their total including the
+ * warm-up is fixed, and the aggregate checks that.
  */
 function shortOfProfile(aggregate: MeasuredRun, meta: SummaryMeta, ledger: Ledger): Text | null {
   const { load } = aggregate

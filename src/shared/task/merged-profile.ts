@@ -18,11 +18,11 @@ interface Border {
 }
 
 /**
- * Limits the number of pieces of a profile by merging the old ones into one piece with their mean rate. So a run whose
- * rate has changed a thousand times costs no more than one with a few changes. From `foldedMs` on, N(t) and the
- * instants of all arrivals stay identical to the last bit; otherwise nodes could send an arrival twice or not at all.
- * Nothing is changed before `fromMs` (the warm-up, which decides which arrivals count) or after `toMs` (instants that
- * can still be requested).
+ * Keeps a profile small by merging its old pieces into one with their mean rate. So a thousand changes of rate cost no
+ * more than a few. After the merged part (`foldedMs`), all due times stay exactly the same; otherwise nodes could send
+ * an iteration twice or not at all.
+ * @param fromMs earlier pieces are kept, because they decide which iterations belong to the warm-up.
+ * @param toMs later pieces are kept, because their due times may still be needed.
  */
 export function withOldPiecesMerged(profile: LoadProfile, fromMs: number, toMs: number): LoadProfile {
   if (profile.pieces.length <= MAX_PIECES) return profile

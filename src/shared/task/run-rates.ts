@@ -56,12 +56,12 @@ export function dueRate(basis: RateBasis): number | null {
 }
 
 /**
- * Achieved rate of a run so far: the rate at which iterations were completed while the load was being sent.
+ * Returns the achieved rate of a run so far: iterations completed per second while load was being sent.
  *
- * Iterations that complete after sending has ended do not count, so a target that falls behind gains nothing from the
- * extra time at the end. But even with a fast target, the last iterations end later than that, because of their pauses.
- * The time is shortened to make up for them: if they are a tenth of all iterations, the rest is divided by nine tenths
- * of the time. The same applies if they are cancelled, after a stop or by the `gracefulStop` of a script.
+ * Iterations that complete later do not count, so an overloaded target cannot catch up at the end. But iterations with
+ * think time cannot all complete in time, even with a fast target. To allow for that, the duration is reduced: if 10 %
+ * of the iterations cannot complete in time, it is reduced by 10 %. This also applies if these iterations are cancelled
+ * by a stop or by `gracefulStop`.
  */
 export function achievedRate(basis: RateBasis): number {
   const { load, atMs, ended, completed, cancelled, late, minMs } = basis

@@ -110,8 +110,8 @@ export interface PartSpec {
 
 /**
  * How requests authenticate. It applies to every request of the task that does not set the same header itself. Values
- * may contain variables; those of OAuth 2.0 only variables that are the same in every iteration, because the token is
- * shared. Secrets are masked when the task is displayed, see `mask-spec.ts`.
+ * may contain variables. With OAuth 2.0, these must not change between iterations, because all share one token. Secrets
+ * are masked when the task is displayed, see `mask-spec.ts`.
  */
 export type AuthSpec =
   | { type: 'basic'; username: string; password: string }

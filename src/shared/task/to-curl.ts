@@ -5,8 +5,11 @@ import { toBase64 } from '../base64.ts'
 import type { AuthSpec, RequestSpec, TaskSpec, TransportSpec } from './task.ts'
 
 /**
- * Whether curl can send the same request. It cannot if the task has several steps or another protocol than HTTP, needs
- * a token to be fetched first, or contains certificates or binary form parts, which curl reads only from files; or if large parts are missing in the given task.
+ * Whether curl can send the same request. It cannot if the task:
+ * - has several steps, or a protocol other than HTTP,
+ * - needs a token to be fetched first,
+ * - contains certificates or binary form parts, which curl reads only from files,
+ * - or was loaded without its large parts.
  */
 export function isForCurl({
   request,

@@ -28,10 +28,9 @@ const FORBIDDEN_IN_VALUE = /[\0-\x08\x0a-\x1f\x7f]/
 const BODY_EXPECTED = new Set(['POST', 'PUT', 'PATCH'])
 
 /**
- * Compiles the request that a run sends repeatedly, with a template if variables differ between iterations. The spec
- * must come from parseTaskSpec; everything that could split or desynchronise messages is checked again here, because
- * this is where the bytes are made.
- * Throws AppError `bad-input` with all problems.
+ * Compiles the request that a run sends repeatedly. If it has variables that change between iterations, the result is a
+ * template. The spec must come from parseTaskSpec. As a safeguard, values that could break the framing of a request are
+ * checked again here. Throws AppError `bad-input` with all problems.
  * @param seed of random values: the same on every node.
  */
 export function compileRequest(

@@ -70,11 +70,11 @@ interface Segment {
 }
 
 /**
- * A Poisson process with a fixed total: M points, uniform in (0, M). For each block, the number of its points is drawn
- * first (binomial), from those left for it and all later blocks; the points of a block are then the order statistics of
- * as many uniform numbers, drawn one after the other: x + (end − x)·(1 − (1 − U)^(1/left)). So the spacing is as random
- * as in a Poisson process, the total is exactly M, and a distant position is found without walking there.
- * If a change of rate lowers M below the number of past arrivals, no more arrivals follow.
+ * A Poisson process with an exact total: M uniform random points in (0, M), in order (docs/adr/0003).
+ *
+ * The points are generated in blocks. A binomial draw decides how many of the remaining points fall into a block. Each
+ * point then follows from the one before: x + (end − x)·(1 − (1 − U)^(1/left)). So skipping a block costs only one
+ * draw. If a change of rate lowers M below the number of past arrivals, no more arrivals follow.
  */
 export class PoissonArrivals implements ArrivalStream {
   n = 0

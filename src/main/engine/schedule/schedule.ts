@@ -22,11 +22,11 @@ interface ShareAssignment {
 }
 
 /**
- * The instants at which one thread starts iterations: all arrivals of the profile that belong to its share, each once.
- * All times are ms of the run.
+ * The times at which one thread starts iterations: each arrival of the load profile that belongs to its share. All
+ * times are ms of the run.
  *
- * Profile and share may change at any time, even for the past. Arrivals already started stay started, by number, so that
- * threads that receive a change at different moments still execute every arrival exactly once between them.
+ * The profile and the share can change at any time, even retroactively. The schedule tracks its progress by arrival
+ * number, not by time. So each arrival is executed exactly once, even if threads receive a change at different moments.
  */
 export class Schedule {
   /** When the next arrival of this thread is due; Infinity if there is none. */

@@ -26,9 +26,9 @@ const SPIN_SHARE = 0.1
 const MAX_SAVED_MS = 50
 
 /**
- * Decides how to wait for the next instant. Where waits end only on clock ticks, a thread is exact only if it sleeps
- * until a tick before the instant and spins from there. It does so while that is cheap; otherwise it sleeps until the
- * first tick after the instant and is late by at most one tick.
+ * Decides how to wait for a given time on systems where a sleep ends only on a clock tick. To be on time, the thread
+ * sleeps until the last tick before that time and busy-waits for the rest. If this would cost too much CPU, it sleeps
+ * until the following tick, and is late by at most one tick.
  */
 export class WaitPlanner {
   readonly #clock: WaitingClock

@@ -4,9 +4,9 @@ import type { ImportNotes } from './notes.ts'
 import { encoded, templateOf, type Part } from './template-parts.ts'
 
 /**
- * Combines the authentication of several requests: into the settings of the task if all share it, otherwise into
- * headers of each request. Two kinds work only in the task: OAuth 2.0, whose token must be fetched first, and Basic
- * with a generated value, which no text in Base64 can contain.
+ * Combines the authentication of several requests. If all use the same, it becomes a setting of the task; otherwise
+ * each request gets a header. Two kinds cannot be written as a header: OAuth 2.0, because its token must be fetched
+ * first, and Basic with a generated value, because such values cannot be encoded in Base64.
  */
 export class FoundAuth {
   /** Settings for the task, next to the requests. */

@@ -61,9 +61,8 @@ export type Form = NonNullable<RequestSpec['form']>
 const PLAIN_NAME = /^[\w.:$@+[\]()* -]{1,200}$/
 
 /**
- * Converts form bodies to fields of a task, which can be read and edited, and in which variables are encoded. A body
- * stays text if the order or the content of its fields would change. Null if a name is not allowed in a task, or if
- * fields with the same name are not next to each other.
+ * Converts a form body to the `form` fields of a task, which are easier to edit and encode their variables. Returns
+ * null if the body must stay text: a name is not allowed in a task, or the order of the fields would change.
  */
 export function formOf(fields: readonly Field[]): Form | null {
   if (fields.length === 0 || !fields.every(([name]) => PLAIN_NAME.test(name) && !FORBIDDEN_KEYS.has(name))) return null

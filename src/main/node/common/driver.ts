@@ -34,9 +34,11 @@ export interface Candidate {
 }
 
 /**
- * A term is a period in which this node is master. It begins when the lease is acquired. Its signal is aborted before
- * any other node can hold the lease, because the deadline counts from before the request was sent, on a clock that is
- * never set. A late write is refused because of its old epoch.
+ * A term is a period in which this node is master. It begins when the node acquires the lease.
+ *
+ * Two masters never act at once. The node counts its lease on a monotonic clock, from before it sent the request, so
+ * the term's signal is aborted before the lease expires. A write that still arrives late is refused, because its epoch
+ * is old.
  */
 export interface Term {
   readonly lease: Lease

@@ -28,16 +28,16 @@ export function newBoot(): string {
 const SORTABLE_BOOT = /^[0-9A-HJKMNP-TV-Z]{26}$/
 
 /**
- * Whether `boot` was started after `other`; false if one of them is from the first release. Between machines this
- * compares their clocks, but every node gets the same result.
+ * Whether the process `boot` was started after the process `other`. False if either runs the first release. The start
+ * times can come from different clocks, but all nodes compare the same two values and so agree.
  */
 function isNewerBoot(boot: string, other: string): boolean {
   return SORTABLE_BOOT.test(boot) && SORTABLE_BOOT.test(other) && boot > other
 }
 
 /**
- * Another process counts as alive only if two of its heartbeats are seen at least this far apart, ms. The delayed last
- * heartbeats of a dead process arrive together.
+ * Two heartbeats of another process must be at least this far apart to show that it is alive, ms. Heartbeats that
+ * arrive together may be the delayed last ones of a dead process.
  */
 const MIN_HEARTBEAT_GAP_MS = 400
 
@@ -48,10 +48,11 @@ const MIN_HEARTBEAT_GAP_MS = 400
 export type IdStatus = 'sole' | 'unsure' | 'taken'
 
 /**
- * Detects another living process with the id of this node, as after copying its data folder or its machine. Nodes claim
- * their id at the start (`resolveNodeId`). So this only happens if the other process is of the first release, which
- * claims nothing, or if this one was cut off for so long that it counted as dead. If both have this detector, the newer
- * process continues.
+ * Detects another running process with this node's id, for example after a data folder or a machine was copied.
+ *
+ * Normally `resolveNodeId` prevents this at the start. It can still happen in two cases: the other process runs the
+ * first release, or this one was disconnected for so long that it counted as dead. If both processes detect the
+ * conflict, the newer one continues.
  */
 export class DuplicateIdDetector {
   readonly #boot: string

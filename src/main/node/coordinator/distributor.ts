@@ -23,8 +23,8 @@ import { firstStateOf } from './first-state.ts'
 import { ManifestWriter } from './manifest-writer.ts'
 
 /**
- * A report that the task store has accepted is not sent again for this long, ms. The list of pending tasks may have
- * been read before the report, and so still contain the command.
+ * After reporting a command as done, the master waits this long before it reports it again, ms. Meanwhile the command
+ * can still appear in a list of pending tasks that was read before the report.
  */
 const REPORT_AGAIN_MS = 3000
 
@@ -41,8 +41,9 @@ interface Runs {
 }
 
 /**
- * Turns pending commands of tasks into manifests for the nodes. Each round compares what is wanted with what is in
- * force and writes new manifests only where they differ, so nothing is done twice, not even after a change of master.
+ * Turns the pending commands of tasks into instructions for the nodes (manifests). Each round compares the desired
+ * state with the current one, and writes manifests only if they differ. So no command is executed twice, even after a
+ * change of master.
  */
 export class Distributor {
   readonly #deps: MasterDeps
@@ -122,8 +123,8 @@ export class Distributor {
   }
 
   /**
-   * A change takes effect at an instant of the run, so the run's elapsed time must be known. A run that has ended stays
-   * in the list while its result is stored, and must not change any more.
+   * A run can be changed only if its elapsed time is known, because each change is scheduled for a time in the run.
+   * Runs that have ended are still listed while their results are stored, and must not be changed.
    */
   #isChangeable({ run }: RunManager): boolean {
     return run.state.run.endedAt === null && this.#runs.clock.isSynced(run)
@@ -209,8 +210,9 @@ export class Distributor {
   }
 
   /**
-   * Ends a task whose run no longer exists. The task is read again first, because the run may just have ended. If this
-   * term has stored the end of the run already, the task store has lost data: a new term starts from what is left.
+   * Aborts a task whose run no longer exists. Reads the task again first, because the run may just have ended. If this
+   * master has already seen or stored the run, the task store has lost data. The master then ends its term, and the
+   * next term starts from the remaining data.
    */
   async #endOrphaned(task: Task): Promise<void> {
     const status = this.#runs.ended.status(task.runId ?? '')

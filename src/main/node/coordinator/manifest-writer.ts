@@ -28,9 +28,9 @@ export class ManifestWriter {
   }
 
   /**
-   * Everything in the manifests that can change, in short form. The spec never changes, and the load only with a
-   * command. The number of the command alone is not enough: after a store was restored from an older copy, the number
-   * can come a second time.
+   * A short text that changes whenever the manifests do. The task is left out, because it never changes. The load is
+   * represented by the number of the last command and the rate. The rate is needed because command numbers can repeat
+   * after a store was restored from an older copy.
    */
   #fingerprint(runs: readonly ActiveRun[]): string {
     const outlines = runs.map((run) => {
@@ -54,8 +54,8 @@ export class ManifestWriter {
   }
 
   /**
-   * One manifest for every node that is known or executes something. Without work it is empty, so that the node stops.
-   * Nodes in `removed` get an empty share.
+   * Builds a manifest for every node that is known or has work. A node without work gets an empty manifest, which makes
+   * it stop. Nodes in `removed` get an empty share.
    */
   #compose(runs: readonly ActiveRun[], header: ManifestHeader, removed: ReadonlySet<string>): Manifest[] {
     const manifests = new Map<string, Manifest>()

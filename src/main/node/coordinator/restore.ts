@@ -13,9 +13,9 @@ export interface RestoreDeps {
 }
 
 /**
- * If this process was the last master, it restores from memory the tasks, runs and counts that the cluster state has
- * lost. Workers send the samples again that they still have; those already counted are recognised by their numbers.
- * Resolves with the state that the term starts from; null: the term is over.
+ * Restores the tasks, runs and counts that the cluster state has lost, from the memory of this process. That is only
+ * possible if it was the last master. Workers then resend their samples, and duplicates are recognised by their
+ * numbers. Returns the state from which the term starts, or null if the term has ended meanwhile.
  */
 export async function restoreLost(
   memory: MasterMemory | null,
@@ -23,8 +23,8 @@ export async function restoreLost(
   snapshot: Snapshot,
   deps: RestoreDeps,
 ): Promise<Snapshot | null> {
-  // Restore nothing if there was a newer term, because its master knew more. A blank state is the exception: that term
-  // may have been this node's own attempt, whose reply was lost.
+  // If another term came after ours, our data is outdated and is not restored. An empty state is the exception: this
+  // node may have started that term itself, without receiving the reply.
   const isBlank = snapshot.revision === 0 && snapshot.aggregates.length === 0
   if (memory === null || (snapshot.epoch > rememberedEpoch && !isBlank)) return snapshot
   const lost = memory.runs.filter((run) => isLost(run, snapshot))

@@ -51,8 +51,8 @@ export class ResultProcessor {
     const revision = this.#hooks.revision()
     if ([...this.#skipped].some((runId) => this.#runs.has(runId))) this.#readSkipped()
     const polled = await cluster.poll(term.lease, this.#cursor).catch((error: unknown) => {
-      // If Redis has restarted, it may have lost samples. Workers send them again, and if its clock was set back, they
-      // are stored before the last read position.
+      // After a restart of Redis, workers resend the samples that it lost. If its clock was also set back, these
+      // samples are stored before our read position, so read from the start.
       this.#readAgain()
       throw error
     })

@@ -145,8 +145,8 @@ export class JobMasterDriver extends BaseMasterDriver implements MasterDriver {
 const LOST: PieceOutcome = { ok: false, ...texts({ why: msg('job.resultDamaged') }) }
 
 /**
- * Divides each job among all available nodes by the strategy's weights, again when the nodes change. Nodes skip pieces
- * that are done. Unlike with load, shares may overlap for a while: a piece that is done twice counts once.
+ * Divides each job among the available nodes by the strategy's weights, and repeats this when nodes join or leave.
+ * Nodes skip finished pieces. Shares may overlap for a while, because a piece that is done twice counts only once.
  */
 class JobShares {
   readonly #strategy: Strategy

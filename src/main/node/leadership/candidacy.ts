@@ -7,9 +7,9 @@ import { PROTOCOL } from '../common/process.ts'
 import { byScore } from './succession.ts'
 
 /**
- * Decides when a node tries to become master, as pure functions on what the node knows about the current one. The
- * safety of the cluster does not depend on this: the lease guarantees that there is only one master. It determines how
- * soon the cluster gets a master, and how good a one, without all candidates trying at once.
+ * Pure functions that decide when a node tries to become master. Their aim is that the best candidate takes over
+ * quickly, without all candidates trying at once. A wrong decision here cannot lead to two masters, because the lease
+ * prevents that.
  */
 export interface MasterObservation {
   /** Highest epoch known. */
@@ -25,8 +25,8 @@ export interface MasterObservation {
   /** The last known master. */
   lastMaster: string | null
   /**
-   * The `incarnation` of the cluster state when it last had a manifest for this node; null: it never had one. If the
-   * current one differs, data was lost and is not restored yet.
+   * The id of the data set (`incarnation`) in which this node last found a manifest; null if it never did. If the
+   * current id differs, the cluster state has lost its data and it is not restored yet.
    */
   lastManifestIn: string | null
 }
@@ -99,11 +99,11 @@ function canLead({ role, priority }: Pick<CandidateInfo, 'role' | 'priority'>): 
 }
 
 /**
- * In how many ms a candidate should send its next heartbeat at the latest; Infinity if the usual interval will do.
+ * Returns how soon a candidate must send its next heartbeat, ms; Infinity if the usual interval is enough.
  *
- * Without sentinels, each candidate counts its wait from the heartbeat that showed no master. For the best one to go
- * first, all must learn this within `raceStepMs` of each other. So they send heartbeats more often when the lock is
- * about to expire. That starts one heartbeat early, because a renewal is seen up to one heartbeat late.
+ * Without sentinels, candidates try for a free lock in order of rank, `raceStepMs` apart. This order holds only if they
+ * all notice the free lock at nearly the same time. So they send heartbeats more often shortly before it expires. They
+ * start one heartbeat interval early, because they know the expiry time only that precisely.
  */
 export function nextHeartbeatInMs(
   { reply, unrenewedSince }: MasterObservation,
@@ -186,8 +186,8 @@ function afterWaiting(waitMs: number, { noMasterSince }: MasterObservation, at: 
 }
 
 /**
- * How many nodes may try before this one: all that would be better masters, and the previous master if it is alive,
- * because it may have data that the cluster state has lost.
+ * Returns how many nodes may try for the lock before this one. These are all better candidates, plus the previous
+ * master if it is alive. That master goes first because it may remember data that the cluster state has lost.
  */
 function rankOf({ lastMaster }: MasterObservation, self: CandidateInfo, nodes: readonly Sighting[]): number {
   const otherCandidates = nodes.filter(({ info, silentMs }) => {

@@ -17,9 +17,9 @@ export interface LeaveOptions {
 const LAST_COUNTS_MS = 2000
 
 /**
- * Hands over before a node leaves: first the mastership to the best of the other nodes, then its work to all of them.
- * Requests that get no response in time are cancelled, so that they are counted. Resolves when that is done, when the
- * signal is aborted, or at once if there is no other node.
+ * Prepares a node for leaving. If it is master, it hands that role to the best other node. Then it hands its work to
+ * the other nodes. Requests without a response in time are counted as cancelled. Resolves when this is done or the
+ * signal is aborted, and at once if there is no other node.
  */
 export async function leaveGracefully(
   { cluster, worker, term, timings }: LeaveOptions,

@@ -254,8 +254,8 @@ export const POLL_MS = 500
 /** A sentinel that has not polled for this long does not know what has happened since, ms. */
 const OUTDATED_MS = POLL_MS + OWN_PAUSE_MS
 /**
- * If the lock is free, the master counts as down this long after its last renewal, ms. That is shorter than `DOWN_MS`,
- * which applies while the lock is held, because it is certain that there is no master.
+ * A master whose lock is free counts as down this long after its last renewal, ms. A free lock proves that there is no
+ * master, so this wait is shorter than `DOWN_MS`.
  */
 const FREE_AFTER_MS = 1000
 /** A master that renews its lock but makes no progress for this long is stuck, ms. */

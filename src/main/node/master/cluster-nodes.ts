@@ -162,8 +162,9 @@ export class ClusterNodes {
   }
 
   /**
-   * Whether this is a late heartbeat of the node's previous process, judging by the start times of both. If the
-   * machine's clock was set back in between, the newer process is accepted only when the other is silent.
+   * Whether this heartbeat is a delayed one from before the node was restarted, that is, its process has an earlier
+   * start time. A new process can look older too, if the machine's clock was set back. It is accepted once the known
+   * process has gone silent.
    */
   #isOutdated({ id, boot, startedAt = 0 }: NodeInfo, known: NodeInfo): boolean {
     return (
@@ -215,9 +216,11 @@ function isWorker({ role, protocol }: NodeInfo): boolean {
 }
 
 /**
- * How long nodes had been silent before this term began, so that a new master does not wait for them from zero again.
- * This is the only place where a decision on who is alive depends on time stamps. They all come from the clock of the
- * cluster state, and count only as far back as this node has been in unbroken contact with it (`UnbrokenContact`).
+ * How long each node had been silent when this term began. With it, a new master continues the timeouts of its
+ * predecessor instead of restarting them.
+ *
+ * Only here do timestamps decide whether a node is alive. They all come from the cluster's clock, and are trusted only
+ * for the period in which this node had no connection problems itself (`UnbrokenContact`).
  */
 export class SilenceBeforeTerm {
   readonly #lastHeartbeats: ReadonlyMap<string, LastHeartbeat>

@@ -376,9 +376,12 @@ export function executingParticipants(state: ActiveRunState): Participant[] {
 }
 
 /**
- * A node that receives a lower rate late has sent too fast until then. It has executed arrivals that are due only later
- * by the new load profile. Returns the instant of the run, ms, before which its arrivals must not be given to other
- * nodes: at most the end of the load profile. `sentMs`: the node has sent nothing after this instant.
+ * Returns the time of the run until which a node's share must not be given to other nodes, ms. It is never after the
+ * end of the load profile.
+ *
+ * A node that learns late of a lower rate has run ahead of the plan. Another node that took over its share at once
+ * would repeat these iterations.
+ * @param sentMs the node has sent nothing after this time.
  */
 export function aheadUntil(
   { load, changes }: ActiveRunState,

@@ -166,10 +166,10 @@ export class ActiveRun {
   }
 
   /**
-   * Uses the start time that a node already follows, for all nodes. This happens if the previous master sent a start
-   * time but could not save it, or the saved one was lost. Returns false if no node has a start time. Shares that no
-   * manifest contained yet take effect after `leadMs`: earlier arrivals were sent by nodes with shares that are not
-   * known any more.
+   * If a node has already started the run, uses its start time for all nodes. This happens when the start time that the
+   * previous master sent was not saved, or was lost. Returns false if no node has started.
+   *
+   * New shares begin only `leadMs` from now, because it is no longer known which node sent the iterations before that.
    */
   adoptStart(now: number, leadMs: number): boolean {
     const startAt = activeParticipants(this.#state).find(({ report }) => report?.startAt !== undefined)?.report?.startAt

@@ -25,9 +25,9 @@ interface NewMaster {
 }
 
 /**
- * The state from which a new master continues a run: as the previous master saved it at `savedAt`, corrected by the
- * manifests, because nodes follow those. The manifests may be newer than the saved state. They may also be older, if a
- * change was saved but never written; such changes are decided again.
+ * Returns the state from which a new master continues a run. It starts from what the previous master saved at
+ * `savedAt`. Where the manifests differ, they win, because the nodes follow them. A change that was saved but never
+ * reached the manifests is decided again.
  */
 export function inheritRun(
   saved: ActiveRunState,

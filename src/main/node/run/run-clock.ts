@@ -41,13 +41,13 @@ interface ElapsedReport {
 
 interface Progress extends Required<Pick<WorkReport, 'startAt' | 'elapsedMs'>> {
   /**
-   * True if the report is read for the first time and its node follows a manifest of this master, so it was sent in
-   * this term. The age of other reports is unknown: they give only a minimum for the elapsed time.
+   * True if the report was certainly sent in this term: it is read for the first time, and its node follows a manifest
+   * of this master. Other reports may be old, so they give only a lower bound for the elapsed time.
    */
   isNew: boolean
   /**
-   * Whether the report was not delayed. This is known once several reports have arrived at the intervals at which they
-   * were sent; two are not enough, because both could be delayed.
+   * True if the report was not delayed. That is assumed once several reports have arrived at regular intervals. Two are
+   * not enough, because both could have the same delay.
    */
   isFresh: boolean
 }
@@ -112,8 +112,9 @@ export class RunClock {
   }
 
   /**
-   * Prefers reported start times. If the clock was set after a start time was measured, the two values of a report
-   * contradict each other. Then the reported elapsed time is used, which is less exact but right.
+   * Corrects the start time by the median of the reported ones. A reported start time is ignored if it contradicts the
+   * reported elapsed time, as happens after a change of the clock. If none is usable, falls back on the elapsed times,
+   * which are less precise.
    */
   #applyReports(run: ActiveRun, reports: readonly Progress[]): void {
     const now = this.#worker.clusterNow()
@@ -136,8 +137,8 @@ export class RunClock {
   }
 
   /**
-   * Whether a report was delayed: its start time is the known one, but its elapsed time is too small for that start. If
-   * the clock was set instead, later reports will have another start time.
+   * Whether a report was delayed: it has the expected start time, but too little elapsed time. A change of the clock
+   * looks the same at first, but then later reports have a different start time.
    */
   #isDelayed(run: ActiveRun, { startAt, elapsedMs }: Progress): boolean {
     return Math.abs(startAt - run.state.startAt) <= DRIFT_MS && this.#elapsed(run) > elapsedMs + REPORT_AGE_MS

@@ -143,9 +143,8 @@ export class RunManager implements ScenarioRun {
   }
 
   /**
-   * How far ahead a change of rate takes effect, ms: not before all planned moves of shares are done. Nodes that know
-   * the new rate and nodes that do not would disagree on which arrivals are due before a move, and some would be
-   * executed twice.
+   * Returns the delay before a new rate takes effect, ms. The rate waits until all planned moves of shares are done.
+   * Otherwise the old and the new owner of a share could use different rates, and execute some iterations twice.
    */
   #rateLeadMs(round: Round): number {
     const { state } = this.run

@@ -224,9 +224,10 @@ export class Collector {
   }
 
   /**
-   * Decides whether a sample is counted. Returns null for a duplicate, and `hole` if earlier sample numbers are
-   * missing; {@link readAgain} shows whether those exist. Otherwise the sample counts, and `gap` lists the seconds
-   * before it that were lost or never measured.
+   * Decides whether a sample is counted. Returns:
+   * - null for a duplicate.
+   * - `hole` if earlier samples are missing. {@link readAgain} shows whether they exist.
+   * - an object if the sample counts. Its `gap` gives the preceding seconds that were lost or never measured.
    */
   accept(result: Result, now: number): { gap: { from: number; to: number } | null } | 'hole' | null {
     const { seq, sample, gapBefore } = result
@@ -244,8 +245,8 @@ export class Collector {
   }
 
   /**
-   * To be called when all samples are read again from the start. If the cluster state is restored from an older copy
-   * while its clock is set back, new samples may be stored before the last read position.
+   * Call this when all samples are read again from the start. That is needed if the cluster state was restored from an
+   * older copy and its clock was set back: new samples may then be stored before the last read position.
    */
   readAgain(): void {
     this.#reading += 1

@@ -189,8 +189,8 @@ function canJoinAgain(participant: Participant, state: ActiveRunState, round: Ro
 }
 
 /**
- * Fraction of all arrivals for which nodes are missing. If all nodes that execute the run are leaving or drained, it is
- * 1, so that joining nodes get ready at once.
+ * Returns the fraction of the load that needs more nodes. If all nodes of the run are leaving or drained, it returns 1,
+ * so that their replacements prepare at once.
  */
 function missingFraction(state: ActiveRunState, round: Round): number {
   return unfinishedParticipants(state).length > 0 && !hasStayingNode(state, round) ? 1 : state.deficit

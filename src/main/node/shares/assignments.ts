@@ -2,8 +2,8 @@ import type { Share } from '../../../shared/cluster/cluster.ts'
 import { isSame, union, without } from '../../../shared/cluster/share.ts'
 
 /**
- * A share that was assigned to a node. Until the node acknowledges it, either this share or the previous one may be in
- * force there, so both must be kept from other nodes.
+ * A share that was assigned to a node. Until the node acknowledges it, the node may still execute its previous share.
+ * So neither share may be given to another node.
  */
 export interface ShareAssignment {
   readonly share: Share
@@ -82,8 +82,8 @@ export function asWritten({ shareAssignments }: ShareHolder, stamp: Stamp): Assi
 }
 
 /**
- * Marks the newest share in the manifests of this stamp as acknowledged by the node. Until `confirmedMs` of the run, the node
- * may still execute an older share.
+ * Records that a node has acknowledged the manifest with this stamp, and so the newest share in it. The node may still
+ * execute an older share until `confirmedMs` of the run.
  */
 export function asAcknowledged(
   { shareAssignments }: ShareHolder,

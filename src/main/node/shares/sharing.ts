@@ -57,10 +57,10 @@ export function nextShares(nodes: readonly SharingNode[], times: ChangeTimes): S
 }
 
 /**
- * The instant for a move that is planned now; null if it has to wait. A manifest holds only one change of a share, so
- * moves that overlap must take place at the same instant. A new move joins the one in progress if there is enough time
- * left for the nodes to acknowledge it. Otherwise it waits for that move.
- * @param movingAtMs the instant of the move in progress; 0 if there is none.
+ * Returns when a new move of shares should take place, or null if it has to wait. A manifest can hold only one change
+ * of a share. So if a move is already planned, the new one uses the same time, provided that the nodes can still
+ * acknowledge it by then. Otherwise it waits until that move is done.
+ * @param movingAtMs the time of the move that is already planned; 0 if there is none.
  */
 export function nextMoveAt(movingAtMs: number, times: ChangeTimes): number | null {
   if (movingAtMs <= times.soonMs) return times.plannedMs
@@ -125,8 +125,8 @@ function sharesShrunkForGoals(
 }
 
 /**
- * Assigns the arrivals that no node has. Their new shares begin as soon as no other node can still execute them, at the
- * latest when all changes are in force.
+ * Divides the unassigned load among the nodes. Each part is handed over as soon as its previous owner has certainly
+ * stopped sending it.
  */
 function grownShares(nodes: readonly SharingNode[], targets: readonly Share[], times: ChangeTimes): ShareChange[] {
   const free = unowned(targets)
@@ -139,8 +139,8 @@ function grownShares(nodes: readonly SharingNode[], targets: readonly Share[], t
 }
 
 /**
- * The instants at which free arrivals can be given away. While a move is far ahead and not all nodes have acknowledged
- * it, its pieces wait, so that each node gets one change for all pieces together.
+ * Returns the times at which unassigned load can be handed over. The time of a later move is included only when all
+ * nodes have acknowledged that move. This way a node receives all its new load in one change.
  */
 function instantsOf(free: Share, nodes: readonly SharingNode[], times: ChangeTimes): number[] {
   const { soonMs } = times

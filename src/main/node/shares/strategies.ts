@@ -10,8 +10,8 @@ export type Strategy = (nodes: readonly NodeInfo[]) => number[]
 const GIBIBYTE = 2 ** 30
 
 /**
- * The default: idle CPU of all cores, less where memory is short. A fully busy node still gets a little, so that no
- * share is 0. A node that has not measured itself yet gets the average idle CPU of the others.
+ * The default strategy: weights nodes by their idle CPU, and reduces the weight of those that are low on memory. A
+ * fully busy node still gets a small share. A node that has not measured its CPU yet counts as average.
  */
 export const byCapacity: Strategy = (nodes) => {
   const measured = nodes.filter(({ unmeasured }) => unmeasured !== true).map(idleOf)

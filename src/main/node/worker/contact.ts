@@ -115,10 +115,9 @@ export interface AnsweredHeartbeat {
 }
 
 /**
- * Measures how long this node has been in unbroken contact with the cluster state: each of its heartbeats arrived in
- * time, none was lost, and the cluster's clock was not set. A new master trusts the recorded times of other nodes'
- * heartbeats only as far back as that. Otherwise it would blame nodes for an outage of Redis, or for data that Redis
- * lost.
+ * Measures how long this node has had no connection problems: no heartbeat was late or lost, and the cluster's clock
+ * did not change. A new master counts the silence of other nodes only within this period. Otherwise an outage of Redis,
+ * or a loss of its data, would make healthy nodes look dead.
  */
 export class UnbrokenContact {
   readonly #gapMs: number

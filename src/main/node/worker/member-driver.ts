@@ -14,8 +14,8 @@ import { ClockOffset, Contact, UnbrokenContact } from './contact.ts'
 /** How often all clocks are checked, ms. */
 const CHECK_CLOCKS_MS = 250
 /**
- * After the cluster's clock was set, or the machine slept, the clock must be known this exactly before anything relies
- * on it, ms. After `TRIES` measurements any error is accepted.
+ * Largest accepted error when the cluster's clock is measured after a clock change or a sleep, ms. If `TRIES`
+ * measurements are all less precise, the best of them is used.
  */
 const EXACT_MS = 100
 const TRIES = 3
@@ -167,9 +167,8 @@ export class MemberDriver implements WorkNodeDriver {
   }
 
   /**
-   * Time until the next heartbeat. Like the lease, it counts from when the last one was sent, not from its reply. An
-   * unanswered heartbeat is repeated sooner, so that the lease is renewed as soon as an outage of the cluster state
-   * ends.
+   * Returns the time until the next heartbeat. The interval starts when the last heartbeat was sent, as the lease does.
+   * A heartbeat without a reply is retried sooner, to renew the lease quickly after an outage.
    */
   #untilHeartbeatMs(): number {
     const {

@@ -245,8 +245,8 @@ export class WorkRun {
   }
 
   /**
-   * When to stop, ms of the run: at most a few seconds from now, or when another node takes the share. This limit
-   * guards against a jump of the cluster's clock.
+   * Returns when to stop, ms of the run. After a jump of the cluster's clock, the master's stop time can be far too
+   * late. So it is limited to a few seconds from now, or to the handover of the share if that is later.
    */
   #stopOf({ stopAtMs, shareFromMs }: Assignment): number {
     const wantedMs = stopAtMs ?? 0
@@ -285,8 +285,8 @@ export class WorkRun {
   }
 
   /**
-   * A previous engine may have sent too fast, because a lower rate reached it late. It has then already executed the
-   * arrivals up to this instant of the run, ms.
+   * The time of the run up to which a previous engine has already executed the iterations, ms. It can be in the future
+   * if that engine learned late of a lower rate.
    */
   get #aheadMs(): number {
     const { load } = this.#assignment

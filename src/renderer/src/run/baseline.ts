@@ -96,9 +96,9 @@ const UNITS = { rate: '/s', errors: 'share', p50: 'ms', p95: 'ms', p99: 'ms' } a
 >
 
 /**
- * Compares a figure with the baseline. A finished run is judged by all its seconds (`judged`). The five seconds of a
- * live run are too few for that, so only a very small change gets a verdict: within noise. Returns null if there is
- * nothing to compare, or if the values are too unsteady for it.
+ * Compares a figure with the baseline. A finished run uses the full comparison (`judged`). A live run shows only five
+ * seconds, which is too little to call it better or worse; a very small change is marked as within noise. Returns null
+ * if there is nothing to compare, or if the values vary too much.
  */
 export function tileChange(
   metric: TileMetric,
