@@ -7,8 +7,8 @@ import type { TaskStore } from '../backend/task-store.ts'
 /** How many runs a trend has by default. */
 const RUNS = 50
 /**
- * Limit for the length of all runs together, because every second of them is read. A run that no longer fits is left out,
- * but shorter ones after it are read. The newest two are always read, and do not count.
+ * Limit for the total duration of the runs that are read, because reading costs time for each second of a run. A run
+ * that would exceed the limit is skipped. The two newest runs are always read, and do not count.
  */
 const MAX_MS = 24 * 3_600_000
 

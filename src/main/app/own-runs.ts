@@ -5,8 +5,8 @@ import { msg } from '../../shared/messages/en/cluster.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 
 /**
- * The runs that this process has started. Their user has agreed to their hosts and their script. That does not extend to
- * the runs of others, in which this node also takes part while it is in a cluster.
+ * The runs that this process has started. The user has allowed their hosts and scripts. This permission does not apply
+ * to runs that other nodes of the cluster have started.
  */
 export class OwnRuns {
   readonly #ids = new Set<string>()

@@ -103,8 +103,8 @@ function asTallies(metric: MetricResult): MetricTally[] | null {
 }
 
 /**
- * The run's rate of failed requests; null unless a threshold uses it. Results do not list the requests of `setup()` and
- * `teardown()`, so a rate that includes them is shown only then.
+ * Returns the run's rate of failed requests, including those of `setup()` and `teardown()`. Null unless a threshold
+ * uses it, because the results do not list these requests and the rate would be confusing.
  */
 function failedRequests(summary: Summary): MetricTally[] | null {
   if (!summary.thresholds.some((result) => thresholdOf(result)?.step === FAILED_REQUESTS)) return null

@@ -258,8 +258,8 @@ class Scan {
   }
 
   /**
-   * The hash also covers the number of leading rows, unless that is 1. Older nodes always take the first row as the
-   * header; the different hash makes them refuse such a file instead of using the wrong rows.
+   * Older nodes always take the first row as the header. So if the data does not start in the second row, its position
+   * is added to the hash. Older nodes then refuse the file instead of using the wrong rows.
    */
   #digest(): string {
     const { lead } = this.#header

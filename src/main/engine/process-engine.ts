@@ -141,8 +141,8 @@ class ProcessRun implements EngineRun {
   }
 
   /**
-   * Sends the process the CPU use that is expected of its siblings in its next second. Each scenario has its own
-   * process, and would otherwise count the others as "other programs". A sibling without a sample is assumed to be busy.
+   * Sends a script process the expected CPU use of the other scenarios' processes for the next second. It would
+   * otherwise count them as "other programs". A process without a sample is assumed to be busy.
    */
   #reportSiblings(): void {
     const secondEnd = Math.max(steadyNow(), this.#startAt) + 1000

@@ -35,9 +35,9 @@ export class EnteredValues {
   readonly credentials: Credentials
 
   /**
-   * @param credentials of the other user; null: the same user again.
-   * @param isShown whether a page before this time has shown a text, which then names something that exists.
-   * @param namesNewPage whether a text names a page that was created after this time.
+   * @param credentials those of the other user; null to replay as the same user.
+   * @param isShown whether a page showed a text before the given time. Such a text names an existing object.
+   * @param namesNewPage whether a text is the name of a page that was created after the given time.
    */
   constructor(
     typed: TypedValues,
@@ -174,8 +174,8 @@ export class EnteredValues {
   }
 
   /**
-   * Whether a value that equals the user's name is taken for the login name, whatever its field is called. This is so
-   * in a request with the password, and in requests sent between typing the name and typing the password.
+   * Whether a value that equals the user's name is the login name, regardless of its field name. It is if the request
+   * also contains the password, or was sent after the user typed the name and before the password.
    */
   #isNameAtLogin(place: Place, { request: { at }, places: { places } }: Step): boolean {
     const { user, password } = this.#typed

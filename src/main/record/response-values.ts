@@ -229,8 +229,8 @@ export class ResponseValues {
   }
 
   /**
-   * Whether a value can change in a load test although it was the same in the replay. This applies to ids of what was
-   * saved, and to values of the user, because the replay may have used the same user.
+   * Whether a value can change in a load test although it did not change in the replay. This applies to ids of saved
+   * objects. It also applies to values that belong to the user, because the replay may have used the same account.
    */
   #canChange(place: Place, expression: string): boolean {
     const { name, before, value } = place

@@ -10,8 +10,8 @@ export interface SavedDelay {
 }
 
 /**
- * An arrival counts as sent in time if it is sent within 5 % of the duration of the run, but at least 0.1 s and at most
- * 1 s. Thus a generator that sends less than 95 % of the load is detected in short runs too.
+ * How late an iteration may be sent and still count as on time: 5 % of the duration of the run, but at least 0.1 s and
+ * at most 1 s. The limit is lower for short runs, so that an overloaded generator is detected there too.
  */
 const IN_TIME = { part: 0.05, minMs: 100, maxMs: 1000 }
 /** Shorter delays are ignored, µs. */

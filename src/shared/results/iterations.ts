@@ -23,8 +23,8 @@ interface RateFacts extends Pick<Summary, 'steps' | 'metrics'> {
 const FEW_ITERATIONS = 100
 
 /**
- * The achieved rate as a share of the target rate, for display. Null without a target rate. Also null if few iterations
- * were planned and the difference is at most one of them: 20 per minute for 10 s are 3 iterations, which is not 90 %.
+ * The achieved rate as a share of the target rate, for display. Null without a target rate. Also null if rounding
+ * explains the difference: 20 per minute for 10 s is 3.33 iterations, and sending 3 should not be shown as 90 %.
  */
 export function shareOfTarget({ achieved, target }: Summary['rate'], planned: number): number | null {
   if (target === null || target === 0) return null

@@ -102,8 +102,8 @@ export class Shortfall {
   }
 
   /**
-   * Records in which second the run was stopped. Arrivals due around the stop do not count as lost. Nor do those of the
-   * seconds before it in which the nodes had already stopped, but the master did not know yet.
+   * Records the second in which the run was stopped. Iterations that were due around the stop do not count as lost.
+   * This includes the seconds between the nodes stopping and the master learning of it.
    */
   stopIn(second: number): void {
     this.#seconds = this.#seconds.filter((each) => each.second < second - 1)

@@ -283,8 +283,8 @@ function maskRequest(request: RequestSpec, spares?: IsVisible): RequestSpec {
 }
 
 /**
- * The task of a run that has ended, as a cluster keeps it: without the secrets that a report masks. Unlike the task of a
- * report it is still complete, so that the run can be exported and opened elsewhere.
+ * Returns the task as a cluster stores it after its run has ended. Secrets are masked as in a report. Everything else
+ * is kept, so that the run can be exported and opened elsewhere.
  */
 export function archivedSpec(spec: TaskSpec): TaskSpec {
   const { scenarios, ...rest } = maskSpec(spec)

@@ -44,8 +44,8 @@ export function unknownScenario({ name, scenarios = {} }: TaskSpec, scenario: st
 }
 
 /**
- * Divides a total rate among the scenarios of a task in their present proportion. Scenarios without a rate at present
- * are left out, unless this applies to all of them. Throws AppError `conflict` if all scenarios have virtual users.
+ * Divides a total rate among the scenarios, in proportion to their current rates. Scenarios whose rate is 0 are left
+ * out, unless all are at 0. Throws AppError `conflict` if all scenarios use virtual users instead of a rate.
  */
 export function dividedRate(
   task: Pick<Task, 'spec' | 'wantedRates'>,

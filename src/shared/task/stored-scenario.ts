@@ -7,8 +7,8 @@ import type { ScenarioSpec, TaskSpec } from './task.ts'
 export type Secrets = { [Name in 'auth' | 'transport' | 'script']?: ScenarioSpec[Name] | undefined }
 
 /**
- * The secrets of the stored scenario with this name, or else of the one with the same first request. Empty if several
- * are possible, so that no scenario gets those of another.
+ * Finds the stored secrets of a scenario: by its name, or else by its first request. Returns none if several scenarios
+ * match, so that a scenario never gets the secrets of another.
  * @param given all scenarios of the edited task.
  */
 export function secretsOfScenario(name: string, given: Plain, stored: TaskSpec): Secrets {

@@ -181,8 +181,8 @@ export function failsOnlyAtEnd(threshold: Threshold): boolean {
 }
 
 /**
- * Whether a threshold of a script holds if nothing was measured for it. As in k6, shares hold, and other values count as
- * 0: `login_errors: count<5` is true if there was no error.
+ * Whether a threshold of a script passes if its metric has no values. As in k6, thresholds on a rate or percentage
+ * pass, and other values count as 0. So `login_errors: count<5` passes if there was no error.
  */
 export function holdsUnmeasured(threshold: Threshold, figures: ThresholdFigures): boolean {
   // The metric was recorded, but its type does not have the figure that the threshold asks for.

@@ -19,8 +19,9 @@ export interface RedisParts {
 }
 
 /**
- * Opens both. Throws AppError `bad-input` for an invalid address or namespace. Throws `cannot-start`, with advice, for
- * a Redis that cannot be used, for a wrong secret, and for a missing secret if other machines can reach Redis.
+ * Opens the cluster state and the task store. Throws AppError `bad-input` for an invalid address or namespace. Throws
+ * `cannot-start`, with advice, if Redis cannot be used, if the secret is wrong, or if there is no secret although other
+ * machines can reach Redis.
  */
 export async function openRedisBackend(
   redis: RedisAccess,

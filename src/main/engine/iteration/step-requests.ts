@@ -6,9 +6,9 @@ import type { CookieJar } from '../../../shared/cookies.ts'
 import type { Iteration } from './iteration.ts'
 
 /**
- * Builds the requests of the steps for their lanes. The number that a lane passes is the slot of an iteration, which
- * holds the current step, extracted values and cookies. Requests are built synchronously, so variables refer to one
- * current iteration at a time.
+ * Builds the requests of the steps. A lane identifies an iteration by its slot number, and the iteration holds the
+ * current step, the extracted values and the cookies. Requests are built synchronously, so all variables can read from
+ * one current iteration.
  */
 export class StepRequests implements RequestSource {
   /** Set before the first request is built. */

@@ -46,7 +46,7 @@ function usersOf(share: Share, users: number): Float64Array {
 
 /**
  * Ids for the virtual users that a thread creates for a script, from 1. No two threads or nodes use the same id at the
- * same time: when a share changes, its ids go to the thread that gets it.
+ * same time. When load moves to another thread, its ids move with it.
  */
 export class UserIds {
   readonly #users: number

@@ -231,9 +231,8 @@ export class ThreadRun {
   }
 
   /**
-   * Virtual users continue together, after all responses that have arrived are read. That is cheaper than reading and
-   * sending in turns, and usually reveals a connection that the server closed after its response before it is used
-   * again.
+   * Virtual users send their next requests only after all waiting responses are read. That is cheaper than alternating
+   * between reading and sending. It also helps to notice a closed connection before it is reused.
    */
   #whenUserIdle(): void {
     if (this.#usersPending) return

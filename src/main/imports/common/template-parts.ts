@@ -11,8 +11,8 @@ export function templateOf(parts: readonly Part[]): string {
 }
 
 /**
- * Other tools insert values into a URL without encoding. A value between slashes, or of a parameter, is encoded here unless
- * its name or content says that it is a longer part of the URL.
+ * Other tools insert values into a URL without encoding them. Here, path segments and parameter values are encoded,
+ * unless the name or content of the variable suggests that it holds several parts of the URL.
  */
 export function inUrl(parts: readonly Part[]): string {
   return parts

@@ -102,8 +102,8 @@ function nothingIn(plan: PlanElement, notes: ImportNotes): Error {
 }
 
 /**
- * Whether anything in the plan may set a variable, which is assumed if its name occurs other than as a reference. Names
- * from other files and from scripts that compute them are not known.
+ * Returns a test for whether the plan may set a variable. That is assumed if its name appears anywhere outside of
+ * `${…}`. If the plan can set unknown names, such as through an included file, it is assumed for every variable.
  */
 function settersIn(text: string): (name: string) => boolean {
   const others = text.replace(USED, ' ')

@@ -59,8 +59,8 @@ export interface Condition {
   yes: readonly string[] | null
   no: readonly string[] | null
   /**
-   * What a test has to check in addition to `yes` and `no`, for responses of an unexpected shape. It does not decide
-   * which branch is the one for success. Null: no checks can express it.
+   * Checks that a test needs in addition to `yes` and `no`, so that it fails for a response with an unexpected
+   * structure. They play no part in finding the branch for success. Null if they cannot be written as checks.
    */
   also?: { yes: readonly string[] | null; no: readonly string[] | null }
 }

@@ -68,8 +68,8 @@ export interface MasterDriver extends BaseNodeDriver {
 export interface WorkNodeDriver extends BaseNodeDriver {
   readonly info: NodeInfo
   /**
-   * This node's estimate of the cluster's clock, ms since the epoch; steady. All times that a master writes use this
-   * clock.
+   * This node's estimate of the cluster's clock, ms since the epoch. Changes of the local system clock do not affect
+   * it. All times that a master writes use this clock.
    */
   clusterNow(): number
   /** Sum of all jumps of the cluster's clock since this node started, ms. */
@@ -83,7 +83,7 @@ export interface WorkNodeDriver extends BaseNodeDriver {
   readonly watchedMs: number
   /** False after the machine slept or the cluster's clock was set, until that clock has been measured again. */
   hasTime(): boolean
-  /** Time since the start of a run, by the clock that this node executes it on, ms; null if it has not begun here. */
+  /** Time since the start of a run by this node's own clock, ms; null if the run has not begun here. */
   elapsed(runId: string): number | null
   /** Carries out the node's manifests until the signal is aborted. */
   work(signal: AbortSignal): Promise<void>
@@ -118,7 +118,7 @@ export interface Carried {
   obey(manifest: Manifest, order: Applied): void
   obeyStops(stops: HeartbeatReply['stops']): void
   /**
-   * Receives which results the cluster state has accepted.
+   * Called with the results that the cluster state has accepted.
    * @param sentAt when the heartbeat was sent, monotonic ms.
    */
   hearAccepted(accepted: HeartbeatReply['accepted'], sentAt: number): void

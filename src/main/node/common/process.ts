@@ -62,7 +62,8 @@ export class DuplicateIdDetector {
    */
   #seenAt: number | null = null
   /**
-   * The other process: its first heartbeat number seen, and when its first and last heartbeats were seen, monotonic ms.
+   * The other process: the number of the first heartbeat seen from it, and the times of the first and the last one,
+   * monotonic ms.
    */
   #other: (Pick<LastHeartbeat, 'boot' | 'beat'> & { since: number; last: number }) | null = null
 

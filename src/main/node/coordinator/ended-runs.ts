@@ -30,7 +30,7 @@ export class EndedRuns {
     for (const runId of lost) this.#runs.set(runId, { status: 'lost' })
   }
 
-  /** Whether the result of a run is stored or still has to be stored. Null: this term knows of no end of the run. */
+  /** Whether the result of a run is stored or still pending. Null if this master has not seen the run end. */
   status(runId: string): 'pending' | 'stored' | null {
     const run = this.#runs.get(runId)
     return run === undefined ? null : run.status === 'stored' ? 'stored' : 'pending'

@@ -30,8 +30,8 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
   readonly #results: ResultProcessor
   readonly #clock: RunClock
   /**
-   * Null until the tasks were read. No manifests may be written before that: they would end runs that the cluster state
-   * has lost.
+   * Null until the tasks were read. No manifests may be written before that. If the cluster state has lost a run, they
+   * would omit it, and the nodes would stop it.
    */
   #pendingTasks: Task[] | null = null
   #tasks: Task[]

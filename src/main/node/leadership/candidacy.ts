@@ -45,8 +45,8 @@ export const NO_OBSERVATION: MasterObservation = {
 const LAST_RANK = 20
 
 /**
- * Adds a heartbeat's reply. Silence of others counts from when this node first noticed it. Time in which this node had
- * no contact itself does not count.
+ * Records the reply to a heartbeat. Another node counts as silent from when this node first noticed it. Time in which
+ * this node was disconnected itself does not count.
  */
 export function recordHeartbeat(
   before: MasterObservation,

@@ -275,8 +275,8 @@ function hasPaused(before: Watched, poll: SentinelPoll): boolean {
 }
 
 /**
- * Adds a poll. Silence counts from the last poll that showed a change, so a pause of this sentinel is not held against
- * others.
+ * Records a poll. A node counts as silent from the last poll that showed a change. So if this sentinel was paused, the
+ * other nodes do not look dead.
  */
 function withPoll(before: Watched | null, poll: SentinelPoll): Watched {
   const known = before === null || hasPaused(before, poll) ? null : before

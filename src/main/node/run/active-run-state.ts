@@ -91,10 +91,11 @@ export interface Participant extends ShareHolder {
   readonly fromMs: number
   /** The node's last report on the run. */
   readonly report: WorkReport | null
-  /** How far the run was in the node's last heartbeat, ms; null: unknown. States of older releases do not have it. */
+  /** The elapsed time of the run in the node's last heartbeat, ms; null if unknown. Older releases do not store it. */
   readonly lastHeartbeatMs?: number | null
   /**
-   * The arrival number up to which the node may already have executed its share, because a lower rate reached it late.
+   * A node that learns late of a lower rate runs ahead of the plan. This is the highest arrival number that it may have
+   * reached.
    */
   readonly sentAhead: number
   /**
@@ -411,7 +412,7 @@ export function executedAhead(
   return Math.max(participant.sentAhead, executedBy(received, sentMs))
 }
 
-/** Arrivals of the whole run that were due by this instant according to the load profiles before these changes. */
+/** Returns how many arrivals of the whole run would have been due by this time without these changes of rate. */
 function executedBy(changes: readonly ProfileChange[], sentMs: number): number {
   return Math.max(0, ...changes.filter(({ atMs }) => sentMs > atMs).map(({ before }) => cumulative(before, sentMs)))
 }

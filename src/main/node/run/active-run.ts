@@ -260,8 +260,8 @@ export class ActiveRun {
   }
 
   /**
-   * What a node has to do.
-   * @param isRemoved returns the assignment that the node will have once it is removed from the cluster.
+   * Returns what a node has to do.
+   * @param isRemoved if true, returns what it has to do after its removal from the cluster.
    */
   assignmentOf(participant: Participant, isRemoved = false): Assignment {
     if (isRemoved) return this.assignmentOf(withoutShare(this.#state, participant))

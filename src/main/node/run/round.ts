@@ -156,7 +156,10 @@ export class Round {
   }
 }
 
-/** Highest rate of a scenario while another one of the same task sends load. The two need not overlap in time. */
+/**
+ * Returns the highest rate of a scenario during the time in which another scenario sends load. The two may run at
+ * different times.
+ */
 function peakDuring(load: LoadPlan, other: LoadPlan, fromMs: number): number {
   if (load.model === 'closed' || other.model === 'closed') return peakOf(load, fromMs)
   const beginsMs = instantOf(other.profile, 0.5)

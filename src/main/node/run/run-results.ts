@@ -215,7 +215,10 @@ export class Collector {
   readonly #state: CollectorState
   /** When the first sample of each second arrived, ms. */
   readonly #firstAt = new Map<number, number>()
-  /** The first skipped sample number per source, and the reading (see {@link readAgain}) in which it was skipped. */
+  /**
+   * For each source, the first missing sample number and the pass over the samples in which it was missing (see {@link
+   * readAgain}).
+   */
   readonly #holes = new Map<string, { seq: number; reading: number }>()
   #reading = 0
 
@@ -279,8 +282,7 @@ export class Collector {
   }
 
   /**
-   * Whether this sample number is missing for the first time. If it was missing in an earlier reading too, the samples
-   * do not exist.
+   * Whether this sample number is missing for the first time. If the previous pass did not find it either, it is lost.
    */
   #isNewHole(source: string, seq: number): boolean {
     const known = this.#holes.get(source)

@@ -33,8 +33,8 @@ export function startTogether(runs: readonly ActiveRun[], scenarios: number, rou
   const waiting = runs.filter(({ state }) => state.phase === 'prepare')
   const ready = waiting.filter((run) => getReady(run, round))
   if (ready.length < waiting.length || runs.length < scenarios) return
-  // Some nodes may have begun already, by a start that the previous master could not save. The others then use the same
-  // start time.
+  // Some nodes may have begun already, if the previous master started the run but could not save that. The others then
+  // use the same start time.
   const begun = runs.find(({ state }) => hasBegun(state))?.state
   const leadMs = Math.max(...ready.map(({ state }) => round.leadTimes(state).startMs))
   for (const run of ready)

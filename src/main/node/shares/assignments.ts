@@ -40,7 +40,10 @@ export function mayExecute({ shareAssignments }: ShareHolder, ms: number): Share
   return union(shareAssignments.filter((_, index) => !isOver(shareAssignments, index, ms)).map(({ share }) => share))
 }
 
-/** What the node may still execute besides its newest share. It is written to the manifest for the next master. */
+/**
+ * Returns the earlier shares that the node may still execute. They are written to the manifest, so that the next master
+ * knows them.
+ */
 export function formerShare(holder: ShareHolder, nowMs: number): Share {
   return without(mayExecute(holder, nowMs), latestShare(holder))
 }

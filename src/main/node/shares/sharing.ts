@@ -103,7 +103,10 @@ function sharesCutToLimit(nodes: readonly SharingNode[], { soonMs }: ChangeTimes
   })
 }
 
-/** Makes room for nodes with a goal: shrinks the other shares in proportion. Does nothing while a share is moving. */
+/**
+ * Shrinks the other shares in proportion, so that nodes with a `goal` can get that fraction of the load. Does nothing
+ * while a share is moving.
+ */
 function sharesShrunkForGoals(
   nodes: readonly SharingNode[],
   targets: readonly Share[],
@@ -173,7 +176,7 @@ function distribute(
   return changes
 }
 
-/** Divides `total` among the nodes: first to those with a goal, for which others have made room, then by weight. */
+/** Divides `total` among the nodes. Nodes with a `goal` are served first, and the rest is divided by weight. */
 function amountsOf(
   total: number,
   nodes: readonly SharingNode[],

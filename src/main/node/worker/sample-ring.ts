@@ -58,8 +58,8 @@ export class SampleRing {
   }
 
   /**
-   * Sets the last number that the cluster state has at `at`, monotonic ms. If it is lower than before, the lost samples
-   * are sent again.
+   * Records the last sample number that the cluster state has accepted. If it is lower than before, the lost samples
+   * are sent again. `at` is in monotonic ms.
    */
   acceptedUpTo(seq: number, at: number): void {
     this.#accepted = seq

@@ -39,8 +39,7 @@ export interface WorkRunDeps {
 }
 
 /**
- * If the start arrives late by up to this, the missed arrivals are sent at once, ms. After a longer delay they
- * are skipped.
+ * If the start command is at most this late, the missed iterations are sent at once, ms. Otherwise they are skipped.
  */
 const CATCH_UP_MS = 1500
 /** A node that joins late starts sending this long from now, so that its engine threads get the command in time, ms. */
@@ -72,7 +71,8 @@ export class WorkRun {
   #startTimer: NodeJS.Timeout | undefined
   #lastSample: Sample | null = null
   /**
-   * How many arrivals of the whole run have been due so far, by the current load profile or by an earlier, faster one.
+   * The highest number of arrivals of the whole run that have been due so far. It does not fall when a lower rate
+   * arrives late.
    */
   #executed = 0
   #leaseUntilMs = Infinity

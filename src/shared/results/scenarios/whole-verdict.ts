@@ -78,8 +78,8 @@ function asPassed(sentence: Message): Message {
 }
 
 /**
- * Leaves out scenarios without thresholds whose only problem is generator delay in their figures, if the run has any
- * thresholds. As in other runs, such delay then matters only if it may have decided a threshold.
+ * If the run has thresholds, generator delay matters only where it may have decided one. So this leaves out scenarios
+ * that have no thresholds and whose only problem is such delay.
  */
 function withoutDelayedFigures(
   { thresholds }: { thresholds: readonly ThresholdResult[] },

@@ -10,8 +10,8 @@ import { duplicateStep, moveStep, removeStep, type StepForm, type StepsForm } fr
 import { useRowDrag } from './use-row-drag.ts'
 
 /**
- * The steps of an iteration. The selected one is shown beside the list. `results`: how each step, by name, ended at the
- * last attempt. `add` asks for a new step, `rename` and `order` for the fields that change the name and the order.
+ * The list of steps, with the selected step beside it. `results` holds the outcome of each step at the last attempt, by
+ * name. The event `add` requests a new step; `rename` and `order` open the fields for the name and the order.
  */
 const props = defineProps<{ form: StepsForm; results: ReadonlyMap<string, { ok: boolean; status: number | null }> }>()
 const selected = defineModel<number>('selected', { required: true })
