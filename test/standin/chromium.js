@@ -57,12 +57,16 @@ async function connect(url) {
     if (message.id === undefined) for (const listener of [...listeners]) listener(message)
     else settle(waiting, message)
   }
-  const send = (method, params = {}, sessionId) =>
-    new Promise((resolve, reject) => {
+  const send = async (method, params = {}, sessionId) => {
+    // Playwright's `app.evaluate()` uses the inspector, which interrupts running code, even a write to this socket. A
+    // command sent at that moment can get lost, so let the interrupted code finish first.
+    await Promise.resolve()
+    return new Promise((resolve, reject) => {
       const id = ++last
       waiting.set(id, { resolve, reject, method })
       socket.send(JSON.stringify({ id, method, params, sessionId }))
     })
+  }
   const on = (listener) => {
     listeners.add(listener)
     return () => listeners.delete(listener)

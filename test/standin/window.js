@@ -266,8 +266,11 @@ export class BrowserWindow extends EventEmitter {
       ipcMain.emit(channel, event, ...args)
       return
     }
+    const caller = contents.context
     const result = await invoke(event, channel, args)
-    if (!contents.isDestroyed()) contents.deliver(packed({ type: 'result', id, ...result }, channel))
+    // A reloaded page numbers its calls from 1 again, so it must not get the replies for the old page.
+    if (contents.isDestroyed() || contents.context !== caller) return
+    contents.deliver(packed({ type: 'result', id, ...result }, channel))
   }
 
   async loadURL(url) {
