@@ -147,8 +147,8 @@ function isLike(step: Step, live: Answer): boolean {
 }
 
 /**
- * Whether a page redirects in only one of recording and replay, and the later steps still succeed. A user's first visit
- * can differ from later ones.
+ * Detects a harmless difference: a page redirects in the recording but not in the replay, or the reverse, and the later
+ * steps still succeed. This happens when a site treats a user's first visit differently.
  */
 export function isOtherWay(steps: readonly Step[], i: number): boolean {
   const { request, live } = steps[i]!

@@ -18,7 +18,10 @@ export interface Judged {
   tone: Tone
 }
 
-/** Above this share, unsent load makes the result not trustworthy, and errors are named even if the run has passed. */
+/**
+ * A result is not trustworthy if more than this share of the load was not sent. If more than this share failed, the
+ * verdict mentions the errors even when the run has passed.
+ */
 const SIGNIFICANT_SHARE = 0.05
 /** The verdict mentions timeouts above this share of the responses, because so many can change p99. */
 const NOTICEABLE_SHARE = 0.01
