@@ -103,8 +103,9 @@ function asTallies(metric: MetricResult): MetricTally[] | null {
 }
 
 /**
- * Returns the run's rate of failed requests, including those of `setup()` and `teardown()`. Null unless a threshold
- * uses it, because the results do not list these requests and the rate would be confusing.
+ * Returns the failed and total requests of the run's steps, without those of `setup()` and `teardown()`. Null unless a
+ * threshold uses the failure rate: the combined rate includes requests that the results do not list, so it is shown
+ * only when needed.
  */
 function failedRequests(summary: Summary): MetricTally[] | null {
   if (!summary.thresholds.some((result) => thresholdOf(result)?.step === FAILED_REQUESTS)) return null

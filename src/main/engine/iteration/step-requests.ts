@@ -6,9 +6,9 @@ import type { CookieJar } from '../../../shared/cookies.ts'
 import type { Iteration } from './iteration.ts'
 
 /**
- * Builds the requests of the steps. A lane identifies an iteration by its slot number, and the iteration holds the
- * current step, the extracted values and the cookies. Requests are built synchronously, so all variables can read from
- * one current iteration.
+ * Builds the request for an iteration's current step, with its extracted values and cookies. The caller identifies the
+ * iteration by its slot number. Only one request is built at a time, so a single field can hold the iteration from
+ * which variables get their values.
  */
 export class StepRequests implements RequestSource {
   /** Set before the first request is built. */

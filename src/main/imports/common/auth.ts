@@ -6,7 +6,7 @@ import { encoded, templateOf, type Part } from './template-parts.ts'
 /**
  * Combines the authentication of several requests. If all use the same, it becomes a setting of the task; otherwise
  * each request gets a header. Two kinds cannot be written as a header: OAuth 2.0, because its token must be fetched
- * first, and Basic with a generated value, because such values cannot be encoded in Base64.
+ * first, and Basic with a generated value, because `{{base64 …}}` does not accept generated values.
  */
 export class FoundAuth {
   /** Settings for the task, next to the requests. */

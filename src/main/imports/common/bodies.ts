@@ -61,8 +61,8 @@ export type Form = NonNullable<RequestSpec['form']>
 const PLAIN_NAME = /^[\w.:$@+[\]()* -]{1,200}$/
 
 /**
- * Converts a form body to the `form` fields of a task, which are easier to edit and encode their variables. Returns
- * null if the body must stay text: a name is not allowed in a task, or the order of the fields would change.
+ * Converts a form body to the `form` fields of a task. Fields are easier to edit than text, and variables in them are
+ * encoded. Returns null if a name is not allowed in a task, or if the order of the fields would change.
  */
 export function formOf(fields: readonly Field[]): Form | null {
   if (fields.length === 0 || !fields.every(([name]) => PLAIN_NAME.test(name) && !FORBIDDEN_KEYS.has(name))) return null

@@ -17,8 +17,8 @@ const SEVERAL_NODES: LeadTimes = { startMs: 1000, commandMs: 300, moveMs: 3000 }
 /** A manifest is assumed to arrive within this many round trips of the slowest node. */
 const ROUND_TRIPS = 5
 /**
- * Upper limit for how far ahead changes are scheduled, ms. Longer round trips usually mean that Redis or a node hangs.
- * A node whose connection really is that slow gets its manifests late.
+ * The most time allowed for one message to reach the nodes, ms. Longer round trips usually mean that Redis or a node
+ * hangs. A node whose connection really is that slow gets its manifests late.
  */
 export const LONGEST_LEAD_MS = 2000
 /** Moving a share takes three messages: a manifest to the old node, its acknowledgement, and one to the new node. */

@@ -162,9 +162,9 @@ export class ClusterNodes {
   }
 
   /**
-   * Whether this heartbeat is a delayed one from before the node was restarted, that is, its process has an earlier
-   * start time. A new process can look older too, if the machine's clock was set back. It is accepted once the known
-   * process has gone silent.
+   * Detects a delayed heartbeat from before the node was restarted, by the earlier start time of its process. If the
+   * machine's clock was set back, the new process has the earlier start time instead. Its heartbeats are then ignored
+   * until the old process counts as silent.
    */
   #isOutdated({ id, boot, startedAt = 0 }: NodeInfo, known: NodeInfo): boolean {
     return (

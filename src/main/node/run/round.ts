@@ -156,10 +156,7 @@ export class Round {
   }
 }
 
-/**
- * Returns the highest rate of a scenario during the time in which another scenario sends load. The two may run at
- * different times.
- */
+/** Returns the highest rate of the scenario `load` while the scenario `other` is also sending. */
 function peakDuring(load: LoadPlan, other: LoadPlan, fromMs: number): number {
   if (load.model === 'closed' || other.model === 'closed') return peakOf(load, fromMs)
   const beginsMs = instantOf(other.profile, 0.5)

@@ -215,10 +215,7 @@ export class Collector {
   readonly #state: CollectorState
   /** When the first sample of each second arrived, ms. */
   readonly #firstAt = new Map<number, number>()
-  /**
-   * For each source, the first missing sample number and the pass over the samples in which it was missing (see {@link
-   * readAgain}).
-   */
+  /** For each source: the first missing sample number, and in which pass ({@link readAgain}) it was missing. */
   readonly #holes = new Map<string, { seq: number; reading: number }>()
   #reading = 0
 

@@ -135,8 +135,8 @@ export class RunShares {
     const { commandMs, moveMs } = round.leadTimes(state)
     const moment = { nowMs, soonMs: nowMs + commandMs, plannedMs: nowMs + moveMs }
     const movingAtMs = movingUntil(state, nowMs)
-    // Ignore changes that are scheduled later than any move can be. They do not move load; they only skip iterations
-    // that a node has sent too early.
+    // Moving load takes at most `LONGEST_MOVE_MS`. A later change only skips iterations that a node has sent too early,
+    // so do not wait for it.
     const moveAtMs = nextMoveAt(movingAtMs > nowMs + LONGEST_MOVE_MS ? 0 : movingAtMs, moment)
     if (this.#mayRelease(state, round) && moveAtMs !== null)
       run.releaseDrained((participant) => round.isDrained(participant), round.now)
