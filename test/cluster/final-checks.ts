@@ -2,7 +2,6 @@ import type { Fault, FaultInjector } from './faults.ts'
 import type { Fleet } from './fleet.ts'
 import { hasUsers } from './simulated-loads.ts'
 import type { SimulatedUser } from './simulated-user.ts'
-import type { Sent } from './traffic.ts'
 
 /**
  * A disconnected worker can still send a share that was reassigned, or at a rate that was lowered, for this time, ms.
@@ -15,8 +14,6 @@ const GIVEN_UP_AFTER_MS = 1500
 /** A stop waits this long for the next master if the current one is about to be replaced, ms. */
 const NEXT_MASTER_WITHIN_MS = 10_000
 const SETTLED_MS = 2500
-/** Minimum time from the last arrival of a lost node until other nodes send its share, ms. */
-const AHEAD_MS = 2000
 /** Nodes only estimate the time of Redis (`member-driver.ts`), so they can be out of step by this much, ms. */
 const OUT_OF_STEP_MS = 100
 const NOTHING_SENT = `no arrivals in ${SETTLED_MS} ms`
@@ -112,7 +109,7 @@ export function checkLoad(fleet: Fleet, user: SimulatedUser, injector: FaultInje
     )
   if (isUninterrupted(injector) && !hasUsers(user.load)) checkUninterrupted(fleet, user, stoppedAt)
   if (redis.lost || redis.rolledBack) return // Loads may overlap for a while if another fault happens as well
-  checkTwice(fleet, user, injector)
+  checkTwice(fleet, injector)
   // The number of random arrivals in a second has no upper limit.
   if (injector.unreachable.size > 0 || user.load === 'poisson') return
   const injected = (kind: Fault): boolean => injector.injected.some(({ fault }) => fault === kind)
@@ -130,13 +127,10 @@ export function checkLoad(fleet: Fleet, user: SimulatedUser, injector: FaultInje
 }
 
 /** Checks that no arrival was sent twice, except in the cases of "What is not guaranteed" in docs/cluster.md. */
-function checkTwice({ traffic, invariants }: Fleet, user: SimulatedUser, { unreachable }: FaultInjector): void {
-  // A node that has missed a lower rate has sent random arrivals in advance, and the others can only estimate which.
-  const wasAhead = (first: Sent, second: Sent): boolean =>
-    user.load === 'poisson' && wasLowered(user) && second.at - first.at > AHEAD_MS
+function checkTwice({ traffic, invariants }: Fleet, { unreachable }: FaultInjector): void {
   // Nodes that could not reconnect to Redis can overlap with their replacement for less than the lease.
   const twice = traffic.twice.filter(
-    ({ first, second }) => !unreachable.has(first.boot) && !unreachable.has(second.boot) && !wasAhead(first, second),
+    ({ first, second }) => !unreachable.has(first.boot) && !unreachable.has(second.boot),
   )
   if (twice.length === 0) return
   const { runId, arrival, first, second } = twice[0]!

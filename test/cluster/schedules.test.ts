@@ -53,6 +53,7 @@ describe('simulated cluster', () => {
     ['moves the share of a drained master that dies after Redis has lost its data', 980_030_713, {}],
     ['gives load to a node that slept while it was joining', 950_013_466, {}],
     ['repeats no iteration number if the master is lost right after a worker', 960_007_448, { load: 'iterations' }],
+    ['repeats no random arrival if a drained node has missed a lower rate', 991_000_617, { load: 'poisson' }],
     ['moves virtual users to a node that had none at the start', 991_000_047, { load: 'iterations' }],
     ['keeps tasks and runs if Redis stops again while the master restores its data', 571, REDIS_FAILS],
     ['keeps tasks and runs if Redis loses its data just before another node tries to become master', 284, REDIS_FAILS],

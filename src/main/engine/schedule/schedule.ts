@@ -2,8 +2,9 @@ import type { Share } from '../../../shared/cluster/cluster.ts'
 import { owns } from '../../../shared/cluster/split.ts'
 import { cumulative } from '../../../shared/task/load.ts'
 import type { LoadProfile } from '../../../shared/task/load.ts'
-import { PoissonArrivals, UniformArrivals } from './arrivals.ts'
-import type { ArrivalStream } from './arrivals.ts'
+import { PoissonArrivals, UniformArrivals } from '../../../shared/task/arrivals.ts'
+import type { ArrivalStream } from '../../../shared/task/arrivals.ts'
+import { applyChanges, arrivalsOf } from '../../../shared/task/profile-arrivals.ts'
 import { Course, commonArrivals } from './course.ts'
 
 export interface ScheduleOptions {
@@ -52,7 +53,7 @@ export class Schedule {
     this.#course = new Course(profile)
     this.#newStream = (total) =>
       arrivals === 'poisson' ? new PoissonArrivals(total, seed) : new UniformArrivals(total)
-    this.#stream = this.#streamFromStart()
+    this.#stream = arrivalsOf(this.profile, this.#newStream)
     this.#assignment = { fromMs: -Infinity, fromX: -Infinity, share }
     this.#assignments = [this.#assignment]
     this.#advance()
@@ -148,14 +149,6 @@ export class Schedule {
     else this.#show()
   }
 
-  /** Creates the arrivals of the original profile, then applies every change of rate since then. */
-  #streamFromStart(): ArrivalStream {
-    const stream = this.#newStream(this.profile.earlierTotals?.[0]?.total ?? this.#course.total)
-    this.#repeatChanges(stream, 0)
-    stream.seek(0)
-    return stream
-  }
-
   /**
    * Updates the arrivals for a new profile. It can contain several changes that this thread has not seen yet. If an
    * earlier change was taken back, the arrivals are created again.
@@ -163,15 +156,10 @@ export class Schedule {
   #replan(before: LoadProfile): void {
     const [known, all] = [before.earlierTotals ?? [], this.profile.earlierTotals ?? []]
     const isContinued = known.every(({ total, until }, i) => all[i]?.total === total && all[i].until === until)
-    if (isContinued && all.length > known.length) this.#repeatChanges(this.#stream, known.length)
-    else if (!isContinued && this.profile.foldedMs === undefined) this.#stream = this.#streamFromStart()
+    if (isContinued && all.length > known.length) applyChanges(this.#stream, this.profile, known.length)
+    else if (!isContinued && this.profile.foldedMs === undefined)
+      this.#stream = arrivalsOf(this.profile, this.#newStream)
     else this.#stream.replan(commonArrivals(before, this.profile), this.#course.total)
-  }
-
-  #repeatChanges(stream: ArrivalStream, first: number): void {
-    const { earlierTotals = [] } = this.profile
-    for (let i = first; i < earlierTotals.length; i++)
-      stream.replan(earlierTotals[i]!.until, earlierTotals[i + 1]?.total ?? this.#course.total)
   }
 
   /** Collects arrivals that were passed before the new share assigned them to this thread. */

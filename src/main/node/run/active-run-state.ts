@@ -7,6 +7,8 @@ import type { AssignmentPhase, Run } from '../../../shared/results/run.ts'
 import { newRun } from '../../../shared/results/run-view.ts'
 import { texts, type Text } from '../../../shared/messages/message.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
+import { seedOf } from '../../../shared/seed.ts'
+import { positionAfterChange } from '../../../shared/task/profile-arrivals.ts'
 import {
   cumulative,
   instantOf,
@@ -94,8 +96,8 @@ export interface Participant extends ShareHolder {
   /** The elapsed time of the run in the node's last heartbeat, ms; null if unknown. Older releases do not store it. */
   readonly lastHeartbeatMs?: number | null
   /**
-   * A node that learns late of a lower rate runs ahead of the plan. This is the highest arrival number that it may have
-   * reached.
+   * A node that learns late of a lower rate runs ahead of the plan. This is the furthest position in the current
+   * profile that it may have reached (`arrivals.ts`).
    */
   readonly sentAhead: number
   /**
@@ -385,14 +387,14 @@ export function executingParticipants(state: ActiveRunState): Participant[] {
  * @param sentMs the node has sent nothing after this time.
  */
 export function aheadUntil(
-  { load, changes }: ActiveRunState,
+  { load, changes, run }: ActiveRunState,
   participant: Participant,
   nowMs: number,
   sentMs = nowMs,
 ): number {
   if (load.model === 'closed') return nowMs
   const unknown = changes.filter((change) => !isReceived(change, participant.report))
-  const executed = Math.max(participant.sentAhead, executedBy(unknown, sentMs))
+  const executed = Math.max(participant.sentAhead, executedBy(unknown, sentMs, load.profile, run.id))
   return Math.max(nowMs, Math.min(instantOf(load.profile, executed), profileDuration(load.profile)))
 }
 
@@ -402,19 +404,22 @@ export function aheadUntil(
  * @param sentMs the instant until which the node may have followed the previous profile.
  */
 export function executedAhead(
-  { load, changes }: ActiveRunState,
+  { load, changes, run }: ActiveRunState,
   participant: Participant,
   report: Stamp,
   sentMs: number,
 ): number {
   if (load.model === 'closed' || participant.shareAssignments.length === 0) return participant.sentAhead
   const received = changes.filter((change) => !isReceived(change, participant.report) && isReceived(change, report))
-  return Math.max(participant.sentAhead, executedBy(received, sentMs))
+  return Math.max(participant.sentAhead, executedBy(received, sentMs, load.profile, run.id))
 }
 
-/** Returns how many arrivals of the whole run would have been due by this time without these changes of rate. */
-function executedBy(changes: readonly ProfileChange[], sentMs: number): number {
-  return Math.max(0, ...changes.filter(({ atMs }) => sentMs > atMs).map(({ before }) => cumulative(before, sentMs)))
+/** Returns the position in `profile` that a node has reached by this time if it missed these changes of rate. */
+function executedBy(missed: readonly ProfileChange[], sentMs: number, profile: LoadProfile, runId: string): number {
+  const positions = missed
+    .filter(({ atMs }) => sentMs > atMs)
+    .map(({ before }) => positionAfterChange(cumulative(before, sentMs), before, profile, seedOf(runId)))
+  return Math.max(0, ...positions)
 }
 
 function isReceived({ writtenIn }: ProfileChange, report: Stamp | null): boolean {

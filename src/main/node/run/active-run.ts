@@ -16,6 +16,8 @@ import type { RunEvent, Summary } from '../../../shared/results/summary.ts'
 import { TIMINGS } from '../../../shared/cluster/timings.ts'
 import { rateAt } from '../../../shared/task/load.ts'
 import { withEarlierTotal, withOldPiecesMerged } from '../../../shared/task/merged-profile.ts'
+import { positionAfterChange } from '../../../shared/task/profile-arrivals.ts'
+import { seedOf } from '../../../shared/seed.ts'
 import { changedProfile, withProfile } from '../../../shared/task/task-load.ts'
 import { sendingEndMs } from '../../../shared/task/run-rates.ts'
 import { longestIterationMs } from '../../../shared/task/steps.ts'
@@ -205,6 +207,9 @@ export class ActiveRun {
       const changed = changedProfile(spec, before, atMs, rate)
       const profile = load.arrivals === 'poisson' ? withEarlierTotal(changed, before, atMs) : changed
       state.load = withProfile(spec, load, profile)
+      const seed = seedOf(state.run.id)
+      for (const participant of state.participants)
+        this.#set(participant, { sentAhead: positionAfterChange(participant.sentAhead, before, profile, seed) })
       state.changes = [...state.changes, { atMs, before, writtenIn: null }].slice(-KEPT_CHANGES)
       state.command = { kind: 'rate', toRate: rate, revision: null }
       this.#reportWhenWritten(atMs, 'rate-changed', { from: rateAt(before, atMs), to: rate })

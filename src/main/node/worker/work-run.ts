@@ -11,6 +11,7 @@ import type { Engine, EngineRun } from '../../engine/plan.ts'
 import { measure } from '../../../shared/cluster/split.ts'
 import { isCounted } from '../../../shared/cluster/user-progress.ts'
 import { seedOf } from '../../../shared/seed.ts'
+import { positionAfterChange } from '../../../shared/task/profile-arrivals.ts'
 import { AFTER_LAST_MS, graceOf, LONGEST_LEAD_MS } from '../common/run-times.ts'
 import { SampleRing } from './sample-ring.ts'
 import { UserHandover } from './user-handover.ts'
@@ -71,8 +72,8 @@ export class WorkRun {
   #startTimer: NodeJS.Timeout | undefined
   #lastSample: Sample | null = null
   /**
-   * The highest number of arrivals of the whole run that have been due so far. It does not fall when a lower rate
-   * arrives late.
+   * The furthest position in the load profile that the engine has reached (`arrivals.ts`). It is ahead of the plan if
+   * a lower rate arrived late.
    */
   #executed = 0
   #leaseUntilMs = Infinity
@@ -206,7 +207,7 @@ export class WorkRun {
       await this.#deps.admit(this.#assignment)
       const spec = await this.#deps.whole(this.#assignment.spec)
       const { runId, load, share } = this.#assignment
-      this.#inForce = { profile: profileOf(this.#assignment), share: JSON.stringify(share) }
+      this.#noteInForce(this.#assignment)
       this.#engineRun = await this.#deps.engine.prepare(
         {
           runId,
@@ -306,7 +307,20 @@ export class WorkRun {
         engine.setShare(wanted.share, wanted.shareFromMs, progress)
     } else if (share !== this.#inForce.share && !this.#complete)
       engine.setShare(wanted.share, wanted.shareFromMs, this.#users.change(wanted, previous))
-    this.#inForce = { profile, share }
+    this.#noteInForce(wanted)
+  }
+
+  #noteInForce(assignment: Assignment): void {
+    const { runId, load, share } = assignment
+    const [before, profile] = [this.#inForce.profile, profileOf(assignment)]
+    if (load.model === 'open' && before !== '' && before !== profile)
+      this.#executed = positionAfterChange(
+        this.#executed,
+        JSON.parse(before) as LoadProfile,
+        load.profile,
+        seedOf(runId),
+      )
+    this.#inForce = { profile, share: JSON.stringify(share) }
   }
 
   async #collectSamples(engine: EngineRun): Promise<void> {

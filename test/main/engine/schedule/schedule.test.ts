@@ -4,12 +4,14 @@ import { Schedule } from '../../../../src/main/engine/schedule/schedule.ts'
 import type { Share } from '../../../../src/shared/cluster/cluster.ts'
 import {
   arrivalsBetween,
+  cumulative,
   instantOf,
   plannedTotal,
   profileDuration,
   withRate,
 } from '../../../../src/shared/task/load.ts'
 import type { LoadProfile } from '../../../../src/shared/task/load.ts'
+import { positionAfterChange } from '../../../../src/shared/task/profile-arrivals.ts'
 import { withEarlierTotal, withOldPiecesMerged } from '../../../../src/shared/task/merged-profile.ts'
 import { intervals, subdivide } from '../../../../src/shared/cluster/split.ts'
 import { constant, profiles, rate } from '../../../support/profiles.ts'
@@ -291,6 +293,22 @@ describe('random arrivals after changes of rate', () => {
 
   it('are the same as with a profile of an older master, which has no earlier totals', () => {
     expect(after(first, second)).toEqual(after(first, withRate(first, 2000, 500)))
+  })
+
+  it.each([
+    ['a higher rate', first, second, 3000],
+    ['a lower rate', second, third, 4500],
+    ['two changes', first, third, 6000],
+    ['nothing yet', second, third, 3000],
+  ])('continue with the next number after a node that has missed %s', (_, followed, current, lostAtMs) => {
+    for (let seed = 1; seed <= 20; seed++) {
+      const [lost, next] = [followed, current].map(
+        (profile) => new Schedule({ profile, share: WHOLE, arrivals: 'poisson', seed }),
+      )
+      const sent = takeUntil(lost, lostAtMs).length
+      next.skip(instantOf(current, positionAfterChange(cumulative(followed, lostAtMs), followed, current, seed)))
+      expect(next.n).toBe(sent + 1)
+    }
   })
 
   it('keep no earlier totals once the past is merged', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { binomial } from '../../../../src/main/engine/schedule/arrivals.ts'
-import { randomOf } from '../../node/virtual-time.ts'
+import { binomial } from '../../../src/shared/task/arrivals.ts'
+import { randomOf } from '../../main/node/virtual-time.ts'
 
 test.each([
   [5, 0.3],
