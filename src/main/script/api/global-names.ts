@@ -49,11 +49,18 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
   const ownGlobal: GlobalValue = (user, file) => (user.ownGlobal ??= globalObject(names, user, file))
   return {
     ...names,
-    Math: (user) => Object.create(Math, { random: { value: () => user.random() } }) as Math,
+    Math: (user) => ownCopy(user, Math, { random: () => user.random() }),
+    JSON: (user) => ownCopy(user, JSON),
     global: ownGlobal,
     globalThis: ownGlobal,
     ...Object.fromEntries(HIDDEN.map((name) => [name, () => undefined])),
   }
+}
+
+/** A built-in object whose functions a user can replace without affecting other users or the engine. */
+function ownCopy(user: User, builtIn: object, replaced: object = {}): object {
+  user.ownBuiltIns ??= new Map()
+  return cached(user.ownBuiltIns, builtIn, () => Object.assign(Object.create(builtIn) as object, replaced))
 }
 
 /** The path of a file that the script opens: relative to the file that contains the call, with `/`. */
@@ -74,5 +81,11 @@ const BUILT_IN = Object.fromEntries(
 /** Each user has a global object of its own, because scripts store their state there. */
 function globalObject(names: Record<string, GlobalValue>, user: User, file: string): object {
   const own = Object.entries(names).map(([name, valueOf]) => [name, valueOf(user, file)] as const)
-  return Object.assign(Object.create(null, BUILT_IN) as object, Object.fromEntries(own))
+  const global = Object.create(null, BUILT_IN) as object
+  Object.defineProperties(global, {
+    __ITER: { get: () => user.iteration, set: () => undefined, configurable: true },
+    global: { value: global, writable: true, configurable: true },
+    globalThis: { value: global, writable: true, configurable: true },
+  })
+  return Object.assign(global, Object.fromEntries(own))
 }

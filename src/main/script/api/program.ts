@@ -134,9 +134,14 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
   }
 }
 
-/** `Math` only differs from the built-in one for scripts that set a seed. */
+/** Users need their own `Math` and `JSON` only if the script changes them. */
+const CHANGED_BY: Readonly<Record<string, RegExp>> = {
+  Math: /\brandomSeed\b|\bMath\.random\s*=[^=]/,
+  JSON: /\bJSON\.(parse|stringify)\s*=[^=]/,
+}
+
 function isUsed(name: string, { modules }: CompiledScript): boolean {
-  const pattern = name === 'Math' ? /\brandomSeed\b/ : new RegExp(`\\b${name}\\b`)
+  const pattern = CHANGED_BY[name] ?? new RegExp(`\\b${name}\\b`)
   return modules.some(({ code }) => pattern.test(code))
 }
 

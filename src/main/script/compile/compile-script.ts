@@ -2,6 +2,7 @@ import { inputError, problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/compile.ts'
 import type { CompiledScript, ScriptSource } from './compiled-script.ts'
 import { followValues } from './flow.ts'
+import { globalVariables } from './print-globals.ts'
 import { printModule, type Positions } from './print-module.ts'
 import { refusedCalls } from './refusals.ts'
 import { loadModules, type SourceModule } from './source-module.ts'
@@ -21,7 +22,8 @@ export function compileScript(entry: string, source: ScriptSource): CompiledScri
 
   const builtIn = modules.flatMap(({ imports }) => [...imports.values()].filter((one) => typeof one === 'string'))
   const positions: Positions = new Map([...modules, ...new Set(builtIn)].map((module, position) => [module, position]))
-  return { modules: modules.map((module) => printModule(module, waits, positions)) }
+  const variables = globalVariables(modules)
+  return { modules: modules.map((module) => printModule(module, waits, positions, variables)) }
 }
 
 function findWaitsIn(modules: readonly SourceModule[]): Waits {

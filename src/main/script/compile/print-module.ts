@@ -1,11 +1,12 @@
-import type { AnyNode, ExportDefaultDeclaration, ExportNamedDeclaration } from 'acorn'
+import type { AnyNode, ExportDefaultDeclaration, ExportNamedDeclaration, Identifier } from 'acorn'
 import MagicString from 'magic-string'
 import type { CompiledModule } from './compiled-script.ts'
 import { urlOfFile } from './file-url.ts'
 import { copiedValues, printCopy } from './print-copies.ts'
+import { printGlobals, replaceName } from './print-globals.ts'
 import { printCall, printFunction } from './print-waits.ts'
 import type { SourceModule } from './source-module.ts'
-import { declaredNames, exportName, lineBreaksIn, parentOf, visitAll } from './syntax-tree.ts'
+import { declaredNames, exportName, lineBreaksIn, visitAll } from './syntax-tree.ts'
 import type { Waits } from './waits.ts'
 
 /** Gives each module its position: files in order of execution, then the built-in modules. */
@@ -15,7 +16,12 @@ export type Positions = ReadonlyMap<SourceModule | string, number>
  * Prints a module as the body of a function. Its text is edited in place, so that line numbers are kept. Imported names
  * become properties of `$modules`, and exports become getters there, because modules see each other's changes.
  */
-export function printModule(module: SourceModule, waits: Waits, positions: Positions): CompiledModule {
+export function printModule(
+  module: SourceModule,
+  waits: Waits,
+  positions: Positions,
+  globalVariables: ReadonlySet<string>,
+): CompiledModule {
   const code = new MagicString(module.text)
   const own = `$modules[${positions.get(module)!}]`
   const isAsync =
@@ -24,11 +30,12 @@ export function printModule(module: SourceModule, waits: Waits, positions: Posit
   if (module.text.startsWith('#!')) code.update(0, 2, '//')
   printExpressions(code, module, waits)
   printImportedNames(code, module, positions)
+  const globals = printGlobals(code, module, globalVariables)
   const exports = module.isCommonJs ? [] : printExports(code, module, positions)
   for (const position of module.missingSemicolons) code.appendLeft(position, ';')
 
   const isStrict = !module.isCommonJs || startsWithUseStrict(module)
-  const start = [isStrict ? '"use strict";' : '', isAsync ? 'return (async () => {' : '{']
+  const start = [isStrict ? '"use strict";' : '', globals, isAsync ? 'return (async () => {' : '{']
   if (!module.isCommonJs) start.push(`${own} = {${exports.join(', ')}};`)
   return {
     file: module.file,
@@ -66,23 +73,15 @@ function printImportedNames(code: MagicString, module: SourceModule, positions: 
       const references = module.variables.get(specifier.local)?.references ?? []
       if (references.length === 0) continue
       const value = importedValue(module, specifier.local, positions)!
-      for (const { identifier } of references) replaceName(code, identifier as AnyNode, value)
+      for (const { identifier } of references) replaceName(code, identifier as Identifier, value)
     }
   }
-  for (const node of module.globalNames) if (node.name === '__ITER') replaceName(code, node, '$user.iteration')
   if (module.text.includes('import.meta')) {
     const meta = `$support.importMeta(${JSON.stringify(urlOfFile(module.file))})`
     visitAll(module.program, (node) => {
       if (node.type === 'MetaProperty' && node.meta.name === 'import') code.update(node.start, node.end, meta)
     })
   }
-}
-
-function replaceName(code: MagicString, node: AnyNode, value: string): void {
-  const parent = parentOf(node)
-  if (parent.type === 'ExportSpecifier') return
-  const isShorthand = parent.type === 'Property' && parent.shorthand
-  code.update(node.start, node.end, isShorthand ? `${(node as { name: string }).name}: ${value}` : value)
 }
 
 /** Returns the code for an imported variable, or undefined for other variables. */

@@ -1,5 +1,5 @@
-import type { AnyNode, Identifier, ImportDeclaration, Program } from 'acorn'
-import { analyze, type Variable } from 'eslint-scope'
+import type { AnyNode, ImportDeclaration, Program } from 'acorn'
+import { analyze, type Reference, type Variable } from 'eslint-scope'
 import { dirname, isAbsolute, relative } from 'node:path'
 import { inputError, problem, reasonOf } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/compile.ts'
@@ -25,7 +25,7 @@ export interface SourceModule {
   /** Maps each identifier to the variable that it refers to. Global names are not included. */
   variables: Map<AnyNode, Variable>
   /** Where global names are used. */
-  globalNames: Identifier[]
+  globalReferences: Reference[]
 }
 
 /** Reads a script and all modules that it imports. Returns them in order of execution, the script last. */
@@ -86,7 +86,7 @@ function readModule(file: string, entry: string, source: ScriptSource): SourceMo
   }
 }
 
-function resolveNames(program: Program, isCommonJs: boolean): Pick<SourceModule, 'variables' | 'globalNames'> {
+function resolveNames(program: Program, isCommonJs: boolean): Pick<SourceModule, 'variables' | 'globalReferences'> {
   const variables: SourceModule['variables'] = new Map()
   const { scopes, globalScope } = analyze(program as unknown as Parameters<typeof analyze>[0], {
     ecmaVersion: 2024,
@@ -106,7 +106,7 @@ function resolveNames(program: Program, isCommonJs: boolean): Pick<SourceModule,
       variables.set(identifier as AnyNode, (declaration && variables.get(declaration)) ?? resolved)
     }
   }
-  return { variables, globalNames: (globalScope?.through ?? []).map(({ identifier }) => identifier as Identifier) }
+  return { variables, globalReferences: globalScope?.through ?? [] }
 }
 
 interface ImportPlace {

@@ -4,6 +4,7 @@
  */
 
 export { withOwnFields } from '../lazy-fields.ts'
+export { ownerOf, repeatable } from './global-support.ts'
 
 type Callback = (...args: unknown[]) => unknown
 type AwaitingMethod = (list: readonly unknown[], callback: Callback, self: unknown) => Promise<unknown>

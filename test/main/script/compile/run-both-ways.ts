@@ -35,7 +35,7 @@ export function runAsWritten(script, options = {}) {
   const builtIn = modules.flatMap(({ imports }) => [...imports.values()].filter((one) => typeof one === 'string'))
   const positions = new Map([...modules, ...new Set(builtIn)].map((module, position) => [module, position]))
   const waits = { functions: new Set(), calls: new Map(), refused: [], concernedLibraries: [] }
-  return run({ modules: modules.map((module) => printModule(module, waits, positions)) }, false, options)
+  return run({ modules: modules.map((module) => printModule(module, waits, positions, new Set())) }, false, options)
 }
 
 async function run(compiled, isAsync, { iterations = 2, seed = 1 }) {

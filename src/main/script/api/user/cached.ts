@@ -1,5 +1,5 @@
 /** Returns the value for a key, which is created when it is first needed. */
-export function cached<T>(values: Map<string, T>, key: string, read: () => T): T {
+export function cached<K, T>(values: Map<K, T>, key: K, read: () => T): T {
   const known = values.get(key)
   if (known !== undefined) return known
   const value = read()

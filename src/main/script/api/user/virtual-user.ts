@@ -40,6 +40,8 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   aborted: RunAborted | null = null
   /** The value of `globalThis`, if the script uses it. */
   ownGlobal: object | null = null
+  /** The user's copies of `Math` and `JSON`, if the script changes them. */
+  ownBuiltIns: Map<object, object> | null = null
   timers: Timers | null = null
   /** WebSockets and gRPC streams that stay open while the script continues; null until the first one is opened. */
   sockets: Set<{ abandon(): void }> | null = null
