@@ -17,6 +17,11 @@ export type GlobalValue = (user: User, file: string) => unknown
 /** Node globals that k6 lacks. They are hidden, because libraries would conclude that they run in Node or a browser. */
 const HIDDEN = ['process', 'Buffer', 'fetch', 'WebSocket', 'EventSource', 'navigator', 'setImmediate', 'clearImmediate']
 
+/** As in k6, `__ENV.ID = 5` stores the text `'5'`. */
+const STORES_TEXTS: ProxyHandler<Record<string, string>> = {
+  set: (env, name, value: string | number | null) => Reflect.set(env, name, String(value ?? '')),
+}
+
 /** The names that a script can use without an import: their values for a user in one file. */
 export function globalNames(source: GlobalSource): Readonly<Record<string, GlobalValue>> {
   // Users share the contents of files.
@@ -36,7 +41,7 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
   const names: Record<string, GlobalValue> = {
     console: (user) => createConsole(user),
     crypto: (user) => createWebCrypto(user),
-    __ENV: () => source.env,
+    __ENV: (user) => (user.ownEnv ??= new Proxy({ ...source.env }, STORES_TEXTS)),
     __VU: (user) => user.id,
     open: (user, file) => open.bind(null, user, file),
     setTimeout: timer('setTimeout'),

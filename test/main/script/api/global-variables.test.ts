@@ -43,6 +43,8 @@ test.each([
   ['Object.assign(globalThis, { process: { id: __VU } })', 'process.id'],
   ['globalThis.Date = { now: () => __VU }', 'Date.now()'],
   ['', 'globalThis.globalThis.__ITER + __VU'],
+  ['', '(__ENV.ID ??= __VU, globalThis.__ENV.ID)'],
+  ['', '(__ENV.ID = 10 ** (__VU - 1), __ENV.ID.length)'],
   ['Math.random = () => __VU', 'Math.random()'],
   ['const { parse } = JSON; JSON.parse = (text) => parse(text) + __VU', 'JSON.parse("0")'],
   ['Object.defineProperty(Array.prototype, "last", { get() { return this.at(-1) } })', '[0, __VU].last'],

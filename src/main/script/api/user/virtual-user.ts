@@ -40,6 +40,8 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   aborted: RunAborted | null = null
   /** The value of `globalThis`, if the script uses it. */
   ownGlobal: object | null = null
+  /** The value of `__ENV`, if the script uses it. Scripts also store values of a user there, such as its token. */
+  ownEnv: Record<string, string> | null = null
   /** The user's copies of `Math` and `JSON`, if the script changes them. */
   ownBuiltIns: Map<object, object> | null = null
   timers: Timers | null = null
