@@ -50,6 +50,7 @@ export function createScriptLane(
     ...parts,
     mayReach: withBlockedHosts(parts.mayReach, options),
     minIterationMs: millisecondsOf(options['minIterationDuration']) ?? 0,
+    isScheduled: load.model === 'open',
     spec,
     recorder,
     names,

@@ -40,6 +40,8 @@ export interface ScriptLaneParts extends Pick<
   iterationsPerUser: number | null
   /** Minimum duration of an iteration. If it ends sooner, its virtual user waits for the rest of this time. */
   minIterationMs: number
+  /** Whether iterations have planned start times, as they do with an arrival rate. */
+  isScheduled: boolean
   recorder: Recorder
   /** Names that the recorder uses. */
   names: FoundNames
@@ -184,6 +186,8 @@ export class ScriptLane implements Lane {
   async #beginNew(user: ScriptUser): Promise<void> {
     try {
       const program = await this.#prepare(user)
+      // The init code has delayed the start of the iteration.
+      if (this.#parts.isScheduled) user.lateMs = Math.max(0, this.#timers.now() - user.dueAt)
       if (user.isActive) this.#iterate(user, program)
     } catch (error) {
       this.#ended(user, { error: detailedReasonOf(error) })

@@ -317,6 +317,15 @@ describe('a script', () => {
     expect(aggregate.time('response').max / 1000).toBeLessThan(longest)
   })
 
+  it('counts its init code as a delay of its first request, if it is created for an arrival', async () => {
+    const { url } = await startServer()
+    const createUser = () => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200)
+    const { aggregate } = await runScript(rate(100, 1), async (host) => void (await host.send(get(url))), {
+      createUser,
+    })
+    expect(aggregate.time('response').max - aggregate.time('service').max).toBeGreaterThan(190_000)
+  })
+
   it('is cancelled at the end of the grace period if its iteration never ends', async () => {
     const { url, requests } = await startServer()
     const end = Promise.withResolvers()
