@@ -75,7 +75,7 @@ export interface App {
   /** The address of Redis, without user and password; null on a single machine. */
   readonly address: string | null
   /** What a script does after a run that was started here. */
-  readonly scripts: Pick<ScriptStages, 'tearDown' | 'handleSummary'>
+  readonly scripts: Pick<ScriptStages, 'scrubberOf' | 'tearDown' | 'handleSummary'>
   /** Call before the machine sleeps. The node then sends no load and gives up being master. */
   suspend(): void
   /** Call when the machine is awake again. */

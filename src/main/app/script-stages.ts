@@ -4,6 +4,7 @@ import { msg } from '../../shared/messages/en/script.ts'
 import { mentions, withoutRunData, type ScriptSpec } from '../../shared/task/script.ts'
 import { hasScript } from '../../shared/task/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
+import type { Scrub } from '../engine/request/scrubber.ts'
 import type { CalledScript, StageResults } from '../engine/script/call-script.ts'
 import { NO_RESULTS, type Stages } from './stage-results.ts'
 
@@ -114,6 +115,12 @@ export class ScriptStages {
     const called = await this.#execute('handleSummary', spec, summaryForScript(data, spec.script))
     refuseFailed('handleSummary', called)
     return called === null ? null : ((called.value ?? {}) as Record<string, unknown>)
+  }
+
+  /** Returns a function that masks the secrets of a run's script, including those from its `setup()`. */
+  async scrubberOf(runId: string): Promise<Scrub> {
+    const { scrubberOfScript } = await import('../engine/request/scrubber.ts')
+    return scrubberOfScript(this.#runs.get(runId)?.spec.script ?? {})
   }
 
   /** Ends a `setup()` under way, and refuses further ones. */

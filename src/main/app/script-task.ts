@@ -1,6 +1,7 @@
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
 import { didYouMean } from '../../shared/suggest.ts'
+import { withMaskedTags } from '../../shared/task/mask-script.ts'
 import { scenarioName, type ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { scrubberOfScript } from '../engine/request/scrubber.ts'
@@ -83,7 +84,7 @@ function withScenarios({ script, options, functions }: ReadScript, scenarios: Fi
   return {
     script: { ...script, options },
     ...thresholdsOf(options['thresholds'], notes),
-    tags: k6Tags(options['tags']),
+    tags: shownTags(options['tags'], script),
   }
 }
 
@@ -93,7 +94,7 @@ function withLoad({ script, options, functions }: ReadScript, load: Fields, note
     script: { ...script, options: others, exec: exportedFunction('default', functions, script.file) },
     load,
     ...thresholdsOf(options['thresholds'], notes),
-    tags: k6Tags(options['tags']),
+    tags: shownTags(options['tags'], script),
   }
 }
 
@@ -117,7 +118,7 @@ function singleScenario(
     },
     load: hasLoad(options) ? k6Load(used, notes) : { connections: 1, requests: 1 },
     ...thresholdsOf(joinThresholds(whole, name === undefined ? {} : ofScenarios[name]), notes),
-    tags: { ...k6Tags(options['tags']), ...k6Tags(tags) },
+    tags: { ...shownTags(options['tags'], script), ...shownTags(tags, script) },
   }
 }
 
@@ -154,7 +155,7 @@ function severalScenarios(
         // Without this, the scenario's thresholds would inherit `abortOnFail` from the task.
         ...(ofWhole['abortOnFail'] === true && thresholds['thresholds'] !== undefined ? { abortOnFail: false } : {}),
         ...thresholds,
-        tags: k6Tags(tags),
+        tags: shownTags(tags, script),
       },
     ]
   }
@@ -162,8 +163,13 @@ function severalScenarios(
     script: { ...script, options },
     scenarios: Object.fromEntries(Object.entries(scenarios).map(scenarioOf)),
     ...ofWhole,
-    tags: k6Tags(options['tags']),
+    tags: shownTags(options['tags'], script),
   }
+}
+
+/** The tags of a task appear in reports and in the history, so secrets in them are masked. */
+function shownTags(tags: unknown, script: ScriptSpec): Record<string, string> {
+  return k6Tags(withMaskedTags({ tags }, script)['tags'])
 }
 
 function thresholdsOf(written: unknown, notes: ImportNotes): Fields {

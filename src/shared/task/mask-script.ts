@@ -2,6 +2,7 @@ import { fromBase64 } from '../base64.ts'
 import { K6_OPTION_NAMES } from './k6-option-names.ts'
 import { MASKED_FILE, maskAllValues, masksIn, objectOf, ofEach, unmaskedValues, type Plain } from './masked-values.ts'
 import { MASK } from './masking.ts'
+import { secretsOfScript, SHORTEST_SECRET } from './script-secrets.ts'
 import { withoutRunData, type ScriptSpec } from './script.ts'
 
 /** Masks and restores the secrets in the script of a task. `mask-spec.ts` does this for the whole task. */
@@ -21,7 +22,9 @@ export function maskScript(script: ScriptSpec): ScriptSpec {
     ...withoutRunData(script),
     ...(env === undefined ? {} : { env: maskAllValues(env) }),
     ...(files === undefined ? {} : { files: ofEach(files, (file) => (hasKey(file) ? MASKED_FILE : file)) }),
-    ...(options === undefined ? {} : { options: maskOptions(options, Object.values(env ?? {})) }),
+    ...(options === undefined
+      ? {}
+      : { options: maskOptions(withMaskedTags(options, script), Object.values(env ?? {})) }),
   }
 }
 
@@ -29,14 +32,47 @@ export function maskScript(script: ScriptSpec): ScriptSpec {
 export function unmaskedScript(given: Plain, stored: Partial<ScriptSpec> = {}): Plain {
   const restored = MASKED_PARTS.flatMap((part) => {
     const values = objectOf(given[part])
-    return values === null ? [] : [[part, unmaskedValues(values, stored[part])] as const]
+    if (values === null) return []
+    const plain = unmaskedValues(values, stored[part])
+    return [[part, part === 'options' ? withStoredTags(plain, stored.options) : plain] as const]
   })
   return { ...given, ...Object.fromEntries(restored) }
 }
 
 /** Returns the paths of the masks in a script. */
 export function masksOfScript(script: Partial<ScriptSpec> = {}): string[] {
-  return MASKED_PARTS.flatMap((part) => masksIn(script[part] ?? {}, `script.${part}`))
+  const scenarios = Object.entries(objectOf(script.options?.['scenarios']) ?? {})
+  return [
+    ...MASKED_PARTS.flatMap((part) => masksIn(script[part] ?? {}, `script.${part}`)),
+    ...masksIn(tagsOf(script.options), 'script.options.tags'),
+    ...scenarios.flatMap(([name, one]) => masksIn(tagsOf(one), `script.options.scenarios.${name}.tags`)),
+  ]
+}
+
+/** Masks the tags that contain a secret from the script's environment. Other tags stay, because they label the run. */
+export function withMaskedTags(options: Plain, { env = {}, modules }: ScriptSpec): Plain {
+  return changeTags(options, (tags) => {
+    const secrets = secretsOfScript({ env, modules }).certain.filter(({ length }) => length >= SHORTEST_SECRET)
+    return ofEach(tags, (value) => (secrets.some((secret) => String(value).includes(secret)) ? MASK : value))
+  })
+}
+
+function withStoredTags(options: Plain, stored: Plain = {}): Plain {
+  return changeTags(options, (tags, scenario) =>
+    unmaskedValues(tags, tagsOf(scenario === undefined ? stored : objectOf(stored['scenarios'])?.[scenario])),
+  )
+}
+
+/** Applies `change` to the tags of the options, and to those of each of their scenarios. */
+function changeTags(options: Plain, change: (tags: Plain, scenario?: string) => Plain): Plain {
+  const changed = <T>(owner: T, scenario?: string): T =>
+    Object.keys(tagsOf(owner)).length === 0 ? owner : { ...owner, tags: change(tagsOf(owner), scenario) }
+  const scenarios = objectOf(options['scenarios'])
+  return { ...changed(options), ...(scenarios === null ? {} : { scenarios: ofEach(scenarios, changed) }) }
+}
+
+function tagsOf(owner: unknown): Plain {
+  return objectOf(objectOf(owner)?.['tags']) ?? {}
 }
 
 /**

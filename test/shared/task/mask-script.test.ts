@@ -40,6 +40,16 @@ test('options that can contain secrets and that a run does not read are left out
   })
 })
 
+test('tags are masked only if they contain a secret, and are restored', () => {
+  const tags = { key: 'is open-sesame', stage: 'test' }
+  const stored = taskWith('open-sesame', { tags, scenarios: { a: { tags } } })
+  const shown = maskSpec(stored)
+  const masked = { key: MASK, stage: 'test' }
+  expect(shown.script?.options).toMatchObject({ tags: masked, scenarios: { a: { tags: masked } } })
+  expect(maskProblems(shown).map(({ path }) => path)).toContain('script.options.scenarios.a.tags.key')
+  expect(unmasked(shown, stored)).toEqual(stored)
+})
+
 test('maskStored masks the secrets that are stored, and keeps new ones', () => {
   const stored = taskWith('sesame')
   expect(maskStored(stored, stored)).toEqual(maskSpec(stored))

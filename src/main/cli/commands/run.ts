@@ -161,7 +161,7 @@ async function summaryOfScript(app: App, runId: string, summary: Summary): Promi
   ])
   try {
     const texts = await app.scripts.handleSummary(runId, k6DataOf(summary))
-    return texts === null ? null : await writeScriptSummary(texts)
+    return texts === null ? null : await writeScriptSummary(texts, process.cwd(), await app.scripts.scrubberOf(runId))
   } catch (error) {
     process.stderr.write(`${english(reasonOf(error))}\n`)
     return null

@@ -9,8 +9,13 @@ const SETTINGS =
 /**
  * Writes what `handleSummary()` returned: texts by path, `stdout` or `stderr`. Returns the text for stdout.
  * @param folder the script may only write into this folder.
+ * @param scrub masks secrets in error messages.
  */
-export async function writeScriptSummary(texts: Record<string, unknown>, folder = process.cwd()): Promise<string> {
+export async function writeScriptSummary(
+  texts: Record<string, unknown>,
+  folder = process.cwd(),
+  scrub = (text: string): string => text,
+): Promise<string> {
   const { stdout, stderr, ...files } = texts
   if (stderr !== undefined) process.stderr.write(contentOf(stderr))
   for (const [path, content] of Object.entries(files)) {
@@ -20,7 +25,7 @@ export async function writeScriptSummary(texts: Record<string, unknown>, folder 
           (error: Error) => error.message,
         )
       : 'handleSummary() may only write results, such as summary.json or report.html, to the current folder'
-    if (problem !== null) process.stderr.write(`cannot write ${path}: ${problem}\n`)
+    if (problem !== null) process.stderr.write(scrub(`cannot write ${path}: ${problem}\n`))
   }
   return stdout === undefined ? '' : contentOf(stdout).toString()
 }

@@ -7,7 +7,7 @@ import { maskNamed, maskHeader, secretsInBody } from '../../../shared/task/maski
 import { secretValues } from '../../../shared/task/secret-columns.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { basicOf } from '../transport/common/compiled-request.ts'
-import { secretsOfScript, secretsOfSetup } from './script-secrets.ts'
+import { secretsOfScript, secretsOfSetup, SHORTEST_SECRET } from '../../../shared/task/script-secrets.ts'
 import { constantText } from './variables.ts'
 
 /**
@@ -21,8 +21,6 @@ type Sources = Pick<
   'auth' | 'env' | 'vars' | 'transport' | 'request' | 'steps' | 'data' | 'script' | 'setupValues'
 >
 
-/** Shorter secrets would match unrelated text. */
-const MIN_LENGTH = 4
 /** Minimum length of values that count as secrets only because of their name, such as a cookie. */
 const MIN_NAMED = 8
 /** At most this many secrets are taken from the data files, and from each request body. */
@@ -68,7 +66,9 @@ function scrubberFor(secrets: () => string[], token: () => string = () => ''): S
 
 /** Longest first, so that a secret that contains another one is removed whole. */
 function spellingsOf(secrets: readonly string[]): Spellings[] {
-  const texts = secrets.filter(({ length }) => length >= MIN_LENGTH).flatMap((secret) => [secret, ...inBase64(secret)])
+  const texts = secrets
+    .filter(({ length }) => length >= SHORTEST_SECRET)
+    .flatMap((secret) => [secret, ...inBase64(secret)])
   return [...new Set(texts)].sort((a, b) => b.length - a.length).map((secret) => new Spellings(secret))
 }
 

@@ -1,4 +1,6 @@
 import { FAILED_REQUESTS, isK6Metric, ITERATION_DURATION } from '../../../shared/task/k6-metrics.ts'
+import { ofEach } from '../../../shared/task/masked-values.ts'
+import { MASK } from '../../../shared/task/masking.ts'
 import { scenarioName, scenarioOptions } from '../../../shared/task/script.ts'
 import { parseTaggedMetric, type TaggedMetric } from '../../../shared/task/tagged-metric.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -30,7 +32,7 @@ export class ThresholdMetrics {
   readonly #common: ScriptTags
 
   constructor({ thresholds, tags, script }: Pick<TaskSpec, 'thresholds' | 'tags' | 'script'>) {
-    this.#common = { ...tags, scenario: scenarioName(script ?? {}) }
+    this.#common = { ...unmaskedTags(tags, script), scenario: scenarioName(script ?? {}) }
     for (const text of new Set([...thresholds, ...(script?.wholeThresholds ?? [])])) {
       const parsed = parseThreshold(text)
       const named = parsed.ok && parsed.threshold.step !== undefined ? parseTaggedMetric(parsed.threshold.step) : null
@@ -88,6 +90,13 @@ export function withoutScenarioTags(spec: TaskSpec): TaskSpec {
     return own === undefined ? [] : [[name, own]]
   })
   return { ...spec, tags: Object.fromEntries(tags) }
+}
+
+/** A tag with a secret is masked in the task. Thresholds need its real value, which is in the script's options. */
+function unmaskedTags(tags: TaskSpec['tags'], script: TaskSpec['script']): ScriptTags {
+  if (script === undefined) return tags
+  const written = { ...(script.options?.['tags'] as ScriptTags), ...(scenarioOptions(script)['tags'] as ScriptTags) }
+  return ofEach(tags, (value, name) => (value === MASK ? written[name] : value))
 }
 
 function valueOf(name: string, sources: readonly (ScriptTags | null)[]): string | undefined {

@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { secretsOfScript } from '../../../../src/main/engine/request/script-secrets.ts'
+import { ThresholdMetrics } from '../../../../src/main/engine/script/threshold-metrics.ts'
+import { secretsOfScript } from '../../../../src/shared/task/script-secrets.ts'
 import { scrubberOf } from '../../../../src/main/engine/request/scrubber.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
 import { summaryOf, temporaryFolder } from '../../../support/cli.ts'
@@ -60,6 +61,7 @@ test('no output of a run contains a secret of its script, even if the server sen
     import http from 'k6/http'
     const { BASE, STAGE, API_KEY, OTHER } = __ENV
     console.log('init', API_KEY)
+    export const options = { tags: { API_KEY }, scenarios: { a: { executor: 'shared-iterations', tags: { own: API_KEY } } } }
     export const setup = () => (console.log('setup', API_KEY), { token: ['ses', 'ame of setup'].join('') })
     export default ({ token }) => {
       http.get(BASE + '/' + STAGE + '?q=' + OTHER, { headers: { 'x-own': token } })
@@ -69,6 +71,7 @@ test('no output of a run contains a secret of its script, even if the server sen
       exec.test.fail(API_KEY)
       throw new Error(token)
     }
+    export const handleSummary = () => ({ ['missing/' + API_KEY + '.json']: '' })
     export function teardown({ token }) { throw new Error(token) }`,
   )
   const env = {
@@ -85,6 +88,17 @@ test('no output of a run contains a secret of its script, even if the server sen
     `${env.BASE}/•••?q=•••`,
   ])
   expect(ended.stderr).toContain('iteration ••• ••• production')
+  expect(ended.stderr).toContain('cannot write missing/•••.json')
   for (const output of [ended.stdout, ended.stderr, readFileSync(report, 'utf8')])
     expect(output.match(new RegExp(`.{0,60}(sesame|${btoa('sesame')})`, 'g'))).toBeNull()
+})
+
+test('a threshold still finds the values of a masked tag', () => {
+  const script = { file: 'a.js', modules: {}, options: { tags: { auth: 'password' } } }
+  const metrics = new ThresholdMetrics({
+    thresholds: ['"checks{auth:password}": rate>0.9'],
+    tags: { auth: '•••' },
+    script,
+  })
+  expect(metrics.of('checks')).toMatchObject([{ name: 'checks{auth:password}' }])
 })

@@ -1,5 +1,5 @@
-import { MASK, maskNamed } from '../../../shared/task/masking.ts'
-import type { ScriptSpec } from '../../../shared/task/script.ts'
+import { MASK, maskNamed } from './masking.ts'
+import type { ScriptSpec } from './script.ts'
 
 /**
  * Finds the secrets among the values that a script gets from its environment and its `setup()`. Many of these are
@@ -13,6 +13,8 @@ export interface FoundSecrets {
   possible: string[]
 }
 
+/** Shorter secrets are not searched for, because they would match unrelated text. */
+export const SHORTEST_SECRET = 4
 /** Shorter values are often settings, whatever their name: `USE_AUTH=true`. */
 const MIN_LENGTH = 8
 /** A setup can return thousands of values, and each secret makes the search slower. */
