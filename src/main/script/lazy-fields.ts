@@ -14,3 +14,16 @@ export function withOwnFields(value: unknown): unknown {
   if (value instanceof LazyFields) value[MAKE_FIELDS_OWN]()
   return value
 }
+
+/** Adds a setter to each getter of a class, because scripts may change any field, as in `response.status = 200`. */
+export function allowAssignments(prototype: LazyFields): void {
+  for (const [name, field] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
+    if (field.get === undefined || field.set !== undefined) continue
+    Object.defineProperty(prototype, name, {
+      set(this: LazyFields, value: unknown) {
+        this[MAKE_FIELDS_OWN]()
+        Object.defineProperty(this, name, { value, enumerable: true, writable: true, configurable: true })
+      },
+    })
+  }
+}

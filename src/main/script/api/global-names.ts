@@ -86,7 +86,7 @@ const BUILT_IN = Object.fromEntries(
 /** Each user has a global object of its own, because scripts store their state there. */
 function globalObject(names: Record<string, GlobalValue>, user: User, file: string): object {
   const own = Object.entries(names).map(([name, valueOf]) => [name, valueOf(user, file)] as const)
-  const global = Object.create(null, BUILT_IN) as object
+  const global = Object.create(Object.prototype, BUILT_IN) as object
   Object.defineProperties(global, {
     __ITER: { get: () => user.iteration, set: () => undefined, configurable: true },
     global: { value: global, writable: true, configurable: true },

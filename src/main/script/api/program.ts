@@ -127,6 +127,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
     },
     async call(name, host, value) {
       const [user, exports] = await load(0, host)
+      user.group = `::${name}`
       const end = await user.call(functionOf(exports, name, file), value)
       user.stop()
       return end

@@ -45,6 +45,7 @@ test.each([
   ['', 'globalThis.globalThis.__ITER + __VU'],
   ['', '(__ENV.ID ??= __VU, globalThis.__ENV.ID)'],
   ['', '(__ENV.ID = 10 ** (__VU - 1), __ENV.ID.length)'],
+  ['globalThis.id = __VU', 'globalThis.hasOwnProperty("id") && id'],
   ['Math.random = () => __VU', 'Math.random()'],
   ['const { parse } = JSON; JSON.parse = (text) => parse(text) + __VU', 'JSON.parse("0")'],
   ['Object.defineProperty(Array.prototype, "last", { get() { return this.at(-1) } })', '[0, __VU].last'],

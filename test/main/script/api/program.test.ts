@@ -155,11 +155,11 @@ test('k6/execution tells the script about the run', async () => {
   const code = `const exec = require('k6/execution').default
     exports.default = () => { const { vu, scenario, instance, test } = exec
       console.log([vu.idInTest, vu.iterationInScenario, vu.tags], [scenario.name, scenario.executor,
-        scenario.iterationInTest, scenario.progress], [instance.vusActive, instance.iterationsCompleted], test.options.tags) }`
+        scenario.iterationInTest, scenario.progress], [instance.vusActive, instance.iterationsCompleted], test.options.tags.t) }`
   const scenarios = { buy: { executor: 'shared-iterations', iterations: 44, tags: { kind: 'a' } } }
-  expect(await iterate(code, { scenario: 'buy', options: { tags: 'x', scenarios } })).toEqual([
-    'info: [ 1, 0, { kind: "a", scenario: "buy" } ] [ "buy", "shared-iterations", 10, 0.22727272727272727 ] [ 1, 0 ] x',
-    'info: [ 1, 1, { kind: "a", scenario: "buy" } ] [ "buy", "shared-iterations", 11, 0.25 ] [ 1, 1 ] x',
+  expect(await iterate(code, { scenario: 'buy', options: { tags: { t: 'x' }, scenarios } })).toEqual([
+    'info: [ 1, 0, { t: "x", kind: "a", scenario: "buy", group: "" } ] [ "buy", "shared-iterations", 10, 0.22727272727272727 ] [ 1, 0 ] x',
+    'info: [ 1, 1, { t: "x", kind: "a", scenario: "buy", group: "" } ] [ "buy", "shared-iterations", 11, 0.25 ] [ 1, 1 ] x',
   ])
 })
 
@@ -180,6 +180,33 @@ test.each([
 ])('a script sees the options %j as a scenario', async (options, scenario) => {
   const { value } = await execute(`return require('k6/execution').test.options`, new ScriptedHost(), { options })
   expect(value).toEqual({ scenarios: { default: scenario } })
+})
+
+test('exec.vu.tags has the tags of the options and the current group, and no scenario in setup()', async () => {
+  const options = { tags: { team: 'a' }, scenarios: { buy: { tags: { plan: 'free' } } } }
+  const code = `const exec = require('k6/execution'), show = () => console.log(JSON.stringify(exec.vu.tags))
+    exports.setup = () => ({ ...exec.vu.tags })
+    exports.default = () => { group('cart', () => group('pay', show)); show() }`
+  const logged = (await iterate(code, { options })).filter((event) => event.startsWith('info: '))
+  expect(logged.slice(0, 2).map((event) => JSON.parse(event.slice(6)))).toEqual(
+    ['::cart::pay', ''].map((group) => ({ team: 'a', plan: 'free', scenario: 'buy', group })),
+  )
+  const { value } = await (await programOf(code, { options })).call('setup', new ScriptedHost())
+  expect(value).toEqual({ team: 'a', group: '::setup' })
+})
+
+test('the progress of per-vu-iterations counts the iterations of all users', async () => {
+  const options = { scenarios: { buy: { executor: 'per-vu-iterations', vus: 10, iterations: 2 } } }
+  const code = `exports.default = () => console.log(require('k6/execution').scenario.progress)`
+  expect(await iterate(code, { options })).toEqual(['info: 0.5', 'info: 0.55'])
+})
+
+test('a script can change the fields of a response', async () => {
+  const { value } = await execute(`const response = await http.get('http://a.test/')
+    response.timings.duration = 7
+    Object.assign(response, { status: 599, error: 'sold out', body: '[1]' })
+    return { ...response, parsed: response.json() }`)
+  expect(value).toMatchObject({ status: 599, error: 'sold out', parsed: [1], timings: { duration: 7 } })
 })
 
 test('a script does not see the names of Node', async () => {

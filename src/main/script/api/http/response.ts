@@ -1,6 +1,6 @@
 import type { HtmlSelection, HttpResponse, UserContext } from '../../user-context.ts'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
-import { LazyFields, MAKE_FIELDS_OWN } from '../../lazy-fields.ts'
+import { allowAssignments, LazyFields, MAKE_FIELDS_OWN } from '../../lazy-fields.ts'
 import { responseCookies, type ResponseCookie } from './cookies.ts'
 import { errorCodeOf, errorTextOf } from './failures.ts'
 import type { ResponseType } from '../user/http-settings.ts'
@@ -15,6 +15,8 @@ export class Response extends LazyFields implements HttpResponse {
   readonly #type: ResponseType
   #body: string | ArrayBuffer | null | undefined
   #headers: Record<string, string> | undefined
+  #cookies: Record<string, ResponseCookie[]> | undefined
+  #timings: Record<string, number> | undefined
   #json: unknown
   /** Address of the last request, after redirects. */
   url: string
@@ -75,7 +77,7 @@ export class Response extends LazyFields implements HttpResponse {
   }
 
   get cookies(): Record<string, ResponseCookie[]> {
-    return responseCookies(this.#reply)
+    return (this.#cookies ??= responseCookies(this.#reply))
   }
 
   /** Text or an ArrayBuffer; null without a body, or if the script does not need it. */
@@ -90,7 +92,7 @@ export class Response extends LazyFields implements HttpResponse {
   get timings(): Record<string, number> {
     const { blocked, lookingUp, connecting, tlsHandshaking, sending, waiting, receiving, duration } =
       this.#reply.timings
-    return {
+    return (this.#timings ??= {
       duration,
       blocked,
       looking_up: lookingUp,
@@ -99,7 +101,7 @@ export class Response extends LazyFields implements HttpResponse {
       sending,
       waiting,
       receiving,
-    }
+    })
   }
 
   /** What was sent first, before redirects. */
@@ -199,6 +201,8 @@ export class Response extends LazyFields implements HttpResponse {
     return typeof body === 'string' ? body : Buffer.from(body).toString()
   }
 }
+
+allowAssignments(Response.prototype)
 
 interface FormOptions {
   formSelector?: string

@@ -7,6 +7,7 @@ export const createExecution: ModuleFactory = (user) => new Execution(user as Us
 
 class Execution {
   readonly #user: User
+  #tags: Record<string, unknown> | null = null
 
   constructor(user: User) {
     this.#user = user
@@ -18,15 +19,14 @@ class Execution {
 
   get vu(): object {
     const user = this.#user
-    const { name, settings } = user.shared.scenario
-    user.tags ??= tagsWith({ ...(settings.tags as Record<string, string> | undefined), scenario: name })
+    const tags = (this.#tags ??= tagsOf(user))
     return {
       idInInstance: user.id,
       idInTest: user.id,
       iterationInInstance: user.iteration,
       iterationInScenario: user.iteration,
-      tags: user.tags,
-      metrics: { tags: user.tags, metadata: (user.metadata ??= {}) },
+      tags,
+      metrics: { tags, metadata: (user.metadata ??= {}) },
     }
   }
 
@@ -74,14 +74,27 @@ class Execution {
   }
 }
 
-/** Tags are texts: numbers and booleans are converted, and objects are refused. */
-function tagsWith(tags: Record<string, string>): Record<string, unknown> {
+/**
+ * `exec.vu.tags`: the tags of the options, of the scenario and of the current group, and those that the script sets.
+ * Tags are texts: numbers and booleans are converted, and objects are refused.
+ */
+function tagsOf(user: User): Record<string, unknown> {
+  const { name: scenario, settings } = user.shared.scenario
+  const ofScenario = user.runsAlone ? {} : { ...(settings.tags as Settings), scenario }
+  const tags: Record<string, unknown> = { ...(user.options.tags as Settings), ...ofScenario, group: user.group }
   return new Proxy(tags, {
+    get(target, name) {
+      if ('group' in target) target.group = user.tags?.group ?? user.group
+      return Reflect.get(target, name) as unknown
+    },
+    deleteProperty: (target, name) =>
+      Reflect.deleteProperty(target, name) && Reflect.deleteProperty(user.tags ?? {}, name),
     set(target, name, value: unknown) {
       if (!['string', 'number', 'boolean'].includes(typeof value)) {
         throw new TypeError(`The tag ${String(name)} must be a text, a number or a boolean.`)
       }
-      target[String(name)] = String(value)
+      user.tags ??= {}
+      user.tags[String(name)] = target[String(name)] = String(value)
       return true
     },
   })
@@ -94,12 +107,12 @@ function withReason(text: string, reason: unknown): string {
 type Settings = Readonly<Record<string, unknown>>
 
 /** From 0 to 1: the part of the iterations, or of the time, that is over. */
-function progressOf(user: User, { iterations, stages, duration }: Settings): number {
+function progressOf(user: User, { executor, vus = 1, iterations, stages, duration }: Settings): number {
   const parts = Array.isArray(stages) ? (stages as Settings[]).map((stage) => stage.duration) : [duration]
   const totalMs = parts.reduce<number>((sum, part) => sum + (parseDuration((part ?? 0) as string) ?? 0), 0)
   const done =
     typeof iterations === 'number'
-      ? user.iterationOfRun / iterations
+      ? user.iterationOfRun / (executor === 'per-vu-iterations' ? Number(vus) * iterations : iterations)
       : totalMs === 0
         ? 0
         : (Date.now() - user.shared.startedAt) / totalMs

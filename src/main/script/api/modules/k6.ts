@@ -78,17 +78,24 @@ function group(user: User, name: string, callback: unknown): unknown {
   if (!user.isStarted) throw new Error('group() can only be used within functions.')
   if (typeof callback !== 'function') throw new Error(`group("${name}") needs a function as its second argument.`)
   if (String(name).includes(SEPARATOR)) throw new Error(`The name "${name}" of a group cannot contain ${SEPARATOR}.`)
+  const outer = user.group
+  user.group = outer + SEPARATOR + String(name)
   user.host.enter(String(name))
   let result: unknown
   try {
     result = (callback as () => unknown)()
   } catch (error) {
-    user.host.leave()
+    leaveGroup(user, outer)
     throw error
   }
-  if (result instanceof Promise) return result.finally(() => user.host.leave())
-  user.host.leave()
+  if (result instanceof Promise) return result.finally(() => leaveGroup(user, outer))
+  leaveGroup(user, outer)
   return result
+}
+
+function leaveGroup(user: User, outer: string): void {
+  user.group = outer
+  user.host.leave()
 }
 
 /** Random numbers from 0 to below 1 that only depend on the seed (mulberry32). */

@@ -31,8 +31,11 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   jar: CookieJar | null = null
   /** Whether a status counts as success; `http.setResponseCallback()` changes it. */
   isExpected: StatusTest = isExpectedByDefault
-  /** `exec.vu.tags` and `exec.vu.metrics.metadata`. */
+  /** The path of the current group, such as `::checkout::pay`. */
+  group = ''
+  /** The tags that the script has set in `exec.vu.tags`. */
   tags: Record<string, unknown> | null = null
+  /** `exec.vu.metrics.metadata`. */
   metadata: Record<string, unknown> | null = null
   /** Why the script marked the run as failed. */
   runFailure: string | null = null
@@ -145,6 +148,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
 
   iterate({ ofUser, ofRun }: IterationNumbers): Promise<IterationEnd> {
     this.iteration = ofUser
+    this.group = ''
     this.iterationOfRun = ofRun
     if (this.shared.startedAt === 0) this.shared.startedAt = Date.now()
     return this.call(this.main!, this.setupData)
