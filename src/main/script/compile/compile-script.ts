@@ -1,13 +1,16 @@
 import { inputError, problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/compile.ts'
 import type { CompiledScript, ScriptSource } from './compiled-script.ts'
-import { followValues } from './flow.ts'
+import { followValues, type FlowOptions } from './flow.ts'
 import { globalVariables } from './print-globals.ts'
 import { printModule, type Positions } from './print-module.ts'
 import { refusedCalls } from './refusals.ts'
 import { loadModules, type SourceModule } from './source-module.ts'
 import { TooComplexError } from './values.ts'
 import { findWaits, type Waits } from './waits.ts'
+
+/** Ten times as many steps of the analysis as typical scripts need. */
+const QUICK_STEPS = 300_000
 
 /**
  * Compiles a k6 script and its imports. In k6, `http.get()` returns when the response has arrived; Node can only wait
@@ -26,19 +29,31 @@ export function compileScript(entry: string, source: ScriptSource): CompiledScri
   return { modules: modules.map((module) => printModule(module, waits, positions, variables)) }
 }
 
+/**
+ * Computed keys can make the full analysis too slow. If it does not end quickly, they are followed only within their own
+ * objects. The full analysis is then repeated only if they hold functions that wait.
+ */
 function findWaitsIn(modules: readonly SourceModule[]): Waits {
+  const quick = analyse(modules, { maxSteps: QUICK_STEPS })
+  if (quick !== null) return quick
+  const narrow = analyse(modules, { computedKeys: 'same-object' })
+  if (narrow !== null) return narrow.dependsOnComputedKeys ? (analyse(modules, {}) ?? narrow) : narrow
+  const [largest] = modules.toSorted((a, b) => b.text.length - a.text.length)
+  const message = msg('compile.tooComplex', { file: largest!.name })
+  throw inputError([problem(largest!.name, message, msg('compile.useOriginals'))])
+}
+
+/** Returns null if the analysis needs too many steps. */
+function analyse(modules: readonly SourceModule[], options: FlowOptions): Waits | null {
   try {
     const followedLibraries = new Set<SourceModule>()
-    let waits = findWaits(followValues(modules, followedLibraries))
-    while (waits.concernedLibraries.length > 0) {
+    for (;;) {
+      const waits = findWaits(followValues(modules, followedLibraries, options))
+      if (waits.concernedLibraries.length === 0) return waits
       for (const library of waits.concernedLibraries) followedLibraries.add(library)
-      waits = findWaits(followValues(modules, followedLibraries))
     }
-    return waits
   } catch (error) {
-    if (!(error instanceof TooComplexError)) throw error
-    const [largest] = modules.toSorted((a, b) => b.text.length - a.text.length)
-    const message = msg('compile.tooComplex', { file: largest!.name })
-    throw inputError([problem(largest!.name, message, msg('compile.useOriginals'))])
+    if (error instanceof TooComplexError) return null
+    throw error
   }
 }

@@ -1,6 +1,6 @@
 import type { Pattern } from 'acorn'
 import { noteGetter, readProperty, valuesOfVariable, writeProperty, type FlowContext } from './flow-context.ts'
-import { memberName, propertyName } from './syntax-tree.ts'
+import { keyName } from './symbol-keys.ts'
 import { elementsOf, ValueSet } from './values.ts'
 
 /** Records that values are assigned to a variable, a property or a pattern. */
@@ -9,12 +9,13 @@ export function assign(target: Pattern, values: ValueSet | undefined, context: F
     case 'Identifier': {
       const variable = context.module.variables.get(target)
       if (variable !== undefined) values?.flowInto(valuesOfVariable(variable, context))
+      else values?.flowInto(context.script.global.property(target.name))
       return
     }
     case 'MemberExpression': {
       const object = context.follow(target.object, context)
       if (target.computed) context.follow(target.property, context)
-      if (values !== undefined) writeProperty(object, memberName(target), values, context)
+      if (values !== undefined) writeProperty(object, keyName(target, context.module), values, context)
       return
     }
     case 'AssignmentPattern':
@@ -31,7 +32,7 @@ export function assign(target: Pattern, values: ValueSet | undefined, context: F
         if (property.type === 'RestElement') assign(property.argument, values, context)
         else {
           if (property.computed) context.follow(property.key, context)
-          const name = propertyName(property)
+          const name = keyName(property, context.module)
           noteGetter(property, values, name, { ...context, place: 'pattern' })
           const { own, sameNamed } = readProperty(values, name, context)
           assign(property.value, ValueSet.union(own, sameNamed), context)

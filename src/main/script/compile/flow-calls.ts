@@ -2,7 +2,7 @@ import type { AnyNode, CallExpression, NewExpression, TaggedTemplateExpression }
 import { readProperty, type FlowContext } from './flow-context.ts'
 import { valuesOfNativeMethod, valuesOfNativeObject, valuesOfNativeTool } from './native-calls.ts'
 import { requiredModule } from './source-module.ts'
-import { memberName } from './syntax-tree.ts'
+import { keyName } from './symbol-keys.ts'
 import { elementsOf, FunctionValue, LibraryValue, ValueSet } from './values.ts'
 
 type Call = CallExpression | NewExpression | TaggedTemplateExpression
@@ -99,7 +99,7 @@ function calleeOf(node: Call, context: FlowContext): Callee {
   if (callee.type === 'MemberExpression') {
     const object = context.follow(callee.object, context)
     if (callee.computed) context.follow(callee.property, context)
-    const method = memberName(callee)
+    const method = keyName(callee, context.module)
     const { own, sameNamed } = readProperty(object, method, context)
     return { targets: own, sameNamed, object, method }
   }
@@ -117,8 +117,8 @@ function valuesOfNative(
   const isGlobal = (name: AnyNode): boolean => name.type === 'Identifier' && !module.variables.has(name)
   if (node.type === 'NewExpression') return isGlobal(node.callee) ? valuesOfNativeObject(node, given) : undefined
   if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined
-  if (isGlobal(node.callee.object)) return valuesOfNativeTool(node, given)
-  return valuesOfNativeMethod(method, object, given)
+  const ofTool = isGlobal(node.callee.object) ? valuesOfNativeTool(node, given) : undefined
+  return ofTool ?? valuesOfNativeMethod(method, object, given)
 }
 
 function requiredValues(node: Call, { module, script }: FlowContext): ValueSet | undefined {

@@ -35,6 +35,8 @@ export interface ScriptValues {
   modules: Map<SourceModule | string, ModuleValues>
   /** The libraries that are not followed. */
   libraries: LibraryValue[]
+  /** What the script's own code stores under computed keys, as in `actions[name] = visit`. */
+  underComputedKeys: ValueSet
 }
 
 /** The values that a module exports. */
@@ -84,11 +86,11 @@ export function writeProperty(
   object: ValueSet | undefined,
   name: string | undefined,
   values: ValueSet,
-  { own: { names } }: FlowContext,
+  { own: { names }, script }: FlowContext,
 ): void {
   const write = (target: ObjectValue): void =>
     values.flowInto(name === undefined ? target.elements : target.property(name))
-  if (names !== undefined) write(names)
+  if (names !== undefined) values.flowInto(name === undefined ? script.underComputedKeys : names.property(name))
   object?.forEach((value) => {
     if (value instanceof ObjectValue) write(value)
     if (value instanceof LibraryValue) values.flowInto(value.received)

@@ -2,7 +2,7 @@ import type { ClassDeclaration, ClassExpression, Function, ObjectExpression } fr
 import type { AnonymousClassDeclaration, AnyNode, MethodDefinition, PropertyDefinition } from 'acorn'
 import { assign } from './flow-assignments.ts'
 import { getterName, writeProperty, type FlowContext } from './flow-context.ts'
-import { propertyName } from './syntax-tree.ts'
+import { keyName } from './symbol-keys.ts'
 import { FunctionValue, LibraryValue, ObjectValue, ValueSet, type FunctionKind } from './values.ts'
 
 /** Creates the value of a function and follows the values in its body. */
@@ -38,7 +38,7 @@ export function objectOf(node: ObjectExpression, context: FlowContext): ValueSet
     else {
       if (property.computed) context.follow(property.key, context)
       const values = context.follow(property.value, context)
-      const name = propertyName(property)
+      const name = keyName(property, context.module)
       if (name === 'key' && property.value.type === 'Literal') object.key = String(property.value.value)
       if (values !== undefined) writeProperty(self, name, values, context)
     }
@@ -56,7 +56,7 @@ function addMethod(
   const kind = kinds[node.kind] ?? 'method'
   if (node.computed) context.follow(node.key, context)
   const method = functionOf(node.value as Function & AnyNode, kind, context)
-  const name = propertyName(node)
+  const name = keyName(node, context.module)
   if (kind === 'method') writeProperty(owner, name, ValueSet.of(method), context)
   if (kind === 'getter' && name !== undefined) {
     writeProperty(owner, getterName(name), ValueSet.of(method), context)
@@ -96,7 +96,7 @@ export function classOf(
 function addField(node: PropertyDefinition, owner: ValueSet, context: FlowContext): void {
   if (node.computed) context.follow(node.key, context)
   const values = context.follow(node.value, context)
-  if (values !== undefined) writeProperty(owner, propertyName(node), values, context)
+  if (values !== undefined) writeProperty(owner, keyName(node, context.module), values, context)
 }
 
 /** A class without a constructor calls that of its superclass. */

@@ -7,7 +7,8 @@ import type { FlowContext, ScriptValues } from './flow-context.ts'
 import { classOf, functionOf, instancesOf, objectOf } from './flow-functions.ts'
 import { isBundle, isLibrary } from './library.ts'
 import { importsOnlyTypes, type SourceModule } from './source-module.ts'
-import { declaredNames, exportName, forEachChild, memberName } from './syntax-tree.ts'
+import { declaredNames, exportName, forEachChild } from './syntax-tree.ts'
+import { keyName } from './symbol-keys.ts'
 import {
   BuiltInFunction,
   elementsOf,
@@ -18,8 +19,17 @@ import {
   ValueSet,
 } from './values.ts'
 
-/** Limit of the analysis, reached after about two seconds. Typical scripts need a hundredth of it. */
+/** Limit of the analysis, reached after a few seconds. Typical scripts need a hundredth of it. */
 const MAX_STEPS = 3_000_000
+
+export interface FlowOptions {
+  maxSteps?: number
+  /**
+   * Where a value can be read after `actions[name] = value`: only in `actions`, or in any property of any object. The
+   * second also covers objects that the analysis does not know, but can be very slow.
+   */
+  computedKeys?: 'same-object' | 'any-object'
+}
 
 /**
  * Follows functions through variables, parameters, properties and results, to find out which functions each call can
@@ -32,17 +42,19 @@ const MAX_STEPS = 3_000_000
 export function followValues(
   modules: readonly SourceModule[],
   followedLibraries: ReadonlySet<SourceModule>,
-  maxSteps = MAX_STEPS,
+  { maxSteps = MAX_STEPS, computedKeys = 'any-object' }: FlowOptions = {},
 ): ScriptValues {
   limitSteps(maxSteps)
+  const names = new ObjectValue()
   const script: ScriptValues = {
     sites: [],
     functions: [],
     getterNames: new Set(modules.flatMap((module) => [...module.getterNames])),
     variables: new Map(),
     global: new ObjectValue(),
-    modules: createModuleValues(modules),
+    modules: createModuleValues(modules, names),
     libraries: [],
+    underComputedKeys: computedKeys === 'any-object' ? names.elements : new ValueSet(),
   }
   for (const module of modules) {
     const own = script.modules.get(module)!
@@ -76,9 +88,11 @@ export function followValues(
   return script
 }
 
-function createModuleValues(modules: readonly SourceModule[]): Map<SourceModule | string, ModuleValues> {
+function createModuleValues(
+  modules: readonly SourceModule[],
+  names: ObjectValue,
+): Map<SourceModule | string, ModuleValues> {
   const values = new Map<SourceModule | string, ModuleValues>()
-  const names = new ObjectValue()
   for (const module of modules) {
     const isOwnCode = !isLibrary(module) && !isBundle(module)
     values.set(module, new ModuleValues(new ObjectValue(), isOwnCode ? names : undefined))
@@ -158,8 +172,8 @@ const HANDLERS: Handlers = {
   MemberExpression: (node, context) => {
     const object = follow(node.object, context)
     if (node.computed) follow(node.property, context)
-    const { own, sameNamed } = readProperty(object, memberName(node), context)
-    noteGetter(node, object, memberName(node), context)
+    const { own, sameNamed } = readProperty(object, keyName(node, context.module), context)
+    noteGetter(node, object, keyName(node, context.module), context)
     return ValueSet.union(own, sameNamed)
   },
 

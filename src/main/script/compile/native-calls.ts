@@ -10,6 +10,10 @@ const NATIVE_CLASSES = new Set(
 /** Global objects whose functions return what they are given, or its parts. */
 const NATIVE_TOOLS = new Set(['Object', 'Array', 'Promise', 'Reflect', 'Map'])
 
+/** Functions of these objects whose result is known more exactly. */
+const RETURNS_ITS_ARGUMENT = new Set(['freeze', 'seal'])
+const RETURNS_DATA = new Set(['keys', 'getOwnPropertyNames', 'hasOwn', 'isArray'])
+
 /** Methods that put their arguments into an array or a Map. */
 const STORING_METHODS = new Set('add append concat fill push set splice toSpliced unshift with'.split(' '))
 
@@ -60,6 +64,8 @@ export function valuesOfNativeTool({ callee }: CallExpression, given: Arguments)
     defineProperty(first, others[1])
     return first
   }
+  if (RETURNS_ITS_ARGUMENT.has(name ?? '')) return first
+  if (RETURNS_DATA.has(name ?? '')) return undefined
   if (name === 'fromEntries') {
     const object = new ObjectValue()
     elementsOf(elementsOf(first))?.flowInto(object.elements)

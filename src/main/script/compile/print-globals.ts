@@ -1,7 +1,7 @@
 import type { AnyNode, Identifier } from 'acorn'
 import type { Reference, Scope } from 'eslint-scope'
 import type MagicString from 'magic-string'
-import type { SourceModule } from './source-module.ts'
+import { requiredModule, type SourceModule } from './source-module.ts'
 import { memberName, parentOf, propertyName } from './syntax-tree.ts'
 
 /**
@@ -12,7 +12,7 @@ import { memberName, parentOf, propertyName } from './syntax-tree.ts'
 
 const GLOBAL_OBJECT = new Set(['globalThis', 'global'])
 /** Names that a module gets in other ways. */
-const PROVIDED = new Set([...GLOBAL_OBJECT, 'require', 'module', 'exports', 'open', '__ITER'])
+const PROVIDED = new Set([...GLOBAL_OBJECT, 'module', 'exports', 'open', '__ITER'])
 const DEFINING = new Set(['defineProperty', 'defineProperties'])
 
 /** Returns the names that may be global variables of the script. Most scripts have none. */
@@ -21,7 +21,9 @@ export function globalVariables(modules: readonly SourceModule[]): Set<string> {
   const globalObjects = references.map(nodeOf).filter(({ name }) => GLOBAL_OBJECT.has(name))
   // A script that uses `globalThis` can create any variable, for example with a computed name.
   const candidates = globalObjects.length > 0 ? references : references.filter(createsVariable)
-  const unknown = candidates.map(({ identifier }) => identifier.name).filter((name) => !(name in globalThis))
+  const unknown = candidates
+    .map(({ identifier }) => identifier.name)
+    .filter((name) => !(name in globalThis) && name !== 'require')
   return new Set([...unknown, ...globalObjects.flatMap(namesAssignedTo)].filter((name) => !PROVIDED.has(name)))
 }
 
@@ -50,7 +52,7 @@ export function printGlobals(code: MagicString, module: SourceModule, variables:
     const node = nodeOf(reference)
     if (node.name === '__ITER') replaceName(code, node, '$user.iteration')
     else if (extendsBuiltIn(node, module)) replaceName(code, node, '$support.repeatable')
-    else if (variables.has(node.name) && !isInsideWith(reference.from)) {
+    else if (variables.has(node.name) && !isInsideWith(reference.from) && !isImport(node, module)) {
       replaceName(code, node, lookUp(reference))
       start = 'const $global = globalThis;'
     }
@@ -65,8 +67,15 @@ function lookUp(reference: Reference): string {
   const operator = parent.type === 'UnaryExpression' ? parent.operator : null
   if (createsVariable(reference) || operator === 'delete') return `$global.${name}`
   if (reference.isWrite()) return `$support.ownerOf($global, "${name}").${name}`
+  // Scripts restore `globalThis.require` to its first value, which is undefined here.
+  if (name === 'require') return '($global.require ?? require)'
   const otherwise = operator === 'typeof' ? `typeof ${name} === "undefined" ? void 0 : ${name}` : name
   return `("${name}" in $global ? $global.${name} : ${otherwise})`
+}
+
+/** Whether this is a `require` whose module the compiler has found. */
+function isImport(node: Identifier, module: SourceModule): boolean {
+  return module.imports.has(requiredModule(parentOf(node), module) ?? '')
 }
 
 /** Inside a `with` statement, any name may be a property of its object. */

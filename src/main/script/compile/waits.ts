@@ -14,6 +14,8 @@ export interface Waits {
   refused: { site: CallSite; obstacle: Obstacle }[]
   /** Libraries that were not followed, but get a function that waits. */
   concernedLibraries: SourceModule[]
+  /** Whether a function that waits is stored under a computed key. */
+  dependsOnComputedKeys: boolean
 }
 
 /**
@@ -92,7 +94,14 @@ class WaitFinder {
     const concernedLibraries = this.script.libraries
       .filter(({ received }) => this.waitsSomewhereIn(received.values))
       .map(({ module }) => module)
-    return { functions: new Set(this.waiting.keys()), calls: this.calls, refused, concernedLibraries }
+    const dependsOnComputedKeys = this.waitsSomewhereIn(this.script.underComputedKeys.values)
+    return {
+      functions: new Set(this.waiting.keys()),
+      calls: this.calls,
+      refused,
+      concernedLibraries,
+      dependsOnComputedKeys,
+    }
   }
 
   /** Whether one of the values waits, or an object among them contains a function that does, however deep. */

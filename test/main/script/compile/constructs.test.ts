@@ -86,6 +86,11 @@ const BODIES = {
     const api = new Proxy({}, { get: (_, name) => () => http.get(BASE + name) })
     const logged = new Proxy({ cart: () => http.post(BASE) }, { get: (target, name) => () => target[name]().status })
     console.log(api.orders().status, logged.cart())`,
+  'methods whose keys are symbols': `
+    const Send = Symbol.for('send'), Name = Symbol('name')
+    const api = Object.freeze({ [Send]: (path) => http.get(BASE + path), [Name]: (text) => text + 1 })
+    const call = (key) => api[key]('b').status
+    console.log(api[Symbol.for('send')]('a'.replace(/a/, (text) => api[Name](text))).status, call(Send))`,
   'functions in global variables': `
     globalThis.visitShop = () => http.get(BASE)
     console.log(visitShop().status); delete globalThis.visitShop`,

@@ -139,6 +139,13 @@ describe('a script with a mistake', () => {
 
 test('functions that call each other in too many ways are not followed to the end', () => {
   const modules = loadModules('/script.js', sourceOf(filesOf(`${IMPORTS}; get(get(get))`)))
-  expect(() => followValues(modules, new Set(), 1000)).not.toThrow()
-  expect(() => followValues(modules, new Set(), 10)).toThrow(TooComplexError)
+  expect(() => followValues(modules, new Set(), { maxSteps: 1000 })).not.toThrow()
+  expect(() => followValues(modules, new Set(), { maxSteps: 10 })).toThrow(TooComplexError)
+})
+
+test('a large script that stores many functions under computed keys is not refused', () => {
+  const lines = Array.from({ length: 1500 }, (_, i) => `formats[prefix + ${i}] = (order) => order.field${i}`)
+  const script = `${IMPORTS}; const formats = {}, prefix = 'f'; ${lines.join(';')}; export default () => get('/').status`
+  const [{ code }] = compileScript('/script.js', sourceOf(filesOf(script))).modules
+  expect(code).toContain("(await get('/')).status")
 })
