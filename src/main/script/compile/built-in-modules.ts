@@ -1,4 +1,4 @@
-import { BuiltInFunction, ObjectValue } from './values.ts'
+import { BuiltInFunction, Factory, ObjectValue, ValueSet } from './values.ts'
 
 /** What the compiler has to know of modules of k6 and of our own library. */
 interface BuiltInModule {
@@ -12,6 +12,8 @@ interface BuiltInModule {
   callsAtOnce?: readonly string[]
   /** Methods that wait, on objects that the module creates. */
   methodsThatWait?: readonly string[]
+  /** The exported class that has these methods. */
+  className?: string
 }
 
 const HTTP_METHODS = ['get', 'post', 'put', 'patch', 'del', 'head', 'options', 'request', 'batch']
@@ -21,8 +23,16 @@ const BUILT_IN_MODULES: readonly BuiltInModule[] = [
   { specifier: /^k6\/http$/, waits: HTTP_METHODS, methodsThatWait: ['submitForm', 'clickLink'] },
   { specifier: /^k6\/data$/, callsAtOnce: ['SharedArray'] },
   { specifier: /^k6\/ws$/, waits: ['connect'] },
-  { specifier: /^k6\/(net|experimental)\/grpc$/, methodsThatWait: ['connect', 'invoke', 'healthCheck'] },
-  { specifier: /jslib\.k6\.io\/httpx\//, methodsThatWait: [...HTTP_METHODS, 'delete', 'connect', 'trace', 'execute'] },
+  {
+    specifier: /^k6\/(net|experimental)\/grpc$/,
+    methodsThatWait: ['connect', 'invoke', 'healthCheck'],
+    className: 'Client',
+  },
+  {
+    specifier: /jslib\.k6\.io\/httpx\//,
+    methodsThatWait: [...HTTP_METHODS, 'delete', 'connect', 'trace', 'execute'],
+    className: 'Httpx',
+  },
   { specifier: /jslib\.k6\.io\/k6chaijs\//, callsBack: ['describe'] },
   { specifier: /jslib\.k6\.io\/k6-utils\//, callsBack: ['check'] },
 ]
@@ -34,8 +44,16 @@ export function valueOfBuiltIn(specifier: string): ObjectValue {
   for (const kind of ['waits', 'callsBack', 'callsAtOnce'] as const) {
     for (const name of module?.[kind] ?? []) value.property(name).add(new BuiltInFunction(name, kind))
   }
+  if (module?.className !== undefined)
+    value.property(module.className).add(new Factory(ValueSet.of(withMethodsOf(specifier))))
   value.property('default').add(value)
   return value
+}
+
+/** Adds the methods of {@link methodsOfBuiltIn} to an object. */
+export function withMethodsOf(specifier: string, object: ObjectValue = new ObjectValue()): ObjectValue {
+  for (const method of methodsOfBuiltIn(specifier)) object.property(method).add(new BuiltInFunction(method, 'waits'))
+  return object
 }
 
 /** Returns the names of the methods that wait, on objects that a built-in module creates. */

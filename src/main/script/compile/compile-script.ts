@@ -5,6 +5,7 @@ import { followValues, type FlowOptions } from './flow.ts'
 import { globalVariables } from './print-globals.ts'
 import { printModule, type Positions } from './print-module.ts'
 import { refusedCalls } from './refusals.ts'
+import { followSkipped } from './skipped-functions.ts'
 import { loadModules, type SourceModule } from './source-module.ts'
 import { TooComplexError } from './values.ts'
 import { findWaits, type Waits } from './waits.ts'
@@ -16,10 +17,11 @@ const QUICK_STEPS = 300_000
  * Compiles a k6 script and its imports. In k6, `http.get()` returns when the response has arrived; Node can only wait
  * with `await`. So the compiler finds all calls that can wait, awaits them, and makes the functions around them async.
  * Throws an AppError `bad-input` if the script has errors, or waits where JavaScript cannot.
+ * @param analysis chooses the kind of analysis, which normally depends on the size of the script.
  */
-export function compileScript(entry: string, source: ScriptSource): CompiledScript {
+export function compileScript(entry: string, source: ScriptSource, analysis?: FlowOptions): CompiledScript {
   const modules = loadModules(entry, source)
-  const waits = findWaitsIn(modules)
+  const waits = (analysis && analyse(modules, analysis)) ?? findWaitsIn(modules)
   const [first, ...others] = refusedCalls(waits)
   if (first !== undefined) throw inputError([first, ...others])
 
@@ -30,14 +32,17 @@ export function compileScript(entry: string, source: ScriptSource): CompiledScri
 }
 
 /**
- * Computed keys can make the full analysis too slow. If it does not end quickly, they are followed only within their own
- * objects. The full analysis is then repeated only if they hold functions that wait.
+ * If the full analysis does not end quickly, two shortcuts are tried: functions of bundles are skipped until they
+ * matter, and computed keys are followed only within their own objects. The second can miss a call if such a key holds a
+ * function that waits, so the full analysis then gets more time.
  */
 function findWaitsIn(modules: readonly SourceModule[]): Waits {
   const quick = analyse(modules, { maxSteps: QUICK_STEPS })
   if (quick !== null) return quick
-  const narrow = analyse(modules, { computedKeys: 'same-object' })
-  if (narrow !== null) return narrow.dependsOnComputedKeys ? (analyse(modules, {}) ?? narrow) : narrow
+  const short = analyse(modules, { computedKeys: 'same-object', skipsFunctions: true })
+  if (short !== null && !short.dependsOnComputedKeys && short.refused.length === 0) return short
+  const waits = analyse(modules, {}) ?? short
+  if (waits !== null) return waits
   const [largest] = modules.toSorted((a, b) => b.text.length - a.text.length)
   const message = msg('compile.tooComplex', { file: largest!.name })
   throw inputError([problem(largest!.name, message, msg('compile.useOriginals'))])
@@ -48,7 +53,9 @@ function analyse(modules: readonly SourceModule[], options: FlowOptions): Waits 
   try {
     const followedLibraries = new Set<SourceModule>()
     for (;;) {
-      const waits = findWaits(followValues(modules, followedLibraries, options))
+      const values = followValues(modules, followedLibraries, options)
+      let waits = findWaits(values)
+      while (followSkipped(values, waits.functions)) waits = findWaits(values)
       if (waits.concernedLibraries.length === 0) return waits
       for (const library of waits.concernedLibraries) followedLibraries.add(library)
     }

@@ -1,16 +1,20 @@
 import type { AnyNode, CallExpression, NewExpression, TaggedTemplateExpression } from 'acorn'
+import { loadedByWebpack } from './bundled-modules.ts'
+import { valuesOfHelper } from './bundler-helpers.ts'
 import { readProperty, type FlowContext } from './flow-context.ts'
 import { valuesOfNativeMethod, valuesOfNativeObject, valuesOfNativeTool } from './native-calls.ts'
-import { requiredModule } from './source-module.ts'
+import { definitionOf, requiredModule } from './source-module.ts'
 import { keyName } from './symbol-keys.ts'
-import { elementsOf, FunctionValue, LibraryValue, ValueSet } from './values.ts'
+import { elementsOf, Factory, FunctionValue, LibraryValue, ValueSet } from './values.ts'
 
 type Call = CallExpression | NewExpression | TaggedTemplateExpression
 
 /** Passes the arguments of a call to the functions that it can reach. Returns what these return. */
 export function valuesOfCall(node: Call, context: FlowContext): ValueSet | undefined {
-  const required = requiredValues(node, context)
+  const required = requiredValues(node, context) ?? loadedByWebpack(node, context)
   if (required !== undefined) return required
+  const ofHelper = node.type === 'CallExpression' ? valuesOfHelper(node, context) : undefined
+  if (ofHelper !== undefined) return ofHelper
 
   const given = argumentsOf(node, context)
   const callee = calleeOf(node, context)
@@ -57,6 +61,7 @@ function passArguments(
       for (const { values } of given) values?.flowInto(target.received)
       result.add(target)
     }
+    if (target instanceof Factory) target.result.flowInto(result)
     if (!(target instanceof FunctionValue)) return
     for (const { values, position } of given) target.accept(values, position)
     target.returns.flowInto(result)
@@ -116,8 +121,11 @@ function valuesOfNative(
 ): ValueSet | undefined {
   const isGlobal = (name: AnyNode): boolean => name.type === 'Identifier' && !module.variables.has(name)
   if (node.type === 'NewExpression') return isGlobal(node.callee) ? valuesOfNativeObject(node, given) : undefined
-  if (node.type !== 'CallExpression' || node.callee.type !== 'MemberExpression') return undefined
-  const ofTool = isGlobal(node.callee.object) ? valuesOfNativeTool(node, given) : undefined
+  if (node.type !== 'CallExpression') return undefined
+  // Bundlers use short names: `var __defProp = Object.defineProperty`.
+  const callee = definitionOf(node.callee, module) ?? node.callee
+  if (callee.type !== 'MemberExpression') return undefined
+  const ofTool = isGlobal(callee.object) ? valuesOfNativeTool(callee, given) : undefined
   return ofTool ?? valuesOfNativeMethod(method, object, given)
 }
 

@@ -37,6 +37,17 @@ export interface ScriptValues {
   libraries: LibraryValue[]
   /** What the script's own code stores under computed keys, as in `actions[name] = visit`. */
   underComputedKeys: ValueSet
+  /** A response of `k6/http`. Its methods have rare names, so they are also recognised in bundles. */
+  response: ObjectValue
+  /** The functions of bundles whose bodies have not been followed yet. Null: none are skipped. */
+  skipped: SkippedFunction[] | null
+}
+
+export interface SkippedFunction {
+  value: FunctionValue
+  /** What it receives: its arguments, and what is passed to its results. */
+  given: ValueSet[]
+  followBody: () => void
 }
 
 /** The values that a module exports. */
@@ -44,6 +55,8 @@ export class ModuleValues {
   readonly exports: ObjectValue
   /** The object `module` of CommonJS. */
   readonly commonJs = new ObjectValue()
+  /** In a bundle of webpack: the exports of its modules, by id. */
+  readonly bundled = new ObjectValue()
   /** Everything that the script stores in properties, by name. Undefined for libraries and bundles. */
   readonly names: ObjectValue | undefined
 
@@ -70,9 +83,10 @@ export interface PropertyValues {
 export function readProperty(
   object: ValueSet | undefined,
   name: string | undefined,
-  { own: { names } }: FlowContext,
+  { own: { names }, script }: FlowContext,
 ): PropertyValues {
-  const sameNamed = name === undefined ? names?.elements : names?.property(name)
+  const sameNamed =
+    name === undefined ? names?.elements : (names?.property(name) ?? script.response.knownProperty(name))
   if (name === undefined || object === undefined) return { own: elementsOf(object), sameNamed }
   const own = new ValueSet()
   object.forEach((value) => {

@@ -1,7 +1,9 @@
 import type { ClassDeclaration, ClassExpression, Function, ObjectExpression } from 'acorn'
 import type { AnonymousClassDeclaration, AnyNode, MethodDefinition, PropertyDefinition } from 'acorn'
+import { isWebpackModule } from './bundled-modules.ts'
 import { assign } from './flow-assignments.ts'
 import { getterName, writeProperty, type FlowContext } from './flow-context.ts'
+import { skipBody } from './skipped-functions.ts'
 import { keyName } from './symbol-keys.ts'
 import { FunctionValue, LibraryValue, ObjectValue, ValueSet, type FunctionKind } from './values.ts'
 
@@ -11,22 +13,27 @@ export function functionOf(node: Function, kind: FunctionKind, context: FlowCont
   const inner: FlowContext = { ...context, caller: value, place: 'body' }
   if (node.type !== 'ArrowFunctionExpression') {
     inner.functionOfArguments = value
-    if (kind === 'function' || kind === 'constructor') inner.self = value.self
+    if (kind === 'function' || kind === 'constructor' || isWebpackModule(node as AnyNode, context))
+      inner.self = value.self
   }
-  const inParameters: FlowContext = { ...inner, place: 'parameter' }
-  for (const [i, parameter] of node.params.entries()) {
-    if (parameter.type === 'RestElement') {
-      value.rest = new ObjectValue(true)
-      assign(parameter.argument, ValueSet.of(value.rest), inParameters)
-    } else {
-      value.parameters[i] = new ValueSet()
-      assign(parameter, value.parameters[i], inParameters)
-    }
+  for (const { type } of node.params) {
+    if (type === 'RestElement') value.rest = new ObjectValue(true)
+    else value.parameters.push(new ValueSet())
   }
-  const result = context.follow(node.body, inner)
+  const isSkipped = context.script.skipped !== null && context.own.names === undefined
+  if (isSkipped) skipBody(value, inner, () => followBody(node, inner))
+  else followBody(node, inner)
+  return value
+}
+
+function followBody(node: Function, context: FlowContext): void {
+  const value = context.caller
+  const inParameters: FlowContext = { ...context, place: 'parameter' }
+  for (const [i, parameter] of node.params.entries())
+    assign(parameter, value.parameters[i] ?? ValueSet.of(value.rest), inParameters)
+  const result = context.follow(node.body, context)
   if (node.expression) result?.flowInto(value.returns)
   context.script.functions.push(value)
-  return value
 }
 
 export function objectOf(node: ObjectExpression, context: FlowContext): ValueSet {

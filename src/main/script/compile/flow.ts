@@ -1,5 +1,5 @@
 import type { AnyNode, ForInStatement, ForOfStatement, Literal } from 'acorn'
-import { methodsOfBuiltIn, valueOfBuiltIn } from './built-in-modules.ts'
+import { valueOfBuiltIn, withMethodsOf } from './built-in-modules.ts'
 import { assign } from './flow-assignments.ts'
 import { valuesOfCall } from './flow-calls.ts'
 import { ModuleValues, noteGetter, readProperty, valuesOfVariable } from './flow-context.ts'
@@ -9,15 +9,7 @@ import { isBundle, isLibrary } from './library.ts'
 import { importsOnlyTypes, type SourceModule } from './source-module.ts'
 import { declaredNames, exportName, forEachChild } from './syntax-tree.ts'
 import { keyName } from './symbol-keys.ts'
-import {
-  BuiltInFunction,
-  elementsOf,
-  FunctionValue,
-  LibraryValue,
-  limitSteps,
-  ObjectValue,
-  ValueSet,
-} from './values.ts'
+import { elementsOf, FunctionValue, LibraryValue, limitSteps, ObjectValue, ValueSet } from './values.ts'
 
 /** Limit of the analysis, reached after a few seconds. Typical scripts need a hundredth of it. */
 const MAX_STEPS = 3_000_000
@@ -29,6 +21,8 @@ export interface FlowOptions {
    * second also covers objects that the analysis does not know, but can be very slow.
    */
   computedKeys?: 'same-object' | 'any-object'
+  /** See `skipped-functions.ts`. */
+  skipsFunctions?: boolean
 }
 
 /**
@@ -42,7 +36,7 @@ export interface FlowOptions {
 export function followValues(
   modules: readonly SourceModule[],
   followedLibraries: ReadonlySet<SourceModule>,
-  { maxSteps = MAX_STEPS, computedKeys = 'any-object' }: FlowOptions = {},
+  { maxSteps = MAX_STEPS, computedKeys = 'any-object', skipsFunctions = false }: FlowOptions = {},
 ): ScriptValues {
   limitSteps(maxSteps)
   const names = new ObjectValue()
@@ -54,6 +48,8 @@ export function followValues(
     global: new ObjectValue(),
     modules: createModuleValues(modules, names),
     libraries: [],
+    response: withMethodsOf('k6/http'),
+    skipped: skipsFunctions ? [] : null,
     underComputedKeys: computedKeys === 'any-object' ? names.elements : new ValueSet(),
   }
   for (const module of modules) {
@@ -99,7 +95,7 @@ function createModuleValues(
     for (const specifier of module.imports.values()) {
       if (typeof specifier !== 'string' || values.has(specifier)) continue
       values.set(specifier, new ModuleValues(valueOfBuiltIn(specifier)))
-      for (const method of methodsOfBuiltIn(specifier)) names.property(method).add(new BuiltInFunction(method, 'waits'))
+      withMethodsOf(specifier, names)
     }
   }
   return values

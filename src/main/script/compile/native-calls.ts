@@ -1,4 +1,4 @@
-import type { CallExpression, NewExpression } from 'acorn'
+import type { MemberExpression, NewExpression } from 'acorn'
 import { memberName } from './syntax-tree.ts'
 import { elementsOf, FunctionValue, ObjectValue, ValueSet } from './values.ts'
 
@@ -47,8 +47,8 @@ function proxyOf(target: ValueSet | undefined, handler: ValueSet | undefined): V
 }
 
 /** Follows values through functions such as Object.assign() and Promise.all(). */
-export function valuesOfNativeTool({ callee }: CallExpression, given: Arguments): ValueSet | undefined {
-  if (callee.type !== 'MemberExpression' || callee.object.type !== 'Identifier') return undefined
+export function valuesOfNativeTool(callee: MemberExpression, given: Arguments): ValueSet | undefined {
+  if (callee.object.type !== 'Identifier') return undefined
   if (!NATIVE_TOOLS.has(callee.object.name)) return undefined
   const name = memberName(callee)
   const [first, ...others] = given
@@ -129,7 +129,7 @@ function containerOf(contents: Arguments): ObjectValue {
 }
 
 /** The set of all values that these functions can return. */
-function returnsOf(functions: ValueSet | undefined): ValueSet | undefined {
+export function returnsOf(functions: ValueSet | undefined): ValueSet | undefined {
   if (functions === undefined) return undefined
   const returned = new ValueSet()
   functions.forEach((value) => {

@@ -5,11 +5,14 @@ import { functionAround, parentOf, visitAll } from './syntax-tree.ts'
 import type { FunctionValue } from './values.ts'
 import type { WaitingCall } from './waits.ts'
 
-/** Makes calls wait, by inserting text around them. Lines stay as they are. */
+/**
+ * Makes calls wait, by inserting text around them. Lines stay as they are. Inserted words start with a space,
+ * because minified code may have none after `return`.
+ */
 export function printCall(code: MagicString, { node, module: { text } }: CallSite, kind: WaitingCall): void {
   if (node.type === 'ClassDeclaration' || node.type === 'ClassExpression') return
   if (kind === 'guard') {
-    code.appendRight(node.start, '$support.now(').prependLeft(node.end, ')')
+    code.appendRight(node.start, ' $support.now(').prependLeft(node.end, ')')
     return
   }
   if (kind === 'promise') {
@@ -19,7 +22,7 @@ export function printCall(code: MagicString, { node, module: { text } }: CallSit
   }
   const parent = parentOf(node)
   const needsParentheses = isLeftOf(parent, node)
-  code.appendRight(node.start, needsParentheses ? '(await ' : 'await ')
+  code.appendRight(node.start, needsParentheses ? '(await ' : ' await ')
   if (needsParentheses) {
     code.prependLeft(node.end, ')')
     // `a?.b().c` short-circuits if `a` is undefined, but `(await a?.b()).c` would not.
@@ -88,10 +91,10 @@ export function printFunction(code: MagicString, value: FunctionValue): void {
   }
   const parent = parentOf(node)
   const isMethod = kind === 'method' && (parent.type === 'MethodDefinition' || parent.type === 'Property')
-  if (!isMethod) code.appendRight(node.start, 'async ')
+  if (!isMethod) code.appendRight(node.start, ' async ')
   else {
     const { key, computed } = parent
-    code.appendRight(computed ? module.text.lastIndexOf('[', key.start) : key.start, 'async ')
+    code.appendRight(computed ? module.text.lastIndexOf('[', key.start) : key.start, ' async ')
   }
 }
 

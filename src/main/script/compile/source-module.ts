@@ -1,5 +1,5 @@
 import type { AnyNode, ImportDeclaration, Program } from 'acorn'
-import { analyze, type Reference, type Variable } from 'eslint-scope'
+import { analyze, type Reference, type ScopeManager, type Variable } from 'eslint-scope'
 import { dirname, isAbsolute, relative } from 'node:path'
 import { inputError, problem, reasonOf } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/compile.ts'
@@ -24,6 +24,7 @@ export interface SourceModule {
   imports: Map<string, SourceModule | string>
   /** Maps each identifier to the variable that it refers to. Global names are not included. */
   variables: Map<AnyNode, Variable>
+  scopes: ScopeManager
   /** Where global names are used. */
   globalReferences: Reference[]
 }
@@ -86,14 +87,17 @@ function readModule(file: string, entry: string, source: ScriptSource): SourceMo
   }
 }
 
-function resolveNames(program: Program, isCommonJs: boolean): Pick<SourceModule, 'variables' | 'globalReferences'> {
+function resolveNames(
+  program: Program,
+  isCommonJs: boolean,
+): Pick<SourceModule, 'variables' | 'scopes' | 'globalReferences'> {
   const variables: SourceModule['variables'] = new Map()
-  const { scopes, globalScope } = analyze(program as unknown as Parameters<typeof analyze>[0], {
+  const scopes = analyze(program as unknown as Parameters<typeof analyze>[0], {
     ecmaVersion: 2024,
     sourceType: isCommonJs ? 'commonjs' : 'module',
     ignoreEval: true,
   })
-  for (const scope of scopes) {
+  for (const scope of scopes.scopes) {
     for (const variable of scope.variables) {
       for (const identifier of variable.identifiers as AnyNode[]) {
         // A class name is declared again in the class's own scope. Prefer the outer variable.
@@ -106,7 +110,7 @@ function resolveNames(program: Program, isCommonJs: boolean): Pick<SourceModule,
       variables.set(identifier as AnyNode, (declaration && variables.get(declaration)) ?? resolved)
     }
   }
-  return { variables, globalReferences: globalScope?.through ?? [] }
+  return { variables, scopes, globalReferences: scopes.globalScope?.through ?? [] }
 }
 
 interface ImportPlace {
@@ -132,6 +136,15 @@ function importsOf(module: SourceModule): ImportPlace[] {
     })
   }
   return found
+}
+
+/** Returns the function or the first value that a name was declared with. */
+export function definitionOf(name: AnyNode, { variables }: SourceModule): AnyNode | null | undefined {
+  const definition = variables.get(name)?.defs[0]
+  if (definition?.type === 'FunctionName') return definition.node as AnyNode
+  return definition?.type === 'Variable' && definition.node.id.type === 'Identifier'
+    ? (definition.node.init as AnyNode | null)
+    : undefined
 }
 
 /** Returns the specifier of `require('…')`. */

@@ -1,6 +1,6 @@
 import type { AnyNode } from 'acorn'
 import type { SourceModule } from './source-module.ts'
-import { memberName, parentOf, propertyName } from './syntax-tree.ts'
+import { constantText, memberName, parentOf, propertyName } from './syntax-tree.ts'
 
 /**
  * Names the keys of properties for the analysis, including symbols: after `const Send = Symbol.for('send')`, the key of
@@ -16,11 +16,15 @@ export function keyName(node: Keyed, module: SourceModule): string | undefined {
   return name ?? symbolName(constantValue(key, module) ?? key, module)
 }
 
-/** Exported constants are left out, because the modules that import them would not find the same name. */
+/**
+ * Returns the value of a variable that is never changed. Exported ones are left out, because the modules that import
+ * them would not find the same name.
+ */
 function constantValue(node: AnyNode, { variables }: SourceModule): AnyNode | null | undefined {
   const variable = variables.get(node)
   const definition = variable?.defs[0]
-  if (definition?.type !== 'Variable' || definition.parent.kind !== 'const') return undefined
+  if (definition?.type !== 'Variable' || variable!.references.filter((one) => one.isWrite()).length > 1)
+    return undefined
   const places = [definition.parent, ...variable!.references.map(({ identifier }) => identifier)] as AnyNode[]
   return places.some((place) => parentOf(place).type.startsWith('Export'))
     ? undefined
@@ -32,7 +36,7 @@ function symbolName(node: AnyNode, { variables }: SourceModule): string | undefi
   if (node.type !== 'CallExpression') return undefined
   const { callee } = node
   const root = callee.type === 'MemberExpression' && memberName(callee) === 'for' ? callee.object : callee
-  const [description] = node.arguments
+  const description = constantText(node.arguments[0])
   const isSymbol = root.type === 'Identifier' && root.name === 'Symbol' && !variables.has(root)
-  return isSymbol && description?.type === 'Literal' ? `Symbol(${String(description.value)})` : undefined
+  return isSymbol && description !== undefined ? `Symbol(${description})` : undefined
 }

@@ -102,9 +102,15 @@ export function memberName(node: { property: AnyNode; computed: boolean }): stri
 }
 
 function nameOfKey(key: AnyNode, computed: boolean): string | undefined {
-  if (key.type === 'Literal') return typeof key.value === 'string' ? key.value : undefined
   if (key.type === 'PrivateIdentifier') return `#${key.name}`
-  return key.type === 'Identifier' && !computed ? key.name : undefined
+  return key.type === 'Identifier' && !computed ? key.name : constantText(key)
+}
+
+/** Returns the value of a text in quotes or backticks, or undefined for any other node. */
+export function constantText(node: AnyNode | null | undefined): string | undefined {
+  if (node?.type === 'Literal') return typeof node.value === 'string' ? node.value : undefined
+  const isPlain = node?.type === 'TemplateLiteral' && node.expressions.length === 0
+  return isPlain ? (node.quasis[0]!.value.cooked ?? undefined) : undefined
 }
 
 /** Returns the name of an import or export. */

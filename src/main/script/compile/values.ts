@@ -28,6 +28,8 @@ export class ValueSet {
   private readonly known = new Set<Value>()
   private objects = 0
   private readonly listeners: { listener: (value: Value) => void; next: number }[] = []
+  /** This many of the first listeners have received all values. A set can have thousands of listeners. */
+  private upToDate = 0
   private readonly order: Value[] = []
   private targets: Set<ValueSet> | undefined
 
@@ -56,6 +58,7 @@ export class ValueSet {
     if (value instanceof ObjectValue && !(value instanceof FunctionValue) && ++this.objects > MAX_OBJECTS) return
     this.known.add(value)
     this.order.push(value)
+    this.upToDate = 0
     if (this.listeners.length > 0) notifyLater(this)
   }
 
@@ -75,9 +78,12 @@ export class ValueSet {
 
   /** Passes on the values that listeners have not received yet. */
   notify(): void {
-    for (const entry of this.listeners) {
+    const { length } = this.order
+    for (let i = this.upToDate; i < this.listeners.length; i++) {
+      const entry = this.listeners[i]!
       while (entry.next < this.order.length) entry.listener(this.order[entry.next++]!)
     }
+    if (this.order.length === length) this.upToDate = this.listeners.length
   }
 }
 
@@ -127,6 +133,11 @@ export class ObjectValue {
     return values
   }
 
+  /** Unlike {@link property}, this does not create the property. */
+  knownProperty(name: string): ValueSet | undefined {
+    return this.properties.get(name)
+  }
+
   /** Gives this object all properties of others: of a prototype, or of objects that are copied into it. */
   inherit(parents: ValueSet | undefined): void {
     parents?.forEach((parent) => {
@@ -135,6 +146,16 @@ export class ObjectValue {
       parent.elements.flowInto(this.elements)
       for (const [name, values] of parent.properties) values.flowInto(this.property(name))
     })
+  }
+}
+
+/** A function or class without source code, of which only the result is known. */
+export class Factory extends ObjectValue {
+  readonly result: ValueSet
+
+  constructor(result: ValueSet) {
+    super()
+    this.result = result
   }
 }
 
@@ -157,8 +178,12 @@ export class FunctionValue extends ObjectValue {
   readonly instance = new ObjectValue()
   /** The values of `this`. */
   readonly self = ValueSet.of(this.instance)
+  /** The values of the outer variables that it uses. Only known if its body was skipped (`skipped-functions.ts`). */
+  closure: readonly ValueSet[] = []
   /** Whether the function contains an `await` of its own. */
   awaits = false
+  /** Whether it is the code of a CommonJS module in a bundle (`bundled-modules.ts`). */
+  isBundledModule = false
   /** Whether the function is called with `new`. */
   isConstructor: boolean
 

@@ -219,7 +219,8 @@ function stronger(first: Certainty | undefined, second: Certainty | undefined): 
 }
 
 /** Returns why a function cannot wait, judging by its kind. */
-function obstacleOf({ node, kind, isAsync }: FunctionValue): Obstacle | undefined {
+function obstacleOf({ node, kind, isAsync, isBundledModule }: FunctionValue): Obstacle | undefined {
+  if (isBundledModule) return { place: 'conversion', name: 'require' }
   if ('generator' in node && node.generator && !isAsync) return { place: 'generator', name: '' }
   if (kind === 'setter') return { place: 'setter', name: '' }
   const parent = kind === 'module' ? undefined : parentOf(node)
@@ -267,6 +268,11 @@ function isNative(object: ValueSet | undefined): boolean {
 /** Whether the script does not look at the promise that a call returns, or only waits for it in `Promise.all([…])`. */
 function isPromiseUnused(node: AnyNode): boolean {
   const parent = parentOf(node)
+  // Minifiers join statements into expressions such as `login(), visit()` and `isNew && login()`.
+  if (parent.type === 'SequenceExpression') return parent.expressions.at(-1) !== node || isPromiseUnused(parent)
+  if (parent.type === 'UnaryExpression') return isPromiseUnused(parent)
+  if (parent.type === 'LogicalExpression') return parent.right === node && isPromiseUnused(parent)
+  if (parent.type === 'ConditionalExpression') return parent.test !== node && isPromiseUnused(parent)
   if (parent.type !== 'ArrayExpression') return parent.type === 'ExpressionStatement'
   const call = parentOf(parent)
   if (call.type !== 'CallExpression' || call.callee.type !== 'MemberExpression') return false

@@ -26,7 +26,7 @@ export function filesOf(script) {
 /** Runs a script as compiled, with functions that return promises. Returns what it did, in order. */
 export function runCompiled(script, options = {}) {
   const entry = options.entry ?? '/script.js'
-  return run(compileScript(entry, sourceOf(filesOf(script))), true, options)
+  return run(compileScript(entry, sourceOf(filesOf(script)), options.analysis), true, options)
 }
 
 /** Runs a script as it is written, with functions that return results at once, as in k6. */

@@ -1,0 +1,81 @@
+import { fileURLToPath } from 'node:url'
+import { build } from 'vite'
+import { describe, expect, test } from 'vitest'
+import { followValues } from '../../../../src/main/script/compile/flow.ts'
+import { followSkipped } from '../../../../src/main/script/compile/skipped-functions.ts'
+import { loadModules } from '../../../../src/main/script/compile/source-module.ts'
+import { findWaits } from '../../../../src/main/script/compile/waits.ts'
+import { CONSTRUCTS, IMPORTS } from './constructs.ts'
+import { filesOf, runAsWritten, runCompiled, sourceOf } from './run-both-ways.ts'
+
+/** A long line makes a small script count as a bundle. */
+const PADDING = `\n//${'-'.repeat(100_000)}`
+
+/** Bundles a script with its packages into one minified CommonJS file. */
+async function bundle(script) {
+  const entry = fileURLToPath(new URL('entry.js', import.meta.url))
+  const [{ output }] = await build({
+    configFile: false,
+    logLevel: 'silent',
+    plugins: [
+      { name: 'entry', resolveId: (id) => (id === entry ? id : null), load: (id) => (id === entry ? script : null) },
+    ],
+    build: {
+      write: false,
+      lib: { entry, formats: ['cjs'] },
+      rolldownOptions: { external: /^(k6|https:)/, output: { exports: 'named' } },
+    },
+  })
+  return output[0].code
+}
+
+async function expectSameAsInK6(text) {
+  const expected = await runAsWritten(text)
+  expect(expected.filter((event) => Array.isArray(event) && event[0] !== 'threw').length).toBeGreaterThan(1)
+  expect(await runCompiled(text + PADDING)).toEqual(expected)
+  expect(await runCompiled(text + PADDING, { analysis: { skipsFunctions: true } })).toEqual(expected)
+}
+
+describe('a minified bundle does the same as in k6:', () => {
+  test.each(CONSTRUCTS)('%s', async (_, script) => expectSameAsInK6(await bundle(script)))
+
+  test('with packages that are too large to analyse as a whole', async () => {
+    const script = `${IMPORTS}; import { z } from 'zod'; import Papa from 'papaparse'
+      export default () => console.log(z.number().parse(http.get(BASE).status), Papa.parse('a,b').data)`
+    await expectSameAsInK6(await bundle(script))
+  })
+
+  test('with a library that adds its functions to an object under another name', async () => {
+    await expectSameAsInK6(`${IMPORTS}; const tools = {}
+      ;(function () { var own = tools; (function () { var root = own; root.first = (list) => list[0] })() })()
+      export default () => console.log(tools.first([() => http.get(BASE)])().status)`)
+  })
+
+  test('with calls and functions directly after a keyword', async () => {
+    await expectSameAsInK6(`${IMPORTS};function a(){return()=>{return(0,http.get)(BASE)}}
+      class B{static["c"](){return[1].map(a())}}export default()=>console.log(B.c()[0].status)`)
+  })
+})
+
+describe('a bundle with a table of modules, as webpack writes it,', () => {
+  const text = `var table = {
+      1(m) { m.exports = require('k6/http') },
+      2(m, e, r) { r.d(e, ['visit', () => visit, 'base', 0, 'http://a/']); var h = r.n(r(1)); function visit(u) { return h().get(u) } },
+      3(m, e) { e.twice = function twice(f) { return [f(), f()] } },
+      4(m, e) { e.format = function format(x) { return x.status } },
+    }
+    function load(id) { var m = { exports: {} }; table[id](m, m.exports, load); return m.exports }
+    load.d = (e, [a, get, b, , value]) => Object.defineProperties(e, { [a]: { get }, [b]: { value } })
+    load.n = (m) => () => m
+    var shop = load(2), tools = load(3), texts = load(4)
+    exports.default = () => console.log(texts.format(tools.twice(() => shop.visit(shop.base))[1]))`
+
+  test('does the same as in k6', () => expectSameAsInK6(text))
+
+  test('is only analysed where a request can be reached', () => {
+    const modules = loadModules('/script.js', sourceOf(filesOf(text + PADDING)))
+    const values = followValues(modules, new Set(), { skipsFunctions: true })
+    while (followSkipped(values, findWaits(values).functions));
+    expect(values.functions.flatMap(({ node }) => node.id?.name ?? []).sort()).toEqual(['twice', 'visit'])
+  })
+})
