@@ -21,7 +21,7 @@ interface Helper {
   result(call: CallExpression, context: FlowContext): ValueSet | undefined
 }
 
-/** Longer functions are not helpers. In characters. */
+/** Maximum length of a helper's source text, in characters. */
 const MAX_LENGTH = 1200
 
 const HELPERS: readonly Helper[] = [
@@ -71,7 +71,7 @@ function codeOf(node: AnyNode | null | undefined, { text }: SourceModule): strin
     : ''
 }
 
-/** Further arguments must be constants, because they are not followed. */
+/** Returns the values of the first argument, or undefined if any other argument is not a constant. */
 function firstArgument({ arguments: [first, ...others] }: CallExpression, context: FlowContext): ValueSet | undefined {
   const isConstant = (node: AnyNode): boolean =>
     (node.type === 'UnaryExpression' ? node.argument : node).type === 'Literal' || constantText(node) !== undefined
@@ -80,7 +80,7 @@ function firstArgument({ arguments: [first, ...others] }: CallExpression, contex
     : (context.follow(first, context) ?? new ValueSet())
 }
 
-/** Rolldown passes only the getters, and gets a new object. */
+/** Handles `__export(exports, getters)`. Rolldown's version has no `exports` argument, and returns a new object. */
 function defineExports({ arguments: given }: CallExpression, context: FlowContext): ValueSet | undefined {
   const listed = given.length > 2 ? undefined : listedExports(given.at(-1))
   if (listed === undefined) return undefined
@@ -114,7 +114,7 @@ function listedExports(list: AnyNode | undefined): Export[] | undefined {
   return found
 }
 
-/** The result is a function that returns the exports. Unless minified, the module is the only method of an object. */
+/** Handles `__commonJS()`, which returns a module's loader. It takes a function, or an object with one method. */
 function loaderOf(call: CallExpression, context: FlowContext): ValueSet | undefined {
   const given = context.script.skipped === null ? undefined : firstArgument(call, context)
   if (given === undefined) return undefined

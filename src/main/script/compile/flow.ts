@@ -168,8 +168,9 @@ const HANDLERS: Handlers = {
   MemberExpression: (node, context) => {
     const object = follow(node.object, context)
     if (node.computed) follow(node.property, context)
-    const { own, sameNamed } = readProperty(object, keyName(node, context.module), context)
-    noteGetter(node, object, keyName(node, context.module), context)
+    const name = keyName(node, context.module)
+    const { own, sameNamed } = readProperty(object, name, context)
+    noteGetter(node, object, name, context)
     return ValueSet.union(own, sameNamed)
   },
 

@@ -11,7 +11,7 @@ import { memberName, parentOf, propertyName } from './syntax-tree.ts'
  */
 
 const GLOBAL_OBJECT = new Set(['globalThis', 'global'])
-/** Names that a module gets in other ways. */
+/** The runtime passes these names to each module, so they are never looked up in `$global`. */
 const PROVIDED = new Set([...GLOBAL_OBJECT, 'module', 'exports', 'open', '__ITER'])
 const DEFINING = new Set(['defineProperty', 'defineProperties'])
 

@@ -138,7 +138,7 @@ function importsOf(module: SourceModule): ImportPlace[] {
   return found
 }
 
-/** Returns the function or the first value that a name was declared with. */
+/** Looks up the declaration of a name. Returns the function for `function a() {}`, and `value` for `let a = value`. */
 export function definitionOf(name: AnyNode, { variables }: SourceModule): AnyNode | null | undefined {
   const definition = variables.get(name)?.defs[0]
   if (definition?.type === 'FunctionName') return definition.node as AnyNode

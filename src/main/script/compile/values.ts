@@ -28,7 +28,7 @@ export class ValueSet {
   private readonly known = new Set<Value>()
   private objects = 0
   private readonly listeners: { listener: (value: Value) => void; next: number }[] = []
-  /** This many of the first listeners have received all values. A set can have thousands of listeners. */
+  /** Listeners before this index already have all values. `notify` skips them, because there can be thousands. */
   private upToDate = 0
   private readonly order: Value[] = []
   private targets: Set<ValueSet> | undefined
