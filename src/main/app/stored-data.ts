@@ -22,9 +22,15 @@ export function storePathOf(dataDir: string | undefined): string {
   return join(dataDirOf(dataDir), 'stampede.db')
 }
 
-/** Opens the stored tasks and runs without starting a node, for short commands. Throws `store-unavailable`. */
-export function openTasks(dataDir: string | undefined): TaskStore {
-  return openSqliteTaskStore(storePathOf(dataDir))
+/**
+ * Opens the stored tasks and runs without starting a node, for short commands. Runs of killed processes are closed
+ * first, so that they are not shown as running. Throws `store-unavailable`.
+ */
+export async function openTasks(dataDir: string | undefined): Promise<TaskStore> {
+  const store = openSqliteTaskStore(storePathOf(dataDir))
+  // If the store cannot be written, it can still be read.
+  await store.closeOrphans().catch(() => undefined)
+  return store
 }
 
 /**

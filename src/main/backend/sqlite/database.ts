@@ -133,7 +133,9 @@ function prepareFolder(path: string): void {
 function keepPrivate(path: string): void {
   if (path === ':memory:') return
   try {
-    closeSync(openSync(path, 'a', 0o600))
+    // An existing file must not be opened here. Closing it would release the locks of all connections of this process,
+    // and other processes could then overwrite their data.
+    if (!existsSync(path)) closeSync(openSync(path, 'a', 0o600))
     chmodSync(path, 0o600)
   } catch {
     // If the file cannot be written, opening it reports that. A file of another user keeps its permissions.
@@ -188,6 +190,11 @@ function resultCode(error: unknown): number | null {
   return typeof code === 'number' ? code & 0xff : null
 }
 
+/** Whether another connection holds a lock that a statement needs. */
+export function isLockError(error: unknown): boolean {
+  return resultCode(error) === 5
+}
+
 function isDamage(error: unknown): boolean {
   return resultCode(error) === 11 || resultCode(error) === 26
 }
@@ -197,7 +204,7 @@ function asAppError(error: unknown, path: string): AppError {
   const code = resultCode(error)
   const why = (code === null ? undefined : SENTENCES[code]) ?? reasonOf(error)
   return new AppError('store-unavailable', msg('store.unavailable', { path, reason: why }), {
-    hint: msg('store.freeSpace'),
+    hint: isLockError(error) ? msg('store.closeOtherProgram') : msg('store.freeSpace'),
     cause: error,
   })
 }

@@ -7,22 +7,38 @@ import type { Summary } from '../../../shared/results/summary.ts'
 import type { TaskStatus } from '../../../shared/task/task.ts'
 import { taskLoad } from '../../../shared/task/task-load.ts'
 import { isLive } from '../../../shared/task/transition.ts'
-import { isAlive, type Owner } from '../owner.ts'
+import type { Owner } from '../owner.ts'
 import type { TaskStore } from '../task-store.ts'
-import { runOf, taskOf, type Row, type SqliteDatabase } from './database.ts'
+import { runOf, type Row, type SqliteDatabase } from './database.ts'
 
 /**
  * Closes what dead processes have left open: runs with the data recorded so far, tasks as aborted. Returns the ids of
  * the runs.
  */
-export async function closeOrphans(database: SqliteDatabase, store: TaskStore, now: number): Promise<string[]> {
-  const left = (row: Row): boolean =>
-    row['owner'] === null || !isAlive(JSON.parse(row['owner'] as string) as Owner, now)
-  const runs = database.all('SELECT * FROM runs WHERE ended_at IS NULL').filter(left)
+export async function closeOrphans(
+  database: SqliteDatabase,
+  store: TaskStore,
+  isAlive: (owner: Owner) => boolean,
+): Promise<string[]> {
+  const left = (row: Row): boolean => row['owner'] === null || !isAlive(JSON.parse(row['owner'] as string) as Owner)
+  // Rows are read again after the check, because their process may have finished them just before it ended.
+  const runs = database
+    .all('SELECT id, owner FROM runs WHERE ended_at IS NULL')
+    .filter(left)
+    .flatMap((row) => database.all('SELECT * FROM runs WHERE id = ? AND ended_at IS NULL', row['id'] as string))
   for (const row of runs) await closeOrphanedRun(store, row)
-  const tasks = database.all('SELECT * FROM tasks').filter((row) => isLive(row['status'] as TaskStatus) && left(row))
+  const tasks = database
+    .all('SELECT id, status, revision, owner FROM tasks')
+    .filter((row) => isLive(row['status'] as TaskStatus) && left(row))
+    .flatMap((row) =>
+      database.all(
+        'SELECT id FROM tasks WHERE id = ? AND revision = ?',
+        row['id'] as string,
+        row['revision'] as number,
+      ),
+    )
   for (const row of tasks)
-    await store.change(taskOf(row).id, { type: 'aborted', ...texts({ reason: msg('run.processEnded') }) })
+    await store.change(row['id'] as string, { type: 'aborted', ...texts({ reason: msg('run.processEnded') }) })
   return runs.map((row) => row['id'] as string)
 }
 

@@ -22,18 +22,21 @@ import {
 import { runOf, SqliteDatabase, taskOf, WANTED_RATES_COLUMN } from './database.ts'
 import { SqliteLargeTexts } from './large-texts.ts'
 import { closeOrphans } from './orphans.ts'
+import { OwnerLocks } from './owner-locks.ts'
 import { SqliteTaskList } from './task-list.ts'
 
 interface SqliteTaskStoreOptions {
   now?: () => number
-  /** The process to which new runs belong; tests simulate several. */
+  /** Stores new runs for another process, whose file is not locked. Tests use this to simulate several processes. */
   owner?: Owner
 }
 
 /** Opens or creates the file. Throws AppError `store-unavailable`, or `cannot-start` for a file of a newer version. */
 export function openSqliteTaskStore(path: string, options: SqliteTaskStoreOptions = {}): LocalTaskStore {
   const now = options.now ?? Date.now
-  return new SqliteTaskStore(new SqliteDatabase(path, now), now, options.owner ?? thisProcess(now()))
+  const owner = options.owner ?? thisProcess(now())
+  const locks = new OwnerLocks(path, path === ':memory:' || options.owner !== undefined ? null : owner)
+  return new SqliteTaskStore(new SqliteDatabase(path, now), now, owner, locks)
 }
 
 /** Finds the few baselines among thousands of runs without parsing their JSON. */
@@ -45,13 +48,15 @@ class SqliteTaskStore implements LocalTaskStore {
   readonly #list: SqliteTaskList
   readonly #now: () => number
   readonly #owner: string
+  readonly #locks: OwnerLocks
 
-  constructor(database: SqliteDatabase, now: () => number, owner: Owner) {
+  constructor(database: SqliteDatabase, now: () => number, owner: Owner, locks: OwnerLocks) {
     this.#database = database
     this.#texts = new SqliteLargeTexts(database)
     this.#list = new SqliteTaskList(database)
     this.#now = now
     this.#owner = JSON.stringify(owner)
+    this.#locks = locks
   }
 
   async tasks(): Promise<Task[]> {
@@ -104,7 +109,7 @@ class SqliteTaskStore implements LocalTaskStore {
   async change(id: string, event: TaskEvent): Promise<Task> {
     return this.#database.transaction(() => {
       const task = this.#write(transition(this.#existing(id), event, this.#now()))
-      if (event.type === 'start') this.#database.run('UPDATE tasks SET owner = ? WHERE id = ?', this.#owner, id)
+      if (event.type === 'start') this.#database.run('UPDATE tasks SET owner = ? WHERE id = ?', this.#lockedOwner(), id)
       return task
     })
   }
@@ -157,7 +162,7 @@ class SqliteTaskStore implements LocalTaskStore {
         run.id,
         run.taskId,
         run.startedAt,
-        this.#owner,
+        this.#lockedOwner(),
         this.#written(run),
       )
     })
@@ -258,7 +263,9 @@ class SqliteTaskStore implements LocalTaskStore {
   }
 
   async closeOrphans(): Promise<string[]> {
-    return closeOrphans(this.#database, this, this.#now())
+    const closed = await closeOrphans(this.#database, this, (owner) => this.#locks.isAlive(owner, this.#now()))
+    this.#locks.removeStale(this.#now())
+    return closed
   }
 
   /** The size of the database without free pages, tasks and large parts. */
@@ -298,6 +305,13 @@ class SqliteTaskStore implements LocalTaskStore {
       // The store cannot be written. Other processes will notice that this one has ended.
     }
     this.#database.close()
+    this.#locks.release()
+  }
+
+  /** The owner to store with a run that starts. Its file is locked first, because others may check it at once. */
+  #lockedOwner(): string {
+    this.#locks.acquire()
+    return this.#owner
   }
 
   #whole<T extends { spec: TaskSpec }>(holder: T): T {
@@ -350,7 +364,7 @@ class SqliteTaskStore implements LocalTaskStore {
       reason,
       createdAt,
       updatedAt,
-      runId === null ? null : this.#owner,
+      runId === null ? null : this.#lockedOwner(),
     )
     this.#writeRates(id, wantedRates)
   }

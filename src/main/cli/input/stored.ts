@@ -59,7 +59,8 @@ async function hostsOfSettings({ dataDir }: StoreFlags): Promise<string[]> {
 
 async function withLocal<T>(flags: StoreFlags, use: (store: TaskStore) => Promise<T>): Promise<T> {
   const { openTasks } = await import('../../app/stored-data.ts')
-  const store = openTasks(flags.dataDir)
+  const store = await openTasks(flags.dataDir)
+  store.notices().forEach(warn)
   try {
     return await use(store)
   } finally {

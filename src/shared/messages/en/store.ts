@@ -24,6 +24,7 @@ export const store = {
   'store.cannotOpen': 'it cannot be opened',
   'store.notDatabase': 'it is not a database',
   'store.unavailable': 'The task store {path} is not available: {reason}.',
+  'store.closeOtherProgram': 'Close the program that is writing to it, or use another data folder.',
   'store.freeSpace': 'Free some space, or make the data folder writable.',
 } as const
 

@@ -20,5 +20,6 @@ export const store: Record<keyof typeof english, string> = {
   'store.cannotOpen': '无法打开',
   'store.notDatabase': '不是数据库',
   'store.unavailable': '任务存储{path}不可用：{reason}。',
+  'store.closeOtherProgram': '请关闭正在写入它的程序，或使用其他数据文件夹。',
   'store.freeSpace': '请释放空间，或将数据文件夹设为可写。',
 }
