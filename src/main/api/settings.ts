@@ -23,26 +23,37 @@ type Parts = Pick<ApiParts, 'settings' | 'secrets' | 'testRedis'>
 
 /** Settings of this machine. The password and the secret are stored separately, and are never returned. */
 export function settingsCommands(parts: Parts): Pick<Api, 'settings.get' | 'settings.set' | 'settings.testRedis'> {
+  // Each change waits for the previous one, because it rewrites all settings.
+  let lastChange: Promise<unknown> = Promise.resolve()
   return {
     'settings.get': () => readSettings(parts),
-    'settings.set': async ({ cluster, limits, retention, ...wanted }) => {
-      const stored = await readStored(parts)
-      const { password, secret, ...plain } = cluster ?? {}
-      await keep(parts, { password, secret })
-      await parts.settings.setSetting(
-        KEY,
-        JSON.stringify({
-          ...stored,
-          ...wanted,
-          limits: { ...stored.limits, ...limits },
-          retention: { ...stored.retention, ...retention },
-          cluster: { ...stored.cluster, ...plain },
-        } satisfies Stored),
-      )
-      return readSettings(parts)
+    'settings.set': (change) => {
+      const saved = lastChange.then(() => save(parts, change))
+      lastChange = saved.catch(() => undefined)
+      return saved
     },
     'settings.testRedis': async (asked) => parts.testRedis(await connectionOf(parts, asked)),
   }
+}
+
+async function save(
+  parts: Parts,
+  { cluster, limits, retention, ...wanted }: Parameters<Api['settings.set']>[0],
+): Promise<Settings> {
+  const stored = await readStored(parts)
+  const { password, secret, ...plain } = cluster ?? {}
+  await keep(parts, { password, secret })
+  await parts.settings.setSetting(
+    KEY,
+    JSON.stringify({
+      ...stored,
+      ...wanted,
+      limits: { ...stored.limits, ...limits },
+      retention: { ...stored.retention, ...retention },
+      cluster: { ...stored.cluster, ...plain },
+    } satisfies Stored),
+  )
+  return readSettings(parts)
 }
 
 export async function readSettings(parts: Pick<Parts, 'settings' | 'secrets'>): Promise<Settings> {

@@ -30,6 +30,16 @@ beforeEach(() => {
 afterEach(() => store.close())
 
 describe('cluster settings', () => {
+  test('keep all changes that are sent at the same time', async () => {
+    const changes = [{ password: 'long enough' }, { username: 'tester' }, { namespace: 'team' }]
+    await Promise.all(changes.map((cluster) => commands['settings.set']({ cluster })))
+    expect((await commands['settings.get']({})).cluster).toMatchObject({
+      hasPassword: true,
+      username: 'tester',
+      namespace: 'team',
+    })
+  })
+
   test('default to a single machine', async () => {
     expect((await commands['settings.get']({})).cluster).toEqual({
       mode: 'local',
