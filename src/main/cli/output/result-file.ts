@@ -5,7 +5,9 @@ import {
   chownSync,
   constants,
   createWriteStream,
+  lstatSync,
   openSync,
+  readlinkSync,
   realpathSync,
   renameSync,
   rmSync,
@@ -47,13 +49,19 @@ function endUnlessHandled(signal: NodeJS.Signals): void {
 }
 
 /**
+ * After these errors of a rename, the file may still be writable. It can be mounted into a container, belong to another
+ * user or be open on Windows, or someone has removed the temporary file.
+ */
+const NOT_REPLACEABLE = ['EBUSY', 'EPERM', 'EACCES', 'ENOENT']
+
+/**
  * Writes a temporary file in the same folder and renames it over the target, so that the old file stays as it was until
- * there is a new result. Devices, pipes and files in a read-only folder are written directly.
+ * there is a new result. Devices, pipes and files that cannot be replaced are written directly.
  */
 export class ResultFile {
   readonly #target: string
   /** Null if the target is written directly. */
-  readonly #beside: { fd: number; path: string } | null
+  #beside: { fd: number; path: string } | null
   #opened: WriteStream | null = null
   #error: Error | null = null
   #isPlaced = false
@@ -61,7 +69,7 @@ export class ResultFile {
   /** Throws AppError `bad-input` for a path that cannot be written. */
   constructor(path: string) {
     const target = targetOf(path)
-    const former = statSync(target, { throwIfNoEntry: false })
+    const former = statsOf(target)
     if (former?.isDirectory() === true)
       throw new AppError('bad-input', `${path} is a folder.`, { hint: 'Write the name of a file.' })
     this.#target = target
@@ -72,12 +80,12 @@ export class ResultFile {
 
   /** Appends text and moves the file into place, so that it can be read as it grows. {@link end} reports errors. */
   write(text: string): void {
-    this.#open().write(text)
     try {
       this.#takePlace()
     } catch (error) {
       this.#error ??= error as Error
     }
+    this.#open().write(text)
   }
 
   /** Appends the last text. Resolves when everything is written and in place; throws if that failed. */
@@ -88,7 +96,7 @@ export class ResultFile {
       await once(stream, 'close').catch(() => undefined)
     }
     if (this.#error !== null) throw this.#error
-    this.#takePlace()
+    if (!this.#takePlace()) await this.end(text)
   }
 
   /** Removes the temporary file. Has no effect once the file is in place. */
@@ -106,13 +114,21 @@ export class ResultFile {
     return this.#opened
   }
 
-  #takePlace(): void {
-    if (this.#isPlaced) return
-    if (this.#beside !== null) {
+  /** Returns false if the target cannot be replaced. From then on, it is written directly. */
+  #takePlace(): boolean {
+    if (this.#isPlaced || this.#beside === null) return true
+    try {
       renameSync(this.#beside.path, this.#target)
-      forgetUnfinished(this.#beside.path)
+    } catch (error) {
+      if (!NOT_REPLACEABLE.includes((error as NodeJS.ErrnoException).code ?? '')) throw error
+      this.discard()
+      this.#beside = null
+      this.#opened = null
+      return false
     }
+    forgetUnfinished(this.#beside.path)
     this.#isPlaced = true
+    return true
   }
 }
 
@@ -122,8 +138,21 @@ function targetOf(path: string): string {
   if (isDevice(full)) return full
   try {
     return realpathSync(full)
-  } catch {
-    return full
+  } catch (error) {
+    // A link can point to a file that does not exist yet.
+    const isLink =
+      (error as NodeJS.ErrnoException).code === 'ENOENT' &&
+      lstatSync(full, { throwIfNoEntry: false })?.isSymbolicLink() === true
+    return isLink ? targetOf(resolve(realpathSync(dirname(full)), readlinkSync(full))) : full
+  }
+}
+
+/** Undefined if the file does not exist. */
+function statsOf(target: string): Stats | undefined {
+  try {
+    return statSync(target, { throwIfNoEntry: false })
+  } catch (error) {
+    throw unwritable(target, error)
   }
 }
 
@@ -158,11 +187,11 @@ function openBeside(target: string, former: Stats | undefined): { fd: number; pa
 
 function keepRights(path: string, { mode, uid, gid }: Stats): void {
   try {
+    chmodSync(path, mode & 0o777)
     chownSync(path, uid, gid)
   } catch {
-    // Only root can change the owner.
+    // Only root can change the owner, and some file systems have no permissions.
   }
-  chmodSync(path, mode & 0o7777)
 }
 
 function isWritable(path: string): boolean {
