@@ -73,3 +73,12 @@ test('detects another cluster, but no other change', () => {
   update({ ...other, namespace: 'other' })
   expect(changes).toBe(2)
 })
+
+test('adds the end of the id to names that several nodes have', () => {
+  const cluster = useCluster()
+  cluster.listen()
+  const copies = ['01AAAAAA', '01BBBBBB'].map((id) => scriptedNode('vm', {}, { id }))
+  bridge.send('node:changed', [...copies, scriptedNode('desk')])
+  expect(cluster.nodes.map(({ info }) => info.name)).toEqual(['vm [AAAAAA]', 'vm [BBBBBB]', 'desk'])
+  expect(cluster.nameOf('01BBBBBB')).toBe('vm [BBBBBB]')
+})

@@ -1,4 +1,5 @@
 import { versionText } from '../../../shared/cluster/first-release.ts'
+import { distinctNames, nameWithId } from '../../../shared/cluster/node-names.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import type { NodeRow } from '../../../shared/contract/contract.ts'
 import { formatDuration } from '../../../shared/duration.ts'
@@ -8,7 +9,7 @@ import { wholeOf } from '../../../shared/task/scenario-parts.ts'
 import type { ClusterClient } from '../../app/cluster-client.ts'
 import { clusterRequired, warn } from '../input/cluster.ts'
 import { onlyOne, type StoreFlags } from '../input/stored.ts'
-import { pad } from '../output/terminal.ts'
+import { displayWidth, pad } from '../output/terminal.ts'
 import { LOOK_EVERY_MS, parseWait, waitForWorkers } from './workers.ts'
 
 /**
@@ -139,8 +140,9 @@ const STATE_LABELS: Record<NodeLine['state'], string> = {
 const COLUMNS = ['Name', 'Role', 'State', 'CPU', 'Memory', 'Loop lag', 'RTT', 'Load', 'Prio', 'Version']
 
 function render(facts: ClusterFacts): string {
-  const table = [COLUMNS, ...facts.nodes.map(cellsOf)]
-  const widths = COLUMNS.map((_, column) => Math.max(...table.map((cells) => cells[column]?.length ?? 0)))
+  const names = distinctNames(facts.nodes.map(({ info }) => info))
+  const table = [COLUMNS, ...facts.nodes.map((node) => [names.get(node.info.id)!, ...cellsOf(node)])]
+  const widths = COLUMNS.map((_, column) => Math.max(...table.map((cells) => displayWidth(cells[column] ?? ''))))
   const lines = table.map((cells) =>
     ` ${cells.map((cell, column) => pad(cell, widths[column] ?? 0)).join('  ')}`.trimEnd(),
   )
@@ -151,10 +153,10 @@ function render(facts: ClusterFacts): string {
     .join('')}`
 }
 
+/** The cells after the name. */
 function cellsOf({ info, isMaster, state }: NodeLine): string[] {
   const isSentinel = info.role === 'sentinel'
   return [
-    info.name,
     isSentinel ? 'sentinel' : isMaster ? 'master+worker' : 'worker',
     STATE_LABELS[state],
     percent(info.cpuPercent / 100),
@@ -251,7 +253,7 @@ async function changeNode(
       info: { id, name },
     } = onlyOne(await client.api['node.list']({}), wanted, {
       idOf: ({ info }) => info.id,
-      names: ({ info }) => [info.name],
+      names: ({ info }) => [info.name, nameWithId(info)],
       kind: 'node',
       list: 'stampede nodes',
     })

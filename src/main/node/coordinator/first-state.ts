@@ -1,4 +1,5 @@
 import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
+import { distinctNames } from '../../../shared/cluster/node-names.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { newerFeatureOf } from '../../../shared/task/newer-features.ts'
@@ -19,8 +20,9 @@ export function firstStateOf({ scenario, task }: TaskPart, wholeId: string, roun
   const feature = oldNodes.length > 0 ? newerFeatureOf(task.spec) : null
   if (feature !== null && nodes.length === 0) throw new AppError('bad-input', msg('run.nodesTooOld', { feature }))
   const shares = round.firstShares(nodes, state)
+  const names = distinctNames(nodes)
   const participants = nodes
-    .map((node, index) => participantOf(node, shares[index] ?? [], round.now))
+    .map(({ id, boot }, index) => participantOf({ id, boot, name: names.get(id)! }, shares[index] ?? [], round.now))
     .filter((participant) => fractionOf(participant) > 0)
   if (participants.length === 0) throw new AppError('bad-input', msg('run.noCapacity'))
   const events =

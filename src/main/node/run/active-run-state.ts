@@ -1,4 +1,5 @@
 import type { NodeInfo, Share, WorkReport } from '../../../shared/cluster/cluster.ts'
+import { nameWithId } from '../../../shared/cluster/node-names.ts'
 import { common, without } from '../../../shared/cluster/share.ts'
 import { measure } from '../../../shared/cluster/split.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
@@ -221,7 +222,11 @@ export function joiningParticipantOf(
   invitedAt: number,
 ): Participant {
   const former = participants.filter(({ nodeId }) => nodeId === node.id).length
-  const [id, name] = former === 0 ? [node.id, node.name] : [`${node.id}.${former + 1}`, `${node.name} (${former + 1})`]
+  const isNameTaken = participants.some(
+    ({ nodeId, name }) => nodeId !== node.id && [node.name, nameWithId({ id: nodeId, name: node.name })].includes(name),
+  )
+  const shown = isNameTaken ? nameWithId(node) : node.name
+  const [id, name] = former === 0 ? [node.id, shown] : [`${node.id}.${former + 1}`, `${shown} (${former + 1})`]
   return {
     ...participantOf(node, [], invitedAt),
     id,

@@ -52,7 +52,7 @@ const how = (election: ElectionView): string =>
             </span>
           </p>
           <ul>
-            <li v-for="one in election.considered.filter(couldLead)" :key="one.name" :class="{ chosen: one.chosen }">
+            <li v-for="(one, i) in election.considered.filter(couldLead)" :key="i" :class="{ chosen: one.chosen }">
               <i aria-hidden="true">{{ one.chosen ? '✓' : '' }}</i>
               <span><b>{{ one.name }}</b> {{ wordsOf(one) }}</span>
             </li>

@@ -1,6 +1,7 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowReactive, shallowRef } from 'vue'
 import type { ClusterView, ElectionView, NodeRow } from '../../../shared/contract/contract.ts'
+import { distinctNames } from '../../../shared/cluster/node-names.ts'
 import { useBridge, type ScreenBridge } from './bridge.ts'
 
 /** Number of CPU values in a node's trend. */
@@ -32,9 +33,10 @@ export const useCluster = defineStore('cluster', () => {
     return () => stops.forEach((stop) => stop())
   }
   function showNodes(rows: NodeRow[]): void {
-    nodes.value = rows
+    const names = distinctNames(rows.map(({ info }) => info))
+    nodes.value = rows.map((row) => ({ ...row, info: { ...row.info, name: names.get(row.info.id)! } }))
     receivedAt.value = Date.now()
-    follow(rows)
+    follow(nodes.value)
   }
   function showView(cluster: ClusterView): void {
     view.value = cluster
