@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { runCli, temporaryFolder } from '../support/cli.ts'
 import { holdRefusingPort } from '../support/refusing-port.ts'
+import { screenAfter } from '../support/screen.ts'
 
 const CLI = fileURLToPath(new URL('../../out/main/cli.js', import.meta.url))
 const folder = temporaryFolder()
@@ -118,4 +119,34 @@ test.concurrent('a dumb terminal gets no escape sequences', async () => {
   const { stdout } = await shell(`TERM=dumb script -qec "\\"$NODE\\" \\"$CLI\\" ${DEMO} -d 1s" /dev/null </dev/null`)
   expect(stdout).toContain('PASSED')
   expect(stdout).not.toContain('\x1b')
+})
+
+test.concurrent('a run in the background of a terminal is not suspended', async () => {
+  const line = `timeout -s KILL 60 \\"$NODE\\" \\"$CLI\\" ${DEMO} -d 1s; echo ended`
+  const { stdout } = await shell(`script -qec "${line}" /dev/null </dev/null`)
+  expect(stdout).toContain('PASSED')
+  expect(stdout).not.toContain('q stop')
+})
+
+test.concurrent('the log of a script and the lines of --ndjson stay on the screen, and the live view does not', async () => {
+  const script = join(folder.path, 'logs.js')
+  writeFileSync(
+    script,
+    "import { sleep } from 'k6'\nexport default () => { console.log(`line ${__ITER}`); sleep(0.4) }",
+  )
+  const { stdout } = await shell(
+    `script -qec "\\"$NODE\\" \\"$CLI\\" run ${script} -u 1 -i 4 --ndjson" /dev/null </dev/null`,
+  )
+  const screen = await screenAfter(stdout)
+  expect(screen.match(/line \d/g)).toEqual(['line 0', 'line 1', 'line 2', 'line 3'])
+  expect(screen).toMatch(/^\{"atMs":1000/m)
+  expect(screen).not.toContain('SCRIPT logs.js')
+})
+
+test.concurrent('a deleted current folder is no internal error', async () => {
+  const gone = join(folder.path, 'gone')
+  expect(await shell(`mkdir ${gone}; cd ${gone}; rmdir ${gone}; stampede run $TARGET -n 1`)).toEqual({
+    stdout: 'exits: 3\n',
+    stderr: 'The current folder does not exist any more. Change to another one.\n',
+  })
 })

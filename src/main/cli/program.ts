@@ -417,6 +417,10 @@ function addResults(program: Command, _entries: Entries, done: (code: number) =>
 /** Prints every error in the same form: the message, its hint, and one line for each problem with its place. */
 function printError(error: unknown): number {
   if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.passed : EXIT.badInput
+  if (error instanceof Error && (error as NodeJS.ErrnoException).syscall === 'uv_cwd') {
+    printFailure('The current folder does not exist any more. Change to another one.\n')
+    return EXIT.couldNotStart
+  }
   if (!(error instanceof AppError)) {
     printFailure(`internal error: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}\n`)
     return EXIT.internal

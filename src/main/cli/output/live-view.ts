@@ -1,6 +1,7 @@
 import { translate } from '../../../shared/locales/translate.ts'
-import type { Language } from '../../../shared/messages/message.ts'
+import type { Language, MessageData } from '../../../shared/messages/message.ts'
 import type { Notice } from '../../../shared/contract/contract.ts'
+import { explanationOf, reasonOf } from '../../../shared/errors.ts'
 import { count, elapsed, latency, percent, rate } from '../../../shared/format.ts'
 import { shareOfTarget } from '../../../shared/results/iterations.ts'
 import type { RunView } from '../../../shared/results/run.ts'
@@ -9,7 +10,10 @@ import type { JudgedThreshold } from '../../../shared/results/evidence.ts'
 import { allThresholds } from '../../../shared/results/scenarios/all-thresholds.ts'
 import type { Point } from '../../../shared/results/summary.ts'
 import { shownThreshold } from '../../../shared/results/threshold-value.ts'
+import { parseRate } from '../../../shared/task/load-schema.ts'
 import { rateUnit } from '../../../shared/task/steps.ts'
+import { KeyReader } from './keys.ts'
+import { LiveArea } from './live-area.ts'
 import { LABEL_WIDTH, liveScenarioLines, STATE_MARKS, STATE_STYLES } from './scenario-rows.ts'
 import { fit, fitName, pad, painter, progressBar, sparkline } from './terminal.ts'
 import { causeOf, eventLine, isPrinted, words } from './words.ts'
@@ -23,11 +27,6 @@ const WIDTH = 80
 const REDRAW_MS = 250
 const SHOWN_NODES = 6
 const SHOWN_EVENTS = 3
-/** One row for the cursor, and one above the view: tmux copies the screen to its history if the top row is erased. */
-const SPARE_ROWS = 2
-/** Escape sequences that switch the terminal's wrapping of long lines off and on. */
-const NO_WRAP = '\x1b[?7l'
-const WRAP = '\x1b[?7h'
 
 /** The live view in the terminal: redraws in place, at most 4 times a second, at most 80 columns wide. */
 export class LiveView {
@@ -35,10 +34,9 @@ export class LiveView {
   readonly #options: { color: boolean; language: Language }
   readonly #timer: NodeJS.Timeout
   readonly #keys: KeyReader
+  readonly #area: LiveArea
   #view: RunView | null = null
   #points: Point[] = []
-  #notices: string[] = []
-  #drawn = 0
   #dirty = false
 
   constructor(
@@ -50,13 +48,17 @@ export class LiveView {
     this.#options = options
     this.#timer = setInterval(() => this.#draw(), REDRAW_MS)
     this.#keys = new KeyReader(input, {
-      onRate: (next) => this.#attempt(options.setRate(next)),
+      onRate: (typed) => {
+        const parsed = parseRate(typed)
+        if (parsed.ok) this.#attempt(options.setRate(parsed.rate))
+        else this.#print(explanationOf(parsed.problem))
+      },
       onStop: () => this.#attempt(options.stop()),
       onChange: () => {
         this.#dirty = true
       },
     })
-    out.write('\x1b[?25l')
+    this.#area = new LiveArea(out, process.stdout.isTTY ? [process.stdout] : [])
   }
 
   show(view: RunView): void {
@@ -71,39 +73,28 @@ export class LiveView {
   }
 
   notice(notice: Notice): void {
-    this.#notices.push(translate(this.#options.language, notice.sentence))
-    this.#dirty = true
+    this.#print(notice.sentence)
   }
 
   close(): void {
-    if (this.#timer.hasRef() === false) return
     clearInterval(this.#timer)
-    this.#timer.unref()
     this.#keys.close()
-    this.#erase()
-    this.#out.write('\x1b[?25h')
+    this.#area.close()
   }
 
   #attempt(action: Promise<unknown>): void {
-    action.catch((error: unknown) => {
-      this.#notices = [error instanceof Error ? error.message : String(error)]
-      this.#dirty = true
-    })
+    action.catch((error: unknown) => this.#print(reasonOf(error)))
   }
 
-  /** Each line must take exactly one row of the screen. Otherwise `#erase` would leave parts of the view behind. */
+  /** Prints above the view, where the text stays after the run. */
+  #print(text: MessageData | string): void {
+    this.#out.write(`${typeof text === 'string' ? text : translate(this.#options.language, text)}\n`)
+  }
+
   #draw(): void {
-    if (!this.#dirty || this.#view === null) return
+    if (this.#view === null || !(this.#dirty || this.#area.isEmpty)) return
     this.#dirty = false
-    const lines = withinRows(this.#lines(this.#view), (this.#out.rows || Infinity) - SPARE_ROWS)
-    this.#erase()
-    this.#out.write(`${NO_WRAP}${lines.join('\n')}\n${WRAP}`)
-    this.#drawn = lines.length
-  }
-
-  #erase(): void {
-    if (this.#drawn > 0) this.#out.write(`\x1b[${this.#drawn}A\x1b[0J`)
-    this.#drawn = 0
+    this.#area.draw(this.#lines(this.#view))
   }
 
   #lines(view: RunView): string[] {
@@ -159,7 +150,6 @@ export class LiveView {
         .filter(isPrinted)
         .slice(-SHOWN_EVENTS)
         .map((event) => ` ${paint('dim', fit(eventLine(event, this.#options.language), this.#columns() - 2))}`),
-      ...this.#notices.slice(-2).map((notice) => ` ${paint('yellow', '▲')} ${fit(notice, this.#columns() - 4)}`),
       paint('dim', ` ${this.#keys.typed === null ? word('keys') : `${word('newRate')}${this.#keys.typed}`}`),
     ]
   }
@@ -202,16 +192,6 @@ function subject({ run: { spec }, scenarios }: RunView, word: ReturnType<typeof 
     : word('scenarioCount', { n: scenarios.length })
 }
 
-/**
- * Shortens the view to fit a terminal with few rows. Empty lines are left out first. The last line always stays,
- * because it shows the keys or the rate that the user is typing.
- */
-function withinRows(lines: string[], rows: number): string[] {
-  if (lines.length <= rows) return lines
-  const filled = lines.filter((line) => line !== '')
-  return [...filled.slice(0, -1).slice(0, Math.max(0, rows - 1)), ...filled.slice(-1)]
-}
-
 /** All thresholds of the run, but only the failing ones of scenarios, so that the view fits into the terminal. */
 function shownThresholds(view: RunView): JudgedThreshold[] {
   return allThresholds(view).filter(({ scenario, ok }) => scenario === undefined || !ok)
@@ -221,61 +201,4 @@ function thresholdLine(threshold: JudgedThreshold, paint: ReturnType<typeof pain
   const mark = threshold.pending === true ? '○' : threshold.ok ? paint('green', '✓') : paint('red', '✕')
   const since = threshold.failingSinceMs === null ? '' : `  since ${elapsed(threshold.failingSinceMs)}`
   return `${mark} ${shownThreshold(threshold).expression}  ${thresholdValue(threshold)}${since}`
-}
-
-/**
- * Keys of the live view: `r` starts the input of a rate, Enter applies it, Esc cancels, `q` stops the run. Ctrl-C sends
- * a signal.
- */
-class KeyReader {
-  /** The input for a new rate so far; null when no rate is being typed. */
-  typed: string | null = null
-  readonly #input: NodeJS.ReadStream
-  readonly #actions: { onRate(rate: number): void; onStop(): void; onChange(): void }
-  readonly #onData = (data: Buffer): void => {
-    for (const key of data.toString('utf8')) this.#press(key)
-  }
-
-  constructor(input: NodeJS.ReadStream, actions: { onRate(rate: number): void; onStop(): void; onChange(): void }) {
-    this.#input = input
-    this.#actions = actions
-    if (!input.isTTY) return
-    input.setRawMode(true)
-    input.on('data', this.#onData)
-    input.unref()
-  }
-
-  close(): void {
-    if (!this.#input.isTTY) return
-    this.#input.off('data', this.#onData)
-    this.#input.setRawMode(false)
-    this.#input.pause()
-  }
-
-  #press(key: string): void {
-    // In raw mode the terminal does not turn Ctrl-C into a signal. On Windows, `process.kill` would end this process at
-    // once, so the event is emitted instead.
-    if (key === '\x03') process.emit('SIGINT', 'SIGINT')
-    else if (this.typed === null) this.#command(key)
-    else this.#edit(key)
-    this.#actions.onChange()
-  }
-
-  #command(key: string): void {
-    if (key === 'r') this.typed = ''
-    if (key === 'q') this.#actions.onStop()
-  }
-
-  #edit(key: string): void {
-    if (key === '\x1b') this.typed = null
-    else if (key === '\x7f') this.typed = this.typed?.slice(0, -1) ?? null
-    else if (key === '\r' || key === '\n') this.#apply()
-    else if (/[\d.]/.test(key)) this.typed += key
-  }
-
-  #apply(): void {
-    const rate = Number(this.typed)
-    if (this.typed !== '' && Number.isFinite(rate)) this.#actions.onRate(rate)
-    this.typed = null
-  }
 }

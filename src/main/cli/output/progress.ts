@@ -24,8 +24,8 @@ export async function openProgress(
   if (options.quiet) return options.hasScript ? { ...SILENT, notice: plainProgress(options.language).notice } : SILENT
   // A dumb terminal, as in Emacs and some CI systems, cannot move the cursor.
   if (!process.stderr.isTTY || process.env['TERM'] === 'dumb') return plainProgress(options.language)
-  const { LiveView } = await import('./live-view.ts')
-  return new LiveView(process.stderr, process.stdin, options)
+  const [{ LiveView }, { isInBackground }] = await Promise.all([import('./live-view.ts'), import('./keys.ts')])
+  return isInBackground() ? plainProgress(options.language) : new LiveView(process.stderr, process.stdin, options)
 }
 
 const SILENT: Progress = { show() {}, point() {}, notice() {}, close() {} }

@@ -1,37 +1,107 @@
 import { PassThrough } from 'node:stream'
-import { afterEach, beforeEach, expect, test, vi } from 'vitest'
+import { setImmediate } from 'node:timers/promises'
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { LiveView } from '../../../../src/main/cli/output/live-view.ts'
+import { languageOf } from '../../../../src/main/cli/output/terminal.ts'
 import { runView } from '../../../renderer/synthetic-run.ts'
+import { screenAfter } from '../../../support/screen.ts'
 
-beforeEach(() => void vi.useFakeTimers())
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] }))
 afterEach(() => void vi.useRealTimers())
 
-/** Draws the view once in a terminal of this size, closes it, and returns what was written for each. */
-function drawnIn(size: { columns: number; rows: number }): { view: string; erasure: string } {
-  const written: string[] = []
-  const out = { ...size, write: (text: string) => written.push(text) } as unknown as NodeJS.WriteStream
-  const actions = { setRate: () => Promise.resolve(), stop: () => Promise.resolve() }
-  const live = new LiveView(out, new PassThrough() as unknown as NodeJS.ReadStream, {
+const newKeyboard = () => Object.assign(new PassThrough(), { isTTY: true, setRawMode() {}, unref() {} })
+
+/** Draws the view once in a terminal of this size. */
+function openView({ columns = 80, rows = 40, keyboard = newKeyboard(), view = runView(0) } = {}) {
+  let output = ''
+  const out = { columns, rows, write: (text: string) => (output += text) } as unknown as NodeJS.WriteStream
+  const rates: number[] = []
+  const live = new LiveView(out, keyboard as unknown as NodeJS.ReadStream, {
     color: false,
     language: 'en',
-    ...actions,
+    setRate: async (rate) => rates.push(rate),
+    stop: async () => undefined,
   })
-  live.show(runView(0))
-  written.length = 0
+  onTestFinished(() => live.close())
+  live.show(view)
   vi.advanceTimersByTime(250)
-  const view = written.splice(0).join('')
-  live.close()
-  return { view, erasure: written.join('') }
+  return {
+    live,
+    out,
+    rates,
+    output: () => output,
+    screen: () => screenAfter(output, { columns, rows }),
+    async type(...keys: string[]) {
+      for (const key of keys) {
+        keyboard.write(key)
+        await setImmediate()
+      }
+      vi.advanceTimersByTime(250)
+    },
+  }
 }
 
-test('long lines do not wrap in a narrow terminal, so that the whole view is erased', () => {
-  const { view, erasure } = drawnIn({ columns: 40, rows: 50 })
-  expect([view.slice(0, 5), view.slice(-5)]).toEqual(['\x1b[?7l', '\x1b[?7h'])
-  expect(erasure).toContain(`\x1b[${view.split('\n').length - 1}A`)
+test('the whole view is erased, even if its lines are too long or contain line breaks', async () => {
+  const view = runView(0)
+  const { live, screen } = openView({ columns: 40, view: { ...view, run: { ...view.run, taskName: 'two\nlines' } } })
+  expect(await screen()).toContain('two lines')
+  live.close()
+  expect(await screen()).toBe('')
 })
 
-test.each([3, 6, 10])('the view and the cursor leave one of %i rows free, and the keys stay visible', (rows) => {
-  const lines = drawnIn({ columns: 80, rows }).view.split('\n')
-  expect(lines).toHaveLength(rows - 1)
-  expect(lines.at(-2)).toContain('q stop')
+test.each([3, 6, 10])('the view and the cursor leave one of %i rows free, and the keys stay visible', async (rows) => {
+  const lines = (await openView({ rows }).screen()).split('\n')
+  expect(lines).toHaveLength(rows - 2)
+  expect(lines.at(-1)).toContain('q stop')
+})
+
+test('other output appears above the view, and stays when the view is closed', async () => {
+  const { live, out, screen } = openView()
+  const view = await screen()
+  out.write('warning: first\nsecond\n')
+  vi.advanceTimersByTime(250)
+  expect(await screen()).toBe(`warning: first\nsecond\n${view}`)
+  live.close()
+  expect(await screen()).toBe('warning: first\nsecond')
+})
+
+test('the cursor is shown again if the process exits while the view is open', () => {
+  const before = process.listeners('exit')
+  const { output } = openView()
+  for (const listener of process.listeners('exit')) if (!before.includes(listener)) listener(130)
+  expect(output().slice(-6)).toBe('\x1b[?25h')
+})
+
+test.each([
+  [['250'], 250],
+  [['2k'], 2000],
+  [['1,500'], 1500],
+  [['600/m'], 10],
+  [['500', '\x7f'], 50],
+  [['500', '\b'], 50],
+  [['5', '\x1b[D', '0'], 50],
+  [['9', '\x1b', 'r', '7'], 7],
+])('the keys %j set the rate to %d', async (keys, rate) => {
+  const view = openView()
+  await view.type('r', ...keys, '\r')
+  expect(view.rates).toEqual([rate])
+})
+
+test.each(['0,5', '1e3', '+10%', '1.2.3'])('the rate %s is refused with a message', async (typed) => {
+  const view = openView()
+  await view.type('r', typed, '\r')
+  expect(view.rates).toEqual([])
+  expect(await view.screen()).toContain(`"${typed}" is not a valid rate.`)
+})
+
+test('the keys also work in a repeated run', async () => {
+  const keyboard = newKeyboard()
+  openView({ keyboard }).live.close()
+  const second = openView({ keyboard })
+  await second.type('r5\r')
+  expect(second.rates).toEqual([5])
+})
+
+test('empty locale variables do not hide the language', () => {
+  expect(languageOf(undefined, { LC_ALL: '', LANG: 'zh_CN.UTF-8' })).toBe('zh-CN')
 })
