@@ -1,6 +1,7 @@
 // The entry point of `npm start`, `npm test` and `npm run check|build|dev|bench|dist|screenshots`. It sets up
 // everything that is missing. It runs on any Node from 20.19, before packages are installed, so it uses only built-in
 // modules.
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { findDesktop } from './desktop.mjs'
@@ -69,7 +70,10 @@ if (run === null) {
   say(`"${mode}" is not a valid command. Use one of: ${Object.keys(modes).join(', ')}.`)
   process.exit(2)
 }
-const isReady = mode === 'prepare' ? await prepare() : installPackages() && (await build())
+const isInstalled = mode === 'prepare' || installPackages()
+// npm starts this script with the Node in node_modules, which `npm ci` removes. Start again with the Node of the system.
+if (isInstalled && !existsSync(process.execPath)) process.exit(await child('node', process.argv.slice(1)))
+const isReady = isInstalled && (await (mode === 'prepare' ? prepare() : build()))
 const isTest = mode === 'test' || mode === 'check'
 const code = isReady ? await run() : isTest ? conclude({ passed: 0, failures: [{ name: 'Installation or build' }] }) : 1
 if (code !== undefined) process.exitCode = code
