@@ -13,8 +13,11 @@ const GLOBAL = ['fetch', 'WebSocket', 'EventSource', 'BroadcastChannel']
  */
 export function prepareForForeignCode(): void {
   const rights = process.permission
+  // Without a path, Node 22.19 would answer for the working directory, which may always be read.
   const isRestricted =
-    rights !== undefined && ['fs.read', 'fs.write', 'child', 'worker'].every((right) => !rights.has(right))
+    rights !== undefined &&
+    !rights.has('fs.read', '/any-other-file') &&
+    ['fs.write', 'child', 'worker'].every((right) => !rights.has(right))
   if (!isRestricted) throw new AppError('cannot-start', msg('script.unprotected'))
   for (const [owner, names] of [
     [process, OF_PROCESS],

@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process'
 import type { ChildProcess } from 'node:child_process'
+import { delimiter, resolve as absolutePath } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { msg } from '../../shared/messages/en/engine.ts'
 import type { Text } from '../../shared/messages/message.ts'
@@ -41,14 +42,14 @@ export interface RestrictedProcess<Sent, Received> {
   kill(): void
 }
 
+/** Their paths are made absolute, because the process has another working directory. */
+const PATH_VARIABLES = ['SSL_CERT_FILE', 'SSL_CERT_DIR', 'NODE_EXTRA_CA_CERTS']
 /** Variables for time zone, language, certificates and name resolution, and those without which Windows has no network. */
 const PASSED_ON = [
   'TZ',
   'LANG',
   'LC_ALL',
-  'SSL_CERT_FILE',
-  'SSL_CERT_DIR',
-  'NODE_EXTRA_CA_CERTS',
+  ...PATH_VARIABLES,
   'RES_OPTIONS',
   'LOCALDOMAIN',
   'UV_THREADPOOL_SIZE',
@@ -109,7 +110,14 @@ class NodeProcess<Sent, Received> implements RestrictedProcess<Sent, Received> {
 }
 
 function passedOn(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
-  return Object.fromEntries(Object.entries(env).filter(([name]) => PASSED_ON.includes(name.toUpperCase())))
+  const passed = Object.fromEntries(Object.entries(env).filter(([name]) => PASSED_ON.includes(name.toUpperCase())))
+  for (const name of PATH_VARIABLES) {
+    const value = passed[name]
+    if (!value) continue
+    const paths = name === 'SSL_CERT_DIR' ? value.split(delimiter).filter(Boolean) : [value]
+    passed[name] = paths.map((path) => absolutePath(path)).join(delimiter)
+  }
+  return passed
 }
 
 function reasonOfEnd(code: number | null, signal: NodeJS.Signals | null, output: string): Text {

@@ -3,7 +3,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest'
 import { prepareForForeignCode } from '../../../src/main/system/foreign-code.ts'
 import { programFolder } from '../../../src/main/system/rights.ts'
 import { restrictedProcess } from '../../../src/main/system/restricted-process.ts'
@@ -145,4 +145,12 @@ describe('the end of a restricted process', () => {
     void one.attempt({ what: 'exhaust memory', with: '' })
     expect(await one.ended).toBe('needed too much memory')
   })
+})
+
+test('relative paths of certificates are made absolute', async () => {
+  vi.stubEnv('NODE_EXTRA_CA_CERTS', 'company.pem')
+  const one = start()
+  vi.unstubAllEnvs()
+  const reply = await one.attempt({ what: 'variable', with: 'NODE_EXTRA_CA_CERTS' })
+  expect(Object.values(reply)).toEqual([join(process.cwd(), 'company.pem')])
 })
