@@ -14,7 +14,7 @@ import type * as Tasks from './commands/tasks.ts'
 import type { TrendFlags } from './commands/trend.ts'
 import { addClusterFlags, addNodeFlags, collect, type NodeFlags } from './input/cluster-flags.ts'
 import { withK6Arguments } from './input/k6-flags.ts'
-import { addRunFlags, LOG_TEXT, type RunFlags } from './input/run-flags.ts'
+import { addRunFlags, LOG_TEXT, withVariable, type RunFlags } from './input/run-flags.ts'
 import type { StoreFlags } from './input/stored.ts'
 import { textOfError } from './output/error-text.ts'
 import { EXIT, exitCodeOfError } from './output/exit-codes.ts'
@@ -308,7 +308,7 @@ function addMembers(program: Command, entries: Entries, done: (code: number) => 
 
 /** `run` has the same flag. */
 function logOption(): Option {
-  return new Option('--log <format>', LOG_TEXT).env('STAMPEDE_LOG')
+  return withVariable(new Option('--log <format>', LOG_TEXT))
 }
 
 type Named<T> = T & { name?: string }

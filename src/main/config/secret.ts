@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import { AppError } from '../../shared/errors.ts'
+import { decodeText, markLength } from '../../shared/task/encoding.ts'
 import { givenValue, type GivenValue, type ValueSources } from './sources.ts'
 
 /**
@@ -15,7 +16,13 @@ export function readSecret(sources: ValueSources, warnings: string[]): string {
 }
 
 function secretIn(file: GivenValue, warnings: string[]): string {
-  const secret = readText(file).trim()
+  const bytes = readBytes(file)
+  // Always read as UTF-8: another encoding would change the secret of a cluster that already uses this file.
+  const secret = bytes.toString('utf8').trim()
+  if (markLength(bytes) === 2)
+    warnings.push(
+      `${file.value} is saved as UTF-16. Its secret differs from the same text in a UTF-8 file or in STAMPEDE_SECRET.`,
+    )
   if (secret === '')
     throw new AppError('bad-input', `${file.name}: ${file.value} is empty.`, {
       hint: `Write a secret into it, e.g. openssl rand -hex 32 > ${file.value}`,
@@ -60,9 +67,18 @@ export function readKey(file: GivenValue): string {
   return pem
 }
 
-function readText({ name, value }: GivenValue): string {
+function readText(file: GivenValue): string {
+  return decodeText(readBytes(file))
+}
+
+/** The content of pipes such as `<(command)`, by path. They can be read only once. */
+const pipes = new Map<string, Buffer>()
+
+function readBytes({ name, value }: GivenValue): Buffer {
   try {
-    return readFileSync(value, 'utf8')
+    const bytes = pipes.get(value) ?? readFileSync(value)
+    if (!statSync(value).isFile()) pipes.set(value, bytes)
+    return bytes
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException
     const why =

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { AppError, type Problem, problem } from '../../shared/errors.ts'
+import { decodeText } from '../../shared/task/encoding.ts'
 
 /** What the default data folder depends on. */
 interface Machine {
@@ -195,7 +196,7 @@ export async function readConfigFile(dataDir: string, env: NodeJS.ProcessEnv): P
 function document(path: string, parse: (text: string) => unknown): Record<string, unknown> {
   let value: unknown
   try {
-    value = parse(readFileSync(path, 'utf8'))
+    value = parse(decodeText(readFileSync(path)))
   } catch (cause) {
     throw new AppError('bad-input', `${path} cannot be read: ${(cause as Error).message}`, {
       hint: 'Write it as YAML or JSON, e.g. redis: redis://10.0.0.5:6379',

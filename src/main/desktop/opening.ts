@@ -8,6 +8,7 @@ import { textOfFile } from '../../shared/imports/file-text.ts'
 import { MAX_RUN_BYTES, OPENABLE } from '../../shared/imports/openable-files.ts'
 import { CHANNELS } from '../../shared/contract/desktop-channels.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
+import { decodeText } from '../../shared/task/encoding.ts'
 import { ownWindows } from './window.ts'
 
 const KNOWN = new RegExp(`\\.(${OPENABLE.join('|')})$`, 'i')
@@ -49,7 +50,7 @@ export class Opening {
     const name = basename(path)
     if (!/\.stampede$/i.test(name))
       this.#add({ kind: 'file', name, text: await textOfFile(await openAsBlob(path), name) })
-    else if (size <= MAX_RUN_BYTES) this.#add({ kind: 'file', name, text: await readFile(path, 'utf8') })
+    else if (size <= MAX_RUN_BYTES) this.#add({ kind: 'file', name, text: decodeText(await readFile(path)) })
   }
 
   /** Lets the user choose files. @param kinds label of the file types in the dialog. */

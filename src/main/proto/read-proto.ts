@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs'
 import { resolve, basename, dirname } from 'node:path'
 import type protobuf from 'protobufjs'
 import type { Problem } from '../../shared/errors.ts'
+import { decodeText } from '../../shared/task/encoding.ts'
 import { KIND } from './schema.ts'
 import { WireWriter, VARINT, BYTES } from './wire.ts'
 
@@ -36,7 +37,7 @@ export async function readProto(path: string, folders: readonly string[] = []): 
   const first = resolve(path)
   const describe = await loadDescribeProto()
   try {
-    const source = { place: first, name: basename(path), text: readFileSync(first, 'utf8') }
+    const source = { place: first, name: basename(path), text: decodeText(readFileSync(first)) }
     return describe(
       [source],
       (name, importer) => fileIn([dirname(first), dirname(importer.place), ...folders], name),
@@ -123,7 +124,7 @@ function fileIn(folders: readonly string[], name: string): ProtoSource | null {
   for (const folder of folders) {
     const place = resolve(folder, name)
     try {
-      return { place, name, text: readFileSync(place, 'utf8') }
+      return { place, name, text: decodeText(readFileSync(place)) }
     } catch {
       // It may be in the next folder.
     }

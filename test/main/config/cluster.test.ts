@@ -1,3 +1,4 @@
+import { execFileSync, spawn } from 'node:child_process'
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -292,4 +293,22 @@ describe('configuration file', () => {
       hint: 'Write it as YAML or JSON, e.g. redis: redis://10.0.0.5:6379',
     })
   })
+})
+
+test('a secret from a pipe can be used twice', () => {
+  const secretFile = join(folder, 'pipe')
+  execFileSync('mkfifo', [secretFile])
+  // The second write only keeps a second read from waiting for ever.
+  const writer = spawn('sh', ['-c', 'echo first-secret-of-the-cluster >"$0"; sleep 2; echo >"$0"', secretFile])
+  const secret = () => resolveCluster(places({ redis: 'redis://localhost', secretFile })).redis?.secret
+  expect([secret(), secret()]).toEqual(['first-secret-of-the-cluster', 'first-secret-of-the-cluster'])
+  writer.kill()
+})
+
+test('a secret in UTF-16 causes a warning', () => {
+  const secretFile = fileWith('')
+  writeFileSync(secretFile, '\ufeffthe-secret-of-the-cluster\r\n', 'utf16le')
+  expect(resolveCluster(places({ redis: 'redis://localhost', secretFile })).warnings).toContainEqual(
+    expect.stringContaining('saved as UTF-16'),
+  )
 })

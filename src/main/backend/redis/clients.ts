@@ -13,6 +13,7 @@ import {
 import type { RedisLogin } from '../../../shared/cluster/redis-access.ts'
 import type { RedisAddress } from '../../../shared/cluster/redis-address.ts'
 import { AppError } from '../../../shared/errors.ts'
+import { decodeText } from '../../../shared/task/encoding.ts'
 
 export type RedisClient = Redis | Cluster
 
@@ -175,7 +176,7 @@ function loginOf(address: RedisAddress, given: RedisLogin): Login {
 function passwordIn(file: string | undefined): string | undefined {
   if (file === undefined) return undefined
   try {
-    return readFileSync(file, 'utf8').trim()
+    return decodeText(readFileSync(file)).trim()
   } catch (cause) {
     throw new AppError('cannot-start', msg('redis.passwordFile', { path: file }), {
       hint: msg('redis.checkPasswordFile'),

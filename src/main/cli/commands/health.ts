@@ -2,6 +2,7 @@ import { Option, type Command } from 'commander'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import type { HealthOptions } from '../../api/http/health-server.ts'
 import { parsePort } from '../input/port.ts'
+import { withVariable } from '../input/run-flags.ts'
 
 export interface HealthFlags {
   healthPort?: string
@@ -12,14 +13,14 @@ export interface HealthFlags {
 export function addHealthFlags(command: Command): Command {
   return command
     .addOption(
-      new Option('--health-port <n>', 'answer /healthz, /readyz and /metrics (for Prometheus) on this port').env(
-        'STAMPEDE_HEALTH_PORT',
+      withVariable(
+        new Option('--health-port <n>', 'answer /healthz, /readyz and /metrics (for Prometheus) on this port'),
       ),
     )
     .addOption(
-      new Option('--health-host <address>', 'address for --health-port, 0.0.0.0 for all')
-        .default('127.0.0.1')
-        .env('STAMPEDE_HEALTH_HOST'),
+      withVariable(
+        new Option('--health-host <address>', 'address for --health-port, 0.0.0.0 for all').default('127.0.0.1'),
+      ),
     )
 }
 

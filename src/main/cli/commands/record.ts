@@ -1,7 +1,6 @@
 import { existsSync, openAsBlob } from 'node:fs'
-import { readFile, writeFile } from 'node:fs/promises'
+import { writeFile } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { text } from 'node:stream/consumers'
 import { setFlagsFromString } from 'node:v8'
 import { canSave, type LeftOutRequest, type ReviewItem } from '../../../shared/contract/recording.ts'
 import { AppError } from '../../../shared/errors.ts'
@@ -11,7 +10,7 @@ import { MAX_STEPS } from '../../../shared/task/steps.ts'
 import { readTargetUrl } from '../../../shared/task/target-url.ts'
 import type { Credentials } from '../../record/credentials.ts'
 import type { RecordedTask } from '../../record/recorded-task.ts'
-import { reasonOf } from '../input/named-files.ts'
+import { readSecretFile, reasonOf } from '../input/named-files.ts'
 import { fit, pad } from '../output/terminal.ts'
 import { firstSignal } from './signals.ts'
 import { taskText, writeTaskFile } from './task-files.ts'
@@ -135,10 +134,7 @@ function withUsers(spec: RecordedTask['spec'], users: string | null): RecordedTa
 
 async function otherUser({ user, passwordEnv, passwordFile }: ReplayFlags): Promise<Credentials | null> {
   if (user === undefined) return null
-  if (passwordFile !== undefined) {
-    const written = passwordFile === '-' ? await text(process.stdin) : await readPassword(passwordFile)
-    return { name: user, password: written.replace(/\r?\n$/, '') }
-  }
+  if (passwordFile !== undefined) return { name: user, password: await readPassword(passwordFile) }
   const variable = passwordEnv ?? PASSWORD_VARIABLE
   const password = process.env[variable]
   if (password !== undefined) return { name: user, password }
@@ -150,7 +146,7 @@ async function otherUser({ user, passwordEnv, passwordFile }: ReplayFlags): Prom
 }
 
 async function readPassword(path: string): Promise<string> {
-  return readFile(path, 'utf8').catch((cause: unknown) => {
+  return readSecretFile(path).catch((cause: unknown) => {
     throw new AppError('bad-input', `Cannot read ${path}: ${reasonOf(cause)}.`, { hint: 'Check the path.', cause })
   })
 }

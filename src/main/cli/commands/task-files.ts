@@ -191,9 +191,9 @@ function withoutEmpty(fields: object): object {
  * editors cannot read it inside the packaged app. Returns an empty string if the folder is not writable.
  */
 async function schemaLine(): Promise<string> {
-  const folder = dataDirOf(undefined)
-  const path = join(folder, 'task.schema.json')
   try {
+    const folder = dataDirOf(undefined)
+    const path = join(folder, 'task.schema.json')
     await mkdir(folder, { recursive: true })
     await writeFile(path, `${JSON.stringify(taskFileSchema(), null, 2)}\n`)
     return `# yaml-language-server: $schema=${pathToFileURL(path).href}\n`

@@ -1,10 +1,8 @@
 import { X509Certificate } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
-import { text } from 'node:stream/consumers'
 import type { Problem } from '../../../shared/errors.ts'
 import { isVariableName } from '../../../shared/task/names-schema.ts'
 import type { RunFlags } from './run-flags.ts'
-import { readBytes, reasonOf } from './named-files.ts'
+import { readBytes, readSecretFile, reasonOf } from './named-files.ts'
 import type { Fields } from './task-source.ts'
 import { defined } from '../../../shared/records.ts'
 
@@ -187,14 +185,16 @@ async function secretOf(
       message: `the environment variable ${name} is not set.`,
       hint: `Set it before you run the command, e.g. export ${name}=…`,
     })
+  // Not an error, because some APIs expect their key as the user, with an empty password.
+  else if (process.env[name] === '') process.stderr.write(`warning: ${name} is empty, so an empty secret is used.\n`)
   return isVariableName(name) ? `{{env.${name}}}` : undefined
 }
 
 async function secretInFile(path: string, flag: string, problems: Problem[]): Promise<string | undefined> {
   try {
-    const secret = path === '-' ? await text(process.stdin) : await readFile(path, 'utf8')
+    const secret = await readSecretFile(path)
     // Escapes braces, which would otherwise start a variable.
-    return secret.replace(/\r?\n$/, '').replaceAll('{{', "{{'{{'}}")
+    return secret.replaceAll('{{', "{{'{{'}}")
   } catch (cause) {
     problems.push({ path: flag, message: `cannot read ${path}: ${reasonOf(cause)}.`, hint: 'Check the path.' })
     return undefined

@@ -1,7 +1,9 @@
 import { closeSync, openSync, readFileSync, readSync, statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
+import { buffer } from 'node:stream/consumers'
 import { AppError } from '../../../shared/errors.ts'
 import { MAX_BODY_BYTES } from '../../../shared/task/body-schema.ts'
+import { decodeText } from '../../../shared/task/encoding.ts'
 
 /** Limit for a recording without its responses, in characters: about 50,000 requests. */
 export const MAX_OF_RECORDING = 2 ** 27
@@ -16,6 +18,11 @@ export async function readBytes(path: string, flag: string): Promise<Buffer> {
       cause,
     })
   }
+}
+
+/** Reads a password or token, without the line break at its end. `-` is standard input. */
+export async function readSecretFile(path: string): Promise<string> {
+  return decodeText(await (path === '-' ? buffer(process.stdin) : readFile(path))).replace(/\r?\n$/, '')
 }
 
 /**

@@ -266,13 +266,19 @@ function optionOf(row: FlagRow): Option {
   const option = new Option(row.flags, row.text)
   if (row.choices !== undefined) option.choices(row.choices)
   if (row.many) option.argParser(collect)
-  else if (!option.negate) option.env(environmentName(option.long ?? row.flags))
+  else if (!option.negate) withVariable(option)
   return option
 }
 
-/** `--max-in-flight` → `STAMPEDE_MAX_IN_FLIGHT`. */
-function environmentName(long: string): string {
-  return `STAMPEDE_${long.replace(/^--/, '').replaceAll('-', '_').toUpperCase()}`
+/**
+ * Lets an environment variable set the option: `STAMPEDE_MAX_IN_FLIGHT` for `--max-in-flight`. Commander would also use
+ * an empty variable, and would turn a switch on for `false`, so such variables are left out.
+ */
+export function withVariable(option: Option): Option {
+  const name = `STAMPEDE_${option.name().replaceAll('-', '_').toUpperCase()}`
+  const value = process.env[name]
+  const isOff = value !== undefined && option.isBoolean() && /^(false|0|no|off)?$/i.test(value.trim())
+  return value === '' || isOff ? option : option.env(name)
 }
 
 /** Adds a hidden flag that sets the same value. */

@@ -130,9 +130,12 @@ interface Lookup<T> {
  * Finds the item with this id, this end of an id, or this name. Throws `not-found`, or `bad-input` if several match.
  */
 export function onlyOne<T>(all: readonly T[], wanted: string, { idOf, names, kind, list }: Lookup<T>): T {
-  const fits = all.filter(
-    (one) => names(one).includes(wanted) || idOf(one).toLowerCase().endsWith(wanted.toLowerCase()),
-  )
+  // A name comes first, because a short one such as `b` can be the end of another id by chance.
+  const named = all.filter((one) => names(one).includes(wanted) || idOf(one) === wanted)
+  const fits =
+    named.length > 0 || wanted === ''
+      ? named
+      : all.filter((one) => idOf(one).toLowerCase().endsWith(wanted.toLowerCase()))
   const exact = fits.filter((one) => idOf(one) === wanted)
   const [found, second] = exact.length === 1 ? exact : fits
   if (found === undefined)

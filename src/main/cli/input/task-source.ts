@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
-import { buffer, text } from 'node:stream/consumers'
+import { buffer } from 'node:stream/consumers'
 import type { Document, YAMLError } from 'yaml'
 import { lineAt } from '../../../shared/csv.ts'
 import { AppError, type Problem } from '../../../shared/errors.ts'
@@ -16,6 +16,7 @@ import { keepDigitsOfTask } from '../../imports/common/yaml-numbers.ts'
 import { MAX_OF_RECORDING, readBytes, readNamed } from './named-files.ts'
 import type { RunFlags } from './run-flags.ts'
 import { isRecord } from '../../../shared/records.ts'
+import { decodeText } from '../../../shared/task/encoding.ts'
 
 /** Part of a task before it is validated. */
 export type Fields = Record<string, unknown>
@@ -124,7 +125,7 @@ async function fromCurl(command: string, target: string | undefined): Promise<Ra
   const {
     spec: { request, ...spec },
     skipped,
-  } = parseCurl(command === '-' ? await text(process.stdin) : command, { readFile: readNamed })
+  } = parseCurl(command === '-' ? decodeText(await buffer(process.stdin)) : command, { readFile: readNamed })
   for (const { what } of skipped) process.stderr.write(`cURL: left out ${what}\n`)
   if (spec.steps === undefined)
     return { ...spec, load: {}, request: target === undefined ? request : { ...request, url: target } }

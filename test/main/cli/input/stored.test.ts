@@ -1,7 +1,7 @@
 import { beforeEach, expect, test, vi } from 'vitest'
 import { openSqliteTaskStore } from '../../../../src/main/backend/sqlite/task-store.ts'
 import type { LocalTaskStore } from '../../../../src/main/backend/task-store.ts'
-import { findRun, readBaseline } from '../../../../src/main/cli/input/stored.ts'
+import { findRun, readBaseline, onlyOne } from '../../../../src/main/cli/input/stored.ts'
 import type { Api } from '../../../../src/shared/contract/contract.ts'
 import { openRunOf, summaryOf } from '../../../contract/fixtures.ts'
 
@@ -45,4 +45,15 @@ test('readBaseline finds a run by its task name', async () => {
   expect((await readBaseline('old', 'new', api))?.summary.run.id).toBe(idOf(5))
   expect((await readBaseline('last', 'new', api))?.summary.run.id).toBe(idOf(119))
   await expect(readBaseline('nobody', 'new', api)).rejects.toMatchObject({ code: 'not-found' })
+})
+
+test('an empty id matches nothing, and a name comes before the end of an id', () => {
+  const [first, second] = [
+    { id: '01B', name: 'a' },
+    { id: '01C', name: 'b' },
+  ]
+  const lookup = { idOf: ({ id }) => id, names: ({ name }) => [name], kind: 'task', list: '' }
+  expect(() => onlyOne([first], '', lookup)).toThrow('There is no task "".')
+  expect(onlyOne([first, second], 'b', lookup)).toBe(second)
+  expect(onlyOne([first, second], '1b', lookup)).toBe(first)
 })
