@@ -2,6 +2,7 @@ import { createPinia } from 'pinia'
 import { createApp, watchEffect, type App as VueApp } from 'vue'
 import type { Router } from 'vue-router'
 import { detectClusterChange } from './stores/cluster.ts'
+import { leaveKeysToInputMethod } from './composables/use-keys.ts'
 import App from './shell/App.vue'
 import { BRIDGE, type ScreenBridge } from './stores/bridge.ts'
 import { createTexts } from './locales/use-text.ts'
@@ -13,6 +14,7 @@ export function createConsole(bridge: ScreenBridge): { app: VueApp; router: Rout
   const app = createApp(App)
   const router = createConsoleRouter()
   const texts = createTexts('en')
+  leaveKeysToInputMethod()
   app.provide(BRIDGE, bridge)
   app.use(createPinia())
   app.use(texts)

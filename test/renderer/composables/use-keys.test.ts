@@ -13,3 +13,15 @@ test('treats Ctrl and ⌘ as the same key, and ignores the case of letters', () 
 test('recognises a question mark on any keyboard layout', () => {
   expect(press('?', { shiftKey: true })).toBe('?')
 })
+
+test.each([
+  ['Russian', 'л', 'KeyK', false, 'mod+k'],
+  ['Russian', 'ю', 'Period', false, 'mod+.'],
+  ['German', ':', 'Period', true, 'mod+shift+.'],
+  ['French', '.', 'Comma', true, 'mod+.'],
+  ['French', '"', 'Digit3', false, 'mod+3'],
+  ['Dvorak', 'V', 'Period', true, 'mod+shift+v'],
+  ['Czech', '+', 'Digit1', false, 'mod++'],
+])('%s keyboard: Ctrl with %s (%s, Shift: %s) is %s', (_, key, code, shiftKey, combination) => {
+  expect(comboOf({ key, code, shiftKey, ctrlKey: true, metaKey: false, altKey: false })).toBe(combination)
+})

@@ -15,3 +15,14 @@ test('a value that was refused is not shown as the setting', async () => {
   await expect(store.change({ limits: { maxDurationMs: 1 } })).rejects.toThrow('too small')
   expect(store.settings.limits.maxDurationMs).toBe(60_000)
 })
+
+test('allowing hosts keeps the changes of another window', async () => {
+  const bridge = createScriptedBridge(emptyScript(0))
+  const app = createApp({}).provide(BRIDGE, bridge).use(createPinia())
+  setActivePinia(app.config.globalProperties.$pinia)
+  const store = useSettings()
+  await store.setHostAllowed('removed.example', true)
+  await bridge.invoke('settings.set', { allowedHosts: ['a.example'] })
+  await Promise.all([store.setHostAllowed('b.example', true), store.setHostAllowed('c.example', true)])
+  expect(store.settings.allowedHosts).toEqual(['a.example', 'b.example', 'c.example'])
+})

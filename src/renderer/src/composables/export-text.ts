@@ -47,3 +47,12 @@ export function useCopy(done: TextKey = 'shell.copied'): (text: string) => Promi
     notices.show({ level: copied ? 'info' : 'warn', text: t(copied ? done : 'shell.copyFailed') }, 4000)
   }
 }
+
+/** The text in the clipboard. Null if the browser does not allow reading it, as on a page without HTTPS. */
+export async function readClipboard(): Promise<string | null> {
+  try {
+    return await navigator.clipboard.readText()
+  } catch {
+    return null
+  }
+}

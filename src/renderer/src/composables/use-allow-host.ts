@@ -19,7 +19,7 @@ export function useAllowHost(): (question: {
 
   async function allow(host: string, again: () => Promise<unknown>): Promise<void> {
     try {
-      await settings.change({ allowedHosts: [...settings.settings.allowedHosts, host] })
+      await settings.setHostAllowed(host, true)
       await again()
     } catch (error) {
       notices.showError(error)

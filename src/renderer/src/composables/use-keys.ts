@@ -44,14 +44,41 @@ export function useShortcuts(shortcuts: Shortcuts): void {
   })
 }
 
+/**
+ * While an input method composes text, as for Chinese, Enter confirms that text and Esc discards it. Fields must not act
+ * on these keys. Call this before any other listener is added.
+ */
+export function leaveKeysToInputMethod(): void {
+  const hide = (event: KeyboardEvent): void => {
+    // Safari ends the composition before the last key, which then has only the code 229.
+    if (event.isComposing || event.keyCode === 229) event.stopImmediatePropagation()
+  }
+  window.addEventListener('keydown', hide, true)
+}
+
 function isCombined({ ctrlKey, metaKey }: KeyboardEvent): boolean {
   return ctrlKey || metaKey
 }
 
-export function comboOf(event: Pick<KeyboardEvent, 'key' | 'ctrlKey' | 'metaKey' | 'shiftKey' | 'altKey'>): string {
+type KeyPress = Pick<KeyboardEvent, 'key' | 'code' | 'ctrlKey' | 'metaKey' | 'shiftKey' | 'altKey'>
+
+export function comboOf(event: KeyPress): string {
   const mod = event.ctrlKey || event.metaKey
-  const key = event.key.length === 1 ? event.key.toLowerCase() : event.key
-  return `${mod ? 'mod+' : ''}${mod && event.shiftKey ? 'shift+' : ''}${event.altKey ? 'alt+' : ''}${key}`
+  const typed = mod ? latinKeyOf(event) : event.key
+  const key = typed.length === 1 ? typed.toLowerCase() : typed
+  // A French keyboard needs Shift for the full stop itself.
+  const shift = mod && event.shiftKey && !(event.key === '.' && event.code === 'Comma')
+  return `${mod ? 'mod+' : ''}${shift ? 'shift+' : ''}${event.altKey ? 'alt+' : ''}${key}`
+}
+
+/** The character that shortcuts use for a key. It differs from the typed one on Russian, French or German keyboards. */
+function latinKeyOf({ key, code, shiftKey }: KeyPress): string {
+  // Plus and minus zoom the page.
+  if (/^[a-z+-]$/i.test(key)) return key
+  const isLetter = /^\p{L}$/u.test(key)
+  if (/^Digit\d$/.test(code) || (isLetter && /^Key[A-Z]$/.test(code))) return code.slice(-1)
+  if (code === 'Period' && (isLetter || shiftKey)) return '.'
+  return code === 'Comma' && isLetter ? ',' : key
 }
 
 function isTyping(target: EventTarget | null): boolean {

@@ -13,6 +13,7 @@ import { readTaskUrl } from '../../../shared/task/target-url.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useTasks, type Pasted } from '../stores/tasks.ts'
 import { useText } from '../locales/use-text.ts'
+import { readClipboard } from './export-text.ts'
 import { withFiles, withStartsOf } from './with-files.ts'
 
 export function isCommand(text: string): boolean {
@@ -124,7 +125,7 @@ export function usePaste(): {
   }
 
   async function fromClipboard(): Promise<void> {
-    const text = await navigator.clipboard.readText().catch(() => null)
+    const text = await readClipboard()
     if (text === null) {
       notices.show({ level: 'info', text: t('tasks.clipboard') })
       await router.push({ name: 'new-task' })

@@ -50,7 +50,7 @@ const imports = useImport(
     return undo
   },
 )
-const { attempt, trying, tryOnce } = useAttempt()
+const { attempt, trying, tryOnce, forgetAttempt } = useAttempt()
 /** The scenario that was tried last. Its responses are hidden while another scenario is selected. */
 const tried = shallowRef<ScenarioForm>()
 const readRecording = useReadRecording()
@@ -92,7 +92,7 @@ watch(
     if (props.id === null && draft.id === null) importPasted()
   },
 )
-onBeforeUnmount(() => void draft.flush().catch(() => undefined))
+onBeforeUnmount(() => void draft.leave())
 useShortcuts({
   'mod+Enter': () => void run(),
   'mod+shift+Enter': () => void sendOnce(),
@@ -101,7 +101,7 @@ useShortcuts({
 
 async function open(id: string | null): Promise<void> {
   imports.close()
-  attempt.value = null
+  forgetAttempt()
   try {
     await draft.open(id, tasks.pasted !== null)
     missing.value = null
@@ -112,7 +112,10 @@ async function open(id: string | null): Promise<void> {
   }
   if (route.query.focus === 'thresholds') draft.page = 'load'
   else if (!importPasted() && draft.form.script === null && draft.request.url === '') void jumpTo('request.url')
-  if (route.query.try === '1') void sendOnce()
+  if (route.query.try !== '1') return
+  // Removes the query, so that Reload and Back do not send the request again.
+  await router.replace({ query: {} })
+  await sendOnce()
 }
 
 /** Returns false if nothing was pasted. */

@@ -24,9 +24,12 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
   let isOpening = false
   /** The task as it was opened or last saved here, as JSON. */
   let known = ''
+  /** The form shows an earlier draft of a stored task, and the user has not changed it since. */
+  let isOldDraft = false
 
   watch(form, () => {
     if (isOpening) return
+    isOldDraft = false
     state.value = 'edited'
     storeDraft(id.value, form)
     clearTimeout(timer)
@@ -52,8 +55,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
    * @param isForImport whether a new task is about to be filled by an import, which must not mix with a draft.
    */
   async function open(taskId: string | null, isForImport = false): Promise<void> {
-    // Changes that cannot be saved are kept as a draft.
-    if (state.value === 'edited' || state.value === 'saving') await flush().catch(() => null)
+    if (state.value === 'edited' || state.value === 'saving') await leave()
     clearTimeout(timer)
     if (taskId === null && isForImport) {
       setDraftAside()
@@ -68,10 +70,19 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
     known = JSON.stringify(task?.spec ?? null)
     saveError.value = null
     isOpening = true
+    isOldDraft = task !== null && draft !== null
     Object.assign(form, draft ?? (task === null ? emptyForm() : taskForm(task.spec)))
     onOpen()
     void nextTick(() => (isOpening = false))
     state.value = draft !== null ? 'edited' : task === null ? 'new' : 'saved'
+  }
+
+  /**
+   * Saves the changes before the task is closed; those that cannot be saved stay as a draft. An old draft that was only
+   * looked at is not saved, because the task may have newer changes.
+   */
+  async function leave(): Promise<void> {
+    if (!isOldDraft) await flush().catch(() => null)
   }
 
   /** Makes sure that all changes are saved. Returns the id of the task, or null if the form is incomplete. */
@@ -99,6 +110,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
       known = JSON.stringify(task.spec)
       saveError.value = null
       if (state.value === 'saving') state.value = 'saved'
+      else storeDraft(task.id, form) // the user has typed in the meantime
       return task
     } catch (error) {
       state.value = 'edited'
@@ -107,7 +119,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
     }
   }
 
-  return { id, state, saveError, open, flush, keepDraft: () => storeDraft(id.value, form) }
+  return { id, state, saveError, open, leave, flush, keepDraft: () => storeDraft(id.value, form) }
 }
 
 /** Runs calls of `work` one after the other. */

@@ -126,6 +126,10 @@ export const requestText = {
   'transport.sniNone': { en: 'host of the URL', 'zh-CN': 'URL 中的主机' },
   'pem.set': { en: '1 certificate | {n} certificates', 'zh-CN': '{n} 个证书' },
   'pem.setSecret': { en: 'set, hidden', 'zh-CN': '已设置，不显示' },
+  'pem.clipboard': {
+    en: 'Cannot read the clipboard here. Choose a file instead.',
+    'zh-CN': '此处无法读取剪贴板，请选择文件。',
+  },
   'pem.choose': { en: 'Choose a file…', 'zh-CN': '选择文件…' },
   'pem.paste': { en: 'Paste', 'zh-CN': '粘贴' },
   'secret.none': { en: 'not set', 'zh-CN': '未设置' },

@@ -12,13 +12,14 @@ import { hostOf } from './host-of.ts'
 const [store, notices] = [useSettings(), useNotices()]
 const { t } = useText()
 const text = ref('')
-const save = (allowedHosts: string[]): Promise<void> => store.change({ allowedHosts }).catch(notices.showError)
+const save = (host: string, isAllowed: boolean): Promise<void> =>
+  store.setHostAllowed(host, isAllowed).catch(notices.showError)
 
 async function add(): Promise<void> {
   const host = hostOf(text.value)
   if (host === null) return
   text.value = ''
-  if (!store.settings.allowedHosts.includes(host)) await save([...store.settings.allowedHosts, host])
+  await save(host, true)
 }
 </script>
 
@@ -28,11 +29,7 @@ async function add(): Promise<void> {
     <ul>
       <li v-for="host in store.settings.allowedHosts" :key="host">
         <span class="mono">{{ host }}</span>
-        <IconButton
-          icon="close"
-          :label="t('settings.removeHost', { host })"
-          @click="save(store.settings.allowedHosts.filter((other) => other !== host))"
-        />
+        <IconButton icon="close" :label="t('settings.removeHost', { host })" @click="save(host, false)" />
       </li>
       <li>
         <input

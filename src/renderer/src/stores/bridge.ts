@@ -13,7 +13,32 @@ export const BRIDGE: InjectionKey<ScreenBridge> = Symbol('bridge')
 export function openBridge(): ScreenBridge {
   if (window.stampede !== undefined) return createIpcBridge(window.stampede)
   const base = new URL('.', location.href).href
-  return createHttpBridge(base, window.fetch.bind(window), () => new EventSource(`${base}api/events`))
+  const bridge = createHttpBridge(base, window.fetch.bind(window), () => new EventSource(`${base}api/events`))
+  pauseWhileHidden(bridge)
+  return bridge
+}
+
+/**
+ * A browser opens at most six connections to a server. If each of six tabs used one for events, no command could be sent,
+ * not even Stop. So hidden tabs pause, except for the one that was used last, whose title still shows the rate.
+ */
+function pauseWhileHidden(bridge: HttpBridge): void {
+  const otherTabs = new BroadcastChannel('stampede.tabs')
+  let wasUsedLast = true
+  const update = (): void => bridge.pauseEvents(document.hidden && !wasUsedLast)
+  const markUsed = (): void => {
+    wasUsedLast = true
+    otherTabs.postMessage('used')
+  }
+  otherTabs.addEventListener('message', () => {
+    wasUsedLast = false
+    update()
+  })
+  document.addEventListener('visibilitychange', () => {
+    if (!document.hidden) markUsed()
+    update()
+  })
+  markUsed()
 }
 
 export function useBridge(): ScreenBridge {

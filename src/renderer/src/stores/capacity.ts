@@ -26,6 +26,8 @@ export const useCapacity = defineStore('capacity', () => {
     loaded.value = true
   }
 
+  bridge.onReset?.(() => void load().catch(() => undefined))
+
   function update(view: CapacityView): void {
     const known = searches.value.some(({ id }) => id === view.id)
     searches.value = known

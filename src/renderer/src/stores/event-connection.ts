@@ -27,6 +27,9 @@ export class EventConnection {
   #stream: EventStream | undefined
   #state: Connection = 'open'
   #receivedAt = 0
+  #isPaused = false
+  /** A new stream is opened as soon as the server responds. */
+  #isReplacing = false
 
   /** @param probe sends any command; resolves with the status of the response, rejects without a response. */
   constructor(open: () => EventStream, probe: () => Promise<number>) {
@@ -49,10 +52,19 @@ export class EventConnection {
     return () => this.#stateListeners.delete(listener)
   }
 
+  /** Closes the stream, or opens a new one and reports `reset`. */
+  setPaused(isPaused: boolean): void {
+    if (isPaused === this.#isPaused) return
+    this.#isPaused = isPaused
+    if (this.#stream === undefined || this.#isReplacing) return
+    if (isPaused) this.#stream.close()
+    else this.#reconnect()
+  }
+
   #start(): void {
     this.#connect()
     setInterval(() => {
-      if (this.#state === 'open' && Date.now() - this.#receivedAt > SILENT_MS) this.#replace()
+      if (!this.#isPaused && this.#state === 'open' && Date.now() - this.#receivedAt > SILENT_MS) this.#replace()
     }, CHECK_MS)
   }
 
@@ -70,6 +82,11 @@ export class EventConnection {
     for (const name of this.#listeners.keys()) this.#forward(stream, name)
   }
 
+  #reconnect(): void {
+    this.#connect()
+    this.#emit('reset', '{}')
+  }
+
   #forward(stream: EventStream, name: string): void {
     stream.addEventListener(name, ({ data }) => {
       this.#receivedAt = Date.now()
@@ -83,14 +100,15 @@ export class EventConnection {
 
   /** Opens another stream as soon as the server responds to this browser. */
   #replace(): void {
+    this.#isReplacing = true
     this.#stream?.close()
     this.#setState(this.#state === 'signed-out' ? 'signed-out' : 'lost')
     void this.#probe().then(
       (status) => {
         if (status === 401) this.#setState('signed-out')
         if (status !== 200) return void setTimeout(() => this.#replace(), RETRY_MS)
-        this.#connect()
-        this.#emit('reset', '{}')
+        this.#isReplacing = false
+        if (!this.#isPaused) this.#reconnect()
       },
       () => {
         this.#setState('lost')

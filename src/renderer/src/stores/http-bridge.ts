@@ -12,6 +12,8 @@ export interface HttpBridge extends Bridge {
   onReset(listener: () => void): () => void
   /** Called when the connection to the server is lost or restored. */
   onConnection(listener: (state: Connection) => void): () => void
+  /** While events are paused, they need no connection. Afterwards, `onReset` is called. */
+  pauseEvents(isPaused: boolean): void
 }
 
 /** The bridge in a browser. Commands are POST requests; events arrive as server-sent events. */
@@ -30,6 +32,7 @@ export function createHttpBridge(base: string, fetcher: typeof fetch, openStream
       events.on(event, (data) => listener(JSON.parse(data) as Events[E])),
     onReset: (listener) => events.on('reset', listener),
     onConnection: (listener) => events.onState(listener),
+    pauseEvents: (isPaused) => events.setPaused(isPaused),
   }
 }
 

@@ -32,6 +32,8 @@ export const useRecording = defineStore('recording', () => {
     loaded.value = true
   }
 
+  bridge.onReset?.(() => void show(bridge.invoke('record.get', {})).catch(() => undefined))
+
   async function read(text: string): Promise<void> {
     await show(bridge.invoke('record.read', { text }))
   }

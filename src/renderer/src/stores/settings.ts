@@ -49,6 +49,17 @@ export const useSettings = defineStore('settings', () => {
     }
   }
 
+  let lastHostChange: Promise<unknown> = Promise.resolve()
+  /** Adds or removes an allowed host. The list is loaded first, because another window may have changed it. */
+  function setHostAllowed(host: string, isAllowed: boolean): Promise<void> {
+    const changed = lastHostChange.then(async () => {
+      const others = (await bridge.invoke('settings.get', {})).allowedHosts.filter((other) => other !== host)
+      await change({ allowedHosts: isAllowed ? [...others, host] : others })
+    })
+    lastHostChange = changed.catch(() => undefined)
+    return changed
+  }
+
   /** Loads the capabilities again, because the highest measured rate can rise with every run. */
   async function refreshCapabilities(): Promise<void> {
     capabilities.value = await bridge.invoke('app.capabilities', {})
@@ -64,6 +75,7 @@ export const useSettings = defineStore('settings', () => {
     systemLanguage,
     load,
     change,
+    setHostAllowed,
     refreshCapabilities,
   }
 })

@@ -1,7 +1,9 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
 import FilePicker from '../../components/FilePicker.vue'
+import { readClipboard } from '../../composables/export-text.ts'
 import { useText } from '../../locales/use-text.ts'
+import { useNotices } from '../../stores/notices.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
 import { base64Of } from '../fields/file-base64.ts'
 
@@ -13,6 +15,7 @@ const props = defineProps<{ label: string; path: string; secret?: boolean; binar
 const pem = defineModel<string | undefined>({ required: true })
 const { problemAt, touch } = useFieldProblems()
 const { t, messageText } = useText()
+const notices = useNotices()
 const picker = useTemplateRef<{ open: () => void }>('picker')
 const isSet = computed(() => (pem.value ?? '') !== '')
 const state = computed(() => {
@@ -26,8 +29,9 @@ async function read([file]: File[]): Promise<void> {
   touch(props.path)
 }
 async function paste(): Promise<void> {
-  const text = await navigator.clipboard.readText().catch(() => '')
-  if (text !== '') pem.value = text
+  const text = await readClipboard()
+  if (text === null) notices.show({ level: 'info', text: t('pem.clipboard') })
+  else if (text !== '') pem.value = text
   touch(props.path)
 }
 </script>

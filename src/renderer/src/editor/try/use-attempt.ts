@@ -20,6 +20,8 @@ export function useAttempt() {
   const tasks = useTasks()
   const attempt = shallowRef<Attempt | null>(null)
   const trying = ref(false)
+  /** The number of the attempt whose result is to be shown. */
+  let latest = 0
 
   /**
    * @param id the stored task, which holds the secrets that are masked in the spec.
@@ -32,22 +34,33 @@ export function useAttempt() {
     scenario: string | undefined,
     allow: string[] = [],
   ): Promise<void> {
+    const number = ++latest
+    let ended: Attempt
     trying.value = true
     try {
-      attempt.value = { at: Date.now(), result: await tasks.tryOnce(spec, id, scenario, allow), error: null }
+      ended = { at: Date.now(), result: await tasks.tryOnce(spec, id, scenario, allow), error: null }
     } catch (thrown) {
       const error = asAppError(thrown)
       const host = error.code === 'target-not-allowed' ? refusedHost(error, spec.request.url) : null
       const again = (): Promise<void> => tryOnce(spec, id, scenario, [...allow, host!])
-      attempt.value = {
+      ended = {
         at: Date.now(),
         result: null,
         error,
         ...(host === null || allow.includes(host) ? {} : { ask: { host, send: again } }),
       }
     }
+    if (number !== latest) return
+    attempt.value = ended
     trying.value = false
   }
 
-  return { attempt, trying, tryOnce }
+  /** Removes the result, and ignores one that has not arrived yet. */
+  function forgetAttempt(): void {
+    latest++
+    attempt.value = null
+    trying.value = false
+  }
+
+  return { attempt, trying, tryOnce, forgetAttempt }
 }

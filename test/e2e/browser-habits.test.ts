@@ -1,0 +1,137 @@
+import type { Page } from 'playwright-core'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { open, type Host } from './host.ts'
+
+/** The console with many tabs, input methods, reloads, slow replies, and without HTTPS. */
+
+const TIMEOUT = { timeout: 20_000 }
+
+let host: Host
+let origin: string
+/** The URLs that "Try once" was asked to send to. */
+const tried: string[] = []
+beforeAll(async () => {
+  host = await open('console', { locale: 'en' })
+  origin = new URL(host.page.url()).origin
+  host.page.on('request', (request) => {
+    if (request.url().endsWith('task.tryOnce')) tried.push(request.postDataJSON().spec.request.url)
+  })
+})
+afterAll(() => host.close())
+
+const urlField = () => host.page.getByTestId('url-input')
+const specOf = (name: string) => ({
+  name,
+  load: { rate: 1, duration: '1s' },
+  request: { url: `http://127.0.0.1:1/${name}` },
+})
+
+function command(name: string, input: object) {
+  return host.page.evaluate(
+    async ([path, body]) => {
+      const options = { method: 'POST', headers: { 'content-type': 'application/json' }, body }
+      return (await fetch(path, { ...options, signal: AbortSignal.timeout(20_000) })).json()
+    },
+    [`/api/${name}`, JSON.stringify(input)] as const,
+  )
+}
+
+async function openTask(name: string, query = ''): Promise<string> {
+  const { id } = await command('task.create', { spec: specOf(name) })
+  tried.length = 0
+  await host.page.goto(`${origin}/#/tasks/${id}${query}`)
+  await expect.poll(() => urlField().inputValue(), TIMEOUT).toContain(name)
+  return id
+}
+
+/** Holds back the next call of a command. Returns a function that waits for the call, and one that lets it pass. */
+async function holdBack(name: string) {
+  const held = Promise.withResolvers<() => Promise<void>>()
+  await host.page.route(`**/${name}`, (route) => held.resolve(() => route.continue()), { times: 1 })
+  return {
+    called: () => held.promise,
+    async pass() {
+      const response = host.page.waitForResponse(`**/${name}`)
+      await (
+        await held.promise
+      )()
+      await (await response).finished()
+      await command('task.list', {})
+    },
+  }
+}
+
+/** In a headless browser, all tabs count as visible. */
+function setHidden(page: Page, hidden: boolean): Promise<void> {
+  return page.evaluate((value) => {
+    Object.defineProperty(document, 'hidden', { value, configurable: true })
+    document.dispatchEvent(new Event('visibilitychange'))
+  }, hidden)
+}
+
+test('commands are sent with six tabs open, and a tab catches up when it is shown again', async () => {
+  await command('task.create', { spec: specOf('first') })
+  const tabs: Page[] = []
+  while (tabs.length < 5) {
+    const tab = await host.page.context().newPage()
+    tabs.push(tab)
+    await tab.goto(`${origin}/#/tasks`)
+    await tab.getByTestId('task-row').first().waitFor(TIMEOUT)
+    await setHidden(tab, true)
+  }
+  await command('task.create', { spec: specOf('meanwhile') })
+  const rows = (tab: Page) => tab.getByTestId('task-row').filter({ hasText: 'meanwhile' }).count()
+  await expect.poll(() => rows(tabs[4]!), TIMEOUT).toBeGreaterThan(0)
+  await setHidden(tabs[0]!, false)
+  await expect.poll(() => rows(tabs[0]!), TIMEOUT).toBeGreaterThan(0)
+  await Promise.all(tabs.map((tab) => tab.close()))
+})
+
+test('the Enter that confirms the text of an input method sends no request', async () => {
+  await openTask('users')
+  await urlField().dispatchEvent('keydown', { key: 'Enter', isComposing: true })
+  await urlField().fill('http://127.0.0.1:1/users/bob')
+  await urlField().press('Enter')
+  await expect.poll(() => tried, TIMEOUT).toEqual(['http://127.0.0.1:1/users/bob'])
+})
+
+test('a request from the menu is not repeated by a reload, and its late result is not shown for another task', async () => {
+  const attempt = await holdBack('task.tryOnce')
+  await openTask('slow', '?try=1')
+  await attempt.called()
+  expect(host.page.url()).not.toContain('try')
+  await openTask('other')
+  await attempt.pass()
+  expect(await host.page.locator('main').innerText()).not.toMatch(/refused/i)
+})
+
+test('what is typed during a slow save survives a reload', async () => {
+  await openTask('saving')
+  const save = await holdBack('task.update')
+  await host.page.getByLabel('Task name').fill('renamed')
+  await save.called()
+  await urlField().fill('http://127.0.0.1:1/{{unknown}}')
+  await save.pass()
+  await host.page.reload()
+  await expect.poll(() => urlField().inputValue(), TIMEOUT).toContain('{{unknown}}')
+})
+
+test('looking at an old draft does not overwrite newer changes', async () => {
+  const { page } = host
+  const id = await openTask('shared')
+  await page.route('**/task.update', (route) => route.abort())
+  await urlField().fill('http://127.0.0.1:1/draft')
+  await page.reload()
+  await page.unroute('**/task.update')
+  await expect.poll(() => urlField().inputValue(), TIMEOUT).toContain('draft')
+  await command('task.update', { id, spec: specOf('colleague') })
+  await openTask('next')
+  expect((await command('task.get', { id })).spec.name).toBe('colleague')
+})
+
+test('without HTTPS, pasting a task says that the clipboard cannot be read', async () => {
+  const { page } = host
+  await page.evaluate(() => void Object.defineProperty(navigator, 'clipboard', { value: undefined }))
+  await page.keyboard.press('Control+Shift+V')
+  await expect.poll(() => page.getByText('Cannot read the clipboard here.').count(), TIMEOUT).toBe(1)
+})
