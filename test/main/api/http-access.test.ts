@@ -2,6 +2,7 @@ import { request } from 'node:https'
 import { once } from 'node:events'
 import type { IncomingMessage } from 'node:http'
 import { pathToFileURL } from 'node:url'
+import { request as send } from 'undici'
 import { afterEach, expect, test } from 'vitest'
 import type { Api } from '../../../src/shared/contract/contract.ts'
 import { EventHub } from '../../../src/main/api/events.ts'
@@ -55,4 +56,17 @@ test('behind a proxy, only the name of the proxy is accepted, and links lead to 
     (await get(address, { host, authorization: `Bearer ${token}` })).statusCode
   expect(await statusFor('load.example.com')).not.toBe(421)
   expect(await statusFor('other.example.com')).toBe(421)
+})
+
+test.each([
+  ['load.example.com', true],
+  ['localhost', false],
+])('behind a proxy with HTTPS, a browser at %s counts as remote and secure: %s', async (host, isProxied) => {
+  const api = { 'app.capabilities': async () => ({ recording: true }) } as unknown as Api
+  const { url, token } = await start({ api, publicUrl: 'https://load.example.com' })
+  const cookie = (await send(url, { headers: { host } })).headers['set-cookie']
+  expect(cookie?.includes('; Secure')).toBe(isProxied)
+  const headers = { host, authorization: `Bearer ${token}`, 'content-type': 'application/json' }
+  const { body } = await send(new URL('/api/app.capabilities', url), { method: 'POST', headers, body: '{}' })
+  expect(await body.json()).toMatchObject({ recording: !isProxied })
 })

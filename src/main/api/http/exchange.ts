@@ -10,7 +10,7 @@ import type { EventStream } from './event-stream.ts'
 import { readBounded, readJson } from './json-body.ts'
 import { METRICS_TYPE } from './metrics-text.ts'
 import { readRunMetrics } from './metrics.ts'
-import { isFromThisMachine, withoutWindows } from './same-machine.ts'
+import { isForPublicUrl, isFromThisMachine, withoutWindows } from './same-machine.ts'
 import { SHARED_HEADERS, sharedResult } from './shared-results.ts'
 import type { SignIn } from './sign-in.ts'
 import { sendFile } from './static-files.ts'
@@ -141,7 +141,8 @@ export class HttpExchange {
     if (!body.ok) return this.#refuse(body.status, 'bad-input', body.message, body.hint)
     try {
       const { api } = this.#server
-      const allowed = isFromThisMachine(this.#request) ? api : withoutWindows(api)
+      const isLocal = isFromThisMachine(this.#request) && !isForPublicUrl(this.#request, this.#server.publicUrl)
+      const allowed = isLocal ? api : withoutWindows(api)
       this.#text(jsonOf(await dispatch(allowed, name, body.value)), 'application/json')
     } catch (error) {
       this.#explain(error)

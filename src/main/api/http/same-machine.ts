@@ -9,6 +9,17 @@ export function isFromThisMachine({ socket, headers }: Pick<IncomingMessage, 'so
   return !isForwarded && socket.remoteAddress === socket.localAddress
 }
 
+/** Whether a request was sent to the address of the proxy. Some proxies add no header of their own. */
+export function isForPublicUrl(
+  { socket, headers }: Pick<IncomingMessage, 'socket' | 'headers'>,
+  publicUrl: string | undefined,
+): boolean {
+  const host = URL.parse(`http://${headers.host ?? ''}`)
+  return (
+    publicUrl !== undefined && host?.hostname === new URL(publicUrl).hostname && Number(host.port) !== socket.localPort
+  )
+}
+
 /** Refuses commands that open a window on this machine. For users of other machines, who could not see that window. */
 export function withoutWindows(api: Api): Api {
   return {

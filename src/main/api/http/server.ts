@@ -9,6 +9,7 @@ import type { On } from '../events.ts'
 import { EventStream } from './event-stream.ts'
 import { HttpExchange } from './exchange.ts'
 import { listen } from './listen.ts'
+import { isForPublicUrl } from './same-machine.ts'
 import { withSharing } from './shared-results.ts'
 import { SignIn } from './sign-in.ts'
 
@@ -52,7 +53,13 @@ export async function startHttp(options: HttpOptions): Promise<HttpServer> {
   const server = newServer(options.tls)
   await listen(server, options)
   const { port } = server.address() as AddressInfo
-  const signIn = new SignIn(port, options.token, options.session, options.tls !== undefined)
+  const secureUrl = options.publicUrl?.startsWith('https:') === true ? options.publicUrl : undefined
+  const signIn = new SignIn(
+    port,
+    (request) => options.tls !== undefined || isForPublicUrl(request, secureUrl),
+    options.token,
+    options.session,
+  )
   const events = new EventStream(options.on)
   const scheme = options.tls === undefined ? 'http' : 'https'
   const remote = options.publicUrl?.replace(/\/+$/, '') ?? addressFor(scheme, options.host, port)

@@ -14,15 +14,20 @@ export class SignIn {
   readonly token: string
   readonly #session: string
   readonly #cookie: string
-  readonly #isSecure: boolean
+  readonly #isSecure: (request: IncomingMessage) => boolean
   #linkUsed = false
 
   /**
    * @param port part of the name of the cookie, because cookies do not depend on the port: two servers on one machine
    * need two names.
-   * @param isSecure browsers may send the cookie only with HTTPS.
+   * @param isSecure whether the browser has used HTTPS. It then sends the cookie only with HTTPS.
    */
-  constructor(port: number, token = newSecret(), session = newSecret(), isSecure = false) {
+  constructor(
+    port: number,
+    isSecure: (request: IncomingMessage) => boolean,
+    token = newSecret(),
+    session = newSecret(),
+  ) {
     this.#isSecure = isSecure
     this.token = token
     this.#session = session
@@ -43,7 +48,7 @@ export class SignIn {
     const known = this.isSignedIn(request)
     if (!known && (this.#linkUsed || !same(shown, this.token))) return false
     this.#linkUsed = true
-    this.#redirect(response, known ? {} : { 'set-cookie': this.#newCookie() })
+    this.#redirect(response, known ? {} : { 'set-cookie': this.#newCookie(request) })
     return true
   }
 
@@ -51,7 +56,7 @@ export class SignIn {
   admit(response: ServerResponse, form: string): boolean {
     const entered = new URLSearchParams(form).get('token')?.trim() ?? ''
     if (!same(/[?&]token=([^&#\s]+)/.exec(entered)?.[1] ?? entered, this.token)) return false
-    this.#redirect(response, { 'set-cookie': this.#newCookie() })
+    this.#redirect(response, { 'set-cookie': this.#newCookie(response.req) })
     return true
   }
 
@@ -59,8 +64,8 @@ export class SignIn {
     response.writeHead(303, { location: '/', 'cache-control': 'no-store', ...headers }).end()
   }
 
-  #newCookie(): string {
-    return `${this.#cookie}=${this.#session}; Path=/; HttpOnly; SameSite=Strict; Max-Age=${COOKIE_SECONDS}${this.#isSecure ? '; Secure' : ''}`
+  #newCookie(request: IncomingMessage): string {
+    return `${this.#cookie}=${this.#session}; Path=/; HttpOnly; SameSite=Strict; Max-Age=${COOKIE_SECONDS}${this.#isSecure(request) ? '; Secure' : ''}`
   }
 }
 
