@@ -179,7 +179,12 @@ class CapacityRun {
 
   async #hold(spec: TaskSpec, rate: number): Promise<void> {
     const taskId = await this.#prepare(spec, rate)
-    const { runId } = await this.#commands['task.start']({ id: taskId })
+    const started = await this.#commands['task.start']({ id: taskId }).catch((error: unknown) => {
+      if (this.#stopped) return null // the search was stopped during the setup of this run
+      throw error
+    })
+    if (started === null) return
+    const { runId } = started
     if (this.#stopped) await this.stop() // the search was stopped while this run was starting
     const hold: CapacityHold = {
       rate,

@@ -22,6 +22,8 @@ const TRY_AGAIN_MS = 500
 export class Stops {
   readonly #parts: StopParts
   readonly #queued = new Set<string>()
+  /** Tasks whose setup is in progress. The store does not know yet that they are starting. */
+  readonly #inSetup = new Map<string, AbortController>()
   #retry: NodeJS.Timeout | undefined
 
   constructor(parts: StopParts) {
@@ -33,11 +35,25 @@ export class Stops {
     return [...this.#queued]
   }
 
+  /**
+   * Calls `start`, which executes the setup of the task. A stop in the meantime aborts the signal. Throws AppError
+   * `conflict` if the setup is in progress already.
+   */
+  async duringSetup({ id, spec }: Task, start: (stopped: AbortSignal) => Promise<void>): Promise<void> {
+    if (this.#inSetup.has(id)) throw new AppError('conflict', msg('task.inSetup', { name: spec.name }))
+    const controller = new AbortController()
+    this.#inSetup.set(id, controller)
+    await start(controller.signal).finally(() => this.#inSetup.delete(id))
+  }
+
   async stop(id: string): Promise<{ queued: boolean }> {
+    const setup = this.#inSetup.get(id)
+    setup?.abort()
     try {
       await this.#deliver(id)
       return { queued: false }
     } catch (error) {
+      if (setup !== undefined && error instanceof AppError && error.code === 'conflict') return { queued: false }
       if (!isUnreachable(error)) throw error
       this.#queue(id)
       return { queued: true }
@@ -46,7 +62,7 @@ export class Stops {
 
   /** Throws `store-unavailable` if the live tasks cannot be determined. */
   async stopAll(): Promise<{ stopped: string[]; queued: boolean }> {
-    const live = (await this.#liveTasks()).map(({ id }) => id)
+    const live = [...new Set([...this.#inSetup.keys(), ...(await this.#liveTasks()).map(({ id }) => id)])]
     const results = await Promise.all(live.map((id) => this.stop(id)))
     return { stopped: live, queued: results.some(({ queued }) => queued) }
   }

@@ -70,14 +70,8 @@ export function taskCommands(
       const problems = await startProblems(task.spec)
       if (problems.length > 0) throw invalidTask(problems)
       const runId = newId()
-      if (hasStages(task.spec)) {
-        // Throws if the task is running already, so that the setup is not executed in that case.
-        transition(task, { type: 'start', runId }, 0)
-        await startAfterSetup(task, runId, async (spec) => {
-          await tasks.update(id, spec)
-          await tasks.change(id, { type: 'start', runId })
-        })
-      } else await tasks.change(id, { type: 'start', runId })
+      if (hasStages(task.spec)) await startWithSetup({ tasks, startAfterSetup }, stops, task, runId)
+      else await tasks.change(id, { type: 'start', runId })
       await notifyMaster()
       return { runId }
     },
@@ -100,6 +94,28 @@ export function taskCommands(
       return tryOnce(tried)
     },
   }
+}
+
+/** Throws AppError `conflict` if the task is stopped or changed during its setup. Its teardown is still executed. */
+async function startWithSetup(
+  { tasks, startAfterSetup }: Pick<Parts, 'tasks' | 'startAfterSetup'>,
+  stops: Stops,
+  task: Task,
+  runId: string,
+): Promise<void> {
+  const { id, revision } = task
+  const { name } = task.spec
+  // Throws if the task is running already, so that the setup is not executed in that case.
+  transition(task, { type: 'start', runId }, 0)
+  await stops.duringSetup(task, (stopped) =>
+    startAfterSetup(task, runId, async (spec) => {
+      if ((await existing(tasks, id)).revision !== revision)
+        throw new AppError('conflict', msg('task.changedInSetup', { name }))
+      await tasks.update(id, spec)
+      if (stopped.aborted) throw new AppError('conflict', msg('task.stoppedInSetup', { name }))
+      await tasks.change(id, { type: 'start', runId })
+    }),
+  )
 }
 
 /** Throws AppError `cannot-start` if the master is of the first release and the task uses a newer feature. */

@@ -82,7 +82,7 @@ function capacityApi(
 }
 
 async function endedSearch(): Promise<CapacityView> {
-  await expect.poll(() => views.at(-1)?.status, { interval: 5 }).not.toBe('running')
+  await expect.poll(() => views.at(-1)?.status ?? 'running', { interval: 5 }).not.toBe('running')
   return views.at(-1)!
 }
 

@@ -107,10 +107,11 @@ async function runOnce(
 ): Promise<EndedRun | number> {
   const language = languageOf(flags.lang)
   const watch = new RunWatch(app, taskId)
-  const stop = (): Promise<void> => watch.stop()
+  const stopped = Promise.withResolvers<void>()
+  const stop = (): Promise<void> => watch.stop().then(stopped.resolve)
   const signals = stopOnSignal(stop)
   try {
-    const started = await Promise.race([app.api['task.start']({ id: taskId }), signals.cut])
+    const started = await Promise.race([app.api['task.start']({ id: taskId }), stopped.promise, signals.cut])
     // Stopped during the setup() of a script.
     if (started === undefined) return exitCodeOfSignal(signals.received())
     const { runId } = started
