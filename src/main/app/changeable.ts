@@ -111,6 +111,8 @@ class ChangeableApp implements App {
   #app: App
   /** Commands wait for this while the cluster is changed. */
   #changing: Promise<unknown> = Promise.resolve()
+  /** Each change waits for the previous one. Otherwise both would open an app, and one of them would never be closed. */
+  #lastChange: Promise<unknown> = Promise.resolve()
 
   constructor(first: App, open: (config: ClusterConfig) => Promise<App>, configure: () => Promise<Configured>) {
     this.#app = first
@@ -148,8 +150,14 @@ class ChangeableApp implements App {
     await this.#app.close(hurry)
   }
 
+  changeOver(): Promise<void> {
+    const change = this.#lastChange.then(() => this.#checkAndChange())
+    this.#lastChange = change.catch(() => undefined)
+    return change
+  }
+
   /** Connects to the new cluster before it leaves the old one, so that a failure changes nothing. */
-  async changeOver(): Promise<void> {
+  async #checkAndChange(): Promise<void> {
     const { config, isFromSettings } = await this.#configure()
     if (!isFromSettings)
       throw new AppError('conflict', msg('cluster.setOutside'), { hint: msg('cluster.startWithout') })

@@ -286,6 +286,14 @@ describe.concurrent('cluster settings', () => {
     expect(second.address).toBeNull()
   })
 
+  test('start only one node if they are applied twice at the same time', async ({ place }) => {
+    const app = await place.openChangeable(await place.newFolder())
+    await app.api['settings.set'](place.settings(redis.url))
+    await Promise.all([app.api['cluster.changeOver']({}), app.api['cluster.changeOver']({})])
+    await until('there is a master', async () => (await app.api['cluster.get']({})).master !== null)
+    expect(await app.api['node.list']({})).toHaveLength(1)
+  })
+
   test('stay without effect when the cluster cannot be joined or a run is in progress', async ({ place }) => {
     const app = await place.openChangeable(await place.newFolder())
     await app.api['settings.set'](place.settings(`redis://127.0.0.1:${place.silent.port}`))
