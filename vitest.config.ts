@@ -61,7 +61,8 @@ export default defineConfig({
           maxWorkers: 4,
           // Most commands run in the process of their test, which loads the product once.
           isolate: false,
-          execArgv: LARGE_HEAP,
+          // Node 22 warns about its SQLite, which would appear in the output of those commands.
+          execArgv: ['--disable-warning=ExperimentalWarning', ...LARGE_HEAP],
           ...LIMITS,
           ...SECOND_ATTEMPT,
           sequence: { groupOrder: 1 },

@@ -13,8 +13,21 @@ jobs:
       - uses: actions/setup-node@v5
         with: { node-version: 24, cache: npm }
       - run: npm ci && npx install-electron
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq xvfb
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server xvfb
       - run: xvfb-run -a npm test
+  # The oldest version that package.json allows, and the newest.
+  other-nodes:
+    strategy: { fail-fast: false, matrix: { node: ['22.19.0', latest] } }
+    runs-on: ubuntu-24.04
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v5
+        with: { fetch-depth: 0 }
+      - uses: actions/setup-node@v5
+        with: { node-version: '${{ matrix.node }}', cache: npm }
+      - run: npm ci
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server
+      - run: npm test -- test/cli test/released test/main/system test/main/backend
   # The action of this repository, as others use it.
   action:
     runs-on: ubuntu-24.04

@@ -14,6 +14,12 @@ if (major < 22 || (major === 22 && minor < 19)) {
 }
 // A named import of enableCompileCache would fail on an older Node before the message above is printed.
 nodeModule.enableCompileCache()
+// Older versions of Node warn in every command that their SQLite is experimental. Users can do nothing about it.
+for (const print of process.listeners('warning')) {
+  process.off('warning', print).on('warning', (warning) => {
+    if (!warning.message.startsWith('SQLite is an experimental feature')) print(warning)
+  })
+}
 // A closed pipe, as in `… | head -1`, or a closed terminal is not an error: the command runs to its end.
 for (const stream of [process.stdout, process.stderr]) {
   stream.on('error', ({ code, message }: NodeJS.ErrnoException) => {

@@ -32,6 +32,7 @@ test.runIf(process.platform === 'linux')('a process keeps its lock when it opens
 
 test('the run of another container stays open until its process is killed', async () => {
   const container = spawn(process.execPath, [
+    '--input-type=module',
     '-e',
     `Object.defineProperty(process, 'pid', { value: ${UNKNOWN_PID} })
      globalThis.store = (await import('${SOURCE}')).openSqliteTaskStore(process.argv[1])
