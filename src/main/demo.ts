@@ -14,9 +14,10 @@ export interface DemoTarget {
  * Starts the demo target in a separate process, so that it takes no time from the threads of the generator. The child
  * ends when its stdin closes, which also happens if this process crashes.
  * @param cli the entry file of the command line, whose hidden command `demo-target` runs the target.
+ * @param wantedPort 0 takes any free port.
  */
-export async function startDemoTarget(cli: URL): Promise<DemoTarget> {
-  const child = spawn(process.execPath, [fileURLToPath(cli), 'demo-target'], {
+export async function startDemoTarget(cli: URL, wantedPort: number = 0): Promise<DemoTarget> {
+  const child = spawn(process.execPath, [fileURLToPath(cli), 'demo-target', String(wantedPort)], {
     stdio: ['pipe', 'pipe', 'ignore'],
     env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
   })
@@ -41,14 +42,14 @@ export async function startDemoTarget(cli: URL): Promise<DemoTarget> {
  * The built-in demo target: an HTTP server on the loopback address with a known latency. It runs in a separate process.
  * Returns its port.
  */
-export async function serveDemoTarget(): Promise<number> {
+export async function serveDemoTarget(port: number = 0): Promise<number> {
   const bornAt = performance.now()
   const server = createServer((_request, response) => {
     const fails = demoFails(Math.random)
     setTimeout(answer, demoLatencyMs(performance.now() - bornAt, Math.random), response, fails)
   })
   server.keepAliveTimeout = 60_000
-  await new Promise<void>((resolve, reject) => server.once('error', reject).listen(0, '127.0.0.1', resolve))
+  await new Promise<void>((resolve, reject) => server.once('error', reject).listen(port, '127.0.0.1', resolve))
   return (server.address() as AddressInfo).port
 }
 

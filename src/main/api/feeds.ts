@@ -86,7 +86,7 @@ export function feedTasks(
     if (looking || !hub.hasListeners('task:changed')) return
     looking = true
     const now = revisionsOf(await tasks.tasks().finally(() => (looking = false)))
-    for (const id of known === null ? [] : changed(known, now)) hub.emit('task:changed', { id })
+    for (const id of known === null ? [] : changedTasks(known, now)) hub.emit('task:changed', { id })
     known = now
   }
   // Errors are ignored, because the next read will find the change.
@@ -99,12 +99,12 @@ export function feedTasks(
   }
 }
 
-function revisionsOf(tasks: readonly Task[]): ReadonlyMap<string, number> {
+export function revisionsOf(tasks: readonly Task[]): ReadonlyMap<string, number> {
   return new Map(tasks.map(({ id, revision }) => [id, revision]))
 }
 
 /** Ids of the tasks that were changed, added or removed. */
-function changed(before: ReadonlyMap<string, number>, now: ReadonlyMap<string, number>): string[] {
+export function changedTasks(before: ReadonlyMap<string, number>, now: ReadonlyMap<string, number>): string[] {
   return [...new Set([...before.keys(), ...now.keys()])].filter((id) => before.get(id) !== now.get(id))
 }
 

@@ -11,7 +11,7 @@ import type {
   RecordCorrelateInput,
 } from '../../shared/contract/contract.ts'
 import type { RecordingView, ValueChoice } from '../../shared/contract/recording.ts'
-import type { Run } from '../../shared/results/run.ts'
+import type { Run, RunView } from '../../shared/results/run.ts'
 import type { Summary } from '../../shared/results/summary.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
@@ -33,6 +33,8 @@ export interface ReportSource extends ComparableRun {
  * interfaces.
  */
 export interface ApiParts {
+  /** The view of a run that another process on the same data folder is executing; null: any other run. */
+  viewOfOtherProcess?: (runId: string) => RunView | null
   tasks: TaskStore
   /** The settings of this machine. They are not shared with a cluster. */
   settings: Pick<TaskStore, 'setting' | 'setSetting'>

@@ -19,7 +19,7 @@ type RunCommand = Exclude<
   Extract<keyof Api, `run.${string}`>,
   'run.report' | 'run.compare' | 'run.compareReport' | 'run.trend' | 'run.setBaseline' | 'run.annotate'
 >
-type Parts = Pick<ApiParts, 'tasks' | 'live' | 'keepRun'>
+type Parts = Pick<ApiParts, 'tasks' | 'live' | 'keepRun' | 'viewOfOtherProcess'>
 
 const DEFAULT_LIMIT = 200
 /** More than any run has. */
@@ -99,11 +99,11 @@ export function liveView(live: Pick<LiveRuns, 'view' | 'summary'>, id: string): 
   return view === null || summary === null ? view : viewOfEnded(view.run, summary)
 }
 
-async function storedView({ tasks }: Parts, id: string): Promise<RunView | null> {
+async function storedView({ tasks, viewOfOtherProcess }: Parts, id: string): Promise<RunView | null> {
   const run = await tasks.run(id)
   if (run === null) return null
   const summary = await tasks.summaryWithoutPoints(id)
-  return summary === null ? viewWithoutResults(run) : viewOfEnded(run, summary)
+  return summary === null ? (viewOfOtherProcess?.(id) ?? viewWithoutResults(run)) : viewOfEnded(run, summary)
 }
 
 /**

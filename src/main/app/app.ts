@@ -18,10 +18,10 @@ import type { Cipher } from '../backend/secrets.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { dataDirOf } from '../config/sources.ts'
 import type { ClusterConfig } from '../config/cluster.ts'
-import type { DemoTarget } from '../demo.ts'
 import type { NodeNotice } from '../node/common/driver.ts'
 import { checkScriptsAllowed } from '../node/worker/admission.ts'
 import { VERSION } from '../version.ts'
+import { DemoTargets } from './demo-targets.ts'
 import { BackgroundWork, endRuns, endSearches } from './ending.ts'
 import { Limits } from './limits.ts'
 import { LateResults } from './late-results.ts'
@@ -30,6 +30,7 @@ import { ScriptStages } from './script-stages.ts'
 import { startProblems } from './start-problems.ts'
 import { StepStages } from './step-stages.ts'
 import { recordingsWith, type OpenRecordedWindow } from './recordings.ts'
+import type { OtherProcesses } from './other-processes.ts'
 import { OwnRuns } from './own-runs.ts'
 import { startOwnNode, type OwnNodeOptions } from './own-node.ts'
 import { secretsIn, storedIn, storePathOf } from './stored-data.ts'
@@ -57,7 +58,6 @@ export interface AppOptions extends OwnNodeOptions {
   /** Joins the cluster of the settings while the app runs. */
   changeOver?: () => Promise<void>
   host?: Capabilities['host']
-  startDemoTarget?: () => Promise<DemoTarget>
   /** Opens a window in which a visit is recorded. By default a browser of this machine. */
   openRecordedWindow?: OpenRecordedWindow
   /** Extra permissions for the runs that this process starts: public hosts to load, and whether scripts may run. */
@@ -115,10 +115,9 @@ export async function createApp(options: AppOptions): Promise<App> {
     allowedHosts,
     onNotice: ({ level, text, ...rest }) => board.notify(level, text, rest),
   })
-  const demo = new DemoTargetOnce(
-    options.startDemoTarget ?? (async () => (await import('../demo.ts')).startDemoTarget(options.entries.cli)),
-  )
-  const api = limits.following(createApi(apiParts(context, node.id, demo)))
+  const demo = new DemoTargets(options.entries.cli, backend.local)
+  const others = options.stays === true ? await followOtherProcesses(context, limits) : null
+  const api = limits.following(createApi(apiParts(context, node.id, demo, others)))
   const stopFeeds = startFeeds(context, api)
   return {
     api,
@@ -137,6 +136,7 @@ export async function createApp(options: AppOptions): Promise<App> {
       for (const text of warnings ?? []) process.stderr.write(`warning: ${english(text)}\n`)
       await node.close(hurry)
       stopFeeds()
+      others?.close()
       await context.stages.close()
       await background.ended()
       await demo.close()
@@ -223,21 +223,27 @@ async function openContext(options: AppOptions): Promise<Context> {
 function apiParts(
   { options, hub, backend, tasks, background, secrets, allowedHosts, stages }: Context,
   nodeId: string,
-  demo: DemoTargetOnce,
+  demo: DemoTargets,
+  others: OtherProcesses | null,
 ): ApiParts {
   const { cluster, live, local, mode, address, namespace } = backend
+  const guard = options.targetConsent === true ? null : guardTargets()
   const secured = (options.cluster?.redis?.secret ?? '') !== ''
   return {
     tasks,
     secrets,
     cluster,
     live,
+    viewOfOtherProcess: (runId) => others?.view(runId) ?? null,
     settings: local,
     thisNode: { id: nodeId, mode, address, namespace, secured },
     capabilities: capabilitiesOf(options.host ?? 'console', secrets),
     data: () =>
       options.memoryStore === true ? null : storedIn(dataDirOf(options.dataDir), storePathOf(options.dataDir)),
-    admit: options.targetConsent === true ? async () => undefined : guardTargets(),
+    admit: async (spec, allowed) => {
+      await guard?.(spec, allowed)
+      await demo.restart(spec.request.url)
+    },
     tryOnce: async (spec) => (await import('../engine/try/try-once.ts')).tryOnce(spec, await allowedHosts()),
     readProto: async (files) => (await import('./proto-files.ts')).readProtoFiles(files),
     importText: async (input) =>
@@ -296,6 +302,15 @@ function startFeeds({ hub, board, backend, tasks, background, settings, stages }
   return () => stops.forEach((stop) => stop())
 }
 
+async function followOtherProcesses({ hub, backend, settings }: Context, limits: Limits): Promise<OtherProcesses> {
+  const { OtherProcesses } = await import('./other-processes.ts')
+  return new OtherProcesses({
+    store: backend.local,
+    hub: backend.mode === 'local' ? hub : null,
+    onChange: async () => limits.update(await settings()),
+  })
+}
+
 function redisOf({ cluster }: AppOptions): { redis?: RedisAccess } {
   return cluster === undefined || cluster.redis === null ? {} : { redis: cluster.redis }
 }
@@ -334,26 +349,5 @@ async function closeOrphanedRuns({ local }: Backend, board: NoticeSender): Promi
       board.notify('warn', length === 1 ? msg('run.orphaned') : msg('run.orphanedMany', { count: length }))
   } catch (error) {
     board.notify('bad', reasonOf(error))
-  }
-}
-
-/** One demo target per process, started on first use. */
-class DemoTargetOnce {
-  readonly #start: () => Promise<DemoTarget>
-  #target: Promise<DemoTarget> | null = null
-
-  constructor(start: () => Promise<DemoTarget>) {
-    this.#start = start
-  }
-
-  async target(): Promise<{ url: string }> {
-    this.#target ??= this.#start()
-    // After a failed start, the next call tries again.
-    this.#target.catch(() => (this.#target = null))
-    return { url: (await this.#target).url }
-  }
-
-  async close(): Promise<void> {
-    ;(await this.#target?.catch(() => null))?.close()
   }
 }

@@ -40,13 +40,17 @@ export class Limits implements NodeLimits {
     return this.#of('stopAtErrors')
   }
 
+  update({ limits }: Settings): void {
+    if (this.#settings !== null) this.#settings = limits
+  }
+
   /** Wraps the api so that changed settings take effect at once. */
   following(api: Api): Api {
     return {
       ...api,
       'settings.set': async (wanted) => {
         const settings = await api['settings.set'](wanted)
-        if (this.#settings !== null) this.#settings = settings.limits
+        this.update(settings)
         return settings
       },
     }

@@ -91,6 +91,10 @@ export interface LocalTaskStore extends TaskStore {
   keepRun(run: Run, summary: Summary): Promise<boolean>
   /** Space that runs need on disk, with their points and events. */
   bytesOfRuns(): Promise<number>
+  /** A number that changes whenever another process has written to the store. */
+  changesOfOthers(): Promise<number>
+  /** The active runs of other processes, each with its last saved state. */
+  runsOfOthers(): Promise<{ run: Run; state: string | null }[]>
 }
 
 /** The store that all machines of a cluster share. */

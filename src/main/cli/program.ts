@@ -127,8 +127,10 @@ function addDemo(program: Command, entries: Entries, done: (code: number) => voi
 /** The process that serves the target of `stampede demo`. */
 function addDemoTarget(program: Command, _entries: Entries, done: (code: number) => void): void {
   program
-    .command('demo-target', { hidden: true })
-    .action(async () => done(await (await import('./commands/demo.ts')).serveTarget()))
+    .command('demo-target [port]', { hidden: true })
+    .action(async (port: string | undefined) =>
+      done(await (await import('./commands/demo.ts')).serveTarget(Number(port ?? 0))),
+    )
 }
 
 function addCapacity(program: Command, entries: Entries, done: (code: number) => void): void {

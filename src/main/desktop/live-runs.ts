@@ -22,7 +22,7 @@ export class LiveRunList {
   constructor(on: On) {
     on('run:changed', (view) => {
       // A script can add results to a run that has ended.
-      if (this.#ended === view.run.id) return
+      if (this.#ended === view.run.id || view.inOtherProcess === true) return
       if (view.run.endedAt !== null) this.#ended = view.run.id
       if (view.run.endedAt === null) this.#live.set(view.run.id, view)
       else this.#live.delete(view.run.id)

@@ -40,6 +40,8 @@ export type RunNotes = Partial<Pick<Run, 'note' | 'tags' | 'pinned'>>
 /** Everything that the live screen shows, except the points. */
 export interface RunView {
   run: Run
+  /** Set if another process on the same data folder executes the run, which then continues without this one. */
+  inOtherProcess?: true
   /** Planned duration in ms, including the warm-up; null if the run ends after a number of requests. */
   plannedMs: number | null
   /**

@@ -18,6 +18,7 @@ import { wereGeneratorsHealthy } from './doubt.ts'
 import type { Evidence, JudgedThreshold } from './evidence.ts'
 import type { MeasuredRun } from './measured-run.ts'
 import { remarksOn } from './remarks.ts'
+import type { RunView } from './run.ts'
 import { liveVerdict, verdictOf, type Judged, type Tone } from './verdict.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
@@ -133,6 +134,26 @@ export function judgeLive(aggregate: MeasuredRun, meta: LiveMeta, queued: number
   return liveVerdict({ ...evidenceOf(aggregate, meta, null), queued })
 }
 
+/** The figures that the view of an active run shows. */
+export function resultsSoFar(
+  aggregate: MeasuredRun,
+): Pick<
+  RunView,
+  'thresholds' | 'totals' | 'recent' | 'errors' | 'statusCodes' | 'checks' | 'steps' | 'metrics' | 'stream'
+> {
+  return {
+    thresholds: aggregate.thresholds(),
+    totals: aggregate.totals(),
+    recent: aggregate.recent(),
+    errors: aggregate.errors(),
+    statusCodes: aggregate.statusCodes(),
+    checks: aggregate.checks(),
+    steps: aggregate.steps(),
+    ...metricsOf(aggregate),
+    ...streamOf(aggregate),
+  }
+}
+
 function judge(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence): Judged {
   if (meta.status === 'failed')
     return {
@@ -225,7 +246,7 @@ function shortOfProfile(aggregate: MeasuredRun, meta: SummaryMeta, ledger: Ledge
 }
 
 /** Timing of streamed responses, if there were any. */
-export function streamOf(aggregate: MeasuredRun): Pick<Summary, 'stream'> {
+function streamOf(aggregate: MeasuredRun): Pick<Summary, 'stream'> {
   const stream = aggregate.stream()
   return stream == null ? {} : { stream }
 }

@@ -149,8 +149,10 @@ class SqliteTaskStore implements LocalTaskStore {
 
   async runsEndingWith(ending: string): Promise<string[]> {
     return this.#database.map(
-      'SELECT id FROM runs WHERE lower(substr(id, -length(?1))) = lower(?1)',
+      // Node 22.19 cannot bind numbered parameters such as ?1.
+      'SELECT id FROM runs WHERE lower(substr(id, -length(?))) = lower(?)',
       ({ id }) => id as string,
+      ending,
       ending,
     )
   }
@@ -266,6 +268,18 @@ class SqliteTaskStore implements LocalTaskStore {
     const closed = await closeOrphans(this.#database, this, (owner) => this.#locks.isAlive(owner, this.#now()))
     this.#locks.removeStale(this.#now())
     return closed
+  }
+
+  async changesOfOthers(): Promise<number> {
+    return Number(this.#database.get('PRAGMA data_version')!['data_version'])
+  }
+
+  async runsOfOthers(): ReturnType<LocalTaskStore['runsOfOthers']> {
+    return this.#database.map(
+      'SELECT run, state FROM runs WHERE ended_at IS NULL AND owner IS NOT ?',
+      (row) => ({ run: runOf(row), state: row['state'] as string | null }),
+      this.#owner,
+    )
   }
 
   /** The size of the database without free pages, tasks and large parts. */

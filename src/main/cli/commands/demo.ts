@@ -2,6 +2,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { DEMO_NAME, demoSpec } from '../../../shared/task/demo-task.ts'
 import { parseTaskSpec } from '../../../shared/task/task-schema.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
+import { rememberDemoTarget } from '../../app/demo-targets.ts'
 import { serveDemoTarget, startDemoTarget } from '../../demo.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { readTask } from '../input/task.ts'
@@ -12,10 +13,17 @@ export async function demo(flags: RunFlags, entries: Entries): Promise<number> {
   const { execute } = await import('./run.ts')
   const target = await startDemoTarget(entries.cli)
   try {
-    return await execute(() => demoTask(target.url, flags, entries), flags, entries)
+    const exitCode = await execute(() => demoTask(target.url, flags, entries), flags, entries)
+    await remember(target.url, flags).catch(() => undefined) // the run has already reported a store that fails
+    return exitCode
   } finally {
     target.close()
   }
+}
+
+async function remember(url: string, { dataDir }: RunFlags): Promise<void> {
+  const store = await (await import('../../app/stored-data.ts')).openTasks(dataDir)
+  await rememberDemoTarget(store, url).finally(() => store.close())
 }
 
 async function demoTask(url: string, given: RunFlags, entries: Entries): Promise<TaskSpec> {
@@ -35,8 +43,8 @@ function withDemoThresholds(spec: TaskSpec, thresholds: string[], flags: RunFlag
 }
 
 /** The hidden command that runs the demo target. It ends when its stdin closes. */
-export async function serveTarget(): Promise<number> {
-  const port = await serveDemoTarget()
+export async function serveTarget(wantedPort: number): Promise<number> {
+  const port = await serveDemoTarget(wantedPort)
   process.stdout.write(`${port}\n`)
   process.on('SIGINT', () => undefined)
   await new Promise((resolve) => process.stdin.once('close', resolve).resume())

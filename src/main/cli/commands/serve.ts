@@ -3,7 +3,6 @@ import { AppError } from '../../../shared/errors.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import type { HttpOptions } from '../../api/http/server.ts'
 import { readKey, readPem } from '../../config/secret.ts'
-import { startDemoTarget } from '../../demo.ts'
 import type { NodeFlags } from '../input/cluster-flags.ts'
 import { clusterOf, sourcesOf } from '../input/cluster.ts'
 import { parsePort } from '../input/port.ts'
@@ -58,7 +57,6 @@ export async function serve(flags: ServeFlags, entries: Entries): Promise<number
       sources,
       mayStartAlone: false,
       priority: PRIORITY,
-      startDemoTarget: () => startDemoTarget(entries.cli),
       ...(flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }),
     }),
   )
@@ -72,6 +70,8 @@ export async function serve(flags: ServeFlags, entries: Entries): Promise<number
       port,
       ...access,
       staticDir: entries.renderer,
+      onError: (error) =>
+        printNotice({ level: 'bad', text: `internal error: ${error instanceof Error ? error.stack : String(error)}` }),
       session: await keptSession(secretsIn(flags.dataDir === undefined ? {} : { dataDir: flags.dataDir })),
     })
     if (app.address !== null) process.stdout.write(`${node.name} joined ${app.address}\n`)

@@ -1,7 +1,7 @@
 import type { RunState } from '../../../shared/results/run-state.ts'
 import type { RunNode, RunView } from '../../../shared/results/run.ts'
 import { planOf } from '../../../shared/results/run-view.ts'
-import { judgeLive, metricsOf, streamOf } from '../../../shared/results/summarize.ts'
+import { judgeLive, resultsSoFar } from '../../../shared/results/summarize.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
 import {
   activeParticipants,
@@ -51,15 +51,7 @@ export function liveViewOf(
     elapsedMs: elapsedOf(state, now),
     lane: state.participants.find(({ report }) => report?.lane !== undefined)?.report?.lane ?? null,
     ...verdict,
-    thresholds: aggregate.thresholds(),
-    totals: aggregate.totals(),
-    recent: aggregate.recent(),
-    errors: aggregate.errors(),
-    statusCodes: aggregate.statusCodes(),
-    checks: aggregate.checks(),
-    steps: aggregate.steps(),
-    ...metricsOf(aggregate),
-    ...streamOf(aggregate),
+    ...resultsSoFar(aggregate),
     pending: pendingOf(run, epoch),
     events: latestEvents(events).events,
     nodes,

@@ -2,7 +2,7 @@ import { msg } from '../../messages/en/results.ts'
 import { rateAt } from '../../task/load.ts'
 import type { AssignmentPhase, Run, RunNode, RunView, ScenarioView } from '../run.ts'
 import { planOf } from '../run-view.ts'
-import { judgeLive, metricsOf, streamOf } from '../summarize.ts'
+import { judgeLive, resultsSoFar } from '../summarize.ts'
 import type { RunEvent } from '../summary.ts'
 import type { ScenarioResults } from './scenario-results.ts'
 import { groupNodes } from './whole-nodes.ts'
@@ -33,15 +33,7 @@ export function viewOfScenarios(
     elapsedMs: Math.max(...views.map(({ elapsedMs }) => elapsedMs)),
     lane: laneOf(views),
     ...judge(results, scenarios, { nodes, events }),
-    thresholds: results.thresholds(),
-    totals: results.totals(),
-    recent: results.recent(),
-    errors: results.errors(),
-    statusCodes: results.statusCodes(),
-    checks: results.checks(),
-    steps: results.steps(),
-    ...metricsOf(results),
-    ...streamOf(results),
+    ...resultsSoFar(results),
     pending: pendingOf(results, views),
     events: [...events],
     nodes,

@@ -1,0 +1,60 @@
+import type { TaskStore } from '../backend/task-store.ts'
+import type { DemoTarget } from '../demo.ts'
+
+type Settings = Pick<TaskStore, 'setting' | 'setSetting'>
+
+const keyOf = (url: string): string => `demo-target ${url}`
+
+/** Saves that this is the URL of a demo target, so that tasks with it can run again after the target has ended. */
+export async function rememberDemoTarget(settings: Settings, url: string): Promise<void> {
+  await settings.setSetting(keyOf(url), 'true')
+}
+
+/** The demo targets of this process. Each is started on first use. */
+export class DemoTargets {
+  readonly #cli: URL
+  readonly #settings: Settings
+  /** By port. The target for new tasks takes any free port, and is also stored under 0. */
+  readonly #targets = new Map<number, Promise<DemoTarget>>()
+
+  /** @param cli the entry file of the command line. */
+  constructor(cli: URL, settings: Settings) {
+    this.#cli = cli
+    this.#settings = settings
+  }
+
+  /** The target for a new task. */
+  async target(): Promise<{ url: string }> {
+    const target = this.#start(0)
+    const { url } = await target
+    this.#targets.set(portOf(url), target)
+    await rememberDemoTarget(this.#settings, url).catch(() => undefined) // the target also works without a store
+    return { url }
+  }
+
+  /** If an earlier demo target had this URL, starts one there again. */
+  async restart(url: string): Promise<void> {
+    try {
+      if ((await this.#settings.setting(keyOf(url))) !== null) await this.#start(portOf(url))
+    } catch {
+      // Usually, another process still runs the target on that port.
+    }
+  }
+
+  async close(): Promise<void> {
+    for (const target of this.#targets.values()) (await target.catch(() => null))?.close()
+  }
+
+  #start(port: number): Promise<DemoTarget> {
+    const target =
+      this.#targets.get(port) ?? import('../demo.ts').then(({ startDemoTarget }) => startDemoTarget(this.#cli, port))
+    this.#targets.set(port, target)
+    // After a failed start, the next call tries again.
+    target.catch(() => this.#targets.delete(port))
+    return target
+  }
+}
+
+function portOf(url: string): number {
+  return Number(new URL(url).port)
+}

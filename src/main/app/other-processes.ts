@@ -1,0 +1,99 @@
+import { parseRunState } from '../../shared/results/run-state.ts'
+import { viewOfEnded, viewWithoutResults } from '../../shared/results/run-view.ts'
+import type { RunView } from '../../shared/results/run.ts'
+import { viewOfSaved } from '../../shared/results/scenarios/saved-view.ts'
+import type { EventHub } from '../api/events.ts'
+import { changedTasks, revisionsOf } from '../api/feeds.ts'
+import { maskedView } from '../api/run-commands.ts'
+import type { LocalTaskStore } from '../backend/task-store.ts'
+
+/** Runs save their state once per second. */
+const READ_EVERY_MS = 500
+/** Limits the points of one read, for a long run that began before the app was opened. */
+const MAX_POINTS = 60
+
+interface OtherProcessesParts {
+  store: LocalTaskStore
+  /** Null in a cluster, where the screens show the tasks and runs of Redis. */
+  hub: EventHub | null
+  /** Called after another process has written to the store. */
+  onChange: () => Promise<void>
+}
+
+/**
+ * Follows what other processes write to the same data folder, such as `stampede run` while the app is open. Their tasks
+ * and runs become events, and their runs are closed if they are killed.
+ */
+export class OtherProcesses {
+  readonly #parts: OtherProcessesParts
+  readonly #timer: NodeJS.Timeout
+  /** The time of the last point that was emitted, by run. */
+  readonly #announcedMs = new Map<string, number>()
+  #changes: number | null = null
+  #revisions: ReadonlyMap<string, number> | null = null
+  #views = new Map<string, RunView>()
+
+  constructor(parts: OtherProcessesParts) {
+    this.#parts = parts
+    // Errors are ignored, because the next read finds the same changes.
+    const read = (): void => void this.#read().catch(() => undefined)
+    this.#timer = setInterval(read, READ_EVERY_MS).unref()
+    read()
+  }
+
+  /** Null unless another process is executing this run. */
+  view(runId: string): RunView | null {
+    return this.#views.get(runId) ?? null
+  }
+
+  close(): void {
+    clearInterval(this.#timer)
+  }
+
+  async #read(): Promise<void> {
+    const { store, hub, onChange } = this.#parts
+    const changes = await store.changesOfOthers()
+    const killed = this.#views.size === 0 ? [] : await store.closeOrphans()
+    if (changes === this.#changes && killed.length === 0) return
+    await onChange()
+    if (hub !== null) {
+      await this.#announceRuns(hub)
+      await this.#announceTasks(hub)
+    }
+    this.#changes = changes
+  }
+
+  async #announceTasks(hub: EventHub): Promise<void> {
+    const revisions = revisionsOf(await this.#parts.store.tasks())
+    for (const id of changedTasks(this.#revisions ?? revisions, revisions)) hub.emit('task:changed', { id })
+    this.#revisions = revisions
+  }
+
+  async #announceRuns(hub: EventHub): Promise<void> {
+    const { store } = this.#parts
+    const before = this.#views
+    const views = (await store.runsOfOthers()).map(({ run, state }) =>
+      state === null ? viewWithoutResults(run) : viewOfSaved(run, parseRunState(state)),
+    )
+    this.#views = new Map(views.map((view) => [view.run.id, { ...view, inOtherProcess: true }]))
+    for (const runId of new Set([...before.keys(), ...this.#views.keys()])) {
+      const view = this.view(runId) ?? (await this.#endedView(runId))
+      if (view === null) continue
+      const points = await store.points(runId, { afterMs: this.#announcedMs.get(runId) ?? 0, limit: MAX_POINTS })
+      for (const point of points) {
+        const events = view.events.filter(({ atMs }) => atMs >= point.atMs - 1000 && atMs < point.atMs)
+        hub.emit('run:point', { runId, point, events })
+        this.#announcedMs.set(runId, point.atMs)
+      }
+      hub.emit('run:changed', maskedView(view))
+      if (view.run.endedAt !== null) this.#announcedMs.delete(runId)
+    }
+  }
+
+  /** Null if the run has been deleted. */
+  async #endedView(runId: string): Promise<RunView | null> {
+    const { store } = this.#parts
+    const [run, summary] = await Promise.all([store.run(runId), store.summaryWithoutPoints(runId)])
+    return run === null || summary === null ? null : { ...viewOfEnded(run, summary), inOtherProcess: true }
+  }
+}
