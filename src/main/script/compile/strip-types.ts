@@ -8,12 +8,26 @@ export function stripTypes(text: string): string {
     return withoutWarning(() => stripTypeScriptTypes(text))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX') throw error
+    if (!canTransformTypes()) {
+      const message = 'Enums, namespaces and parameter properties need Node 22 or 24.'
+      throw Object.assign(error as Error, { message })
+    }
   }
   // Enums, namespaces and parameter properties need generated code. That reformats the whole file.
   const printed = withoutWarning(() => stripTypeScriptTypes(text, { mode: 'transform', sourceMap: true }))
   const [code = '', map = ''] = printed.split('//# sourceMappingURL=data:application/json;base64,')
   const { mappings } = JSON.parse(Buffer.from(map, 'base64').toString()) as { mappings: string }
   return restoreLines(code, mappings)
+}
+
+/** Node 26 can only remove types. */
+export function canTransformTypes(): boolean {
+  try {
+    withoutWarning(() => stripTypeScriptTypes('', { mode: 'transform' }))
+    return true
+  } catch {
+    return false
+  }
 }
 
 /** Hides Node's warning that `stripTypeScriptTypes` is experimental. */

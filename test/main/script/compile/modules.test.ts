@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { compileScript } from '../../../../src/main/script/compile/compile-script.ts'
+import { canTransformTypes } from '../../../../src/main/script/compile/strip-types.ts'
 import { runAsWritten, runCompiled, sourceOf } from './run-both-ways.ts'
 
 /** Runs a script of several files, compiled and as it is written. Returns what it logged. */
@@ -138,7 +139,7 @@ describe('TypeScript', () => {
     expect(await logOf(files, { entry: '/script.ts' })).toEqual(['200'])
   })
 
-  test('keeps its lines when enums and parameter properties become code', async () => {
+  test.runIf(canTransformTypes())('keeps its lines when enums and parameter properties become code', async () => {
     const files = {
       '/script.js': `export { default } from './api.ts'`,
       '/api.ts': `import http from 'k6/http'
