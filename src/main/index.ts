@@ -110,6 +110,6 @@ app.on('open-file', (event, path) => {
 })
 opening.addArguments(argumentsOfUser(process.argv))
 // Not awaited at the top level, because Electron becomes ready only after this module has been evaluated.
-if (isFirstInstance((args) => opening.addArguments(argumentsOfUser(args))))
+if (isFirstInstance((args, folder) => opening.addArguments(argumentsOfUser(args), folder)))
   app.whenReady().then(start).catch(failToStart)
 else app.quit()

@@ -57,6 +57,10 @@ test('links only fill in a form, and files opened by the system become a task', 
     join(folder, 'request.curl'),
   )
   await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toBe('http://127.0.0.1:9/item')
+  await writeFile(join(folder, 'relative.curl'), 'curl http://127.0.0.1:9/relative')
+  await page.getByRole('link', { name: 'History' }).first().click()
+  await second([join(folder, 'relative.curl').slice(1)])
+  await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toBe('http://127.0.0.1:9/relative')
   const runs = await page.evaluate(async () =>
     (window as unknown as { stampede: Bridge }).stampede.invoke('run.list', {}),
   )

@@ -49,6 +49,7 @@ export class Debugger extends EventEmitter {
     if (sessionId === '') throw new Error('Empty session id is not allowed')
     if (!this.isAttached()) throw new Error('No target available')
     const own = await this.session
+    if (this.window.options.target === undefined) await this.window.firstLoad.promise
     return lifecycle.chromium.send(method, params, sessionId ?? own)
   }
 }

@@ -111,6 +111,8 @@ export class BrowserWindow extends EventEmitter {
   destroyed = false
   maximized = false
   progress = -1
+  /** As in Electron, DevTools commands get no reply until a page is loaded. Pop-ups load one by themselves. */
+  firstLoad = Promise.withResolvers()
 
   constructor(options = {}) {
     super()
@@ -151,7 +153,9 @@ export class BrowserWindow extends EventEmitter {
     } else this.target = target
     this.session = (await chromium.send('Target.attachToTarget', { targetId: this.target, flatten: true })).sessionId
     this.stopListening = chromium.on((message) => this.receive(message))
-    void this.send('Page.enable')
+    const enabled = this.send('Page.enable')
+    // A pop-up is still paused, and cannot reply.
+    if (target === undefined) await enabled
     if (this.webContents.session.acceptsAnyCertificate)
       void this.send('Security.setIgnoreCertificateErrors', { ignore: true })
   }
@@ -274,6 +278,7 @@ export class BrowserWindow extends EventEmitter {
   }
 
   async loadURL(url) {
+    this.firstLoad.resolve()
     await this.open
     const loaded = new Promise((resolve) => {
       this.loaded = resolve

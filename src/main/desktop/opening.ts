@@ -1,6 +1,6 @@
 import { openAsBlob } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
-import { basename } from 'node:path'
+import { basename, resolve } from 'node:path'
 import { dialog } from 'electron'
 import { parseDeepLink, type Opened } from '../../shared/contract/deep-link.ts'
 import { AppError } from '../../shared/errors.ts'
@@ -21,10 +21,10 @@ export class Opening {
   #waiting: Opened[] = []
 
   /** @param args command line arguments; those that are neither links nor known files are ignored. */
-  addArguments(args: readonly string[]): void {
+  addArguments(args: readonly string[], workingDirectory: string = '.'): void {
     for (const argument of args) {
       if (/^stampede:\/\//i.test(argument)) this.addLink(argument)
-      else if (!argument.startsWith('-') && KNOWN.test(argument)) this.addFile(argument)
+      else if (!argument.startsWith('-') && KNOWN.test(argument)) this.addFile(resolve(workingDirectory, argument))
     }
   }
 

@@ -15,9 +15,10 @@ export async function openRecordedWindow({ insecure }: { insecure: boolean }): P
   // Some sites refuse to log in browsers that they do not know.
   own.setUserAgent(own.getUserAgent().replace(/ (?:Electron|Stampede)\/\S+/gi, ''))
   if (insecure) own.setCertificateVerifyProc((_request, answer) => answer(0))
-  return new RecordedWindows(
-    new BrowserWindow({ ...WINDOW, webPreferences: { ...WINDOW.webPreferences, session: own } }),
-  )
+  const window = new BrowserWindow({ ...WINDOW, webPreferences: { ...WINDOW.webPreferences, session: own } })
+  // Electron does not answer DevTools commands until the window has loaded a page.
+  await window.loadURL('about:blank')
+  return new RecordedWindows(window)
 }
 
 type Listener = (params: never, session: string) => void
