@@ -3,6 +3,7 @@ import { translate } from '../../shared/locales/translate.ts'
 import { english } from '../../shared/messages/message.ts'
 import { plainInput } from '../../shared/plain-input.ts'
 import type { Summary } from '../../shared/results/summary.ts'
+import { hasScript } from '../../shared/task/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { App } from '../app/app.ts'
 import { withApp, type Entries } from '../cli/commands/open-app.ts'
@@ -84,8 +85,9 @@ async function follow(
 ): Promise<Summary> {
   const { id } = await app.api['task.create']({ spec })
   const watch = new RunWatch(app, id)
-  // A run that has ended cannot be stopped any more.
-  const stop = (): void => void watch.stop().catch(() => undefined)
+  const wasStopped = Promise.withResolvers<void>()
+  // Errors are ignored, because a run that has ended cannot be stopped any more.
+  const stop = (): void => void watch.stop().then(wasStopped.resolve, () => undefined)
   const reasons: unknown[] = []
   const cancel = (reason: unknown): void => {
     reasons.push(reason)
@@ -93,20 +95,27 @@ async function follow(
   }
   const onAbort = (): void => cancel(signal?.reason)
   try {
-    const { runId } = await app.api['task.start']({ id })
     stopped.addEventListener('abort', stop)
     signal?.addEventListener('abort', onAbort)
     if (stopped.aborted) stop()
     if (signal?.aborted === true) onAbort()
+    const started = await Promise.race([app.api['task.start']({ id }), wasStopped.promise])
+    if (started === undefined) throw new AppError('cannot-start', 'The run was stopped during its setup.')
+    const { runId } = started
+    // A stop that came too early for the task has had no effect.
+    if (stopped.aborted || reasons.length > 0) stop()
     await watch.follow(runId, {
       view: () => undefined,
       // Also catches what an async callback throws.
       point: ({ point }) => void new Promise((resolve) => resolve(onSecond?.(point))).catch(cancel),
       notice: ({ level, sentence }) => level !== 'info' && warn(translate('en', sentence)),
     })
+    // The checks and metrics of `teardown()` are part of the summary.
+    const teardownError = hasScript(spec) ? await app.scripts.tearDown(runId) : null
     const summary = await app.api['run.summary']({ id: runId })
     if (reasons.length > 0) throw reasons[0]
     if (summary.status === 'failed') throw new AppError('cannot-start', summary.reason)
+    if (teardownError !== null) throw teardownError
     return summary
   } catch (error) {
     throw reasons.length > 0 ? reasons[0] : error

@@ -19,7 +19,12 @@ const KNOWN = [...Object.keys(taskSchema.shape), ...GROUPS.flatMap(([, fields]) 
  */
 export function groupFields(written: object): Record<string, unknown> {
   const task: Record<string, unknown> = {}
-  for (const [name, value] of Object.entries(written as Record<string, unknown>)) {
+  // Groups that the user has written come first, so that single fields are added to them.
+  const isGroup = (name: string): boolean => GROUPS.some(([group]) => group === name)
+  const entries = Object.entries(written as Record<string, unknown>).sort(
+    ([a], [b]) => Number(isGroup(b)) - Number(isGroup(a)),
+  )
+  for (const [name, value] of entries) {
     const meant = nearest(name, KNOWN)
     const group = GROUPS.find(([, fields]) => meant !== null && fields.includes(meant))?.[0]
     if (group === undefined) task[name] = value

@@ -37,7 +37,12 @@ export async function exportRun(format: ExportFormat, source: ExportSource, opti
     case 'html':
       return (await import('./document.ts')).renderReport(await inputOf(source, options))
     case 'md':
-      return (await import('./markdown.ts')).markdownOf(summary, await comparisonOf(source), options.language)
+      return (await import('./markdown.ts')).markdownOf(
+        summary,
+        await comparisonOf(source),
+        options.language,
+        source.teardownError,
+      )
     case 'junit': {
       const comparison = source.failsIfWorse === true ? await comparisonOf(source) : null
       return (await import('./tool-formats.ts')).junitOf(summary, comparison, source.teardownError ?? null)

@@ -16,12 +16,18 @@ const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜' } as const
 const MAX_ERRORS = 5
 
 /** The run as a comment for a pull request: verdict, thresholds, figures and errors. */
-export function markdownOf(summary: Summary, baseline: Comparison | null, language: Language): string {
+export function markdownOf(
+  summary: Summary,
+  baseline: Comparison | null,
+  language: Language,
+  teardownError: string | null = null,
+): string {
   const words = reportWords(language)
   const { run } = summary
-  const outcome = outcomeOf(summary)
+  const outcome = teardownError === null ? outcomeOf(summary) : 'failed'
   const parts = [
     `### ${EMOJI[OUTCOME_MARKS[outcome].tone]} ${plain(run.name)}: ${words(`outcome.${outcome}`)}`,
+    plain(teardownError ?? ''),
     plain(translate(language, summary.sentence)),
     `${summary.scenarios === undefined ? code(`${run.method} ${maskUrl(run.target)}`) : words('report.scenarioCount', { count: summary.scenarios.length })}, ${elapsed(run.durationMs)}, ${words('report.run', { id: run.id })}`,
     thresholdRows(summary, words),

@@ -1,11 +1,14 @@
+import { execFile } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { promisify } from 'node:util'
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test, vi } from 'vitest'
 import type { RunOptions } from '../../../src/main/kit/run-types.ts'
 import { execute } from '../../../src/main/kit/run.ts'
+import { exportRun } from '../../../src/main/report/exports.ts'
 import type { AppError } from '../../../src/shared/errors.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
 import { entries as scripts } from '../../support/entries.ts'
@@ -134,4 +137,54 @@ test('several scenarios run together', async () => {
     { name: 'b', ledger: { completed: 20 } },
   ])
   expect(paths.filter((path) => path === '/a')).toHaveLength(20)
+})
+
+function scriptWith(text: string): string {
+  const file = join(folder, 'stages.js')
+  const start = `import http from 'k6/http'\nimport { check, sleep } from 'k6'\nconst url = '${url}'`
+  writeFileSync(file, `${start}\nexport default () => check(http.get(url), { ok: () => true })\n${text}`)
+  return file
+}
+
+test('a check that fails in teardown() counts for the verdict', async () => {
+  const script = scriptWith(`export const options = { thresholds: { checks: ['rate==1'] } }
+    export function teardown() { check(0, { clean: () => false }) }`)
+  expect((await run(script)).verdict).toBe('failed')
+})
+
+test('an error of teardown() rejects the promise', async () => {
+  await expect(run(scriptWith("export function teardown() { throw new Error('not clean') }"))).rejects.toThrow(
+    'not clean',
+  )
+})
+
+test('the Markdown report fails with an error of teardown()', async () => {
+  const source = {
+    summary: await run({ url, connections: 1, requests: 1 }),
+    spec: null,
+    baseline: null,
+    teardownError: 'not clean',
+  }
+  expect(await exportRun('md', source, { language: 'en' })).toMatch(/^### ❌ .*: Failed\n\nnot clean\n/)
+})
+
+test('an aborted signal ends setup(), and no load is sent', async () => {
+  const controller = new AbortController()
+  const script = scriptWith("export function setup() { http.get(url + 'first'); sleep(40); http.get(url + 'second') }")
+  const running = run(script, { signal: controller.signal })
+  await vi.waitUntil(() => paths.length > 0, 60_000)
+  controller.abort(new Error('enough'))
+  await expect(running).rejects.toThrow('enough')
+  expect(paths).toEqual(['/first'])
+})
+
+test('single fields and groups can be mixed in any order', async () => {
+  expect((await run({ url, rate: 10, load: { duration: '0.5s' } })).ledger.planned).toBe(5)
+})
+
+test('a program that is given to Node as text can run a task', async () => {
+  const program = `const { run } = await import('${new URL('../../../out/main/kit.js', import.meta.url).href}')
+    await run({ url: '${url}', rate: 10, requests: 2 })`
+  await promisify(execFile)(process.execPath, ['--input-type=module', '-e', program])
+  expect(paths).toHaveLength(2)
 })

@@ -42,7 +42,9 @@ export class ThreadSupply {
 
   constructor(entries: Pick<EngineEntries, 'thread' | 'ticker'>, options: ThreadOptions = {}) {
     this.#entries = entries
-    this.#options = options
+    // Threads inherit the flags of Node, but cannot load their file with this one, as in `node --input-type=module -e`.
+    const canInherit = !process.execArgv.some((flag) => flag.startsWith('--input-type'))
+    this.#options = canInherit ? options : { execArgv: [], ...options }
   }
 
   /** Starts one thread, with a ticker if the run will probably need one. It does not keep the process alive. */
