@@ -41,7 +41,7 @@ async function findComment(mark: string): Promise<Comment | undefined> {
 }
 
 try {
-  const mark = `<!-- stampede: ${NAME?.replace(/[^\w. ]+/g, '-')} -->`
+  const mark = `<!-- stampede: ${NAME?.replace(/[^\p{L}\p{M}\w. ]+/gu, '-')} -->`
   const body = `${mark}\n${readFileSync(SUMMARY!, 'utf8').slice(0, MAX_CHARACTERS)}`
   const known = await findComment(mark)
   if (known === undefined) await request('POST', `issues/${NUMBER}/comments`, { body })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { hashOfSources } from '../build-stamp.mjs'
 
 const { RUNNER_TEMP, GITHUB_OUTPUT, NAME } = process.env
-const name = NAME.replace(/[^\w.-]+/g, '-')
+const name = NAME.replace(/[^\p{L}\p{M}\w.-]+/gu, '-')
 const folder = join(RUNNER_TEMP, 'stampede-results', name)
 mkdirSync(folder, { recursive: true })
 const outputs = {

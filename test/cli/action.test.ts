@@ -131,3 +131,8 @@ test('the action writes one comment on the pull request and updates it; without 
   isAllowed = false
   expect(await comment('third')).toMatchObject({ code: 0, printed: expect.stringMatching(/^::warning::.*403/) })
 })
+
+test('tests with Chinese names have baselines of their own', async () => {
+  const { outputs } = await play(stepWith('prepare.mjs'), { 'inputs.name': '登录' })
+  expect(outputs.baseline).toBe('stampede-baseline-登录')
+})
