@@ -41,10 +41,9 @@ test.each([
   expect([code, request === undefined]).toEqual([0, isOn])
 })
 
-test('empty variables of flags are ignored', async () => {
-  const names = ['TARGET', 'RATE', 'DURATION', 'LOG', 'PROXY', 'THREADS', 'BASELINE', 'DATA']
-  const { code, request } = await sendOne([], Object.fromEntries(names.map((name) => [`STAMPEDE_${name}`, ''])))
-  expect([code, request?.method]).toEqual([0, 'GET'])
+test.each(['STAMPEDE_TARGET', 'STAMPEDE_RATE'])('an empty %s is refused, and nothing is sent', async (name) => {
+  const { code, request } = await sendOne([], { [name]: '' })
+  expect([code, request]).toEqual([2, undefined])
 })
 
 test('an empty secret is sent, with a warning', async () => {

@@ -271,14 +271,15 @@ function optionOf(row: FlagRow): Option {
 }
 
 /**
- * Lets an environment variable set the option: `STAMPEDE_MAX_IN_FLIGHT` for `--max-in-flight`. Commander would also use
- * an empty variable, and would turn a switch on for `false`, so such variables are left out.
+ * Lets an environment variable set the option: `STAMPEDE_MAX_IN_FLIGHT` for `--max-in-flight`. Commander would turn a
+ * switch on even for `false`, and replace a default by an empty value, so such variables are left out. Other empty values
+ * are refused later: ignoring an empty target or rate would send a load that the user did not ask for.
  */
 export function withVariable(option: Option): Option {
   const name = `STAMPEDE_${option.name().replaceAll('-', '_').toUpperCase()}`
   const value = process.env[name]
   const isOff = value !== undefined && option.isBoolean() && /^(false|0|no|off)?$/i.test(value.trim())
-  return value === '' || isOff ? option : option.env(name)
+  return isOff || (value === '' && option.defaultValue !== undefined) ? option : option.env(name)
 }
 
 /** Adds a hidden flag that sets the same value. */
