@@ -1,5 +1,7 @@
+import { createServer, type ServerResponse } from 'node:http'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { closing, portOf } from '../support/closing.ts'
 import { open, type Host } from './host.ts'
 
 /** The console with many tabs, input methods, reloads, slow replies, and without HTTPS. */
@@ -134,4 +136,24 @@ test('without HTTPS, pasting a task says that the clipboard cannot be read', asy
   await page.evaluate(() => void Object.defineProperty(navigator, 'clipboard', { value: undefined }))
   await page.keyboard.press('Control+Shift+V')
   await expect.poll(() => page.getByText('Cannot read the clipboard here.').count(), TIMEOUT).toBe(1)
+})
+
+test('the editor can stop a task during its setup', async () => {
+  const { page } = host
+  const setup = Promise.withResolvers<ServerResponse>()
+  const server = createServer((_, response) => setup.resolve(response))
+  closing({ close: () => server.close() })
+  const request = { url: `http://127.0.0.1:${await portOf(server)}/` }
+  const steps = [
+    { name: 'setup', once: 'setup', request },
+    { name: 'load', request },
+  ]
+  const { id } = await command('task.create', { spec: { load: { rate: 1, duration: '1s' }, steps } })
+  await page.goto(`${origin}/#/tasks/${id}`)
+  await expect.poll(() => urlField().inputValue(), TIMEOUT).toBe(request.url)
+  await page.getByTestId('run-button').click()
+  const response = await setup.promise
+  await Promise.all([page.waitForResponse('**/task.stop'), page.getByTestId('stop-setup').click()])
+  response.end()
+  await expect.poll(() => page.getByText('was stopped during its setup').count(), TIMEOUT).toBe(1)
 })

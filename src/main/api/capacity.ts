@@ -180,7 +180,8 @@ class CapacityRun {
   async #hold(spec: TaskSpec, rate: number): Promise<void> {
     const taskId = await this.#prepare(spec, rate)
     const started = await this.#commands['task.start']({ id: taskId }).catch((error: unknown) => {
-      if (this.#stopped) return null // the search was stopped during the setup of this run
+      this.#stopped ||= error instanceof AppError && error.messages?.['message']?.key === 'task.stoppedInSetup'
+      if (this.#stopped) return null
       throw error
     })
     if (started === null) return

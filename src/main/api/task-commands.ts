@@ -103,13 +103,13 @@ async function startWithSetup(
   task: Task,
   runId: string,
 ): Promise<void> {
-  const { id, revision } = task
+  const { id } = task
   const { name } = task.spec
   // Throws if the task is running already, so that the setup is not executed in that case.
   transition(task, { type: 'start', runId }, 0)
   await stops.duringSetup(task, (stopped) =>
     startAfterSetup(task, runId, async (spec) => {
-      if ((await existing(tasks, id)).revision !== revision)
+      if (JSON.stringify((await existing(tasks, id)).spec) !== JSON.stringify(task.spec))
         throw new AppError('conflict', msg('task.changedInSetup', { name }))
       await tasks.update(id, spec)
       if (stopped.aborted) throw new AppError('conflict', msg('task.stoppedInSetup', { name }))

@@ -119,3 +119,17 @@ test.each([
   expect(paths).toEqual(['/setup', '/teardown'])
   expect(await api['task.get']({ id })).toMatchObject({ status: 'draft', spec: { name } })
 })
+
+test('a search for capacity that is stopped during a setup has not failed', async () => {
+  const { api, url, setup } = await openApp()
+  const steps = [
+    { name: 'setup', once: 'setup', request: { url: `${url}/setup` } },
+    { name: 'load', request: { url } },
+  ]
+  const { id } = await api['task.create']({ spec: { load: { rate: 5, duration: '1s' }, steps } })
+  await api['capacity.start']({ id })
+  const response = await setup
+  await api['run.stopAll']({})
+  response.end()
+  await expect.poll(async () => (await api['capacity.list']({}))[0]?.status, WAIT).toBe('stopped')
+})

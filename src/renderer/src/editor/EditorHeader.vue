@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
+import { hasStages } from '../../../shared/task/steps.ts'
 import AppButton from '../components/AppButton.vue'
 import { keys } from '../composables/use-keys.ts'
 import { joinedLoad } from '../labels/scenario-load.ts'
@@ -12,10 +13,11 @@ import type { Draft } from './draft.ts'
 
 /** The folder and the name of the task, whether it is saved, and the buttons that try and run it. */
 const props = defineProps<{ draft: Draft; trying: boolean; starting: boolean }>()
-defineEmits<{ try: []; run: [] }>()
+defineEmits<{ try: []; run: []; stop: [] }>()
 const { t, fieldText } = useText()
 const { names: folders } = useFolders()
 const folder = computed(() => folderOf(props.draft.form))
+const isInSetup = computed(() => props.starting && props.draft.spec !== null && hasStages(props.draft.spec))
 const isMoving = ref(false)
 function moveTo(name: string): void {
   const { form } = props.draft
@@ -80,6 +82,9 @@ const saved = computed(() => {
       @click="$emit('try')"
     >
       {{ t(trying ? 'editor.trying' : 'editor.tryOnce') }}
+    </AppButton>
+    <AppButton v-if="isInSetup" kind="stop" :keys="keys('.')" data-testid="stop-setup" @click="$emit('stop')">
+      {{ t('run.stop') }}
     </AppButton>
     <AppButton kind="go" :keys="keys('Enter')" :disabled="starting" data-testid="run-button" @click="$emit('run')">
       {{ runLabel }}

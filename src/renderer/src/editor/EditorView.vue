@@ -96,6 +96,7 @@ onBeforeUnmount(() => void draft.leave())
 useShortcuts({
   'mod+Enter': () => void run(),
   'mod+shift+Enter': () => void sendOnce(),
+  'mod+.': stopStarting,
   'mod+l': () => void jumpTo('request.url'),
 })
 
@@ -149,6 +150,11 @@ async function run(): Promise<void> {
     notices.showError(error)
   }
   starting.value = false
+}
+
+/** Stops a task during its setup, when it has no run to show yet. */
+function stopStarting(): void {
+  if (starting.value && draft.id !== null) void tasks.stop(draft.id).catch(notices.showError)
 }
 
 /** Sends one test iteration. */
@@ -210,7 +216,14 @@ async function drop(event: DragEvent): Promise<void> {
     <AppButton @click="router.push({ name: 'tasks' })">{{ t('history.toTasks') }}</AppButton>
   </EmptyState>
   <div v-else ref="root" class="editor" @drop="drop">
-    <EditorHeader :draft="draft" :trying="trying" :starting="starting" @try="sendOnce" @run="run" />
+    <EditorHeader
+      :draft="draft"
+      :trying="trying"
+      :starting="starting"
+      @try="sendOnce"
+      @run="run"
+      @stop="stopStarting"
+    />
     <ImportStrip
       v-if="imports.reported.value"
       :imported="imports.reported.value"
