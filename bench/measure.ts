@@ -44,7 +44,8 @@ export async function measure<P>({ argv, env, core, servers, limitSeconds, probe
   const folder = mkdtempSync(join(tmpdir(), 'stampede-bench-'))
   const timesFile = join(folder, 'times')
   const endNoise = watchNoise(servers)
-  const launchedAt = performance.timeOrigin + performance.now()
+  // Not `performance.timeOrigin`: if the system clock is corrected, that differs from the time of newer processes.
+  const launchedAt = Date.now()
   const child = startOn(core, ['/usr/bin/time', '-q', '-o', timesFile, '-f', '%e %U %S %M', ...argv], {
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, ...env },
