@@ -8,6 +8,7 @@ import type {
 import { DEFAULT_SETTINGS } from '../../shared/contract/default-settings.ts'
 import { AppError } from '../../shared/errors.ts'
 import type { Run } from '../../shared/results/run.ts'
+import { SerialQueue } from '../../shared/serial-queue.ts'
 import type { ProbeOptions } from '../backend/redis/probe.ts'
 import type { LocalTaskStore } from '../backend/task-store.ts'
 import type { ApiParts } from './parts.ts'
@@ -24,14 +25,10 @@ type Parts = Pick<ApiParts, 'settings' | 'secrets' | 'testRedis'>
 /** Settings of this machine. The password and the secret are stored separately, and are never returned. */
 export function settingsCommands(parts: Parts): Pick<Api, 'settings.get' | 'settings.set' | 'settings.testRedis'> {
   // Each change waits for the previous one, because it rewrites all settings.
-  let lastChange: Promise<unknown> = Promise.resolve()
+  const changes = new SerialQueue()
   return {
     'settings.get': () => readSettings(parts),
-    'settings.set': (change) => {
-      const saved = lastChange.then(() => save(parts, change))
-      lastChange = saved.catch(() => undefined)
-      return saved
-    },
+    'settings.set': (change) => changes.run(() => save(parts, change)),
     'settings.testRedis': async (asked) => parts.testRedis(await connectionOf(parts, asked)),
   }
 }

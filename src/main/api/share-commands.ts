@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import type { Api, Share } from '../../shared/contract/contract.ts'
+import { SerialQueue } from '../../shared/serial-queue.ts'
 import type { ApiParts } from './parts.ts'
 import { resultOf } from './result-commands.ts'
 
@@ -17,13 +18,9 @@ export const SHARED_PATH = '/shared/'
 export function shareCommands(parts: Parts, deleteRun: Api['run.delete']): Pick<Api, ShareCommand> {
   const { settings } = parts
   const read = async (): Promise<Share[]> => JSON.parse((await settings.setting(KEY)) ?? '[]') as Share[]
-  let last: Promise<unknown> = Promise.resolve()
+  const changes = new SerialQueue()
   /** One change after the other, because each replaces the whole list. */
-  const change = <T>(work: (shares: Share[]) => Promise<T>): Promise<T> => {
-    const done = last.then(async () => work(await read()))
-    last = done.catch(() => undefined)
-    return done
-  }
+  const change = <T>(work: (shares: Share[]) => Promise<T>): Promise<T> => changes.run(async () => work(await read()))
   const write = (shares: readonly Share[]): Promise<void> => settings.setSetting(KEY, JSON.stringify(shares))
 
   return {

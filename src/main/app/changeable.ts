@@ -3,6 +3,7 @@ import { msg } from '../../shared/messages/en/cluster.ts'
 import { setTimeout } from 'node:timers/promises'
 import type { Api, CommandName } from '../../shared/contract/contract.ts'
 import { AppError, explanationOf } from '../../shared/errors.ts'
+import { SerialQueue } from '../../shared/serial-queue.ts'
 import { EventHub, NoticeSender } from '../api/events.ts'
 import type { Patience } from '../backend/cluster-state.ts'
 import { delayBefore } from '../backend/redis/backend.ts'
@@ -112,7 +113,7 @@ class ChangeableApp implements App {
   /** Commands wait for this while the cluster is changed. */
   #changing: Promise<unknown> = Promise.resolve()
   /** Each change waits for the previous one. Otherwise both would open an app, and one of them would never be closed. */
-  #lastChange: Promise<unknown> = Promise.resolve()
+  readonly #changes = new SerialQueue()
 
   constructor(first: App, open: (config: ClusterConfig) => Promise<App>, configure: () => Promise<Configured>) {
     this.#app = first
@@ -151,9 +152,7 @@ class ChangeableApp implements App {
   }
 
   changeOver(): Promise<void> {
-    const change = this.#lastChange.then(() => this.#checkAndChange())
-    this.#lastChange = change.catch(() => undefined)
-    return change
+    return this.#changes.run(() => this.#checkAndChange())
   }
 
   /** Connects to the new cluster before it leaves the old one, so that a failure changes nothing. */

@@ -1,5 +1,6 @@
 import { nextTick, ref, watch, type Ref } from 'vue'
 import type { AppError } from '../../../shared/errors.ts'
+import { SerialQueue } from '../../../shared/serial-queue.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
 import { asAppError } from '../stores/bridge.ts'
 import { useTasks } from '../stores/tasks.ts'
@@ -19,7 +20,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
   const id = ref<string | null>(null)
   const state = ref<'new' | 'edited' | 'saving' | 'saved'>('new')
   const saveError = ref<AppError | null>(null)
-  const saving = createQueue(store)
+  const saving = new SerialQueue()
   let timer: ReturnType<typeof setTimeout> | undefined
   let isOpening = false
   /** The task as it was opened or last saved here, as JSON. */
@@ -87,14 +88,14 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
 
   /** Makes sure that all changes are saved. Returns the id of the task, or null if the form is incomplete. */
   async function flush(): Promise<string | null> {
-    await saving.isIdle()
+    await saving.settled()
     if (state.value === 'saved') return id.value
     return (await save())?.id ?? null
   }
 
   function save(): Promise<Task | null> {
     clearTimeout(timer)
-    return saving.run()
+    return saving.run(store)
   }
 
   /** Returns the stored task, or null if the form is incomplete. */
@@ -120,17 +121,4 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
   }
 
   return { id, state, saveError, open, leave, flush, keepDraft: () => storeDraft(id.value, form) }
-}
-
-/** Runs calls of `work` one after the other. */
-function createQueue<T>(work: () => Promise<T>): { run: () => Promise<T>; isIdle: () => Promise<unknown> } {
-  let last: Promise<unknown> = Promise.resolve()
-  return {
-    run: () => {
-      const next = last.then(work)
-      last = next.catch(() => undefined)
-      return next
-    },
-    isIdle: () => last,
-  }
 }

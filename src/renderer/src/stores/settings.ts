@@ -3,6 +3,7 @@ import { defineStore } from 'pinia'
 import { computed, ref } from 'vue'
 import type { Capabilities, Settings, SettingsChange } from '../../../shared/contract/contract.ts'
 import { DEFAULT_SETTINGS } from '../../../shared/contract/default-settings.ts'
+import { SerialQueue } from '../../../shared/serial-queue.ts'
 import { useBridge } from './bridge.ts'
 
 /** The user's settings and the capabilities of this host. Changes are saved at once. */
@@ -49,15 +50,13 @@ export const useSettings = defineStore('settings', () => {
     }
   }
 
-  let lastHostChange: Promise<unknown> = Promise.resolve()
+  const hostChanges = new SerialQueue()
   /** Adds or removes an allowed host. The list is loaded first, because another window may have changed it. */
   function setHostAllowed(host: string, isAllowed: boolean): Promise<void> {
-    const changed = lastHostChange.then(async () => {
+    return hostChanges.run(async () => {
       const others = (await bridge.invoke('settings.get', {})).allowedHosts.filter((other) => other !== host)
       await change({ allowedHosts: isAllowed ? [...others, host] : others })
     })
-    lastHostChange = changed.catch(() => undefined)
-    return changed
   }
 
   /** Loads the capabilities again, because the highest measured rate can rise with every run. */
