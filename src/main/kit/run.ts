@@ -85,9 +85,8 @@ async function follow(
 ): Promise<Summary> {
   const { id } = await app.api['task.create']({ spec })
   const watch = new RunWatch(app, id)
-  const wasStopped = Promise.withResolvers<void>()
   // Errors are ignored, because a run that has ended cannot be stopped any more.
-  const stop = (): void => void watch.stop().then(wasStopped.resolve, () => undefined)
+  const stop = (): void => void watch.stop().catch(() => undefined)
   const reasons: unknown[] = []
   const cancel = (reason: unknown): void => {
     reasons.push(reason)
@@ -99,10 +98,10 @@ async function follow(
     signal?.addEventListener('abort', onAbort)
     if (stopped.aborted) stop()
     if (signal?.aborted === true) onAbort()
-    const started = await Promise.race([app.api['task.start']({ id }), wasStopped.promise])
+    const started = await watch.start()
     if (started === undefined) throw new AppError('cannot-start', 'The run was stopped during its setup.')
     const { runId } = started
-    // A stop that came too early for the task has had no effect.
+    // Repeat an earlier stop, which was refused if the task had not started yet.
     if (stopped.aborted || reasons.length > 0) stop()
     await watch.follow(runId, {
       view: () => undefined,

@@ -29,6 +29,7 @@ export class RunWatch {
   readonly #early: Update[] = []
   readonly #stops: (() => void)[]
   readonly #opened = Promise.withResolvers<void>()
+  readonly #stopped = Promise.withResolvers<undefined>()
   readonly #ended = Promise.withResolvers<void>()
   #hasSeenRun = false
   #receive: (update: Update) => void = (update) => void this.#early.push(update)
@@ -44,6 +45,11 @@ export class RunWatch {
       }),
       app.on('run:point', (point) => this.#receive({ point })),
     ]
+  }
+
+  /** Starts the task. Resolves with undefined if it is stopped during its setup. */
+  start(): Promise<{ runId: string } | undefined> {
+    return Promise.race([this.#app.api['task.start']({ id: this.#taskId }), this.#stopped.promise])
   }
 
   /**
@@ -75,6 +81,7 @@ export class RunWatch {
   async stop(): Promise<void> {
     await Promise.race([this.#opened.promise, new Promise((resolve) => setTimeout(resolve, OPENED_WITHIN_MS).unref())])
     await this.#app.api['task.stop']({ id: this.#taskId })
+    this.#stopped.resolve(undefined)
   }
 
   close(): void {

@@ -107,11 +107,10 @@ async function runOnce(
 ): Promise<EndedRun | number> {
   const language = languageOf(flags.lang)
   const watch = new RunWatch(app, taskId)
-  const stopped = Promise.withResolvers<void>()
-  const stop = (): Promise<void> => watch.stop().then(stopped.resolve)
+  const stop = (): Promise<void> => watch.stop()
   const signals = stopOnSignal(stop)
   try {
-    const started = await Promise.race([app.api['task.start']({ id: taskId }), stopped.promise, signals.cut])
+    const started = await Promise.race([watch.start(), signals.cut])
     // Stopped during the setup() of a script.
     if (started === undefined) return exitCodeOfSignal(signals.received())
     const { runId } = started
