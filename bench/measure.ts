@@ -44,7 +44,7 @@ export async function measure<P>({ argv, env, core, servers, limitSeconds, probe
   const folder = mkdtempSync(join(tmpdir(), 'stampede-bench-'))
   const timesFile = join(folder, 'times')
   const endNoise = watchNoise(servers)
-  // Not `performance.timeOrigin`: if the system clock is corrected, that differs from the time of newer processes.
+  // This time is compared with that of the target process, so it must follow corrections of the system clock.
   const launchedAt = Date.now()
   const child = startOn(core, ['/usr/bin/time', '-q', '-o', timesFile, '-f', '%e %U %S %M', ...argv], {
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -35,7 +35,7 @@ export class OtherProcesses {
 
   constructor(parts: OtherProcessesParts) {
     this.#parts = parts
-    // Errors are ignored, because the next read finds the same changes.
+    // If a read fails, the next one tries again.
     const read = (): void => void this.#read().catch(() => undefined)
     this.#timer = setInterval(read, READ_EVERY_MS).unref()
     read()

@@ -42,7 +42,7 @@ export interface RestrictedProcess<Sent, Received> {
   kill(): void
 }
 
-/** Their paths are made absolute, because the process has another working directory. */
+/** Variables that contain paths. The child process gets absolute ones, because it runs in a different folder. */
 const PATH_VARIABLES = ['SSL_CERT_FILE', 'SSL_CERT_DIR', 'NODE_EXTRA_CA_CERTS']
 /** Variables for time zone, language, certificates and name resolution, and those without which Windows has no network. */
 const PASSED_ON = [

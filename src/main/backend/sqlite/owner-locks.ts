@@ -4,7 +4,7 @@ import { DatabaseSync } from 'node:sqlite'
 import { isAlive, type Owner } from '../owner.ts'
 import { isLockError } from './database.ts'
 
-/** A younger file is not removed, because its process may be about to lock it, ms. */
+/** Minimum age of a file before it is removed, ms. The process that has just created it may not have locked it yet. */
 const MIN_AGE_MS = 60_000
 
 /**

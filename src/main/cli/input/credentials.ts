@@ -185,7 +185,7 @@ async function secretOf(
       message: `the environment variable ${name} is not set.`,
       hint: `Set it before you run the command, e.g. export ${name}=…`,
     })
-  // Not an error, because some APIs expect their key as the user, with an empty password.
+  // An empty secret is allowed: some APIs take the API key as the user name, and no password.
   else if (process.env[name] === '') process.stderr.write(`warning: ${name} is empty, so an empty secret is used.\n`)
   return isVariableName(name) ? `{{env.${name}}}` : undefined
 }

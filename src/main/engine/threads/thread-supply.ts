@@ -42,7 +42,7 @@ export class ThreadSupply {
 
   constructor(entries: Pick<EngineEntries, 'thread' | 'ticker'>, options: ThreadOptions = {}) {
     this.#entries = entries
-    // Threads inherit the flags of Node, but cannot load their file with this one, as in `node --input-type=module -e`.
+    // Threads inherit the flags of Node. With `--input-type` they would fail to start, so they then get no flags.
     const canInherit = !process.execArgv.some((flag) => flag.startsWith('--input-type'))
     this.#options = canInherit ? options : { execArgv: [], ...options }
   }

@@ -20,7 +20,7 @@ export function stripTypes(text: string): string {
   return restoreLines(code, mappings)
 }
 
-/** Node 26 can only remove types. */
+/** Whether Node can compile TypeScript that needs generated code, such as enums. Node 26 cannot. */
 export function canTransformTypes(): boolean {
   try {
     withoutWarning(() => stripTypeScriptTypes('', { mode: 'transform' }))

@@ -12,7 +12,7 @@ export interface HttpBridge extends Bridge {
   onReset(listener: () => void): () => void
   /** Called when the connection to the server is lost or restored. */
   onConnection(listener: (state: Connection) => void): () => void
-  /** While events are paused, they need no connection. Afterwards, `onReset` is called. */
+  /** Pausing closes the connection for events. Resuming opens a new one, and calls the listeners of `onReset`. */
   pauseEvents(isPaused: boolean): void
 }
 

@@ -199,7 +199,7 @@ function newAddress(address: string): Address {
  * overloaded server at 127.0.0.1 would seem to refuse connections, because nothing listens at ::1.
  */
 function rankOf({ hasWorked, lastError }: Address): number {
-  // Best first: an address that has worked, one that timed out (it may be overloaded), one that refused (it is
-  // reachable), and one with any other error.
+  // Prefer an address that has worked before. After that, the last error decides: a timeout ranks highest, because the
+  // server may only be overloaded. A refusal comes next, because it shows that the host is reachable.
   return (hasWorked ? 3 : 0) + (lastError === 'connect-timeout' ? 2 : lastError === 'refused' ? 1 : 0)
 }
