@@ -182,7 +182,8 @@ describe('HTTP/1.1 lane', () => {
     expect(outcomes.map(({ result }) => result)).toEqual(['connect-timeout', 'connect-timeout', 'connect-timeout'])
     hole.open()
     let last = await driver.send()
-    while (last.result === 'connect-timeout') last = await driver.send()
+    // A request waits until the old attempts have timed out. It can then be sent just before its own time is up.
+    while (last.result === 'connect-timeout' || last.result === 'timeout') last = await driver.send()
     expect(last).toMatchObject({ result: 200, body: 'good' })
     expect(driver.imbalance).toBe(0)
     await hole.close()
