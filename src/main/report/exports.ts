@@ -74,11 +74,13 @@ async function inputOf(
   source: ExportSource,
   { language, now = Date.now(), zone = ownZone() }: ExportOptions,
 ): Promise<ReportInput> {
-  const { summary, spec, note = '', tags = spec?.tags ?? {} } = source
+  const { summary, spec, note = '', tags = spec?.tags ?? {}, teardownError = null } = source
   const task = spec === null ? null : await (await import('./document.ts')).taskTexts(spec)
   const requests =
     spec === null ? [] : (await import('../../shared/results/request-bodies.ts')).failedRequests(spec, summary)
-  return { summary, task, requests, baseline: await comparisonOf(source), note, tags, language, madeAt: now, zone }
+  const baseline = await comparisonOf(source)
+  const teardown = teardownError === null ? {} : { teardownError }
+  return { summary, task, requests, baseline, note, tags, language, madeAt: now, zone, ...teardown }
 }
 
 /** Compares the run with its baseline, without their secrets. Null without one. */

@@ -158,7 +158,7 @@ test('an error of teardown() rejects the promise', async () => {
   )
 })
 
-test('the Markdown report fails with an error of teardown()', async () => {
+test('reports fail with an error of teardown()', async () => {
   const source = {
     summary: await run({ url, connections: 1, requests: 1 }),
     spec: null,
@@ -166,6 +166,7 @@ test('the Markdown report fails with an error of teardown()', async () => {
     teardownError: 'not clean',
   }
   expect(await exportRun('md', source, { language: 'en' })).toMatch(/^### ❌ .*: Failed\n\nnot clean\n/)
+  expect(await exportRun('html', source, { language: 'en' })).toContain('Failed</h2><p>not clean</p>')
 })
 
 test('an aborted signal ends setup(), and no load is sent', async () => {

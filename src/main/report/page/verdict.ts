@@ -43,10 +43,10 @@ export function verdictMark(scenario: Pick<Summary, 'status' | 'verdict' | 'sent
   return html`<span class="mark ${tone}" role="img" aria-label="${words(`outcome.${outcome}`)}">${mark}</span>`
 }
 
-function verdict({ data: { summary }, language, words, sentence }: ReportView): Markup {
-  const outcome = outcomeOf(summary)
+function verdict({ data: { summary, teardownError }, language, words, sentence }: ReportView): Markup {
+  const outcome = teardownError === undefined ? outcomeOf(summary) : 'failed'
   const { mark, tone } = OUTCOME_MARKS[outcome]
-  return html`<section class="verdict ${tone}" aria-labelledby="verdict"><h2 id="verdict"><span aria-hidden="true">${mark}</span> ${words(`outcome.${outcome}`)}</h2><p>${[sentence(summary.sentence), ...sentences(summary, words)].join(language === 'zh-CN' ? '' : ' ')}</p></section>`
+  return html`<section class="verdict ${tone}" aria-labelledby="verdict"><h2 id="verdict"><span aria-hidden="true">${mark}</span> ${words(`outcome.${outcome}`)}</h2>${teardownError !== undefined && html`<p>${teardownError}</p>`}<p>${[sentence(summary.sentence), ...sentences(summary, words)].join(language === 'zh-CN' ? '' : ' ')}</p></section>`
 }
 
 /** Additional sentences: since when a threshold failed, what was sent, and whether the result can be trusted. */
