@@ -31,7 +31,7 @@ async function openOne(name: string, spec: DataSpec, onNote: (note: Problem) => 
   if (content !== undefined) return { ...common, ...indexed(content, common.delimiter), encoding: 'utf-8', path: null }
   const scanned = await scanKnown(name, path, spec, onNote)
   if (scanned.hash !== hash) throw refused(name, msg('data.fileChanged', { path }), msg('data.sameFile'))
-  return { ...common, rows: scanned.rows, starts: scanned.index!.shared(), bytes: null, encoding, path }
+  return { ...common, rows: scanned.rows, ...scanned.index!.shared(), bytes: null, encoding, path }
 }
 
 async function scanKnown(
@@ -66,7 +66,10 @@ async function scanKnown(
   return scanned
 }
 
-function indexed(content: string, delimiter: string | null): Pick<SharedRows, 'starts' | 'bytes' | 'rows'> {
+function indexed(
+  content: string,
+  delimiter: string | null,
+): Pick<SharedRows, 'starts' | 'rowsPerBlock' | 'bytes' | 'rows'> {
   const text = Buffer.from(content, 'utf8')
   const bytes = new Uint8Array(new SharedArrayBuffer(text.length))
   bytes.set(text)
@@ -82,7 +85,7 @@ function indexed(content: string, delimiter: string | null): Pick<SharedRows, 's
   scanner.push(bytes)
   scanner.end()
   index.end(bytes.length)
-  return { starts: index.shared(), bytes, rows: index.rows }
+  return { ...index.shared(), bytes, rows: index.rows }
 }
 
 function missing(name: string, path: string, cause: unknown): AppError {

@@ -15,6 +15,7 @@ export interface SharedRows {
   encoding: DataEncoding
   /** First byte of each block of rows, and the end. */
   starts: Float64Array
+  rowsPerBlock: number
   /** The rows themselves; null: they are read from the file. */
   bytes: Uint8Array | null
   path: string | null
@@ -22,6 +23,15 @@ export interface SharedRows {
 
 /** Maximum number of cached blocks. With the cache, rows that are read in order are parsed only once. */
 const MAX_BLOCKS = 1024
+/** Limit for the size that the cached blocks have in the file. */
+const MAX_CACHED_BYTES = 16 * 2 ** 20
+
+function cacheLength(starts: Float64Array): number {
+  const blocks = Math.min(MAX_BLOCKS, starts.length - 1)
+  if ((starts.at(-1) ?? 0) <= MAX_CACHED_BYTES) return Math.max(1, blocks)
+  const largest = starts.reduce((most, start, i) => Math.max(most, start - (starts[i - 1] ?? start)), 1)
+  return Math.max(1, Math.min(blocks, Math.floor(MAX_CACHED_BYTES / largest)))
+}
 
 /** Reads rows of a data file by number. Its memory is limited, however large the file. */
 export class RowTable {
@@ -31,21 +41,19 @@ export class RowTable {
 
   constructor(shared: SharedRows) {
     this.shared = shared
-    this.#blocks = Array.from({ length: Math.min(MAX_BLOCKS, Math.max(1, shared.starts.length - 1)) }, () => ({
-      number: -1,
-      rows: [],
-    }))
+    this.#blocks = Array.from({ length: cacheLength(shared.starts) }, () => ({ number: -1, rows: [] }))
   }
 
   /** @param index from 0. */
   row(index: number): readonly string[] {
-    const number = Math.floor(index / BLOCK_ROWS)
+    const { rowsPerBlock } = this.shared
+    const number = Math.floor(index / rowsPerBlock)
     const block = this.#blocks[number % this.#blocks.length]!
     if (block.number !== number) {
       block.rows = this.#read(number)
       block.number = number
     }
-    return block.rows[index % BLOCK_ROWS] ?? []
+    return block.rows[index % rowsPerBlock] ?? []
   }
 
   #read(number: number): string[][] {
@@ -72,29 +80,43 @@ export class RowTable {
   }
 }
 
-/** Rows per block. Rows are read by block, so that only one offset per block is stored. */
-const BLOCK_ROWS = 32
+/** Rows are read by block, so that only one offset per block is stored. */
+const MAX_ROWS_PER_BLOCK = 32
+/** Blocks of this mean size get no further rows, because a whole block is parsed to read one random row. */
+const FULL_BLOCK_BYTES = 4096
 
-/** Offsets of the rows of a file: the first byte of every block of rows, and the end. Ten million rows take 2.5 MB. */
+/** Offsets of the rows of a file: the first byte of every block of rows, and the end. Ten million short rows take 2.5 MB. */
 export class RowIndex {
   rows = 0
   #starts = new Float64Array(1024)
   #blocks = 0
+  #rowsPerBlock = 1
 
   add(start: number): void {
-    if (this.rows++ % BLOCK_ROWS === 0) this.#push(start)
+    if (this.#blocks === this.#starts.length) this.#joinSmallBlocks(start)
+    if (this.rows++ % this.#rowsPerBlock === 0) this.#push(start)
   }
 
   /** To be called after the last row. @param bytes length of the file. */
   end(bytes: number): void {
+    this.#joinSmallBlocks(bytes)
     this.#push(bytes)
   }
 
   /** Returns the offset of each block, followed by the end of the file, in memory shared between threads. */
-  shared(): Float64Array {
-    const shared = new Float64Array(new SharedArrayBuffer(this.#blocks * 8))
-    shared.set(this.#starts.subarray(0, this.#blocks))
-    return shared
+  shared(): Pick<SharedRows, 'starts' | 'rowsPerBlock'> {
+    const starts = new Float64Array(new SharedArrayBuffer(this.#blocks * 8))
+    starts.set(this.#starts.subarray(0, this.#blocks))
+    return { starts, rowsPerBlock: this.#rowsPerBlock }
+  }
+
+  /** @param bytes size of the rows so far. */
+  #joinSmallBlocks(bytes: number): void {
+    while (this.#rowsPerBlock < MAX_ROWS_PER_BLOCK && bytes < this.#blocks * FULL_BLOCK_BYTES) {
+      this.#rowsPerBlock *= 2
+      this.#blocks = Math.ceil(this.#blocks / 2)
+      for (let i = 0; i < this.#blocks; i++) this.#starts[i] = this.#starts[2 * i]!
+    }
   }
 
   #push(offset: number): void {
