@@ -56,7 +56,7 @@ export class FoundAuth {
       case 'bearer':
         return withHeader(request, 'Authorization', `Bearer ${this.#translate(auth.token)}`)
       case 'basic':
-        return withHeader(request, 'Authorization', `Basic ${templateOf([encoded(this.#userOf(auth), 'base64')])}`)
+        return withHeader(request, 'Authorization', this.#basicHeader(auth)!)
       case 'api-key':
         if (auth.in === 'header') return withHeader(request, this.#resolve(auth.name), this.#translate(auth.value))
         return withParameter(request, this.#resolve(auth.name), this.#translate(auth.value))
@@ -64,20 +64,11 @@ export class FoundAuth {
   }
 
   #onlyOfTask(auth: AuthSpec): boolean {
-    return (
-      auth.type === 'oauth2' ||
-      (auth.type === 'basic' &&
-        this.#userOf(auth).some((part) => typeof part === 'object' && !/^\w+\.[\w.-]+$/.test(part.variable)))
-    )
+    return auth.type === 'oauth2' || (auth.type === 'basic' && this.#basicHeader(auth) === null)
   }
 
-  #userOf({ username, password }: Extract<AuthSpec, { type: 'basic' }>): Part[] {
-    const text = this.#translate(`${this.#resolve(username)}:${this.#resolve(password)}`)
-    return text
-      .split(/\{\{\s*((?:'[^']*'|"[^"]*"|[^{}'"])*?)\s*\}\}/)
-      .flatMap((piece, i): Part[] =>
-        i % 2 === 1 ? [/^['"]/.test(piece) ? piece.slice(1, -1) : { variable: piece }] : piece === '' ? [] : [piece],
-      )
+  #basicHeader({ username, password }: Extract<AuthSpec, { type: 'basic' }>): string | null {
+    return basicHeader(this.#translate(`${this.#resolve(username)}:${this.#resolve(password)}`))
   }
 
   #translated(auth: AuthSpec): AuthSpec {
@@ -93,6 +84,17 @@ export class FoundAuth {
       ]),
     ) as AuthSpec
   }
+}
+
+/** The Authorization header for `user:password`, which may contain variables. Null if one is a generated value. */
+export function basicHeader(text: string): string | null {
+  const parts = text
+    .split(/\{\{\s*((?:'[^']*'|"[^"]*"|[^{}'"])*?)\s*\}\}/)
+    .flatMap((piece, i): Part[] =>
+      i % 2 === 1 ? [/^['"]/.test(piece) ? piece.slice(1, -1) : { variable: piece }] : piece === '' ? [] : [piece],
+    )
+  const isGenerated = parts.some((part) => typeof part === 'object' && !/^\w+\.[\w.-]+$/.test(part.variable))
+  return isGenerated ? null : `Basic ${templateOf([encoded(parts, 'base64')])}`
 }
 
 /** The header that an authentication sets, in lower case; null if none. */

@@ -72,8 +72,12 @@ export function formOf(fields: readonly Field[]): Form | null {
   return JSON.stringify(kept) === JSON.stringify(fields) ? form : null
 }
 
-/** Parses `a=1&b=x+y`. Null if it does not consist of names and values in UTF-8. */
+/**
+ * Parses `a=1&b=x+y`. Null if it does not consist of names and values in UTF-8. Text with unencoded white space, such as
+ * SQL, is not a form, whatever its content type says.
+ */
 export function fieldsOf(text: string): Field[] | null {
+  if (/\s/.test(text)) return null
   const pieces = text.split('&').map((piece): Field | null => {
     const at = piece.indexOf('=')
     const [name, value] = [decoded(piece.slice(0, at)), decoded(piece.slice(at + 1))]

@@ -23,6 +23,10 @@ const SILENT = new RegExp(
 )
 /** The start of another command after a pipe or a redirection. */
 const NEXT = /[;&|\n]\s*(?=(?:[^\s;&|'"]*[\\/])?curl(?:\.exe)?\s)/gi
+/** Precedes a command that is part of a comment, or is only executed after an error. */
+const NOT_EXECUTED = /(?:\|\|[\s\\]*|\s#[^\n]*)$/
+/** Other commands that are common in scripts. Further lines may be parts of a curl command that lost their `\`. */
+const OTHER_COMMAND = /^(?:echo|printf|sleep|cat|cd|rm|mkdir|date|exit|export|set|wait|jq|pause)$/
 
 export interface Command extends WordList {
   /** If it ends with an error, the shell does not execute the next command. */
@@ -32,7 +36,7 @@ export interface Command extends WordList {
 /** Returns the words after each `curl`. Throws AppError `bad-input` if the text is something else. */
 export function commandsOf(text: string): Command[] {
   if (text.length > MAX_CHARACTERS) throw refusal(msg('curl.tooLarge'), msg('curl.commandOnly'))
-  const plain = withoutPrompts(text.replace(/^\ufeff/, ' ').replace(SILENT, blank))
+  const plain = withoutPrompts(text.replace(/^\ufeff/, ' ').replace(SILENT, blank), text.startsWith('#!'))
   if (plain.trim() === '') throw refusal(msg('curl.missing'), EXAMPLE)
   const shell = shellOf(plain)
   const commands: WordList[] = []
@@ -42,7 +46,8 @@ export function commandsOf(text: string): Command[] {
     if (commands.length > MAX_COMMANDS)
       throw refusal(msg('curl.tooMany', { most: MAX_COMMANDS }), msg('curl.pasteFewer'))
     from = nextCommand(plain, list.tailAt)
-    if (from !== -1) commands.at(-1)!.tail = plain.slice(list.tailAt, from).trim()
+    const last = commands.at(-1)!
+    if (from !== -1) last.tail = plain.slice(last.tailAt, from).trimEnd()
   }
   let [options, read] = [DEFAULT_OPTIONS, 0]
   return commands.map((command) => {
@@ -57,18 +62,25 @@ function blank(text: string): string {
   return text.replace(/[^\n]/g, ' ')
 }
 
-/** Removes prompts such as `$ `, `ada@host:~$ ` and `PS C:\> `. A comment of several words is not a prompt. */
-function withoutPrompts(text: string): string {
+/**
+ * Removes prompts such as `$ `, `ada@host:~$ ` and `PS C:\> `. `#` alone begins a comment. It is the prompt of root only
+ * if all commands have it and the text is not a script.
+ */
+function withoutPrompts(text: string, isScript: boolean): string {
+  const comment = isScript || /^[ \t]*(?:[^#\s][^\n]{0,200}?)?\bcurl(?:\.exe)?\s/im.test(text) ? /^#/ : /^#./
   return text.replace(
     /^([ \t]*)((?:[^\n'"=]{0,200}?[$#%>]|[A-Z]:\\[^>\n]*>)[ \t]*)(?=curl(?:\.exe)?\s)/gim,
-    (whole, _, prompt: string) => (/^#./.test(prompt.trim()) ? whole : blank(whole)),
+    (whole, _, prompt: string) => (comment.test(prompt.trim()) || /^curl\s/i.test(prompt) ? whole : blank(whole)),
   )
 }
 
 function nextCommand(text: string, tailAt: number): number {
   NEXT.lastIndex = tailAt
-  const next = NEXT.exec(text)
-  return next === null ? -1 : NEXT.lastIndex
+  for (let next = NEXT.exec(text); next !== null; next = NEXT.exec(text)) {
+    const before = text.slice(Math.max(tailAt, next.index - 1000), next.index + 1)
+    if (!NOT_EXECUTED.test(before.replace(/'[^'\n]*'|"[^"\n]*"/g, ''))) return NEXT.lastIndex
+  }
+  return -1
 }
 
 /** Splits commands that are on separate lines without an operator between them. */
@@ -83,10 +95,15 @@ function separated(list: WordList, text: string): WordList[] {
     isCurl(word.text) && (index === first || beginsLine(text, word.at)) ? [index] : [],
   )
   return starts.map((start, index) => {
-    const words = list.words.slice(start + 1, starts[index + 1])
+    const all = list.words.slice(start + 1, starts[index + 1])
+    const other = all.find((word) => OTHER_COMMAND.test(word.text) && beginsLine(text, word.at))
+    const words = other === undefined ? all : all.slice(0, all.indexOf(other))
     if (words.length > MAX_WORDS)
       throw refusal(msg('curl.tooManyWords', { most: MAX_WORDS.toLocaleString('en') }), msg('curl.pasteCommand'))
-    return { ...list, words, ...(index === starts.length - 1 ? {} : { tail: '' }) }
+    const next = list.words[starts[index + 1] ?? -1]
+    if (other === undefined) return { ...list, words, ...(next === undefined ? {} : { tail: '' }) }
+    const tailAt = text.lastIndexOf('\n', other.at)
+    return { ...list, words, tailAt, tail: text.slice(tailAt, next?.at).trimEnd() }
   })
 }
 

@@ -250,7 +250,7 @@ function noteRest(line: WordList, flags: readonly CurlFlag[], url: string, notes
   const used = [url, ...flags.map(({ value }) => value)]
   for (const expansion of line.expansions)
     if (used.some((text) => text.includes(expansion))) notes.skip(expansion, 'expansion')
-  if (/[^\s;&|]/.test(line.tail)) notes.skip(line.tail, 'tail')
+  if (/[^\s;&|]/.test(line.tail)) notes.skip(line.tail.trim(), 'tail')
 }
 
 /** @param type the content type that curl would send. */

@@ -28,7 +28,15 @@ export function parseFetchCalls(content: string, options: ImportOptions): Found 
     requests.push({ request: requestOfFetch(JSON.parse(`[${written}]`) as unknown[], notes), auth: null })
     CALL.lastIndex = end
   }
-  return taskOfCopied(requests, {}, options, notes)
+  return taskOfCopied(requests, settingsFor(requests), options, notes)
+}
+
+/**
+ * fetch and PowerShell follow redirects. If a browser copies all requests, however, the target of each redirect is a
+ * command of its own.
+ */
+function settingsFor(requests: readonly CopiedRequest[]): { transport?: { follow: boolean } } {
+  return requests.length === 1 ? { transport: { follow: true } } : {}
 }
 
 /** The index of the parenthesis that closes the one opened before `from`. */
@@ -90,7 +98,7 @@ export function parseWebRequests(content: string, options: ImportOptions): Found
     else if (/Net\.Cookie$/i.test(token) && tokens.skip('(')) session.cookies.push(cookieOf(tokens))
     else if (COMMAND.test(token)) requests.push({ request: requestOfPowerShell(tokens, session, notes), auth: null })
   }
-  return taskOfCopied(requests, {}, options, notes)
+  return taskOfCopied(requests, settingsFor(requests), options, notes)
 }
 
 class Tokens {
@@ -178,6 +186,8 @@ function bodyOf(tokens: Tokens): string {
 /** The value of a word or a string. Browsers write characters outside ASCII as `$([char]233)`. */
 function valueOf(token = ''): string {
   if (token.startsWith("'")) return token.slice(1, -1).replaceAll("''", "'")
+  if (/^@\{|\$[a-z_{]/i.test(token.replace(/`[^]/g, '')))
+    throw refusal(msg('browser.powershellProgram'), msg('browser.copyAsCurl'))
   if (!token.startsWith('"')) return token
   return token.slice(1, -1).replace(/`([^])|""|\$\(\[char\](\d{1,5})\)/gi, (whole, escaped?: string, code?: string) => {
     if (code !== undefined) return String.fromCharCode(Number(code))

@@ -71,9 +71,12 @@ function filled(url: string, variables: Foreign): string {
  */
 function wantedServer(wanted: string | undefined, servers: readonly Server[]): string | undefined {
   if (wanted === undefined || /^https?:\/\//i.test(wanted)) return wanted
-  const found = servers.find(({ url, description }) =>
-    `${url} ${description}`.toLowerCase().includes(wanted.toLowerCase()),
-  )
+  const name = wanted.toLowerCase()
+  const found =
+    servers.find(({ description }) => description.toLowerCase() === name) ??
+    servers.find(({ description }) => description.toLowerCase().startsWith(name)) ??
+    servers.find(({ url }) => url.toLowerCase().includes(name)) ??
+    servers.find(({ url, description }) => `${url} ${description}`.toLowerCase().includes(name))
   if (found !== undefined) return found.url
   throw refusal(
     msg('openapi.serverUnknown', { server: shorten(wanted) }),

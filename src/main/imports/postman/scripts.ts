@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
-import { withoutHeaderOf, withParameter } from '../common/auth.ts'
+import { basicHeader, withoutHeaderOf, withParameter } from '../common/auth.ts'
 import { list, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { readScript } from './script-reader.ts'
@@ -109,11 +109,12 @@ export class CollectionScripts {
    */
   authorization(auth: AuthSpec | null): { auth: AuthSpec | null; authorized: (request: RequestSpec) => RequestSpec } {
     const variables = this.#variables
-    const written = auth?.type === 'bearer' ? auth.token : auth?.type === 'api-key' ? auth.value : ''
+    const written = credentialsOf(auth)
     const names = [...written.matchAll(/\{\{([^{}]+)\}\}/g)].map(([, name]) => name!.trim())
     const isFixed = !names.some((name) => this.#everSet.has(name)) && !variables.isScripted(written)
     if (auth === null) return { auth, authorized: (request) => request }
-    if (isFixed) return { auth, authorized: (request) => this.#withoutReplaced(request, auth) }
+    if (isFixed || (auth.type === 'basic' && basicHeader(variables.translated(written)) === null))
+      return { auth, authorized: (request) => this.#withoutReplaced(request, auth) }
     if (names.some((name) => this.#isSetLater(name))) return { auth: null, authorized: (request) => request }
     return { auth: null, authorized: (request) => withAuth(this.#withoutReplaced(request, auth), auth, variables) }
   }
@@ -133,11 +134,17 @@ export class CollectionScripts {
 function withAuth(request: RequestSpec, auth: AuthSpec, variables: PostmanVariables): RequestSpec {
   if (auth.type === 'api-key' && auth.in === 'query')
     return withParameter(request, variables.resolved(auth.name), variables.translated(auth.value))
+  const credentials = variables.translated(credentialsOf(auth))
   const [name, value] =
     auth.type === 'api-key'
-      ? [variables.resolved(auth.name), auth.value]
-      : ['Authorization', `Bearer ${auth.type === 'bearer' ? auth.token : ''}`]
-  return { ...request, headers: { ...request.headers, [name]: variables.translated(value) } }
+      ? [variables.resolved(auth.name), credentials]
+      : ['Authorization', auth.type === 'basic' ? basicHeader(credentials)! : `Bearer ${credentials}`]
+  return { ...request, headers: { ...request.headers, [name]: value } }
+}
+
+function credentialsOf(auth: AuthSpec | null): string {
+  if (auth?.type === 'basic') return `${auth.username}:${auth.password}`
+  return auth?.type === 'bearer' ? auth.token : auth?.type === 'api-key' ? auth.value : ''
 }
 
 /** The script and the lines with code in it. */

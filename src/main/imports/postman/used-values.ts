@@ -1,6 +1,7 @@
 import type { FoundRequest } from '../common/assemble.ts'
 
-const USED = /\{\{(raw )?(step|draw)\.([\w-]+)\}\}/g
+/** A variable by itself, or after a space as an argument of `raw` or `base64`. */
+const USED = /(?:\{\{|( ))(step|draw)\.([\w-]+)(?= |\}\})/g
 
 /**
  * Leaves out extracted values that no later request uses, so that a step does not fail without them. A drawn value that
@@ -13,10 +14,10 @@ export function withUsedValues(
   const needed = new Set<string>()
   const uses = new Map<string, number>()
   const count = (written: string, isNamed = false): void => {
-    for (const [, raw, kind, name] of written.matchAll(USED))
+    for (const [, space, kind, name] of written.matchAll(USED))
       if (kind === 'step') needed.add(name!)
-      // Uses with `raw` or in another drawn value need a name. They count twice, so that the value is not inlined.
-      else uses.set(name!, (uses.get(name!) ?? 0) + (isNamed || raw !== undefined ? 2 : 1))
+      // Uses as an argument or in another drawn value need a name. They count twice, so that the value is not inlined.
+      else uses.set(name!, (uses.get(name!) ?? 0) + (isNamed || space !== undefined ? 2 : 1))
   }
   const kept = [...found]
     .reverse()

@@ -16,6 +16,12 @@ export const SECRET = /token|secret|passw|pwd|api[-_]?key|credential|auth/i
 const MAX_NESTING = 10
 /** In the order in which a variable is looked for. */
 const SCOPES: readonly VariableScope[] = ['local', 'data', 'environment', 'collection', 'globals']
+/** By content type: characters that show that a value is written in the syntax of the body. */
+const BODY_SYNTAX: readonly (readonly [RegExp, RegExp])[] = [
+  [/json/i, /\\/],
+  [/xml/i, /[<&]/],
+  [/urlencoded/i, /[&=%+]/],
+]
 
 type Entry =
   /** `typed` is what scripts read, if that is not the text. */
@@ -36,6 +42,8 @@ export class PostmanVariables {
   readonly #notes: ImportNotes
   /** Variables whose text is being translated. */
   readonly #open = new Set<string>()
+  /** What scripts did first with each variable. In Postman, one that is read first has its value from the last iteration. */
+  readonly #firstUse = new Map<string, 'read' | 'set'>()
 
   constructor(notes: ImportNotes, scopes?: Readonly<Record<VariableScope, Map<string, Entry>>>) {
     this.#notes = notes
@@ -74,6 +82,7 @@ export class PostmanVariables {
 
   /** The value that a script reads. @param scope null: any. */
   get(scope: VariableScope | null, name: string): ScriptValue {
+    if (!this.#firstUse.has(name)) this.#firstUse.set(name, 'read')
     const entry = scope === null ? this.#find(name) : this.#entry(scope, name)
     if (entry === undefined) return NOTHING
     return 'value' in entry
@@ -84,6 +93,10 @@ export class PostmanVariables {
   /** Stores a value that a script sets. Values of the response are extracted by the current step. */
   set(scope: VariableScope, name: string, parts: readonly TextPart[], typed?: unknown): void {
     const isText = parts.every((part) => typeof part === 'string')
+    const isNumber = isText && /^-?\d+$/.test(parts.join(''))
+    if (isNumber && this.#firstUse.get(name) === 'read' && this.resolved(`{{${name}}}`) !== parts.join(''))
+      this.#notes.skip(`{{${name}}}`, 'script-counter')
+    this.#firstUse.set(name, 'set')
     if (isText) this.#scopes[scope].set(name, { value: parts.join(''), secret: SECRET.test(name), typed })
     else this.#scopes[scope].set(name, { parts: this.#stored(name, parts) })
   }
@@ -145,14 +158,26 @@ export class PostmanVariables {
    */
   inUrl(written: string, encode: (text: string) => string): string {
     return this.translated(written, encode).replace(
-      /(.?)\{\{((?!env\.)([\w-]+)\.([\w-]+))\}\}/gs,
-      (whole, before: string, variable: string, kind: string, name: string) => {
-        const isLonger =
-          kind === 'vars' || kind === 'draw'
-            ? /[/?&%]/.test(this[kind][name] ?? '')
-            : /path|ur[il]|link|href|query|location/i.test(name) || !/[/=,;:._-]/.test(before)
-        return isLonger ? `${before}{{raw ${variable}}}` : whole
+      /\{\{([\w-]+)\.([\w-]+)\}\}/g,
+      (whole, kind: string, name: string) => {
+        const known = kind === 'vars' || kind === 'env' || kind === 'draw' ? this[kind][name] : undefined
+        return known && !/[/?&%=+]/.test(known.replace(/\{\{date [-+\w ]+/g, '')) ? whole : `{{raw ${kind}.${name}}}`
       },
+    )
+  }
+
+  /**
+   * Like {@link translated}, for a body. Postman never escapes values, so fixed values that contain markup or escapes
+   * are written into the body.
+   */
+  inBody(written: string, contentType: string): string {
+    const syntax = BODY_SYNTAX.find(([type]) => type.test(contentType))?.[1]
+    return this.translated(
+      written.replace(/\{\{([^{}]{1,200})\}\}/g, (whole, name: string) => {
+        const entry = this.#find(name.trim())
+        const isPlain = entry !== undefined && 'value' in entry && !entry.secret
+        return isPlain && syntax?.test(entry.value) === true ? entry.value : whole
+      }),
     )
   }
 
@@ -204,7 +229,7 @@ export class PostmanVariables {
     if (known === undefined && !/^[\w.: -]+$/.test(name)) return literally(`{{${name}}}`)
     if (known !== undefined && 'parts' in known) return this.#nested(name, known.parts, encode)
     const value = known === undefined ? '' : this.resolved(known.value)
-    if (known !== undefined && !this.#open.has(name) && this.isScripted(value))
+    if (known !== undefined && !this.#open.has(name) && (this.isScripted(value) || value.includes('{{$')))
       return this.#nested(name, [known.value], encode)
     const isKnown = value !== '' && !value.includes('{{')
     const place = known !== undefined && !known.secret && isKnown ? 'vars' : 'env'

@@ -103,6 +103,8 @@ export const imports = {
   'imports.skipped.unknown-host':
     'Its host has no value, so {server} is used. Import its environment too (--env FILE), or set the server (--server URL).',
   'imports.skipped.response-host': 'Its address comes from a response. The path is used, and sent to {server}.',
+  'imports.skipped.script-counter':
+    'A script changes this number, but it starts again in each iteration. To count iterations, use the variable seq.',
   'imports.skipped.path-value': 'It has no value; 1 is used.',
   'imports.skipped.no-host': 'It has no host, so {server} is used. Set the server with --server URL.',
   'imports.skipped.host-value':
@@ -279,6 +281,8 @@ export const imports = {
   'vegeta.onePerLine': 'Write each JSON target on a line of its own.',
   'vegeta.fieldMissing': 'Line {line} has no method or no url.',
   'vegeta.jsonExample': 'Write for example {"method":"GET","url":"https://api.example.com/"}.',
+  'browser.powershellProgram':
+    'This PowerShell command has variables or a hash table as a value. Only fixed text can be imported.',
   'browser.fetchProgram': 'This fetch call was not copied from a browser: {text}',
   'browser.copyAsCurl': 'Choose "Copy as cURL" in the browser.',
   'browser.addressMissing': 'A PowerShell request has no address.',

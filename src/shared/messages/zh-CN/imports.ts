@@ -101,6 +101,8 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.unknown-host':
     '主机变量没有取值，因此使用了 {server}：请同时导入其环境文件（--env FILE），或指定发送地址（--server URL）。',
   'imports.skipped.response-host': '它的地址来自响应。会使用其中的路径，并发送到 {server}。',
+  'imports.skipped.script-counter':
+    '脚本会修改这个数字，但每次迭代都会从初始值重新开始。如需按迭代计数，请使用变量 seq。',
   'imports.skipped.path-value': '没有取值；使用了 1。',
   'imports.skipped.no-host': '未说明主机；使用了 {server}。请指定发送地址（--server URL）。',
   'imports.skipped.host-value':
@@ -260,6 +262,7 @@ export const imports: Record<keyof typeof english, string> = {
   'vegeta.onePerLine': 'JSON 格式的目标每行一个。',
   'vegeta.fieldMissing': '第{line}行没有 method 或 url。',
   'vegeta.jsonExample': '例如：{"method":"GET","url":"https://api.example.com/"}。',
+  'browser.powershellProgram': '这条 PowerShell 命令的值含有变量或哈希表，只能导入固定文本。',
   'browser.fetchProgram': '这个 fetch 调用是程序代码，不是由浏览器复制的：{text}',
   'browser.copyAsCurl': '请在浏览器中选择“复制为 cURL”。',
   'browser.addressMissing': 'PowerShell 的一个请求没有地址。',

@@ -45,6 +45,24 @@ describe('several curl commands', () => {
     ])
   })
 
+  it.each([
+    'curl A\ncurl B\n# curl -X DELETE C',
+    'curl A\n#curl -X DELETE C\n\necho next\ncurl B',
+    'curl A | cat # curl C && curl C\ncurl B',
+    'curl A || curl C\ncurl B',
+    'curl A || \\\n  curl C\ncurl B',
+    'curl A\nsleep 1\necho "# done"; curl B\nexit 0',
+  ])('are only those that bash executes: %j', (text) => {
+    const steps = stepsOf(text.replace(/\b[ABC]\b/g, 'http://a.test/$&'))
+    expect(steps.map(([line]) => line)).toEqual(['GET http://a.test/A', 'GET http://a.test/B'])
+  })
+
+  it('send bodies that only look like forms unchanged', () => {
+    const bodies = ['weather temp=82 1465839830', 'SELECT * FROM t WHERE id = 1']
+    const steps = stepsOf(bodies.map((body) => `curl http://a.test/ -d '${body}'`).join('\n'))
+    expect(steps.map(([, body]) => body)).toEqual(bodies)
+  })
+
   it('follow redirects only if they have -L, and may begin with options of the shell', async () => {
     const { spec } = await imported('#!/bin/bash\nset -euo pipefail\n\ncurl -L http://a.test/1\ncurl http://a.test/2\n')
     expect([spec.transport.follow, spec.steps?.map(({ follow }) => follow)]).toEqual([true, [undefined, false]])

@@ -56,3 +56,17 @@ await fetch("http://a.test/2?q=%20", { "headers": { "content-type": "application
     expect(skippedOf(result)).toEqual({ ':authority': 'automatic' })
   })
 })
+
+describe('a single copied command', () => {
+  it.each(['fetch("http://a.test/");', 'Invoke-WebRequest -Uri "http://a.test/"'])(
+    'follows redirects: %s',
+    async (text) => {
+      expect((await imported(text)).spec.transport.follow).toBe(true)
+    },
+  )
+
+  it.each(['-Body $body', '-Body @{user="ada"}', '-Headers @{Authorization="Bearer $token"}'])(
+    'is refused if PowerShell would compute a value: %s',
+    (flag) => expect(imported(`Invoke-RestMethod -Uri "http://a.test/" ${flag}`)).rejects.toThrow('Only fixed text'),
+  )
+})

@@ -180,7 +180,7 @@ describe('template tags of Insomnia', () => {
     expect(skipped).toEqual([])
     expect(spec.steps).toMatchObject([
       { name: 'Log in', extract: { Log_in_id: '$.user.id', Log_in_token: '$.data.token' } },
-      { name: 'list', request: { url: `${SHOP}/{{step.Log_in_id}}` } },
+      { name: 'list', request: { url: `${SHOP}/{{raw step.Log_in_id}}` } },
       { name: 'next', request: { headers: { Authorization: 'Bearer {{step.Log_in_token}}' } } },
     ])
   })
@@ -286,6 +286,6 @@ it('an Insomnia export of version 5 has nested folders, scripts and tests', asyn
   expect(skipped).toEqual([])
   expect(spec.steps).toMatchObject([
     { name: 'Orders / Create', extract: { id: '$.id as string' }, checks: ['status == 201'] },
-    { name: 'Orders / Get', request: { url: 'http://only.test/orders/{{step.id}}', headers: { 'X-All': '1' } } },
+    { name: 'Orders / Get', request: { url: 'http://only.test/orders/{{raw step.id}}', headers: { 'X-All': '1' } } },
   ])
 })

@@ -235,6 +235,15 @@ describe('an OpenAPI document', () => {
     expect(skippedOf(result)).toEqual({ tls: 'auth-kind' })
   })
 
+  it('prefers the server with the given name to one that only mentions it', async () => {
+    const servers = [
+      { url: 'https://live.test', description: 'Production (use staging for tests)' },
+      { url: 'https://other.test', description: 'Staging' },
+    ]
+    const { spec } = await imported({ openapi: '3.0.0', servers, paths: { '/a': { get: {} } } }, { server: 'staging' })
+    expect(spec.request.url).toBe('https://other.test/a')
+  })
+
   it('can be sent to one of its servers or to another one', async () => {
     const text = corpus('petstore-3.0.yaml')
     const first = async (server: string): Promise<string> =>

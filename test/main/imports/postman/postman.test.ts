@@ -335,7 +335,7 @@ describe('a Postman collection', () => {
       ],
     })
     expect(result.spec).toMatchObject({
-      request: { url: 'https://x.test/api/{{vars.one}}/{{vars.two}}/{{vars.three}}/{{env.off}}' },
+      request: { url: 'https://x.test/api/{{vars.one}}/{{vars.two}}/{{vars.three}}/{{raw env.off}}' },
       vars: { one: 'environment', two: 'collection', three: 'globals' },
     })
     expect(result.skipped).toEqual([
@@ -379,7 +379,7 @@ describe('a Postman collection', () => {
         { key: 'two', value: '{{one}}' },
       ],
     })
-    expect(spec.request.url).toBe('http://x.test/{{env.one}}')
+    expect(spec.request.url).toBe('http://x.test/{{raw env.one}}')
   })
 
   it.each<[string, object, string, string]>([

@@ -80,7 +80,7 @@ describe('a value that a test script stores', () => {
     expect(skippedOf(result)).toEqual({})
     expect(first.extract).toEqual({ x: expression })
     expect(second.request).toMatchObject({
-      url: 'http://shop.test/next/{{step.x}}',
+      url: 'http://shop.test/next/{{raw step.x}}',
       headers: { 'X-Value': '{{step.x}}' },
     })
   })
@@ -153,7 +153,7 @@ describe('a value that a test script stores', () => {
       { name: 'orders', request: 'http://shop.test/orders/{{x}}' },
     ]
     const { spec } = await imported({ info: INFO, item }, { select: ['orders'] })
-    expect(spec.request.url).toBe('http://shop.test/orders/{{env.x}}')
+    expect(spec.request.url).toBe('http://shop.test/orders/{{raw env.x}}')
   })
 })
 
