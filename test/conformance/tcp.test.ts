@@ -76,7 +76,7 @@ const RESPONSES: ResponseCase[] = [
     request: { expect: 'matches "^OK"' },
     response: 'x'.repeat(20_000),
     expected: 'protocol',
-    errorText: 'response is not the expected one',
+    errorText: 'no match in the first 16 KiB',
   },
   {
     name: 'a close instead',

@@ -3,11 +3,11 @@ import type { CompiledRequest, CompiledMessage, RequestSource } from './common/c
 import type { Dial } from './common/dial.ts'
 import type { Failure } from './common/failure.ts'
 import type { LaneOptions, LaneSink, Lane } from './common/lane.ts'
+import { MessageSocket, NOTHING, type Greeting } from './common/message-socket.ts'
 import { INCOMPLETE, DelimiterFinder, compilePattern } from './common/pattern.ts'
 import type { Address } from './common/resolver.ts'
 import { SerialLane } from './common/serial-lane.ts'
 import type { SerialOwner } from './common/serial-lane.ts'
-import { SerialSocket } from './common/serial-socket.ts'
 
 /**
  * The lane of `tcp:` and `tls:`: sends bytes and waits for a response, one exchange at a time per connection. Without
@@ -17,7 +17,8 @@ import { SerialSocket } from './common/serial-socket.ts'
 export function createTcpLane(request: CompiledRequest, options: LaneOptions, sink: LaneSink): Lane {
   const { message } = request
   if (message === null) throw new TypeError('not a TCP exchange')
-  const traits = { message, source: request.source ?? null, server: { acceptsSilently: false } }
+  const greeting: Greeting = { state: message.expect.answer === 'none' ? 'ignored' : 'unknown' }
+  const traits = { message, source: request.source ?? null, greeting, server: { acceptsSilently: false } }
   return new SerialLane(
     (owner, dial, address, deadline) => new TcpConnection(owner, dial, address, traits, deadline),
     { ...request, alpn: [] },
@@ -29,13 +30,13 @@ export function createTcpLane(request: CompiledRequest, options: LaneOptions, si
 
 /** Plain TCP has no status. */
 const NO_STATUS = 0
-const NOTHING = Buffer.alloc(0)
 
 /** What all connections of a lane share. */
 interface TcpTraits {
   message: CompiledMessage
   /** Set when the bytes to send differ between iterations. */
   source: RequestSource | null
+  greeting: Greeting
   /**
    * `acceptsSilently`: the server sent no answer to the client certificate, so later connections do not wait for one.
    */
@@ -43,7 +44,8 @@ interface TcpTraits {
 }
 
 /** One TCP connection: sends bytes and waits for a response. */
-class TcpConnection extends SerialSocket {
+class TcpConnection extends MessageSocket {
+  protected readonly greeting: Greeting
   private readonly message: CompiledMessage
   private readonly source: RequestSource | null
   private readonly finder: ResponseFinder | null
@@ -51,16 +53,16 @@ class TcpConnection extends SerialSocket {
   private used = false
   /** Runs while an exchange waits for the answer to the client certificate. */
   private answerTimer: NodeJS.Timeout | null = null
-  private readonly whenSent = (): void => this.sent()
 
   constructor(
     owner: SerialOwner,
     dial: Dial,
     address: Address,
-    { message, source, server }: TcpTraits,
+    { message, source, greeting, server }: TcpTraits,
     deadline: number,
   ) {
     super(owner, dial, address, deadline)
+    this.greeting = greeting
     this.message = message
     this.source = source
     this.server = server
@@ -70,7 +72,7 @@ class TcpConnection extends SerialSocket {
   /** Half-closes the connection, so that a raw TCP server knows that nothing more will come. */
   override linger(until: number): void {
     super.linger(until)
-    this.socket.end()
+    if (!this.owner.doubtsReuse) this.socket.end()
   }
 
   protected override ready(): void {
@@ -86,8 +88,10 @@ class TcpConnection extends SerialSocket {
    * Bytes before the first request are a greeting, and are ignored. Unexpected bytes after it would corrupt a response.
    */
   protected override read(count: number, bytes: Uint8Array): boolean {
-    const greeting = this.phase === 'idle' && this.message.payload !== null && (!this.used || this.finder === null)
-    return greeting || super.read(count, bytes)
+    if (this.phase === 'busy' || this.message.payload === null) return super.read(count, bytes)
+    if (this.used) return this.finder === null || super.read(count, bytes)
+    this.greeted()
+    return true
   }
 
   protected send(): number {
@@ -105,6 +109,7 @@ class TcpConnection extends SerialSocket {
     const end = this.finder.find(bytes, 0, count)
     this.collector?.addBody(bytes, 0, end < 0 ? count : end)
     if (end === WRONG) this.broken({ kind: 'protocol', message: msg('tcpFailure.unexpected') })
+    else if (end === TOO_LONG) this.broken({ kind: 'protocol', message: msg('tcpFailure.noMatch') })
     // Unexpected bytes after the response would be mistaken for the next one, so the connection is not reused.
     else if (end !== INCOMPLETE) this.completed(NO_STATUS, end === count && this.message.payload !== null)
   }
@@ -121,10 +126,7 @@ class TcpConnection extends SerialSocket {
     this.collector = this.owner.collectorFor(NO_STATUS, this.n)
   }
 
-  /** Where no response is expected: completes the exchange once the kernel has accepted the bytes. */
-  private sent(): void {
-    if (this.phase !== 'busy') return
-    if (this.socket.writableLength > 0) return void this.socket.once('drain', this.whenSent)
+  protected sent(): void {
     this.readAt = performance.now()
     this.responseBegins()
     if (this.answer?.isPending === true && !this.server.acceptsSilently) this.awaitAnswer(this.answer.dueAt)
@@ -160,11 +162,12 @@ class TcpConnection extends SerialSocket {
 /** Finds the end of the expected response in bytes that may be cut anywhere. One per connection. */
 interface ResponseFinder {
   start(sent: Buffer): void
-  /** Searches `[start, end)`. Returns the offset after the response, or {@link INCOMPLETE} or {@link WRONG}. */
+  /** Searches `[start, end)`. Returns the offset after the response, or INCOMPLETE, WRONG or TOO_LONG. */
   find(bytes: Uint8Array, start: number, end: number): number
 }
 /** The bytes can no longer become the expected response. */
 const WRONG = -2
+const TOO_LONG = -3
 
 /** Limit of bytes searched for a regular expression. */
 const MAX_MATCHED_BYTES = 16_384
@@ -223,7 +226,7 @@ class EchoFinder implements ResponseFinder {
   }
 }
 
-/** The response ends with the read that makes it match. The text is Latin-1, one character per byte. */
+/** The response ends with the read that makes it match. It is searched as single bytes and as UTF-8. */
 class PatternFinder implements ResponseFinder {
   private readonly pattern: ReturnType<typeof compilePattern>
   private text = ''
@@ -239,6 +242,7 @@ class PatternFinder implements ResponseFinder {
   find(bytes: Uint8Array, start: number, end: number): number {
     this.text += Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start).toString('latin1')
     if (this.pattern.test(this.text)) return end
-    return this.text.length < MAX_MATCHED_BYTES ? INCOMPLETE : WRONG
+    if (/[\x80-\xff]/.test(this.text) && this.pattern.test(Buffer.from(this.text, 'latin1').toString())) return end
+    return this.text.length < MAX_MATCHED_BYTES ? INCOMPLETE : TOO_LONG
   }
 }

@@ -128,6 +128,7 @@ export const lanes = {
   'socket.code': 'socket failure ({code})',
   'connection.notInTime': 'no connection in time',
   'streamFailure.ended': 'the stream ended before the expected data arrived',
+  'tcpFailure.noMatch': 'no match in the first 16 KiB of the response; use "until" for longer ones',
   'tcpFailure.unexpected': 'the response is not the expected one',
   'failure.cancelled': 'cancelled',
   'failure.hostBlocked': 'request to {host}, which the option {option} of the script blocks',

@@ -126,6 +126,7 @@ export const lanes: Record<keyof typeof english, string> = {
   'socket.code': '套接字失败（{code}）',
   'connection.notInTime': '未能及时建立连接',
   'streamFailure.ended': '流在满足期望之前结束',
+  'tcpFailure.noMatch': '响应的前 16 KiB 中没有匹配；更长的响应请使用 "until"',
   'tcpFailure.unexpected': '响应与期望不符',
   'failure.cancelled': '已放弃',
   'failure.hostBlocked': '请求发往 {host}，脚本的选项 {option} 禁止访问该主机',

@@ -4,10 +4,10 @@ import type { Dial } from '../common/dial.ts'
 import { withServerReason } from '../common/failure.ts'
 import type { Failure } from '../common/failure.ts'
 import type { LaneOptions, LaneSink, Lane } from '../common/lane.ts'
+import { MessageSocket, NOTHING, type Greeting } from '../common/message-socket.ts'
 import type { Address } from '../common/resolver.ts'
 import { SerialLane } from '../common/serial-lane.ts'
 import type { SerialOwner } from '../common/serial-lane.ts'
-import { SerialSocket } from '../common/serial-socket.ts'
 import { messageMatcher } from './message-matcher.ts'
 import type { MessageMatcher } from './message-matcher.ts'
 import {
@@ -32,7 +32,9 @@ import { UpgradeTemplate } from './websocket-upgrade.ts'
 export function createWebSocketLane(request: CompiledRequest, options: LaneOptions, sink: LaneSink): Lane {
   const { message } = request
   if (message === null) throw new TypeError('not a WebSocket')
-  const traits = { message, source: request.source ?? null, upgrade: new UpgradeTemplate(request) }
+  // With any other expectation, messages that are not the reply are skipped anyway.
+  const greeting: Greeting = { state: message.expect.answer === 'any' ? 'unknown' : 'ignored' }
+  const traits = { message, source: request.source ?? null, greeting, upgrade: new UpgradeTemplate(request) }
   const destination = { ...request, alpn: ['http/1.1'] }
   return new SerialLane(
     (owner, dial, address, deadline) => new WebSocketConnection(owner, dial, address, traits, deadline),
@@ -48,6 +50,7 @@ interface WebSocketTraits {
   message: CompiledMessage
   /** Set when messages differ between iterations. */
   source: RequestSource | null
+  greeting: Greeting
   upgrade: UpgradeTemplate
 }
 
@@ -59,13 +62,13 @@ const MAX_BACKLOG = 1_048_576
 const NORMAL = 1000
 const PROTOCOL_ERROR = 1002
 const NO_STATUS = 1005
-const NOTHING = Buffer.alloc(0)
 
 /**
  * One WebSocket, established once the server has accepted the upgrade. Messages that no iteration waits for are read
  * and ignored.
  */
-class WebSocketConnection extends SerialSocket implements MessageHandler {
+class WebSocketConnection extends MessageSocket implements MessageHandler {
+  protected readonly greeting: Greeting
   private readonly message: CompiledMessage
   private readonly source: RequestSource | null
   private readonly matcher: MessageMatcher | null
@@ -79,16 +82,16 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
   /** The message being received may be the response. */
   private listening = false
   private hasSentClose = false
-  private readonly whenSent = (): void => this.sent()
 
   constructor(
     owner: SerialOwner,
     dial: Dial,
     address: Address,
-    { message, source, upgrade }: WebSocketTraits,
+    { message, source, greeting, upgrade }: WebSocketTraits,
     deadline: number,
   ) {
     super(owner, dial, address, deadline)
+    this.greeting = greeting
     this.message = message
     this.source = source
     this.matcher = messageMatcher(message)
@@ -97,7 +100,7 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
 
   override linger(until: number): void {
     super.linger(until)
-    this.sendClose(NORMAL)
+    if (!this.owner.doubtsReuse) this.sendClose(NORMAL)
   }
 
   override destroy(): void {
@@ -112,7 +115,7 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
     // A message sent before the request cannot be its response, unless the iteration sends nothing.
     this.listening =
       this.matcher !== null && this.phase === 'busy' && (this.message.payload === null || this.readAt > this.sentAt)
-    if (!this.listening) return
+    if (!this.listening) return this.greeted()
     this.headAt = this.readAt
     this.matcher?.start()
     if (this.collector === null) this.collect()
@@ -158,7 +161,7 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
   protected override read(count: number, bytes: Uint8Array): boolean {
     if (this.phase === 'closed') return true
     this.readAt = performance.now()
-    if (this.phase === 'connecting') this.readHead(bytes, count)
+    if (this.upgrade !== null) this.readHead(bytes, count)
     else this.receive(bytes, count)
     return true
   }
@@ -238,10 +241,7 @@ class WebSocketConnection extends SerialSocket implements MessageHandler {
     this.completed(SWITCHING, this.message.payload !== null)
   }
 
-  /** Where no response is expected: completes the exchange once the kernel has accepted the bytes. */
-  private sent(): void {
-    if (this.phase !== 'busy') return
-    if (this.socket.writableLength > 0) return void this.socket.once('drain', this.whenSent)
+  protected sent(): void {
     this.readAt = performance.now()
     this.headAt = this.readAt
     this.collect()

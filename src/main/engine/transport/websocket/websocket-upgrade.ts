@@ -8,8 +8,14 @@ import { statusOf } from '../http1/http1-bytes.ts'
 
 /** Hashed with the key; the result proves that the server supports WebSockets (RFC 6455 §1.3). */
 const GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11'
-/** Headers that do not belong in an upgrade request, or that the template writes itself. */
-const LEFT_OUT = new Set(['connection', 'content-length', 'sec-websocket-key', 'sec-websocket-version'])
+/** Headers that do not belong in an upgrade request, or that the template writes itself. No extension is supported. */
+const LEFT_OUT = new Set([
+  'connection',
+  'content-length',
+  'sec-websocket-extensions',
+  'sec-websocket-key',
+  'sec-websocket-version',
+])
 
 /** Builds the requests that open a WebSocket (RFC 6455 §4). */
 export class UpgradeTemplate {

@@ -1,0 +1,47 @@
+import { SerialSocket } from './serial-socket.ts'
+
+/** What a lane knows about the server's greeting. It learns this from the connections that it opens before the run. */
+export interface Greeting {
+  state: 'unknown' | 'expected' | 'ignored'
+}
+
+const MAX_GREETING_MS = 1000
+export const NOTHING: Buffer = Buffer.alloc(0)
+
+/** What TCP connections and WebSockets have in common: servers that speak first, and messages without a reply. */
+export abstract class MessageSocket extends SerialSocket {
+  protected abstract readonly greeting: Greeting
+  private greetingTimer: NodeJS.Timeout | null = null
+
+  override begin(dueAt: number, now: number, deadline: number): number {
+    // From now on, a message on an unused connection may be a broadcast.
+    if (this.greeting.state === 'unknown') this.greeting.state = 'ignored'
+    return super.begin(dueAt, now, deadline)
+  }
+
+  /** Where no reply is expected: called when the kernel has accepted the bytes. */
+  protected abstract sent(): void
+
+  protected readonly whenSent = (error?: Error | null): void => {
+    if (this.phase !== 'busy' || error != null) return
+    // `drain` is only emitted after a write has exceeded the high-water mark, but every write has a callback.
+    if (this.socket.writableLength > 0) this.socket.write(NOTHING, this.whenSent)
+    else this.sent()
+  }
+
+  /** If the server greets, the connection is not used before that, or the greeting would be taken for the reply. */
+  protected override established(): void {
+    if (this.greeting.state !== 'expected') return super.established()
+    const waitMs = Math.max(0, Math.min(MAX_GREETING_MS, (this.deadline - performance.now()) / 2))
+    this.greetingTimer = setTimeout(() => this.greeted(), waitMs).unref()
+  }
+
+  /** Called when the server sends something before the first request. */
+  protected greeted(): void {
+    if (this.greeting.state === 'unknown') this.greeting.state = 'expected'
+    if (this.greetingTimer === null) return
+    clearTimeout(this.greetingTimer)
+    this.greetingTimer = null
+    if (this.phase === 'connecting') super.established()
+  }
+}
