@@ -67,6 +67,9 @@ export async function readProtoTexts(files: readonly { name: string; text: strin
 /** Loads protobufjs, which only .proto files need. */
 export async function loadDescribeProto(): Promise<DescribeProto> {
   const { default: library } = await import('protobufjs')
+  // Files that define options import descriptor.proto, which protobufjs does not load by itself.
+  const { default: descriptor } = await import('./options-descriptor.ts')
+  library.common('google/protobuf/descriptor.proto', descriptor)
   return (sources, find, cure) => describe(library, sources, find, cure)
 }
 

@@ -4,6 +4,8 @@ import { parseDuration } from '../../../shared/duration.ts'
 import { AppError, problem } from '../../../shared/errors.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
+import { variablesUsed } from '../../../shared/task/template-problems.ts'
+import { openData } from '../../data/open-data.ts'
 import {
   collectFiles,
   MAX_DESCRIBED_BYTES,
@@ -19,7 +21,7 @@ import { loadLane } from '../transport/load-lane.ts'
 import { hostOf } from '../transport/common/compiled-request.ts'
 import { withDrawn } from './drawn-values.ts'
 import { metadataOf, frameOf } from './grpc-call.ts'
-import type { ValueSources } from './variables.ts'
+import { cursorsOf, type ValueSources } from './variables.ts'
 
 /**
  * Asks a server for the description of its services. Each request is a separate call with one message and one response,
@@ -56,7 +58,9 @@ async function sourcesOf(
     (auth?.type === 'oauth2'
       ? (await (await import('./access-token.ts')).fetchToken({ vars, env, auth, ...spec }, auth)).text
       : '')
-  return withDrawn(spec, { vars, env, seed: 0, data: new Map(), token: () => fetched })
+  const used = variablesUsed({ request: { ...spec.request, message: '' }, ...(auth && { auth }) })
+  const data = cursorsOf(used.some(({ kind }) => kind === 'data') ? await openData(spec) : [], 0)
+  return withDrawn(spec, { vars, env, seed: 0, data, token: () => fetched })
 }
 
 /** Returns the FileDescriptorSet of the service that a task calls. */
