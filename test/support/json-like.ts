@@ -186,7 +186,7 @@ export function differenceOn(bodies: readonly Buffer[], paths: readonly JsonPath
 
 function expectedOf(body: Buffer, paths: readonly JsonPath[]): (unknown[] | null)[] {
   try {
-    const root: unknown = JSON.parse(body.toString('utf8'))
+    const root: unknown = JSON.parse(new TextDecoder().decode(body))
     return paths.map((path) => valuesAt(root, path))
   } catch {
     return paths.map(() => null)

@@ -40,6 +40,9 @@ const VARIABLE = /\{\{\s*(?:(?:vars|env|step|draw)\.[\w-]+|seq|uuid)\s*\}\}/
 function variableWarnings({ request, checks, steps = [], vars = {} }: TaskSpec): Problem[] {
   const texts = [
     ['request.expect', request.expect ?? ''] as const,
+    ...(steps.length === 0
+      ? fieldNames(request, 'request')
+      : steps.flatMap((step, s) => fieldNames(step.request, `steps[${s}].request`))),
     ...checks.map((text, i) => [`checks[${i}]`, text] as const),
     ...steps.flatMap((step, s) => (step.checks ?? []).map((text, i) => [`steps[${s}].checks[${i}]`, text] as const)),
     ...Object.entries(vars).map(([name, text]) => [`vars.${name}`, text] as const),
@@ -49,6 +52,14 @@ function variableWarnings({ request, checks, steps = [], vars = {} }: TaskSpec):
     const hint = path.startsWith('vars.') ? msg('warning.useDraw') : msg('warning.writeValue')
     return variable === undefined ? [] : [problem(path, msg('warning.notReplaced', { variable }), hint)]
   })
+}
+
+/** The names of the form fields, parts and files of a request, each with its path. */
+function fieldNames({ form = {}, multipart = [] }: RequestSpec, path: string): (readonly [string, string])[] {
+  return [
+    ...Object.keys(form).map((name) => [`${path}.form`, name] as const),
+    ...multipart.map(({ name, filename = '' }, i) => [`${path}.multipart[${i}]`, `${name} ${filename}`] as const),
+  ]
 }
 
 function requestWarnings(request: RequestSpec, writtenUrl: string): Problem[] {

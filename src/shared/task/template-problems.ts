@@ -130,14 +130,20 @@ function drawProblems({ draw, ...spec }: TaskSpec): Problem[] {
  * For each step, whether the values that `auth` needs are available. Steps before the login that provides a token are
  * sent without `auth`.
  */
-export function stepsWithAuth(spec: TaskSpec): boolean[] {
-  const needed = authTexts(spec.auth)
+export function stepsWithAuth(spec: TaskSpec): ('always' | 'sometimes' | 'never')[] {
+  const needed = valuesOfAuth(spec.auth).filter((name) => !Object.hasOwn(spec.setupValues ?? {}, name))
+  return extractedBefore(spec).map(({ step = [], maybe = [] }) => {
+    const uncertain = needed.filter((name) => !step.includes(name))
+    if (uncertain.length === 0) return 'always'
+    return uncertain.every((name) => maybe.includes(name)) ? 'sometimes' : 'never'
+  })
+}
+
+/** The names of the extracted values that `auth` uses. */
+export function valuesOfAuth(auth: TaskSpec['auth']): string[] {
+  return authTexts(auth)
     .flatMap(({ text }) => variablesOf(text))
     .flatMap((variable) => (variable.kind === 'step' ? [variable.name] : []))
-  const ofSetup = Object.keys(spec.setupValues ?? {})
-  return extractedBefore(spec).map(({ step = [], maybe = [] }) =>
-    needed.every((name) => [...ofSetup, ...step, ...maybe].includes(name)),
-  )
 }
 
 function extractedIn(steps: readonly StepSpec[]): string[] {

@@ -3,14 +3,14 @@ import { checksOf } from '../../../shared/task/check.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { lastingValues, parseThinkTime, stepTasks } from '../../../shared/task/steps.ts'
 import type { EmbeddedSpec, TaskSpec, StepSpec } from '../../../shared/task/task.ts'
-import { stepsWithAuth, variablesUsed } from '../../../shared/task/template-problems.ts'
+import { stepsWithAuth, valuesOfAuth, variablesUsed } from '../../../shared/task/template-problems.ts'
 import { JsonReader } from '../json/json-reader.ts'
 import { Checks } from '../measure/checks.ts'
 import { compileRequest } from '../request/compile-request.ts'
 import { withDrawn } from '../request/drawn-values.ts'
 import { seededRandom } from '../request/random-values.ts'
 import { secretStepValues } from '../request/scrubber.ts'
-import type { ValueSources, StepValues } from '../request/variables.ts'
+import { constantText, type ValueSources, type StepValues } from '../request/variables.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { compilePattern, type Pattern } from '../transport/common/pattern.ts'
 import { MAX_COLLECTED_HEAD, SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
@@ -51,6 +51,10 @@ export interface CompiledStep {
   request: CompiledRequest
   /** The request as binary text, if it is always the same. */
   text: string
+  /** The host name in the step's own Host header, if it has one. */
+  hostHeader?: string | undefined
+  /** Only if the step can be executed before and after the login that provides the values of `auth`. */
+  beforeLogin?: (Pick<CompiledStep, 'request' | 'text'> & { authNeeds: number[] }) | undefined
   checks: Checks
   /** What to extract from the response, and the index at which each value is stored. */
   extracts: { extractor: Extractor; place: number }[]
@@ -110,9 +114,8 @@ export function compileSteps(
   const placeOf = (name: string): number => names.indexOf(name)
   const secrets = [...secretStepValues(spec)].map(placeOf)
   const withAuth = stepsWithAuth(spec)
-  const tasks = stepTasks(spec).map(({ auth, ...task }, i): TaskSpec =>
-    withAuth[i] === true && auth !== undefined ? { ...task, auth } : task,
-  )
+  const tasks = stepTasks(spec)
+  const authNeeds = valuesOfAuth(spec.auth).map(placeOf)
   const { vars = {}, env = {} } = spec
   const drawn = withDrawn(spec, {
     vars,
@@ -123,12 +126,17 @@ export function compileSteps(
   })
   const sources = { ...others, data: drawn.data }
   const steps = spec.steps.map((step, i): CompiledStep => {
-    const task = tasks[i]!
+    const { auth: _auth, ...anonymous } = tasks[i]!
+    const task = withAuth[i] === 'never' ? anonymous : tasks[i]!
     const own = seed ^ Math.imul(i, 0x85ebca6b)
     const values: StepValues = (name) => () => present(placeOf(name))
     const json = new JsonReader()
-    const { request, checks, extractors, embedded } = inStep(i, () => ({
-      request: compileRequest(task, { ...sources, seed: own, step: values }),
+    const compile = (from: TaskSpec): Pick<CompiledStep, 'request' | 'text'> => {
+      const request = compileRequest(from, { ...sources, seed: own, step: values })
+      return { request, text: request.wire.toString('latin1') }
+    }
+    const { request, text, checks, extractors, embedded } = inStep(i, () => ({
+      ...compile(task),
       checks: new Checks(checksOf(task), json),
       extractors: compileExtractors(step.extract ?? {}, 'extract', json, own, drawn),
       embedded: embeddedFilesOf(step),
@@ -136,15 +144,14 @@ export function compileSteps(
     return {
       name: step.name,
       request,
-      text: request.wire.toString('latin1'),
+      text,
+      hostHeader: hostHeaderOf(task),
+      beforeLogin: withAuth[i] === 'sometimes' ? { ...compile(anonymous), authNeeds } : undefined,
       checks,
       extracts: extractors.map((extractor) => ({ extractor, place: placeOf(extractor.name) })),
       needs: [
-        ...new Set(
-          variablesUsed({ request: step.request, ...(task.auth === undefined ? {} : { auth: task.auth }) }).flatMap(
-            (variable) => (variable.kind === 'step' ? [placeOf(variable.name)] : []),
-          ),
-        ),
+        ...variablesUsed(step).flatMap((variable) => (variable.kind === 'step' ? [placeOf(variable.name)] : [])),
+        ...(withAuth[i] === 'always' ? authNeeds : []),
       ],
       readsResponse: checks.needsContent || extractors.length > 0 || embedded !== null,
       readsBody: checks.readsBody || extractors.some((extractor) => extractor.readsBody) || embedded !== null,
@@ -241,6 +248,11 @@ function orderOf(
 export function inSequence(steps: readonly number[]): Order {
   const after = (step: number): number => steps[steps.indexOf(step) + 1] ?? -1
   return { first: () => steps[0]!, next: ({ step }) => after(step), mayContinue: (step) => after(step) >= 0 }
+}
+
+function hostHeaderOf(task: TaskSpec): string | undefined {
+  const written = Object.entries(task.request.headers).find(([name]) => name.toLowerCase() === 'host')?.[1]
+  return written === undefined ? undefined : constantText(String(written), task)?.replace(/:\d+$/, '').toLowerCase()
 }
 
 function embeddedFilesOf({ embedded }: StepSpec): EmbeddedFiles | null {

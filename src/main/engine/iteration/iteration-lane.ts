@@ -220,6 +220,7 @@ export class IterationLane implements Lane {
     }
     const missing = this.#stepOf(iteration).needs.find((place) => iteration.values[place] === null)
     if (missing !== undefined) {
+      iteration.noteMissing(missing)
       iteration.failure = { kind: 'check', status: 0, message: this.#notSent[missing]!, hasNoResponse: true }
       this.#stepOver(iteration, now)
     } else {

@@ -78,6 +78,8 @@ export class Iteration {
   redirect: CompiledRequest | null = null
   /** Number of redirects the step has followed. */
   redirects = 0
+  /** A value of the `once: user` steps is missing, so the next iteration repeats them. */
+  #mustPrepare = false
   readonly #kept: Kept
   readonly #initial: readonly (string | null)[]
 
@@ -106,12 +108,20 @@ export class Iteration {
     this.failed = false
     this.isUnderway = false
     this.seedNumber = n
+    if (this.#mustPrepare) this.isPrepared = false
+    this.#mustPrepare = false
     const { isPrepared, values } = this
     for (let place = 0; place < values.length; place++)
       if (!isPrepared || !this.#kept.values[place]) values[place] = this.#initial[place] ?? null
     if (!isPrepared || !this.#kept.cookies) this.jar?.clear()
     if (!isPrepared || !this.#kept.files) this.cache?.clear()
     this.prepared = 0
+  }
+
+  /** Called when an extracted value is lost, or is missing for a step. */
+  noteMissing(place: number): void {
+    const user = this.whole ?? this
+    if (this.#kept.values[place] === true) user.#mustPrepare = true
   }
 
   /**

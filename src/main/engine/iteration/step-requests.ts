@@ -47,7 +47,7 @@ export class StepRequests implements RequestSource {
     const pathAt = request.method.length + 1
     iteration.path = text.slice(pathAt, text.indexOf(' ', pathAt))
     const cookies = cookiesFor(iteration, request)
-    return cookies === '' ? text : withCookies(text, step, cookies)
+    return cookies === '' ? text : withCookies(text, request, cookies)
   }
 
   requestFor(slot: number): CompiledRequest {
@@ -77,8 +77,10 @@ export class StepRequests implements RequestSource {
     return iteration
   }
 
-  #stepOf({ step }: Iteration): CompiledStep {
-    return this.steps[step]!
+  #stepOf({ step, values }: Iteration): Pick<CompiledStep, 'request' | 'text'> {
+    const compiled = this.steps[step]!
+    const { beforeLogin } = compiled
+    return beforeLogin?.authNeeds.some((place) => values[place] === null) === true ? beforeLogin : compiled
   }
 }
 
@@ -87,7 +89,7 @@ function cookiesFor({ jar, path }: { jar: CookieJar | null; path: string }, { se
 }
 
 /** Adds a Cookie field at the end of the head, or appends to the Cookie field that the step already has. */
-function withCookies(text: string, { request }: CompiledStep, cookies: string): string {
+function withCookies(text: string, request: CompiledRequest, cookies: string): string {
   const end = text.indexOf('\r\n\r\n')
   const own = request.headers.find(([name]) => isCookie(name))?.[0]
   const from = own === undefined ? -1 : text.indexOf(`\r\n${own}: `)

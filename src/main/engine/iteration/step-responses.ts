@@ -1,5 +1,5 @@
 import type { Text } from '../../../shared/messages/message.ts'
-import type { Exchange } from '../measure/checks.ts'
+import { withBodyLimit, type Exchange } from '../measure/checks.ts'
 import type { ContentDecoder } from '../measure/content-decoder.ts'
 import { LaneFailure, timeoutsOf } from '../transport/common/failure.ts'
 import { headerValues } from '../transport/common/response-head.ts'
@@ -91,8 +91,12 @@ export class StepResponses {
     let failure: Text | null = null
     for (const { extractor, place } of this.#stepOf(iteration).extracts) {
       const found = extractor.find(this.#exchange, iteration.jar, iteration.seedNumber, iteration.n)
-      if (found === null) failure ??= extractor.failure
-      if (found !== null || extractor.failure !== null) iteration.values[place] = found
+      if (found === null) {
+        if (extractor.failure === null) continue
+        failure ??= extractor.readsBody ? withBodyLimit(extractor.failure, this.#exchange) : extractor.failure
+        if (iteration.values[place] !== null) iteration.noteMissing(place)
+      }
+      iteration.values[place] = found
     }
     return failure
   }
@@ -101,9 +105,12 @@ export class StepResponses {
     const text = iteration.jar === null ? '' : head.toString('latin1')
     // Most responses set no cookies, and this test costs less than parsing the head.
     if (iteration.jar === null || !SETS_COOKIES.test(text)) return
-    const { secure, host } = iteration.request ?? this.#stepOf(iteration).request
+    const { request, hostHeader } = this.#stepOf(iteration)
+    const { secure, host } = iteration.request ?? request
+    const alias = host === request.host ? hostHeader : undefined
     const site = { secure, host, path: iteration.path }
-    for (const field of headerValues(text, 'set-cookie')) iteration.jar.set(field, site)
+    for (const field of headerValues(text, 'set-cookie'))
+      iteration.jar.set(alias === undefined ? field : withoutDomainOf(alias, host, field), site)
   }
 
   /** Returns true when the response is a redirect, including one that cannot be followed. */
@@ -129,4 +136,15 @@ export class StepResponses {
   #stepOf({ step }: Iteration): CompiledStep {
     return this.#parts.compiled.steps[step]!
   }
+}
+
+/**
+ * A server sets cookies for the name in the Host header, which can differ from the host of the URL. Without their
+ * `Domain`, such cookies are stored for the host of the URL.
+ */
+function withoutDomainOf(alias: string, host: string, field: string): string {
+  return field.replace(/;\s*domain\s*=\s*\.?([^;\s]*)/gi, (attribute, domain: string) => {
+    const covers = (name: string): boolean => `.${name}`.endsWith(`.${domain.toLowerCase()}`)
+    return covers(alias) && !covers(host) ? '' : attribute
+  })
 }

@@ -3,20 +3,43 @@ import { hexPattern } from '../../../shared/task/secret-spellings.ts'
 
 /** Finds texts in HTML, scripts, JSON and URLs, where special characters can be encoded in several ways at once. */
 
-/** Where a text begins and ends in a body; null: it is not there. `last` searches for its last occurrence. */
-export function placeOfText(body: string, text: string, last = false): { start: number; end: number } | null {
+interface Place {
+  start: number
+  end: number
+}
+
+/**
+ * Where a text begins and ends in a body; null: it is not there. `last` searches for its last occurrence. Whole words
+ * are preferred, so that "Order 1" is not taken from "Order 10".
+ */
+export function placeOfText(body: string, text: string, last = false): Place | null {
   if (text === '') return null
-  const plain = last ? body.lastIndexOf(text) : body.indexOf(text)
-  if (plain >= 0) return { start: plain, end: plain + text.length }
+  let partial: Place | null = null
+  for (const place of placesOf(body, text, last)) {
+    if (!splitsWord(body, place.start) && !splitsWord(body, place.end)) return place
+    partial ??= place
+  }
+  return partial
+}
+
+function splitsWord(body: string, at: number): boolean {
+  return at > 0 && /^[a-z\d]{2}$/i.test(body.slice(at - 1, at + 1))
+}
+
+/** The places of a text as it is, then those where it is encoded. */
+function* placesOf(body: string, text: string, backwards: boolean): Generator<Place> {
+  let start = backwards ? body.lastIndexOf(text) : body.indexOf(text)
+  while (start >= 0) {
+    yield { start, end: start + text.length }
+    if (backwards && start === 0) break
+    start = backwards ? body.lastIndexOf(text, start - text.length) : body.indexOf(text, start + text.length)
+  }
   // Skip the regular expression if the body lacks the longest word of the text, as most bodies do.
   const word = (text.match(/[a-z\d]+/gi) ?? []).reduce((one, other) => (other.length > one.length ? other : one), '')
-  if (word === text || !body.includes(word)) return null
-  let found: RegExpExecArray | null = null
-  for (const match of body.matchAll(new RegExp(encodedPattern(text), 'g'))) {
-    found = match
-    if (!last) break
-  }
-  return found === null ? null : { start: found.index, end: found.index + found[0].length }
+  if (word === text || !body.includes(word)) return
+  const matches = body.matchAll(new RegExp(encodedPattern(text), 'g'))
+  for (const match of backwards ? [...matches].reverse() : matches)
+    yield { start: match.index, end: match.index + match[0].length }
 }
 
 /** A regular expression that matches a text as it is, and encoded: `&` can be `&amp;`, `%26`, `\u0026` or `\x26`. */

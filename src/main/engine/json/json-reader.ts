@@ -2,7 +2,7 @@ import { hasLongNumber, parseExactly } from '../../../shared/long-numbers.ts'
 import { valuesAt } from '../../../shared/task/json-path.ts'
 import type { JsonPath } from '../../../shared/task/json-path.ts'
 import { NOT_JSON, QUOTE, OPEN_OBJECT, OPEN_ARRAY, TRUE, FALSE, NULL, BACKSLASH } from './json-skip.ts'
-import { JsonWalker, isWalkable, UNDECIDED } from './json-walker.ts'
+import { JsonWalker, isWalkable, startOfJson, UNDECIDED } from './json-walker.ts'
 
 const UNREAD = 0
 const WALKED = 1
@@ -58,7 +58,7 @@ export class JsonReader {
       const spans = this.#walker.spans[place]!
       return textOfValue(parseExactly(body.toString('utf8', spans[2 * index], spans[2 * index + 1])))
     }
-    return textOfValue(valuesAt(parseExactly(body.toString('utf8')), this.#paths[place]!)[index])
+    return textOfValue(valuesAt(parseExactly(body.toString('utf8', startOfJson(body))), this.#paths[place]!)[index])
   }
 
   /** Returns the number of values, without creating them. */
@@ -90,7 +90,7 @@ export class JsonReader {
     const end = this.#parses ? UNDECIDED : this.#walker.walk(body)
     if (end !== UNDECIDED) return end === NOT_JSON ? REFUSED : WALKED
     try {
-      this.#root = JSON.parse(body.toString('utf8'))
+      this.#root = JSON.parse(body.toString('utf8', startOfJson(body)))
       return PARSED
     } catch {
       return REFUSED

@@ -39,7 +39,7 @@ export class JsonWalker {
   walk(bytes: Buffer): number {
     for (const spans of this.spans) spans.length = 0
     this.#bytes = bytes
-    const end = this.#value(this.#root, skipSpace(bytes, 0))
+    const end = this.#value(this.#root, skipSpace(bytes, startOfJson(bytes)))
     if (end < 0) return end
     return skipSpace(bytes, end) === bytes.length ? bytes.length : NOT_JSON
   }
@@ -201,4 +201,9 @@ function childOf(node: PathNode, step: WalkableStep): PathNode {
   if (typeof step === 'number') node.elements.push({ at: step, node: child })
   else node.members.push({ name: step, bytes: Buffer.from(step, 'utf8'), node: child, seenIn: 0 })
   return child
+}
+
+/** Skips a byte order mark, as browsers do. Some .NET and PHP servers send one. */
+export function startOfJson(bytes: Buffer): number {
+  return bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf ? 3 : 0
 }

@@ -1,3 +1,5 @@
+import { msg } from '../../../shared/messages/en/engine.ts'
+import type { Text } from '../../../shared/messages/message.ts'
 import { formatCheck } from '../../../shared/task/check.ts'
 import type { Check, TextComparison, StatusRange, Comparison, ValueComparison } from '../../../shared/task/check.ts'
 import { includes, isJsonTest, isOfKind, lengthOf, type JsonTest } from '../../../shared/task/json-test.ts'
@@ -10,7 +12,7 @@ import type { GrpcOutcome } from '../transport/common/response-reader.ts'
 /** Why a response counts as failed. `status` is 0 unless the status itself was wrong, see ErrorTally. */
 export interface CheckFailure {
   status: number
-  message: string
+  message: Text
 }
 
 /** Limit of a body collected for an error sample. */
@@ -88,7 +90,13 @@ function failureOf(check: Check): (exchange: Exchange) => CheckFailure {
   if (check.subject === 'grpc-status')
     return ({ grpc }) => ({ status: 0, message: grpc == null ? formatCheck(check) : `grpc ${grpc.text}` })
   const failure = { status: 0, message: formatCheck(check) }
-  return () => failure
+  if (check.subject !== 'json') return () => failure
+  return (exchange) => ({ status: 0, message: withBodyLimit(failure.message, exchange) })
+}
+
+/** Adds to the message of a failure that only the start of the body was read, if that is so. */
+export function withBodyLimit(problem: Text, { body }: Exchange): Text {
+  return body !== null && body.length >= SEARCHED_BODY_BYTES ? msg('extract.bodyTooLarge', { problem }) : problem
 }
 
 function bodyBytesFor(checks: readonly Check[]): number {

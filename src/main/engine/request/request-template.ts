@@ -127,7 +127,9 @@ export class RequestTemplate implements RequestSource {
   constructor(fixed: CompiledRequest, marked: MarkedRequest, sources: ValueSources) {
     const read = (text: string, place: (before: string) => Place, into = new TemplateText()): TemplateText =>
       fill(into, text, marked, sources, place)
-    const contentType = fixed.headers.find(([name]) => name.toLowerCase() === 'content-type')?.[1] ?? ''
+    const writtenType = fixed.headers.find(([name]) => name.toLowerCase() === 'content-type')?.[1] ?? ''
+    const type = read(writtenType, () => binary)
+    const contentType = type.isFixed ? type.render(1) : writtenType
     this.#fixed = fixed
     this.#path = read(fixed.path, () => inUrl)
     this.#headers = fixed.headers.map(([name, value]) => ({

@@ -41,7 +41,7 @@ const NOT_IN_URL = /%(?![\da-f]{2})|[^\w.~!$&'()*+,;=:@/?%[\]-]+/gi
 export function rawInUrl(before: string): Place {
   const encoded = (value: string): string => value.toWellFormed().replace(NOT_IN_URL, encodeURIComponent)
   return before === '/'
-    ? (value) => encoded(value.replace(/^(?:https?:\/\/[^/?#]*)?\/*/i, '').replace(/#[^]*$/, ''))
+    ? (value) => encoded(value.replace(/^(?:https?:\/\/[^/?#]*|\/\/[\w-]+[.:][^/?#]*)?\/*/i, '').replace(/#[^]*$/, ''))
     : encoded
 }
 

@@ -33,6 +33,7 @@ export const engine = {
   'lane.noAnswer': 'no response in time',
   'value.bytes': '{count} bytes',
   'extract.notFound': 'nothing found for {name} ({extraction})',
+  'extract.bodyTooLarge': '{problem}; only the first MiB of the body is read',
   'page.fileFailed': '{file}: {problem}',
   'page.hostRefused':
     'Files of {host} are not requested, because it is a public host that is not allowed (--allow-host {host}).',

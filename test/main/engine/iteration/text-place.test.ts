@@ -30,3 +30,12 @@ test('an expression for an encoded text can be part of a longer one', () => {
   const expression = new RegExp(`${encodedPattern('`id` = ')}(\\d+)`)
   expect(expression.exec('where=%60mills%60.%60id%60+%3D+17&x')?.[1]).toBe('17')
 })
+
+test.each([
+  ['>Order 1< >Order 10<', true, 1],
+  ['>Order 10< >Order 1<', false, 12],
+  ['>Order%201< >Order%2010<', true, 1],
+  ['Order 10, Order 11', true, 10],
+])('prefers whole words in %s', (body, last, start) => {
+  expect(placeOfText(body, 'Order 1', last)?.start).toBe(start)
+})

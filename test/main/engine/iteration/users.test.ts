@@ -60,6 +60,22 @@ describe('steps that are executed once per virtual user', () => {
     expect(seen).toMatchObject({ logins: 4, pages: 7, strangers: 0 })
   })
 
+  it.each(['fail-at-end', 'continue'])('are executed again if their value is missing, with %s', async (onFailure) => {
+    const { seen, login, page } = await shop(1)
+    const steps = [{ ...login, onFailure, extract: { token: 'body "([2-9])"' } }, page('list')]
+    const { aggregate } = await runFlow({ load: { connections: 1, requests: 10 }, steps })
+    expect(aggregate.ledger()).toMatchObject({ completed: 10, failed: 1 })
+    expect(seen).toMatchObject({ logins: 2, pages: 9, strangers: 0 })
+  })
+
+  it('are executed again if a later step fails to replace their value', async () => {
+    const { seen, login, page } = await shop()
+    const steps = [login, page('list', { extract: { token: 'body "([2-9])"' } })]
+    const { aggregate } = await runFlow({ load: { connections: 1, requests: 10 }, steps })
+    expect(aggregate.ledger()).toMatchObject({ completed: 10, failed: 1 })
+    expect(seen).toMatchObject({ logins: 2, pages: 10, strangers: 0 })
+  })
+
   it('belong to one user, also while others pause', async () => {
     const { seen, login, page } = await shop()
     const { aggregate } = await runFlow({ load, steps: [login, page('list', { thinkTime: '20ms' })] })

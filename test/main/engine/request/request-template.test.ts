@@ -88,7 +88,7 @@ describe('raw values', () => {
   it.each([
     ['orders?page=2&a=b%20c', '/orders?page=2&a=b%20c'],
     ['/orders?page=2', '/orders?page=2'],
-    ['//other.example/a', '/other.example/a'],
+    ['//other.example/a', '/a'],
     ['https://other.example/orders?page=2#top', '/orders?page=2'],
     ['https://other.example', '/'],
     ['ü 100%\r\nX: 1', '/%C3%BC%20100%25%0D%0AX:%201'],
