@@ -214,7 +214,8 @@ class CapacityRun {
       ],
       bounds: this.#search.bounds,
     })
-    if (summary.sentence.key.startsWith('verdict.no-response'))
+    // If a lower rate has passed, the target is reachable and has collapsed under this one.
+    if (summary.sentence.key.startsWith('verdict.no-response') && this.#search.bounds.holds === null)
       throw new AppError('cannot-start', new Message(summary.sentence, summary.reason))
   }
 

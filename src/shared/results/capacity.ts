@@ -3,7 +3,7 @@ import type { MessageData, Message, Text } from '../messages/message.ts'
 import { msg } from '../messages/en/results.ts'
 import { isClosed } from '../task/load.ts'
 import type { LoadSpec } from '../task/task.ts'
-import { formatThreshold } from '../task/threshold.ts'
+import { failsOnlyAtEnd, formatThreshold } from '../task/threshold.ts'
 import { parseThreshold } from '../task/threshold-parser.ts'
 
 /**
@@ -143,16 +143,17 @@ export interface CapacityView {
 }
 
 /**
- * The thresholds of a search: those of the task. Adds limits for errors and for the achieved rate, unless the task has its own. Leaves out those for a total of
- * requests or iterations, because they apply to a whole run of the task.
+ * The thresholds of a search: those of the task. Adds limits for errors and for the achieved rate, unless the task has
+ * its own. Leaves out totals of requests or iterations, which apply to a whole run of the task, and lower limits of
+ * counts and throughput, which fail because the rate is too low.
  */
 export function capacityThresholds(expressions: readonly string[]): string[] {
   const thresholds = expressions.flatMap((expression) => {
     const parsed = parseThreshold(expression)
     if (!parsed.ok) return []
     const { threshold } = parsed
-    const isTotal = 'unit' in threshold && threshold.unit === '' && threshold.metric !== 'dropped'
-    return isTotal ? [] : [threshold]
+    const isTotal = (threshold.metric === 'requests' || threshold.metric === 'iterations') && threshold.unit === ''
+    return isTotal || failsOnlyAtEnd(threshold) ? [] : [threshold]
   })
   const has = (name: 'errors' | 'rate'): boolean =>
     thresholds.some(({ metric, step }) => metric === name && step === undefined)

@@ -3,7 +3,7 @@ import { capacityCommands } from '../../../src/main/api/capacity.ts'
 import type { HoldCommands } from '../../../src/main/api/capacity.ts'
 import type { ApiParts } from '../../../src/main/api/parts.ts'
 import { openSqliteTaskStore } from '../../../src/main/backend/sqlite/task-store.ts'
-import type { CapacityView } from '../../../src/shared/results/capacity.ts'
+import { capacityThresholds, type CapacityView } from '../../../src/shared/results/capacity.ts'
 import type { Run, RunView } from '../../../src/shared/results/run.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
@@ -93,6 +93,21 @@ const upTo =
   ({ load }) => ({ verdict: load.rate! <= capacity ? 'passed' : 'failed', status: 'finished' })
 
 describe('capacity search', () => {
+  test('continues below a rate at which the target stops responding', async () => {
+    const api = capacityApi((spec, hold) =>
+      spec.load.rate! > 120
+        ? { verdict: 'failed', status: 'finished', key: 'verdict.no-response' }
+        : upTo(120)(spec, hold),
+    )
+    await api['capacity.start']({ id: await task({ load: { rate: 60, duration: '1m' } }), holdMs: 5000 })
+    expect(await endedSearch()).toMatchObject({ status: 'finished', bounds: { holds: 119 } })
+  })
+
+  test("keeps thresholds on a script's metrics, but no lower limits of the throughput", () => {
+    const kept = ['logins_ok: rate>0.95', 'stock: value>0', 'retries: count<5', 'errors<1%', 'rate>=95%']
+    expect(capacityThresholds(['requests>=50/s', 'orders: count>100', ...kept])).toEqual(kept)
+  })
+
   test('holds each rate in its own run, with the thresholds of the task plus rate and error thresholds', async () => {
     const api = capacityApi(upTo(120))
     const thresholds = ['p99<200ms', 'requests>1000']
