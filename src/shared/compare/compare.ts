@@ -82,8 +82,8 @@ const RATE_FLOOR = 0.01
 const ERROR_FLOOR = 0.0005
 /** Upper limit for the noise, which could otherwise be Infinity. JSON cannot store that. */
 const MAX_NOISE = 100
-/** Target rates that differ by more than this share count as different loads. */
-const SAME_RATE = 0.05
+/** Target rates or numbers of virtual users that differ by more than this share count as different loads. */
+const SAME_LOAD = 0.05
 
 /**
  * @param runs two to four runs; the others are compared with the first.
@@ -160,7 +160,11 @@ function runsOfScenario(summaries: readonly Summary[], name: string): Summary[] 
 
 /** Reports runs whose scenarios differ, because their overall figures cannot be compared. */
 function otherScenarios([base, ...others]: readonly Summary[]): Message[] {
-  const namesOf = ({ scenarios = [] }: Summary): string => scenarios.map(({ name }) => name).join(', ') || '–'
+  const namesOf = ({ scenarios = [] }: Summary): string =>
+    scenarios
+      .map(({ name }) => name)
+      .sort()
+      .join(', ') || '–'
   const other = base === undefined ? undefined : others.find((run) => namesOf(run) !== namesOf(base))
   return base === undefined || other === undefined
     ? []
@@ -299,13 +303,14 @@ function findObstacles(summaries: readonly Summary[]): { obstacles: Message[]; r
   if (base === undefined) return { obstacles, remarks }
   const differs = (pick: (summary: Summary) => unknown): Summary | undefined =>
     others.find((other) => pick(other) !== pick(base))
-  const place = others.find((other) => !isSameRequest(base, other))
+  // The target of a run with scenarios is only that of the first one. Each is compared by itself.
+  const place = base.scenarios === undefined ? others.find((other) => !isSameRequest(base, other)) : undefined
   if (place !== undefined) obstacles.push(msg('compare.targets', { one: endpointOf(base), other: endpointOf(place) }))
   if (differs(({ run }) => run.model) !== undefined) obstacles.push(msg('compare.models'))
   const older = summaries.find(hasIterationTimes)
   if (older !== undefined && !summaries.every(hasIterationTimes))
     obstacles.push(msg('compare.iterations', { run: older.run.id.slice(-8) }))
-  const rates = others.find((other) => !sameRate(base.rate.target, other.rate.target))
+  const rates = others.find((other) => !isSameLoad(base.rate.target, other.rate.target))
   if (rates !== undefined && base.rate.target !== null && rates.rate.target !== null)
     obstacles.push(
       msg('compare.rates', {
@@ -313,6 +318,9 @@ function findObstacles(summaries: readonly Summary[]): { obstacles: Message[]; r
         other: rate(rates.rate.target, rateUnitOf(rates)),
       }),
     )
+  const users = others.find((other) => !isSameLoad(base.run.users ?? null, other.run.users ?? null))
+  if (users !== undefined)
+    obstacles.push(msg('compare.users', { one: count(base.run.users!), other: count(users.run.users!) }))
   const silent = summaries.find(({ ledger }) => ledger.completed === 0)
   if (silent !== undefined) obstacles.push(msg('compare.nothing', { run: silent.run.id.slice(-8) }))
   for (const { verdict, run } of summaries)
@@ -338,9 +346,9 @@ function hasIterationTimes({ scenarios, steps, metrics = [] }: Summary): boolean
   return scenarios === undefined && steps.length > 1 && !metrics.some(({ name }) => name === ITERATION_DURATION.name)
 }
 
-function sameRate(one: number | null, other: number | null): boolean {
+function isSameLoad(one: number | null, other: number | null): boolean {
   if (one === null || other === null) return true
-  return Math.abs(one - other) <= SAME_RATE * Math.max(one, other)
+  return Math.abs(one - other) <= SAME_LOAD * Math.max(one, other)
 }
 
 /**

@@ -45,6 +45,11 @@ const Z = 2.807
 const maxCorrelation = (blocks: number): number => Math.min(0.75, blocks / 36)
 /** If the lengths of two runs differ by at most this share, their seconds are compared pairwise. */
 const SAME_LENGTH = 0.05
+/**
+ * The noise of errors is at most this much above the lower of the two error shares. Otherwise a target that breaks down
+ * during a run would only count as unsteady.
+ */
+const MAX_ERROR_NOISE = 0.05
 
 /**
  * Factor for the intervals if several comparisons belong together, so that all of them are still rated correctly in 19 of
@@ -90,9 +95,12 @@ export function errorNoise(one: Seconds, other: Seconds): number | null {
   )
   // Without any failure in the sample, failures are still possible, so the uncertainty is at least that of counting.
   const share = (one.whole.failed + other.whole.failed + 1) / (one.whole.completed + other.whole.completed + 2)
-  return interval === null
-    ? null
-    : Math.max(interval, countingInterval(share, one.whole.completed, other.whole.completed))
+  if (interval === null) return null
+  const lower = Math.min(...[one, other].map(({ whole }) => whole.failed / Math.max(whole.completed, 1)))
+  return Math.max(
+    Math.min(interval, lower + MAX_ERROR_NOISE),
+    countingInterval(share, one.whole.completed, other.whole.completed),
+  )
 }
 
 /**

@@ -44,6 +44,7 @@ import type { TaskSpec } from '../task/task.ts'
 import { foundParts, measuredParts, NO_STEP, type MeasuredPart } from './measured-parts.ts'
 import { TallyTotal, TIMES, type SavedTotal, type TimeName } from './tally-total.ts'
 import type { ThresholdFigures } from '../task/threshold.ts'
+import { isStoppedBy } from './threshold-stop.ts'
 import { figuresOf, ThresholdWatch } from './threshold-watch.ts'
 import {
   timedChecks,
@@ -390,9 +391,9 @@ export class RunAggregate implements MeasuredRun {
     )
   }
 
-  /** Whether a threshold currently fails, and would also fail without the delay caused by the generators. */
+  /** Whether a threshold fails so that `abortOnFail` stops the run. */
   get isFailing(): boolean {
-    return this.#watch.isFailing && this.thresholds().some(({ ok, withoutDelay: other }) => !ok && other === undefined)
+    return this.#watch.isFailing && isStoppedBy(this.thresholds(), this.atMs - this.load.warmupMs)
   }
 
   /** How much of the response times may be delay caused by the generators. */

@@ -19,6 +19,7 @@ import type { Evidence, JudgedThreshold } from './evidence.ts'
 import type { MeasuredRun } from './measured-run.ts'
 import { remarksOn } from './remarks.ts'
 import type { RunView } from './run.ts'
+import { failingAtStop } from './threshold-stop.ts'
 import { liveVerdict, verdictOf, type Judged, type Tone } from './verdict.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
@@ -75,6 +76,7 @@ export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
       durationMs: Math.round(aggregate.atMs),
       lane: meta.lane,
       model: aggregate.load.model,
+      ...(aggregate.load.model === 'closed' ? { users: aggregate.load.connections } : {}),
     },
     status: meta.status,
     verdict: judged.verdict,
@@ -171,7 +173,11 @@ function judge(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence): J
     })
   const allowSaturated = meta.allowSaturated === true
   const stopped = meta.status === 'aborted' || aggregate.stoppedAtMs !== null
-  return verdictOf({ ...evidence, remarks }, { allowSaturated, stopped })
+  const stoppedBy =
+    meta.run.spec.abortOnFail === true && aggregate.stoppedAtMs !== null
+      ? failingAtStop(meta.events, aggregate.stoppedAtMs, aggregate.load.warmupMs)
+      : null
+  return verdictOf({ ...evidence, remarks }, { allowSaturated, stopped, stoppedBy })
 }
 
 function evidenceOf(

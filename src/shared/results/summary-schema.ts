@@ -150,6 +150,7 @@ const results = {
     durationMs: count,
     lane: text,
     model: z.enum(['open', 'closed']),
+    users: count.optional(),
   }),
   status: z.enum(['finished', 'aborted', 'failed']),
   verdict: z.enum(['passed', 'failed', 'no-thresholds', 'not-trustworthy']),

@@ -262,6 +262,8 @@ export interface Summary {
     durationMs: number
     lane: string
     model: 'open' | 'closed'
+    /** The highest number of virtual users; missing in the open model and in older results. */
+    users?: number | undefined
   }
   status: 'finished' | 'aborted' | 'failed'
   verdict: Verdict

@@ -35,8 +35,12 @@ const MAX_NAMES = 3
  * continue, thresholds.
  * @param allowSaturated gives a verdict even if the generator was saturated.
  * @param stopped the run ended before its time.
+ * @param stoppedBy the threshold that has stopped the run.
  */
-export function verdictOf(evidence: Evidence, options: { allowSaturated?: boolean; stopped?: boolean } = {}): Judged {
+export function verdictOf(
+  evidence: Evidence,
+  options: { allowSaturated?: boolean; stopped?: boolean; stoppedBy?: string | null } = {},
+): Judged {
   const { imbalance, thresholds, scriptFailure = null } = evidence
   if (imbalance !== null) return untrusted(msg('verdict.imbalance', { what: imbalance }))
   // If a script has ended the run, the iterations that it prevented are no reason for doubt.
@@ -71,6 +75,10 @@ export function verdictOf(evidence: Evidence, options: { allowSaturated?: boolea
   const stopped = options.stopped === true
   if (thresholds.some(({ ok }) => !ok))
     return { verdict: 'failed', sentence: withStop(failedSentence(evidence), evidence, stopped), tone: 'bad' }
+  if (options.stoppedBy != null) {
+    const sentence = msg('verdict.threshold-stop', { at: elapsed(evidence.toMs), expression: options.stoppedBy })
+    return { verdict: 'failed', sentence, tone: 'bad' }
+  }
   const judged = withHiddenFailures(withoutFailure(evidence, stopped), evidence)
   return { ...judged, sentence: withUnmeasured(judged.sentence, thresholds) }
 }

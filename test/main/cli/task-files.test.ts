@@ -194,6 +194,11 @@ describe('a warning tells', () => {
       /checks\[0\].*\{\{vars\.a\}\} is used as text[^]*vars\.a.*\{\{env\.A\}\} is used as text/,
     ],
     [
+      'that variables are not replaced in the names of fields',
+      `${ONCE}\nrequest: { url: URL/, form: { 'n{{seq}}': a } }`,
+      /request\.form.*\{\{seq\}\} is used as text/,
+    ],
+    [
       'of a variable in expect, and of a line break that is none',
       `request: { url: 'tcp://127.0.0.1:1', send: 'PING\\r\\n', expect: 'until "{{seq}}"' }`,
       /not with a line break[^]*request\.expect.*\{\{seq\}\} is used as text/,

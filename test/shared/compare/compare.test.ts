@@ -99,3 +99,12 @@ test('a secret is no difference from a run that was stored without it', () => {
   })
   expect(compareRuns([spec, archivedSpec(spec)].map((one) => ({ summary: run, spec: one }))).differences).toEqual([])
 })
+
+test('runs with different numbers of virtual users are not comparable', () => {
+  const compared = (...counts: (number | undefined)[]) =>
+    compareRuns(
+      counts.map((users) => ({ summary: { ...run, run: { ...run.run, model: 'closed', users } }, spec: null })),
+    )
+  expect(compared(4, 2)).toMatchObject({ comparable: false, warnings: [{ key: 'compare.users' }] })
+  expect([compared(100, 102).comparable, compared(undefined, 2).comparable]).toEqual([true, true])
+})

@@ -77,3 +77,11 @@ test('runs of a few seconds are not judged, with a warning', () => {
   expect(metrics.every(({ figures }) => figures[1]?.verdict === 'not-judged')).toBe(true)
   expect(warnings).toEqual([{ key: 'compare.short', params: { seconds: '3' } }])
 })
+
+test('a target that breaks down during a run is worse', () => {
+  const healthy = run({ ...CALM, seconds: 20, errors: 0 }, 1)
+  const points = healthy.points.map((point, i) => ({ ...point, failed: i < 6 ? 0 : point.completed }))
+  const failed = points.reduce((sum, point) => sum + point.failed, 0)
+  const broken = { ...healthy, points, ledger: { ...healthy.ledger, failed } }
+  expect(compareRuns([healthy, broken].map((summary) => ({ summary, spec: null }))).verdict).toBe('worse')
+})

@@ -45,3 +45,10 @@ test('runs with other scenarios are not comparable, but the scenarios that both 
     scenarios: [{ name: 'browse', comparable: true, verdict: 'within-noise' }],
   })
 })
+
+test('the order of the scenarios does not matter', () => {
+  const buy = { load: { ...load, rate: 50 }, each: around(50, 15) }
+  const reordered = new ScenarioRun({ buy, browse: { load, each: around(200, 20) } }).until(30).end()
+  reordered.run.target += 'buy'
+  expect(compared(runOf(10), reordered).verdict).toBe('worse')
+})

@@ -56,6 +56,25 @@ const summaryOf = ({
 const good = (): Counts => ({ response: times(100, 4210) })
 
 describe('summarize', () => {
+  it.each([
+    [true, 'failed'],
+    [false, 'passed'],
+  ])('with abortOnFail %s, a stopped run whose threshold recovers has %s', (abortOnFail, verdict) => {
+    const task = { load: { rate: 100, duration: '10s' }, thresholds: ['errors<1%'] }
+    const run = new RunAggregate(spec(task.load, task.thresholds), compileLoad(task.load))
+    run.stop(2000)
+    for (const second of [0, 1]) {
+      run.add('a', sample(second, good()))
+      run.closeSecond(second)
+    }
+    run.end(2000)
+    const given = meta(task, [], {
+      events: [{ atMs: 1000, kind: 'threshold-crossed', detail: { expression: 'errors<1%' } }],
+    })
+    given.run.spec.abortOnFail = abortOnFail
+    expect(summarize(run, given)).toMatchObject({ verdict, thresholds: [{ ok: true }] })
+  })
+
   it('does not need the source of a script, which the run of a large one lacks', () => {
     const script = { file: 'a.js', exec: 'default', modules: { 'a.js': ' '.repeat(70_000) }, files: {} }
     const light = lightSpec({ ...spec({ rate: 100, duration: '10s' }), script }, () => 'hash')

@@ -28,6 +28,8 @@ export const results = {
     'The target handled only {achieved} of {target}; the generator was fast enough. No thresholds were set.',
   'verdict.aborted': 'Stopped at {at}: p99 {p99}, {errors} errors. No thresholds were set.',
   'verdict.stopped': 'Stopped at {at}. {sentence}',
+  'verdict.threshold-stop':
+    'Stopped at {at} because the threshold {expression} failed. It was met again only with the last responses.',
   'verdict.error-limit':
     'Stopped at {at}: {errors} of the requests in the last five seconds failed, more than the limit of {limit}.',
   'verdict.script-ended': 'The script ended the run: {reason}',
@@ -146,6 +148,7 @@ export const results = {
   'compare.scenarios':
     'The totals cannot be compared, because the runs have different scenarios: [{one}] and [{other}].',
   'compare.models': 'One run has a target rate, the other virtual users, so they cannot be compared.',
+  'compare.users': 'The numbers of virtual users differ: {one} and {other}.',
   'compare.rates': 'The target rates differ, so the latencies cannot be compared: {one} and {other}.',
   'compare.iterations':
     'The response times of run {run} contain the pauses of its iterations, because an older version measured them. Run it again to compare.',

@@ -38,6 +38,7 @@ import { mergeHealth, mergeNodes } from './merged-nodes.ts'
 import { mergeSeconds } from './merged-second.ts'
 import { mergeTotals, type MergedTotal } from './merged-total.ts'
 import { wholeLoad } from '../../task/whole-load.ts'
+import { isStoppedBy } from '../threshold-stop.ts'
 
 /**
  * How the master computes the results of the whole run from the scenario runs:
@@ -295,12 +296,9 @@ export class ScenarioResults implements MeasuredRun {
     return this.#watch.results(this.#figures(measured), this.#figuresWithoutDelay(measured), this.ended)
   }
 
-  /**
-   * Whether a threshold on the whole run currently fails, and would also fail without the delay caused by the
-   * generators.
-   */
+  /** Whether a threshold on the whole run fails so that `abortOnFail` stops it. */
   get isFailing(): boolean {
-    return this.#watch.isFailing && this.thresholds().some(({ ok, withoutDelay: other }) => !ok && other === undefined)
+    return this.#watch.isFailing && isStoppedBy(this.thresholds(), this.atMs - this.load.warmupMs)
   }
 
   get isScript(): boolean {
