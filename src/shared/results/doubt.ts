@@ -2,12 +2,10 @@ import { latency, percent } from '../format.ts'
 import { msg } from '../messages/en/results.ts'
 import type { Message } from '../messages/message.ts'
 import { fallsShort, type Evidence } from './evidence.ts'
-import { coveredMs, type HealthRange } from './health-ranges.ts'
+import { coveredMs, LASTING_MS, type HealthRange } from './health-ranges.ts'
 import { shownThreshold } from './threshold-value.ts'
 import { firstDelayedPercentile } from './without-delay.ts'
 
-/** Shorter problems of a generator are shown but do not affect the verdict on their own. */
-const LASTING_MS = 3000
 /** Problems count if they affect more than this share of the run. */
 const SIGNIFICANT_SHARE = 0.05
 

@@ -14,8 +14,13 @@ export interface HealthRange extends Translatable {
   others?: true
 }
 
-/** When this limit is reached, the latest range of a node is extended instead of adding a new one. */
+/**
+ * When this limit is reached, a new range replaces a short one. If all are long, the latest range of the node is
+ * extended instead.
+ */
 const MAX_RANGES = 500
+/** A shorter problem does not affect the verdict, unless it is a lack of ports or sockets. */
+export const LASTING_MS = 3000
 
 /** Joins the problems that generators report each second into continuous ranges. */
 export class HealthRanges {
@@ -24,20 +29,23 @@ export class HealthRanges {
   readonly #latest = new Map<string, HealthRange>()
 
   /**
-   * Adds the problems of one second and returns the ranges that start with it. The seconds of a node must be added in
+   * Adds the problems of one second and returns the ranges that start with it, up to the limit. The seconds of a node must be added in
    * order.
    */
   add(node: string, second: number, problems: readonly HealthProblem[]): HealthRange[] {
     const begun: HealthRange[] = []
     for (const { kind, ...description } of problems) {
       const latest = this.#latest.get(`${kind} ${node}`)
-      if (latest !== undefined && (latest.untilMs >= second * 1000 || this.#ranges.length >= MAX_RANGES)) {
+      const continues = latest !== undefined && latest.untilMs >= second * 1000
+      const isFull = this.#ranges.length >= MAX_RANGES
+      if (!continues && (!isFull || this.#removeShort(second * 1000))) {
+        const range = this.#open({ node, kind, atMs: second * 1000, untilMs: (second + 1) * 1000, ...description })
+        if (!isFull) begun.push(range)
+      } else if (latest !== undefined) {
         latest.untilMs = Math.max(latest.untilMs, (second + 1) * 1000)
         delete latest.others
         delete latest.messages
         Object.assign(latest, description)
-      } else if (this.#ranges.length < MAX_RANGES) {
-        begun.push(this.#open({ node, kind, atMs: second * 1000, untilMs: (second + 1) * 1000, ...description }))
       }
     }
     return begun
@@ -51,6 +59,16 @@ export class HealthRanges {
     const restored = new HealthRanges()
     for (const range of ranges) restored.#open({ ...range })
     return restored
+  }
+
+  /** Removes the oldest short range that has ended. Returns whether there was one. */
+  #removeShort(nowMs: number): boolean {
+    const index = this.#ranges.findIndex(({ atMs, untilMs }) => untilMs < nowMs && untilMs - atMs < LASTING_MS)
+    if (index < 0) return false
+    const removed = this.#ranges.splice(index, 1)[0]!
+    const key = `${removed.kind} ${removed.node}`
+    if (this.#latest.get(key) === removed) this.#latest.delete(key)
+    return true
   }
 
   #open(range: HealthRange): HealthRange {

@@ -31,6 +31,15 @@ describe('HealthRanges', () => {
     expect(ranges.list().at(-1)?.untilMs).toBe(4_999_000)
   })
 
+  it('does not join short problems of a long run into a lasting one, and still notes new kinds', () => {
+    const ranges = new HealthRanges()
+    for (let second = 0; second < 86_400; second += 60) ranges.add('a', second, [cpu])
+    for (let second = 86_400; second < 86_410; second++) ranges.add('a', second, [{ kind: 'ports', detail: '' }])
+    expect(ranges.list().filter(({ atMs, untilMs }) => untilMs - atMs > 1000)).toMatchObject([
+      { kind: 'ports', atMs: 86_400_000, untilMs: 86_410_000 },
+    ])
+  })
+
   it('continues after restoring', () => {
     const ranges = new HealthRanges()
     ranges.add('a', 1, [cpu])
