@@ -20,6 +20,7 @@ export type RedisClient = Redis | Cluster
 /** A reply that takes longer counts as failed, ms. Shorter than any lease. */
 const COMMAND_TIMEOUT_MS = 1500
 const CONNECT_TIMEOUT_MS = 3000
+const SENTINEL_RECONNECT_MS = 5000
 /**
  * After this time a closing connection is cut, ms. So a dead connection is replaced sooner, and a refused one does not
  * keep the process alive.
@@ -45,6 +46,9 @@ export const COMMANDS: Options = {
   commandTimeout: COMMAND_TIMEOUT_MS,
   reconnectOnError: (error) => (error.message.includes('READONLY') ? 1 : false),
 }
+
+/** Options for large values. The time is enough for 4 MiB at about 1.5 Mbit/s. */
+export const TRANSFER: Options = { ...COMMANDS, commandTimeout: 30_000 }
 
 /** Options for subscriptions: they wait for a connection and are restored with it. */
 export const SUBSCRIBER: Options = { maxRetriesPerRequest: null }
@@ -114,6 +118,10 @@ function clientOf(
         sentinels: hosts,
         sentinelRetryStrategy: retry,
         sentinelCommandTimeout: COMMAND_TIMEOUT_MS,
+        // After a planned failover, the old primary accepts writes for another ten seconds, and then discards them.
+        failoverDetector: true,
+        sentinelReconnectStrategy: () => SENTINEL_RECONNECT_MS,
+        Connector: sentinelConnector(address, tls),
         ...(address.tls
           ? {
               // Without this, ioredis sends everything to the primary in plain text despite `tls`, even the password.
@@ -121,7 +129,6 @@ function clientOf(
               tls: {},
               // What this returns is added to the options of the connection to the primary.
               natMap: (key: string) => ({ ...placeOf(key), ...tls(placeOf(key).host) }),
-              Connector: sentinelConnector(tls),
             }
           : {}),
       })
@@ -212,14 +219,28 @@ export function tlsFor({ hosts }: RedisAddress, { ca, cert, key }: Pick<RedisLog
 
 type Connect = (sentinel: SentinelAddress, options?: RedisOptions) => Redis
 
-/** ioredis uses the same TLS options for all Sentinels, but each needs its own name (SNI). */
-function sentinelConnector(tls: TlsFor): NonNullable<RedisOptions['Connector']> {
+/** Adapts the connections that ioredis opens to Sentinels. With TLS, each needs its own name (SNI). */
+function sentinelConnector(address: RedisAddress, tls: TlsFor): NonNullable<RedisOptions['Connector']> {
   return class extends SentinelConnector {
     constructor(options: unknown) {
       super(options as SentinelConnectionOptions)
       const inner = this as unknown as { connectToSentinel: Connect }
       const connect = inner.connectToSentinel.bind(this)
-      inner.connectToSentinel = (sentinel, more) => connect(sentinel, { ...more, tls: tls(sentinel.host) })
+      inner.connectToSentinel = (sentinel, more) => {
+        const client = connect(sentinel, { ...more, ...(address.tls ? { tls: tls(sentinel.host) } : {}) })
+        // ioredis sets `lazyConnect` only for the connections that wait for a failover.
+        if (more?.lazyConnect === true) prepareFailoverListener(client, address.primary ?? '')
+        return client
+      }
     }
   }
+}
+
+/** Makes the client silent on errors, lets the process end, and hides the failovers of other primaries. */
+function prepareFailoverListener(client: Redis, primary: string): void {
+  surviveFailedSubscriptions(client)
+  client.on('error', () => undefined).on('connect', () => client.stream.unref())
+  const emit = client.emit.bind(client)
+  client.emit = (event: string, ...values: unknown[]): boolean =>
+    (event !== 'message' || String(values[1]).startsWith(`${primary} `)) && emit(event, ...values)
 }

@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises'
 import type { RedisLogin } from '../../../shared/cluster/redis-access.ts'
 import { labelOf, parseRedisAddress, type RedisAddress } from '../../../shared/cluster/redis-address.ts'
 import { AppError } from '../../../shared/errors.ts'
-import { clientFor, COMMANDS, SUBSCRIBER, type RedisClient } from './clients.ts'
+import { clientFor, COMMANDS, SUBSCRIBER, TRANSFER, type RedisClient } from './clients.ts'
 import { explainRedis, failureOf, isUnselected } from './failures.ts'
 
 export interface ConnectOptions extends RedisLogin {
@@ -28,6 +28,8 @@ export interface RedisLink {
   readonly notices: Text[]
   /** Whether this Redis supports flags of scripts. */
   readonly knowsFlags: boolean
+  /** Opens a third connection for a large value, which could otherwise delay heartbeats or time out. */
+  transfer<T>(command: (redis: RedisClient) => Promise<T>): Promise<T>
   close(): void
 }
 
@@ -45,7 +47,21 @@ export async function connectRedis(options: ConnectOptions): Promise<RedisLink> 
   let isOpen = false
   const commands = clientFor(address, options, COMMANDS, () => isOpen)
   const subscriber = clientFor(address, options, SUBSCRIBER, () => isOpen)
-  const close = (): void => [commands, subscriber].forEach((client) => client.disconnect())
+  const clients = new Set([commands, subscriber])
+  const close = (): void => clients.forEach((client) => client.disconnect())
+  const transfer: RedisLink['transfer'] = async (command) => {
+    // During an outage, this fails at once like every other command.
+    if (commands.status !== 'ready') return command(commands)
+    const client = clientFor(address, options, TRANSFER, () => false)
+    clients.add(client)
+    try {
+      await reach(client)
+      return await command(client)
+    } finally {
+      clients.delete(client)
+      client.disconnect()
+    }
+  }
   try {
     await reach(commands)
     await reach(subscriber)
@@ -55,6 +71,7 @@ export async function connectRedis(options: ConnectOptions): Promise<RedisLink> 
       commands,
       subscriber,
       ...inspected(await serverFacts(commands), label, options.anyServer === true),
+      transfer,
       close,
     }
   } catch (error) {

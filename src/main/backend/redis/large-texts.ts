@@ -19,6 +19,7 @@ export class RedisLargeTexts {
   readonly #space: RedisSpace
   readonly #vault: Vault
   readonly #recent = new RecentTexts()
+  readonly #downloads = new Map<string, Promise<string | null>>()
 
   constructor(space: RedisSpace, vault: Vault) {
     this.#space = space
@@ -62,7 +63,9 @@ export class RedisLargeTexts {
 
   /** Resolves with whether the text is in Redis now. */
   async #store(hash: string, owner: string, sealed: string): Promise<boolean> {
-    return (await this.#space.run(keepText, [hash, owner, sealed])) === 1
+    const space = this.#space
+    if (sealed === '') return (await space.run(keepText, [hash, owner, ''])) === 1
+    return (await space.transfer((redis) => redis.eval(keepText.source, 1, space.prefix, hash, owner, sealed))) === 1
   }
 
   /** Empty if this process does not have the text. */
@@ -71,9 +74,16 @@ export class RedisLargeTexts {
     return text === null ? '' : this.#vault.seal('text', placeOf(hash), text)
   }
 
-  async #read(hash: string): Promise<string | null> {
+  /** Callers that need the same text at the same time share one download. */
+  #read(hash: string): Promise<string | null> {
+    const download = this.#downloads.get(hash) ?? this.#download(hash).finally(() => this.#downloads.delete(hash))
+    this.#downloads.set(hash, download)
+    return download
+  }
+
+  async #download(hash: string): Promise<string | null> {
     const sealed = textOf(
-      await this.#space.ask((redis) => redis.hget(`${this.#space.prefix}store:text:${hash}`, 'text')),
+      await this.#space.transfer((redis) => redis.hget(`${this.#space.prefix}store:text:${hash}`, 'text')),
     )
     const text = this.#vault.open<string>('text', placeOf(hash), sealed, z.string())
     if (text !== null) this.#recent.add(hash, text)

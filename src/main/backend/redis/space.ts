@@ -58,6 +58,15 @@ export class RedisSpace {
     }
   }
 
+  /** Runs a command that writes or reads a large value. */
+  async transfer<T>(command: (redis: RedisClient) => Promise<T>): Promise<T> {
+    try {
+      return await this.#link.transfer(command)
+    } catch (error) {
+      throw explainRedis(error, this.#link.label)
+    }
+  }
+
   /** Reads a whole stream page by page. `first`: the first page, if it was already read. */
   async wholeStream(key: string, pageLength: number, first?: StreamEntry[]): Promise<StreamEntry[]> {
     let page = first ?? (await this.streamPage(key, '-', pageLength))
