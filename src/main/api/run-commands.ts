@@ -27,7 +27,7 @@ const ALL_POINTS = 10_000_000
 
 /** Commands that read runs. Live runs and those that have just ended come from the cluster, the rest from the store. */
 export function runCommands(parts: Parts, stops: Stops): Pick<Api, RunCommand> {
-  const { tasks, live } = parts
+  const { tasks } = parts
   return {
     'run.list': async ({ live: onlyLive = false, ...filter }) =>
       newestFirst(onlyLive ? liveRuns(parts, filter) : await allRuns(parts, filter), filter).map(masked),
@@ -36,7 +36,7 @@ export function runCommands(parts: Parts, stops: Stops): Pick<Api, RunCommand> {
       return maskedView({ ...view, run: { ...view.run, spec: await tasks.whole(view.run.spec) } })
     },
     'run.points': ({ id, afterMs = 0, limit }) => pointsOf(parts, id, { afterMs, limit: limit ?? ALL_POINTS }),
-    'run.summary': async ({ id }) => live.summary(id) ?? (await tasks.summary(id)) ?? (await noSummary(parts, id)),
+    'run.summary': ({ id }) => summaryOf(parts, id),
     'run.export': ({ id }) => bundleOf(parts, id),
     'run.import': async ({ text }) => {
       const { run, summary } = parseRunBundle(text)
@@ -60,6 +60,17 @@ async function pointsOf({ tasks, live }: Parts, id: string, page: PointPage): Re
   return written === '[]'
     ? { points: known?.points ?? [], events }
     : withWritten<Output<'run.points'>>('points', written, { events })
+}
+
+/** The first points of a long run are only in the task store. */
+async function summaryOf(parts: Parts, id: string): ReturnType<Api['run.summary']> {
+  const summary = parts.live.summary(id)
+  if (summary === null) return (await parts.tasks.summary(id)) ?? noSummary(parts, id)
+  const firstMs = summary.points[0]?.atMs ?? 0
+  if (firstMs <= 1000) return summary
+  // A store that cannot be reached is reported elsewhere, and must not hide the verdict.
+  const stored = (await parts.tasks.summary(id).catch(() => null))?.points ?? []
+  return { ...summary, points: stored.filter(({ atMs }) => atMs < firstMs).concat(summary.points) }
 }
 
 async function bundleOf(parts: Parts, id: string): Promise<RunBundle> {

@@ -192,3 +192,31 @@ test('/metrics shows a run in progress, however many runs have started since', a
   expect((await readRunMetrics(app.api)).split(`stampede_in_flight{run="${soak}"`)).toHaveLength(2)
   expect((await app.api['run.list']({ live: true })).map((run) => run.id)).toEqual([soak])
 })
+
+describe('the summary of a long run', () => {
+  const points = Array.from({ length: 4500 }, (_, i) => ({
+    ...pointOf((i + 1) * 1000),
+    steps: [{ name: 'x'.repeat(2000) }],
+  }))
+
+  async function summaryAfter(durationMs: number) {
+    const tasks = openSqliteTaskStore(':memory:')
+    onTestFinished(() => tasks.close())
+    await tasks.openRun(openRunOf('long', 'task'))
+    await tasks.appendPoints('long', points, [])
+    const ended = summaryOf('long', 'task')
+    await tasks.closeRun('long', { ...ended, run: { ...ended.run, durationMs } })
+    const live = { summary: () => ({ ...ended, points: points.slice(-100) }) }
+    return runCommands({ tasks, live }, {})['run.summary']({ id: 'long' })
+  }
+
+  test('has the first points too, which the cluster state no longer has', async () => {
+    expect((await summaryAfter(4_500_000)).points).toEqual(points)
+  })
+
+  test('leaves out the steps of each second if they would not fit into memory', async () => {
+    const summary = await summaryAfter(7 * 86_400_000)
+    expect(summary.points.map(({ atMs }) => atMs)).toEqual(points.map(({ atMs }) => atMs))
+    expect(summary.points[0]).not.toHaveProperty('steps')
+  })
+})

@@ -7,6 +7,7 @@ import type { Run } from '../../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../../shared/results/summary.ts'
 import { hashesIn, lightSpec } from '../../../shared/task/large-texts.ts'
 import { archivedSpec, masked } from '../../../shared/task/mask-spec.ts'
+import { readAllPoints } from '../run-points.ts'
 import { filteredRuns, unfinishedRun, unknownRun, type PointPage } from '../task-store.ts'
 import type { Vault } from './envelopes.ts'
 import type { RedisLargeTexts } from './large-texts.ts'
@@ -16,8 +17,8 @@ import { eventShape, pointShape, runShape, summaryShape } from './shapes.ts'
 import { listOf, pairsOf, textOf, type RedisSpace } from './space.ts'
 
 const MAX_ATTEMPTS = 5
-/** More points than the longest run has. */
-const KEPT_POINTS = 200_000
+/** More points than the longest run has: seven days are 604,800 s, and a warm-up can be as long. */
+const KEPT_POINTS = 2_000_000
 /** Old runs are deleted when Redis uses more than this fraction of `maxmemory`. */
 const NEARLY_FULL = 0.8
 /**
@@ -138,13 +139,13 @@ export class StoredRuns {
 
   /** Deletes old runs if Redis is nearly full. Pinned runs, baselines and the run that has just ended stay. */
   async #makeRoom(endedId: string): Promise<void> {
-    if (!(await this.#isNearlyFull())) return
+    if (!(await this.isNearlyFull())) return
     const oldest = await this.#space.ask((redis) =>
       redis.zrevrangebyscore(`${this.#space.prefix}store:runs`, '+inf', '-inf'),
     )
     let deleted = 0
     for (const id of oldest.reverse()) {
-      if (deleted === DELETED_AT_ONCE || id === endedId || !(await this.#isNearlyFull())) return
+      if (deleted === DELETED_AT_ONCE || id === endedId || !(await this.isNearlyFull())) return
       const run = await this.#read(id)
       if (run === null || run.endedAt === null || run.pinned === true || run.baseline === true) continue
       await this.#remove(run)
@@ -152,14 +153,14 @@ export class StoredRuns {
     }
   }
 
-  async #isNearlyFull(): Promise<boolean> {
+  async isNearlyFull(): Promise<boolean> {
     const { usedBytes, maxBytes } = await this.#space.ask(async (redis) => serverFacts(redis))
     return maxBytes > 0 && usedBytes > NEARLY_FULL * maxBytes
   }
 
   async summary(id: string): Promise<Summary | null> {
     const summary = await this.summaryWithoutPoints(id)
-    return summary && { ...summary, points: await this.points(id) }
+    return summary && { ...summary, points: await readAllPoints(summary, (page) => this.points(id, page)) }
   }
 
   async summaryWithoutPoints(id: string): Promise<SummaryWithoutPoints | null> {

@@ -8,6 +8,7 @@ import { masked } from '../../../shared/task/mask-spec.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../../shared/task/task.ts'
 import { transition } from '../../../shared/task/transition.ts'
 import { thisProcess, type Owner } from '../owner.ts'
+import { readAllPoints } from '../run-points.ts'
 import {
   existingTask,
   filteredRuns,
@@ -235,7 +236,7 @@ class SqliteTaskStore implements LocalTaskStore {
 
   async summary(runId: string): Promise<Summary | null> {
     const summary = await this.summaryWithoutPoints(runId)
-    return summary && { ...summary, points: await this.points(runId) }
+    return summary && { ...summary, points: await readAllPoints(summary, (page) => this.points(runId, page)) }
   }
 
   async summaryWithoutPoints(runId: string): Promise<SummaryWithoutPoints | null> {

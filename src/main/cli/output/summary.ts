@@ -318,7 +318,7 @@ function checkRows({ checks }: Summary, row: Row, paint: Paint): string[] {
 function generatorLines(summary: Summary, language: Language, paint: Paint): string[] {
   if (isHealthUnknown(summary)) return []
   const word = words(language)
-  const cpu = Math.max(0, ...summary.points.map((point) => point.cpuPercent))
+  const cpu = summary.points.reduce((most, { cpuPercent }) => Math.max(most, cpuPercent), 0)
   const state = summary.health.ok ? paint('green', `✓ ${word('keptUp')}`) : paint('yellow', `▲ ${word('sentLate')}`)
   const own = summary.generatorDelay?.p99 ?? 0
   // The same kind of problem can occur in several periods of the run. Only the longest one is shown.

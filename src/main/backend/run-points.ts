@@ -1,0 +1,30 @@
+import type { Point, SummaryWithoutPoints } from '../../shared/results/summary.ts'
+import type { PointPage } from './task-store.ts'
+
+const PAGE = 2000
+/** A string can have about 512 MB, so a larger result could not be written as JSON. */
+const MAX_JSON_BYTES = 400e6
+
+/**
+ * Reads all points of a finished run. If they would not fit into memory, as after several days with many steps, the
+ * figures of single nodes and steps are left out. Those of scenarios stay, because reports need them.
+ */
+export async function readAllPoints(
+  { run, scenarios }: Pick<SummaryWithoutPoints, 'run' | 'scenarios'>,
+  read: (page: PointPage) => Promise<Point[]>,
+): Promise<Point[]> {
+  const pages: Point[][] = []
+  let page = await read({ afterMs: -1, limit: PAGE })
+  const isTooLarge = page.length === PAGE && !(await fits(page, run.durationMs / 1000))
+  const shortened = ({ steps, ...point }: Point): Point => ({ ...point, nodes: [], ...(scenarios && { steps }) })
+  for (; page.length > 0; page = await read({ afterMs: page.at(-1)!.atMs, limit: PAGE }))
+    pages.push(isTooLarge ? page.map(shortened) : page)
+  return pages.flat()
+}
+
+async function fits(sample: readonly Point[], seconds: number): Promise<boolean> {
+  const { getHeapStatistics } = await import('node:v8')
+  const jsonBytes = (JSON.stringify(sample).length / sample.length) * seconds
+  // Objects need about three times the size of their JSON, and a comparison holds two runs.
+  return jsonBytes <= Math.min(MAX_JSON_BYTES, getHeapStatistics().heap_size_limit / 8)
+}
