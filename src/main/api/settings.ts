@@ -116,11 +116,13 @@ const PAGE = 1000
  * Deletes runs beyond the limits of the retention settings, the oldest first. Live runs, pinned runs and baselines are
  * kept, and do not count towards the number of runs. The size limit never deletes the newest of the other runs. Returns
  * the ids of the deleted runs.
+ * @param cluster has the current marks of the runs that were copied from it.
  */
 export async function applyRetention(
   store: Pick<LocalTaskStore, 'runs' | 'deleteRun' | 'bytesOfRuns'>,
   { runs: max, days, megabytes }: Settings['retention'],
   now: number,
+  cluster?: Pick<LocalTaskStore, 'run'>,
 ): Promise<string[]> {
   const isFull = async (): Promise<boolean> => megabytes !== null && (await store.bytesOfRuns()) > megabytes * 1e6
   if (max === null && days === null && !(await isFull())) return []
@@ -133,6 +135,8 @@ export async function applyRetention(
     const isBeyond = firstOld !== -1 && index >= firstOld
     if (!isBeyond && (index === 0 || !(await isFull()))) break
     const { id } = deletable[index]!
+    const original = await cluster?.run(id)
+    if (original?.pinned === true || original?.baseline === true) continue
     await store.deleteRun(id).catch(ignoreMissing)
     deleted.push(id)
   }

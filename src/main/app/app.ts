@@ -285,7 +285,7 @@ function startFeeds({ hub, board, backend, tasks, background, settings, stages }
     // One after the other: two deletions at the same time would select the same runs.
     deletion = deletion
       .then(settings)
-      .then(({ retention }) => applyRetention(local, retention, Date.now()))
+      .then(({ retention }) => applyRetention(local, retention, Date.now(), mode === 'redis' ? tasks : undefined))
       .catch((error: unknown) => board.notify('warn', reasonOf(error)))
     background.add(deletion)
   }

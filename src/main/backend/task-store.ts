@@ -134,7 +134,7 @@ export function existingTask(id: string, task: Task | null): Task {
 export function idleTask(task: Task, what: 'changed' | 'deleted'): Task {
   if (!isLive(task.status)) return task
   throw new AppError('conflict', msg(`task.isRunning.${what}`, { name: task.spec.name }), {
-    hint: msg('task.stopFirst'),
+    hint: msg(task.status === 'pending-stop' ? 'task.waitForMaster' : 'task.stopFirst'),
   })
 }
 

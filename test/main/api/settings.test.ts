@@ -171,6 +171,11 @@ test('applyRetention deletes runs that are older than the given number of days',
   expect(store.remaining()).toEqual(['a', 'b', 'c', 'd', 'e', 'f'])
 })
 
+test('applyRetention keeps the copy of a run that was pinned in the cluster later', async () => {
+  const cluster = { run: async (id: string) => (id === 'g' ? run(id, 7, { pinned: true }) : null) }
+  expect(await applyRetention(storeOf(ALL), { runs: 2, days: null, megabytes: null }, NOW, cluster)).toEqual(['c'])
+})
+
 test('applyRetention deletes nothing without limits', async () => {
   const store = storeOf(ALL)
   expect(await applyRetention(store, { runs: null, days: null, megabytes: null }, NOW)).toEqual([])

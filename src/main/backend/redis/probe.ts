@@ -191,8 +191,10 @@ class Probe {
     if (secret === null && !isLoopback(this.#address))
       return { state: 'failed', detail: msg('redis.step.secret-needed'), hint: msg('redis.step.secret-needed.cure') }
     try {
-      const incarnation = (await this.#link?.commands.hget(`{stampede:${namespace}}:meta`, 'inc')) ?? null
-      if (incarnation === null) return ok(msg('redis.step.secret-new', { namespace }))
+      // A script, because a user that may not run scripts cannot take part in a cluster.
+      const read = "return redis.call('HGET', KEYS[1], 'inc')"
+      const incarnation = await this.#link?.commands.eval(read, 1, `{stampede:${namespace}}:meta`)
+      if (typeof incarnation !== 'string') return ok(msg('redis.step.secret-new', { namespace }))
       if (incarnation.split('.')[0] === this.#envelopes.keyId) return ok(msg('redis.step.secret', { namespace }))
       return {
         state: 'failed',

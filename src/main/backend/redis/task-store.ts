@@ -69,6 +69,8 @@ class RedisTaskStore implements ClusterTaskStore {
 
   async create(spec: TaskSpec): Promise<Task> {
     const task = newTask(spec, this.#now())
+    // Deleted tasks can be restored for a day, unless Redis needs their memory.
+    await this.#tasks.purge((await this.#runs.isNearlyFull()) ? Infinity : task.createdAt - UNDO_MS)
     await this.#tasks.change(task.id, () => ({ task, deleted: null }))
     return task
   }

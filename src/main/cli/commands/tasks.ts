@@ -125,7 +125,7 @@ export async function rateOfRun(id: string, value: string, flags: RateFlags): Pr
 
 /** A name means the run that is in progress, which need not be the newest. Throws `bad-input` if there are several. */
 async function taskOfRun(store: StoreAccess['store'], id: string): Promise<Task> {
-  const named = (await store.tasks()).filter((task) => task.spec.name === id && isLive(task.status))
+  const named = (await store.tasks()).filter((task) => [task.spec.name, task.runId].includes(id) && isLive(task.status))
   if (named.length > 0)
     return onlyOne(named, id, {
       idOf: ({ runId }) => runId ?? '',

@@ -42,6 +42,7 @@ export async function withAccess<T>(flags: StoreFlags, use: (access: StoreAccess
   try {
     return await use({ store: client.tasks, cluster: client.cluster, commands: client.api })
   } finally {
+    client.tasks.notices().forEach(warn)
     await client.close()
   }
 }

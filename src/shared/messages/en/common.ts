@@ -44,6 +44,8 @@ export const common = {
   'file.unreadable': '{path} cannot be read: {reason}.',
   'file.noPermission': 'no permission',
   'file.isFolder': 'it is a folder',
+  'task.waitForMaster':
+    'Wait until it has stopped. In a cluster, only a master can complete the stop, such as "stampede serve".',
   'task.stopFirst': 'Stop it first.',
   'run.stillRunning': 'This run has not ended yet.',
   'value.ofType': 'a {type}',

@@ -40,7 +40,8 @@ export const redis = {
   'redis.late': 'Redis at {label} did not respond in time; it is unknown whether it executed the command.',
   'redis.late.cure': 'Stampede tries again.',
   'redis.full': 'Redis at {label} is full.',
-  'redis.full.cure': 'Raise maxmemory of Redis, or delete data.',
+  'redis.full.cure':
+    'Raise maxmemory of Redis, or delete old runs and tasks. With --remove-task, "stampede run" leaves no task behind.',
   'redis.cannot-save': 'Redis at {label} accepts no writes because it cannot save its data.',
   'redis.cannot-save.cure': 'Free space on its disk, or see the log of Redis.',
   'redis.loading': 'Redis at {label} is still loading its data.',
@@ -109,7 +110,7 @@ export const redis = {
   'redis.updateOrNamespace': 'Update this one, or use another namespace.',
   'redis.otherSecret': '{namespace} belongs to a cluster with another secret.',
   'redis.sameSecret':
-    "Give this node the same secret, or use another namespace. To change the secret of a cluster that is switched off: redis-cli DEL '{prefix}meta'",
+    "Give this node the same secret, or use another namespace. To change the secret of a cluster that is switched off, and lose access to its tasks and runs: redis-cli DEL '{prefix}meta'",
   'redis.endlessMaster':
     "{name} would stay master in Redis at {label} forever. If that node no longer exists: redis-cli DEL '{prefix}master'",
   'redis.tooOld': 'Redis at {label} has version {version}; the cluster needs {oldest} or newer.',

@@ -43,6 +43,7 @@ export const common: Record<keyof typeof english, string> = {
   'file.unreadable': '无法读取{path}：{reason}。',
   'file.noPermission': '没有权限',
   'file.isFolder': '这是文件夹',
+  'task.waitForMaster': '请等待它停止。在集群中，只有主节点（例如 "stampede serve"）才能完成停止。',
   'task.stopFirst': '请先停止。',
   'run.stillRunning': '此运行仍在进行。',
   'value.ofType': '{type}',

@@ -37,7 +37,8 @@ export const redis: Record<keyof typeof english, string> = {
   'redis.late': '{label} 的 Redis 未及时响应；请求是否已执行尚不可知。',
   'redis.late.cure': '将自动重试。',
   'redis.full': '{label} 的 Redis 内存已满。',
-  'redis.full.cure': '请调大 Redis 的 maxmemory，或释放部分内存。',
+  'redis.full.cure':
+    '请提高 Redis 的 maxmemory，或删除旧的运行和任务。使用 --remove-task 时，"stampede run" 不会留下任务。',
   'redis.cannot-save': '{label} 的 Redis 无法保存数据，因此拒绝写入。',
   'redis.cannot-save.cure': '请清理其磁盘，或查看 Redis 日志。',
   'redis.loading': '{label} 的 Redis 仍在载入数据。',
@@ -106,7 +107,7 @@ export const redis: Record<keyof typeof english, string> = {
   'redis.updateOrNamespace': '请升级此版本，或使用其他命名空间。',
   'redis.otherSecret': '{namespace}属于使用其他密钥的集群。',
   'redis.sameSecret':
-    "请为此节点提供相同的密钥，或使用其他命名空间。若要更改已关闭集群的密钥：redis-cli DEL '{prefix}meta'",
+    "请为此节点提供相同的密钥，或使用其他命名空间。若要更改已关闭集群的密钥（其任务和运行将无法再读取）：redis-cli DEL '{prefix}meta'",
   'redis.endlessMaster':
     "{name}在{label}上 Redis 中的主节点身份永不过期。若该节点已不存在：redis-cli DEL '{prefix}master'",
   'redis.tooOld': '{label}的 Redis 版本为{version}，集群需要{oldest}或更新版本。',

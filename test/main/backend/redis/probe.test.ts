@@ -39,6 +39,13 @@ describe('probeRedis', () => {
     server = await started({ requirepass: 'right' })
   })
 
+  test('fails for a user that may not run scripts', async () => {
+    const admin = await connectRedis({ address: server.url, password: 'right' })
+    await admin.commands.call('ACL', ...'SETUSER plain on >p ~* &* +@all -@scripting'.split(' '))
+    admin.close()
+    expect(statesOf(await probe({ address: server.url, username: 'plain', password: 'p' }))).toContain('failed')
+  })
+
   test('passes all steps with the right password', async () => {
     const steps = await probe({ address: server.url, password: 'right' })
     expect(statesOf(steps)).toBe('dns skipped, tcp ok, tls skipped, auth ok, server ok, policy ok, secret ok')

@@ -8,6 +8,7 @@ import { nodeOf, openRunOf, pointOf, specOf, summaryOf } from '../../../contract
 import { describeLargeTexts } from '../../../contract/large-texts.contract.ts'
 import { describeTaskStore } from '../../../contract/task-store.contract.ts'
 import { documentedUser } from '../../../support/documented-user.ts'
+import { startFaultProxy } from '../../../support/fault-proxy.ts'
 import { startRedis, type RedisServer } from '../../../support/redis.ts'
 
 let server: RedisServer
@@ -219,6 +220,30 @@ test('deletes the oldest runs when Redis is nearly full, but no pinned ones', as
   expect(stored).not.toContain('run-01')
   own.close()
   await small.stop()
+})
+
+const withBody = (body: string) => specOf({ request: { ...specOf().request, body } })
+
+test('frees the memory of deleted tasks when Redis is nearly full', async () => {
+  const small = await startRedis({ maxmemory: '12mb', 'maxmemory-policy': 'noeviction' })
+  const own = await connectRedis({ address: small.url })
+  const store = openRedisTaskStore(own, { namespace: 'small', secret: 'secret' })
+  for (let i = 0; i < 60; i++) await store.delete((await store.create(withBody(`${i}`.padEnd(300_000)))).id)
+  expect(await own.commands.hlen('{stampede:small}:store:deleted')).toBeLessThan(40)
+  own.close()
+  await small.stop()
+})
+
+test('writes and reads a large body over a slow network', async () => {
+  const far = await startRedis()
+  const proxy = await startFaultProxy(far.port)
+  const slow = await connectRedis({ address: `redis://127.0.0.1:${proxy.port}` })
+  const open = () => openRedisTaskStore(slow, { namespace: 'slow', secret: 'secret' })
+  proxy.throttle(500_000)
+  const { id } = await open().create(withBody('x'.repeat(1_000_000)))
+  expect((await open().task(id))!.spec.request.body).toHaveLength(1_000_000)
+  slow.close()
+  await Promise.all([proxy.stop(), far.stop()])
 })
 
 describe('discard', () => {
