@@ -5,7 +5,7 @@ import { MAX_STEPS } from '../../../shared/task/steps.ts'
 import type { AuthSpec, RequestSpec, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { urlPattern } from '../../../shared/task/url-pattern.ts'
 import { FoundAuth } from './auth.ts'
-import { moveUrl } from './foreign.ts'
+import { moveRequest } from './foreign.ts'
 import type { DataSets } from './data-sets.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from './notes.ts'
 import { labelIn, Selection } from './selection.ts'
@@ -199,7 +199,7 @@ export function taskOfCopied(
     name,
     ...(stops === true ? {} : { onFailure: 'fail-at-end' as const }),
     ...(follow === undefined ? {} : { follow }),
-    request: auths.authorized({ ...request, url: moveUrl(request.url, server) }, index),
+    request: auths.authorized(moveRequest(request, server), index),
   }))
   return {
     spec: assemble(found, { ...around, ...auths.ofTask }, notes),

@@ -1,3 +1,5 @@
+import type { RequestSpec } from '../../../shared/task/task.ts'
+
 /**
  * Reads documents of other programs, whose structure is not guaranteed. A value of an unexpected type counts as
  * missing.
@@ -55,6 +57,20 @@ export function moveUrl(url: string, server: string | undefined): string {
   return server === undefined
     ? url
     : `${server.replace(/\/+$/, '')}${url.replace(/^[a-z][a-z0-9+.-]*:\/\/[^/?#]*/i, '')}`
+}
+
+/** Moves a request to another server. Servers compare `Origin` and `Referer` with their own address, so these move too. */
+export function moveRequest<T extends Pick<RequestSpec, 'url' | 'headers'>>(request: T, server: string | undefined): T {
+  if (server === undefined) return request
+  const originOf = (url: string): string => URL.parse(url)?.origin ?? url
+  const headers = Object.entries(request.headers).map(([name, value]) => {
+    if (typeof value !== 'string' || originOf(value) !== originOf(request.url)) return [name, value] as const
+    return [
+      name,
+      /^origin$/i.test(name) ? originOf(server) : /^referer$/i.test(name) ? moveUrl(value, server) : value,
+    ] as const
+  })
+  return { ...request, url: moveUrl(request.url, server), headers: Object.fromEntries(headers) }
 }
 
 /**

@@ -9,6 +9,7 @@ import { parseExactly } from '../../../shared/long-numbers.ts'
 /** Other ways to write a number, such as `1e3` or `0x10`, are meant as numbers. */
 const DIGITS = /^(?:-?\d+(?:\.\d+)?|\+\d{7,})$/
 const LONG_INTEGER = /^-?[1-9]\d{15,}$/
+const VALUES_OF_SCHEMA = new Set(['example', 'examples', 'default', 'enum', 'const'])
 const TEXTS_OF_TASK = new Set(['vars', 'env', 'draw', 'tags', 'headers', 'form', 'multipart'])
 
 /** Keeps such numbers as text where a task expects text, and long integers in a gRPC message too. */
@@ -19,11 +20,14 @@ export function keepDigitsOfTask(document: Document, walk: typeof visit): void {
   })
 }
 
-/** Keeps long integers exact, and the examples of texts and of parameters as they are written. */
+/** Keeps long integers exact, and the given values of texts and of parameters as they are written. */
 export function keepDigitsOfOpenApi(document: Document, walk: typeof visit): void {
   eachChanged(document, walk, (scalar, written, keys, holder) => {
     if (LONG_INTEGER.test(written)) scalar.value = parseExactly(written)
-    else if (keys.at(-1) === 'example' && (holder.get?.('type') === 'string' || holder.get?.('in') !== undefined))
+    else if (
+      VALUES_OF_SCHEMA.has(keys.at(-1) ?? '') &&
+      (holder.get?.('type') === 'string' || holder.get?.('in') !== undefined)
+    )
       scalar.value = written
   })
 }
@@ -50,7 +54,7 @@ function eachChanged(
       const { value, source = '' } = scalar
       if (place === 'key' || typeof value !== 'number' || source === String(value) || !DIGITS.test(source)) return
       const keys = path.flatMap((node) => ('key' in node ? [String(node.key)] : []))
-      keep(scalar, source, keys, (path.at(-2) ?? {}) as Holder)
+      keep(scalar, source, keys, (path[path.findLastIndex((node) => 'key' in node) - 1] ?? {}) as Holder)
     },
   })
 }

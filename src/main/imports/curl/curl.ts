@@ -4,7 +4,7 @@ import { defaultTaskSpec, requireTaskSpec } from '../../../shared/task/task-sche
 import type { AuthSpec, RequestSpec, TransportSpec } from '../../../shared/task/task.ts'
 import { taskOfCopied, type CopiedRequest } from '../common/assemble.ts'
 import { NamedFiles } from '../common/bodies.ts'
-import { moveUrl, percentEncoded } from '../common/foreign.ts'
+import { moveRequest, percentEncoded } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, shorten, type Found, type ImportOptions } from '../common/notes.ts'
 import { bodyOf, defaultContentType, sentAs, urlEncoded, type CurlBody } from './body.ts'
@@ -40,7 +40,7 @@ export function readCurl(text: string, options: ImportOptions): Found {
     return {
       spec: requireTaskSpec({
         load: defaultTaskSpec('').load,
-        request: { ...request, url: moveUrl(request.url, options.server) },
+        request: moveRequest(request, options.server),
         transport,
         ...(auth === null ? {} : { auth }),
       }),

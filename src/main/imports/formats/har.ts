@@ -4,7 +4,7 @@ import type { RequestSpec } from '../../../shared/task/task.ts'
 import { urlPattern } from '../../../shared/task/url-pattern.ts'
 import { assemble, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
 import { decoded, fieldsOf, formOf, multipartForm, partsOf, urlEncodedForm } from '../common/bodies.ts'
-import { isJson, list, literally, member, moveUrl, record, text, type Foreign } from '../common/foreign.ts'
+import { isJson, list, literally, member, moveRequest, record, text, type Foreign } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions, type PlainReason } from '../common/notes.ts'
 import { labelIn, Selection } from '../common/selection.ts'
@@ -110,12 +110,8 @@ function requestOf(
   const escaped = Object.entries(headers.toRecord()).map(
     ([name, value]) => [name, Array.isArray(value) ? value.map(literally) : literally(value)] as const,
   )
-  return {
-    method: entry.method,
-    url: literally(moveUrl(withoutCredentials(entry.written), server)),
-    headers: Object.fromEntries(escaped),
-    ...body,
-  }
+  const url = literally(withoutCredentials(entry.written))
+  return moveRequest({ method: entry.method, url, headers: Object.fromEntries(escaped), ...body }, server)
 }
 
 /** Removes the credentials from the URL: browsers send them in the Authorization header, which is recorded as well. */

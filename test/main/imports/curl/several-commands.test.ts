@@ -63,6 +63,17 @@ describe('several curl commands', () => {
     expect(steps.map(([, body]) => body)).toEqual(bodies)
   })
 
+  it('move their own Origin and Referer to another server, but not those of another site', async () => {
+    const text = ['a', 'b'].map(
+      (from) => `curl http://a.test/${from} -H 'Origin: http://${from}.test' -H 'Referer: http://${from}.test/x'`,
+    )
+    const { spec } = await imported(text.join('\n'), { server: 'https://new.test/shop' })
+    expect(spec.steps!.map(({ request }) => request.headers)).toEqual([
+      { Origin: 'https://new.test', Referer: 'https://new.test/shop/x' },
+      { Origin: 'http://b.test', Referer: 'http://b.test/x' },
+    ])
+  })
+
   it('follow redirects only if they have -L, and may begin with options of the shell', async () => {
     const { spec } = await imported('#!/bin/bash\nset -euo pipefail\n\ncurl -L http://a.test/1\ncurl http://a.test/2\n')
     expect([spec.transport.follow, spec.steps?.map(({ follow }) => follow)]).toEqual([true, [undefined, false]])
