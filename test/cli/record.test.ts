@@ -140,3 +140,10 @@ test('a recording full of long responses needs less than 300 MB of memory', asyn
   expect(imported.stderr).toContain('80 requests.')
   expect(parseFloat(imported.stdout)).toBeLessThan(300)
 })
+
+test('--correlate refuses another server, instead of sending to the recorded one', async () => {
+  const { code, stderr } = await runCli(['import', 'shop.har', '--correlate', '--server', 'http://127.0.0.1:1'], {
+    dataDir: folder.path,
+  })
+  expect([code, stderr]).toEqual([2, expect.stringContaining('--server cannot be used with --correlate')])
+})

@@ -4,7 +4,7 @@ import { placeName, type PlaceValue, type Step } from './recorded-step.ts'
 import { partAt, type Place } from './request-places.ts'
 import { placesOfWord, variableName } from './text.ts'
 import { isRandomText } from './sources.ts'
-import type { TypedValue, TypedValues } from './typed-values.ts'
+import { NOT_PASSWORD, type TypedValue, type TypedValues } from './typed-values.ts'
 
 /** The values that do not come from the site: what the user has entered, times, and ids that the page makes. */
 
@@ -126,11 +126,14 @@ export class EnteredValues {
    */
   madeByPage(
     place: Place,
-    { request: { method } }: Step,
+    { request: { method, at } }: Step,
     isAnswered: (since: number) => boolean,
     isRewritten: () => boolean,
   ): PlaceValue | null {
-    const text = this.#typed.texts.find(({ value }) => isSlug(place.value, value))
+    // A new value in a search or a filter would find nothing, without an error.
+    if (method === 'GET' && place.where === 'query' && !OF_NEW.test(place.name) && !OF_VISIT.test(place.name))
+      return null
+    const text = this.#typed.texts.find((one) => one.at <= at + 50 && isSlug(place.value, one.value))
     if (isAnswered(text?.at ?? 0)) return null
     const name = placeName(place)
     if (text !== undefined) return drawnValue(place, this.drawn.addSlug(place.value, name))
@@ -159,7 +162,9 @@ export class EnteredValues {
       if (place.value === basicHeader({ name: user.value, password: password.value }))
         return { place, origin: 'password', live: basicHeader(this.credentials), pieces: [] }
     }
-    if (password !== null && isSameText(place.value, password.value))
+    const isOtherField = NOT_PASSWORD.test(place.name) || (place.name !== '' && place.name === user?.name)
+    const mayBePassword = place.within !== undefined || (place.where !== 'path' && !isOtherField)
+    if (password !== null && mayBePassword && isSameText(place.value, password.value))
       return { place, origin: 'password', live: this.credentials.password, pieces: [{ variable: 'users.password' }] }
     const isName =
       user !== null &&
@@ -239,6 +244,9 @@ export class EnteredValues {
 
 /** Field names of ids that pages generate: for new objects, and as idempotency keys. */
 const OF_NEW = /^(?:_?id|u?uid|guid|key)$|idempot|(?:request|mutation|transaction|message|operation)[-_]?id$/i
+/** Parameters that pages fill with new values: for a visit, against caches, and to check that a name is free. */
+const OF_VISIT =
+  /^(?:_|[trv]|sid|cb|state|name)$|nonce|rand|cache|session|client|device|visitor|trace|correlation|slug/i
 const MIN_RANDOM = 10
 /** A long hexadecimal id. It can have too few letters for `isRandomText`. */
 const HEXADECIMAL = /^(?=\d*[a-f])(?=[a-f]*\d)[\da-f]{16,}$/

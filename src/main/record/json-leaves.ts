@@ -1,9 +1,11 @@
+import { parseExactly } from '../../shared/long-numbers.ts'
+
 export type JsonKey = string | number
 
 /** A value in a JSON document that is neither an object nor a list. */
 export interface Leaf {
   path: JsonKey[]
-  value: string | number | boolean | null
+  value: string | number | bigint | boolean | null
 }
 
 /** All values of a JSON text in order; none if the text is not JSON. */
@@ -14,7 +16,8 @@ export function leavesOf(text: string): Leaf[] {
 /** Undefined if the text is not JSON. */
 export function jsonOf(text: string): unknown {
   try {
-    return JSON.parse(text)
+    // The exact parser is slower, and long digits in strings do not need it.
+    return /[:,[]\s*-?\d{16,}\s*[,}\]]/.test(text) ? parseExactly(text, BigInt) : JSON.parse(text)
   } catch {
     return undefined
   }

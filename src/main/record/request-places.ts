@@ -250,7 +250,7 @@ function jsonBody(json: unknown, type: string): Body {
         name,
         value: String(value),
         before: `"${name}":`,
-        raw: JSON.stringify(value),
+        raw: typeof value === 'string' ? JSON.stringify(value) : String(value),
         path,
       }
       return [path.join('\0'), place]

@@ -1,7 +1,7 @@
 import { list, member, number, record, text } from '../imports/common/foreign.ts'
 import { fieldsOf } from '../imports/common/bodies.ts'
 import { basicLogin } from './credentials.ts'
-import { leavesOf } from './json-leaves.ts'
+import { keyOf, leavesOf } from './json-leaves.ts'
 import type { RecordedRequest } from './recorded-request.ts'
 
 /** Something that the user has entered in a page. */
@@ -21,7 +21,9 @@ export interface TypedValues {
   texts: TypedValue[]
 }
 
-const PASSWORD = /pass(?:word|wd|phrase)?|^pwd$|^pw$/i
+const PASSWORD = /pass_?(?:wor[dt]|wd|phrase|code)|(?<!by|com)pass(?![a-z])|^pwd$|^pw$/i
+/** Fields that can have the same value as a simple password, such as `admin` or `password`. */
+export const NOT_PASSWORD = /^(?:user(?:_?name)?|e?mail|login|name|role|db|database|grant_?type|type)$/i
 /**
  * Keystrokes in one field belong to the same text if they are at most this many ms apart, and no request sent data in
  * between.
@@ -57,7 +59,12 @@ export function typedValues(document: unknown, requests: readonly RecordedReques
             !requests.some((request) => request.method !== 'GET' && request.at >= one.at && request.at <= at),
         ),
   )
-  const password = last.find(({ isPassword }) => isPassword) ?? null
+  // A password may have been corrected, or typed again after a failed login.
+  const passwords = last.filter(({ isPassword }) => isPassword)
+  const [password = null] = accepted(
+    passwords.filter(({ field }) => field === passwords[0]?.field),
+    requests,
+  )
   const user =
     password === null || isSignUp(password, requests)
       ? null
@@ -69,18 +76,18 @@ export function typedValues(document: unknown, requests: readonly RecordedReques
 
 /** Whether the password was sent twice in one request, as in a sign-up. Each iteration then needs a new name. */
 function isSignUp({ at, value }: TypedValue, requests: readonly RecordedRequest[]): boolean {
-  for (const { at: sentAt, body } of requests) {
-    if (body === null || sentAt < at) continue
-    const fields = fieldsOf(body.text)?.map(([, one]) => one) ?? leavesOf(body.text).map((leaf) => leaf.value)
-    const count = fields.filter((one) => one === value).length
+  for (const request of requests) {
+    if (request.at < at) continue
+    const count = bodyFields(request).filter(([name, one]) => one === value && !NOT_PASSWORD.test(name)).length
     if (count > 0) return count > 1
   }
   return false
 }
 
 function credentialsIn(requests: readonly RecordedRequest[]): TypedValues {
-  for (const { at, body } of requests) {
-    const fields = body === null ? [] : (fieldsOf(body.text) ?? jsonFields(body.text))
+  for (const request of [...requests.filter(isAccepted), ...requests]) {
+    const { at } = request
+    const fields = bodyFields(request).filter(([, value]) => value !== 'true' && value !== 'false')
     const place = fields.findIndex(([name, value]) => PASSWORD.test(name) && value !== '')
     if (place < 0) continue
     const [name, value] = fields[place]!
@@ -107,10 +114,19 @@ function basicIn(requests: readonly RecordedRequest[]): Pick<TypedValues, 'user'
   return { user: null, password: null }
 }
 
-function jsonFields(body: string): (readonly [string, string])[] {
-  try {
-    return Object.entries(record(JSON.parse(body))).map(([name, value]) => [name, text(value) ?? ''] as const)
-  } catch {
-    return []
-  }
+/** The fields of a form, or the values of JSON at any depth. */
+function bodyFields({ body }: RecordedRequest): (readonly [name: string, value: string])[] {
+  if (body === null) return []
+  return fieldsOf(body.text) ?? leavesOf(body.text).map((leaf) => [keyOf(leaf), String(leaf.value ?? '')] as const)
+}
+
+function isAccepted({ response }: RecordedRequest): boolean {
+  return response.status < 400
+}
+
+/** Of the versions of an entry, those that the site has accepted. All of them if that cannot be seen. */
+function accepted<T extends TypedValue>(entries: readonly T[], requests: readonly RecordedRequest[]): readonly T[] {
+  const sent = new Set(requests.filter(isAccepted).flatMap((request) => bodyFields(request).map(([, value]) => value)))
+  const found = entries.filter(({ value }) => sent.has(value))
+  return found.length > 0 ? found : entries
 }

@@ -74,6 +74,15 @@ export async function record(given: string, flags: RecordFlags): Promise<number>
 
 /** `stampede import --correlate`: the same for a recording of another program. */
 export async function importRecording(source: string, flags: ReplayFlags): Promise<number> {
+  const ignored = ['server', 'select'].find((name) => name in flags)
+  if (ignored !== undefined)
+    throw new AppError(
+      'bad-input',
+      `--${ignored} cannot be used with --correlate, which sends all requests to the recorded server.`,
+      {
+        hint: 'Record the test system, or import without --correlate. "run --target URL" sends a task to another server.',
+      },
+    )
   if (flags.output !== undefined) requireFree(flags.output)
   const credentials = await otherUser(flags)
   collectGarbageEarly()
@@ -96,13 +105,14 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
     import('../../record/recorded-task.ts'),
     import('../../record/player.ts'),
   ])
-  const as = credentials === null ? '' : ` as ${credentials.name}`
+  const read = readRecording(recording)
+  const hasLogin = read.typed.password !== null
+  if (credentials !== null && !hasLogin)
+    print('WARNING: --user has no effect, because no login was found in the recording.')
+  const as = credentials === null || !hasLogin ? '' : ` as ${credentials.name}`
   print(`Sending the requests once more${as}, to find the values that change. This changes data, as the visit did.`)
   const insecure = flags.insecure === true
-  const correlated = await correlateRecording(readRecording(recording), {
-    credentials,
-    play: createPlayer({ insecure }),
-  })
+  const correlated = await correlateRecording(read, { credentials, play: createPlayer({ insecure }) })
   const recorded = taskOf(correlated, { thinkTime: flags.thinkTime, insecure })
   const users = await writeUsers(recorded.data, flags.output === undefined ? '.' : dirname(flags.output))
   const task = await taskText(withUsers(recorded.spec, users))

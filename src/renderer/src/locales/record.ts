@@ -18,9 +18,9 @@ export const recordText = {
 
   'record.har': { en: 'Use a recording from your own browser', 'zh-CN': '使用自己浏览器保存的录制文件' },
   'record.harHow': {
-    en: 'Open the developer tools (F12) and choose Network. Use the site, then choose “Save all as HAR with content” and drop the file here.',
+    en: 'Open the developer tools (F12) and choose Network. Use the site, then export a HAR file and drop it here. In Chrome, first allow HAR with sensitive data in the settings of these tools, and choose that export.',
     'zh-CN':
-      '打开开发者工具（F12）并选择“网络”。操作网站后，选择“将所有内容保存为 HAR 文件（包含内容）”，再把文件拖放到这里。',
+      '打开开发者工具（F12）并选择“网络”。操作网站后，导出 HAR 文件并拖放到这里。在 Chrome 中，请先在开发者工具的设置里允许生成含敏感数据的 HAR，并选择该导出方式。',
   },
   'record.chooseHar': { en: 'Choose a HAR file…', 'zh-CN': '选择 HAR 文件…' },
   'record.reading': { en: 'Reading the file…', 'zh-CN': '正在读取文件…' },

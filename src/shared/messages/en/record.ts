@@ -5,7 +5,7 @@ export const record = {
   'record.noRequests': 'The recording contains no request that a load test can send.',
   'record.useSite': 'Open the site and use it while it is recorded.',
   'record.noResponses': 'The recording contains no responses, so their values cannot be found.',
-  'record.saveWithContent': 'In the browser, choose "Save all as HAR with content".',
+  'record.saveWithContent': 'Export the HAR file with the content of the responses.',
   'record.noBrowser': 'No Chromium, Chrome or Edge was found on this machine.',
   'record.nameBrowser': 'Install one, or write its path: --browser PATH.',
   'record.installBrowser': 'Install one, or save the visit as a HAR file in another browser.',

@@ -4,7 +4,7 @@ export const record: Record<keyof typeof english, string> = {
   'record.noRequests': '录制内容中没有负载测试可以发送的请求。',
   'record.useSite': '请在录制时打开并使用该网站。',
   'record.noResponses': '录制内容中没有响应，因此无法找到其中的值。',
-  'record.saveWithContent': '请在浏览器中选择“将所有内容保存为 HAR 文件（包含内容）”。',
+  'record.saveWithContent': '请导出包含响应内容的 HAR 文件。',
   'record.noBrowser': '在本机上没有找到 Chromium、Chrome 或 Edge。',
   'record.nameBrowser': '请安装其中一个，或写出路径：--browser PATH。',
   'record.installBrowser': '请安装其中一个，或在其他浏览器中将访问过程保存为 HAR 文件。',
