@@ -6,7 +6,7 @@ import { parseExactly } from '../../../shared/long-numbers.ts'
  * These functions keep the digits where they matter. `walk` is `visit` of the yaml package, which is loaded on demand.
  */
 
-/** Other ways to write a number, such as `1e3` or `0x10`, are meant as numbers. */
+/** Other ways to write a number, such as `1e3` or `0x10`, are meant as numbers. Huge ones, such as `1234e56`, are hashes. */
 const DIGITS = /^(?:-?\d+(?:\.\d+)?|\+\d{7,})$/
 const LONG_INTEGER = /^-?[1-9]\d{15,}$/
 const VALUES_OF_SCHEMA = new Set(['example', 'examples', 'default', 'enum', 'const'])
@@ -52,7 +52,8 @@ function eachChanged(
   walk(document, {
     Scalar(place, scalar, path) {
       const { value, source = '' } = scalar
-      if (place === 'key' || typeof value !== 'number' || source === String(value) || !DIGITS.test(source)) return
+      if (place === 'key' || typeof value !== 'number' || source === String(value)) return
+      if (!DIGITS.test(source) && (Math.abs(value) <= Number.MAX_SAFE_INTEGER || !/^\d/.test(source))) return
       const keys = path.flatMap((node) => ('key' in node ? [String(node.key)] : []))
       keep(scalar, source, keys, (path[path.findLastIndex((node) => 'key' in node) - 1] ?? {}) as Holder)
     },

@@ -24,7 +24,7 @@ const SILENT = new RegExp(
 /** The start of another command after a pipe or a redirection. */
 const NEXT = /[;&|\n]\s*(?=(?:[^\s;&|'"]*[\\/])?curl(?:\.exe)?\s)/gi
 /** Precedes a command that is part of a comment, or is only executed after an error. */
-const NOT_EXECUTED = /(?:\|\|[\s\\]*|\s#[^\n]*)$/
+const NOT_EXECUTED = /(?:\|\|[\s\\]*(?:\{[^}]*|\([^)]*)?|\s#[^\n]*)$/
 /** Other commands that are common in scripts. Further lines may be parts of a curl command that lost their `\`. */
 const OTHER_COMMAND = /^(?:echo|printf|sleep|cat|cd|rm|mkdir|date|exit|export|set|wait|jq|pause)$/
 

@@ -250,7 +250,9 @@ function noteRest(line: WordList, flags: readonly CurlFlag[], url: string, notes
   const used = [url, ...flags.map(({ value }) => value)]
   for (const expansion of line.expansions)
     if (used.some((text) => text.includes(expansion))) notes.skip(expansion, 'expansion')
-  if (/[^\s;&|]/.test(line.tail)) notes.skip(line.tail.trim(), 'tail')
+  // The arguments of other commands can be credentials.
+  const tail = line.tail.trim().replace(/\b(curl(?:\.exe)?|export|set|echo|printf)\s[^]*/i, '$1 …')
+  if (/[^\s;&|]/.test(tail)) notes.skip(tail, 'tail')
 }
 
 /** @param type the content type that curl would send. */

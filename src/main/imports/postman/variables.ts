@@ -1,4 +1,5 @@
 import { javaScriptText } from '../../../shared/javascript-text.ts'
+import { MASK, maskNamed } from '../../../shared/task/masking.ts'
 import { columnsOf } from '../common/data-sets.ts'
 import { list, literally, record, text } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
@@ -20,7 +21,7 @@ const SCOPES: readonly VariableScope[] = ['local', 'data', 'environment', 'colle
 const BODY_SYNTAX: readonly (readonly [RegExp, RegExp])[] = [
   [/json/i, /\\/],
   [/xml/i, /[<&]/],
-  [/urlencoded/i, /[&=%+]/],
+  [/urlencoded/i, /^[\w.-]+=[^=]/],
 ]
 
 type Entry =
@@ -175,7 +176,7 @@ export class PostmanVariables {
     return this.translated(
       written.replace(/\{\{([^{}]{1,200})\}\}/g, (whole, name: string) => {
         const entry = this.#find(name.trim())
-        const isPlain = entry !== undefined && 'value' in entry && !entry.secret
+        const isPlain = entry !== undefined && 'value' in entry && !isSecret(name, entry)
         return isPlain && syntax?.test(entry.value) === true ? entry.value : whole
       }),
     )
@@ -229,7 +230,11 @@ export class PostmanVariables {
     if (known === undefined && !/^[\w.: -]+$/.test(name)) return literally(`{{${name}}}`)
     if (known !== undefined && 'parts' in known) return this.#nested(name, known.parts, encode)
     const value = known === undefined ? '' : this.resolved(known.value)
-    if (known !== undefined && !this.#open.has(name) && (this.isScripted(value) || value.includes('{{$')))
+    if (
+      known !== undefined &&
+      !this.#open.has(name) &&
+      (this.isScripted(value) || (value.includes('{{$') && !isSecret(name, known)))
+    )
       return this.#nested(name, [known.value], encode)
     const isKnown = value !== '' && !value.includes('{{')
     const place = known !== undefined && !known.secret && isKnown ? 'vars' : 'env'
@@ -271,6 +276,11 @@ export class PostmanVariables {
     this.#names.set(name, ours)
     return ours
   }
+}
+
+/** Such a value must stay in a variable, because reports could not mask it otherwise. */
+function isSecret(name: string, { secret }: { secret: boolean }): boolean {
+  return secret || maskNamed(name, '') === MASK
 }
 
 /** The name, or else the name with the first free number. */

@@ -50,11 +50,18 @@ describe('several curl commands', () => {
     'curl A\n#curl -X DELETE C\n\necho next\ncurl B',
     'curl A | cat # curl C && curl C\ncurl B',
     'curl A || curl C\ncurl B',
+    'curl A || { echo x; curl C; }\ncurl B',
     'curl A || \\\n  curl C\ncurl B',
     'curl A\nsleep 1\necho "# done"; curl B\nexit 0',
   ])('are only those that bash executes: %j', (text) => {
     const steps = stepsOf(text.replace(/\b[ABC]\b/g, 'http://a.test/$&'))
     expect(steps.map(([line]) => line)).toEqual(['GET http://a.test/A', 'GET http://a.test/B'])
+  })
+
+  it('list a command that is left out without its arguments', async () => {
+    expect(skippedOf(await imported('curl http://a.test/ || curl -u a:secret http://b.test/'))).toEqual({
+      '|| curl …': 'tail',
+    })
   })
 
   it('send bodies that only look like forms unchanged', () => {

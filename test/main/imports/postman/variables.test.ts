@@ -56,3 +56,13 @@ it('says that a counter starts again in each iteration', async () => {
   })
   expect(JSON.stringify(skippedOf(result))).toContain('counter')
 })
+
+it('does not write a secret into the body', async () => {
+  const body = { mode: 'raw', raw: '{"pem":"{{privateKey}}"}', options: { raw: { language: 'json' } } }
+  const { spec } = await imported({
+    info,
+    variable: [{ key: 'privateKey', value: 'a\\nb' }],
+    item: [item('/', { body })],
+  })
+  expect(spec.request.body).toBe('{"pem":"{{vars.privateKey}}"}')
+})
