@@ -76,9 +76,10 @@ function ratesNow(
     scenarioTasks(spec).flatMap(({ name, spec: own }) => {
       const { load } = taskLoad(own)
       if (load.model === 'closed') return []
-      const hasEnded = elapsedMs !== null && elapsedMs >= profileDuration(load.profile)
+      const isIdle =
+        elapsedMs !== null && (elapsedMs < (load.profile.waitMs ?? 0) || elapsedMs >= profileDuration(load.profile))
       const planned = elapsedMs === null ? peakRate(load.profile) : rateAt(load.profile, elapsedMs)
-      return [[name, hasEnded ? 0 : (wantedRates[name]?.rate ?? planned)]]
+      return [[name, isIdle ? 0 : (wantedRates[name]?.rate ?? planned)]]
     }),
   )
 }

@@ -99,7 +99,7 @@ function rowsWarning(spec: TaskSpec): Problem | false {
   const lasts =
     load?.model === 'open'
       ? msg('data.last', { duration: formatDuration(Math.round(profileDuration(load.profile))) })
-      : msg('data.tooFew')
+      : msg(spec.load.requests === undefined ? 'data.mayRunOut' : 'data.tooFew')
   return problem(
     `data.${endsWith.name}`,
     msg('data.runEnds', { name: endsWith.name, rows, lasts }),

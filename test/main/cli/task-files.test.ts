@@ -55,6 +55,22 @@ steps:
     expect(received).toEqual(['/1234567890123456789', `/${id} {"id":1234567890123456789012,"sum":1.5}`])
   })
 
+  test.each([
+    ['unique', ['--csv', 'ids=two.csv']],
+    ['sequential', ['--csv-mode', 'unique']],
+  ])('each row once if the task says %s and the flags %j', async (mode, flags) => {
+    writeFileSync(join(folder.path, 'two.csv'), 'id\na\nb\n')
+    const task = `load: { connections: 1, requests: 5 }
+data: { ids: { csv: two.csv, mode: ${mode} } }
+request: { url: 'URL/{{ids.id}}' }`
+    expect((await run(task, flags)).received).toEqual(['/a', '/b'])
+  })
+
+  test.each(['1234e56', '5e10342', '0x52908400098527886E0F70'])('the hash %s as it is written', async (hash) => {
+    const { received } = await run(`${ONCE}\nvars: { id: ${hash} }\nrequest: { url: 'URL/{{vars.id}}' }`)
+    expect(received).toEqual([`/${hash}`])
+  })
+
   test('numbers without quotes as they are written', async () => {
     const ended = await run(`${ONCE}
 vars: { zip: 01234, n: 1e3 }

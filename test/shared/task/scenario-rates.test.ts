@@ -30,6 +30,12 @@ const shop = {
 }
 
 describe('a change of rate of a task with scenarios', () => {
+  it('gives no part of the total to a scenario that has not begun, even if its rate was changed', () => {
+    const task = runningTask({ ...shop, buy: { ...shop.buy, startAfter: '20s' } })
+    const changed = { ...task, wantedRates: { buy: { rate: 900, revision: 2 } } }
+    expect(rateChangeOf(changed, { rate: 400, elapsedMs: 5000 })).toMatchObject({ rates: { browse: 400 } })
+  })
+
   it('divides the total in the present proportion, without virtual users', () => {
     const task = runningTask(shop)
     const event = rateChangeOf(task, { rate: 800, elapsedMs: 5000 })

@@ -140,7 +140,8 @@ function applyResultFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): v
     thresholds: flags.threshold,
     abortOnFail: flags.abortOnFail,
   })
-  if (flags.tag !== undefined) raw['tags'] = parsePairs(flags.tag, '--tag', 'tag', problems)
+  if (flags.tag !== undefined)
+    raw['tags'] = { ...(isRecord(raw['tags']) && raw['tags']), ...parsePairs(flags.tag, '--tag', 'tag', problems) }
 }
 
 /**
@@ -203,9 +204,12 @@ async function readDataFiles(
   const flagged = flaggedData(flags)
   const others = Object.fromEntries(Object.entries(written).filter(([name]) => !Object.hasOwn(flagged, name)))
   for (const [name, entry] of Object.entries(flagged)) {
-    // A flag replaces the file, but its secret columns stay secret.
-    assignDefined(entry, { secret: isRecord(written[name]) ? written[name]['secret'] : undefined })
+    // A flag replaces the file, but its secret columns stay secret, and its unique rows unique.
+    const { secret, mode } = isRecord(written[name]) ? written[name] : {}
+    assignDefined(entry, { secret, mode: flags.csvMode ?? mode })
   }
+  if (flags.csv === undefined)
+    for (const entry of Object.values(others).filter(isRecord)) assignDefined(entry, { mode: flags.csvMode })
   raw['data'] = {
     ...(await readData(others, folder, problems, notes)),
     ...(await readData(flagged, process.cwd(), problems, notes)),

@@ -166,6 +166,7 @@ export const task = {
   'warning.post': 'Did you mean POST?',
   'data.rowsUsedOnce': '{count} rows, each used once',
   'data.last': 'last {duration}',
+  'data.mayRunOut': 'may run out before the planned end',
   'data.tooFew': 'are fewer than the iterations',
   'data.runEnds': '{name} has only {rows}; they {lasts}. The run ends after the last row.',
   'data.addRowsOrRepeat': 'Add rows, or use mode: sequential.',

@@ -163,6 +163,7 @@ export const task: Record<keyof typeof english, string> = {
   'warning.post': '是否指 POST？',
   'data.rowsUsedOnce': '{count}行，每行只用一次',
   'data.last': '可持续{duration}',
+  'data.mayRunOut': '可能在计划结束前用完',
   'data.tooFew': '少于迭代次数',
   'data.runEnds': '{name}只有{rows}，{lasts}。用完最后一行后运行即结束。',
   'data.addRowsOrRepeat': '请添加数据行，或选择 mode: sequential。',
