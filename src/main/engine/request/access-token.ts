@@ -167,6 +167,9 @@ export class TokenRenewer {
     try {
       const next = await this.#fetch()
       if (this.#stopped) return
+      // Some servers return the same token until it expires, in its last second with `expires_in: 0`.
+      const isExpiring = next.lifetimeMs === null && next.text === this.text
+      if (isExpiring) return this.#renewAt(this.#timers.now() + PAUSE_MS / 4)
       this.#store(next, askedAt)
       this.#renewed(next.text)
     } catch (error) {

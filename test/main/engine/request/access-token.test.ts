@@ -64,6 +64,19 @@ describe('renewing an access token', () => {
     expect(asked.at(-1)).toBe(19_500)
   })
 
+  it('continues if the server returns the old token with no time left', async () => {
+    const { timers, until } = keeperOf(null)
+    const tokens = [
+      { text: 'old', lifetimeMs: 4000 },
+      { text: 'old', lifetimeMs: null },
+      { text: 'new', lifetimeMs: 4000 },
+    ]
+    const renewer = new TokenRenewer({ fetch: async () => tokens.shift()!, timers })
+    await renewer.begin()
+    await until(4000)
+    expect(renewer.text).toBe('new')
+  })
+
   it('does not happen without an expiry time or after stop()', async () => {
     const endless = keeperOf(null)
     await endless.keeper.begin()
