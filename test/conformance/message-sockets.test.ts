@@ -48,6 +48,24 @@ describe.each(['tcp', 'websocket'] as const)('the %s lane', (lane) => {
     expect(outcomes.map(({ body }) => body)).toEqual(Array(8).fill('reply'))
   })
 
+  it('stops waiting for greetings that were only a broadcast', async () => {
+    const events: string[] = []
+    const url = await serve(lane, (peer) => {
+      const tick = setTimeout(() => peer.send(`tick ${events.push('tick')}`), 300)
+      peer.onMessage(() => {
+        clearTimeout(tick)
+        peer.send(`reply ${events.push('message')}`)
+      })
+    })
+    const driver = new LaneDriver(lane, { url, request: { send: 'x' }, transport: { keepAlive: false } })
+    await driver.lane.warm(1)
+    await until(() => events.length === 1)
+    await sleep(20)
+    await expect
+      .poll(() => driver.send().then(() => events.slice(-2)), { timeout: 15_000 })
+      .toEqual(['message', 'message'])
+  })
+
   it('continues to send small messages when the server reads again', async () => {
     let paused: Socket | undefined
     const url = await serve(lane, ({ socket }) => (paused = socket.pause()))

@@ -17,7 +17,7 @@ import type { SerialOwner } from './common/serial-lane.ts'
 export function createTcpLane(request: CompiledRequest, options: LaneOptions, sink: LaneSink): Lane {
   const { message } = request
   if (message === null) throw new TypeError('not a TCP exchange')
-  const greeting: Greeting = { state: message.expect.answer === 'none' ? 'ignored' : 'unknown' }
+  const greeting: Greeting = { late: 0, state: message.expect.answer === 'none' ? 'ignored' : 'unknown' }
   const traits = { message, source: request.source ?? null, greeting, server: { acceptsSilently: false } }
   return new SerialLane(
     (owner, dial, address, deadline) => new TcpConnection(owner, dial, address, traits, deadline),

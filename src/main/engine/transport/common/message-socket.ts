@@ -3,15 +3,23 @@ import { SerialSocket } from './serial-socket.ts'
 /** What a lane knows about the server's greeting. It learns this from the connections that it opens before the run. */
 export interface Greeting {
   state: 'unknown' | 'expected' | 'ignored'
+  /** The number of late greetings minus that of prompt ones. */
+  late: number
 }
 
 const MAX_GREETING_MS = 1000
+/** A greeting is late if it takes this much longer than opening the connection did. */
+const PROMPT_MS = 50
+/** If most greetings are late, they are really heartbeats or broadcasts, and the lane stops waiting for them. */
+const MAX_LATE = 5
 export const NOTHING: Buffer = Buffer.alloc(0)
 
 /** What TCP connections and WebSockets have in common: servers that speak first, and messages without a reply. */
 export abstract class MessageSocket extends SerialSocket {
   protected abstract readonly greeting: Greeting
   private greetingTimer: NodeJS.Timeout | null = null
+  private readonly createdAt = performance.now()
+  private lateAt = 0
 
   override begin(dueAt: number, now: number, deadline: number): number {
     // From now on, a message on an unused connection may be a broadcast.
@@ -32,7 +40,9 @@ export abstract class MessageSocket extends SerialSocket {
   /** If the server greets, the connection is not used before that, or the greeting would be taken for the reply. */
   protected override established(): void {
     if (this.greeting.state !== 'expected') return super.established()
-    const waitMs = Math.max(0, Math.min(MAX_GREETING_MS, (this.deadline - performance.now()) / 2))
+    const now = performance.now()
+    this.lateAt = now + (now - this.createdAt) + PROMPT_MS
+    const waitMs = Math.max(0, Math.min(MAX_GREETING_MS, (this.deadline - now) / 2))
     this.greetingTimer = setTimeout(() => this.greeted(), waitMs).unref()
   }
 
@@ -42,6 +52,8 @@ export abstract class MessageSocket extends SerialSocket {
     if (this.greetingTimer === null) return
     clearTimeout(this.greetingTimer)
     this.greetingTimer = null
+    this.greeting.late += performance.now() > this.lateAt ? 1 : -1
+    if (this.greeting.late >= MAX_LATE) this.greeting.state = 'ignored'
     if (this.phase === 'connecting') super.established()
   }
 }

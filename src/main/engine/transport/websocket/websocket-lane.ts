@@ -33,7 +33,7 @@ export function createWebSocketLane(request: CompiledRequest, options: LaneOptio
   const { message } = request
   if (message === null) throw new TypeError('not a WebSocket')
   // With any other expectation, messages that are not the reply are skipped anyway.
-  const greeting: Greeting = { state: message.expect.answer === 'any' ? 'unknown' : 'ignored' }
+  const greeting: Greeting = { late: 0, state: message.expect.answer === 'any' ? 'unknown' : 'ignored' }
   const traits = { message, source: request.source ?? null, greeting, upgrade: new UpgradeTemplate(request) }
   const destination = { ...request, alpn: ['http/1.1'] }
   return new SerialLane(
