@@ -11,7 +11,7 @@ import { Checks } from './measure/checks.ts'
 import { Recorder } from './measure/recorder.ts'
 import { compileRequest } from './request/compile-request.ts'
 import { mayLoadFor, mayReachFor, prepareTls } from './request/destination.ts'
-import { scrubberOf, scrubberOfScript } from './request/scrubber.ts'
+import { scrubberOf, scrubberOfScript, rowScrubbers } from './request/scrubber.ts'
 import { cursorsOf, lastRowOf } from './request/variables.ts'
 import type { DataCursor } from './request/variables.ts'
 import { warmConnections } from './thread-plans.ts'
@@ -32,8 +32,9 @@ const port = parentPort!
 // Node provides `performance` through a getter. A plain value saves 1 % of the CPU time of a request.
 Object.defineProperty(globalThis, 'performance', { value: performance, writable: true })
 
-/** The current OAuth 2.0 access token. */
-let token = ''
+/** The current OAuth 2.0 access token, then earlier ones, which slow responses may still contain. */
+let tokens: readonly string[] = ['']
+const KEPT_TOKENS = 4
 
 async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun> {
   const { spec } = plan
@@ -74,7 +75,9 @@ async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun>
       if (second.last) setImmediate(() => close(lane, ticker))
     },
   })
-  await Promise.all([ticker?.ready, atMost(WARM_LIMIT_MS, lane.warm(warmConnections(plan)))])
+  // These lanes need one unused connection to learn whether the server greets.
+  const fewest = plan.lane === 'tcp' || plan.lane === 'websocket' ? 1 : 0
+  await Promise.all([ticker?.ready, atMost(WARM_LIMIT_MS, lane.warm(Math.max(fewest, warmConnections(plan))))])
   return run
 }
 
@@ -88,14 +91,14 @@ interface RecordedLane {
   recorder: Recorder
 }
 
-type CommonOptions = Omit<LaneOptions, 'maxBodyBytes' | 'maxHeadBytes'>
+type CommonOptions = Omit<LaneOptions, 'maxBodyBytes'>
 
 async function laneForRequest(
   { spec, load, lane, seed }: ThreadPlan,
   common: CommonOptions,
   data: Map<string, DataCursor>,
 ): Promise<RecordedLane> {
-  const request = compileRequest(spec, { seed, data, token: () => token })
+  const request = compileRequest(spec, { seed, data, token: () => tokens[0]! })
   const checks = new Checks(checksOf(spec))
   const recorder = new Recorder({
     checks,
@@ -103,7 +106,8 @@ async function laneForRequest(
     url: maskUrl(spec.request.url),
     streams: request.stream !== undefined || request.grpc?.streams === true,
     warmupMs: load.warmupMs,
-    scrub: scrubberOf(spec, () => token),
+    scrub: scrubberOf(spec, () => tokens),
+    scrubRows: rowScrubbers(spec, data),
   })
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options: LaneOptions = Object.assign(common, { maxBodyBytes: checks.maxBodyBytes })
@@ -122,7 +126,7 @@ async function laneForSteps(
   const { createRecordedLane } = await import('./iteration/iteration-recorder.ts')
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options = Object.assign(common, { mayLoadFrom: mayLoadFor(spec, allowedHosts) })
-  return createRecordedLane(spec, { load, seed, stepLanes, options, data, token: () => token, log: sendLog })
+  return createRecordedLane(spec, { load, seed, stepLanes, options, data, tokens: () => tokens, log: sendLog })
 }
 
 async function laneForScript(
@@ -193,9 +197,9 @@ let lease: SharedLease | null = null
 let run: ThreadRun | null = null
 port.on('message', (command: ThreadCommand) => {
   if (command.type === 'plan') {
-    token = command.plan.token
+    tokens = [command.plan.token]
     planned.resolve(command.plan)
-  } else if (command.type === 'token') token = command.token
+  } else if (command.type === 'token') tokens = [...new Set([command.token, ...tokens])].slice(0, KEPT_TOKENS)
   else if (command.type === 'lease') lease?.receive(command.end)
   else if (run !== null) execute(run, command)
 })

@@ -2,7 +2,6 @@ import { CookieJar, type CookieSite } from '../../shared/cookies.ts'
 import { parseDuration } from '../../shared/duration.ts'
 import { requireTaskSpec } from '../../shared/task/task-schema.ts'
 import type { RequestSpec, TransportSpec } from '../../shared/task/task.ts'
-import { WHOLE_HEAD_BYTES } from '../engine/iteration/compile-steps.ts'
 import { ContentDecoder } from '../engine/measure/content-decoder.ts'
 import { compileRequest } from '../engine/request/compile-request.ts'
 import { decideLane } from '../engine/transport/choose-lane.ts'
@@ -45,7 +44,6 @@ export function createPlayer(transport: Partial<TransportSpec> = {}): Play {
       timeoutMs: parseDuration(spec.transport.timeout) ?? 10_000,
       keepAlive: false,
       maxBodyBytes: MAX_BODY,
-      maxHeadBytes: WHOLE_HEAD_BYTES,
     })
     if (!outcome.ok) return null
     const { response } = outcome

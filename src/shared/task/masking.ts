@@ -8,7 +8,8 @@ export const MASK = '•••'
 export const MASKED_KEY = `-----BEGIN PRIVATE KEY-----\n${MASK}\n-----END PRIVATE KEY-----\n`
 const SECRET_HEADER =
   /^(authorization|proxy-authorization|cookie|set-cookie|www-authenticate|authentication-info|.*(api[-_]?key|token|secret|session|password|credential|signature|jwt).*|x-auth.*|.*(?<!idempotency|websocket|surrogate|cache)-key)$/i
-const SECRET_PARAMETER = /(token|key|secret|password|passwd|pwd|auth|session|signature|^sig$|^code$|credential|jwt)/i
+const SECRET_PARAMETER =
+  /(token|key(?!word)|secret|password|passwd|pwd|auth(?!ors?$)|session|signature|^sig$|^code$|credential|jwt)/i
 
 /** Masks the values of secret header fields in a raw request or response head, and cuts it to `limit` characters. */
 export function maskHead(head: string, limit: number): string {
@@ -27,8 +28,9 @@ const NOTHING: IsVisible = () => false
 export function maskUrl(url: string, spares = NOTHING): string {
   const variables = maskVariables(url)
   const parsed = URL.parse(variables.text)
-  if (parsed === null) return url
   const isSpared = (value: string): boolean => spares(variables.restore(value))
+  if (parsed === null) return variables.restore(maskParameters(variables.text, isSpared))
+  if (parsed.hash !== '') parsed.hash = maskParameters(parsed.hash, isSpared)
   if (parsed.password !== '' && !isSpared(parsed.password)) parsed.password = MASK
   for (const name of new Set(parsed.searchParams.keys())) {
     if (SECRET_PARAMETER.test(name) && !parsed.searchParams.getAll(name).every(isSpared))
@@ -37,8 +39,17 @@ export function maskUrl(url: string, spares = NOTHING): string {
   return variables.restore(decodeMask(parsed.href))
 }
 
+/** For a relative URL or a fragment. */
+function maskParameters(text: string, spares: IsVisible): string {
+  return text.replace(
+    /(?<=[?&#])([^=?&#]+)=([^&#]+)/g,
+    (_, name: string, value: string) => `${name}=${maskNamed(name, value, spares)}`,
+  )
+}
+
 /** Masks the value of a header whose name suggests a secret. */
 export function maskHeader(name: string, value: string, spares = NOTHING): string {
+  if (/^referer$/i.test(name)) return maskParameters(value, spares)
   return SECRET_HEADER.test(name) && !spares(value) ? MASK : value
 }
 
@@ -54,14 +65,26 @@ export function maskNamed(name: string, value: string, spares = NOTHING): string
 const BODY_FIELDS = [
   /("([^"\\]{1,100})"\s*:\s*")((?:[^"\\]|\\.)*)(")/g,
   /(<(?:\w{1,30}:)?([\w.-]{1,100})(?:\s[^<>]{0,300})?>)([^<]+)(<\/)/g,
-  /((?:^|&)([\w.%[\]-]{1,100})=)([^&\s"<]+)()/g,
+  /((?:^|&)([\w.%[\]-]{1,100})=)([^&\r\n"<]+)()/g,
 ]
 
 /** Masks fields such as `password` or `token` in a body that is JSON, XML or a URL-encoded form. */
 export function maskBody(body: string, spares = NOTHING): string {
   const masked = (whole: string, head: string, name: string, value: string, end: string): string =>
     SECRET_PARAMETER.test(name) && !spares(value) ? head + MASK + end : whole
-  return BODY_FIELDS.reduce((text, field) => text.replace(field, masked), body)
+  return BODY_FIELDS.reduce((text, field) => text.replace(field, masked), body).replace(NUMERIC_PASSWORD, `$1"${MASK}"`)
+}
+
+const NUMERIC_PASSWORD = /("\w{0,40}(?:password|passwd|pwd|secret)"\s*:\s*)\d+(?=\s*[,}])/gi
+/** Narrower than for requests, because fields such as `code` or `key` explain an error. */
+const SECRET_IN_RESPONSE = /token|secret|passw|jwt|(?:api|access|private)[-_]?key|session(?:[-_]?id)?$|credential/i
+
+/** Masks tokens in the body of a response, which may be cut off. Messages such as `"password": "is too short"` stay. */
+export function maskResponseBody(body: string): string {
+  const masked = (whole: string, head: string, name: string, value: string, end: string): string =>
+    SECRET_IN_RESPONSE.test(name) && /^(?:Bearer )?\S{9,}$/.test(value) ? head + MASK + end : whole
+  // The quote closes a JSON text that was cut off.
+  return BODY_FIELDS.reduce((text, field) => text.replace(field, masked), `${body}"`).slice(0, -1)
 }
 
 /** Returns the values that {@link maskBody} masks, as they are written in the body. */

@@ -2,6 +2,7 @@ import { parseDuration } from '../duration.ts'
 import { formText, partText } from './form-text.ts'
 import { hashesIn } from './large-texts.ts'
 import { toBase64 } from '../base64.ts'
+import { maskVariables } from './masking.ts'
 import type { AuthSpec, RequestSpec, TaskSpec, TransportSpec } from './task.ts'
 
 /**
@@ -34,12 +35,13 @@ export function isForCurl({
 }
 
 /** Writes the request of a task as a curl command for a POSIX shell. Importing that command gives the same request. */
-export function toCurl(spec: Pick<TaskSpec, 'request' | 'transport' | 'auth'>): string {
+export function toCurl(spec: Pick<TaskSpec, 'request' | 'transport' | 'auth' | 'vars'>): string {
   const { transport, auth } = spec
-  const request = withoutNul(spec.request)
+  const request = withVars(withoutNul(spec.request), spec.vars)
   const binary = request.bodyBase64 === undefined ? '' : `printf %s ${quote(request.bodyBase64)} | base64 -d | `
   // Percent-encoded as Stampede sends it; curl would send {, } and ' unencoded.
-  const url = new URL(withKey(request.url, auth)).href
+  const { text, restore } = maskVariables(withKey(request.url, auth))
+  const url = restore(new URL(text).href)
   const head = `${binary}curl${methodFlag(request)} ${quote(url)}`
   return [
     head,
@@ -49,6 +51,14 @@ export function toCurl(spec: Pick<TaskSpec, 'request' | 'transport' | 'auth'>): 
     ...bodyFlags(request),
     ...transportFlags(transport, url),
   ].join(' \\\n  ')
+}
+
+/** Fills in the `vars` that need no escaping. Other variables stay as they are written. */
+function withVars(request: RequestSpec, vars: TaskSpec['vars'] = {}): RequestSpec {
+  const filled = JSON.stringify(request).replace(/\{\{ *vars\.([\w-]+) *\}\}/g, (whole, name: string) =>
+    /^[\w.~-]+$/.test(vars[name] ?? '') ? vars[name]! : whole,
+  )
+  return JSON.parse(filled) as RequestSpec
 }
 
 /** Characters that curl would interpret as a pattern for several URLs. */

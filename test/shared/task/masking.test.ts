@@ -55,3 +55,9 @@ it.each([
 ])('maskHeader shows the value of %s as %s', (name, shown) => {
   expect(maskHeader(name, 'a')).toBe(shown)
 })
+
+it('masks passwords with spaces or only digits, and tokens in a Referer, but no keywords', () => {
+  expect(maskBody('keyword=a b&password=correct horse&author=c')).toBe('keyword=a b&password=•••&author=c')
+  expect(maskBody('{"password":87654321}')).toBe('{"password":"•••"}')
+  expect(maskHeader('Referer', 'http://a.test/?token=abc&n=1')).toBe('http://a.test/?token=•••&n=1')
+})

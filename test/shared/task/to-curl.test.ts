@@ -11,6 +11,11 @@ describe('curl command of a task', () => {
     expect(toCurl(requireTaskSpec({ load, request: { url: 'https://a.example/x' } }))).toBe('curl https://a.example/x')
   })
 
+  it('fills in vars, and keeps other variables readable', () => {
+    const request = { url: 'https://a.example/{{vars.v}}/{{seq}}' }
+    expect(toCurl(requireTaskSpec({ load, request, vars: { v: 'v2' } }))).toContain('https://a.example/v2/{{seq}}')
+  })
+
   it('contains a flag for each setting that differs from the defaults of curl', () => {
     const spec = requireTaskSpec({
       load,

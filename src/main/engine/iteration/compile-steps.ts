@@ -13,7 +13,7 @@ import { secretStepValues } from '../request/scrubber.ts'
 import { constantText, type ValueSources, type StepValues } from '../request/variables.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { compilePattern, type Pattern } from '../transport/common/pattern.ts'
-import { MAX_COLLECTED_HEAD, SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
+import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
 import { compileExtractors, type Extractor } from './extractor.ts'
 import { chosen, FlowProgram } from './flow-program.ts'
 import type { Iteration, Kept } from './iteration.ts'
@@ -35,7 +35,6 @@ export interface CompiledSteps {
   follow: boolean
   /** Limit of a collected body, bytes. */
   maxBodyBytes: number
-  maxHeadBytes: number
   /** The first step of an iteration that has just begun, or the first group of parallel steps, see `FlowProgram`. */
   first(iteration: Iteration): number
   /** The step after the current one; −1: it was the last. */
@@ -93,9 +92,6 @@ export interface StepSources extends Partial<Pick<ValueSources, 'seed' | 'data' 
   /** Returns the due time of the current iteration, ms since 1970. Dates in `draw` are relative to it. */
   startedAt?: () => number
 }
-
-/** The whole response head is kept if it is searched for cookies and redirects. The parsers accept no larger one. */
-export const WHOLE_HEAD_BYTES = 65_536
 
 /**
  * The spec must come from parseTaskSpec and have steps. Throws AppError `bad-input` with all problems of the first
@@ -171,8 +167,6 @@ export function compileSteps(
   const readsBodies = steps.some(
     ({ extracts, embedded }) => embedded !== null || extracts.some(({ extractor }) => extractor.readsBody),
   )
-  const readsHeads =
-    cookies || spec.transport.follow || steps.some(({ extracts, embedded }) => embedded !== null || extracts.length > 0)
   return {
     steps,
     names,
@@ -186,7 +180,6 @@ export function compileSteps(
     initial: names.map((name) => setupValues[name] ?? null),
     follow: spec.transport.follow,
     maxBodyBytes: Math.max(readsBodies ? SEARCHED_BODY_BYTES : 0, ...steps.map(({ checks }) => checks.maxBodyBytes)),
-    maxHeadBytes: readsHeads ? WHOLE_HEAD_BYTES : MAX_COLLECTED_HEAD,
     ...afterFirst(ofUser, keepsCookies, orderOf(spec, seed, placeOf)),
   }
 }

@@ -7,7 +7,7 @@ import type { LaneName } from '../transport/common/lane-choice.ts'
 import type { LaneOptions, LaneSink } from '../transport/common/lane.ts'
 import { loadHttpLanes, loadLane } from '../transport/load-lane.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
-import { inSequence, WHOLE_HEAD_BYTES, compileSteps } from './compile-steps.ts'
+import { inSequence, compileSteps } from './compile-steps.ts'
 import type { CompiledSteps, StepSources } from './compile-steps.ts'
 import { IterationLane } from './iteration-lane.ts'
 import type { IterationOptions } from './iteration-lane.ts'
@@ -108,7 +108,7 @@ function maxParallel({ program }: CompiledSteps, maxAtOnce: (step: number) => nu
  */
 function laneOptions(
   whole: IterationOptions,
-  { maxBodyBytes, maxHeadBytes }: CompiledSteps,
+  { maxBodyBytes }: CompiledSteps,
   { perUser = 1, targets = 1 }: { perUser?: number; targets?: number },
 ): LaneOptions {
   const { timeoutMs, keepAlive, connectionAgeMs, connectsPerTurn, maySend } = whole
@@ -120,7 +120,6 @@ function laneOptions(
     timeoutMs,
     keepAlive,
     connectsPerTurn,
-    maxHeadBytes,
     maxBodyBytes,
     ...(connectionAgeMs === undefined ? {} : { connectionAgeMs }),
     ...(maySend === undefined ? {} : { maySend }),
@@ -145,7 +144,6 @@ export function withRedirects(create: CreateLane, createGuarded: CreateLane): Cr
     requests.steps = compiled.steps
     const toTarget = Object.create(options, {
       maxInFlight: { value: Infinity },
-      maxHeadBytes: { value: WHOLE_HEAD_BYTES },
       mayReach: { value: undefined },
     }) as LaneOptions
     const toRedirects = withGuard(toTarget, options)
@@ -190,7 +188,6 @@ function singleStep(request: CompiledRequest, maxBodyBytes: number): CompiledSte
     initial: [],
     follow: true,
     maxBodyBytes,
-    maxHeadBytes: WHOLE_HEAD_BYTES,
     ...inSequence([0]),
   }
 }

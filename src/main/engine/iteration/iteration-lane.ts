@@ -20,7 +20,7 @@ import { ThinkQueue } from './think-queue.ts'
  * Limits for all steps together; read again each time, because they may change. The steps determine how
  * much of a response is collected.
  */
-export type IterationOptions = Omit<LaneOptions, 'maxBodyBytes' | 'maxHeadBytes'> & {
+export type IterationOptions = Omit<LaneOptions, 'maxBodyBytes'> & {
   /** Whether a page's files may be loaded from a host that no step uses. By default they may not. */
   mayLoadFrom?: MayReach
 }

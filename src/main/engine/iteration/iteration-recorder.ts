@@ -6,7 +6,7 @@ import { Checks } from '../measure/checks.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
 import { Recorder, micros } from '../measure/recorder.ts'
 import type { LiveStepTally } from '../measure/tally.ts'
-import { scrubberOf, scrubberOfValues, type Scrub } from '../request/scrubber.ts'
+import { rowScrubbers, scrubberOf, scrubberOfValues, type Scrub } from '../request/scrubber.ts'
 import type { DataCursor } from '../request/variables.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import { statusText } from '../transport/common/response-head.ts'
@@ -24,7 +24,8 @@ export interface RecordedLaneParts {
   options: IterationOptions
   data: ReadonlyMap<string, DataCursor>
   /** Returns the current access token. */
-  token: () => string
+  /** The current OAuth 2.0 access token, then earlier ones. */
+  tokens: () => readonly string[]
   /** Receives warnings for the user, such as a refused host. */
   log: (text: Text) => void
 }
@@ -32,9 +33,9 @@ export interface RecordedLaneParts {
 /** Creates a thread's lane for a task with steps, and its recorder. Throws AppError `bad-input`. */
 export async function createRecordedLane(
   spec: TaskSpec & { steps: StepSpec[] },
-  { load, seed, stepLanes, options, data, token, log }: RecordedLaneParts,
+  { load, seed, stepLanes, options, data, tokens, log }: RecordedLaneParts,
 ): Promise<{ lane: IterationLane; recorder: Recorder }> {
-  const prepared = prepareSteps(spec, { seed, data, token })
+  const prepared = prepareSteps(spec, { seed, data, token: () => tokens()[0]! })
   const { steps, program } = prepared.compiled
   const transactions = program?.transactions ?? []
   const recorder = new Recorder({
@@ -47,7 +48,8 @@ export async function createRecordedLane(
     method: spec.request.method,
     url: spec.request.url,
     warmupMs: load.warmupMs,
-    scrub: scrubberOf(spec, token),
+    scrub: scrubberOf(spec, tokens),
+    scrubRows: rowScrubbers(spec, data),
   })
   const sink =
     program === undefined || transactions.length === 0
@@ -223,7 +225,7 @@ class IterationRecorder implements IterationSink {
       responseTimeMs,
       head,
       body,
-      { method: request.method, url, scrubOwn },
+      { method: request.method, url, scrubOwn, n: iteration.n },
     )
   }
 }

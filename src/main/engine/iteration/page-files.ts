@@ -20,7 +20,7 @@ const SOURCES: Readonly<Record<string, string>> = {
   td: 'background',
 }
 const FRAMES = new Set(['iframe', 'frame', 'object'])
-const LOADED_LINKS = /^(?:stylesheet|icon|shortcut icon|preload)$/i
+const LOADED_LINKS = /(?<!alternate )(?<!\S)(?:stylesheet|icon|preload|modulepreload)(?!\S)/i
 const readLoading = tagReader([...Object.keys(SOURCES), 'input', 'link', 'base'])
 const readAll = tagReader()
 const STYLE_URL = /url\(\s*(?:"([^"]*)"|'([^']*)'|([^"'()\s]+))\s*\)/gi
@@ -28,7 +28,7 @@ const STYLE_COMMENT = /\/\*[^]*?\*\//g
 const IMPORT = /@import\s+(?:url\(\s*)?(?:"([^"]*)"|'([^']*)'|([^"'()\s;]+))/gi
 
 /**
- * Returns the files that a browser loads with a page, each once: the same as JMeter, which leaves out media and the
+ * Returns the files that a browser loads with a page, each once. Like JMeter, it leaves out media and the
  * images of style sheets. @param address of the page.
  */
 export function filesOfPage(html: string, address: string): PageFile[] {
@@ -38,7 +38,7 @@ export function filesOfPage(html: string, address: string): PageFile[] {
   read(html, (name, attributes) => {
     if (name === 'base') base = URL.parse(attributes.get('href') ?? '', address)?.href ?? base
     const source = name === 'link' ? linkOf(attributes) : name === 'input' ? buttonOf(attributes) : SOURCES[name]
-    const canLoad = FRAMES.has(name) || attributes.get('rel')?.toLowerCase() === 'stylesheet'
+    const canLoad = FRAMES.has(name) || /stylesheet/i.test(attributes.get('rel') ?? '')
     if (source !== undefined) add(files, attributes.get(source), base, canLoad)
     for (const url of urlsIn(attributes.get('style') ?? '', STYLE_URL)) add(files, url, base, false)
     return true
@@ -70,5 +70,5 @@ function add(files: Map<string, PageFile>, written: string | undefined, base: st
   const url = URL.parse(written, base)
   if (url === null || !/^https?:$/.test(url.protocol)) return
   url.hash = ''
-  if (!files.has(url.href)) files.set(url.href, { url: url.href, canLoad })
+  if (canLoad || !files.has(url.href)) files.set(url.href, { url: url.href, canLoad })
 }

@@ -23,7 +23,9 @@ export function placeOfText(body: string, text: string, last = false): Place | n
 }
 
 function splitsWord(body: string, at: number): boolean {
-  return at > 0 && /^[a-z\d]{2}$/i.test(body.slice(at - 1, at + 1))
+  if (at === 0 || !/^[a-z\d]{2}$/i.test(body.slice(at - 1, at + 1))) return false
+  // An escaped character, such as `\u003e` or `%20`, ends with a letter or digit too.
+  return !/(?:\\u[\da-f]{4}|(?:\\x|%)[\da-f]{2}|\\[nrt])$/i.test(body.slice(Math.max(0, at - 6), at))
 }
 
 /** The places of a text as it is, then those where it is encoded. */

@@ -6,7 +6,7 @@ import { Histogram } from '../../../shared/results/histogram.ts'
 import { ITERATION_DURATION } from '../../../shared/results/iterations.ts'
 import type { MetricKind } from '../../../shared/results/metric-totals.ts'
 import type { ErrorSample, ScriptFailure, Tally } from '../../../shared/results/sample.ts'
-import { maskHead } from '../../../shared/task/masking.ts'
+import { maskHead, maskResponseBody } from '../../../shared/task/masking.ts'
 import type { Scrub } from '../request/scrubber.ts'
 import type { LaneSink } from '../transport/common/lane.ts'
 import { statusText } from '../transport/common/response-head.ts'
@@ -39,6 +39,8 @@ export interface RecorderOptions {
   warmupMs: number
   /** Removes secrets from text sent by the target; by default nothing is removed. */
   scrub?: Scrub
+  /** Removes the secrets in the data rows of iteration `n`. */
+  scrubRows?: (n: number) => Scrub
   /** Removes secrets from the messages of failures. Default: `scrub`. */
   scrubMessage?: Scrub
 }
@@ -171,7 +173,7 @@ export class Recorder implements LaneSink {
     bytesReceived: number,
     head: Buffer | null,
     body: Buffer | null,
-    _n: number,
+    n: number,
     grpc: GrpcOutcome | null = null,
   ): void {
     const exchange = this.#exchange
@@ -196,7 +198,7 @@ export class Recorder implements LaneSink {
     tally.service.record(micros(now - sentAt))
     tally.firstByte.record(micros(headAt - sentAt))
     const failure = checks.judge(exchange, tally.checksPassed, tally.checksFailed)
-    if (failure !== null) this.#fail(tally, failure, now)
+    if (failure !== null) this.#fail(tally, failure, now, n)
   }
 
   pieceReceived(dueAt: number, first: boolean, ms: number): void {
@@ -278,17 +280,18 @@ export class Recorder implements LaneSink {
     tally.bytesSent += bytes
   }
 
-  #fail(tally: LiveTally, { status, message: said }: CheckFailure, now: number): void {
+  #fail(tally: LiveTally, { status, message: said }: CheckFailure, now: number, n: number): void {
     const message = this.cleaned(said)
     tally.failed++
     tally.errors.count('check', status, message)
     const { head, body, responseTimeMs } = this.#exchange
-    this.sample('check', status, message, now, responseTimeMs, head, body)
+    const { method, url } = this.#options
+    this.sample('check', status, message, now, responseTimeMs, head, body, { method, url, n })
   }
 
   /**
    * Keeps a failed exchange, unless its group has enough samples.
-   * @param from the request, with secrets masked, and a function that removes the secrets of its iteration.
+   * @param from the request, with secrets masked, the number of its iteration, and a function that removes that iteration's secrets.
    */
   sample(
     kind: ErrorKind,
@@ -298,12 +301,13 @@ export class Recorder implements LaneSink {
     responseTimeMs: number,
     head: Buffer | null,
     body: Buffer | null,
-    from: { method: string; url: string; scrubOwn?: Scrub } = this.#options,
+    from: { method: string; url: string; scrubOwn?: Scrub; n?: number } = this.#options,
   ): void {
     const atMs = now - this.#startedAt
     if (!this.#quota.use(errorKey({ kind, status, message: english(message) }), atMs)) return
-    const { method, url, scrubOwn = (text) => text } = from
-    const scrub = (text: string): string => scrubOwn(this.scrub(text, true), true)
+    const { method, url, scrubOwn = (text) => text, n = 0 } = from
+    const scrubRow = n > 0 ? this.#options.scrubRows?.(n) : undefined
+    const scrub = (text: string): string => scrubOwn(this.scrub(scrubRow?.(text, true) ?? text, true), true)
     // If the body was already decoded for a check, it no longer matches its Content-Encoding, and `decode` leaves it
     // unchanged.
     const shown: Exchange = { status, head, body, bytesReceived: 0, responseTimeMs }
@@ -317,7 +321,7 @@ export class Recorder implements LaneSink {
       url,
       responseTimeMs,
       head: head === null ? '' : maskHead(scrub(head.toString('latin1')), SAMPLE_HEAD_CHARACTERS),
-      body: shown.body === null ? '' : scrub(shown.body.toString('utf8', 0, SAMPLE_BODY_BYTES)),
+      body: shown.body === null ? '' : maskResponseBody(scrub(shown.body.toString('utf8', 0, SAMPLE_BODY_BYTES))),
     })
   }
 

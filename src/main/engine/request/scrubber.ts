@@ -9,7 +9,7 @@ import { secretValues } from '../../../shared/task/secret-columns.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { basicOf } from '../transport/common/compiled-request.ts'
 import { secretsOfScript, secretsOfSetup } from '../../../shared/task/script-secrets.ts'
-import { constantText } from './variables.ts'
+import { constantText, type ValueSources } from './variables.ts'
 
 /**
  * Removes the secrets of a task from a text, including secrets that a target sent back. `isCut`: the text was truncated
@@ -29,9 +29,11 @@ const MAX_OF_DATA = 100
 /** Only the beginning of a body is searched for secrets, because this happens during the run. */
 const SEARCHED_CHARACTERS = 16_384
 
-/** @param token returns the current OAuth 2.0 access token. @param further secrets that are known to have been used. */
-export function scrubberOf(spec: Sources, token: () => string = () => '', further: readonly string[] = []): Scrub {
-  return scrubberFor(() => [...secretsOf(spec), ...further], token)
+const NO_TOKENS: readonly string[] = []
+
+/** @param tokens returns the recent OAuth 2.0 access tokens. @param further secrets that are known to have been used. */
+export function scrubberOf(spec: Sources, tokens?: () => readonly string[], further: readonly string[] = []): Scrub {
+  return scrubberFor(() => [...secretsOf(spec), ...further], tokens)
 }
 
 /** For what a script writes itself: names, messages and its log. Only values that are certainly secret are removed. */
@@ -47,6 +49,19 @@ export function secretStepValues({ auth, steps = [] }: Pick<Sources, 'auth' | 's
   return new Set([...sent, ...extracted.filter((name) => maskNamed(name, '') === MASK)])
 }
 
+/** The values of secret columns in the rows that iteration `n` uses. */
+export function secretsOfRows({ data = {} }: Pick<Sources, 'data'>, rows: ValueSources['data'], n: number): string[] {
+  return Object.entries(data).flatMap(([name, { secret = [] }]) => {
+    const cursor = secret.length === 0 ? undefined : rows.get(name)
+    return cursor?.row(n).filter((_, i) => secret.includes(cursor.columns[i]!)) ?? []
+  })
+}
+
+/** Returns the scrubber for the data rows of an iteration. `scrubberOf` knows only the first rows. */
+export function rowScrubbers(spec: Pick<Sources, 'data'>, rows: ValueSources['data']): (n: number) => Scrub {
+  return (n) => scrubberFor(() => secretsOfRows(spec, rows, n))
+}
+
 /** For the secrets of one iteration. A text that was extracted `as json` is also found without its quotes. */
 export function scrubberOfValues(values: readonly (string | null | undefined)[]): Scrub {
   return scrubberFor(() =>
@@ -54,13 +69,13 @@ export function scrubberOfValues(values: readonly (string | null | undefined)[])
   )
 }
 
-function scrubberFor(secrets: () => string[], token: () => string = () => ''): Scrub {
+function scrubberFor(secrets: () => string[], tokens = (): readonly string[] => NO_TOKENS): Scrub {
   // Built on first use: most runs keep no sample.
   let known: Spellings[] | null = null
-  let present = { text: '', spellings: [] as Spellings[] }
+  let present = { texts: NO_TOKENS, spellings: [] as Spellings[] }
   return (text, isCut = false) => {
     known ??= spellingsOf(secrets())
-    if (present.text !== token()) present = { text: token(), spellings: spellingsOf([token()]) }
+    if (present.texts !== tokens()) present = { texts: tokens(), spellings: spellingsOf([...tokens()]) }
     return [...known, ...present.spellings].reduce((clean, spellings) => spellings.maskIn(clean, isCut), text)
   }
 }

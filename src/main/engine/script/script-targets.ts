@@ -46,7 +46,7 @@ export interface KnownUrl {
 export interface ScriptTargetsParts {
   spec: TaskSpec
   /** If the task sets `load.connections`, the targets share `maxConnections` evenly. Otherwise each can use all of it. */
-  options: Omit<LaneOptions, 'maxBodyBytes' | 'maxHeadBytes'>
+  options: Omit<LaneOptions, 'maxBodyBytes'>
   mayReach: MayReach
   source: RequestSource
   sinkFor: (target: ScriptTarget) => LaneSink
@@ -63,7 +63,6 @@ const USUAL_TIMEOUT_MS = 60_000
 const LONGEST_TIMEOUT_MS = 2 ** 30
 /** Larger responses are cut off. */
 export const MAX_BODY_BYTES = 64 * 1024 * 1024
-const MAX_HEAD_BYTES = 65_536
 
 /** One lane for each target of a script, created when the script first sends to it. */
 export class ScriptTargets {
@@ -167,7 +166,6 @@ export class ScriptTargets {
       keepAlive,
       connectsPerTurn,
       maxBodyBytes: MAX_BODY_BYTES,
-      maxHeadBytes: MAX_HEAD_BYTES,
       mayReach,
       forbidden: hostForbidden,
       ...(connectionAgeMs === undefined ? {} : { connectionAgeMs }),

@@ -14,7 +14,7 @@ import { compileRequest } from '../request/compile-request.ts'
 import { mayLoadFor, mayReachFor } from '../request/destination.ts'
 import { withDrawn } from '../request/drawn-values.ts'
 import { withDescriptor } from '../request/reflection.ts'
-import { withoutSecrets, scrubberOf } from '../request/scrubber.ts'
+import { withoutSecrets, scrubberOf, secretsOfRows } from '../request/scrubber.ts'
 import { cursorsOf, type ValueSources } from '../request/variables.ts'
 import { withRedirects } from '../iteration/create-iteration-lane.ts'
 import { decideLane } from '../transport/choose-lane.ts'
@@ -57,7 +57,7 @@ export async function tryOnce(spec: TaskSpec, allowedHosts: readonly string[] = 
   const data = cursorsOf(await openData(spec), 0)
   return withoutSecrets(
     await attempt(spec, { token, data }, allowedHosts),
-    scrubberOf(spec, () => token, secretsIn(spec, data)),
+    scrubberOf(spec, undefined, [token, ...secretsOfRows(spec, data, FIRST)]),
   )
 }
 
@@ -74,14 +74,6 @@ export async function executeOnce(
   const token = await tokenFor(spec)
   const { data } = withDrawn(spec, { vars, env, seed, data: cursorsOf(await openData(spec), 0) })
   return attempt(spec, { token, data }, allowedHosts)
-}
-
-/** The secrets in the rows of data that the first iteration uses. */
-function secretsIn({ data = {} }: TaskSpec, rows: Values['data']): string[] {
-  return Object.entries(data).flatMap(([name, { secret = [] }]) => {
-    const cursor = secret.length === 0 ? undefined : rows.get(name)
-    return cursor?.row(FIRST).filter((_, i) => secret.includes(cursor.columns[i]!)) ?? []
-  })
 }
 
 async function tokenFor(spec: TaskSpec): Promise<string> {

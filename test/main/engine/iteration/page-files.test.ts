@@ -14,6 +14,11 @@ describe('filesOfPage', () => {
       '<link rel=stylesheet href=/a.css><link href=/i.ico rel="Shortcut Icon"><link rel=preload href=/f.woff2><link rel=next href=/2>',
       ['/a.css', '/i.ico', '/f.woff2'],
     ],
+    [
+      'modules, and links with several relations',
+      '<link rel=modulepreload href=/a.js><link rel="preload stylesheet" href=/b.css>',
+      ['/a.js', '/b.css'],
+    ],
     ['frames and objects', '<iframe src=/f></iframe><frame src=/g><object data=/o></object>', ['/f', '/g', '/o']],
     ['pictures of buttons', '<input type=image src=/b.png><input type=text src=/c.png>', ['/b.png']],
     [

@@ -1,6 +1,6 @@
 import { createServer, type IncomingHttpHeaders } from 'node:http'
 import { text } from 'node:stream/consumers'
-import { expect, it, onTestFinished } from 'vitest'
+import { describe, expect, it, onTestFinished } from 'vitest'
 import { portOf } from '../../../support/closing.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 
@@ -61,4 +61,38 @@ it('escapes values for a content type that comes from a variable', async () => {
   const request = { method: 'POST', url, headers: { 'content-type': '{{vars.type}}' }, body: '{"a":"{{vars.a}}"}' }
   await runFlow({ load, vars: { type: 'application/json', a: 'x"y' }, steps: [{ request }] })
   expect(JSON.parse(seen[0]!.body)).toEqual({ a: 'x"y' })
+})
+
+describe.each([
+  ['a single request', (request: object) => ({ request })],
+  ['a step', (request: object) => ({ steps: [{ request }], cookies: false })],
+])('for %s', (_, sending) => {
+  it('checks see headers after a long one', async () => {
+    const { url } = await serve('', { 'content-security-policy': 'x'.repeat(5000), 'x-cache': 'HIT' })
+    const { aggregate } = await runFlow({ load, ...sending({ url }), checks: ['header x-cache == "HIT"'] })
+    expect(aggregate.errors()).toEqual([])
+  })
+
+  it('error samples mask tokens, but not the explanation of the error', async () => {
+    const body = '{"code":"OUT_OF_STOCK","password":"is too short","refresh_token":"0123456789","jwt":"0123456789'
+    const { url } = await serve(body, { location: '/cb?a=1&token=0123456789#id_token=0123456789' })
+    const { aggregate } = await runFlow({ load, ...sending({ url }), checks: ['status == 201'] })
+    const [sample] = aggregate.errors()[0]!.samples
+    expect(sample!.body).toBe(body.replaceAll('0123456789', '•••'))
+    expect(sample!.head).toContain('/cb?a=1&token=•••#id_token=•••')
+  })
+
+  it('error samples mask the secret column of a late row', async () => {
+    const server = createServer(
+      ({ url }, response) => void response.writeHead(url === '/pw-120-x' ? 400 : 200).end(`${url}.`),
+    )
+    onTestFinished(() => void server.close())
+    const content = `pw\n${Array.from({ length: 120 }, (_, i) => `pw-${i + 1}-x\n`).join('')}`
+    const { aggregate } = await runFlow({
+      load: { connections: 1, requests: 120 },
+      data: { users: { csv: 'users.csv', content, secret: ['pw'] } },
+      ...sending({ url: `http://127.0.0.1:${await portOf(server)}/{{users.pw}}` }),
+    })
+    expect(aggregate.errors()[0]!.samples[0]!.body).toBe('/•••.')
+  })
 })

@@ -35,6 +35,7 @@ test.each([
   ['>Order 1< >Order 10<', true, 1],
   ['>Order 10< >Order 1<', false, 12],
   ['>Order%201< >Order%2010<', true, 1],
+  ['a Order 1 \\u003eOrder 1', true, 16],
   ['Order 10, Order 11', true, 10],
 ])('prefers whole words in %s', (body, last, start) => {
   expect(placeOfText(body, 'Order 1', last)?.start).toBe(start)

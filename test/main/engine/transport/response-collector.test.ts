@@ -21,9 +21,9 @@ describe('ResponseCollector', () => {
     expect(collector.body.buffer.byteLength).toBe(100_000)
   })
 
-  it('cuts a head at 2 KiB', () => {
+  it('cuts a head at 64 KiB', () => {
     const collector = new ResponseCollector(0)
-    const line = Buffer.from(`X: ${'y'.repeat(1500)}\r\n`)
+    const line = Buffer.from(`X: ${'y'.repeat(40_000)}\r\n`)
     collector.addHeadLines(line, 0, line.length)
     collector.addHeadLines(line, 0, line.length)
     expect(collector.head.length).toBe(MAX_COLLECTED_HEAD)

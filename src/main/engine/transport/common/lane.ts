@@ -45,7 +45,7 @@ export interface Lane {
 /** Receives the results of a lane. Each engine thread has one, the recorder. */
 export interface LaneSink {
   /**
-   * Called once per response when its status is known. Returns whether to collect head (≤ `maxHeadBytes`) and body (≤
+   * Called once per response when its status is known. Returns whether to collect head and body (≤
    * `maxBodyBytes`) for {@link done}; otherwise they are only counted. `n` is the number given to Lane.send, here and
    * below.
    */
@@ -131,8 +131,6 @@ export interface LaneOptions {
   connectionAgeMs?: number
   /** Limit of a collected body, bytes; the rest is only counted. */
   maxBodyBytes: number
-  /** Limit of a collected head, bytes; 2 KiB by default. */
-  maxHeadBytes?: number
   /**
    * Called before a waiting iteration is sent. Returns false when sending is no longer allowed; then everything that
    * waits is `dropped`. By default sending is allowed.

@@ -37,7 +37,7 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
     this.sink = sink
     this.pool = new ConnectionPool(options.timeoutMs)
     this.queue = new IterationQueue(this, destination, options, sink)
-    this.collectors = new CollectorPool(options.maxBodyBytes, options.maxHeadBytes)
+    this.collectors = new CollectorPool(options.maxBodyBytes)
   }
 
   get queued(): number {

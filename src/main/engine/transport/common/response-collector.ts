@@ -1,8 +1,9 @@
-/** Default limit of a collected head, bytes. */
-export const MAX_COLLECTED_HEAD = 2048
+/** Limit of a collected head, bytes. The parsers accept no larger one. */
+export const MAX_COLLECTED_HEAD = 65_536
 
 const SPACE = Buffer.from(' ')
 const LINE_END = Buffer.from('\r\n')
+const FIRST_HEAD_BYTES = 2048
 const FIRST_BODY_BYTES = 4096
 const KEPT_BODY_BYTES = 262_144
 const KEPT_COLLECTORS = 64
@@ -13,17 +14,15 @@ const KEPT_COLLECTORS = 64
  */
 export class ResponseCollector {
   private readonly maxBodyBytes: number
-  private readonly maxHeadBytes: number
-  private headBytes = Buffer.allocUnsafeSlow(MAX_COLLECTED_HEAD)
+  private headBytes = Buffer.allocUnsafeSlow(FIRST_HEAD_BYTES)
   private bodyBytes = Buffer.alloc(0)
   private headLength = 0
   private bodyLength = 0
   /** False: the body is not needed. */
   wantsBody = true
 
-  constructor(maxBodyBytes: number, maxHeadBytes = MAX_COLLECTED_HEAD) {
+  constructor(maxBodyBytes: number) {
     this.maxBodyBytes = maxBodyBytes
-    this.maxHeadBytes = maxHeadBytes
   }
 
   /** The lines of the head as received, without the final empty line. */
@@ -36,8 +35,8 @@ export class ResponseCollector {
   }
 
   addHeadLines(bytes: Uint8Array, start: number, end: number): void {
-    const length = Math.min(end - start, this.maxHeadBytes - this.headLength)
-    if (this.headLength + length > this.headBytes.length) this.growHead()
+    const length = Math.min(end - start, MAX_COLLECTED_HEAD - this.headLength)
+    if (this.headLength + length > this.headBytes.length) this.growHead(this.headLength + length)
     this.headBytes.set(bytes.subarray(start, start + length), this.headLength)
     this.headLength += length
   }
@@ -69,8 +68,8 @@ export class ResponseCollector {
     if (this.bodyBytes.length > KEPT_BODY_BYTES) this.bodyBytes = Buffer.alloc(0)
   }
 
-  private growHead(): void {
-    const larger = Buffer.allocUnsafeSlow(this.maxHeadBytes)
+  private growHead(needed: number): void {
+    const larger = Buffer.allocUnsafeSlow(Math.min(2 * needed, MAX_COLLECTED_HEAD))
     this.headBytes.copy(larger, 0, 0, this.headLength)
     this.headBytes = larger
   }
@@ -88,15 +87,13 @@ export class ResponseCollector {
 export class CollectorPool {
   private readonly free: ResponseCollector[] = []
   private readonly maxBodyBytes: number
-  private readonly maxHeadBytes: number | undefined
 
-  constructor(maxBodyBytes: number, maxHeadBytes?: number) {
+  constructor(maxBodyBytes: number) {
     this.maxBodyBytes = maxBodyBytes
-    this.maxHeadBytes = maxHeadBytes
   }
 
   acquire(wantsBody = true): ResponseCollector {
-    const collector = this.free.pop() ?? new ResponseCollector(this.maxBodyBytes, this.maxHeadBytes)
+    const collector = this.free.pop() ?? new ResponseCollector(this.maxBodyBytes)
     collector.wantsBody = wantsBody
     return collector
   }
