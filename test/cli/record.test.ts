@@ -142,6 +142,8 @@ test('a recording full of long responses needs less than 300 MB of memory', asyn
 })
 
 test('--correlate refuses another server, instead of sending to the recorded one', async () => {
+  const folder = temporaryFolder()
+  onTestFinished(folder.remove)
   const { code, stderr } = await runCli(['import', 'shop.har', '--correlate', '--server', 'http://127.0.0.1:1'], {
     dataDir: folder.path,
   })

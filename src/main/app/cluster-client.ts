@@ -41,7 +41,8 @@ export async function connectToCluster(
   allowedHosts: () => Promise<readonly string[]> = async () => [],
 ): Promise<ClusterClient> {
   const { openRedisBackend } = await import('../backend/redis/backend.ts')
-  // A command with a wrong secret must not lock the nodes out of a new namespace. Only its first task ties it to a secret.
+  // A command with a wrong secret must not lock the nodes out of a new namespace. So it stores the
+  // fingerprint of its secret only when it creates a task.
   const opened = await openRedisBackend({ ...redis, name: 'stampede-command' }, { onNotice, leavesUnused: true })
   const { cluster, link } = opened
   const tasks = decorated(opened.tasks, { create: (spec) => cluster.open().then(() => opened.tasks.create(spec)) })

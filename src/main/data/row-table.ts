@@ -85,7 +85,10 @@ const MAX_ROWS_PER_BLOCK = 32
 /** Blocks of this mean size get no further rows, because a whole block is parsed to read one random row. */
 const FULL_BLOCK_BYTES = 4096
 
-/** Offsets of the rows of a file: the first byte of every block of rows, and the end. Ten million short rows take 2.5 MB. */
+/**
+ * Offsets of the rows of a file: the first byte of every block of rows, and the end. Ten million short rows take 2.5
+ * MB.
+ */
 export class RowIndex {
   rows = 0
   #starts = new Float64Array(1024)

@@ -29,8 +29,8 @@ export class HealthRanges {
   readonly #latest = new Map<string, HealthRange>()
 
   /**
-   * Adds the problems of one second and returns the ranges that start with it, up to the limit. The seconds of a node must be added in
-   * order.
+   * Adds the problems of one second and returns the ranges that start with it, up to the limit. The seconds of a node
+   * must be added in order.
    */
   add(node: string, second: number, problems: readonly HealthProblem[]): HealthRange[] {
     const begun: HealthRange[] = []

@@ -291,7 +291,8 @@ export class Recorder implements LaneSink {
 
   /**
    * Keeps a failed exchange, unless its group has enough samples.
-   * @param from the request, with secrets masked, the number of its iteration, and a function that removes that iteration's secrets.
+   * @param from the request, with secrets masked, the number of its iteration, and a function that removes that
+   * iteration's secrets.
    */
   sample(
     kind: ErrorKind,

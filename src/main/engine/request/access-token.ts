@@ -167,9 +167,10 @@ export class TokenRenewer {
     try {
       const next = await this.#fetch()
       if (this.#stopped) return
-      // Some servers return the same token until it expires, in its last second with `expires_in: 0`.
+      // Some servers return the same token until it expires, in its last second with `expires_in: 0`. The pause
+      // grows, in case the token never changes.
       const isExpiring = next.lifetimeMs === null && next.text === this.text
-      if (isExpiring) return this.#renewAt(this.#timers.now() + PAUSE_MS / 4)
+      if (isExpiring) return this.#renewAt(this.#timers.now() + Math.max(PAUSE_MS, askedAt - this.#endsAt) / 4)
       this.#store(next, askedAt)
       this.#renewed(next.text)
     } catch (error) {

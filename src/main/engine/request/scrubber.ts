@@ -31,7 +31,9 @@ const SEARCHED_CHARACTERS = 16_384
 
 const NO_TOKENS: readonly string[] = []
 
-/** @param tokens returns the recent OAuth 2.0 access tokens. @param further secrets that are known to have been used. */
+/**
+ * @param tokens returns the recent OAuth 2.0 access tokens. @param further secrets that are known to have been used.
+ */
 export function scrubberOf(spec: Sources, tokens?: () => readonly string[], further: readonly string[] = []): Scrub {
   return scrubberFor(() => [...secretsOf(spec), ...further], tokens)
 }

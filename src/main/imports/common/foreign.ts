@@ -59,7 +59,9 @@ export function moveUrl(url: string, server: string | undefined): string {
     : `${server.replace(/\/+$/, '')}${url.replace(/^[a-z][a-z0-9+.-]*:\/\/[^/?#]*/i, '')}`
 }
 
-/** Moves a request to another server. Servers compare `Origin` and `Referer` with their own address, so these move too. */
+/**
+ * Moves a request to another server. Servers compare `Origin` and `Referer` with their own address, so these move too.
+ */
 export function moveRequest<T extends Pick<RequestSpec, 'url' | 'headers'>>(request: T, server: string | undefined): T {
   if (server === undefined) return request
   const originOf = (url: string): string => URL.parse(url)?.origin ?? url

@@ -6,7 +6,10 @@ import { parseExactly } from '../../../shared/long-numbers.ts'
  * These functions keep the digits where they matter. `walk` is `visit` of the yaml package, which is loaded on demand.
  */
 
-/** Other ways to write a number, such as `1e3` or `0x10`, are meant as numbers. Huge ones, such as `1234e56`, are hashes. */
+/**
+ * Other ways to write a number, such as `1e3` or `0x10`, are meant as numbers. Huge ones, such as `1234e56`, are
+ * hashes.
+ */
 const DIGITS = /^(?:-?\d+(?:\.\d+)?|\+\d{7,})$/
 const LONG_INTEGER = /^-?[1-9]\d{15,}$/
 const VALUES_OF_SCHEMA = new Set(['example', 'examples', 'default', 'enum', 'const'])

@@ -43,7 +43,10 @@ export class PostmanVariables {
   readonly #notes: ImportNotes
   /** Variables whose text is being translated. */
   readonly #open = new Set<string>()
-  /** What scripts did first with each variable. In Postman, one that is read first has its value from the last iteration. */
+  /**
+   * What scripts did first with each variable. In Postman, one that is read first has its value from the last
+   * iteration.
+   */
   readonly #firstUse = new Map<string, 'read' | 'set'>()
 
   constructor(notes: ImportNotes, scopes?: Readonly<Record<VariableScope, Map<string, Entry>>>) {

@@ -44,7 +44,9 @@ export interface SerialConnection extends Pooled {
  * What a connection reports to the lane. After such a call the connection does nothing until the lane uses it again.
  */
 export interface SerialOwner {
-  /** If true, a retired connection must not ask the server to close, so that the lane sees whether it does so anyway. */
+  /**
+   * If true, a retired connection must not ask the server to close, so that the lane sees whether it does so anyway.
+   */
   readonly doubtsReuse: boolean
   /** The connection is established; durations in ms, `tlsMs` is NaN over plain TCP. */
   opened(connection: SerialConnection, connectMs: number, tlsMs: number): void
