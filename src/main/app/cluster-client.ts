@@ -14,7 +14,6 @@ import { createClientApi, type ClientApi } from '../api/api.ts'
 import { guardTargets } from '../api/target-guard.ts'
 import type { ClusterState } from '../backend/cluster-state.ts'
 import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
-import { decorated } from '../../shared/decorated.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { startProblems } from './start-problems.ts'
 
@@ -41,11 +40,7 @@ export async function connectToCluster(
   allowedHosts: () => Promise<readonly string[]> = async () => [],
 ): Promise<ClusterClient> {
   const { openRedisBackend } = await import('../backend/redis/backend.ts')
-  // A command with a wrong secret must not lock the nodes out of a new namespace. So it stores the
-  // fingerprint of its secret only when it creates a task.
-  const opened = await openRedisBackend({ ...redis, name: 'stampede-command' }, { onNotice, leavesUnused: true })
-  const { cluster, link } = opened
-  const tasks = decorated(opened.tasks, { create: (spec) => cluster.open().then(() => opened.tasks.create(spec)) })
+  const { cluster, tasks, link } = await openRedisBackend({ ...redis, name: 'stampede-command' }, { onNotice })
   const api = createClientApi({
     cluster,
     tasks,

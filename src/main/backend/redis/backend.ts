@@ -4,16 +4,16 @@ import type { RedisAccess } from '../../../shared/cluster/redis-access.ts'
 import { isLoopback, labelOf, parseRedisAddress } from '../../../shared/cluster/redis-address.ts'
 import { formatDuration } from '../../../shared/duration.ts'
 import { AppError, explanationOf } from '../../../shared/errors.ts'
-import type { Notify, Patience } from '../cluster-state.ts'
+import type { ClusterState, Notify, Patience } from '../cluster-state.ts'
 import type { ClusterTaskStore } from '../task-store.ts'
-import { openRedisClusterState, type RedisClusterState } from './cluster-state.ts'
+import { openRedisClusterState } from './cluster-state.ts'
 import { connectRedis, type RedisLink } from './connection.ts'
 import { explainRedis, failureOf, type RedisFailure } from './failures.ts'
 import { openRedisTaskStore } from './task-store.ts'
 
 /** Cluster state and task store on one pair of connections, which they own. */
 export interface RedisParts {
-  cluster: RedisClusterState
+  cluster: ClusterState
   tasks: ClusterTaskStore
   link: RedisLink
 }
@@ -25,9 +25,8 @@ export interface RedisParts {
  */
 export async function openRedisBackend(
   redis: RedisAccess,
-  options: { now?: () => number; onNotice: Notify; leavesUnused?: boolean },
+  options: { now?: () => number; onNotice: Notify },
 ): Promise<RedisParts> {
-  const { onNotice, leavesUnused = false } = options
   const { namespace, secret, name, ...login } = redis
   refuseWithoutSecret(redis)
   const link = await connectRedis({
@@ -35,13 +34,13 @@ export async function openRedisBackend(
     ...(name === undefined ? {} : { name: name.replace(/[^\x21-\x7e]/g, '-') }),
   })
   try {
-    const cluster = await openRedisClusterState(link, { namespace, secret, onNotice, leavesUnused })
+    const cluster = await openRedisClusterState(link, { namespace, secret, onNotice: options.onNotice })
     const tasks = openRedisTaskStore(link, {
       namespace,
       secret,
       ...(options.now === undefined ? {} : { now: options.now }),
     })
-    followOutages(link, onNotice)
+    followOutages(link, options.onNotice)
     return { cluster, tasks, link }
   } catch (error) {
     link.close()

@@ -68,8 +68,6 @@ export interface RedisClusterOptions {
   secret: string
   /** How long a lease is valid without being renewed, ms. */
   leaseTtlMs?: number
-  /** If true, opening an unused namespace does not tie it to this secret. */
-  leavesUnused?: boolean
   /** Receives messages for the user, each once. */
   onNotice?: Notify
   /** Monotonic clock, ms. */
@@ -89,7 +87,7 @@ const SAMPLES_AT_ONCE = 5000
  */
 export async function openRedisClusterState(link: RedisLink, options: RedisClusterOptions): Promise<RedisClusterState> {
   const state = new RedisClusterState(link, options)
-  await state.open(options.leavesUnused).catch((error: unknown) => {
+  await state.open().catch((error: unknown) => {
     throw error instanceof AppError && error.code === 'store-unavailable'
       ? explainRedis(error.cause, link.label, true)
       : error
@@ -140,8 +138,7 @@ export class RedisClusterState implements ClusterState {
     return this.#vault.refused
   }
 
-  async open(leavesUnused = false): Promise<void> {
-    if (leavesUnused && (await this.#space.ask((redis) => redis.exists(`${this.#space.prefix}meta`))) === 0) return
+  async open(): Promise<void> {
     const [incarnation, schema] = listOf(await this.#space.run(open, [this.#newDataSetName()])).map(textOf)
     const where = msg('redis.namespaceAt', { namespace: this.#space.namespace, label: this.#space.label })
     if (Number(schema) > SCHEMA)
