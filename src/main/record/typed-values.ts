@@ -85,7 +85,7 @@ function isSignUp({ at, value }: TypedValue, requests: readonly RecordedRequest[
 }
 
 function credentialsIn(requests: readonly RecordedRequest[]): TypedValues {
-  for (const request of [...requests.filter(isAccepted), ...requests]) {
+  for (const request of [...requests.filter(isAccepted), ...requests.filter((one) => !isAccepted(one))]) {
     const { at } = request
     const fields = bodyFields(request).filter(([, value]) => value !== 'true' && value !== 'false')
     const place = fields.findIndex(([name, value]) => PASSWORD.test(name) && value !== '')
