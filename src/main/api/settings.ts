@@ -116,7 +116,7 @@ const PAGE = 1000
  * Deletes runs beyond the limits of the retention settings, the oldest first. Live runs, pinned runs and baselines are
  * kept, and do not count towards the number of runs. The size limit never deletes the newest of the other runs. Returns
  * the ids of the deleted runs.
- * @param cluster has the current marks of the runs that were copied from it.
+ * @param cluster the cluster's store. If a run is pinned or a baseline there, its local copy is kept too.
  */
 export async function applyRetention(
   store: Pick<LocalTaskStore, 'runs' | 'deleteRun' | 'bytesOfRuns'>,

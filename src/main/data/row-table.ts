@@ -113,7 +113,7 @@ export class RowIndex {
     return { starts, rowsPerBlock: this.#rowsPerBlock }
   }
 
-  /** @param bytes size of the rows so far. */
+  /** Doubles the rows per block while the blocks are small. @param bytes how much of the file has been indexed. */
   #joinSmallBlocks(bytes: number): void {
     while (this.#rowsPerBlock < MAX_ROWS_PER_BLOCK && bytes < this.#blocks * FULL_BLOCK_BYTES) {
       this.#rowsPerBlock *= 2

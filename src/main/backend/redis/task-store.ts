@@ -69,7 +69,7 @@ class RedisTaskStore implements ClusterTaskStore {
 
   async create(spec: TaskSpec): Promise<Task> {
     const task = newTask(spec, this.#now())
-    // Deleted tasks can be restored for a day, unless Redis needs their memory.
+    // Remove tasks that were deleted over a day ago. If Redis is nearly full, remove all deleted tasks.
     await this.#tasks.purge((await this.#runs.isNearlyFull()) ? Infinity : task.createdAt - UNDO_MS)
     await this.#tasks.change(task.id, () => ({ task, deleted: null }))
     return task

@@ -204,7 +204,7 @@ async function readDataFiles(
   const flagged = flaggedData(flags)
   const others = Object.fromEntries(Object.entries(written).filter(([name]) => !Object.hasOwn(flagged, name)))
   for (const [name, entry] of Object.entries(flagged)) {
-    // A flag replaces the file, but its secret columns stay secret, and its unique rows unique.
+    // When --csv replaces a file of the task, the task's `secret` and `mode` still apply.
     const { secret, mode } = isRecord(written[name]) ? written[name] : {}
     assignDefined(entry, { secret, mode: flags.csvMode ?? mode })
   }

@@ -23,7 +23,6 @@ export interface RecordedLaneParts {
   stepLanes: readonly LaneName[]
   options: IterationOptions
   data: ReadonlyMap<string, DataCursor>
-  /** Returns the current access token. */
   /** The current OAuth 2.0 access token, then earlier ones. */
   tokens: () => readonly string[]
   /** Receives warnings for the user, such as a refused host. */

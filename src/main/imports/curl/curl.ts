@@ -250,7 +250,7 @@ function noteRest(line: WordList, flags: readonly CurlFlag[], url: string, notes
   const used = [url, ...flags.map(({ value }) => value)]
   for (const expansion of line.expansions)
     if (used.some((text) => text.includes(expansion))) notes.skip(expansion, 'expansion')
-  // The arguments of other commands can be credentials.
+  // Show these commands without their arguments, which may contain passwords.
   const tail = line.tail.trim().replace(/\b(curl(?:\.exe)?|export|set|echo|printf)\s[^]*/i, '$1 …')
   if (/[^\s;&|]/.test(tail)) notes.skip(tail, 'tail')
 }
