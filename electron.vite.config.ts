@@ -2,6 +2,7 @@ import { resolve } from 'node:path'
 import vue from '@vitejs/plugin-vue'
 import { defineConfig } from 'electron-vite'
 import type { Plugin } from 'vite'
+import { cachedChunks } from './scripts/cached-chunks.ts'
 import { inlineScript } from './scripts/inline-script.mjs'
 import { startChunks } from './scripts/start-chunks.ts'
 
@@ -28,29 +29,15 @@ const moduleType: Plugin = {
   },
 }
 
-/** Files that a run loads before its first request, see `scripts/start-chunks.ts`. */
-const START_CHUNK = /^chunks\/(engine|command|app)-parts-/
-
 /**
- * In the files that a run loads at its start, takes the modules of Node from `process.getBuiltinModule`. An import would
- * also call their getters, such as `crypto.webcrypto` and `fs.promises`, which load further modules in each thread. All
- * other files keep their imports, because that function does not exist where scripts are executed.
+ * Bundles the packages that the source loads at their first use, with `createRequire(import.meta.url)('name')`. The
+ * bundler only recognises a plain `require`, which ES modules lack when they run without a build.
  */
-const builtinModules: Plugin = {
-  name: 'builtin-modules',
-  renderChunk(code, { fileName }) {
-    if (!START_CHUNK.test(fileName)) return null
-    const end = /^(?!import )/m.exec(code)!.index
-    const imports = code
-      .slice(0, end)
-      .replace(
-        /^import (?:([\w$]+)(?:, )?)?(\{ .* \})? from "(node:.*)";$/gm,
-        (_, whole?: string, named?: string, id?: string) =>
-          [whole, named?.replaceAll(' as ', ': ')]
-            .flatMap((names) => (names === undefined ? [] : [`const ${names} = process.getBuiltinModule("${id}");`]))
-            .join(' '),
-      )
-    return { code: imports + code.slice(end), map: null }
+const requiredPackages: Plugin = {
+  name: 'required-packages',
+  transform: {
+    filter: { id: /[\\/]src[\\/]main[\\/]/, code: 'createRequire(import.meta.url)(' },
+    handler: (code) => ({ code: code.replaceAll('createRequire(import.meta.url)(', 'require('), map: null }),
   },
 }
 
@@ -61,7 +48,7 @@ const builtinModules: Plugin = {
  */
 export default defineConfig({
   main: {
-    plugins: [inlineScript(), moduleType, builtinModules],
+    plugins: [inlineScript(), moduleType, requiredPackages, cachedChunks()],
     build: {
       license,
       outDir: `${out}/main`,
@@ -76,6 +63,7 @@ export default defineConfig({
           ticker: resolve('src/main/engine/ticker-thread.ts'),
           'engine-process': resolve('src/main/engine/engine-process.ts'),
           importer: resolve('src/main/imports/import-thread.ts'),
+          'code-cache': resolve('src/main/system/code-cache.ts'),
         },
         external: ['electron'],
         checks,

@@ -8,6 +8,7 @@ export function hashOfSources() {
   return hashOf([
     ...filesIn('src'),
     'electron.vite.config.ts',
+    'scripts/cached-chunks.ts',
     'scripts/inline-script.mjs',
     'scripts/kit-types.mjs',
     'scripts/start-chunks.ts',

@@ -1,5 +1,5 @@
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { afterAll, expect, test } from 'vitest'
 import { runCli, temporaryFolder } from '../support/cli.ts'
@@ -23,7 +23,13 @@ async function loadedBy(args: string[]): Promise<string[]> {
   writeFileSync(list, '')
   await runCli(args, {
     dataDir: folder.path,
-    env: { LOADED: list, NODE_OPTIONS: `--import=${pathToFileURL(recorder).href}`, STAMPEDE_REDIS_URL: '' },
+    env: {
+      LOADED: list,
+      NODE_OPTIONS: `--import=${pathToFileURL(recorder).href}`,
+      // Files that are loaded with the cache do not pass the hook.
+      NODE_DISABLE_COMPILE_CACHE: '1',
+      STAMPEDE_REDIS_URL: '',
+    },
   })
   return [...new Set(readFileSync(list, 'utf8').trim().split('\n'))].filter((url) => url.includes('/out/main/'))
 }
@@ -71,7 +77,35 @@ test.each(['given-script', 'call-script', 'create-script-lane'])(
 
 test('the files that a run loads at its start are ASCII, which V8 keeps at one byte per character', () => {
   const files = readdirSync(CHUNKS).filter((file) => /^(engine|command|app)-parts-/.test(file))
-  expect(files).toHaveLength(3)
+  expect(files).toHaveLength(6)
   for (const file of files)
     expect(readFileSync(join(CHUNKS, file), 'utf8').match(/^.*\P{ASCII}.*$/gmu) ?? [], file).toEqual([])
+})
+
+test('a run saves the code that its threads have compiled, and the next run reuses it', async () => {
+  const target = await holdRefusingPort()
+  const cache = join(folder.path, 'cache')
+  const launch = async () => {
+    await runCli(['run', target.url, '-c', '1', '-n', '1'], {
+      dataDir: folder.path,
+      env: { NODE_COMPILE_CACHE: cache },
+    })
+    const files = readdirSync(cache, { recursive: true, encoding: 'utf8' }).filter((file) => file.includes('.cjs.'))
+    return files
+      .sort()
+      .map((file) => ({
+        name: basename(file).replace(/-parts-.*\.cjs/, ''),
+        purposes: /^\d+ (.*)/.exec(readFileSync(join(cache, file), 'latin1'))?.[1],
+        inode: statSync(join(cache, file)).ino,
+      }))
+  }
+  const [first, second] = [await launch(), await launch()]
+  await target.release()
+  expect(first.map(({ name, purposes }) => `${name}: ${purposes}`)).toEqual([
+    'app.main: load run',
+    'command.main: load run',
+    'engine.main: load run',
+    'engine.thread: load closed',
+  ])
+  expect(second).toEqual(first)
 })

@@ -7,6 +7,7 @@ import { maskUrl } from '../../shared/task/masking.ts'
 import { gracefulStopMs, hasScript, hasSteps, longestIterationMs } from '../../shared/task/steps.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec, StepSpec } from '../../shared/task/task.ts'
+import { saveCompiledCode } from '../system/code-cache.ts'
 import { Checks } from './measure/checks.ts'
 import { Recorder } from './measure/recorder.ts'
 import { compileRequest } from './request/compile-request.ts'
@@ -72,7 +73,7 @@ async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun>
     emit: (second) => {
       send({ type: 'second', second })
       // Deferred, because the last iteration may have ended within a callback of the lane.
-      if (second.last) setImmediate(() => close(lane, ticker))
+      if (second.last) setImmediate(() => close(plan, lane, ticker))
     },
   })
   // These lanes need one unused connection to learn whether the server greets.
@@ -168,9 +169,10 @@ function execute(run: ThreadRun, command: Exclude<ThreadCommand, { type: 'plan' 
   }
 }
 
-function close(lane: Lane, ticker: LinkedTicker | null): void {
+function close({ load }: ThreadPlan, lane: Lane, ticker: LinkedTicker | null): void {
   lane.close()
   ticker?.close()
+  saveCompiledCode(load.model)
   port.close()
 }
 

@@ -6,6 +6,7 @@ import type { Summary } from '../../../shared/results/summary.ts'
 import { hasScript } from '../../../shared/task/steps.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { App } from '../../app/app.ts'
+import { saveCompiledCode } from '../../system/code-cache.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { taskOf } from '../input/task.ts'
 import { isScript as namesScript } from '../input/task-source.ts'
@@ -83,6 +84,7 @@ async function follow(app: App, taskId: string, flags: RunFlags, outputs: Output
       signals.close()
     }
     gate?.explain()
+    saveCompiledCode('run')
     return decision
   }
 }

@@ -1,5 +1,6 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
-import { RE2JS } from 're2js'
+import { createRequire } from 'node:module'
+import type * as Re2 from 're2js'
 import { AppError, problem } from '../../../../shared/errors.ts'
 
 /** A regular expression of a user, matched in linear time (RE2), so that it cannot stall the generator. */
@@ -32,7 +33,9 @@ export function compileFinder(source: string, path: string): (text: string, max:
   }
 }
 
-function compiledOf(source: string, path: string): RE2JS {
+function compiledOf(source: string, path: string): Re2.RE2JS {
+  // Loaded at the first use, because few tasks have a regular expression.
+  const { RE2JS } = createRequire(import.meta.url)('re2js') as typeof Re2
   try {
     return RE2JS.compile(source)
   } catch (cause) {

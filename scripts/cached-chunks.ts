@@ -1,0 +1,97 @@
+// Prepares the large files that a run loads at its start for `src/main/system/code-cache.ts`. V8 can save the code of a
+// script after it has run, but not that of an ES module. So the code of each file moves into a function in a CommonJS
+// file. What remains of the module passes its imports to that function, and exports the results.
+import { basename } from 'node:path'
+import { parse, type Identifier, type ImportDeclaration, type Literal, type Program } from 'acorn'
+import { analyze } from 'eslint-scope'
+import MagicString from 'magic-string'
+import type { Plugin } from 'vite'
+import { visitAll } from '../src/main/script/compile/syntax-tree.ts'
+
+/** See `start-chunks.ts`. */
+const START_CHUNK = /^chunks\/(engine|command|app)-parts-/
+
+export function cachedChunks(): Plugin {
+  return {
+    name: 'cached-chunks',
+    generateBundle(_, bundle) {
+      for (const chunk of Object.values(bundle)) {
+        if (chunk.type !== 'chunk' || !START_CHUNK.test(chunk.fileName)) continue
+        const fileName = chunk.fileName.replace(/\.js$/, '.cjs')
+        const { module, script } = splitModule(chunk.code, basename(fileName), '../code-cache.js')
+        chunk.code = module
+        this.emitFile({ type: 'asset', fileName, source: script })
+      }
+    },
+  }
+}
+
+/**
+ * Splits a module as the bundler writes it: with imports, and one list of exports. Throws if it changes an exported
+ * variable, because other modules would keep the old value.
+ * @param scriptName the file for `script`, beside the module. @param loader the path of `code-cache.ts` from there.
+ */
+export function splitModule(code: string, scriptName: string, loader: string): { module: string; script: string } {
+  const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', ranges: true })
+  const body = new MagicString(code)
+  const imports: string[] = []
+  const imported: string[] = []
+  const exported: { local: string; name: string }[] = []
+  for (const node of program.body) {
+    if (node.type === 'ImportDeclaration' && String(node.source.value).startsWith('node:'))
+      body.overwrite(node.start, node.end, builtinImport(node))
+    else if (node.type === 'ImportDeclaration') {
+      imports.push(code.slice(node.start, node.end))
+      imported.push(...node.specifiers.map(({ local }) => local.name))
+      body.remove(node.start, node.end)
+    } else if (node.type === 'ExportNamedDeclaration' && node.declaration === null && node.source === null) {
+      exported.push(...node.specifiers.map((one) => ({ local: nameOf(one.local), name: nameOf(one.exported) })))
+      body.remove(node.start, node.end)
+    }
+  }
+  const locals = exported.map(({ local }) => local)
+  refuseChanges(program, new Set(locals), scriptName)
+  visitAll(program, (node) => {
+    if (node.type === 'ImportExpression') body.overwrite(node.start, node.start + 'import'.length, '__import')
+    if (node.type === 'MetaProperty' && node.meta.name === 'import') body.overwrite(node.start, node.end, '__meta')
+  })
+  const parameters = ['__meta', '__import', ...imported].join(', ')
+  const values = ['import.meta', '(id) => import(id)', ...imported].join(', ')
+  return {
+    script: `module.exports = (function (${parameters}) { "use strict"; ${body.toString()}\nreturn [${locals.join(', ')}];\n});\n`,
+    module: [
+      ...imports,
+      `import { loadWithCache as __load } from "${loader}";`,
+      `const __values = __load(import.meta.dirname + "/${scriptName}")(${values});`,
+      `const ${exported.map((_, i) => `__${i} = __values[${i}]`).join(', ')};`,
+      `export { ${exported.map(({ name }, i) => `__${i} as ${name}`).join(', ')} };\n`,
+    ].join('\n'),
+  }
+}
+
+/**
+ * Takes a module of Node from `process.getBuiltinModule`. An import would also call its getters, such as
+ * `crypto.webcrypto` and `fs.promises`, which load further modules in each thread. Files that are loaded later keep their
+ * imports, because that function does not exist where scripts are executed.
+ */
+function builtinImport({ source, specifiers }: ImportDeclaration): string {
+  return specifiers
+    .map((specifier) => {
+      const member = specifier.type === 'ImportSpecifier' ? `.${nameOf(specifier.imported)}` : ''
+      return `const ${specifier.local.name} = process.getBuiltinModule(${source.raw})${member};`
+    })
+    .join(' ')
+}
+
+function nameOf(name: Identifier | Literal): string {
+  return name.type === 'Identifier' ? name.name : String(name.value)
+}
+
+function refuseChanges(program: Program, exported: ReadonlySet<string>, file: string): void {
+  const options = { ecmaVersion: 2026, sourceType: 'module' } as const
+  const changed = analyze(program as never, options).scopes[1]!.variables.filter(
+    ({ name, references }) => exported.has(name) && references.some((one) => one.isWrite() && one.init !== true),
+  )
+  if (changed.length > 0)
+    throw new Error(`${file} changes exported variables: ${changed.map(({ name }) => name).join(', ')}`)
+}

@@ -1,0 +1,105 @@
+import { createRequire, getCompileCacheDir } from 'node:module'
+import type { Script } from 'node:vm'
+
+/**
+ * Loads the large files of the build, and keeps their compiled code between launches. Node's own cache is filled before
+ * a file runs, so it lacks nearly all functions: V8 compiles a function at its first call. This cache is filled again
+ * after a run, which saves a fifth of the CPU time of later starts. `scripts/cached-chunks.ts` prepares the files.
+ */
+
+// An import would make Node load further modules in each thread.
+const { readFileSync, renameSync, rmSync, writeFileSync } = process.getBuiltinModule('node:fs')
+const paths = process.getBuiltinModule('node:path')
+const vm = process.getBuiltinModule('node:vm')
+const { isMainThread, threadId } = process.getBuiltinModule('node:worker_threads')
+const { crc32 } = process.getBuiltinModule('node:zlib')
+
+const EXPORT = 'module.exports = '
+
+const loaded: CachedFile[] = []
+
+/** Returns the function that a CommonJS file exports. The file must consist of `module.exports = (function …)`. */
+export function loadWithCache(path: string): unknown {
+  const folder = getCompileCacheDir()
+  // Jest runs modules in a context of its own, which only its `require` can reach.
+  if (folder === undefined || vm.runInThisContext('globalThis') !== globalThis) return createRequire(path)(path)
+  const file = new CachedFile(path, paths.join(folder, `${paths.basename(path)}.${isMainThread ? 'main' : 'thread'}`))
+  loaded.push(file)
+  return file.run()
+}
+
+/**
+ * Adds the functions that this thread has compiled so far to the cache. That takes about 20 ms, so it is done only once
+ * for each purpose, not in every launch.
+ * @param purpose a word for the work that the thread has done.
+ */
+export function saveCompiledCode(purpose: string): void {
+  for (const file of loaded) file.save(purpose)
+}
+
+/** A cache file has a line of text with a checksum and the saved purposes, followed by the data of V8. */
+export class CachedFile {
+  readonly #script: Script
+  readonly #cachePath: string
+  readonly #sourceChecksum: number
+  #purposes: string[] = []
+  #savedBytes = 0
+
+  constructor(path: string, cachePath: string) {
+    const source = readFileSync(path)
+    this.#cachePath = cachePath
+    this.#sourceChecksum = crc32(source)
+    const cache = this.#read()
+    this.#script = new vm.Script(source.toString('utf8', EXPORT.length), { filename: path, cachedData: cache?.data })
+    if (cache === null || this.#script.cachedDataRejected === true) return
+    this.#purposes = cache.purposes
+    this.#savedBytes = cache.data.length
+  }
+
+  run(): unknown {
+    this.save('load')
+    return this.#script.runInThisContext()
+  }
+
+  save(purpose: string): void {
+    if (this.#purposes.includes(purpose)) return
+    const data = this.#script.createCachedData()
+    // In a long run, V8 discards the code that only the start needs. The cache must keep that code.
+    if (data.length < this.#savedBytes) return
+    this.#purposes.push(purpose)
+    this.#savedBytes = data.length
+    this.#write(Buffer.concat([Buffer.from(`${this.#checksumOf(data)} ${this.#purposes.join(' ')}\n`), data]))
+  }
+
+  /** V8 compares only the length of the source, and can crash on damaged data. So the checksum covers both. */
+  #checksumOf(data: Buffer): string {
+    return String(crc32(data, this.#sourceChecksum))
+  }
+
+  #read(): { purposes: string[]; data: Buffer } | null {
+    try {
+      const bytes = readFileSync(this.#cachePath)
+      const lineEnd = bytes.indexOf('\n')
+      const [checksum, ...purposes] = bytes.toString('latin1', 0, lineEnd).split(' ')
+      const data = bytes.subarray(lineEnd + 1)
+      return checksum === this.#checksumOf(data) ? { purposes, data } : null
+    } catch {
+      return null
+    }
+  }
+
+  /** Other processes never see a partial file. Errors are ignored, because the program also works without the cache. */
+  #write(bytes: Buffer): void {
+    const draft = `${this.#cachePath}.${process.pid}-${threadId}`
+    try {
+      try {
+        writeFileSync(draft, bytes, { mode: 0o600, flag: 'wx' })
+        renameSync(draft, this.#cachePath)
+      } finally {
+        rmSync(draft, { force: true })
+      }
+    } catch {
+      // The folder is read-only or full.
+    }
+  }
+}
