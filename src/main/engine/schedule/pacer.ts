@@ -35,7 +35,7 @@ const LONGEST_TIMER_MS = 60_000
  * sleeps in a blocking call, because responses would have to wait. A helper thread sleeps instead and sends it a
  * message (`ticker.ts`).
  *
- * Measured: 1-ms timers are late by 0.5 ms on average; the ticker by 30–70 µs, but each of its wake-ups costs about
+ * Measured: 1-ms timers are late by 0.5 ms on average; the ticker by 10–30 µs, but each of its wake-ups costs about
  * 30 µs of both threads. Therefore the time between wake-ups has a minimum that grows with the arrival rate, and timers
  * replace the ticker when the thread is short of CPU or sends batches (`batches.ts`).
  */

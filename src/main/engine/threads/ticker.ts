@@ -24,6 +24,12 @@ const MEMORY_BYTES = 24
 /** The ticker is woken only if the requested instant is more than this much earlier than the one it expects. */
 const TOLERANCE_MS = 0.02
 
+/**
+ * A tick is requested this much early, because its message needs at least about as long to wake the engine thread. If it
+ * arrives sooner, the thread spins for the rest.
+ */
+const LEAD_MS = 0.03
+
 /** First message of the thread: whether it is more precise than a timer, as measured at the start. */
 export interface Calibration {
   isUseful: boolean
@@ -63,6 +69,7 @@ export class LinkedTicker implements Ticker {
   readonly #requests: Int32Array
   readonly #instants: Float64Array
   readonly #timeOrigin = performance.timeOrigin
+  #armedFor = 0
 
   constructor({ memory, port }: TickerLink) {
     this.#requests = requestsIn(memory)
@@ -74,14 +81,15 @@ export class LinkedTicker implements Ticker {
       })
       port.once('message', ({ isUseful }: Calibration) => {
         this.precise = isUseful
-        port.on('message', () => this.onTick())
+        port.on('message', () => this.#tick())
         resolve()
       })
     })
   }
 
   arm(at: number): void {
-    const instant = this.#timeOrigin + at
+    this.#armedFor = at
+    const instant = this.#timeOrigin + at - LEAD_MS
     this.#instants[0] = instant
     Atomics.add(this.#requests, 0, 1)
     if (!(instant >= this.#instants[1]! - TOLERANCE_MS)) Atomics.notify(this.#requests, 0)
@@ -89,6 +97,13 @@ export class LinkedTicker implements Ticker {
 
   close(): void {
     this.arm(NaN)
+  }
+
+  #tick(): void {
+    let leftMs = this.#armedFor - performance.now()
+    // If much more time is left, this tick answers an earlier request.
+    while (leftMs > 0 && leftMs <= 2 * LEAD_MS) leftMs = this.#armedFor - performance.now()
+    this.onTick()
   }
 
   /** The ticker thread has ended: timers replace it, and the request it may have left open is answered with a tick. */

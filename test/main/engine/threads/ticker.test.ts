@@ -1,5 +1,6 @@
-import { afterEach, describe, expect, it } from 'vitest'
-import { LinkedTicker, startTicker } from '../../../../src/main/engine/threads/ticker.ts'
+import { MessageChannel } from 'node:worker_threads'
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { instantsIn, LinkedTicker, startTicker } from '../../../../src/main/engine/threads/ticker.ts'
 
 const entry = new URL('../../../../src/main/engine/ticker-thread.ts', import.meta.url)
 let ticker: LinkedTicker
@@ -50,6 +51,28 @@ describe('LinkedTicker', () => {
       await promise
       expect(ticks).toBe(order)
     }
+  })
+
+  it('asks for a tick a little early, and waits for the rest only if it is short', async () => {
+    const { port1, port2 } = new MessageChannel()
+    onTestFinished(() => port2.close())
+    const memory = new SharedArrayBuffer(24)
+    ticker = new LinkedTicker({ memory, port: port1 })
+    port2.postMessage({ isUseful: true })
+    await ticker.ready
+    let now = 0
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (now += 0.001))
+    onTestFinished(() => clock.mockRestore())
+    const tickFrom = (instant: number): Promise<number> => {
+      const ticked = tick()
+      now = instant
+      port1.emit('message', 0)
+      return ticked
+    }
+    ticker.arm(100)
+    expect(instantsIn(memory)[0]! - performance.timeOrigin).toBeCloseTo(99.97, 2)
+    expect(await tickFrom(99.97)).toBeCloseTo(100, 2)
+    expect(await tickFrom(99)).toBeCloseTo(99, 2)
   })
 
   it('reports a thread that cannot start', async () => {
