@@ -59,20 +59,32 @@ export function maskNamed(name: string, value: string, spares = NOTHING): string
 }
 
 /**
- * Patterns for a field in JSON, in XML and in a URL-encoded form. Each has four groups: the text before the value, the
- * name of the field, the value, and the text after it.
+ * Patterns for a field in JSON, in XML, in a URL-encoded form and in a GraphQL query, which may be a text in JSON. Each has
+ * four groups: the text before the value, the name of the field, the value, and the text after it.
  */
 const BODY_FIELDS = [
   /("([^"\\]{1,100})"\s*:\s*")((?:[^"\\]|\\.)*)(")/g,
   /(<(?:\w{1,30}:)?([\w.-]{1,100})(?:\s[^<>]{0,300})?>)([^<]+)(<\/)/g,
   /((?:^|&)([\w.%[\]-]{1,100})=)([^&\r\n"<]+)()/g,
+  /((?<=[({,\s]|\\n)(\w{1,100}) ?: ?\\")((?:[^"\\]|\\[^"\\]|\\\\(?:\\.|[^"\\]))*)(\\")/g,
+  /((?<=[({,\s])(\w{1,100}) ?: ?")((?:[^"\\\r\n]|\\.)*)("(?=[\s,)}]))/g,
 ]
+/** A JSON list of texts, which may be cut off. The groups are the text before its values, its name, and the values. */
+const JSON_LIST = /("([^"\\]{1,100})"\s*:\s*\[)((?:\s*"(?:[^"\\]|\\.)*",?)+)/g
+const JSON_TEXT = /"((?:[^"\\]|\\.)*)"/g
 
-/** Masks fields such as `password` or `token` in a body that is JSON, XML or a URL-encoded form. */
+/** Replaces the values of the fields in a body. A value in a JSON list has the name of the list. */
+function mapFields(body: string, map: (name: string, value: string) => string): string {
+  const inField = (_: string, head: string, name: string, value: string, end: string): string =>
+    head + map(name, value) + end
+  const inList = (_: string, head: string, name: string, values: string): string =>
+    head + values.replace(JSON_TEXT, (_text, value: string) => `"${map(name, value)}"`)
+  return BODY_FIELDS.reduce((text, field) => text.replace(field, inField), body).replace(JSON_LIST, inList)
+}
+
+/** Masks fields such as `password` or `token` in a body that is JSON, XML, a URL-encoded form or a GraphQL query. */
 export function maskBody(body: string, spares = NOTHING): string {
-  const masked = (whole: string, head: string, name: string, value: string, end: string): string =>
-    SECRET_PARAMETER.test(name) && !spares(value) ? head + MASK + end : whole
-  return BODY_FIELDS.reduce((text, field) => text.replace(field, masked), body).replace(NUMERIC_PASSWORD, `$1"${MASK}"`)
+  return mapFields(body, (name, value) => maskNamed(name, value, spares)).replace(NUMERIC_PASSWORD, `$1"${MASK}"`)
 }
 
 const NUMERIC_PASSWORD = /("\w{0,40}(?:password|passwd|pwd|secret)"\s*:\s*)\d+(?=\s*[,}])/gi
@@ -81,17 +93,20 @@ const SECRET_IN_RESPONSE = /token|secret|passw|jwt|(?:api|access|private)[-_]?ke
 
 /** Masks tokens in the body of a response, which may be cut off. Messages such as `"password": "is too short"` stay. */
 export function maskResponseBody(body: string): string {
-  const masked = (whole: string, head: string, name: string, value: string, end: string): string =>
-    SECRET_IN_RESPONSE.test(name) && /^(?:Bearer )?\S{9,}$/.test(value) ? head + MASK + end : whole
+  const masked = (name: string, value: string): string =>
+    SECRET_IN_RESPONSE.test(name) && /^(?:Bearer )?\S{9,}$/.test(value) ? MASK : value
   // The quote closes a JSON text that was cut off.
-  return BODY_FIELDS.reduce((text, field) => text.replace(field, masked), `${body}"`).slice(0, -1)
+  return mapFields(`${body}"`, masked).slice(0, -1)
 }
 
 /** Returns the values that {@link maskBody} masks, as they are written in the body. */
 export function secretsInBody(body: string): string[] {
-  return BODY_FIELDS.flatMap((field) =>
-    [...body.matchAll(field)].flatMap(([, , name, value]) => (SECRET_PARAMETER.test(name!) ? [value!] : [])),
-  )
+  const secrets: string[] = []
+  mapFields(body, (name, value) => {
+    if (SECRET_PARAMETER.test(name)) secrets.push(value)
+    return value
+  })
+  return secrets
 }
 
 function maskField(line: string): string {

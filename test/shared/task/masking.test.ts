@@ -1,5 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { maskBody, maskHead, maskHeader, maskUrl } from '../../../src/shared/task/masking.ts'
+import {
+  maskBody,
+  maskHead,
+  maskHeader,
+  maskResponseBody,
+  maskUrl,
+  secretsInBody,
+} from '../../../src/shared/task/masking.ts'
 
 describe('maskHead', () => {
   it('masks cookies, tokens and keys', () => {
@@ -60,4 +67,32 @@ it('masks passwords with spaces or only digits, and tokens in a Referer, but no 
   expect(maskBody('keyword=a b&password=correct horse&author=c')).toBe('keyword=a b&password=•••&author=c')
   expect(maskBody('{"password":87654321}')).toBe('{"password":"•••"}')
   expect(maskHeader('Referer', 'http://a.test/?token=abc&n=1')).toBe('http://a.test/?token=•••&n=1')
+})
+
+describe('secrets in GraphQL and in lists', () => {
+  const query = (password: string): string => `mutation {\n  login(user: "ann",\npassword: "${password}") { id }\n}`
+
+  it.each([
+    ['a query', query],
+    ['a query in JSON', (password: string) => JSON.stringify({ query: query(password) })],
+  ])('are masked in %s', (_, bodyWith) => {
+    for (const password of ['hunter22', String.raw`a \"b\" c\\`])
+      expect(maskBody(bodyWith(password))).toBe(bodyWith('•••'))
+    expect(secretsInBody(bodyWith('hunter22'))).toEqual(['hunter22'])
+  })
+
+  it('are masked in a list, also if the response is cut off', () => {
+    expect(maskBody('{"tokens": ["a", "b"], "tags": ["c"]}')).toBe('{"tokens": ["•••", "•••"], "tags": ["c"]}')
+    expect(maskResponseBody('{"tokens":["0123456789","abcdefghijk')).toBe('{"tokens":["•••","•••')
+  })
+
+  it('do not hide the messages about a field', () => {
+    const body = '{"password":["is too short","missing"],"hint":"enter the token: ","code":"x"}'
+    expect(maskResponseBody(body)).toBe(body)
+  })
+
+  it('are searched without backtracking in a text that never ends', () => {
+    const body = `(password: \\"${'\\\\'.repeat(5000)}`
+    expect(maskBody(body)).toBe(body)
+  })
 })
