@@ -136,17 +136,23 @@ export function encodeFormText(text: string): string {
     .replaceAll('%20', '+')
 }
 
-/** Encodes a form according to RFC 7578, with a boundary that no part contains. */
-export function multipartForm(parts: readonly TextPart[]): { contentType: string; body: string } {
-  const texts = parts.map(partText)
+/**
+ * Encodes a form according to RFC 7578, with a boundary that no part contains.
+ * @param otherType such as `multipart/related`. As in curl, the parts are then attachments.
+ */
+export function multipartForm(parts: readonly TextPart[], otherType?: string): { contentType: string; body: string } {
+  const texts = parts.map((part) => partText(part, otherType === undefined ? 'form-data' : 'attachment'))
   let boundary = BOUNDARY
   for (let n = 1; texts.some((part) => part.includes(boundary)); n += 1) boundary = `${BOUNDARY}-${n}`
   const body = texts.map((part) => `--${boundary}\r\n${part}\r\n`).join('')
-  return { contentType: `multipart/form-data; boundary=${boundary}`, body: `${body}--${boundary}--\r\n` }
+  return {
+    contentType: `${otherType ?? 'multipart/form-data'}; boundary=${boundary}`,
+    body: `${body}--${boundary}--\r\n`,
+  }
 }
 
-function partText({ name, value, filename, contentType }: TextPart): string {
-  const disposition = `Content-Disposition: form-data; name="${quoted(name)}"${filename === undefined ? '' : `; filename="${quoted(filename)}"`}`
+function partText({ name, value, filename, contentType }: TextPart, kind: string): string {
+  const disposition = `Content-Disposition: ${kind}; name="${quoted(name)}"${filename === undefined ? '' : `; filename="${quoted(filename)}"`}`
   return `${disposition}\r\n${contentType === undefined ? '' : `Content-Type: ${contentType.replace(/[\r\n]+/g, ' ').trim()}\r\n`}\r\n${value}`
 }
 

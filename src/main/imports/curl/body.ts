@@ -20,6 +20,7 @@ import { readFormPart } from './form-part.ts'
 /** Reads the body of a curl command: -d and related flags joined as in curl, a multipart form, or a file to upload. */
 
 const FORM_TYPE = /^application\/x-www-form-urlencoded\b/i
+const OTHER_MULTIPART_TYPE = /^multipart\/(?!form-data\b)/i
 const DATA_FLAGS = ['data', 'data-ascii', 'data-binary', 'data-raw', 'data-urlencode', 'json']
 
 export interface CurlBody {
@@ -89,6 +90,7 @@ function plain(bytes: Buffer): string | Buffer {
 
 function multipart(forms: readonly CurlFlag[], headers: ImportHeaders, files: NamedFiles): CurlBody {
   const written = forms.map((flag) => partOf(flag, files))
+  if (OTHER_MULTIPART_TYPE.test(headers.get('content-type'))) return attachments(written, headers)
   const taskParts = partsOf(written)
   if (taskParts === null && written.some(({ file }) => file !== undefined))
     throw refusal(msg('curl.partName'), msg('curl.partFileExample'))
@@ -100,6 +102,23 @@ function multipart(forms: readonly CurlFlag[], headers: ImportHeaders, files: Na
   const { contentType, body } = multipartForm(written)
   headers.replace('Content-Type', contentType)
   return { kind: 'multipart', content: body }
+}
+
+/** Encodes parts for a type such as `multipart/related`. The `multipart` of a task is always a form. */
+function attachments(parts: readonly Part[], headers: ImportHeaders): CurlBody {
+  // One character per byte, so that files stay unchanged.
+  const bytesOf = (content: string | Buffer): string => Buffer.from(content).toString('latin1')
+  const { contentType, body } = multipartForm(
+    parts.map(({ name, value, file, filename, ...rest }) => ({
+      ...rest,
+      name: bytesOf(name),
+      value: bytesOf(file ?? value),
+      ...(filename === undefined ? {} : { filename: bytesOf(filename) }),
+    })),
+    headers.get('content-type').replace(/;\s*boundary=("[^"]*"|[^;]*)/i, ''),
+  )
+  headers.replace('Content-Type', contentType)
+  return { kind: 'multipart', content: plain(Buffer.from(body, 'latin1')) }
 }
 
 /** Represents the body in a task: as form fields if nothing is lost, otherwise as text or bytes. */

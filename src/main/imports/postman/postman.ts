@@ -160,9 +160,12 @@ function stepsOf(
   )
   const steps = leaves.flatMap((leaf): Step[] => {
     const { headers } = scripts.run(leaf.events, 'prerequest')
-    const { method, url } = headOf(leaf, variables, options, notes)
-    const { auth, authorized } = scripts.authorization(leaf.auth)
-    const request = authorized(withHeaders(requestOf(leaf, method, url, variables, options, notes), headers))
+    const { method, url, login } = headOf(leaf, variables, options, notes)
+    const plain = withHeaders(requestOf(leaf, method, url, variables, options, notes), headers)
+    const hasHeader = Object.keys(plain.headers).some((name) => name.toLowerCase() === 'authorization')
+    if (login !== null && (leaf.auth !== null || hasHeader)) notes.skip(`${leaf.name}: user:password@`, 'overridden')
+    const { auth, authorized } = scripts.authorization(leaf.auth ?? (hasHeader ? null : login))
+    const request = authorized(plain)
     const { vars, env, draw } = variables
     // Skip the test scripts of a request that is left out, because there is no response to take values from.
     if (!isSound({ name: leaf.name, request }, { vars, env, draw, ...(data && { data }) }, notes)) return []
@@ -237,7 +240,7 @@ function headOf(
 ) {
   const request = item['request']
   const method = (text(record(request)['method']) ?? 'GET').trim().toUpperCase() || 'GET'
-  const { url, path } = postmanUrl(
+  const { url, path, login } = postmanUrl(
     typeof request === 'string' ? request : record(request)['url'],
     name,
     variables,
@@ -247,6 +250,7 @@ function headOf(
   return {
     method,
     url,
+    login,
     selectable: { method, url: url.replace(/\?.*$/s, ''), path, name: text(item['name']) ?? '', folders },
   }
 }

@@ -1,6 +1,7 @@
+import { unescape } from 'node:querystring'
 import stripJsonComments from 'strip-json-comments'
 import { mimeTypeOf } from '../../../shared/task/file-type.ts'
-import type { RequestSpec } from '../../../shared/task/task.ts'
+import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { bodyOfBytes, encodeFormText, formOf, multipartForm, partsOf } from '../common/bodies.ts'
 import { encodeUrlText, isJson, list, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportHeaders } from '../common/headers.ts'
@@ -17,6 +18,8 @@ const NOWHERE = 'http://127.0.0.1:8080'
 interface PostmanUrl {
   url: string
   path: string
+  /** The user and password before the host. They may contain variables of the collection. */
+  login: AuthSpec | null
 }
 
 /** @param server base URL that replaces the one in the collection. */
@@ -33,12 +36,20 @@ export function postmanUrl(
   const host = server ?? base ?? unknownHost(written, variables, notes)
   variables.server = host
   const url = `${host.replace(/\/+$/, '')}${path}`
-  return { url, path: URL.parse(url.replace(/\{\{[^{}]*\}\}/g, '0'))?.pathname ?? path }
+  const resolvedLogin = loginIn(variables.resolved(written))
+  // Prefers the text as it is written, so that a secret variable stays a variable.
+  const login = resolvedLogin === null ? null : (loginIn(written) ?? resolvedLogin)
+  return { url, path: URL.parse(url.replace(/\{\{[^{}]*\}\}/g, '0'))?.pathname ?? path, login }
+}
+
+function loginIn(url: string): AuthSpec | null {
+  const [, user = '', password = ''] = /^([^/?:]*)(?::([^/?]*))?@/.exec(url.replace(/^[^/?]*:\/\//, '')) ?? []
+  return user === '' ? null : { type: 'basic', username: unescape(user), password: unescape(password) }
 }
 
 /** Prefers the parts to the complete text, because only they show which parameters are disabled. */
 function fromParts(value: unknown, notes: ImportNotes, name: string): string {
-  const { raw, protocol, host, port, path, query } = record(value)
+  const { raw, protocol, auth, host, port, path, query } = record(value)
   const hostText = Array.isArray(host) ? host.map((label) => text(label) ?? '').join('.') : text(host)
   if (hostText === undefined || hostText === '') return text(raw) ?? ''
   const segments = Array.isArray(path)
@@ -56,7 +67,9 @@ function fromParts(value: unknown, notes: ImportNotes, name: string): string {
         : `${encodedKey}=${encodedInQuery(content, /[&#]/g)}`
     })
   const scheme = text(protocol) === undefined || /:\/\//.test(hostText) ? '' : `${text(protocol)}://`
-  return `${scheme}${hostText}${text(port) === undefined || port === '' ? '' : `:${text(port)}`}${segments === '' ? '' : `/${segments.replace(/^\//, '')}`}${pairs.length === 0 ? '' : `?${pairs.join('&')}`}`
+  const { user, password } = record(auth)
+  const login = text(user) ? `${text(user)}:${text(password) ?? ''}@` : ''
+  return `${scheme}${login}${hostText}${text(port) === undefined || port === '' ? '' : `:${text(port)}`}${segments === '' ? '' : `/${segments.replace(/^\//, '')}`}${pairs.length === 0 ? '' : `?${pairs.join('&')}`}`
 }
 
 /** Encodes the characters that would end a name or a value in a query, except in the names of variables. */

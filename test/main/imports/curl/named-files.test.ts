@@ -37,6 +37,20 @@ describe('files in a curl command', () => {
         ],
       },
     ],
+    [
+      '-F with another multipart type',
+      "-H 'Content-Type: multipart/related; type=text/xml' -F title=é -F 'photo=@photo.jpg'",
+      {
+        headers: { 'Content-Type': 'multipart/related; type=text/xml; boundary=stampede-form-boundary' },
+        bodyBase64: Buffer.concat([
+          Buffer.from('--stampede-form-boundary\r\nContent-Disposition: attachment; name="title"\r\n\r\né\r\n'),
+          Buffer.from(
+            '--stampede-form-boundary\r\nContent-Disposition: attachment; name="photo"; filename="photo.jpg"',
+          ),
+          Buffer.from('\r\nContent-Type: image/jpeg\r\n\r\n\xff\xd8\0\r\n--stampede-form-boundary--\r\n', 'latin1'),
+        ]).toString('base64'),
+      },
+    ],
     ['-T', '-T photo.jpg', { method: 'PUT', url: 'http://x/up/photo.jpg', headers: {}, bodyBase64: '/9gA' }],
     ['-H', '-H @head.txt', { headers: { 'x-a': '1', 'x-b': '2' } }],
   ])('are read if the importer has access to files: %s', (_, flags, request) => {

@@ -415,3 +415,34 @@ it('a token that a later script replaces is sent as it was before', async () => 
   expect(requests['before']?.headers['Authorization']).toBe('Bearer {{env.token}}')
   expect(requests['after']?.headers['Authorization']).toBe('Bearer {{step.token}}')
 })
+
+/** The expected values are what newman 6 sends. */
+describe('a user and a password in the URL of a Postman request', () => {
+  const variable = [{ key: 'base', value: 'http://ann:from-base@shop.test' }]
+  const read = (request: object) =>
+    imported({ ...collection({ name: 'r', request: { method: 'GET', ...request } }), variable })
+
+  it.each([
+    ['http://ann:p%40x@shop.test/a', 'p@x'],
+    ['http://ann@shop.test/a', ''],
+    ['{{base}}/a', 'from-base'],
+    [{ protocol: 'http', auth: { user: 'ann', password: 'part' }, host: ['shop', 'test'], path: ['a'] }, 'part'],
+  ])('are sent as Basic authentication: %j', async (url, password) => {
+    const { spec } = await read({ url })
+    expect(spec.auth).toEqual({ type: 'basic', username: 'ann', password })
+    expect(spec.request.url).toBe('http://shop.test/a')
+  })
+
+  it('are not confused with an @ in the path', async () => {
+    expect((await read({ url: 'http://shop.test/users/a:b@c' })).spec.auth).toBeUndefined()
+  })
+
+  it.each([
+    [{ auth: { type: 'bearer', bearer: [{ key: 'token', value: 't' }] } }, 'bearer'],
+    [{ header: [{ key: 'Authorization', value: 'X y' }] }, undefined],
+  ])('are replaced by the authentication of the request: %j', async (own, type) => {
+    const result = await read({ url: 'http://ann:p@shop.test/a', ...own })
+    expect(result.spec.auth?.type).toBe(type)
+    expect(skippedOf(result)).toEqual({ 'r: user:password@': 'overridden' })
+  })
+})
