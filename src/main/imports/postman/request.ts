@@ -30,15 +30,17 @@ export function postmanUrl(
   server: string | undefined,
   notes: ImportNotes,
 ): PostmanUrl {
-  const written = (typeof value === 'string' ? value : fromParts(value, notes, name)).replace(/#.*$/s, '').trim()
+  const whole = (typeof value === 'string' ? value : fromParts(value, notes, name)).replace(/#.*$/s, '').trim()
+  const resolvedLogin = loginIn(variables.resolved(whole))
+  // Prefers the text as it is written, so that a secret variable stays a variable.
+  const login = resolvedLogin === null ? null : (loginIn(whole) ?? resolvedLogin)
+  // Notes quote this text, so it must not contain the password.
+  const written = login === null ? whole : whole.replace(/^([^/?]*:\/\/)?[^/?]*@/, '$1')
   const { base, rest } = split(written, variables)
   const path = withPathVariables(rest, record(value)['variable'], variables, name, notes)
   const host = server ?? base ?? unknownHost(written, variables, notes)
   variables.server = host
   const url = `${host.replace(/\/+$/, '')}${path}`
-  const resolvedLogin = loginIn(variables.resolved(written))
-  // Prefers the text as it is written, so that a secret variable stays a variable.
-  const login = resolvedLogin === null ? null : (loginIn(written) ?? resolvedLogin)
   return { url, path: URL.parse(url.replace(/\{\{[^{}]*\}\}/g, '0'))?.pathname ?? path, login }
 }
 

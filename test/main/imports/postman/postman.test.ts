@@ -433,6 +433,15 @@ describe('a user and a password in the URL of a Postman request', () => {
     expect(spec.request.url).toBe('http://shop.test/a')
   })
 
+  it('do not appear in the note about an unknown host', async () => {
+    const result = await read({ url: 'http://ann:hunter22@{{host}}/a' })
+    expect(skippedOf(result)).toEqual({ 'http://{{host}}/a': 'unknown-host' })
+  })
+
+  it('do not make the host unknown if they have a variable without a value', async () => {
+    expect((await read({ url: 'http://ann:{{missing}}@shop.test/a' })).spec.request.url).toBe('http://shop.test/a')
+  })
+
   it('are not confused with an @ in the path', async () => {
     expect((await read({ url: 'http://shop.test/users/a:b@c' })).spec.auth).toBeUndefined()
   })
