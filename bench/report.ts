@@ -119,7 +119,7 @@ function tableLine(row: Row): string {
   const outcome = outcomeOf(row)
   const remarks = [
     quiet ? '' : 'busy machine',
-    discarded > 0 ? `${discarded} disturbed rounds discarded` : '',
+    discarded > 0 ? `${discarded} disturbed ${discarded === 1 ? 'round' : 'rounds'} discarded` : '',
     note,
   ].filter((remark) => remark !== '')
   return `| ${[what, goal === null ? '' : `≤ ${withUnit(goal)}`, withUnit(spread.median), range, spread.n, outcome === 'not met' ? '**not met**' : outcome, remarks.join('; ')].join(' | ')} |`

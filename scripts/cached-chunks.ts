@@ -29,7 +29,8 @@ export function cachedChunks(): Plugin {
 /**
  * Splits a module as the bundler writes it: with imports, and one list of exports. Throws if it changes an exported
  * variable, because other modules would keep the old value.
- * @param scriptName the file for `script`, beside the module. @param loader the path of `code-cache.ts` from there.
+ * @param scriptName the file name under which `script` is saved, in the folder of the module.
+ * @param loader how the module imports `code-cache.ts`.
  */
 export function splitModule(code: string, scriptName: string, loader: string): { module: string; script: string } {
   const program = parse(code, { ecmaVersion: 'latest', sourceType: 'module', ranges: true })

@@ -7,7 +7,7 @@ import type { Script } from 'node:vm'
  * after a run, which saves a fifth of the CPU time of later starts. `scripts/cached-chunks.ts` prepares the files.
  */
 
-// An import would make Node load further modules in each thread.
+// Not `import`, which would also load the optional parts of these modules in each thread.
 const { readFileSync, renameSync, rmSync, writeFileSync } = process.getBuiltinModule('node:fs')
 const paths = process.getBuiltinModule('node:path')
 const vm = process.getBuiltinModule('node:vm')

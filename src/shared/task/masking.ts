@@ -59,8 +59,8 @@ export function maskNamed(name: string, value: string, spares = NOTHING): string
 }
 
 /**
- * Patterns for a field in JSON, in XML, in a URL-encoded form and in a GraphQL query, which may be a text in JSON. Each has
- * four groups: the text before the value, the name of the field, the value, and the text after it.
+ * Patterns for a field in JSON, XML, a URL-encoded form, GraphQL inside a JSON string, and plain GraphQL. Each has four
+ * groups: the text before the value, the name of the field, the value, and the text after it.
  */
 const BODY_FIELDS = [
   /("([^"\\]{1,100})"\s*:\s*")((?:[^"\\]|\\.)*)(")/g,
@@ -73,18 +73,19 @@ const BODY_FIELDS = [
 const JSON_LIST = /("([^"\\]{1,100})"\s*:\s*\[)((?:\s*"(?:[^"\\]|\\.)*",?)+)/g
 const JSON_TEXT = /"((?:[^"\\]|\\.)*)"/g
 
-/** Replaces the values of the fields in a body. A value in a JSON list has the name of the list. */
-function mapFields(body: string, map: (name: string, value: string) => string): string {
-  const inField = (_: string, head: string, name: string, value: string, end: string): string =>
-    head + map(name, value) + end
-  const inList = (_: string, head: string, name: string, values: string): string =>
-    head + values.replace(JSON_TEXT, (_text, value: string) => `"${map(name, value)}"`)
+/** Replaces the values of the fields whose name matches `names`. A value in a JSON list has the name of the list. */
+function mapFields(body: string, names: RegExp, map: (value: string) => string): string {
+  const inField = (whole: string, head: string, name: string, value: string, end: string): string =>
+    names.test(name) ? head + map(value) + end : whole
+  const inList = (whole: string, head: string, name: string, values: string): string =>
+    names.test(name) ? head + values.replace(JSON_TEXT, (_, value: string) => `"${map(value)}"`) : whole
   return BODY_FIELDS.reduce((text, field) => text.replace(field, inField), body).replace(JSON_LIST, inList)
 }
 
 /** Masks fields such as `password` or `token` in a body that is JSON, XML, a URL-encoded form or a GraphQL query. */
 export function maskBody(body: string, spares = NOTHING): string {
-  return mapFields(body, (name, value) => maskNamed(name, value, spares)).replace(NUMERIC_PASSWORD, `$1"${MASK}"`)
+  const masked = (value: string): string => (spares(value) ? value : MASK)
+  return mapFields(body, SECRET_PARAMETER, masked).replace(NUMERIC_PASSWORD, `$1"${MASK}"`)
 }
 
 const NUMERIC_PASSWORD = /("\w{0,40}(?:password|passwd|pwd|secret)"\s*:\s*)\d+(?=\s*[,}])/gi
@@ -93,17 +94,16 @@ const SECRET_IN_RESPONSE = /token|secret|passw|jwt|(?:api|access|private)[-_]?ke
 
 /** Masks tokens in the body of a response, which may be cut off. Messages such as `"password": "is too short"` stay. */
 export function maskResponseBody(body: string): string {
-  const masked = (name: string, value: string): string =>
-    SECRET_IN_RESPONSE.test(name) && /^(?:Bearer )?\S{9,}$/.test(value) ? MASK : value
+  const masked = (value: string): string => (/^(?:Bearer )?\S{9,}$/.test(value) ? MASK : value)
   // The quote closes a JSON text that was cut off.
-  return mapFields(`${body}"`, masked).slice(0, -1)
+  return mapFields(`${body}"`, SECRET_IN_RESPONSE, masked).slice(0, -1)
 }
 
 /** Returns the values that {@link maskBody} masks, as they are written in the body. */
 export function secretsInBody(body: string): string[] {
   const secrets: string[] = []
-  mapFields(body, (name, value) => {
-    if (SECRET_PARAMETER.test(name)) secrets.push(value)
+  mapFields(body, SECRET_PARAMETER, (value) => {
+    secrets.push(value)
     return value
   })
   return secrets

@@ -25,8 +25,8 @@ const MEMORY_BYTES = 24
 const TOLERANCE_MS = 0.02
 
 /**
- * A tick is requested this much early, because its message needs at least about as long to wake the engine thread. If it
- * arrives sooner, the thread spins for the rest.
+ * Waking the engine thread takes about this long, so each tick is requested this much early. If the thread wakes up
+ * before the planned instant, it busy-waits until then.
  */
 const LEAD_MS = 0.03
 
@@ -101,7 +101,7 @@ export class LinkedTicker implements Ticker {
 
   #tick(): void {
     let leftMs = this.#armedFor - performance.now()
-    // If much more time is left, this tick answers an earlier request.
+    // A tick that comes much too early belongs to a previous request, so it is not worth waiting.
     while (leftMs > 0 && leftMs <= 2 * LEAD_MS) leftMs = this.#armedFor - performance.now()
     this.onTick()
   }

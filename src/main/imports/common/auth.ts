@@ -103,9 +103,14 @@ function headerOf(auth: AuthSpec): string | null {
   return auth.in === 'query' ? null : auth.name.toLowerCase()
 }
 
+export function hasHeader({ headers }: RequestSpec, name: string): boolean {
+  return Object.keys(headers).some((one) => one.toLowerCase() === name.toLowerCase())
+}
+
 function withHeader(request: RequestSpec, name: string, value: string): RequestSpec {
-  const given = Object.keys(request.headers).some((one) => one.toLowerCase() === name.toLowerCase())
-  return given || name === '' ? request : { ...request, headers: { ...request.headers, [name]: value } }
+  return hasHeader(request, name) || name === ''
+    ? request
+    : { ...request, headers: { ...request.headers, [name]: value } }
 }
 
 /** Sets a query parameter, and replaces those with the same name. @param value may contain variables of the task. */

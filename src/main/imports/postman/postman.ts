@@ -2,7 +2,7 @@ import { msg } from '../../../shared/messages/en/imports.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { assemble, isSound, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
-import { FoundAuth } from '../common/auth.ts'
+import { FoundAuth, hasHeader } from '../common/auth.ts'
 import type { DataSets } from '../common/data-sets.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
@@ -162,9 +162,9 @@ function stepsOf(
     const { headers } = scripts.run(leaf.events, 'prerequest')
     const { method, url, login } = headOf(leaf, variables, options, notes)
     const plain = withHeaders(requestOf(leaf, method, url, variables, options, notes), headers)
-    const hasHeader = Object.keys(plain.headers).some((name) => name.toLowerCase() === 'authorization')
-    if (login !== null && (leaf.auth !== null || hasHeader)) notes.skip(`${leaf.name}: user:password@`, 'overridden')
-    const { auth, authorized } = scripts.authorization(leaf.auth ?? (hasHeader ? null : login))
+    const hasOwnAuth = leaf.auth !== null || hasHeader(plain, 'Authorization')
+    if (login !== null && hasOwnAuth) notes.skip(`${leaf.name}: user:password@`, 'overridden')
+    const { auth, authorized } = scripts.authorization(hasOwnAuth ? leaf.auth : login)
     const request = authorized(plain)
     const { vars, env, draw } = variables
     // Skip the test scripts of a request that is left out, because there is no response to take values from.
