@@ -19,7 +19,7 @@ import { ThreadSupply } from './threads/thread-supply.ts'
 const MEMORY_CHECK_MS = 250
 /** An iteration's objects live until its last response; with a small young generation, V8 would promote them all. */
 const YOUNG_GENERATION_MB = 32
-/** A script can throw a text of any length, which its node then sends with each heartbeat. */
+/** Limits error messages, because a script can throw text of any length and the node sends it with each heartbeat. */
 const MAX_ERROR_CHARS = 2000
 
 const node = connectToParent<ProcessReport | ScriptReport, ProcessCommand | ScriptCommand>()
@@ -50,7 +50,7 @@ async function prepare(plan: EnginePlan, given: ProcessInput): Promise<void> {
   for await (const sample of run.samples()) node.send({ type: 'sample', sample })
 }
 
-/** Data outside the heap, such as bodies, is not limited by the heap's size. */
+/** Limits the memory of the whole process, because the heap limit does not cover buffers such as bodies. */
 function limitMemory(maxMb: number): void {
   setInterval(() => {
     if (usedBytes() > maxMb * 2 ** 20) fail(new AppError('internal', msg('process.tooMuchMemory', { most: maxMb })))

@@ -76,7 +76,7 @@ async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun>
       if (second.last) setImmediate(() => close(plan, lane, ticker))
     },
   })
-  // These lanes need one unused connection to learn whether the server greets.
+  // These lanes need one unused connection to find out whether the server sends a greeting first.
   const fewest = plan.lane === 'tcp' || plan.lane === 'websocket' ? 1 : 0
   await Promise.all([ticker?.ready, atMost(WARM_LIMIT_MS, lane.warm(Math.max(fewest, warmConnections(plan))))])
   return run
@@ -191,7 +191,7 @@ async function atMost(ms: number, promise: Promise<void>): Promise<void> {
   clearTimeout(timer)
 }
 
-// Loads what most plans need while the plan is still being made.
+// Most plans use the HTTP/1.1 lane, so load it while the plan is still being made.
 void import('./transport/http1/http1-lane.ts')
 
 const planned = Promise.withResolvers<ThreadPlan>()

@@ -37,7 +37,7 @@ import type { LaneChoice, LaneName } from './transport/common/lane-choice.ts'
 const HANDOVER_MS = 5
 
 /**
- * Executes runs in threads of this process; a run with a script gets a process of its own with few rights.
+ * Executes runs in threads of this process. A run with a script gets its own process with restricted permissions.
  * @param supply provides the threads; by default the engine creates its own.
  * @param allowedHosts public hosts that redirects may lead to, in addition to those in the task; none by default.
  */
@@ -135,7 +135,7 @@ interface Lanes {
   steps?: LaneName[]
 }
 
-/** What all threads get. */
+/** The part of the plan that is the same for all threads. */
 type SharedPlan = Pick<ThreadPlan, 'data' | 'allowedHosts' | 'script'>
 
 /** How often threads that execute a script are checked. */
@@ -157,7 +157,7 @@ class ThreadedRun implements EngineRun {
   readonly #stream = new SampleStream()
   readonly #tokens: TokenRenewer | null
   readonly #readiness: { promise: Promise<void>; resolve: () => void; reject: (error: Error) => void }[]
-  /** Threads that have sent their last second. */
+  /** By thread index: true once the thread has reported the last second of the run. */
   readonly #ended: boolean[] = []
   /** Receives what a script writes to its log. */
   onLog: (text: Text) => void = () => {}
@@ -303,7 +303,7 @@ class ThreadedRun implements EngineRun {
     }
   }
 
-  /** A script in an endless loop blocks its thread, which then executes no command. */
+  /** Fails the run if a thread stops reporting. A thread whose script loops endlessly cannot react to commands. */
   #watchScript({ modules }: CompiledScript, startAt: number, fromMs: number): void {
     const silence = new SilenceWatch(this.threads, startAt + fromMs)
     const check = async (): Promise<void> => {

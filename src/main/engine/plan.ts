@@ -27,7 +27,7 @@ export interface Engine {
   /**
    * Compiles the task, resolves names and starts threads. Resolves when everything is ready to send. Throws AppError
    * `bad-input` or `cannot-start`.
-   * @param onNote receives notes about how a data file was read, if its author may not expect it.
+   * @param onNote receives warnings, for example that a data file was read in a way its author may not expect.
    * @param signal cancels the preparation of a script, whose init code may be slow or never end.
    */
   prepare(plan: EnginePlan, onNote?: (note: Problem) => void, signal?: AbortSignal): Promise<EngineRun>
@@ -45,8 +45,8 @@ export interface EngineRun {
   begin(startAt: number, fromMs?: number): void
   /**
    * Allows sending load until this instant of the monotonic clock; unlimited by default. Requests in flight continue
-   * after it. Iterations that become due without a valid lease are skipped and not counted. With a limited lease, so
-   * are those that became due while the process was suspended.
+   * after it. Iterations that become due without a valid lease are skipped and not counted. If the lease is limited,
+   * the same applies to iterations that became due while the process was suspended.
    */
   extendLease(untilMs: number): void
   /** Changes the profile; takes effect where it differs from the current one. A higher rate can raise the limits. */

@@ -36,7 +36,7 @@ export function createProcessEngine(
       signal?.throwIfAborted()
       const process = restrictedProcess<ProcessCommand, ProcessReport>({ entry: entries.process, threads: true })
       const run = new ProcessRun(process, onNote, running)
-      // The process cannot read the limits of its container.
+      // Computed here, because the restricted process cannot read the limits of its container.
       const threads = threadsFor(plan)
       const memoryMb = Math.round((memoryLimit() * MEMORY_SHARE) / 2 ** 20)
       process.send({
@@ -59,7 +59,7 @@ export function createProcessEngine(
   }
 }
 
-/** The run of a restricted process, as its node sees it. */
+/** The node's handle on a run that executes in a restricted process. */
 class ProcessRun implements EngineRun {
   /** Known when the run is ready. */
   lane!: LaneChoice

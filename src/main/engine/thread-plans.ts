@@ -59,9 +59,9 @@ export function threadPlans(
 }
 
 /**
- * The shares of the threads after the share of the node has changed, for virtual users with a fixed number of iterations.
- * Users stay on their thread, because only that thread knows how far they have got. New users are divided among the
- * threads that have not ended.
+ * Recomputes the threads' shares after the node's share has changed, for virtual users with a fixed number of
+ * iterations. Users stay on their thread, because only that thread knows their progress. New users are divided among
+ * the threads that have not ended.
  */
 export function keepingUsers(shares: readonly Share[], share: Share, hasEnded: readonly boolean[]): Share[] {
   const running = shares.flatMap((_, index) => (hasEnded[index] === true ? [] : [index]))
@@ -70,8 +70,8 @@ export function keepingUsers(shares: readonly Share[], share: Share, hasEnded: r
 }
 
 /**
- * How many connections a thread opens before the start, so that the first second is like any other. None for a load that
- * begins later, because servers close connections that are not used.
+ * How many connections a thread opens before the start, so that connecting does not distort the first second. None if
+ * the load begins later, because servers close idle connections.
  */
 export function warmConnections({
   load,

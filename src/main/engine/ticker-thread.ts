@@ -50,7 +50,7 @@ for (;;) {
 leaveFineClock()
 port.close()
 
-/** The next instant, if the interval stays the same; Infinity if that is too soon to sleep. */
+/** Predicts the next tick from the last interval. Returns Infinity if it is too close to sleep until then. */
 function expected(now: number): number {
   const next = lastTickAt + gapMs
   return planner.isFar(next - now) ? next : Infinity

@@ -29,7 +29,7 @@ export interface CompiledSteps {
   /** Files of pages are cached. */
   cachesFiles: boolean
   kept: Kept
-  /** Extracted values at the start of an iteration: those of the setup, by the index of their name. */
+  /** The values that each iteration starts with, in the order of `names`. They were extracted by the setup. */
   initial: readonly (string | null)[]
   /** Some steps follow redirects, with the cookies set on the way. */
   follow: boolean
@@ -37,7 +37,7 @@ export interface CompiledSteps {
   maxBodyBytes: number
   /** The first step of an iteration that has just begun, or the first group of parallel steps, see `FlowProgram`. */
   first(iteration: Iteration): number
-  /** The step after the current one; −1: it was the last. */
+  /** Returns the next step, or −1 after the last step. */
   next(iteration: Iteration): number
   /** Whether another step can follow this one. */
   mayContinue(step: number): boolean
@@ -52,7 +52,10 @@ export interface CompiledStep {
   text: string
   /** The host name in the step's own Host header, if it has one. */
   hostHeader?: string | undefined
-  /** Only if the step can be executed before and after the login that provides the values of `auth`. */
+  /**
+   * The request without `auth`, sent until a login has provided the values in `authNeeds`. Set only for a step that can
+   * run both before and after the login.
+   */
   beforeLogin?: (Pick<CompiledStep, 'request' | 'text'> & { authNeeds: number[] }) | undefined
   checks: Checks
   /** What to extract from the response, and the index at which each value is stored. */

@@ -15,7 +15,7 @@ import type { Iteration, IterationSink } from './iteration.ts'
 import { MAX_AT_ONCE } from './parallel-steps.ts'
 import { StepRequests } from './step-requests.ts'
 
-/** The compiled steps of a task, and what builds their requests. */
+/** The compiled steps of a task, and the builder of their requests. */
 export interface PreparedSteps {
   compiled: CompiledSteps
   requests: StepRequests
@@ -26,7 +26,7 @@ export interface IterationLaneSettings {
   /** One per step, as returned by `decideStepLanes`. */
   lanes: readonly LaneName[]
   options: IterationOptions
-  /** Minimum for the limit of a collected body, bytes. */
+  /** Raises the size limit for collected bodies to at least this many bytes. */
   minBodyBytes?: number
   pausesUsers: boolean
   /** Open model: the connection limit is split among the targets. By default, each target gets the full limit. */
@@ -102,9 +102,9 @@ function maxParallel({ program }: CompiledSteps, maxAtOnce: (step: number) => nu
 }
 
 /**
- * Options for the lane of one target. A virtual user has one connection to each target, or one for each parallel request,
- * like a browser; in the open model, `targets` divide the limit of connections. Iterations are limited by the
- * IterationLane.
+ * Options for the lane of one target. Like a browser, a virtual user has one connection to each target, or one for each
+ * parallel request. In the open model, the connection limit is divided by `targets`. The IterationLane limits the
+ * number of iterations, so this lane does not.
  */
 function laneOptions(
   whole: IterationOptions,

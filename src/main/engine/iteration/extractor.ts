@@ -75,8 +75,8 @@ export function compileExtractors(
 }
 
 /**
- * For a value extracted `as json`: the index of the extraction that takes a random match of the same path as text, so
- * that both choose the same match. Null if there is none.
+ * For a value extracted `as json`, finds another extraction that takes a random match of the same path as text. Returns
+ * its index, or null. Both then use the same seed, so they choose the same match.
  */
 function randomSequenceOf(extraction: Extraction, expressions: readonly string[]): number | null {
   if (extraction.source !== 'json' || extraction.form !== 'as json') return null
@@ -138,7 +138,7 @@ function finderOf(
   }
 }
 
-/** Searches only as far as the choice requires. */
+/** Picks the match that `which` selects. For the nth match, the search stops after n matches. */
 function choosing(find: FindAll, { which }: { which: Which }, seed: number): Extractor['find'] {
   const max = typeof which === 'number' ? which : MAX_MATCHES
   return (exchange, _, n) => own(chosen(find(exchange, max), which, seed, n) ?? null)
@@ -199,14 +199,14 @@ function fieldsOf({ head }: Exchange, name: string): string[] {
   return head === null ? [] : headerValues(head.toString('latin1'), name).map(utf8Of)
 }
 
-/** Copies a text, because a part of a string keeps the whole string in memory, here the whole body. */
+/** Copies a string. A substring would keep its parent string, here the whole body, in memory. */
 function own(text: string | null): string | null {
   return text === null ? null : Buffer.from(text, 'utf8').toString('utf8')
 }
 
 const CONTROLS: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' }
 
-/** Undoes character references of HTML, escapes of scripts and JSON, and percent-encoding. */
+/** Decodes HTML character references, JavaScript and JSON escapes, and percent-encoding. */
 function decodedText(text: string | null): string | null {
   if (text === null || !/[&\\%]/.test(text)) return text
   const plain = decodeHTMLAttribute(text).replace(

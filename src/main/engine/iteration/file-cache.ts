@@ -1,7 +1,7 @@
 import { headerValues } from '../transport/common/response-head.ts'
 import type { PageFile } from './page-files.ts'
 
-/** Limit of a cache; the oldest file is removed. */
+/** When a cache holds this many files, the oldest is removed to make room. */
 const MAX_FILES = 1000
 /** Without an explicit lifetime, browsers keep a file for this part of its age (RFC 9111 §4.2.2). */
 const PART_OF_AGE = 0.1
@@ -12,7 +12,7 @@ export interface CachedFile {
   freshUntil: number
   /** Headers that ask whether the file has changed. */
   conditions: [name: string, value: string][]
-  /** The files that it loads itself. */
+  /** The files that this file loads, such as imported style sheets. */
   files: readonly PageFile[]
 }
 

@@ -45,7 +45,7 @@ export class FlowProgram {
     return this.#stepFrom(0, position, iteration)
   }
 
-  /** The step after the current one; −1: it was the last. */
+  /** Returns the next step, or −1 after the last step. */
   next(iteration: Iteration): number {
     const position = this.#positions[iteration.slot]!
     return this.#stepFrom(position.at + 1, position, iteration)
@@ -94,7 +94,7 @@ class Position {
     this.left = new Uint32Array(instructions)
   }
 
-  /** A random number in [0, 1). It depends on the iteration, the instruction, and how often that was executed. */
+  /** A random number in [0, 1), determined by the iteration, the instruction and its execution count. */
   random(seed: number, at: number, n: number): number {
     const execution = this.executions[at]!++
     return seededRandom(seed ^ Math.imul(at + 1, 0x9e3779b1) ^ Math.imul(execution, 0x85ebca6b), n)
@@ -106,7 +106,7 @@ type Instruction =
   | { do: 'step'; step: number }
   /** Determines how often the block up to `end` is executed, and skips it for 0. */
   | { do: 'repeat'; min: number; max: number; seed: number; end: number }
-  /** At the end of a block: returns to its start until it has been executed as often as `repeat` has determined. */
+  /** Ends a repeated block. Jumps back to its start while repetitions are left. */
   | { do: 'again'; repeat: number }
   | { do: 'if'; holds: (value: string | null) => boolean; place: number; otherwise: number }
   /** `ends` are the cumulated weights of the choices, `starts` their first instructions. */

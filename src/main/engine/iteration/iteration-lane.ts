@@ -17,8 +17,8 @@ import { StepResponses } from './step-responses.ts'
 import { ThinkQueue } from './think-queue.ts'
 
 /**
- * Limits for all steps together; read again each time, because they may change. The steps determine how
- * much of a response is collected.
+ * Limits for all steps together. They may change, so they are read on each use. `maxBodyBytes` is left out because the
+ * steps determine how much of a response is collected.
  */
 export type IterationOptions = Omit<LaneOptions, 'maxBodyBytes'> & {
   /** Whether a page's files may be loaded from a host that no step uses. By default they may not. */
@@ -38,13 +38,15 @@ export interface IterationLaneParts {
   /** Decodes bodies that steps examine; without it the sink decodes them. */
   decoder?: ContentDecoder
   /**
-   * Creates the lane that sends requests to the target of `request`. @param sink receives its reports. @param step whose
-   * request it is. @param isRedirect the target became known during the run.
+   * Creates the lane that sends requests to the target of `request`.
+   * @param sink receives the lane's reports.
+   * @param step the step that the request belongs to.
+   * @param isRedirect true if a redirect led to this target during the run.
    */
   createLane(request: CompiledRequest, sink: LaneSink, step: number, isRedirect: boolean): Lane
   /** Only for steps that load the files of their pages. */
   files?: {
-    /** Creates the lane that requests files from a server to which no step sends. */
+    /** Creates the lane that requests files from a server that no step uses. */
     createLane: (request: CompiledRequest, sink: LaneSink) => Lane
   }
   timers?: Timers
@@ -72,7 +74,7 @@ export class IterationLane implements Lane {
   readonly #thinking: ThinkQueue
   /** Null if no step loads the files of its page. */
   readonly #loader: PageLoader | null
-  /** By the index of an extracted value: the error message of a step that needs it while it is missing. */
+  /** For each extracted value, the error message of a step that cannot be sent because the value is missing. */
   readonly #notSent: readonly Text[]
   readonly #responses: StepResponses
   #active = 0
@@ -270,7 +272,7 @@ export class IterationLane implements Lane {
     this.#over.push(iteration)
   }
 
-  /** The connection of the iteration reported last is free. */
+  /** Continues the iteration whose response was reported last, now that its connection is free. */
   #freed(now: number): void {
     const iteration = this.#over.pop()
     if (iteration === undefined) return

@@ -65,8 +65,8 @@ export async function createRecordedLane(
 }
 
 /**
- * Records iterations with steps: the totals count iterations, but response and service times are those of single
- * requests, because an iteration also contains pauses. `requests` and statuses count requests and responses, and each
+ * Records iterations with steps. The totals count iterations, except `requests` and the statuses, which count requests
+ * and responses. Response and service times are measured per request, because an iteration also contains pauses. Each
  * step has its own counts and times. Error messages begin with the name of the step.
  */
 class IterationRecorder implements IterationSink {
@@ -75,7 +75,7 @@ class IterationRecorder implements IterationSink {
   readonly #log: (text: Text) => void
   /** By step: the index in `tally.steps` at which the files of its page are counted. */
   readonly #filePlaces: readonly number[]
-  /** The last error message of each step, without and with its name. Cached, because most failures have the same one. */
+  /** Each step's last error message, without and with the step's name. Cached, because most failures repeat it. */
   readonly #lastMessages: { problem: Text; message: Text }[]
 
   constructor(recorder: Recorder, steps: readonly CompiledStep[], log: (text: Text) => void, transactions = 0) {

@@ -30,20 +30,20 @@ export interface StepFailure {
  * own, which refers to the main one and shares its values and cookies.
  */
 export class Iteration {
-  /** Its index in the list of the lane; the lanes of the steps know the iteration by this number. */
+  /** The index in the IterationLane's list of iterations. The steps' lanes identify the iteration by this number. */
   readonly slot: number
   jar: CookieJar | null
   /** Files of pages; null if none are cached. */
   cache: FileCache | null
   /** Extracted values, by the index of their name; null: not extracted yet. */
   values: (string | null)[]
-  /** Only for a parallel request: its iteration. */
+  /** The iteration that this parallel request or file request belongs to; null otherwise. */
   whole: Iteration | null = null
   /** The parallel requests of the current step; null if it is a single one. */
   parallel: ParallelSteps | null = null
   /** Set only if this object loads a file of a page. The page's own iteration is then {@link whole}. */
   file: FileRequest | null = null
-  /** The files of the page that the step has received. */
+  /** Tracks the loading of the page's files, once the step has received the page. */
   loading: PageLoad | null = null
   /** The virtual user has finished its `once: user` steps. */
   isPrepared = false
@@ -162,8 +162,8 @@ export class Iteration {
 }
 
 /**
- * Receives the results of an `IterationLane`, like `LaneSink` for other lanes but including the steps. The iteration
- * says which step it is at and when that was due and sent.
+ * Receives the results of an `IterationLane`. Like `LaneSink`, but it also reports each step. The `iteration` argument
+ * holds the current step, with the times when it was due and sent.
  */
 export interface IterationSink {
   /** Called for a response that no step examines. Returns whether to collect it for an error sample. */
@@ -177,8 +177,8 @@ export interface IterationSink {
   /** The step got a response, which passed or failed. Head and body are valid only during the call. */
   responded(iteration: Iteration, exchange: Exchange, now: number, failure: StepFailure | null): void
   /**
-   * The step has ended, as `iteration.failure` says. Called after {@link responded}, or instead of it when there was no
-   * response.
+   * The step has ended; `iteration.failure` is set if it failed. Called after {@link responded}, or instead of it when
+   * there was no response.
    */
   stepEnded(iteration: Iteration, now: number): void
   /** The last step of the iteration has ended. */
@@ -187,7 +187,7 @@ export interface IterationSink {
   cancelled(iteration: Iteration): void
   /** All parallel requests of the iteration have ended. {@link stepEnded} was called for each of them. */
   parallelEnded?(iteration: Iteration, now: number): void
-  /** The request of a file of a page is sent. `file.file` says which one. */
+  /** A request for one of a page's files is sent. `file.file` identifies the file. */
   fileSent?(file: Iteration, sentAt: number, bytes: number): void
   /** A file of a page got a response; `file.failure` is set if its status is bad. */
   fileResponded?(file: Iteration, status: number): void

@@ -75,7 +75,7 @@ export class PageLoader {
     pageOver(page, now)
   }
 
-  /** The response of a file. It can name further files. */
+  /** Handles the response for a file, and queues any further files that it refers to. */
   responded(file: Iteration, exchange: Exchange): void {
     const { sink, sentBy, embeddedIn } = this.#parts
     const { status, head } = exchange
@@ -170,7 +170,7 @@ function filesIn({ status, head, body }: Exchange, request: CompiledRequest): Pa
   return read?.(body.toString('utf8'), `${keyOf(request)}${request.path}`) ?? []
 }
 
-/** The host to which this machine may not send load, if a request has failed for this reason. */
+/** If the request failed because this machine may not send load to its host, returns that host. */
 function refusedHost(failure: StepFailure | null): string | null {
   const message = failure?.message
   return message instanceof Message && REFUSED.has(message.key) ? String(message.params['host']) : null

@@ -18,9 +18,9 @@ export function isRedirect(status: number): boolean {
 }
 
 /**
- * Like {@link redirectedRequest}, but also throws LaneFailure `protocol` after ten redirects. A page may redirect to itself: the
- * same request can get another response with the cookie just set.
- * @param hops redirects followed before.
+ * Like {@link redirectedRequest}, but also throws LaneFailure `protocol` after ten redirects. A page may redirect to
+ * itself, because the same request can get a different response once a cookie is set.
+ * @param hops number of redirects followed so far.
  */
 export function followRedirect(from: CompiledRequest, status: number, location: string, hops: number): CompiledRequest {
   if (hops >= MAX_REDIRECTS) throw new LaneFailure('protocol', msg('failure.redirects', { most: MAX_REDIRECTS }))

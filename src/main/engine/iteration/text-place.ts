@@ -9,8 +9,8 @@ interface Place {
 }
 
 /**
- * Where a text begins and ends in a body; null: it is not there. `last` searches for its last occurrence. Whole words
- * are preferred, so that "Order 1" is not taken from "Order 10".
+ * Returns where a text begins and ends in a body, or null if it is not found. With `last`, finds the last occurrence.
+ * Whole words are preferred, so that "Order 1" is not taken from "Order 10".
  */
 export function placeOfText(body: string, text: string, last = false): Place | null {
   if (text === '') return null
@@ -28,7 +28,7 @@ function splitsWord(body: string, at: number): boolean {
   return !/(?:\\u[\da-f]{4}|(?:\\x|%)[\da-f]{2}|\\[nrt])$/i.test(body.slice(Math.max(0, at - 6), at))
 }
 
-/** The places of a text as it is, then those where it is encoded. */
+/** Yields the literal occurrences of a text first, then the encoded ones. */
 function* placesOf(body: string, text: string, backwards: boolean): Generator<Place> {
   let start = backwards ? body.lastIndexOf(text) : body.indexOf(text)
   while (start >= 0) {

@@ -1,13 +1,13 @@
 import type { Timers } from '../schedule/pacer.ts'
 
 /**
- * Wakes iterations after their think time: a heap ordered by instant, with a single timer for the first one.
- * All times are ms of the timers' clock.
+ * Wakes iterations after their think time. Uses a heap ordered by wake-up time, and a single timer for the earliest
+ * entry. All times are in ms on the timers' clock.
  */
 export class ThinkQueue {
   readonly #timers: Timers
   readonly #wake: (slot: number, at: number) => void
-  /** The heap: instants, and the slots they belong to. */
+  /** The heap, as two parallel arrays of wake-up times and slots. */
   readonly #at: number[] = []
   readonly #slots: number[] = []
   #timer: unknown = null

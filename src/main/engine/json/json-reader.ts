@@ -14,8 +14,7 @@ const LARGE_PART = 0.5
 
 /**
  * Reads the values of JSON paths from bodies. The result equals `valuesAt(JSON.parse(text), path)`, at less than half
- * the cost, because only the values themselves are created. All checks on a body and all extractions from it share one
- * pass.
+ * the cost, because only the selected values are created. All checks and extractions share one pass over a body.
  */
 export class JsonReader {
   readonly #paths: JsonPath[] = []

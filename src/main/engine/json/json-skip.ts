@@ -1,7 +1,6 @@
 /**
- * Skips over JSON (RFC 8259) byte by byte without creating values. Rejects exactly the bytes that JSON.parse rejects
- * after decoding them as UTF-8: there, invalid UTF-8 becomes a replacement character, which is allowed in a string and
- * nowhere else.
+ * Skips over JSON (RFC 8259) byte by byte without creating values. Accepts exactly the same input as decoding UTF-8 and
+ * then calling JSON.parse. So invalid UTF-8, which decodes to a replacement character, is allowed only inside strings.
  */
 
 /** Returned for invalid JSON; all other results are offsets. */
@@ -29,7 +28,7 @@ const NINE = 0x39
 /** Strings are checked byte by byte up to this length. */
 const LONG_TEXT = 2048
 
-/** 1: the byte needs no escape in a string. */
+/** For each byte value, 1 if it can appear in a string without an escape. */
 const PLAIN = Uint8Array.from({ length: 256 }, (_, byte) =>
   byte < SPACE || byte === QUOTE || byte === BACKSLASH ? 0 : 1,
 )

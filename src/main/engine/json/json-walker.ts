@@ -115,8 +115,8 @@ export class JsonWalker {
 }
 
 /**
- * Returns the member with this name, if a path selects it. A name with escapes is left to JSON.parse, unless it is too
- * short to match.
+ * Returns the member with this name, or null if no path selects it. Returns UNDECIDED for a name with escapes, unless
+ * the name is too short to match.
  */
 function memberAt(
   members: readonly PathMember[],
@@ -166,8 +166,8 @@ function newNode(): PathNode {
 }
 
 /**
- * Whether the path can be followed without parsing. This excludes the whole document, elements counted from the end
- * other than the last one, searches and conditions, and names that could also result from invalid UTF-8.
+ * Whether the path can be followed without JSON.parse. It cannot if it selects the whole document, or contains a
+ * negative index other than −1, a search, a condition, or a name that could also result from invalid UTF-8.
  */
 export function isWalkable({ steps }: JsonPath): boolean {
   return (

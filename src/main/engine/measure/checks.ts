@@ -36,7 +36,7 @@ export class Checks {
   /** By status: 1 if a check on the status fails. */
   readonly #refused = new Uint8Array(1000)
 
-  /** @param json may be shared with other readers of the same bodies; those must read after {@link judge}. */
+  /** @param json may be shared with other code that reads the same bodies, if that code runs after {@link judge}. */
   constructor(checks: readonly Check[], json = new JsonReader()) {
     this.#json = json
     this.count = checks.length
@@ -58,8 +58,8 @@ export class Checks {
   }
 
   /**
-   * Counts the result of each check. Returns why the exchange failed, or null: a wrong status comes first, then a wrong
-   * gRPC status, then the first failed check.
+   * Counts the result of each check. Returns why the exchange failed, or null. If several checks fail, a wrong status
+   * takes precedence, then a wrong gRPC status, then the first failed check.
    */
   judge(exchange: Exchange, passed: Float64Array, failed: Float64Array): CheckFailure | null {
     let first = -1
@@ -94,7 +94,7 @@ function failureOf(check: Check): (exchange: Exchange) => CheckFailure {
   return (exchange) => ({ status: 0, message: withBodyLimit(failure.message, exchange) })
 }
 
-/** Adds to the message of a failure that only the start of the body was read, if that is so. */
+/** If the body was cut off at the size limit, adds a note about that to the failure message. */
 export function withBodyLimit(problem: Text, { body }: Exchange): Text {
   return body !== null && body.length >= SEARCHED_BODY_BYTES ? msg('extract.bodyTooLarge', { problem }) : problem
 }
@@ -209,7 +209,7 @@ function asNumber(value: unknown): unknown {
   return typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value
 }
 
-/** @param count null: the body is not JSON, and no check on it passes. */
+/** @param count null if the body is not JSON. Both `exists` and `not exists` then fail. */
 function isPresent(count: number | null, wanted: boolean): boolean {
   return count !== null && count > 0 === wanted
 }

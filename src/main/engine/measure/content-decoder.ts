@@ -25,7 +25,7 @@ const ZSTD: Coding = { decode: zlib.zstdDecompressSync, end: ZSTD_e_end, flush: 
 const FIELD = /\ncontent-encoding:([^\r\n]*)/gi
 /** More codings than this are treated as an attack, as curl does. */
 const MAX_CODINGS = 5
-/** One call may return this many times `maxBytes`; what is beyond that is cut off. */
+/** A single zlib call may produce this many times `maxBytes`. The result is then cut to `maxBytes`. */
 const MAX_OUTPUT_FACTOR = 4
 
 /**

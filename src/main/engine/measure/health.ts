@@ -41,14 +41,14 @@ const LATENESS_OF_MEDIAN = 0.1
 export const SHORTEST_WINDOW_MS = 500
 
 /**
- * Returns the problems of a second in which the generator itself, not the target, limited the load.
+ * Returns the signs that the generator itself, not the target, limited the load in this second.
  *
  * - cpu: an engine thread used more than 90 % of a core, or was never idle because other programs had the core.
  * - loop-lag: the 99th percentile of the event-loop delay was above 20 ms.
- * - schedule-lag: the thread passed arrivals to the lane late: p99 > max(5 ms, 10 % of the median response time). Only
- *   this delay counts. If an arrival then waits for a free connection, that is part of its response time and of the
- *   published schedule lag, but the cause is the target that keeps the connections busy: a slow target with an idle
- *   generator causes no problem here, however long the queue.
+ * - schedule-lag: the thread passed arrivals to the lane late: p99 > max(5 ms, 10 % of the median response time).
+ *   Waiting for a free connection does not count here, because it is the target that keeps the connections busy. That
+ *   wait is still part of the response time and of the published schedule lag. So a slow target with an idle generator
+ *   causes no problem here, however long the queue.
  * - ports, sockets: this machine ran out of them.
  *
  * Dropped iterations alone prove nothing, because a target that does not respond causes them as well. But in a second

@@ -33,7 +33,7 @@ export interface RecorderOptions {
   method: string
   /** As shown in error samples; secrets are already masked. */
   url: string
-  /** Responses are streams whose pieces are counted. */
+  /** True if responses are streams, whose chunks are counted. */
   streams?: boolean
   /** Iterations due before this instant of the run are counted separately, ms. */
   warmupMs: number
@@ -92,7 +92,7 @@ export class Recorder implements LaneSink {
     this.#warmup = warmupMs > 0 ? newTally() : null
   }
 
-  /** Sets the instant that is 0 ms of the run. */
+  /** Sets the start time of the run. */
   begin(startedAt: number): void {
     this.#startedAt = startedAt
     this.#warmupEndsAt = startedAt + this.#options.warmupMs
@@ -290,9 +290,9 @@ export class Recorder implements LaneSink {
   }
 
   /**
-   * Keeps a failed exchange, unless its group has enough samples.
-   * @param from the request, with secrets masked, the number of its iteration, and a function that removes that
-   * iteration's secrets.
+   * Keeps a failed exchange as an error sample, unless its error group already has enough samples.
+   * @param from describes the request. `url` is already masked, `n` is the iteration's number, and `scrubOwn` removes
+   * that iteration's secrets.
    */
   sample(
     kind: ErrorKind,

@@ -60,7 +60,7 @@ function tokenTask(spec: TaskSpec, auth: OAuth2Spec): TaskSpec {
     scope,
     audience,
   }
-  // Sent as text, not as a form of the task, because braces in a secret must not be read as a template.
+  // Encoded here instead of passed as the task's `form`, so that braces in a secret are not read as a template.
   const body = new URLSearchParams(
     Object.entries(fields).filter((field): field is [string, string] => field[1] !== undefined),
   ).toString()
@@ -156,7 +156,7 @@ export class TokenRenewer {
     this.#renewAt(this.#endsAt - Math.min(AHEAD_MS, lifetimeMs / 4))
   }
 
-  /** Timers are limited to 24 days; for a longer lifetime the token is renewed then. */
+  /** A timer can wait at most 24 days, so a token that lives longer is renewed early. */
   #renewAt(at: number): void {
     const inMs = Math.min(Math.max(0, at - this.#timers.now()), 2 ** 31 - 1)
     this.#timer = this.#timers.set(() => void this.#renew(), inMs)
@@ -167,8 +167,8 @@ export class TokenRenewer {
     try {
       const next = await this.#fetch()
       if (this.#stopped) return
-      // Some servers return the same token until it expires, in its last second with `expires_in: 0`. The pause
-      // grows, in case the token never changes.
+      // Some servers return the same token until it expires, with `expires_in: 0` during its last second. Retry with a
+      // growing pause, in case the token never changes.
       const isExpiring = next.lifetimeMs === null && next.text === this.text
       if (isExpiring) return this.#renewAt(this.#timers.now() + Math.max(PAUSE_MS, askedAt - this.#endsAt) / 4)
       this.#store(next, askedAt)

@@ -7,7 +7,7 @@ import { secureContextOf } from '../transport/common/tls-context.ts'
 import type { MayReach } from '../transport/common/lane.ts'
 import { constantText } from './variables.ts'
 
-/** How connections reach a target of the task. */
+/** The TLS, proxy and routing settings for connections to a target of the task. */
 export function connectionOf(
   spec: TaskSpec,
   secure: boolean,

@@ -24,9 +24,9 @@ import type { ValueSources } from './variables.ts'
 const EMPTY = '{}'
 
 /**
- * Compiles a gRPC call. Its message is given as JSON and encoded once if it is always the same, else in each iteration
- * with the values of its variables. Throws AppError `bad-input`, also for a message that does not match its type, as
- * far as that is known before data files are open.
+ * Compiles a gRPC call. Its message is given as JSON. A constant message is encoded once; one with variables is encoded
+ * in each iteration. Throws AppError `bad-input`, for example if the message does not match its type. That check is
+ * skipped if the message needs extracted values or data files that are not open yet.
  */
 export function compileGrpc(spec: TaskSpec, sources: ValueSources): CompiledRequest {
   const { schema, method } = methodOf(spec.request)
@@ -99,7 +99,7 @@ class GrpcSource implements RequestSource {
   }
 }
 
-/** Encodes a message with its gRPC prefix: not compressed, and its length. */
+/** Encodes a message, uncompressed, with its gRPC length prefix. */
 function bytesOf(json: string, encoder: MessageEncoder): Buffer {
   // The JSON mapping of Protocol Buffers accepts numbers as strings, so long numbers keep all their digits.
   return writePrefix(encoder.encode(parseExactly(json, String), PREFIX_BYTES))
@@ -153,7 +153,7 @@ function badInput(path: string, message: Text, hint: Text): AppError {
   return inputError([problem(path, message, hint)])
 }
 
-/** Everything of a gRPC call except its message. @param metadata headers; variables are replaced by marks. */
+/** Builds a gRPC request without its message. @param metadata the headers, with marks in place of variables. */
 export function frameOf(spec: TaskSpec, metadata: TaskSpec['request']['headers']): Omit<CompiledRequest, 'body'> {
   const url = new URL(spec.request.url)
   const secure = isSecureUrl(url.href)
@@ -174,8 +174,8 @@ export function frameOf(spec: TaskSpec, metadata: TaskSpec['request']['headers']
 }
 
 /**
- * Headers in the order of the protocol (github.com/grpc/grpc, doc/PROTOCOL-HTTP2.md). The deadline sent equals our
- * timeout.
+ * Returns the headers in the order that the protocol specifies (github.com/grpc/grpc, doc/PROTOCOL-HTTP2.md).
+ * `grpc-timeout` is the task's timeout.
  */
 function headersOf(
   { transport }: TaskSpec,

@@ -13,7 +13,7 @@ export interface VariableValue {
 
 const DIGITS = '0123456789'
 const LETTERS_AND_DIGITS = `ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz${DIGITS}`
-/** Characters made from one random number; its 53 bits are enough for this many without a bias. */
+/** How many characters are derived from one random number. Its 53 bits are enough to avoid bias. */
 const CHARACTERS_PER_NUMBER = 6
 
 export function randomValue(
@@ -53,7 +53,7 @@ function randomText(length: number, characters: readonly string[], seed: number)
   }
 }
 
-/** A UUID of version 4 (RFC 9562) that depends on the iteration, unlike `randomUUID`. */
+/** A version 4 UUID (RFC 9562). Unlike `randomUUID`, it is determined by the seed and the iteration number. */
 export function randomUuid(seed: number): VariableValue {
   return {
     text(n) {

@@ -12,9 +12,9 @@ import { constantOf, valueOf } from './variables.ts'
 import type { Credential, ValueSources } from './variables.ts'
 
 /**
- * A request in which every variable is replaced by a mark, a unique word. It is compiled like any other request, and
- * the marks are then located in the result. So a single compiler decides on the format of a request, and variables
- * cannot change it.
+ * A request in which every variable is replaced by a unique placeholder, called a mark. It is compiled like any other
+ * request, and the marks are then located in the result. This way one compiler formats all requests, and variables
+ * cannot change their structure.
  */
 export interface MarkedRequest {
   request: RequestSpec

@@ -38,7 +38,7 @@ export function scrubberOf(spec: Sources, tokens?: () => readonly string[], furt
   return scrubberFor(() => [...secretsOf(spec), ...further], tokens)
 }
 
-/** For what a script writes itself: names, messages and its log. Only values that are certainly secret are removed. */
+/** Scrubs text that a script produces: names, messages and its log. Removes only values that are certainly secret. */
 export function scrubberOfScript(script: Parameters<typeof secretsOfScript>[0]): Scrub {
   return scrubberFor(() => secretsOfScript(script).certain)
 }
@@ -59,12 +59,12 @@ export function secretsOfRows({ data = {} }: Pick<Sources, 'data'>, rows: ValueS
   })
 }
 
-/** Returns the scrubber for the data rows of an iteration. `scrubberOf` knows only the first rows. */
+/** Returns scrubbers for the data rows of each iteration, because `scrubberOf` covers only the first rows. */
 export function rowScrubbers(spec: Pick<Sources, 'data'>, rows: ValueSources['data']): (n: number) => Scrub {
   return (n) => scrubberFor(() => secretsOfRows(spec, rows, n))
 }
 
-/** For the secrets of one iteration. A text that was extracted `as json` is also found without its quotes. */
+/** Scrubs the secrets of one iteration. A string extracted `as json` is also matched without its quotes. */
 export function scrubberOfValues(values: readonly (string | null | undefined)[]): Scrub {
   return scrubberFor(() =>
     values.map((value) => value?.replace(/^"(.*)"$/s, '$1') ?? '').filter(({ length }) => length >= MIN_NAMED),

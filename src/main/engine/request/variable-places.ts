@@ -1,6 +1,6 @@
 /**
- * Encodes the value of a variable for the place where it is inserted. All functions return binary text, one character
- * per byte, so that its length is that of the Content-Length and it can be sent unchanged.
+ * Encodes the value of a variable for the place where it is inserted. The result is binary text, one character per
+ * byte, so its length can be used for Content-Length and it can be sent unchanged.
  */
 export type Place = (value: string) => string
 
@@ -98,14 +98,14 @@ function isJsonValue(value: string): boolean {
   }
 }
 
-/** Inside an XML element or attribute, where a parser would turn a line break into a space. */
+/** Escapes a value for an XML element or attribute. Includes line breaks, which a parser could turn into spaces. */
 function inXml(value: string): string {
   return binary(value.replace(/[&<>"'\t\n\r]/g, (character) => `&#${character.charCodeAt(0)};`))
 }
 
 /**
- * Inside a CDATA section: starts a new section where the value would end it, and around carriage returns, which a
- * section cannot contain.
+ * Encodes a value inside a CDATA section. Splits the section wherever the value could form `]]>`, and around carriage
+ * returns, which CDATA does not preserve.
  */
 function inCdata(value: string): string {
   return binary(

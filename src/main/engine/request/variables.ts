@@ -54,7 +54,7 @@ export function constantOf(
   }
 }
 
-/** A text whose variables are all constant, with their values filled in; null if one is not constant. */
+/** Fills in the variables of a text. Returns null if any of them is not constant. */
 export function constantText(
   text: string,
   { vars = {}, env = {} }: { vars?: Readonly<Record<string, string>>; env?: Readonly<Record<string, string>> },

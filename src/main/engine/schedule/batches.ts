@@ -9,7 +9,7 @@ export const BATCH_MS = 1.5
 /** Responses are read after this many arrivals, so that they do not wait for the end of the batch. */
 const GROUP_SIZE = 8
 
-/** Number of arrivals in a batch at the rate of a thread; 0: no batches. Poisson arrivals are never batched. */
+/** Returns the arrivals per batch for a thread's rate, or 0 for no batching. Poisson arrivals are never batched. */
 export function batchSize(rate: number, arrivals: OpenLoad['arrivals']): number {
   return arrivals === 'uniform' && rate > BATCHES_ABOVE_RATE ? Math.ceil((rate * BATCH_MS) / 1000) : 0
 }

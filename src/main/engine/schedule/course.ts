@@ -19,8 +19,8 @@ interface Stretch {
 }
 
 /**
- * Converts positions of arrivals to instants, the inverse of N(t). Like `instantOf`, but it remembers the current part
- * of the profile, so that the next instant costs one multiplication instead of a search.
+ * The inverse of the planned total N(t): converts an arrival's position to its due time. Like `instantOf`, but it
+ * remembers the current part of the profile, so that the next lookup costs one multiplication instead of a search.
  */
 export class Course {
   readonly profile: LoadProfile
@@ -52,7 +52,7 @@ export class Course {
   }
 }
 
-/** N up to which two profiles are equal; Infinity if they are equal throughout. */
+/** Returns the planned total N at which two profiles begin to differ, or Infinity if they never do. */
 export function commonArrivals(a: LoadProfile, b: LoadProfile): number {
   let from = sameUntilMs(a, b)
   const borders = [...planBorders(a), ...planBorders(b)]
@@ -93,8 +93,8 @@ function stretchesOf(profile: LoadProfile): Stretch[] {
 }
 
 /**
- * On a ramp this is the root of r·t + s·t²/2 = m, written as 2m / (r + √(r² + 2sm)), which stays precise when s is
- * small.
+ * Returns when N reaches `x` within a stretch. On a ramp, solves r·t + s·t²/2 = m in the form 2m / (r + √(r² + 2sm)),
+ * which stays precise when s is small.
  */
 function instantOn(stretch: Stretch, x: number): number {
   if (x === stretch.toN) return stretch.toMs

@@ -12,7 +12,7 @@ export type StartIteration = (dueMs: number, n: number) => boolean
 
 /** Decides when iterations start. All times are ms of the run. */
 export interface Feed {
-  /** When the next iteration is due. Infinity: none is; -Infinity: as soon as a connection is free. */
+  /** When the next iteration is due. Infinity if there is none; -Infinity for "as soon as a connection is free". */
   readonly next: number
   /** Starts everything due by `nowMs` and before `beforeMs`. */
   startDue(nowMs: number, beforeMs: number): void

@@ -31,13 +31,13 @@ export const SYSTEM_TIMERS: Timers = {
 const LONGEST_TIMER_MS = 60_000
 
 /**
- * Wakes the engine thread at the right instants with as little CPU as possible. The thread itself never
- * sleeps in a blocking call, because responses would have to wait. A helper thread sleeps instead and sends it a
- * message (`ticker.ts`).
+ * Wakes the engine thread at the right instants with as little CPU as possible. The thread itself never sleeps in a
+ * blocking call, because responses would have to wait. A helper thread, the ticker (`ticker.ts`), sleeps instead and
+ * sends it a message.
  *
- * Measured: 1-ms timers are late by 0.5 ms on average; the ticker by 10–30 µs, but each of its wake-ups costs about
- * 30 µs of both threads. Therefore the time between wake-ups has a minimum that grows with the arrival rate, and timers
- * replace the ticker when the thread is short of CPU or sends batches (`batches.ts`).
+ * In measurements, 1-ms timers are 0.5 ms late on average. The ticker is only 10–30 µs late, but each wake-up costs
+ * about 30 µs of CPU time across both threads. So the minimum time between wake-ups grows with the arrival rate, and
+ * timers replace the ticker when the thread is short of CPU or sends batches (`batches.ts`).
  */
 export class Pacer {
   readonly #work: (now: number) => number
@@ -105,7 +105,7 @@ export function quantumFor(rate: number): number {
   return rate <= 10_000 ? 0.3 : 0.5
 }
 
-/** Returns to the ticker only well below the CPU use at which it was given up, so that it does not alternate. */
+/** Switches to timers above 80 % CPU, and back to the ticker only at 60 % or less, so the choice does not flap. */
 export function wakeUpFor(cpuPercent: number, current: WakeUp): WakeUp {
   return cpuPercent > (current === 'timer' ? 60 : 80) ? 'timer' : 'ticker'
 }

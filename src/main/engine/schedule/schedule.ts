@@ -15,7 +15,7 @@ export interface ScheduleOptions {
   seed: number
 }
 
-/** A share, and from which instant and position on it is valid. */
+/** A share and the point from which it applies, both as a time (`fromMs`) and as a planned total N (`fromX`). */
 interface ShareAssignment {
   fromMs: number
   fromX: number
@@ -46,7 +46,7 @@ export class Schedule {
   #limitMs = Infinity
   /** Arrivals due before this instant are ignored. */
   #skippedMs = -Infinity
-  /** The position of `#skippedMs`, saved when the profile no longer has the details of that part of the past. */
+  /** The planned total N at `#skippedMs`. Saved when a new profile no longer has the details to compute it. */
   #skippedX: number | null = null
 
   constructor({ profile, share, arrivals, seed }: ScheduleOptions) {
@@ -59,7 +59,7 @@ export class Schedule {
     this.#advance()
   }
 
-  /** When the run ends by the profile or the limit, ms. */
+  /** When the run ends: at the end of the profile, or at the limit if that is earlier, ms. */
   get endMs(): number {
     return Math.min(this.#course.endMs, this.#limitMs)
   }
@@ -107,7 +107,7 @@ export class Schedule {
     return count
   }
 
-  /** Changes the profile: numbers continue, instants follow the new profile. */
+  /** Changes the profile. Arrivals keep their numbering, and their due times follow the new profile. */
   setProfile(profile: LoadProfile): void {
     const before = this.profile
     // Before `foldedMs` the profile keeps only a total, so positions there cannot be recomputed and are kept.
@@ -162,7 +162,7 @@ export class Schedule {
     else this.#stream.replan(commonArrivals(before, this.profile), this.#course.total)
   }
 
-  /** Collects arrivals that were passed before the new share assigned them to this thread. */
+  /** Collects the arrivals that this thread has already passed over, but that the new share assigns to it. */
   #catchUp(before: ShareAssignment[], fromX: number): void {
     const stream = this.#stream
     if (fromX > stream.x) return

@@ -22,8 +22,8 @@ export interface RecordedScriptParts extends Pick<
 }
 
 /**
- * Connections of a virtual user to one server. k6 has no such limit; this one is high, and only protects against
- * mistakes in a script. `http.batch()` has its own limits, the options `batch` and `batchPerHost`.
+ * Maximum connections from a virtual user to one server. k6 has no such limit, so this one is high and only guards
+ * against mistakes in a script. `http.batch()` has its own limits, the options `batch` and `batchPerHost`.
  */
 const CONNECTIONS_PER_USER = 100
 

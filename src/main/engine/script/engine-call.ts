@@ -35,7 +35,7 @@ export class EngineCall implements GrpcCall {
   readonly #timer: NodeJS.Timeout | null
   #reader: MessageReader
   #stream: ClientHttp2Stream | null = null
-  /** What the script has sent, as long as it may have to be sent again. */
+  /** The messages sent so far, kept for a retry. Null once a retry is no longer possible. */
   #sent: Buffer[] | null = []
   #hasEnded = false
   #wasRefused = false

@@ -16,7 +16,7 @@ export interface ChannelParts {
   /** Opens a connection to the server, with TLS if it is needed. */
   dial: () => Promise<Socket>
   timeoutMs: number
-  /** Called after each call with the bytes of the connection since the last one. */
+  /** Called after each gRPC call with the bytes that the connection has transferred since the previous report. */
   transferred(sent: number, received: number): void
 }
 

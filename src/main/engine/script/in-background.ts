@@ -1,6 +1,6 @@
 /**
- * For work of the engine that nothing awaits. If it fails, the thread ends, because its results could be wrong. Without
- * this, the error would only be logged: in a thread with a script, unhandled rejections count as errors of the script.
+ * Watches an engine promise that nothing awaits. If it rejects, the thread ends, because its results could be wrong.
+ * Otherwise the error would only be logged, because these threads treat unhandled rejections as script errors.
  */
 export function inBackground(work: Promise<unknown>): void {
   work.catch(endThread)

@@ -5,7 +5,7 @@ const MAX_LINES = 100
 const MAX_CHARACTERS = 1000
 
 /**
- * Limits what the users of a thread write to the log, because each iteration can write the same again.
+ * Limits the log output of a thread's virtual users, because every iteration may log the same lines.
  * @param write receives the lines that are shown.
  */
 export function limitedLog(scrub: Scrub, write: (text: string) => void): ScriptHost['log'] {

@@ -38,7 +38,7 @@ let last: { headers: ScriptRequest['headers']; text: HeaderText } = {
   text: { flaw: null, host: null, fields: '' },
 }
 
-/** Writes and checks headers. Lists must not be changed afterwards. */
+/** Serialises and validates headers. The result is cached, so the list must not be changed afterwards. */
 export function textOfHeaders(headers: ScriptRequest['headers']): HeaderText {
   if (headers !== last.headers) last = { headers, text: writtenHeaders(headers) }
   return last.text

@@ -66,7 +66,7 @@ export class ScriptLane implements Lane {
   readonly #free: ScriptUser[] = []
   readonly #active = new Set<ScriptUser>()
   readonly #pauses: ThinkQueue
-  /** What continues after a pause, by slot. */
+  /** The callback that resumes each pause, indexed by slot. */
   readonly #paused: (() => void)[] = []
   readonly #freePauses: number[] = []
   /** Users that have executed all of their iterations. */

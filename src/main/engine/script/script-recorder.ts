@@ -24,7 +24,9 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   readonly #names: FoundNames
   readonly #limited: ThresholdMetrics
   readonly #cancel: (user: ScriptUser) => void
-  /** The last failure under each name, without and with the name. Cached, because most failures are the same. */
+  /**
+   * The last failure message of each request name, without and with that name. Cached, because most failures repeat.
+   */
   readonly #lastFailures: { problem: Text; message: Text }[] = []
 
   /** @param cancel cancels the iteration of a user. */
@@ -61,7 +63,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     this.answered(exchange, status, isExpected ? null : { kind: 'check', message: statusText(status) }, head, body)
   }
 
-  /** @param failure why the response is not the expected one; null: it is. */
+  /** @param failure why the response is unexpected; null for an expected response. */
   answered(
     exchange: Exchange,
     status: number,
@@ -131,7 +133,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     step.response.record(us)
     step.service.record(us)
     const path = { group: `${pathOf(user)}::${group.name}` }
-    // Unlike the transaction, the metric of k6 includes pauses.
+    // k6's `group_duration` includes pauses, unlike the transaction time recorded above.
     this.#limit(user, 'group_duration', now - group.enteredAt, now, [path])
   }
 

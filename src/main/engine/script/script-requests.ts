@@ -78,7 +78,7 @@ export class ScriptRequests<User> implements RequestSource {
   readonly #free: ScriptExchange<User>[] = []
   readonly #decoder = new ContentDecoder(MAX_BODY_BYTES)
   readonly #response: CollectedResponse = { status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
-  /** Times of the connection that was opened in this call; its first request is sent in the same call. */
+  /** Timings of the connection that has just opened. Its first request is sent synchronously and picks them up. */
   #opened = KEPT_CONNECTION
 
   constructor({ sink, log, ...parts }: ScriptRequestsParts<User>) {
@@ -101,8 +101,9 @@ export class ScriptRequests<User> implements RequestSource {
   }
 
   /**
-   * The reply never comes if the user's iteration is cancelled.
-   * @param now when the script asked for the request. @param dueAt earlier, if the iteration began late.
+   * Sends a request. The promise never resolves if the user's iteration is cancelled.
+   * @param now when the script asked for the request.
+   * @param dueAt when the request was due; before `now` if the iteration began late.
    */
   send(user: User, request: ScriptRequest, now: number, dueAt: number): Promise<ScriptReply> {
     const exchange = this.#free.pop() ?? this.#newExchange()
@@ -180,7 +181,7 @@ export class ScriptRequests<User> implements RequestSource {
   #laneSink(target: ScriptTarget): LaneSink {
     const exchanges = this.#exchanges
     return {
-      // The head may contain cookies, also where the script does not look at it.
+      // The head is always needed for its cookies, even if the script does not read it.
       wantsContent: () => true,
       wantsBody: (slot) => exchanges[slot]!.request.needsBody,
       sent: (_, sentAt, bytes, slot) => this.#sent(exchanges[slot]!, sentAt, bytes),

@@ -175,8 +175,8 @@ export class ScriptTargets {
 }
 
 /**
- * Rounds a timeout up to 60 s times a power of two, so that a script which computes its timeouts needs only a few lanes.
- * One lane for all would notice short timeouts too late (`timeout-wheel.ts`).
+ * Rounds a timeout up to 60 s times a power of two, so that a script which computes its timeouts needs only a few
+ * lanes. A single lane for all timeouts would notice the short ones too late (`timeout-wheel.ts`).
  */
 function laneTimeoutFor(timeoutMs: number): number {
   const ms = Math.min(Math.max(1, timeoutMs), LONGEST_TIMEOUT_MS)

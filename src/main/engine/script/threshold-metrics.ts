@@ -13,7 +13,9 @@ const COUNTER =
   /^(http_reqs|(dropped_)?iterations|data_sent|data_received|ws_sessions|grpc_streams|\w+_msgs_(sent|received))$/
 /** These are always measured, also without a threshold. */
 const KNOWN = new Set([FAILED_REQUESTS, ITERATION_DURATION])
-/** k6 always passes these to `handleSummary()`. Here they cost time, so they are measured only if a script names them. */
+/**
+ * k6 always passes these to `handleSummary()`. Measuring them costs time, so we do it only if the script mentions them.
+ */
 const FOR_SUMMARY = [
   'http_req_blocked',
   'http_req_sending',
@@ -80,7 +82,7 @@ export class ThresholdMetrics {
   }
 }
 
-/** The tags of a task include those of its scenario. k6 adds these only to what happens in an iteration. */
+/** Removes the scenario's tags from a task's tags, because k6 applies them only within iterations. */
 export function withoutScenarioTags(spec: TaskSpec): TaskSpec {
   if (spec.script === undefined) return spec
   const ofScenario = Object.keys(Object(scenarioOptions(spec.script)['tags']) as object)

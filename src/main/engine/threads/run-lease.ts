@@ -1,7 +1,7 @@
 /**
- * Until when a run may send load. Shared between the main thread and the engine threads, so that a thread that was
- * suspended finds the lease expired when it wakes up, whatever the others did. Both a monotonic clock and the wall
- * clock are checked, because the first one stops while a laptop sleeps and the second one can be changed.
+ * The time until which a run may send load. It is shared between the main thread and the engine threads, so a thread
+ * that wakes up from a suspension sees by itself that the lease has expired. Two clocks are checked, because the
+ * monotonic clock stops while a laptop sleeps and the wall clock can be changed.
  */
 export interface Lease {
   /** False: unlimited, because contact with the cluster cannot be lost. */
@@ -21,7 +21,7 @@ export interface LeaseEnd {
   wall: number
 }
 
-/** Holds a {@link LeaseEnd}. */
+/** Creates the shared memory that holds a {@link LeaseEnd}. */
 export function leaseMemory(): SharedArrayBuffer {
   const memory = new SharedArrayBuffer(16)
   instantsIn(memory).fill(Infinity)
@@ -41,11 +41,11 @@ export function extendLease(memory: SharedArrayBuffer, untilMs: number): LeaseEn
 }
 
 /**
- * The lease as seen by an engine thread. Checked before every send: this costs a memory access, and a look at the wall
- * clock only if the lease is limited.
+ * The lease as seen by an engine thread. It is checked before every send, which costs a memory access, plus a read of
+ * the wall clock if the lease is limited.
  *
- * An extension is valid only after the thread has received it as a command. By then it has also received the share that
- * was sent before. Otherwise, a node whose share was given to others would continue with the old one for a moment.
+ * An extension takes effect only when the thread receives it as a command, and so after any share change sent before
+ * it. Otherwise, a node whose share was given to other nodes would briefly keep sending that share.
  */
 export class SharedLease implements Lease {
   readonly #instants: Float64Array

@@ -19,7 +19,7 @@ import type { ThreadSecond } from './thread-messages.ts'
 /** Merges the seconds of all threads into one Sample per second, in order and without gaps. */
 export class ThreadMerger {
   readonly #runId: string
-  /** Seconds of each thread that wait for the other threads. */
+  /** For each thread, the reported seconds that the other threads have not all reported yet. */
   readonly #waiting: ThreadSecond[][]
   readonly #ended: boolean[]
   readonly #quota = new SampleQuota()
@@ -120,7 +120,7 @@ export class ThreadMerger {
     }
   }
 
-  /** Each thread limits its own samples; this is the limit of the node. */
+  /** Applies the node's limit on error samples, in addition to the limit that each thread applies. */
   #admits({ kind, status, message, atMs }: ErrorSample): boolean {
     return this.#quota.use(errorKey({ kind, status, message }), atMs)
   }

@@ -43,8 +43,8 @@ export type ThreadCommand =
   /** Sent first, and only once. */
   | { type: 'plan'; plan: ThreadPlan }
   /**
-   * 0 ms of the run is at `at`, ms since the epoch on the monotonic clock: `performance.timeOrigin +
-   * performance.now()`.
+   * `at` is the start of the run, in ms since the epoch on the monotonic clock (`performance.timeOrigin +
+   * performance.now()`).
    */
   | { type: 'begin'; at: number; fromMs: number }
   | { type: 'profile'; profile: LoadProfile; maxConnections: number; maxInFlight: number }

@@ -29,13 +29,13 @@ const SUSPENDED_AFTER_MS = 1500
 export interface ThreadRunParts {
   plan: Pick<ThreadPlan, 'load' | 'share' | 'seed'>
   lane: Lane
-  /** The lane's own object, changed when the share changes. */
+  /** The object from which the lane reads its limits. It is changed in place when the share changes. */
   limits: Limits
   /** Unlimited by default. */
   lease?: Lease
   recorder: Recorder
   ticker: Ticker | null
-  /** Measures the thread itself: VitalsMeter. */
+  /** Measures the thread's own CPU use and delays; see `VitalsMeter`. */
   vitals: { tick(now: number): void; drain(lateness: Histogram): ThreadVitals }
   /** Timeout of one iteration: how long to wait for responses after the end of the load. */
   timeoutMs: number
@@ -45,8 +45,8 @@ export interface ThreadRunParts {
    */
   gracefulStopMs?: number
   /**
-   * Iterations with a higher number have no row of unique data left; by default all have one. Such arrivals are dropped,
-   * and virtual users stop before them.
+   * The number of the last iteration that has a row of unique data; unlimited by default. Later arrivals are dropped,
+   * and virtual users stop there.
    */
   lastRow?: number
   emit: (second: ThreadSecond) => void
@@ -54,10 +54,10 @@ export interface ThreadRunParts {
 }
 
 /**
- * One thread's part of a run: the feed starts iterations when the pacer wakes it, the lane sends them, the recorder
- * counts them. A second is closed once everything due in it was passed to the lane, so that it contains exactly what
- * the profile plans for it. The run ends when the load is over and every iteration has ended, or when the time for
- * responses is up.
+ * One thread's part of a run. When the pacer wakes the thread, the feed starts iterations, the lane sends them and the
+ * recorder counts them. A second is closed once all its arrivals were passed to the lane, so that it contains exactly
+ * what the profile plans for it. The run ends when the load is over and every iteration has ended, or when the wait for
+ * responses times out.
  */
 export class ThreadRun {
   readonly #parts: ThreadRunParts
@@ -72,7 +72,7 @@ export class ThreadRun {
   #batchSize = 0
   /** Limits that will apply later, ordered by their instants. */
   #pendingLimits: { fromMs: number; limits: Limits; share: Share }[] = []
-  /** 0 ms of the run on the thread's clock; Infinity before {@link begin}. */
+  /** The start of the run on the thread's clock; Infinity before {@link begin}. */
   #startedAt = Infinity
   #second = 0
   /** When arrivals were last started. Their delay is the time from when they were due until this instant. */
@@ -85,7 +85,7 @@ export class ThreadRun {
   #stopUntilMs = Infinity
   #vitals: { at: number; measured: ThreadVitals } | null = null
   #timer: unknown
-  /** Virtual users are free and will continue at the end of this turn. */
+  /** True while a callback is scheduled to start the next iterations of idle virtual users. */
   #usersPending = false
   #ended = false
 
@@ -102,7 +102,7 @@ export class ThreadRun {
     this.#housekeep()
   }
 
-  /** 0 ms of the run is at `at` on the thread's clock; arrivals due before `fromMs` are skipped. */
+  /** Starts the run at `at` on the thread's clock. Arrivals due before `fromMs` are skipped. */
   begin(at: number, fromMs = 0): void {
     if (this.#ended || this.#startedAt !== Infinity) return
     this.#startedAt = at
@@ -191,7 +191,7 @@ export class ThreadRun {
     return this.#batchSize > 0 && !this.#ended && now >= this.#startedAt && this.#lease.holds(now + BATCH_MS)
   }
 
-  /** A batch that exceeds the limits would wait for connections or be dropped, although the target keeps up. */
+  /** Whether a batch fits the limits. If not, it would wait for connections or be dropped, even with a fast target. */
   #hasRoomFor(iterations: number): boolean {
     const { recorder, limits } = this.#parts
     return recorder.outstanding + iterations <= Math.min(limits.maxConnections, limits.maxInFlight)

@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads'
 import { threadEnvironment, startTicker } from './ticker.ts'
 import type { TickerLink } from './ticker.ts'
 
-/** The scripts of the threads; where they are differs between source tree and build. */
+/** The entry files of the threads. Their location differs between the source tree and the build. */
 export interface EngineEntries {
   thread: URL
   ticker: URL
@@ -11,7 +11,7 @@ export interface EngineEntries {
 }
 
 export interface ThreadOptions {
-  /** Command line flags of Node with the rights of the threads; by default those of this process. */
+  /** Node's command line flags that set the threads' permissions; by default those of this process. */
   execArgv?: string[]
   /** Memory limit of an engine thread, MB. */
   heapMb?: number
@@ -26,14 +26,14 @@ export interface EngineThread {
   ticker: { worker: Worker; link: TickerLink } | null
 }
 
-/** Memory limit: a thread that leaks memory must end, and the run with it, before the machine runs out. */
+/** Heap limit, so that a thread that leaks memory ends the run before the machine runs out of memory. */
 const HEAP_MB = 512
 /** A request's objects are short-lived, so a small young generation is as good as the usual 48 MB. */
 const YOUNG_GENERATION_MB = 2
 
 /**
- * Provides the threads of a run. Starting one takes as long as reading and checking a task, but on another core, so one
- * can be started ahead when a run is expected.
+ * Provides the threads of a run. Starting a thread takes as long as reading and validating a task. So when a run is
+ * expected, one thread can be started ahead, in parallel on another core.
  */
 export class ThreadSupply {
   readonly #entries: Pick<EngineEntries, 'thread' | 'ticker'>

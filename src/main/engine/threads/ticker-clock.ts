@@ -17,7 +17,7 @@ export type TickerAction = { sleepMs: number } | 'spin' | 'tick'
 /** Remaining time that is not worth another sleep. */
 const CLOSE_ENOUGH_MS = 0.01
 /**
- * Where waits end on clock ticks, sleeps are requested in whole ms (at least 1), and can be off by one tick plus this
+ * On systems with clock ticks, sleeps are requested in whole ms (at least 1). They can be off by one tick plus this
  * margin.
  */
 const MARGIN_MS = 2
@@ -63,8 +63,9 @@ export class WaitPlanner {
 }
 
 /**
- * Measures the clock by waiting a few times. @param wait sleeps and returns how long that took, ms.
- * With clock ticks, waits of less than 2 ms would show nothing, because they may end immediately.
+ * Measures the clock by waiting a few times. On systems with clock ticks it waits 2 ms, because shorter waits may end
+ * immediately.
+ * @param wait sleeps and returns how long that took, ms.
  */
 export function measureClock(hasTicks: boolean, wait: (ms: number) => number): WaitingClock & { isUseful: boolean } {
   if (!hasTicks) {

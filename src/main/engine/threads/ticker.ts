@@ -5,14 +5,14 @@ import type { MessagePort } from 'node:worker_threads'
 import type { Ticker } from '../schedule/pacer.ts'
 
 /**
- * What an engine thread and its ticker thread share: a port for ticks, and memory for requests. The ticker sleeps on a
- * counter of requests. Instants are ms since the epoch on the monotonic clock (`performance.timeOrigin +
- * performance.now()`, exact to 0.3 µs); NaN ends the thread.
+ * What an engine thread and its ticker thread share: a port for ticks, and memory for wake-up requests. The ticker
+ * sleeps in `Atomics.wait` on a request counter. Instants are ms since the epoch on the monotonic clock
+ * (`performance.timeOrigin + performance.now()`, exact to 0.3 µs). Requesting NaN ends the thread.
  *
- * Arrivals are mostly evenly spaced, so after a tick the ticker sleeps until the next expected instant, and a request
- * for that instant or a later one does not have to wake it. This saves one wake-up per tick, and one system call in the
- * engine thread. The expected instant is read without a lock. If a wake-up is missed because of that, the next request
- * replaces it; housekeeping sends one every 25 ms.
+ * Arrivals are mostly evenly spaced, so after a tick the ticker sleeps until it expects the next one to be due. A
+ * request for that instant or a later one does not have to wake it. This saves one wake-up per tick, and one system
+ * call in the engine thread. The expected instant is read without a lock, so a wake-up can be missed. The next request
+ * makes up for it, and housekeeping sends one every 25 ms.
  */
 export interface TickerLink {
   memory: SharedArrayBuffer
@@ -21,7 +21,7 @@ export interface TickerLink {
 
 const MEMORY_BYTES = 24
 
-/** The ticker is woken only if the requested instant is more than this much earlier than the one it expects. */
+/** The ticker is woken only if a request is earlier than its planned wake-up by more than this. */
 const TOLERANCE_MS = 0.02
 
 /**
@@ -106,7 +106,7 @@ export class LinkedTicker implements Ticker {
     this.onTick()
   }
 
-  /** The ticker thread has ended: timers replace it, and the request it may have left open is answered with a tick. */
+  /** Switches to timers after the ticker thread has ended. Ticks once, in case a request was still pending. */
   #retire(): void {
     this.precise = false
     this.onTick()

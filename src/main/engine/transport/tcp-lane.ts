@@ -134,7 +134,8 @@ class TcpConnection extends MessageSocket {
   }
 
   /**
-   * Keeps the exchange open, so that it fails if the server refuses the client certificate. Ends before its timeout.
+   * Keeps the exchange open, so that it fails if the server refuses the client certificate. The wait ends before the
+   * exchange would time out.
    */
   private awaitAnswer(dueAt: number): void {
     const waitMs = Math.min(dueAt - this.readAt, (this.deadline - this.readAt) / 2)
@@ -226,7 +227,7 @@ class EchoFinder implements ResponseFinder {
   }
 }
 
-/** The response ends with the read that makes it match. It is searched as single bytes and as UTF-8. */
+/** Ends the response as soon as the bytes read so far match the pattern, decoded either as Latin-1 or as UTF-8. */
 class PatternFinder implements ResponseFinder {
   private readonly pattern: ReturnType<typeof compilePattern>
   private text = ''

@@ -25,7 +25,7 @@ export function watchRequests(source: RequestSource, built: (n: number, parts: R
   }
 }
 
-/** Makes lanes for a single iteration that report each of its requests when it is sent. */
+/** Wraps a lane factory so that each request is reported when it is sent. For lanes that send a single iteration. */
 export function withReports(create: CreateLane, report: (request: CompiledRequest) => void): CreateLane {
   return (request, options, sink) => {
     let parts: RequestParts = request

@@ -28,7 +28,7 @@ import { added, judge, bodyOf, SHOWN_BODY_BYTES } from './try-report.ts'
 
 type Timings = TryResult['timings']
 
-/** Number of the iteration. */
+/** The number of the single iteration that is sent. It selects the data rows. */
 const FIRST = 1
 
 /** Values from outside the task. */

@@ -16,7 +16,7 @@ export const SHOWN_BODY_BYTES = 65_536
 /** Limit of the text shown for a check, characters. */
 const SHOWN_ACTUAL = 120
 
-/** Adds the duration of a phase; there may be several connections. */
+/** Sums the durations of a connection phase, such as TLS, over several connections. Ignores NaN. */
 export function added(sum: number | null, ms: number): number | null {
   return Number.isNaN(ms) ? sum : (sum ?? 0) + ms
 }

@@ -4,7 +4,7 @@ import { msg } from '../../../../shared/messages/en/lanes.ts'
 import { isClosing } from './failure.ts'
 import type { Failure } from './failure.ts'
 
-/** A server has twice the time of its handshake to refuse a certificate, and at least this long, ms. */
+/** Minimum wait for a server to refuse a certificate, ms. The wait is twice the time to connect, if that is longer. */
 const MIN_WAIT_MS = 250
 
 const REFUSED: Failure = { kind: 'tls', message: msg('socket.certificateRefused') }
@@ -34,7 +34,7 @@ export class CertificateAnswer {
   /** Call this on `secureConnect`. Returns null if there is no answer to wait for. */
   static after(socket: Socket, startedAt: number, secureAt: number): CertificateAnswer | null {
     const secured = socket as TLSSocket
-    // A client learns the signature algorithms of the server only from a request for its certificate.
+    // The server's signature algorithms are known only if it has asked for a client certificate.
     const isAsked = secured.getProtocol() === 'TLSv1.3' && secured.getSharedSigalgs().length > 0
     return isAsked ? new CertificateAnswer(socket, startedAt, secureAt) : null
   }

@@ -36,8 +36,8 @@ export interface CompiledRequest {
   credentialHeader?: string
   http2: boolean
   /**
-   * Makes the request of each iteration where they differ; `path`, `headers`, `body` and `wire` are then only an
-   * example.
+   * Set if requests differ between iterations, and builds each one. `path`, `headers`, `body` and `wire` are then only
+   * an example.
    */
   source?: RequestSource
   /** Set for a gRPC call; `body` is then the message with its prefix. */
@@ -109,8 +109,8 @@ export function partsOf(text: string): RequestParts {
 }
 
 /**
- * Which requests may be sent again when a server closed a reused connection instead of responding: those that are
- * harmless to repeat, by the same rules as net/http of Go.
+ * Requests that are harmless to repeat, by the same rules as Go's net/http. They may be resent if a server closes a
+ * reused connection instead of responding.
  */
 const SAFE = new Set(['GET', 'HEAD', 'OPTIONS', 'TRACE'])
 const KEY = /^(x-)?idempotency-key$/i

@@ -88,7 +88,7 @@ export class ConnectionPool<C extends Pooled & { above: C | null; below: C | nul
 
   /**
    * Stops using a connection after its last response, and waits for the server to close it. The side that closes first
-   * keeps the port in TIME_WAIT: if we did, the local ports would run out at about 470 connections a second.
+   * keeps the port in TIME_WAIT. If we closed first, local ports would run out at about 470 connections a second.
    */
   retire(connection: C, now: number): void {
     this.withdraw(connection)

@@ -13,7 +13,7 @@ export interface ConnectorOwner {
   connect(dial: Dial, address: Address, now: number, deadline: number): void
   /** Called if the DNS lookup has failed, or if this machine may not send load to the target. */
   unreachable(failure: Failure): void
-  /** More connections may be opened: addresses are known, or a new turn has begun. */
+  /** More connections may be opened, because addresses are known or a new turn of the event loop has begun. */
   mayOpen(): void
 }
 
@@ -125,7 +125,7 @@ export class Connector {
     return (host, events) => this.dial(host, events).limitTcp(limitMs)
   }
 
-  /** Schedules one immediate per turn in which a connection was opened. */
+  /** Refills the connect budget in the next turn of the event loop, unless that is already scheduled. */
   private awaitTurn(): void {
     this.turn ??= setImmediate(() => {
       this.turn = null
@@ -151,8 +151,8 @@ const FIRST_PAUSE_MS = 5
 const LONGEST_PAUSE_MS = 100
 
 /**
- * Limits how many connections may be opened now: at most `perTurn` in one turn of the event loop, so that a stall does
- * not cause a burst of connects, and with a growing pause once `perTurn` attempts in a row have failed.
+ * Limits how fast connections are opened. Allows at most `perTurn` in one turn of the event loop, so that a stall does
+ * not cause a burst of connects. After `perTurn` failures in a row, adds a growing pause between attempts.
  */
 export class ConnectBudget {
   private readonly perTurn: number
@@ -206,5 +206,7 @@ export function renewalAt({ connectionAgeMs }: Pick<LaneOptions, 'connectionAgeM
   return connectionAgeMs === undefined ? Infinity : now + connectionAgeMs * (0.5 + Math.random() / 2)
 }
 
-/** How long DNS results are cached when connections have a maximum age, whose purpose is to find new addresses, ms. */
+/**
+ * DNS cache time if connections have a maximum age, ms. It is short because that setting exists to find new addresses.
+ */
 const RENEWED_NAME_MS = 1_000

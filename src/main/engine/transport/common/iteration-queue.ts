@@ -23,8 +23,8 @@ export interface IterationQueueOwner {
 export const NOT_RESENT: Failure = { kind: 'reset', message: msg('connection.closedNoOther') }
 
 /**
- * The iterations that wait for a connection, and the opening of connections for them. Used by every lane that manages
- * its own connections. Each waiting iteration has its own timeout; its failure says what it was waiting for.
+ * Holds the iterations that wait for a connection, and opens connections for them. Used by every lane that manages its
+ * own connections. Each waiting iteration has its own timeout, whose error says what the iteration was waiting for.
  */
 export class IterationQueue implements ConnectorOwner {
   /** Iterations that one connection can carry at once. */

@@ -16,10 +16,11 @@ import type { GrpcOutcome } from './response-reader.ts'
 export interface Lane {
   /**
    * Sends one iteration on an idle connection, or queues it until one is free (and opens connections within the
-   * limits).
-   * @param dueAt due time. @param n number of the iteration (1, 2, …), for requests that differ by it.
+   * limits). Returns false if the limit of waiting and in-flight iterations is reached; the caller then counts it as
+   * dropped.
+   * @param dueAt due time.
+   * @param n number of the iteration (1, 2, …), for requests that differ between iterations.
    * @param spentMs shortens the timeout of this iteration.
-   * Returns false when the limit of waiting and in-flight iterations is reached: the caller counts it as dropped.
    */
   send(dueAt: number, n?: number, spentMs?: number): boolean
   /** Opens connections before the start, best effort; resolves when they are open or have failed. */
@@ -36,7 +37,7 @@ export interface Lane {
   readonly queued: number
   /** Open connections. */
   readonly connections: number
-  /** Virtual users that pause between two iterations, or have executed all of theirs; undefined means none. */
+  /** Number of virtual users that are pausing between iterations or have finished them all; undefined means none. */
   readonly pausing?: number
   /** Called when this thread's share of the load has changed, on lanes whose virtual users have ids. */
   setShare?(share: Share): void
@@ -64,11 +65,12 @@ export interface LaneSink {
    */
   resent?(dueAt: number, bytes: number, n: number): void
   /**
-   * A complete response.
-   * @param headAt when the head was complete. @param now when the last byte was read.
-   * @param head raw head and @param body as collected; null unless {@link wantsContent} returned true. Valid only during the
-   * call.
-   * @param grpc result of a gRPC call: then `head` ends with the trailers, and `body` is the last message as JSON.
+   * A response is complete.
+   * @param headAt when the head was complete.
+   * @param now when the last byte was read.
+   * @param head the raw head. Like `body`, it is null unless {@link wantsContent} returned true, and is valid only
+   * during the call.
+   * @param grpc result of a gRPC call. If set, `head` ends with the trailers, and `body` is the last message as JSON.
    */
   done(
     dueAt: number,
@@ -107,9 +109,9 @@ export interface LaneSink {
    */
   connected(dnsMs: number, connectMs: number, tlsMs: number, address?: string): void
   /**
-   * Called once after every iteration that ended by itself (`done` or `failed`, never `cancelled` or `dropped`), when
-   * its connection is free again. The closed model sends the next iteration here, and the open model the arrivals that
-   * are due.
+   * Called once after each `done` or `failed`, when the iteration's connection is free again. Never called after
+   * `cancelled` or `dropped`. The closed model uses it to start the next iteration, and the open model to start the
+   * arrivals that are due.
    */
   idle(now: number): void
 }

@@ -14,7 +14,7 @@ const PROMPT_MS = 50
 const MAX_LATE = 5
 export const NOTHING: Buffer = Buffer.alloc(0)
 
-/** What TCP connections and WebSockets have in common: servers that speak first, and messages without a reply. */
+/** Base class of TCP connections and WebSockets. Handles servers that speak first, and messages without a reply. */
 export abstract class MessageSocket extends SerialSocket {
   protected abstract readonly greeting: Greeting
   private greetingTimer: NodeJS.Timeout | null = null
@@ -22,12 +22,12 @@ export abstract class MessageSocket extends SerialSocket {
   private lateAt = 0
 
   override begin(dueAt: number, now: number, deadline: number): number {
-    // From now on, a message on an unused connection may be a broadcast.
+    // Once load is sent, a message on an unused connection may be a broadcast, so it cannot count as a greeting.
     if (this.greeting.state === 'unknown') this.greeting.state = 'ignored'
     return super.begin(dueAt, now, deadline)
   }
 
-  /** Where no reply is expected: called when the kernel has accepted the bytes. */
+  /** Called when the kernel has accepted the bytes of a message that expects no reply. */
   protected abstract sent(): void
 
   protected readonly whenSent = (error?: Error | null): void => {
@@ -37,7 +37,7 @@ export abstract class MessageSocket extends SerialSocket {
     else this.sent()
   }
 
-  /** If the server greets, the connection is not used before that, or the greeting would be taken for the reply. */
+  /** If a greeting is expected, waits for it first, so that it is not mistaken for the reply to a request. */
   protected override established(): void {
     if (this.greeting.state !== 'expected') return super.established()
     const now = performance.now()

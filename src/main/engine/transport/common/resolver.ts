@@ -56,10 +56,11 @@ export function addressesOf(host: string, lookup = systemLookup): Promise<string
 }
 
 /**
- * Resolves the name of one host: one lookup at a time for all connections, cached for 30 s (a failure for 1 s) and
- * renewed while the old addresses are still used. IP addresses and `localhost` need no lookup. Addresses take turns;
- * one that failed is avoided for 30 s while there is another, so that `localhost` finds the address family the server
- * listens on.
+ * Resolves the name of one host for all connections, with one lookup at a time. Results are cached for 30 s, failures
+ * for 1 s, and the old addresses stay in use during a refresh. IP addresses and `localhost` need no lookup.
+ *
+ * Addresses are used in turn. One that failed is avoided for 30 s if there is another, which is how `localhost` finds
+ * the address family that the server listens on.
  */
 export class Resolver {
   /** Duration of the last lookup, until {@link consumeLookupMs} returns it. */

@@ -22,14 +22,14 @@ export interface ResponseReader {
   /**
    * Content has arrived. Returns true when the rest of the response does not matter: the expected content is there, or
    * the content is invalid (see {@link failure}).
-   * @param begins the bytes start a new chunk; without chunked coding, a new read.
+   * @param begins true if the bytes start a new chunk. Without chunked encoding, each read counts as a chunk.
    */
   receive(bytes: Uint8Array, start: number, end: number, now: number, begins: boolean): boolean
   /** Trailer fields, or the fields of a response that consists of a head only. */
   trailers(field: (name: string) => string | undefined): void
   /** The response has ended. Returns what is wrong with it as a whole, or null. */
   end(): Failure | null
-  /** What checks see instead of the content; null: the content itself. */
+  /** Returns the bytes that checks should see instead of the body, or null to use the body itself. */
   shown(): Buffer | null
 }
 
@@ -43,7 +43,7 @@ export function createStreamReader(plan: StreamPlan, pieceReceived: PieceReceive
   return plan.mode === 'sse' ? new EventReader(plan.expect, pieceReceived) : new ChunkReader(plan.expect, pieceReceived)
 }
 
-/** Shared by both readers: records when pieces arrive, and whether the expected content has. */
+/** Base class of both stream readers. Records when pieces arrive, and whether the expected content has arrived. */
 abstract class StreamReader implements ResponseReader {
   readonly failure: Failure | null = null
   readonly firstAt = 0

@@ -45,7 +45,8 @@ export interface SerialConnection extends Pooled {
  */
 export interface SerialOwner {
   /**
-   * If true, a retired connection must not ask the server to close, so that the lane sees whether it does so anyway.
+   * True while the lane suspects that the server closes connections after each response. A retired connection must then
+   * not ask the server to close, so that the lane can see whether it still does.
    */
   readonly doubtsReuse: boolean
   /** The connection is established; durations in ms, `tlsMs` is NaN over plain TCP. */

@@ -77,9 +77,7 @@ export abstract class SerialSocket implements SerialConnection {
     return this.begin(lost.dueAt, lost.sentAt, lost.deadline)
   }
 
-  /**
-   * The exchange is over, and the server is expected to close: the side that closes first keeps the port in TIME_WAIT.
-   */
+  /** Waits for the server to close the connection, because the side that closes first keeps the port in TIME_WAIT. */
   linger(until: number): void {
     this.phase = 'lingering'
     this.deadline = until
@@ -185,8 +183,8 @@ export abstract class SerialSocket implements SerialConnection {
   }
 
   /**
-   * Resends only if the connection was reused or idle, because the server may have closed it for its age. If it closes
-   * a new connection, the request is the cause.
+   * Resends only if the connection was reused or idle, because the server may have closed it for being too old. If the
+   * server closes a new connection, the request itself is the cause.
    */
   private closedByServer(failure: Failure, refused: boolean): void {
     if (this.wasIdle && this.received === 0 && this.mayResend(refused)) this.owner.returned(this, failure)

@@ -8,14 +8,14 @@ import type { CompiledRequest } from './compiled-request.ts'
 
 const loadModule = createRequire(import.meta.url)
 /**
- * Loads node:tls on first use; this saves 19 ms at the start of a test over plain TCP. `process.getBuiltinModule()` does
- * not exist where scripts are executed.
+ * Loads node:tls on first use, which saves 19 ms at the start of a test over plain TCP. Uses `require`, because threads
+ * that execute scripts have no `process.getBuiltinModule()`.
  */
 export const loadTls = (): typeof Tls => loadModule('node:tls') as typeof Tls
 
 /**
- * Trusted authorities of this thread for tasks that name none. Undefined: not read yet; null: Node's own list is
- * complete.
+ * The trusted certificate authorities for tasks that name none. Undefined until they are read; null if the system adds
+ * nothing to Node's own list.
  */
 let known: string[] | null | undefined
 /** The contexts that were created last, by their settings as JSON. */
@@ -26,8 +26,9 @@ const recent = new Map<string, Tls.SecureContext>()
 const MAX_RECENT = 3
 
 /**
- * The authorities of Node (with NODE_EXTRA_CA_CERTS) and of the system's store, where companies add their own; on Linux
- * SSL_CERT_FILE and SSL_CERT_DIR say where that is. Reading them takes about 40 ms, so it happens on first use.
+ * Returns the certificate authorities of Node (including NODE_EXTRA_CA_CERTS) and of the system store, where companies
+ * add their own. On Linux, SSL_CERT_FILE and SSL_CERT_DIR locate that store. Reading takes about 40 ms, so it happens
+ * on first use.
  */
 function authorities(): { ca?: string[] } {
   if (known === undefined) {

@@ -25,7 +25,10 @@ export function mayBeStatusLine(bytes: Uint8Array, start: number, end: number): 
   return true
 }
 
-/** Status of `HTTP/1.x NNN[ reason]`, 100..999 (999 is in use); -1 for any other line. */
+/**
+ * Returns the status of a line `HTTP/1.x NNN[ reason]`, or -1 for any other line. Accepts 100 to 999, because some
+ * servers send 999.
+ */
 export function statusOf(bytes: Uint8Array, start: number, end: number): number {
   if (end - start < 12 || !mayBeStatusLine(bytes, start, end) || bytes[start + 8] !== SPACE) return -1
   const minor = bytes[start + 7]!
@@ -139,7 +142,7 @@ function trimBlanks(bytes: Uint8Array, start: number, end: number): number {
   return at
 }
 
-/** Upper limit of a held line, bytes. */
+/** Maximum length of a line that {@link PartialLine} holds, bytes. */
 export const MAX_LINE_BYTES = 65_536
 
 const FIRST_BYTES = 256

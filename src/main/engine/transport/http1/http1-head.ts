@@ -21,7 +21,7 @@ const CONNECTION = 2
 const LENGTH = 3
 const CODING = 4
 
-/** A Content-Length field without a digit so far. */
+/** Marks a Content-Length field that is empty so far; its value may follow on a folded line. */
 const AWAITED = -2
 
 /** The parts of a response head that matter for framing and for reusing the connection. */
@@ -110,7 +110,8 @@ export class Http1Head {
   }
 
   /**
-   * Whether the connection can carry another request. Not if the head has two framings, a sign of request smuggling.
+   * Whether the connection can carry another request. It cannot if the head has both Transfer-Encoding and
+   * Content-Length, which is a sign of request smuggling.
    */
   get persistent(): boolean {
     if (this.close || (this.encoded && this.contentLength >= 0)) return false
@@ -152,13 +153,13 @@ const WORD_BYTES = 4
 const MAX_MISSES = 16
 
 /**
- * Remembers the last response head that arrived in one read, and its parsed form. A fixed request usually gets the same
- * head again (except for `Date`, once a second), and comparing words costs a tenth of parsing. Works only on the shared
- * read buffer, from its first byte.
+ * Caches the last response head that arrived in one read, and its parsed form. A fixed request usually gets the same
+ * head again (only `Date` changes, once a second), and comparing it four bytes at a time costs a tenth of parsing.
+ * Works only for a head at the start of the shared read buffer.
  */
 export class HeadMemo {
   readonly head = new Http1Head()
-  /** Bytes of the remembered head with its empty line; 0: none. */
+  /** Length of the remembered head including its final empty line; 0 if there is none. */
   length = 0
 
   private readonly source: Uint8Array

@@ -62,7 +62,7 @@ interface Http1Traits {
   source: Pick<RequestSource, 'textFor' | 'isHead'> | null
   headOnly: boolean
   memo: HeadMemo
-  /** Null when a response only has to be complete. */
+  /** Creates the reader for streamed responses; null if responses need not be inspected as they arrive. */
   reader: (() => ResponseReader) | null
 }
 
@@ -78,7 +78,7 @@ class Http1Connection extends SerialSocket implements ParserHandler {
   private readonly reader: ResponseReader | null
   /** The expected content has arrived; the server may go on sending. */
   private stopped = false
-  /** The request in flight, where requests differ. */
+  /** The text of the request in flight. Used only if requests differ between iterations. */
   private text = ''
   private delaysWriteErrors = false
 

@@ -20,7 +20,7 @@ export interface ParserHandler {
   onHead(): void
   /**
    * Bytes of the body without chunk framing; only if `onStatus` returned true.
-   * @param begins the bytes start a new chunk; without chunked coding, a new read.
+   * @param begins true if the bytes start a new chunk. Without chunked encoding, each read counts as a chunk.
    */
   onBody(bytes: Uint8Array, start: number, end: number, begins: boolean): void
   /**
@@ -172,8 +172,8 @@ export class Http1Parser {
   }
 
   /**
-   * The hot loop: whole fields that end with CR LF, each byte examined once. Returns the offset of the first line of
-   * any other kind, which {@link line} handles.
+   * The hot loop. Parses complete header lines that end with CR LF, examining each byte once. Stops at the first line
+   * of any other kind and returns its offset, for {@link line} to handle.
    */
   private fields(bytes: Uint8Array, start: number, end: number): number {
     let at = start

@@ -69,8 +69,8 @@ export const STATIC_TABLE: readonly (readonly [name: string, value: string])[] =
 const END_OF_STRING = 256
 
 /**
- * Number of bits of the Huffman code of every byte, and of the end-of-string symbol last. The code is canonical: codes
- * are counted up from 0, ordered by length and then by symbol.
+ * The Huffman code length in bits for each byte value, followed by that of the end-of-string symbol. The code is
+ * canonical: codes are counted up from 0, ordered by length and then by symbol.
  */
 export const CODE_LENGTHS: readonly number[] = [
   13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 30, 28, 28, 28, 28, 28, 28,

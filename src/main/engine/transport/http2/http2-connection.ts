@@ -70,7 +70,7 @@ export interface Http2Traits {
   firstStream: number
 }
 
-/** After this many bytes of content the flow-control windows of the server are raised again. */
+/** After receiving this many body bytes, we send WINDOW_UPDATE so that the server can keep sending. */
 const TOP_UP_BYTES = 2 ** 29
 /** Limit of unsent bytes, which pile up only if the server does not read our replies to its frames. */
 const MAX_BACKLOG = 8 * 1024 * 1024
@@ -379,7 +379,7 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
   private mayResendAfterGoaway({ returned }: ActiveStream, code: number, lastStream: number): boolean {
     // An error on the first request of a connection would most likely happen again.
     if (code !== NO_ERROR) return returned === 0 && this.wasIdle
-    // A request is resent repeatedly only if the server has accepted others, as with a limit of requests per connection.
+    // Resend more than once only if the server accepted other requests, for example up to its limit per connection.
     return returned === 0 || lastStream > 0
   }
 
@@ -401,8 +401,8 @@ export class Http2Connection extends Http2Socket implements FrameHandler {
   }
 
   /**
-   * Checks a frame for a stream that is not in flight. @param late frames of this type may arrive for any finished
-   * stream.
+   * Validates a frame whose stream is not in flight.
+   * @param late true for frame types that may still arrive after a stream has finished.
    */
   private checkStray(id: number, late: boolean): void {
     if (id % 2 === 0 || id >= this.nextId) this.parser.refuse(msg('http2Failure.streamUnknown'), PROTOCOL_ERROR)

@@ -8,10 +8,10 @@ import { errorName } from './http2-frames.ts'
 const MAX_REASON_LENGTH = 200
 /** The reason in a GOAWAY frame can be binary data. It is shown only if it is text. */
 const READABLE = /^[\s\x20-\x7e]*$/
-/** Tomcat begins with the ids of connection and stream, which would put each error into a group of its own. */
+/** Tomcat starts its reason with the connection and stream ids, which would put each error in its own group. */
 const IDS = /^(?:(?:Connection|Stream) \[\w+\],? )+/
 
-/** Each is created once, because a server may reset every stream. */
+/** Caches one failure per error code, because a server may reset every stream. */
 const resets = new Map<Text, Failure>()
 
 /** The failure of a stream that the server has ended with RST_STREAM. */

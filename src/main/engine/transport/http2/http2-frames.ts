@@ -140,7 +140,7 @@ export function resetFrame(stream: number, code: number): Buffer {
   return frame(RST_STREAM, 0, stream, uint32(code))
 }
 
-/** Ends the connection; we have accepted no streams of the server. */
+/** Ends the connection. The last stream id is 0, because we accept no streams from the server. */
 export function goawayFrame(code: number): Buffer {
   return frame(GOAWAY, 0, 0, Buffer.concat([uint32(0), uint32(code)]))
 }

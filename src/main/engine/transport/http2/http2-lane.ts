@@ -15,7 +15,7 @@ import type { Http2Owner, Http2Traits, ActiveStream } from './http2-connection.t
 import { Http2RequestEncoder, Http2Stream } from './http2-stream.ts'
 import type { Http2Request } from './http2-stream.ts'
 
-/** Most servers allow this many; a lower limit of the server is respected. */
+/** Concurrent streams per connection. Most servers allow this many; if a server's limit is lower, that applies. */
 export const STREAMS_PER_CONNECTION = 100
 
 /**
@@ -35,7 +35,7 @@ export function createHttp2Lane(
 export interface Http2LaneParts {
   /** Id of the first stream of a connection, see {@link Http2Traits}. */
   firstStream?: number
-  /** Creates what inspects the responses while they arrive; null: they only have to be complete. */
+  /** Creates a reader that inspects responses as they arrive; null if none is needed. */
   newReader?: NewReader | null
 }
 
@@ -55,7 +55,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   private readonly pieceReceived: PieceReceived = (dueAt, first, ms) => this.sink.pieceReceived?.(dueAt, first, ms)
   private readonly traits: Http2Traits
   private readonly wheel: TimeoutWheel<ActiveStream>
-  /** Finished streams for reuse; they stay on the wheel. */
+  /** Finished streams for reuse. They stay in the timeout wheel, with no deadline. */
   private readonly spareStreams: ActiveStream[] = []
   /** Streams that a server returned unprocessed; they are sent before all others. */
   private readonly returnedStreams = new Set<ActiveStream>()
@@ -207,7 +207,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     return this.inFlight < this.options.maxConnections ? this.connectionWithRoom() : null
   }
 
-  /** A server may have lowered its limit since the connection became idle. */
+  /** Takes a connection that can carry another stream. Checks each, because the server may have lowered its limit. */
   private connectionWithRoom(): Http2Connection | null {
     for (let connection = this.pool.acquire(); connection !== null; connection = this.pool.acquire()) {
       if (this.hasRoom(connection)) return connection

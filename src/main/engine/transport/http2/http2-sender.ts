@@ -49,8 +49,8 @@ export class Http2Sender {
   }
 
   /**
-   * The server has limited the size of our dynamic table. We use none; announcing that once covers all later limits,
-   * too.
+   * Handles the server's limit on the size of our dynamic table. We use no table, so announcing that once satisfies all
+   * later limits too.
    */
   limitTable(bytes: number): void {
     if (!this.announcedNoTable && bytes !== FIRST_TABLE_BYTES) this.mustAnnounceNoTable = true

@@ -17,7 +17,7 @@ import {
 /** One iteration sent over HTTP/2. The lane reuses these objects, also for other connections. */
 export class Http2Stream<Connection = unknown> implements Watched {
   request: Http2Request
-  /** Null: not in use, or returned by a server that is closing, to be sent again. */
+  /** Null if the stream is unused, or is waiting to be resent on another connection. */
   connection: Connection | null = null
   id = 0
   /** `performance.now()` ms. */
@@ -42,7 +42,7 @@ export class Http2Stream<Connection = unknown> implements Watched {
   /** How often a server returned the stream unprocessed. */
   returned = 0
   collector: ResponseCollector | null = null
-  /** Null when a response only has to be complete. */
+  /** Null if the response need not be inspected as it arrives. */
   readonly reader: ResponseReader | null
   /** A DATA frame has begun and not ended. */
   inFrame = false
@@ -90,7 +90,7 @@ export class Http2Stream<Connection = unknown> implements Watched {
 
 /** A request encoded once as frames. To send it, they are copied and the stream id is written into each. */
 export interface Http2Request {
-  /** The frames of the head, followed by the frame of the body if one is enough. */
+  /** The header frames, followed by the body if it fits in one DATA frame. */
   wire: Buffer
   /** Size of the head frames in `wire`. */
   headLength: number

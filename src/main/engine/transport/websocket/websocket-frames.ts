@@ -3,7 +3,7 @@ import { msg } from '../../../../shared/messages/en/lanes.ts'
 import { isUtf8 } from 'node:buffer'
 import { randomFillSync } from 'node:crypto'
 
-/** The frames of RFC 6455 §5: encodes those that a client sends, which are whole and masked, and parses those of a server. */
+/** WebSocket frames (RFC 6455 §5). Encodes a client's frames, masked and unfragmented, and parses a server's. */
 
 export const TEXT = 1
 export const BINARY = 2

@@ -32,7 +32,7 @@ import { UpgradeTemplate } from './websocket-upgrade.ts'
 export function createWebSocketLane(request: CompiledRequest, options: LaneOptions, sink: LaneSink): Lane {
   const { message } = request
   if (message === null) throw new TypeError('not a WebSocket')
-  // With any other expectation, messages that are not the reply are skipped anyway.
+  // A greeting matters only if any message counts as the reply. Other expectations skip it anyway.
   const greeting: Greeting = { late: 0, state: message.expect.answer === 'any' ? 'unknown' : 'ignored' }
   const traits = { message, source: request.source ?? null, greeting, upgrade: new UpgradeTemplate(request) }
   const destination = { ...request, alpn: ['http/1.1'] }
@@ -54,7 +54,7 @@ interface WebSocketTraits {
   upgrade: UpgradeTemplate
 }
 
-/** The only status of a WebSocket: that of its upgrade. */
+/** The status of the upgrade response, reported for every exchange on a WebSocket. */
 const SWITCHING = 101
 const MAX_HEAD_BYTES = 16_384
 /** Limit of unsent bytes; pongs pile up only if the server does not read. */
