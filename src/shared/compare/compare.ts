@@ -74,8 +74,8 @@ export interface Comparison {
 export type ComparedScenario = Pick<Comparison, 'comparable' | 'metrics' | 'verdict'> & { name: string }
 
 /**
- * Minimum size of significant changes, because caches and other programs cause such differences between any two runs.
- * Relative for latency and rate, absolute for the share of errors.
+ * Smaller changes are never significant, because caches and other programs cause them between any two runs. The limits
+ * are relative for latency and rate, and absolute for the share of errors.
  */
 const LATENCY_FLOOR = 0.03
 const RATE_FLOOR = 0.01
@@ -126,9 +126,9 @@ export function compareRuns(runs: readonly ComparableRun[], wanted: readonly Met
 }
 
 /**
- * Compares the figures of runs, or of the same scenario in each.
- * @param comparisons how many such comparisons belong together. The more, the larger a change must be to be significant.
- * @param others obstacles that were found before.
+ * Compares the figures of whole runs, or of one scenario in each run.
+ * @param comparisons how many comparisons are made together. With more, a change must be larger to be significant.
+ * @param others reasons, found by the caller, why the runs cannot be compared.
  */
 function compareFigures(
   summaries: readonly Summary[],
@@ -259,9 +259,7 @@ function delayOf(metric: Metric, { generatorDelay }: Summary): number {
   return generatorDelay[name]
 }
 
-/**
- * The slower of two runs may only have been delayed by its load generator, so a change must exceed this delay as well.
- */
+/** Adds the load generator's delay to the noise, because that delay alone may have made one of the runs slower. */
 function withDelay(noise: number, from: number, value: number, [before, now]: readonly [number, number]): number {
   if (before === 0 && now === 0) return noise
   if (value >= from) return noise + now / from
@@ -303,7 +301,7 @@ function findObstacles(summaries: readonly Summary[]): { obstacles: Message[]; r
   if (base === undefined) return { obstacles, remarks }
   const differs = (pick: (summary: Summary) => unknown): Summary | undefined =>
     others.find((other) => pick(other) !== pick(base))
-  // The target of a run with scenarios is only that of the first one. Each is compared by itself.
+  // A run with scenarios only names the target of the first. So targets are compared per scenario instead.
   const place = base.scenarios === undefined ? others.find((other) => !isSameRequest(base, other)) : undefined
   if (place !== undefined) obstacles.push(msg('compare.targets', { one: endpointOf(base), other: endpointOf(place) }))
   if (differs(({ run }) => run.model) !== undefined) obstacles.push(msg('compare.models'))
@@ -361,7 +359,7 @@ function isSameRequest({ run: one }: Summary, { run: other }: Summary): boolean 
   return one.method === other.method && a.protocol === b.protocol && (a.path === b.path || isBelow)
 }
 
-/** Parts of a URL without the query, which may differ in every request of a task. The target of a script is its path. */
+/** Splits a URL and drops the query, which may differ in every request. For a script, `target` is its file path. */
 function addressOf(target: string): { protocol: Protocol; host: string; path: string } {
   const [, host = '', path = ''] = /^(?:[a-z][a-z0-9+.-]*:\/\/([^/?#]*))?([^?#]*)/i.exec(target) ?? []
   return { protocol: protocolOf(target), host, path: path === '' ? '/' : path }

@@ -5,11 +5,13 @@ import type { Point } from '../results/summary.ts'
  * Estimates how much the figures of a run would vary if it were repeated, from the variation between its own seconds
  * (docs/adr/0013).
  *
- * Consecutive seconds resemble each other, so they are joined into blocks. For a percentile q of share p, the variation
- * between blocks of the share of responses above q gives the uncertainty of p. Reading the distribution at p ± this
- * uncertainty gives the uncertainty of q (Woodruff 1952). Correlated blocks get less weight. The calculation is
- * repeated with blocks of two and four times the length, and the widest interval is used, because only long blocks show
- * slow variation. No random numbers are involved, so the same two runs always give the same result.
+ * Consecutive seconds resemble each other, so they are joined into blocks. Let q be the response time at percentile p.
+ * The share of responses above q varies from block to block, which gives the uncertainty of p. Reading the distribution
+ * at p ± this uncertainty gives the uncertainty of q (Woodruff 1952).
+ *
+ * Correlated blocks get less weight. The calculation is repeated with blocks of two and four times the length, and the
+ * widest interval is used, because only long blocks show slow variation. No random numbers are involved, so the same
+ * two runs always give the same result.
  */
 
 /** Totals of one block. `bins` holds the number of responses in each bin of `heat.ts`. */
@@ -27,11 +29,11 @@ export interface Seconds {
   whole: Block
 }
 
-/** With fewer blocks their variation cannot be estimated. */
+/** The minimum number of blocks that is needed to estimate their variation. */
 const MIN_BLOCKS = 6
-/** Longer blocks are tried as long as there are at least so many of them. */
+/** Longer blocks are tried only if the run has at least this many of them. */
 const ENOUGH_BLOCKS = 12
-/** A percentile is evaluated only if at least so many responses are above it (below it, for low percentiles). */
+/** A percentile is evaluated only if at least this many responses are above it (below it, for low percentiles). */
 const MIN_BEYOND = 40
 /**
  * Quantile of the normal distribution for a two-sided 99.5 % interval. With it, all figures of a comparison are rated
@@ -46,20 +48,20 @@ const maxCorrelation = (blocks: number): number => Math.min(0.75, blocks / 36)
 /** If the lengths of two runs differ by at most this share, their seconds are compared pairwise. */
 const SAME_LENGTH = 0.05
 /**
- * The noise of errors is at most this much above the lower of the two error shares. Otherwise a target that breaks down
- * during a run would only count as unsteady.
+ * Caps the noise of errors at the lower of the two error shares plus this value. Otherwise a target that breaks down
+ * during a run would be rated as unsteady instead of worse.
  */
 const MAX_ERROR_NOISE = 0.05
 
 /**
- * Factor for the intervals if several comparisons belong together, so that all of them are still rated correctly in 19 of
- * 20 cases. Slightly larger than the exact quantile of the normal distribution.
+ * The factor that widens the intervals when several comparisons are made together, so that in 19 of 20 cases all are
+ * still rated correctly. It is slightly larger than the exact factor for the normal distribution.
  */
 export function widerFor(comparisons: number): number {
   return Math.sqrt(1 + (2 * Math.log(comparisons)) / Z ** 2)
 }
 
-/** Excludes the warm-up, as the results do. */
+/** Converts the points of a run to one-second blocks. Leaves out the warm-up, as the results do. */
 export function secondsOf(points: readonly Point[]): Seconds {
   const each = points.filter(({ warmup, completed, planned }) => !warmup && (completed > 0 || planned > 0)).map(blockOf)
   return { each, whole: sum(each) }
@@ -93,7 +95,7 @@ export function errorNoise(one: Seconds, other: Seconds): number | null {
           ? 0
           : (block.failed - (whole.failed / whole.completed) * block.completed) / whole.completed,
   )
-  // Without any failure in the sample, failures are still possible, so the uncertainty is at least that of counting.
+  // Failures are possible even if none occurred, so the noise is at least the sampling error of the counts.
   const share = (one.whole.failed + other.whole.failed + 1) / (one.whole.completed + other.whole.completed + 2)
   if (interval === null) return null
   const lower = Math.min(...[one, other].map(({ whole }) => whole.failed / Math.max(whole.completed, 1)))
@@ -130,7 +132,7 @@ export function throughputNoise(one: Seconds, other: Seconds): number | null {
   )
 }
 
-/** Contribution of a block of this many seconds to the deviation of a figure from its mean. */
+/** Returns how much one block, `seconds` long, moves a figure away from its mean. */
 type Contribution = (block: Block, seconds: number) => number
 
 /**
@@ -179,7 +181,7 @@ function countingInterval(share: number, ...counts: number[]): number {
   return Z * Math.sqrt(counts.reduce((total, n) => total + (share * (1 - share)) / Math.max(n, 1), 0))
 }
 
-/** How much ln(percentile) changes if its share is off by `part`. */
+/** How much ln(percentile) changes if `p` is off by `part`. */
 function quantileShift(whole: Block, p: number, part: number): number {
   const q = quantile(whole, p)
   return Math.max(quantile(whole, Math.min(p + part, 1)) - q, q - quantile(whole, Math.max(p - part, 0)))
@@ -209,8 +211,8 @@ function inflationOf(values: readonly number[], mean: number, squares: number): 
 }
 
 /**
- * Quantile of Student's t distribution at 99.5 % (Cornish and Fisher 1937), because with few blocks their variance is
- * uncertain.
+ * Quantile of Student's t distribution at 99.5 % (Cornish and Fisher 1937). It replaces `Z` because the variance of a
+ * few blocks is uncertain.
  */
 function critical(df: number): number {
   return Z + (Z ** 3 + Z) / (4 * df) + (5 * Z ** 5 + 16 * Z ** 3 + 3 * Z) / (96 * df ** 2)

@@ -14,7 +14,7 @@ const IRRELEVANT = new Set(['schema', 'name', 'tags'])
 const SHOWN = 120
 
 /**
- * Lists the settings that differ between the tasks. Empty if any of them is unknown. Secrets are not compared, because
+ * Lists the settings that differ between the tasks. Empty if any task is unknown. Secrets are not compared, because
  * some runs are stored without them.
  */
 export function specDifferences(specs: readonly (TaskSpec | null)[]): SpecDifference[] {

@@ -10,7 +10,7 @@ export function trendValue(metric: TrendMetric, { values, unit }: Pick<TrendRun,
 
 /**
  * For example `Slower since run 01J9K4AB (release 1.4.2): p95 86.0 ms → 131 ms`.
- * @param nameOf writes a run, without its release.
+ * @param nameOf returns the display name of a run, without its release.
  */
 export function trendChangeText(
   { metric, verdict, since, from, to }: TrendChange,

@@ -4,11 +4,11 @@ import type { Summary } from '../results/summary.ts'
 import { compareRuns, valueOf, type Change, type ComparableRun } from './compare.ts'
 
 /**
- * The figures of a task from run to run, and where they changed permanently.
+ * Tracks the figures of a task from run to run, and finds lasting changes.
  *
- * Each run is compared (`compare.ts`) with the first run of the current level. Two runs in a row that are both worse or
- * both better begin a new level. For the newest run one is enough, so that a regression is seen at once. Runs with a
- * different path or load form a separate series.
+ * A level is the period between two such changes of a figure. Each run is compared (`compare.ts`) with the first run of
+ * the current level. Two runs in a row that are both worse or both better begin a new level. The newest run needs no
+ * such confirmation, so that a regression is seen at once. Runs with a different path or load form a separate series.
  */
 export const TREND_METRICS = ['p50', 'p95', 'p99', 'rate', 'errors'] as const
 export type TrendMetric = (typeof TREND_METRICS)[number]
@@ -41,7 +41,7 @@ export interface TrendChange {
   verdict: 'worse' | 'better'
   /** The first run with the new level. */
   since: string
-  /** The run that it was compared with, the first of the former level. */
+  /** The run that `since` was compared with: the first run of the previous level. */
   before: string
   from: number
   to: number
@@ -55,9 +55,7 @@ export function hasComparableRuns({ runs }: Trend): boolean {
 
 const RELEASE_TAGS = ['release', 'version', 'git']
 
-/**
- * Builds a trend from runs that are added oldest first. Keeps full results only of runs that it still compares with.
- */
+/** Builds a trend from runs that are added oldest first. Keeps only the full results that later comparisons need. */
 export class TrendBuilder {
   readonly #runs: TrendRun[] = []
   readonly #series: Series[] = []

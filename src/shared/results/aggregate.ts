@@ -115,12 +115,12 @@ export class RunAggregate implements MeasuredRun {
   #nodes = new Map<string, NodeTotal>()
   #open = new OpenSeconds()
   #comparison: LoadComparison
-  /** The last closed seconds: those of {@link recent}, and all from `#keptFrom` on. */
+  /** The closed seconds that are still needed: the last 5 for {@link recent}, and all from `#keptFrom` on. */
   #closed: MergedSecond[] = []
   #keptFrom = Infinity
   /** First second that is not closed yet. */
   #next = 0
-  /** Iterations completed in seconds after the last one in which any were due. */
+  /** Iterations that completed after the last second in which load was sent. */
   #late = 0
   #stopAtMs: number | null = null
   #endedAtMs: number | null = null
@@ -215,22 +215,22 @@ export class RunAggregate implements MeasuredRun {
     this.#comparison.end(this.#total.counts.planned)
   }
 
-  /** Counts the iterations as lost that virtual users should have executed but did not. Call it after {@link end}. */
+  /** Counts iterations that virtual users failed to execute as lost. Call it after {@link end}. */
   countUnexecuted(): void {
     if (this.scriptFailure?.endsRun !== true) this.#comparison.countUnexecuted(this.#total.counts.planned)
   }
 
-  /** Records that a node was given up. */
+  /** Records that a node was declared lost. */
   loseNode(nodeId: string, atMs: number): void {
     this.#node(nodeId).lostAtMs = atMs
   }
 
-  /** Records that a node has returned after it was given up. */
+  /** Records that a lost node has returned. */
   regainNode(nodeId: string): void {
     this.#node(nodeId).lostAtMs = null
   }
 
-  /** Records that some seconds of a node are missing for good. */
+  /** Records that some samples of a node will never arrive. */
   markGap(nodeId: string): void {
     this.#node(nodeId).gap = true
   }
@@ -367,7 +367,7 @@ export class RunAggregate implements MeasuredRun {
     return Math.max(0, this.atMs - this.#load.warmupMs) / 1000
   }
 
-  /** Maximum number of requests of one iteration. A script has no such limit, so this is the mean. */
+  /** Maximum number of requests of one iteration. A script has no such limit, so its mean is used. */
   get #maxRequests(): number {
     const { requests, completed } = this.#total.counts
     return this.#declaredRequests ?? Math.ceil(requests / Math.max(1, completed))
@@ -391,7 +391,7 @@ export class RunAggregate implements MeasuredRun {
     )
   }
 
-  /** Whether a threshold fails so that `abortOnFail` stops the run. */
+  /** Whether a failing threshold should stop the run if `abortOnFail` is set. */
   get isFailing(): boolean {
     return this.#watch.isFailing && isStoppedBy(this.thresholds(), this.atMs - this.load.warmupMs)
   }
@@ -448,8 +448,8 @@ export class RunAggregate implements MeasuredRun {
   }
 
   /**
-   * For the results of several runs together: keeps the closed seconds from this one on, until the next call. Without
-   * a call, only the last 5 are available.
+   * Keeps the closed seconds from `second` on until the next call, so that they can be merged with those of other
+   * scenarios. By default, only the last 5 are kept.
    */
   keepClosedFrom(second: number): void {
     this.#keptFrom = second
@@ -604,7 +604,7 @@ function newLimits(spec: TaskSpec, saved?: SavedLimits): ReachedLimits {
   return new ReachedLimits(hasScript(spec) || spec.load.maxInFlight !== undefined, saved)
 }
 
-/** A request waits for the event loop once after the pause before it, and once for its response. */
+/** A step's request can wait for the event loop twice: after the pause before it, and for its response. */
 function newDelay({ steps, transport }: TaskSpec, load: LoadPlan): GeneratorDelay {
   const runMs = load.model === 'closed' ? Infinity : profileDuration(load.profile) - load.warmupMs
   return new GeneratorDelay({

@@ -5,10 +5,10 @@ import type { ErrorGroup } from './summary.ts'
 const MAX_GROUPS = 200
 const MAX_SAMPLES = 5
 
-/** The group that counts all failures beyond a limit of groups. */
+/** The catch-all group for failures that arrive after the maximum number of groups is reached. */
 export const REMAINDER = { kind: 'other', status: 0, message: 'other' } as const
 
-/** Whether a group collects the failures beyond a limit of groups: {@link REMAINDER}, or an engine's equivalent. */
+/** Whether this is a catch-all group: {@link REMAINDER}, or the engine's equivalent. */
 export function isRemainder({ message, messages }: Pick<ErrorTally, 'message' | 'messages'>): boolean {
   return message === REMAINDER.message || messages?.['message']?.key === 'failure.others'
 }
@@ -30,7 +30,7 @@ export class ErrorGroups {
     }
   }
 
-  /** Keeps the first failed exchanges of each group. Samples without a counted group are ignored. */
+  /** Keeps the first few samples of each group. Ignores samples whose group does not exist. */
   keep(samples: readonly ErrorSample[]): void {
     for (const sample of samples) {
       const group = this.#groups.get(errorKey(sample))

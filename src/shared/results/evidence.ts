@@ -24,15 +24,15 @@ export interface Evidence {
   lost: Lost
   /** Iterations executed in excess of those that were due. */
   overload: number
-  /** The part of the virtual users' planned time in which no node executed them, 0–1. */
+  /** The fraction of the planned virtual-user time that no node executed, 0–1. */
   missingUsers: number
   /** Whether the target completed nearly all iterations as fast as they came due. */
   keptUp: boolean
   /** Set if the run ended in its warm-up. `data`: name of the data whose unique rows ran out, if that was the reason. */
   endedInWarmup: { data: string | null } | null
   /**
-   * Set if the run was stopped because too many iterations failed: the error rate of the last seconds and the limit
-   * configured on the master, both 0–1. Otherwise null.
+   * Set if the run was stopped because too many iterations failed, otherwise null. Holds the error rate of the last
+   * seconds and the limit that it exceeded, both 0–1.
    */
   errorLimit: { errorRate: number; limit: number } | null
   /** Only after the end: problems that the task does not count as errors (`remarks.ts`). */

@@ -23,12 +23,12 @@ export class FoundNames {
     this.#checks = new Places('other checks', clean, (name) => this.checks.push(name) - 1)
   }
 
-  /** Place of a request among the steps. All these functions add names that are new. */
+  /** Index of a request in `steps`. Like the other `place…` methods, it adds the name if it is new. */
   placeOfRequest(name: string): number {
     return this.#requests.of(name)
   }
 
-  /** Place of a group among the steps. */
+  /** Index of a group in `steps`. */
   placeOfGroup(name: string): number {
     return this.#groups.of(name)
   }
@@ -37,7 +37,7 @@ export class FoundNames {
     return this.#checks.of(name)
   }
 
-  /** Places for the steps and checks of a tally; missing if it has no names. */
+  /** Maps a tally's steps and checks to their indexes in this object. Returns `{}` if the tally has no names. */
   placesOf({ names }: Pick<Tally, 'names'>): { steps?: number[]; checks?: number[] } {
     if (names === undefined) return {}
     this.isUsed = true
@@ -55,7 +55,7 @@ export class FoundNames {
   }
 }
 
-/** The places of names in a list. */
+/** Maps names to their indexes in a list. */
 class Places {
   readonly #places = new Map<string, number>()
   readonly #others: string

@@ -28,18 +28,15 @@ const IN_TIME = { part: 0.05, minMs: 100, maxMs: 1000 }
 const NOTICEABLE_US = 1000
 /** The delay added by a saturated generator has no known limit, so the maximum of the histogram is used, µs. */
 const UNBOUNDED_US = 600_000_000
-/**
- * If a generator was late by at least this share of the timeout, a request that timed out may have been answered in
- * time.
- */
+/** A timeout may be the generator's fault if the generator was late by at least this share of the timeout. */
 const PART_OF_TIMEOUT = 0.1
 
 const sentLate = new Histogram()
 
 /**
- * The largest delay that the generators may have added to the results of a run, without the warm-up. They cause delay
- * when they send a request late, and when a response waits to be read by a busy event loop. Waiting for a connection is
- * not included, because it is caused by the target, unless the generator was saturated or could not open any more.
+ * An upper bound on the delay that the generators added to the results of a run, without the warm-up. Generators cause
+ * delay when they send a request late, and when a response waits to be read by a busy event loop. Waiting for a
+ * connection is blamed on the target, unless the generator was saturated or could not open more connections.
  */
 export class GeneratorDelay {
   /** The largest possible delay of each request that may have been delayed by 1 ms or more, µs. */
@@ -66,7 +63,7 @@ export class GeneratorDelay {
 
   /** Throws AppError `bad-input` for a damaged histogram, without counting any part of the sample. */
   add({ tally: all, vitals, problems, users }: Sample): void {
-    // Iterations that virtual users drop were cut off by the end of the load. They were never due, so are not late.
+    // Virtual users drop iterations only when the load ends. These were never due, so they do not count as late.
     const tally = users === undefined ? all : { ...all, planned: all.planned - all.dropped, dropped: 0 }
     const ownFaults = countOf(tally, (kind) => OWN_FAULTS.has(kind))
     // Without free sockets or ports, only a few requests fail. The others wait for one of the open connections.
@@ -93,7 +90,7 @@ export class GeneratorDelay {
     this.failures += ownFaults + (mayHaveAnswered ? timeouts : 0)
   }
 
-  /** Adds what the generators may have delayed in another run. */
+  /** Adds the delays and counts of another run. */
   merge({ delays, unsent, saturated, failures }: GeneratorDelay): void {
     this.delays.merge(delays)
     this.unsent += unsent

@@ -3,7 +3,7 @@ import type { HealthKind, HealthProblem } from './sample.ts'
 
 /** A period during which a node had one kind of problem, in ms since the start of the run. */
 export interface HealthRange extends Translatable {
-  /** Id of the node; its display name where the range is shown. */
+  /** Id of the node. For display, it is replaced by the node's name. */
   node: string
   kind: HealthKind
   atMs: number
@@ -29,8 +29,8 @@ export class HealthRanges {
   readonly #latest = new Map<string, HealthRange>()
 
   /**
-   * Adds the problems of one second and returns the ranges that start with it, up to the limit. The seconds of a node
-   * must be added in order.
+   * Adds the problems of one second. Returns the ranges that start in it, or none once `MAX_RANGES` is reached. The
+   * seconds of a node must be added in order.
    */
   add(node: string, second: number, problems: readonly HealthProblem[]): HealthRange[] {
     const begun: HealthRange[] = []

@@ -27,9 +27,7 @@ const EMPTY = [0, 0, Infinity, -1]
 type Slots = Uint32Array | Float64Array
 
 export class Histogram {
-  /**
-   * Uint32 until a count could exceed it, which happens only in totals of very long runs; then Float64, exact up to 2^53.
-   */
+  /** Starts as Uint32. Becomes Float64 (exact up to 2^53) before a count overflows, which takes a very long run. */
   #slots: Slots = new Uint32Array(SLOTS)
   /**
    * Count, sum, minimum and maximum. A typed array, because doubles in fields would be boxed and record() would take
@@ -59,7 +57,7 @@ export class Histogram {
     this.#addTotals(count, value * count, value, value)
   }
 
-  /** Number of recorded values above this one. Values in the same slot are not included. */
+  /** Number of recorded values above `us`. Values in the same slot as `us` are not included. */
   above(us: number): number {
     return countIn(this.#slots, slotOf(Math.max(0, Math.floor(us))) + 1, this.#lastSlot)
   }
@@ -219,7 +217,7 @@ function lowOf(slot: number): number {
   return slot < 2048 ? slot : ((slot & 1023) + 1024) * POWERS[(slot >> 10) - 1]!
 }
 
-/** Powers of 2 in a table, because every slot of a received histogram is verified. */
+/** A lookup table of powers of 2, for speed: `lowOf` is called for every slot of every received histogram. */
 const POWERS = Float64Array.from({ length: 32 }, (_, exponent) => 2 ** exponent)
 
 /** The value in the middle of a slot, which represents all values in it; at most 0.05 % off. */

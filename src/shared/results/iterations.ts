@@ -4,8 +4,8 @@ import type { MetricKind } from './metric-totals.ts'
 import type { Summary } from './summary.ts'
 
 /**
- * The time of whole iterations with their pauses, under the name that it has in k6. It is measured if an iteration can
- * send several requests, because response times are then those of single requests.
+ * The metric for the duration of whole iterations, including pauses, named as in k6. It is measured only if an
+ * iteration can send several requests, because response times then cover single requests.
  */
 export const ITERATION_DURATION: MetricKind = { name: NAME, type: 'trend', isTime: true }
 

@@ -20,7 +20,7 @@ export function thresholdLabel(expression: string, t: Words<RunTextKey>): string
   if (!parsed.ok) return expression
   const { threshold } = parsed
   const step = threshold.step === undefined ? '' : `${formatStepName(threshold.step)}: `
-  // A limit without a unit belongs to a metric that is not a time, see `ThresholdWatch`.
+  // A limit without a unit belongs to a metric that is not a time, see `withUnit` in `threshold-watch.ts`.
   const limit = PLAIN_LIMIT.test(expression) ? String(threshold.limit) : limitOf(threshold)
   return `${step}${metricName(threshold, t)} ${operatorSign(threshold.operator)} ${limit}`
 }
@@ -136,7 +136,7 @@ function perSecond(value: unknown): string {
 }
 
 /**
- * Label of a group of failures: its message, marked as a failed check where the message does not show that.
+ * The label for a group of failures: their message. Failed checks get a prefix, unless the message is an error status.
  * @param text the message in the language of the reader.
  */
 export function errorLabel(

@@ -70,14 +70,14 @@ export class LoadComparison {
     return this.#shortfall.over
   }
 
-  /** The part of the virtual users' planned time in which no node executed them, 0–1. */
+  /** The fraction of the planned virtual-user time that no node executed, 0–1. */
   get missingUsers(): number {
     return this.#missingUsers?.fraction ?? 0
   }
 
   /**
    * @param isLate whether the second of the sample is already closed.
-   * @param isGivenUp whether its node has been given up.
+   * @param isGivenUp whether the node of the sample was declared lost.
    */
   add(sample: Sample, isLate: boolean, isGivenUp: boolean): void {
     const { second, tally, warmup } = sample
@@ -101,7 +101,7 @@ export class LoadComparison {
     const isAfterEnd = (second + 1) * 1000 > sendingEndMs(load, stoppedAtMs)
     if (load.model === 'closed') return isAfterEnd ? undefined : this.#missingUsers?.close(second)
     const due = dueIn(load, second, stoppedAtMs)
-    // Arrivals of this second are not excess: some nodes receive the stop a moment later than others.
+    // Arrivals after a stop do not count as excess, because some nodes receive the stop a moment later than others.
     if (stoppedAtMs !== null && (second + 1) * 1000 > stoppedAtMs) due.all = Math.max(due.all, reported)
     if (load.arrivals === 'poisson') due.all = reported + Math.round(due.all * (1 - reportedShare))
     const over = this.#shortfall.close(second, due, reported, isAfterChange(load, second))
@@ -119,7 +119,7 @@ export class LoadComparison {
   }
 
   /**
-   * Counts the iterations as lost that virtual users should have executed but did not. Call it after {@link end}.
+   * Counts iterations that virtual users failed to execute as lost. Call it after {@link end}.
    * @param afterWarmup iterations after the warm-up that the nodes reported.
    */
   countUnexecuted(afterWarmup: number): void {

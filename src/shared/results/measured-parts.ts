@@ -16,7 +16,7 @@ export interface MeasuredPart {
 /** Result of a part that no iteration has reached. */
 export const NO_STEP: StepTotal = { requests: 0, failed: 0, response: new Histogram(), service: new Histogram() }
 
-/** The steps, the transactions and the files of pages of a task, in the order of the tallies. Empty for a task without steps. */
+/** A task's steps, transactions and embedded page files, in the order of the tallies. Empty if it has no steps. */
 export function measuredParts({ steps = [], flow = [] }: TaskSpec): MeasuredPart[] {
   return [
     ...steps.map(({ name }) => ({ name, maxRequests: 1 })),

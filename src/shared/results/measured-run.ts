@@ -20,11 +20,11 @@ export interface MeasuredRun {
   ledger(): Ledger
   /** Arrivals executed in excess of those that were due. */
   readonly overload: number
-  /** The part of the virtual users' planned time in which no node executed them, 0–1. */
+  /** The fraction of the planned virtual-user time that no node executed, 0–1. */
   readonly missingUsers: number
   /**
-   * Whether the target completed nearly all iterations as fast as they came due. With random arrivals, or very few, that
-   * can be fewer than the target rate suggests.
+   * Whether the target completed nearly all iterations as fast as they came due. If arrivals are random or very few,
+   * fewer iterations can be due than the target rate suggests.
    */
   readonly keptUp: boolean
   /** Whether iterations were due in the warm-up, but none after it. */

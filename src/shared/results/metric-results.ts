@@ -59,7 +59,7 @@ function statOf(values: ValueHistogram, stat: Stat): number | null {
   return typeof stat === 'number' ? values.percentile(stat) : values[stat]
 }
 
-/** Removes the errors of floating point numbers. Sizes and prices need more digits than times. */
+/** Rounds away floating-point errors. Keeps 9 digits, because sizes and prices need more than times do. */
 function exactly(value: number): number
 function exactly(value: number | null): number | null
 function exactly(value: number | null): number | null {

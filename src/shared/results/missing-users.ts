@@ -2,7 +2,7 @@ import { usersAt, type ClosedLoad } from '../task/load.ts'
 import type { Sample } from './sample.ts'
 
 export interface SavedMissingUsers {
-  /** Sums of the users at the end of each closed second. */
+  /** The planned and the reported number of users at the end of each second, summed over all closed seconds. */
   planned: number
   reported: number
   /** The reported users of seconds that are not closed yet. */
@@ -14,9 +14,9 @@ export interface SavedMissingUsers {
 }
 
 /**
- * Measures for how much of their time the virtual users of a closed load were missing, because their node was lost, was
- * paused, or had no contact with the cluster. A closed load has no planned number of iterations to compare with, so this
- * compares the users that the nodes execute at the end of each second with those that are planned.
+ * Measures how much virtual-user time a closed load missed because a node was lost, paused or cut off from the cluster.
+ * A closed load has no planned number of iterations. So at the end of each second, the number of running users is
+ * compared with the planned number instead.
  *
  * The comparison ends at the first sample without `activeUsers`. A node leaves that field out when it has finished, and
  * nodes of an older release never send it.
@@ -67,7 +67,7 @@ export class MissingUsers {
     return { planned: this.#planned, reported: this.#reported, open: [...this.#open], next: this.#next, until }
   }
 
-  /** The sample may have come late, so seconds that were already compared are removed from the totals. */
+  /** Ends the comparison at `second`. After a late sample, also subtracts the users planned from that second on. */
   #endAt(second: number): void {
     for (let closed = second; closed < this.#next; closed++) this.#planned -= this.#plannedIn(closed)
     this.#until = second
@@ -82,7 +82,7 @@ export class MissingUsers {
   }
 }
 
-/** The instant of a second at which its active users are counted, ms of the run. */
+/** The last millisecond of a second, counted from the start of the run. Active users are counted at this time. */
 export function lastMsOf(second: number): number {
   return second * 1000 + 999
 }

@@ -13,11 +13,11 @@ export interface NodeTotal {
   cpuSum: number
   /** Highest 99th percentile of event-loop delay in any second, ms. */
   loopLagMs: number
-  /** Some of its seconds are missing for good. */
+  /** True if some of its samples will never arrive. */
   gap: boolean
   /** Whether the last sample of the node has arrived. */
   ended: boolean
-  /** When the node was given up, in ms since the start of the run; null if it was not, or has returned. */
+  /** When the node was declared lost, in ms since the start of the run; null if it was not, or has returned. */
   lostAtMs: number | null
 }
 
@@ -55,7 +55,7 @@ export function ledgerOf(nodes: Iterable<NodeTotal>, lost: number, ended: boolea
   return ledger
 }
 
-/** Whether the outcome of some of its started iterations will never be known. */
+/** Whether the node has started iterations whose outcome will never be known. */
 function hasUnknownOutcomes({ gap, lostAtMs, ended: hasEnded }: NodeTotal, ended: boolean): boolean {
   return (lostAtMs !== null && !hasEnded) || (gap && ended)
 }

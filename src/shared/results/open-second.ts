@@ -56,7 +56,7 @@ type Row = Point['nodes'][number]
 
 /** Limit for groups of failures per second. The groups of the whole run have a higher limit. */
 const MAX_ERRORS = 50
-/** Rows of nodes above one of these limits are kept first. */
+/** When a point cannot list all nodes, those above one of these limits get priority. */
 const NOTABLE_ABOVE = { cpuPercent: 90, loopLagMs: 20, lagMs: 5 }
 const TIMED = ['response', 'service', 'lag'] as const
 
@@ -94,7 +94,7 @@ export class OpenSecond {
 
   /**
    * `cells` are the decoded histograms of the sample. Those of the warm-up, if any, are decoded here.
-   * @param names gives the steps of a script the places that they have in the results of the run.
+   * @param names maps the steps of a script to their indexes in the results of the run.
    */
   add(
     nodeId: string,

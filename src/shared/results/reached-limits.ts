@@ -5,8 +5,8 @@ import type { Point } from './summary.ts'
 /** A limit is reported only if it held iterations back for more than this share of the run. */
 const MIN_SHARE = 0.05
 /**
- * The connection limit counts as reached when this share of it is in use. It is divided among nodes and threads, which
- * do not all reach their parts at once.
+ * The connection limit counts as reached when this share of it is in use. The limit is divided among nodes and threads,
+ * and they do not all use up their parts at the same time.
  */
 const CONNECTIONS_IN_USE = 0.95
 

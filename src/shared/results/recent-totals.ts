@@ -38,7 +38,7 @@ function merged(seconds: readonly MergedSecond[], name: keyof typeof recent): Hi
   return histogram
 }
 
-/** Each second is merged several times, and decoding it takes longer than merging. */
+/** Caches decoded histograms, because each second is merged several times and decoding is slower than merging. */
 const decoded = new WeakMap<Uint8Array, Cells>()
 
 function cellsOf(bytes: Uint8Array): Cells {

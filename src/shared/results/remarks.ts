@@ -8,7 +8,7 @@ import type { Summary } from './summary.ts'
 
 type Results = Pick<Summary, 'ledger' | 'steps' | 'stream' | 'thresholds'>
 
-/** The limit for the failures of a step if the task has none for its errors. */
+/** The limit for a step's failures if the task has no error threshold. */
 const USUAL_LIMIT: Threshold = { metric: 'errors', operator: '<', limit: 1 }
 
 /**
@@ -19,13 +19,16 @@ export function remarksOn(spec: TaskSpec, results: Results): Message[] {
   return [emptyStreams(spec, results), continuedSteps(spec, results)].filter((remark) => remark !== null)
 }
 
-/** By default, a stream succeeds when it ends, whatever it has delivered. */
+/** Reports streams that delivered nothing. By default they count as successful as soon as they end. */
 function emptyStreams({ request }: TaskSpec, { stream, ledger }: Results): Message | null {
   if (stream?.chunks !== 0 || ledger.completed === ledger.failed) return null
   return msg(`remark.empty.${request.stream ?? 'grpc'}`)
 }
 
-/** Steps with `onFailure: continue` do not fail their iteration, so only a threshold for the step notices them. */
+/**
+ * Reports frequent failures of steps with `onFailure: continue`. These do not fail their iteration, so only a threshold
+ * on the step would catch them.
+ */
 function continuedSteps(spec: TaskSpec, { steps, thresholds }: Results): Message | null {
   const limits = thresholds.flatMap(({ expression }) => {
     const parsed = parseThreshold(expression)

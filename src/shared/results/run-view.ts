@@ -12,11 +12,11 @@ import type { Run, RunTotals, RunView, ScenarioView } from './run.ts'
 import type { RunEvent, ScenarioSummary, Summary, SummaryWithoutPoints, Verdict } from './summary.ts'
 
 /**
- * Runs that no node executes now: requested ones, and ended ones. Their views follow only from what is stored, so an
- * ended run looks the same just after its end and years later, on every machine.
+ * Views of runs that have not started yet or have ended. They are built only from stored data, so an ended run looks
+ * the same just after its end and years later, on every machine.
  */
 
-/** A run that was requested. */
+/** Creates the record of a run that is about to start. */
 export function newRun({ id: taskId, spec }: Pick<Task, 'id' | 'spec'>, id: string, startedAt: number): Run {
   return {
     id,
@@ -33,7 +33,7 @@ export function newRun({ id: taskId, spec }: Pick<Task, 'id' | 'spec'>, id: stri
   }
 }
 
-/** A run after its end. */
+/** Updates the record of a run with its final results. */
 export function endedRun(run: Run, summary: SummaryWithoutPoints): Run {
   return {
     ...run,

@@ -40,7 +40,7 @@ export type RunNotes = Partial<Pick<Run, 'note' | 'tags' | 'pinned'>>
 /** Everything that the live screen shows, except the points. */
 export interface RunView {
   run: Run
-  /** Set if another process on the same data folder executes the run, which then continues without this one. */
+  /** Set if another process with the same data folder executes the run, so it continues if this process exits. */
   inOtherProcess?: true
   /** Planned duration in ms, including the warm-up; null if the run ends after a number of requests. */
   plannedMs: number | null
@@ -107,7 +107,7 @@ export interface RunNode {
   share: number
   /** As last reported; null before the first report. */
   phase: AssignmentPhase | null
-  /** When the node was given up, in ms since the start of the run; otherwise null. */
+  /** When the node was declared lost, in ms since the start of the run; otherwise null. */
   lostAtMs: number | null
 }
 

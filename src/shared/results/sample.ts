@@ -36,7 +36,7 @@ export interface Sample {
    * users have finished.
    */
   activeUsers?: number
-  /** It is set only if the run has virtual users with a fixed number of iterations. */
+  /** Set only if the run has virtual users with a fixed number of iterations. */
   users?: UsersSample
   /** True for the last sample that this node sends for the run. */
   last: boolean
@@ -48,11 +48,11 @@ export interface Sample {
 export interface UsersSample {
   /** Includes the users that have moved to other nodes. */
   progress: UserProgress[]
-  /** When the share that the node now executes took effect, ms of the run. */
+  /** When the node's current share took effect, in ms since the start of the run. */
   shareFromMs: number
 }
 
-/** Virtual users that have got equally far. `cluster/user-progress.ts` explains how they are numbered. */
+/** A range of virtual users with the same progress. `cluster/user-progress.ts` explains how they are numbered. */
 export interface UserProgress {
   /** The users from `first` up to, but not including, `end`. */
   first: number

@@ -4,8 +4,9 @@
  * knowledge of the shares, so it stays correct however they are reassigned. Samples that arrive late are added to their
  * second afterwards.
  *
- * A node that receives a lower rate late sends some arrivals too early. With a higher rate, it sends some too late. These
- * arrivals were sent, so they do not count as lost. They count as excess if they are off by more than a few seconds.
+ * A node that learns of a rate change late sends some arrivals too early (if the rate fell) or too late (if it rose).
+ * These arrivals were sent, so they do not count as lost. They count as excess if they are off by more than a few
+ * seconds.
  */
 interface Second {
   second: number
@@ -45,11 +46,11 @@ export interface SavedShortfall extends Sums {
   seconds: (Omit<Second, 'reported'> & { told: number })[]
 }
 
-/** Nodes do not keep unsent samples for longer, so older seconds cannot change any more. */
+/** How long nodes keep unsent samples. Older seconds cannot change any more. */
 const KEPT_SECONDS = 600
 /**
- * A node that receives its share late catches up. Excess arrivals are therefore offset against those missing in this
- * many seconds before.
+ * A node that receives its share late catches up. So excess arrivals cancel out arrivals that were missing up to this
+ * many seconds earlier.
  */
 const CAUGHT_UP_SECONDS = 3
 /** The longest time for which a node can send at an outdated rate. After that, its lease has ended and it stops. */

@@ -7,8 +7,8 @@ const SECOND_MS = 1000
 
 /**
  * Results of a selected part of a run, computed from the points of the charts. Counts are exact. The histograms of
- * single seconds are not stored, so percentiles are estimated from the cells of the heat map, limited to the range of
- * the values of the single seconds.
+ * single seconds are not stored, so percentiles are estimated from the heat map. Each estimate is clamped between the
+ * lowest and highest value of that percentile in any single second.
  */
 export interface Stretch {
   /** Start of the first and end of the last second, in ms since the start of the run. */

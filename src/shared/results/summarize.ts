@@ -36,9 +36,9 @@ export interface SummaryMeta {
   nodes: readonly { id: string; name: string; share: number }[]
   events: readonly RunEvent[]
   points: readonly Point[]
-  /** For a run with several scenarios: their thresholds that decide the verdict too. */
+  /** For a run with several scenarios: the scenario thresholds that also count for the verdict. */
   scenarioThresholds?: readonly JudgedThreshold[]
-  /** For a run with several scenarios: the remarks on them. */
+  /** For a run with several scenarios: the remarks about its scenarios (`remarks.ts`). */
   scenarioRemarks?: readonly Message[]
   /** Give a verdict even if the generator was saturated. */
   allowSaturated?: boolean
@@ -263,7 +263,10 @@ export function metricsOf(aggregate: MeasuredRun): Pick<Summary, 'metrics'> {
   return metrics.length === 0 ? {} : { metrics }
 }
 
-/** Whether a script may have `setup()` or `teardown()`. True if a large source is stored apart (`large-texts.ts`). */
+/**
+ * Whether a script may have `setup()` or `teardown()`. Also true if its source is stored separately (`large-texts.ts`)
+ * and so cannot be searched.
+ */
 function mayHaveScriptStages({ script }: TaskSpec): boolean {
   if (script === undefined) return false
   return !Object.hasOwn(script, 'modules') || mentions(script, 'setup') || mentions(script, 'teardown')

@@ -156,8 +156,8 @@ export interface RunEvent extends Translatable {
     | 'threshold-recovered'
     | 'stop-requested'
     /**
-     * The run was stopped because too many iterations failed: `errorRate` of the last seconds, and the `limit`
-     * configured on the master, both 0–1.
+     * The run was stopped because too many iterations failed: `errorRate` of the last seconds, and the `limit` that it
+     * exceeded, both 0–1.
      */
     | 'error-limit'
     | 'storage-failed'
@@ -176,9 +176,7 @@ export interface ThresholdResult {
   ok: boolean
   /** Since when it has been failing, in ms since the start of the run; null if it is met. */
   failingSinceMs: number | null
-  /**
-   * The value without the delay that the generators caused. Present only if `ok` would be the opposite with this value.
-   */
+  /** The value without the delay that the generators caused. Set only if that value would change `ok`. */
   withoutDelay?: number | null
   /** Set during the run if the threshold demands a minimum that is not reached yet. */
   pending?: true
@@ -275,8 +273,9 @@ export interface Summary {
   imbalance: string | null
   ledger: Ledger
   /**
-   * `succeeded` and `failed` count iterations, `sent` and `perSecond` requests. `resent`: how many of the sent requests were repeated because the server had closed a kept-alive connection without
-   * a response. Missing if there were none.
+   * `succeeded` and `failed` count iterations; `sent` and `perSecond` count requests. `resent` is the number of
+   * requests that were repeated because the server closed a kept-alive connection without a response. It is missing if
+   * there were none.
    */
   requests: { sent: number; succeeded: number; failed: number; perSecond: number; resent?: number }
   /** Iterations per second. */
@@ -329,7 +328,7 @@ export interface Summary {
 
 export type SummaryWithoutPoints = Omit<Summary, 'points'>
 
-/** Result of one scenario. Its points are the rows of `steps` in the points of the run. */
+/** Result of one scenario. Its per-second results are stored in `steps` of the run's points. */
 export interface ScenarioSummary extends Omit<Summary, 'schema' | 'version' | 'points' | 'nodes' | 'scenarios'> {
   name: string
 }

@@ -1,11 +1,14 @@
 import { parseThreshold } from '../task/threshold-parser.ts'
 import type { RunEvent, ThresholdResult } from './summary.ts'
 
-/** When a threshold stops a run with `abortOnFail`. */
+/** Decides when a failing threshold stops a run that has `abortOnFail` set. */
 
-/** At first, the iterations in progress are a large part of those that were due, so the achieved rate looks too low. */
+/**
+ * A threshold on the rate cannot stop the run before this time. Early on, many of the due iterations are still in
+ * progress, so the achieved rate looks too low.
+ */
 const RATE_SETTLES_MS = 10_000
-/** The longest usual time from the end of a second to the stop that its figures cause. */
+/** A run normally stops within this time after the second in which a threshold failed. */
 const STOP_DELAY_MS = 5000
 
 /**

@@ -62,9 +62,9 @@ export class ThresholdWatch {
   }
 
   /**
-   * Results of all thresholds. One without a value, or with a lower limit that can still be reached, counts as failed
-   * only after the end of the run. `without`: the
-   * figures as they may have been without the delay caused by the generators.
+   * Results of all thresholds. A threshold without a value, or with a minimum that can still be reached, does not count
+   * as failed until the run has ended.
+   * @param without the figures as they may have been without the delay caused by the generators.
    */
   results(figures: ThresholdFigures, without: ThresholdFigures, ended: boolean): ThresholdResult[] {
     return this.#watched.map(({ threshold, expression, failingSinceMs }) => {
@@ -108,8 +108,8 @@ function watched(text: string, failingSinceMs: number | null): Watched {
 
 /**
  * The unrounded values that thresholds are compared with.
- * @param rates `ofTarget`: null without a target rate. `achieved`: iterations per second. `seconds`: duration of the run.
- * @param parts what the step totals belong to.
+ * @param rates `ofTarget`: null without a target rate. `achieved`: iterations per second. `seconds`: run duration.
+ * @param parts the step or transaction for each element of `steps`.
  */
 export function figuresOf(
   { counts, checks, times, steps, metrics }: TallyTotal,

@@ -3,7 +3,7 @@ import { AppError } from '../errors.ts'
 import type { Histogram } from './histogram.ts'
 import { ByteReader, ByteWriter } from '../varint.ts'
 
-/** Bits of the fraction that a slot distinguishes: its values differ by less than 0.1 %. */
+/** How many mantissa bits select the slot. With 10, the values in one slot differ by less than 0.1 %. */
 const FRACTION_BITS = 10
 const SLOTS = 2 ** (11 + FRACTION_BITS)
 /** Sum, minimum and maximum as 64-bit numbers. */
@@ -33,7 +33,7 @@ export class ValueHistogram {
     if (value > this.#max) this.#max = value
   }
 
-  /** Null if nothing was recorded, like all statistics. */
+  /** Null if nothing was recorded. The same applies to the other statistics. */
   get min(): number | null {
     return this.count === 0 ? null : this.#min
   }
@@ -86,7 +86,7 @@ export class ValueHistogram {
     this.#max = Math.max(this.#max, max)
   }
 
-  /** Adds times as ms. */
+  /** Adds the values of a time histogram, converted from µs to ms. */
   mergeTimes(times: Histogram): void {
     const { count, mean, min, max } = times
     if (mean === null || min === null || max === null) return

@@ -23,18 +23,22 @@ export interface Judged {
  * verdict mentions the errors even when the run has passed.
  */
 const SIGNIFICANT_SHARE = 0.05
-/** The verdict mentions timeouts above this share of the responses, because so many can change p99. */
+/** The verdict mentions timeouts if they exceed this share of the responses, which is enough to change p99. */
 const NOTICEABLE_SHARE = 0.01
-/** At most so many lost nodes are named; the others are only counted. */
+/** At most this many lost nodes are named; the others are only counted. */
 const MAX_NAMES = 3
 
 /**
- * The verdict of a finished run. The checks are ordered so that each one makes those after it meaningless: an
- * inconsistent ledger, a load that differs from the requested one, a script that failed the run, a delay of the
- * generators that may have changed the outcome (`doubt.ts`), a target that never responded, too many failures to
- * continue, thresholds.
+ * The verdict of a finished run. The first problem in this list decides, because it makes the later ones meaningless:
+ * - an inconsistent ledger,
+ * - a load that differs from the requested one,
+ * - a script that failed the run,
+ * - generator delay that may have changed the outcome (`doubt.ts`),
+ * - a target that never responded,
+ * - too many failures to continue,
+ * - failed thresholds.
  * @param allowSaturated gives a verdict even if the generator was saturated.
- * @param stopped the run ended before its time.
+ * @param stopped the run ended early.
  * @param stoppedBy the threshold that has stopped the run.
  */
 export function verdictOf(
@@ -83,7 +87,10 @@ export function verdictOf(
   return { ...judged, sentence: withUnmeasured(judged.sentence, thresholds) }
 }
 
-/** As in k6, a script's threshold can pass without any values. The verdict names it, because its tag may be misspelled. */
+/**
+ * Adds a remark about thresholds that passed without any values, because a tag in them may be misspelled. As in k6, a
+ * script's thresholds can pass in this way.
+ */
 function withUnmeasured(sentence: Message, thresholds: readonly JudgedThreshold[]): Message {
   const [first, ...others] = thresholds.filter(({ value }) => value === null)
   if (first === undefined) return sentence
@@ -136,7 +143,7 @@ function withHiddenFailures(judged: Judged, evidence: Evidence): Judged {
   return sentence === judged.sentence ? judged : { ...judged, sentence, tone: 'warn' }
 }
 
-/** The metrics of thresholds that can limit failures. A script's own metric may count them too. */
+/** Threshold metrics that can limit failures. `custom` is included because a script's own metric may count failures. */
 const OF_FAILURES: ReadonlySet<Threshold['metric']> = new Set(['errors', 'checks', 'custom'])
 
 /** A remark if there are many errors and no threshold limits them. Without thresholds, the verdict names them anyway. */
@@ -148,7 +155,7 @@ function unlimitedErrors({ thresholds, totals: { failed, completed } }: Evidence
 }
 
 /**
- * The verdict after the thresholds of a finished script were evaluated again. Other reasons for a verdict stay.
+ * Updates the verdict after a finished script's thresholds were evaluated again. A verdict with another cause stays.
  * @param thresholds those of the run in their order, then those of its scenarios.
  */
 export function verdictAfter(
@@ -209,7 +216,7 @@ export function liveVerdict(evidence: Evidence): { sentence: Message; tone: Tone
       tone: 'bad',
     }
   const failing = thresholds.find(({ ok }) => !ok)
-  // Some thresholds can only fail at the end of their scenario, so there is no time since when they have failed.
+  // Some thresholds can only fail at the end of their scenario, so they have no "failing since" time.
   if (failing?.failingSinceMs === null) return { sentence: failedSentence(evidence), tone: 'bad' }
   if (failing !== undefined)
     return {

@@ -37,13 +37,13 @@ export function timedChecks(spec: TaskSpec): TimedCheck[] {
 const TRIED = [0, 10, 25, 50, 75, 90, 95, 99, 99.9, 100]
 
 /**
- * The best results that the run may have had without the delay caused by the generators. It is only known how many
- * responses were delayed by how much, not which ones. The bounds are valid for every possible assignment: of the
- * responses slower than t + d, only those delayed by more than d can actually have been faster than t.
+ * The best results that the run could have had without the delay caused by the generators. We know how many responses
+ * were delayed by how much, but not which ones. The bounds hold whichever they were: a response slower than t + d can
+ * only have been faster than t if it was delayed by more than d.
  *
  * Thresholds on the schedule lag measure the delay itself, so their values are unchanged.
  *
- * @param parts what the step totals belong to.
+ * @param parts the step or transaction for each element of `total.steps`.
  * @param maxRequests how many requests one iteration can send.
  */
 export function withoutDelay(
@@ -186,8 +186,8 @@ const DELAY_PERCENTILES = ['p50', 'p90', 'p95', 'p99'] as const
 export type PercentileDelays = Record<(typeof DELAY_PERCENTILES)[number], number>
 
 /**
- * The same percentiles of the delays, relative to all responses. A delay is never longer than the response time at that
- * percentile.
+ * Percentiles of the delay over all responses, where undelayed responses count as 0. Each is capped at the same
+ * percentile of the response time.
  */
 export function delayOfPercentiles(response: Histogram, delays: Histogram): PercentileDelays {
   const at = (percentile: number): number => {

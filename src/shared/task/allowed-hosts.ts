@@ -40,7 +40,7 @@ const PRIVATE_GROUPS: [network: number, mask: number][] = [
   [0xfe80, 0xffc0],
 ]
 
-/** Services of cloud providers that give the credentials of a machine to every program on it. */
+/** Cloud metadata services. They hand a machine's credentials to any program on it, so they never count as private. */
 const METADATA_SERVICES = ['169.254.169.254', '100.100.100.200', 'fd00:ec2::254']
 
 export function isPrivateAddress(address: string): boolean {

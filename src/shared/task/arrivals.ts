@@ -17,7 +17,7 @@ export interface ArrivalStream {
   replan(fromX: number, total: number): void
   /** Moves to arrival `n`, or to the last one if there are fewer. */
   seek(n: number): void
-  /** Moves to the last arrival before position `x`; may also stop between that one and the next. */
+  /** Moves to the last arrival before position `x`. Afterwards, `this.x` may lie between that arrival and the next. */
   seekBefore(x: number): void
 }
 

@@ -93,8 +93,8 @@ export const authField = field(readAuth, {
 })
 
 /**
- * Reports a header of the request that auth sets as well. A task with steps has no such conflict: a step may override
- * the header.
+ * Reports a header that both the request and `auth` set. This is allowed in a task with steps, where a step may
+ * override the header.
  */
 export function authConflicts({ auth, request, steps }: Pick<TaskSpec, 'auth' | 'request' | 'steps'>): Problem[] {
   if (steps !== undefined) return []

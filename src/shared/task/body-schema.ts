@@ -56,7 +56,7 @@ export function hasBody({ body, bodyBase64, form, multipart }: Partial<RequestSp
 }
 
 /**
- * Reports a second body, and a content type that a multipart body sets itself.
+ * Reports a request with two bodies, or with a Content-Type header although its multipart body sets one.
  * @param request as written by the user.
  * @param at its path in the task.
  */

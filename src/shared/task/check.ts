@@ -31,7 +31,7 @@ export type Check =
   | { subject: 'duration'; operator: Comparison; ms: number }
   | { subject: 'grpc-status'; operator: '==' | '!=' | 'in'; codes: number[] }
 
-/** Compares one value: of a JSON body, or extracted by a step (see `condition.ts`). */
+/** A comparison of one value, which comes from a JSON body or was extracted by a step (see `condition.ts`). */
 export type ValueComparison =
   /** `digits`: the exact digits of an integer that is too long for `value`. */
   | { operator: Comparison; value: string | number | boolean | null; digits?: string }
@@ -114,8 +114,9 @@ export function formatComparison(comparison: ValueComparison): string {
 }
 
 /**
- * All checks of a task, in the order in which their results are counted: its own, then the default check of its
- * protocol unless one of its own covers the same subject. Expressions must have been parsed before.
+ * All checks of a task, in the order in which their results are counted. The task's own checks come first. The default
+ * check of the protocol follows, unless the task already checks the same subject. The expressions must have been
+ * validated.
  */
 export function checksOf(spec: { checks: readonly string[]; request?: { url: string } }): Check[] {
   const rule = ruleOf(spec.request)
@@ -127,7 +128,7 @@ export function checksOf(spec: { checks: readonly string[]; request?: { url: str
 const STATUS_RULE = { subject: /^\s*status\b/i, expression: DEFAULT_STATUS_CHECK }
 const GRPC_RULE = { subject: /^\s*grpc-status\b/i, expression: DEFAULT_GRPC_CHECK }
 
-/** The default check of a protocol, and the subject that replaces it. TCP has none: its responses carry no status. */
+/** The default check of a protocol, and a pattern for the checks that replace it. Null for TCP, which has no status. */
 function ruleOf(request: { url: string } | undefined): { subject: RegExp; expression: string } | null {
   const protocol = request === undefined ? 'http' : protocolOf(request.url)
   return protocol === 'tcp' ? null : protocol === 'grpc' ? GRPC_RULE : STATUS_RULE
@@ -238,7 +239,10 @@ function parseJsonTest(rest: string): Parsed<JsonTest> | null {
     : accept({ operator, part })
 }
 
-/** Parses what follows a value. @param subject how messages name the value. */
+/**
+ * Parses the operator and operand after a value, such as `== 5` or `exists`.
+ * @param subject the name of the value in messages.
+ */
 export function parseComparison(
   rest: string,
   subject: string,

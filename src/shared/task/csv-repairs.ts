@@ -16,7 +16,7 @@ const TOTAL = /^(?:(?:grand )?totals?|sum|summe|gesamt(?:ergebnis)?|合计|总�
 /** A cell that could name a column, or is empty. */
 const NAME = /^ *"?(?:[\p{L}_][\p{L}\d_. -]*"? *)?$/u
 
-/** Parses a text. If it writes quotes within quotes as `\"`, as MySQL and PHP do, they are read in this way. */
+/** Parses CSV text. Also accepts quotes that are escaped as `\"`, as MySQL and PHP write them. */
 export function parseTable(text: string, delimiter: Delimiter, path: string): CsvTable {
   const parsed = parseCsv(text, delimiter)
   if (!parsed.hasEscapes) return { ...parsed, text, notes: [] }

@@ -15,7 +15,7 @@ import { defined } from '../records.ts'
 /** Reads the `data` of a task: files of rows, of which each iteration uses one. */
 
 const DATA_MODES = ['sequential', 'random', 'unique'] as const
-/** Limit for all file contents that a task holds itself, together. */
+/** Limit for the total size of the data that is stored inline in a task. */
 export const MAX_CONTENT_CHARACTERS = 4 * 1024 * 1024
 const DELIMITER_NAMES: Record<string, (typeof DELIMITERS)[number]> = {
   comma: ',',
@@ -89,9 +89,7 @@ export const dataRecord = z
     examples: [{ users: { csv: 'users.csv', mode: 'unique' } }],
   })
 
-/**
- * Completes the data as far as possible without opening files: defaults, and the columns and rows of inline contents.
- */
+/** Adds the defaults, and the columns and row count of inline data. Does not open any files. */
 export function canonicalData(data: z.output<typeof dataRecord> | undefined): {
   data: Record<string, DataSpec> | undefined
   problems: Problem[]

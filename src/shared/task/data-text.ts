@@ -33,7 +33,7 @@ export interface DataRows {
 }
 
 const MAX_COLUMNS = 1000
-/** At most so many rows are named in problems. */
+/** At most this many rows are named in problems. */
 export const MAX_NAMED = 5
 
 /**
@@ -165,7 +165,7 @@ export function encodingNotes(encoding: DataEncoding, path: string): Problem[] {
     : [problem(path, msg('data.encodingGuessed', { encoding }), msg('data.saveAsUtf8'))]
 }
 
-/** @param lines of the unreadable characters, in ascending order. */
+/** @param lines the line numbers of the unreadable characters, in ascending order. */
 export function unreadableNotes(lines: readonly number[], path: string): Problem[] {
   return [...new Set(lines)]
     .slice(0, MAX_NAMED)
@@ -174,7 +174,7 @@ export function unreadableNotes(lines: readonly number[], path: string): Problem
     )
 }
 
-/** @param lineOf returns the line in the file of a row, which is counted from 0. */
+/** @param lineOf converts a row index (from 0) to its line number in the file. */
 export function titleNotes({ left, lead }: CsvHeader, lineOf: (row: number) => number, path: string): Problem[] {
   const [first, last] = [left[0], left.at(-1)]
   if (first === undefined || last === undefined) return []

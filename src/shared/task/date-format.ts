@@ -13,7 +13,7 @@ export type ParsedDateFormat = { ok: true; format: DateFormatter } | { ok: false
 const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
 const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat']
 
-/** Each field, read from a date such as `2026-01-31T12:00:00.000Z`. */
+/** The pattern fields. Each function reads its field from an ISO date such as `2026-01-31T12:00:00.000Z`. */
 const FIELDS: Readonly<Record<string, (iso: string) => string>> = {
   yyyy: (iso) => iso.slice(0, 4),
   yy: (iso) => iso.slice(2, 4),

@@ -96,7 +96,7 @@ function readAsUtf8(bytes: Uint8Array): { sound: number; broken: number } {
   return { sound: (text.match(/[^\0-\x7f]/g)?.length ?? 0) - broken, broken }
 }
 
-/** Level 1 of GB 2312, its 3,755 most common characters, has lead bytes B0–D7 and trail bytes from A1 on. */
+/** Looks for the 3,755 most common Chinese characters (level 1 of GB 2312): lead byte B0–D7, trail byte from A1 on. */
 function isChinese(bytes: Uint8Array): boolean {
   let characters = 0
   let common = 0

@@ -38,25 +38,26 @@ export type Extraction = (
 ) & {
   /** Undoes the encoding of the value in a URL, in HTML or in a script. */
   isDecoded?: true
-  /** The value if nothing is found. If it is missing, the step fails, or keeps the earlier value (`keeps`). */
+  /** The fallback if nothing is found. Without it, the step fails, or keeps the earlier value if `keeps` is set. */
   otherwise?: string
   keeps?: true
 }
 
 /**
- * How a JSON value becomes text. Without a form, a text is taken as it is and other values as JSON. `as json`: a text in
- * quotes too. `as string`: as `String()` in JavaScript, so a list is `1,2`. With these two, null is a value. `joined`:
- * like `as string`, but null counts as missing.
+ * How a JSON value is converted to text. By default, strings are taken as they are and other values as JSON.
+ * - `as json`: strings keep their quotes too. Null is a value.
+ * - `as string`: like `String()` in JavaScript, so a list becomes `1,2`. Null is a value.
+ * - `joined`: like `as string`, but null counts as missing.
  */
 export type JsonForm = 'as json' | 'as string' | 'joined'
 
-/** The last match before the last place of a text, or the first one after it. The text can contain variables. */
+/** Selects the match nearest to the last occurrence of `text`, before or after it. `text` can contain variables. */
 export interface Near {
   side: 'before' | 'after'
   text: string
 }
 
-/** Which of several matches: the number of one, counted from 1, the last, or a random one in each iteration. */
+/** Which match to take: the nth (counted from 1), the last, or a random one in each iteration. */
 export type Which = number | 'last' | 'random'
 
 /** Later matches are not considered. */

@@ -39,7 +39,7 @@ export function valuesInFlow(flow: readonly FlowPart[], steps: readonly StepSpec
   return before
 }
 
-/** Reports what is wrong with a flow, except in requests that use missing values (see `template-problems.ts`). */
+/** Reports what is wrong with a flow. Requests that use missing values are reported by `template-problems.ts`. */
 export function flowProblems({ flow, steps, stepOrder }: TaskSpec): Problem[] {
   if (flow === undefined) return []
   if (steps === undefined) return [problem('flow', msg('flow.withoutSteps'), msg('flow.addSteps'))]

@@ -9,12 +9,12 @@ import type { FlowBlock, FlowChoice, FlowPart } from './task.ts'
 import { isRecord } from '../records.ts'
 
 /**
- * Reads the flow of a task: names of steps, and blocks that repeat, choose, depend on a condition, are measured as one or
- * send requests in parallel. `flow-problems.ts` checks it against the steps.
+ * Reads the flow of a task. It consists of step names and of `repeat`, `choose`, `if`, `transaction` and `parallel`
+ * blocks. `flow-problems.ts` checks it against the steps.
  */
 
 const MAX_LEVELS = 10
-/** Limit for the names of steps in a flow. The same step counts each time. */
+/** Limit for the steps in a flow. A step that is named twice counts twice. */
 const MAX_STEPS = 1000
 const MAX_CHOICES = 100
 const MAX_TRANSACTIONS = 100

@@ -7,7 +7,7 @@ import { parseDateFormat } from './date-format.ts'
 /** Variables whose values are generated in each iteration. */
 export type Generated =
   | { kind: 'seq' | 'uuid' }
-  /** With `digits`, numbers get zeros in front. */
+  /** With `digits`, numbers are padded with leading zeros to that length. */
   | { kind: 'int'; from: number; to: number; digits?: number }
   | { kind: 'pick'; values: string[] }
   | { kind: 'digits'; length: number }
@@ -25,7 +25,7 @@ interface Refusal {
   hint: Text
 }
 
-/** One example of each, for suggestions. */
+/** One example of each generated variable, for suggestions. */
 export const GENERATED_EXAMPLES = [
   'uuid',
   'seq',

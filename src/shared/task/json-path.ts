@@ -4,19 +4,19 @@ import type { Text } from '../messages/message.ts'
 import { show } from '../suggest.ts'
 
 /**
- * The part of JSONPath (RFC 9535) that selects members, elements (a negative index counts from the end), all of either,
- * members at any depth, and elements that fulfil conditions:
+ * A subset of JSONPath (RFC 9535): members, elements (a negative index counts from the end), wildcards, recursive
+ * descent and filters:
  *
  *     $.user.name · $['odd key'] · $.items[0].sku · $.items[-1] · $.items[*].sku · $.*
  *     $..sku · $.links[?(@.rel == "self")].href
  *
- * Conditions compare with fixed values. So the time is bounded by the size of the document.
+ * Filters compare only with fixed values, so the evaluation time is bounded by the size of the document.
  */
 export interface JsonPath {
   steps: Step[]
 }
 
-/** Selects one member, one element, all of them, those that fulfil conditions, or the value with all that it contains. */
+/** One step of a path: a member name, an index, the wildcard `*`, a filter, or `..` (recursive descent). */
 type Step = string | number | typeof ALL | Filter | typeof DEEP
 
 /** Selects the elements that fulfil all conditions. */
@@ -96,7 +96,7 @@ function filterAt(text: string, start: number): { step: Filter; end: number } | 
   return null
 }
 
-/** Undefined: an invalid escape sequence. */
+/** Parses a JSON value or a string in single quotes. Returns undefined for an invalid escape sequence. */
 function literalOf(written: string): unknown {
   if (written.startsWith("'")) return written.slice(1, -1).replace(/\\(.)/g, '$1')
   try {

@@ -36,7 +36,7 @@ export function lengthOf(value: unknown): number | null {
   return typeOf(value) === 'object' ? Object.keys(value as object).length : null
 }
 
-/** Whether a text has this part, or a list this element. */
+/** Whether a string contains `part`, or an array has it as an element. */
 export function includes(value: unknown, part: string | number | boolean | null): boolean {
   return typeof value === 'string' ? value.includes(String(part)) : Array.isArray(value) && value.includes(part)
 }

@@ -18,8 +18,8 @@ const NUMBERS = new Set(
 )
 
 /**
- * Gives options their usual names and types. k6 ignores the case of letters, so scripts also contain `startvus`, and it
- * reads numbers from text.
+ * Normalizes the names and types of options. k6 ignores case, so it accepts `startvus`, and it also accepts numbers
+ * written as text.
  */
 export function withUsualNames(options: Fields): Record<string, unknown> {
   const named = renamed(options, K6_OPTION_NAMES)

@@ -12,9 +12,9 @@ import {
 } from './threshold.ts'
 
 /**
- * Converts thresholds that k6 writes with their metric: `http_req_duration:p(95)<500` (in ms; measured here from the due
- * time, so it is stricter than in k6), `http_reqs:count>1000`, `http_req_failed:rate<0.01`. The tag in
- * `http_req_duration{name:login}` becomes a step, and that in `group_duration{group:::checkout}` a transaction.
+ * Converts k6 thresholds such as `http_req_duration:p(95)<500`, `http_reqs:count>1000` or `http_req_failed:rate<0.01`.
+ * Times are in ms. Stampede measures response times from the due time, so the same limit is stricter than in k6. The
+ * tag in `http_req_duration{name:login}` becomes a step, and that in `group_duration{group:::checkout}` a transaction.
  */
 
 const OURS = {
@@ -125,7 +125,7 @@ function parseRate(
     : { ok: true, threshold: { metric, operator: bound, limit: exact(number * 100) } }
 }
 
-/** `== 0` and, for a rate, `== 1` are the ends of the range, so they can be written as bounds. Null for other values. */
+/** Converts `== 0` to `<= 0` and, for a rate, `== 1` to `>= 1`. Returns null for `==` with any other value. */
 function boundOf(operator: string, number: number, max: number): Bound | null {
   if (!operator.startsWith('=')) return operator as Bound
   return number === 0 ? '<=' : number === max ? '>=' : null

@@ -12,7 +12,7 @@ interface Missing extends DataSpec {
   parts: Record<string, string>
   /** Names of the data that the whole task uses. A run can end when their rows are used up. */
   uses: string[]
-  /** The same for each scenario of the task. */
+  /** Like `uses`, for each scenario of the task. */
   usesOf?: string[][]
 }
 
@@ -115,7 +115,7 @@ export function hashesIn(spec: { data?: TaskSpec['data'] | undefined }): string[
   return [...new Set(Object.values(missingIn(spec)?.parts ?? {}))]
 }
 
-/** Names of the data that a task uses, including the missing parts. */
+/** Names of the data that a task uses, including data that only its removed large parts use. */
 export function dataUsed(
   spec: Pick<TaskSpec, 'data' | 'request' | 'steps' | 'draw'> & Pick<Partial<TaskSpec>, 'scenarios'>,
 ): string[] {

@@ -62,8 +62,8 @@ export interface ClosedLoad {
   /** Number of virtual users; if it changes, the highest. */
   connections: number
   /**
-   * Number of virtual users over time, in place of a rate. After its last piece the number stays. Left out if it never
-   * changes.
+   * The number of virtual users over time: a profile whose "rates" are numbers of users. Its last value stays in effect
+   * after its end. Missing if the number never changes.
    */
   users?: LoadProfile
   /** Length of the run in ms, including the time before the load begins and the warm-up. Null: the run ends after `requests`. */
@@ -79,12 +79,12 @@ export function isClosed(load: LoadSpec): boolean {
   return load.rate === undefined && rateStages(load).length === 0
 }
 
-/** The stages of a rate; none if the load has other stages or none. */
+/** The stages that set a rate; empty if the load has no such stages. */
 export function rateStages({ stages = [] }: Pick<LoadSpec, 'stages'>): StageSpec[] {
   return stages.filter((stage): stage is StageSpec => 'target' in stage)
 }
 
-/** The stages of virtual users; none if the load has other stages or none. */
+/** The stages that set a number of virtual users; empty if the load has no such stages. */
 export function userStages({ stages = [] }: Pick<LoadSpec, 'stages'>): UserStage[] {
   return stages.filter((stage): stage is UserStage => 'users' in stage)
 }
@@ -223,7 +223,7 @@ export function planBorders(profile: LoadProfile): [ms: number, rate: number][] 
   ]
 }
 
-/** Connections to each server. Not derived from `maxInFlight`, because one iteration can use several connections. */
+/** Default limit per server. Not derived from `maxInFlight`, because one iteration can use several connections. */
 const DEFAULT_MAX_CONNECTIONS = 4000
 
 /**
@@ -235,7 +235,7 @@ export function compileLoad(spec: LoadSpec, timeoutMs: number = DEFAULT_TIMEOUT_
   const warmupMs = lengthOf(spec.warmup)
   if (isClosed(spec)) return closedAfter(closed(spec, warmupMs), waitMs)
   const whole = after(warmedUp(spec.stages === undefined ? steady(spec) : staged(rateStages(spec)), warmupMs), waitMs)
-  // An arrival that is due exactly at the end of the warm-up is the first of the requests, not an additional one.
+  // An arrival that is due exactly at the end of the warm-up counts towards `requests`.
   const profile = withAtMost(whole, dueBefore(whole, waitMs + warmupMs) + (spec.requests ?? Infinity))
   return {
     model: 'open',
@@ -293,7 +293,7 @@ function steady(spec: LoadSpec): LoadProfile {
   return until(open, wantedMs ?? instantOf(open, requests ?? 0))
 }
 
-/** Puts the warm-up in front of the profile. It holds the first target rate above 0. */
+/** Puts the warm-up in front of the profile. The warm-up runs at the profile's first rate above 0. */
 function warmedUp(profile: LoadProfile, warmupMs: number): LoadProfile {
   const rate = profile.startRate > 0 ? profile.startRate : profile.pieces.find(({ target }) => target > 0)?.target
   if (warmupMs === 0 || rate === undefined) return profile
@@ -318,7 +318,7 @@ function after(profile: LoadProfile, waitMs: number): LoadProfile {
   }
 }
 
-/** Puts a time without virtual users in front of the load. */
+/** Delays a closed load: there are no virtual users for the first `waitMs`. */
 function closedAfter(load: ClosedLoad, waitMs: number): ClosedLoad {
   if (waitMs === 0) return load
   return {
@@ -329,9 +329,7 @@ function closedAfter(load: ClosedLoad, waitMs: number): ClosedLoad {
   }
 }
 
-/**
- * The profile before an instant: the piece that contains it is shortened, a jump exactly at the instant is left out.
- */
+/** Cuts the profile off at `ms`. A jump exactly at `ms` is left out. */
 function until(profile: LoadProfile, ms: number): LoadProfile {
   const pieces: LoadProfile['pieces'] = []
   let left = ms
@@ -357,8 +355,8 @@ export function dueBefore(profile: LoadProfile, ms: number): number {
 }
 
 /**
- * Rounds an instant to nanoseconds. Otherwise, rounding errors would decide to which of two seconds an arrival on their
- * border belongs, and the nodes and the master could disagree.
+ * Rounds an instant to nanoseconds. Otherwise, floating-point errors could put an arrival on the border between two
+ * seconds into either one, and the nodes and the master could disagree.
  */
 export function roundedInstant(ms: number): number {
   return Math.round(ms * 1e6) / 1e6

@@ -250,7 +250,7 @@ function shareableAuth(auth: AuthSpec): AuthSpec {
   return { ...auth, ...Object.fromEntries(SECRET_FIELDS[auth.type].map((field) => [field, MASK])) }
 }
 
-/** Omits the gRPC descriptor, which is long and of no use to a reader. */
+/** Masks a request for a report. Also omits the gRPC descriptor, which is long and of no use to a reader. */
 function shareableRequest({ descriptor: _, ...given }: RequestSpec): RequestSpec {
   const request = maskRequest(given)
   const multipart = request.multipart?.map((part) => (part.base64 === undefined ? part : { ...part, base64: MASK }))

@@ -39,7 +39,7 @@ export function maskUrl(url: string, spares = NOTHING): string {
   return variables.restore(decodeMask(parsed.href))
 }
 
-/** For a relative URL or a fragment. */
+/** Masks secret parameters without parsing the text as a URL, so it also works for relative URLs and fragments. */
 function maskParameters(text: string, spares: IsVisible): string {
   return text.replace(
     /(?<=[?&#])([^=?&#]+)=([^&#]+)/g,
@@ -89,13 +89,13 @@ export function maskBody(body: string, spares = NOTHING): string {
 }
 
 const NUMERIC_PASSWORD = /("\w{0,40}(?:password|passwd|pwd|secret)"\s*:\s*)\d+(?=\s*[,}])/gi
-/** Narrower than for requests, because fields such as `code` or `key` explain an error. */
+/** Names of secret fields in responses. Unlike in requests, `code` and `key` stay visible, as they explain errors. */
 const SECRET_IN_RESPONSE = /token|secret|passw|jwt|(?:api|access|private)[-_]?key|session(?:[-_]?id)?$|credential/i
 
 /** Masks tokens in the body of a response, which may be cut off. Messages such as `"password": "is too short"` stay. */
 export function maskResponseBody(body: string): string {
   const masked = (value: string): string => (/^(?:Bearer )?\S{9,}$/.test(value) ? MASK : value)
-  // The quote closes a JSON text that was cut off.
+  // The added quote closes a JSON string that was cut off.
   return mapFields(`${body}"`, SECRET_IN_RESPONSE, masked).slice(0, -1)
 }
 

@@ -117,8 +117,8 @@ export function sameUntilMs(a: LoadProfile, b: LoadProfile): number {
 }
 
 /**
- * Returns N for ascending instants. Each call continues from the one before, so all calls together pass over the
- * profile once.
+ * Returns a faster `cumulative` for instants that are passed in ascending order. Each call continues from the one
+ * before, so all calls together pass over the profile once.
  */
 export function ascending(profile: LoadProfile): (ms: number) => number {
   let [index, startMs, due, rate] = [0, 0, 0, profile.startRate]

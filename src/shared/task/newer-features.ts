@@ -9,9 +9,9 @@ import { hasVariables, parseTemplate, type TemplatePart } from './template-text.
 import { parseThreshold } from './threshold-parser.ts'
 
 /**
- * Finds something in a task that the first release of Stampede does not know, and returns the field or expression; null
- * if there is none. A node of that release would not refuse such a task. It would ignore the unknown part, and so send
- * other requests or skip a check without anyone noticing.
+ * Returns a field or expression of the task that the first release of Stampede does not know, or null. A node of that
+ * release would not refuse such a task. It would ignore the unknown part, and so send different requests or skip a
+ * check without anyone noticing.
  *
  * The lists in this file describe the first release, so they never change.
  */

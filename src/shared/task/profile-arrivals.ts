@@ -36,7 +36,9 @@ export function positionAfterChange(x: number, before: LoadProfile, after: LoadP
   return planned.advance() ? (lastX + planned.x) / 2 : Math.max(lastX, plannedTotal(after))
 }
 
-/** The master needs the same arrivals for each of its nodes, and those of a long run take milliseconds to create. */
+/**
+ * Caches the arrivals. The master needs them once for each node, and for a long run they take milliseconds to create.
+ */
 const cache = new WeakMap<LoadProfile, { seed: number; stream: ArrivalStream }>()
 
 function randomArrivalsOf(profile: LoadProfile, seed: number): ArrivalStream {

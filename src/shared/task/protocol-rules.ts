@@ -174,8 +174,8 @@ function messageProblems(
 }
 
 /**
- * A token is fetched once per run, and a WebSocket is opened once for many iterations. So auth cannot contain variables
- * that differ between iterations.
+ * An OAuth token is shared by all iterations, and a WebSocket is opened once for many. In these two cases, auth cannot
+ * contain variables that differ between iterations.
  */
 function authProblems({ auth, request }: TaskSpec): Problem[] {
   if (auth === undefined) return []

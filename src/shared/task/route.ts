@@ -10,15 +10,15 @@ import type { TransportSpec, TaskSpec } from './task.ts'
 
 /** `host:port:address[,address]`: use these addresses for a host instead of looking it up. */
 export interface ResolveRule {
-  /** In lower case, IPv6 without brackets as in this whole module; `*` for any host. */
+  /** In lower case; `*` for any host. Throughout this module, IPv6 addresses have no brackets. */
   host: string
   port: number
   addresses: string[]
 }
 
 /**
- * `host:port:host2:port2`: connect to host2:port2 instead. An empty host or port 0 matches anything on the left, and
- * keeps the original on the right. Unlike in curl, the host on the left can begin with `*`, as in the `hosts` of k6.
+ * `host:port:host2:port2`: connect to host2:port2 instead. An empty `host` or `port` (stored as 0) matches anything. An
+ * empty `host2` or `port2` keeps the original. Unlike in curl, `host` can begin with `*`, as in k6's `hosts` option.
  */
 export interface ConnectRule {
   host: string
@@ -135,7 +135,6 @@ export interface ReachedHost {
   path: string
 }
 
-/** Default ports. */
 const DEFAULT_PORTS: Record<string, number> = { http: 80, ws: 80, https: 443, wss: 443 }
 
 /**

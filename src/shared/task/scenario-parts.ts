@@ -3,8 +3,8 @@ import { hasScenarios, scenarioTasks } from './scenarios.ts'
 import type { Task, TaskSpec } from './task.ts'
 
 /**
- * While a task with scenarios runs, the master manages an ordinary run for each scenario. The ids of these runs and of
- * their tasks are those of the whole run and task, followed by a number: `<id>.1`, `<id>.2`, …
+ * While a task with scenarios runs, the master manages an ordinary task and run for each scenario. Their ids are the id
+ * of the whole task or run, followed by a number: `<id>.1`, `<id>.2`, …
  */
 const PART = /^(.+)\.(\d+)$/
 

@@ -11,9 +11,9 @@ type RateChange = Extract<TaskEvent, { type: 'change-rate' }>
 export interface WantedRate {
   /** Iterations per second. */
   rate: number
-  /** Name of the only scenario to change. Without it, `rate` is the total of all, which keep their proportion. */
+  /** The scenario to change. Without it, `rate` is the total for all scenarios, which keep their proportions. */
   scenario?: string | undefined
-  /** Time since the start of the run, ms. Null if unknown: then the scenarios' peak rates give their proportion. */
+  /** Time since the start of the run, ms. If it is null (unknown), the scenarios' peak rates set the proportions. */
   elapsedMs: number | null
 }
 

@@ -83,8 +83,9 @@ function mergedValues(name: string, shared: unknown, own: unknown): unknown {
 }
 
 /**
- * Moves a problem of a scenario, which was validated as an ordinary task, to the place where the field was written.
- * @param task as written; `scenario` likewise.
+ * Corrects the path of a problem found in a scenario, so that it points to where the field was written: in the scenario
+ * or in the task. This is needed because scenarios are validated as ordinary tasks.
+ * @param task as written by the user, like `scenario`.
  */
 export function placedInScenario(found: Problem, name: string, task: Fields, scenario: Fields): Problem {
   const [, field = '', rest = ''] = /^(\w*)(.*)$/s.exec(found.path) ?? []
@@ -102,7 +103,7 @@ export function placedInScenario(found: Problem, name: string, task: Fields, sce
   return scenario[field] === undefined && task[field] !== undefined && field !== 'load' ? found : inScenario
 }
 
-/** Converts an issue of the schema inside a scenario; null for any other. */
+/** Converts a zod issue inside a scenario to problems. Returns null for issues elsewhere in the task. */
 export function scenarioIssue(issue: z.core.$ZodIssue, keys: KnownKeys): Problem[] | null {
   const [field, name, ...path] = issue.path
   if (field !== 'scenarios' || name === undefined) return null

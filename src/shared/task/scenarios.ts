@@ -10,8 +10,8 @@ export function hasScenarios(spec: TaskSpec): spec is TaskSpec & { scenarios: Re
 }
 
 /**
- * Each scenario as an ordinary task, with everything that it shares with the others; none for an ordinary task. Only
- * `load.startAfter` differs from what an ordinary task can contain.
+ * Converts each scenario to an ordinary task, including the fields that it inherits. Unlike ordinary tasks, these can
+ * have `load.startAfter`. Returns an empty list for a task without scenarios.
  */
 export function scenarioTasks({ scenarios = {}, data, ...task }: TaskSpec): { name: string; spec: TaskSpec }[] {
   return Object.entries(scenarios).map(([name, scenario], i) => {

@@ -11,7 +11,8 @@ import { isRecord } from '../records.ts'
 /** Reads the `script` of a task: a script in the language of k6, with its modules and files. */
 
 /**
- * Limit for all modules of a script together. A task within this and {@link MAX_FILE_BYTES} fits the API and stores.
+ * Limit for all modules of a script together. With {@link MAX_FILE_BYTES}, it keeps a task small enough for the API and
+ * the stores.
  */
 export const MAX_MODULE_CHARACTERS = 4 * 1024 * 1024
 const MAX_ENTRIES = 1000
@@ -19,7 +20,7 @@ const MAX_VALUE_CHARACTERS = 65_536
 const MAX_SETUP_CHARACTERS = 1024 * 1024
 const EXAMPLE = msg('script.example')
 const KEYS = ['file', 'modules', 'files', 'env', 'options', 'scenario', 'exec', 'setupData', 'sharedArrays']
-/** Fields of tasks that describe their requests. A script does these things itself. */
+/** Task fields that cannot be combined with a script, which does these things itself. Each maps to a hint. */
 const OF_REQUESTS: Record<string, Text> = {
   request: msg('hint.remove'),
   steps: msg('hint.remove'),

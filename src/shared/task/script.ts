@@ -53,7 +53,7 @@ export function scenarioOptions(script: ScriptSpec): Record<string, unknown> {
   return scenarios?.[scenarioName(script)] ?? {}
 }
 
-/** In place of an HTTP method, where a task or result names its request: see `scriptRequest`. */
+/** The placeholder HTTP method in tasks and results of scripts, see `scriptRequest`. */
 export const SCRIPT_METHOD = 'SCRIPT'
 
 /** Limit for all files that a script opens. */

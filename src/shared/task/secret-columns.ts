@@ -3,9 +3,7 @@ import { objectOf } from './data-text.ts'
 import { MASK } from './masking.ts'
 import type { DataSpec } from './task.ts'
 
-/**
- * Masks the secret columns of data, such as passwords. Only rows stored in the task are shown, so only they are masked.
- */
+/** Masks the secret columns of data, such as passwords. Only inline rows need this, because files are never shown. */
 
 type Row = [column: string, value: unknown][]
 

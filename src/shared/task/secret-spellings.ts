@@ -17,7 +17,7 @@ export function containsSecret(text: string, secrets: readonly Spellings[]): boo
   return secrets.some((spellings) => spellings.maskIn(text, false) !== text)
 }
 
-/** Longest first, so that a secret that contains another one is removed whole. */
+/** Creates matchers for the secrets, longest first, so that a secret that contains another one is masked whole. */
 export function spellingsOf(secrets: readonly string[]): Spellings[] {
   const texts = secrets
     .filter(({ length }) => length >= SHORTEST_SECRET)
@@ -88,7 +88,10 @@ function isHalfCharacter(text: string, from: number): boolean {
   return text.length - from < LONGEST_ESCAPE && /^([%&\\][\w#;&%\\]*|[\u0080-\u00ff\ufffd]*)$/.test(text.slice(from))
 }
 
-/** A pattern for all encodings of a character, also repeated ones. Escaped forms come first, because some begin with the character itself. */
+/**
+ * A pattern for a character in any encoding, even if it was encoded several times. Escaped forms come first, because
+ * some begin with the character itself.
+ */
 function patternOf(character: string): string {
   const literal = character.replace(/[\\^$.*+?()[\]{}|/-]/g, '\\$&')
   if (PLAIN.test(character)) return literal

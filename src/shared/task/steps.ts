@@ -47,8 +47,8 @@ export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>)
 }
 
 /**
- * Each step as a task of its own, with its request and with its checks before those of the task. A task without steps
- * is returned as the only element.
+ * Converts each step to a single-request task. The step's checks come before those of the task. A task without steps is
+ * returned as the only element.
  */
 export function stepTasks(spec: TaskSpec): TaskSpec[] {
   const { steps, stepOrder: _, flow: __, ...task } = spec
@@ -88,7 +88,7 @@ export function isStage({ once }: { once?: unknown }): boolean {
   return once === 'setup' || once === 'teardown'
 }
 
-/** Whether something is executed before or after a run of the task, on the node where it is started. */
+/** Whether the task may have a setup or teardown. Both run on the node where the task is started. */
 export function hasStages(spec: TaskSpec): boolean {
   return hasScript(spec) || hasStageSteps(spec)
 }
@@ -106,7 +106,7 @@ export function setupValues(steps: readonly StepSpec[]): Record<string, string |
   )
 }
 
-/** The task as its iterations execute it: with the values of its setup in place of the steps that are executed once per run. */
+/** The task as iterations see it: setup and teardown steps are removed, and the values from the setup are added. */
 export function iterationSpec(spec: TaskSpec): TaskSpec {
   return spec.steps?.some(isStage) === true
     ? { ...spec, steps: spec.steps.filter((step) => !isStage(step)), setupValues: setupValues(spec.steps) }

@@ -2,7 +2,9 @@ import { isSame } from '../plain-input.ts'
 import { objectOf, type Plain } from './masked-values.ts'
 import type { ScenarioSpec, TaskSpec } from './task.ts'
 
-/** Finds the secrets of a scenario in the stored task, also after it was renamed, duplicated or left as the only one. */
+/**
+ * Finds a scenario's secrets in the stored task, even if the scenario was renamed or copied, or is the only one left.
+ */
 
 export type Secrets = { [Name in 'auth' | 'transport' | 'script']?: ScenarioSpec[Name] | undefined }
 
@@ -21,7 +23,8 @@ export function secretsOfScenario(name: string, given: Plain, stored: TaskSpec):
 }
 
 /**
- * The stored secrets for the top level of an edited task. If it was reduced to one scenario, those of that scenario.
+ * The stored secrets for the top level of an edited task. If the edit turned one scenario into the whole task, returns
+ * the secrets of that scenario.
  */
 export function secretsOfTask(given: Plain, stored: TaskSpec): Secrets {
   if (given['scenarios'] !== undefined || stored.script !== undefined) return stored

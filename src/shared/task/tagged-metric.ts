@@ -1,4 +1,4 @@
-/** A metric of a script, of which only the values with certain tags count: `http_req_duration{status:200}`. */
+/** A metric of a script, filtered by tags: `http_req_duration{status:200}`. */
 export interface TaggedMetric {
   /** In the form that results show: `http_req_duration{method:POST,status:200}`. */
   name: string

@@ -40,7 +40,7 @@ export function readTaskUrl(written: string): TargetUrl {
 }
 
 /**
- * This machine, private networks and names without a dot, where TLS is rare.
+ * Whether a host is this machine, in a private network, or a name without a dot. Such hosts rarely use TLS.
  * @param host without brackets.
  */
 function isPrivateHost(host: string): boolean {

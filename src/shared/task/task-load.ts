@@ -51,8 +51,8 @@ export function taskLoad(
 }
 
 /**
- * The profile of a task after a change of its rate. The run ends when planned, or earlier if it reaches its number of
- * iterations or of unique rows before that.
+ * The profile of a task after a change of its rate. The run keeps its planned end, unless it reaches its number of
+ * iterations or runs out of unique rows first.
  */
 export function changedProfile(spec: TaskSpec, profile: LoadProfile, atMs: number, rate: number): LoadProfile {
   const { requests = Infinity } = spec.load
@@ -63,7 +63,7 @@ export function changedProfile(spec: TaskSpec, profile: LoadProfile, atMs: numbe
   return withAtMost(changed, Math.min(rows, dueBefore(changed, planned.warmupMs) + requests))
 }
 
-/** The load after a change of its rate. The default limit of iterations grows with the rate, and never falls. */
+/** The load after a change of its rate. The default `maxInFlight` grows with the rate, and never falls. */
 export function withProfile(spec: TaskSpec, load: OpenLoad, profile: LoadProfile): OpenLoad {
   const timeoutMs = parseDuration(spec.transport.timeout) ?? undefined
   const maxInFlight = spec.load.maxInFlight ?? defaultMaxInFlight(profile, timeoutMs, longestThinkMs(spec))

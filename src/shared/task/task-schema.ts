@@ -110,7 +110,7 @@ export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
     return { ok: false, problems: [...issues, ...conflicts], warnings: [] }
   }
   const { data, problems: dataProblems, notes } = canonicalData(parsed.data.data)
-  // With conflicts and without a load of its own, the task may have no canonical form, so stop here.
+  // A task with conflicts and no top-level load may have no canonical form, so stop here.
   if (conflicts.length > 0 && parsed.data.load === undefined)
     return { ok: false, problems: [...conflicts, ...dataProblems], warnings: notes }
   const spec = columnsAsUsed({ ...canonical(parsed.data), ...filled('data', data) })
@@ -153,7 +153,7 @@ function inconsistencies(
   ]
 }
 
-/** What an iteration executes: the task itself, or one of its scenarios with everything that it shares. */
+/** What an iteration executes: the task itself, or one of its scenarios with the fields that it inherits. */
 interface Workload {
   written: unknown
   /** Moves a problem to the place where the field was written. */
@@ -170,19 +170,19 @@ function workloadsOf(written: unknown): Workload[] {
   }))
 }
 
-/** The same workloads as read by the schema. */
+/** Like `workloadsOf`, for a task that the schema has parsed. */
 function parsedWorkloads({ scenarios, ...task }: Parsed): Parsed[] {
   return scenarios === undefined
     ? [task]
     : Object.values(scenarios).map((scenario) => withSharedFields(task, scenario) as Parsed)
 }
 
-/** The same workloads in canonical form. */
+/** Like `workloadsOf`, for a canonical task. */
 function executed(spec: TaskSpec): TaskSpec[] {
   return hasScenarios(spec) ? scenarioTasks(spec).map((scenario) => scenario.spec) : [spec]
 }
 
-/** The problems of all workloads. Those of fields that they share are reported once. */
+/** The problems of all workloads. A problem in a shared field is reported only once. */
 function problemsOfAll(
   workloads: readonly Workload[],
   problemsOf: (workload: Workload, index: number) => Problem[],

@@ -371,8 +371,8 @@ export interface TaskSpec {
    */
   env?: Record<string, string>
   /**
-   * Templates of `{{draw.name}}`. Their variables are replaced once per iteration, so that the value is the same wherever
-   * it is used. A template can use those before it.
+   * Templates of `{{draw.name}}`. Each is evaluated once per iteration, so its value is the same wherever it is used. A
+   * template can use the ones defined before it.
    */
   draw?: Record<string, string>
   /** Data by name, for the variables `{{name.column}}`. */
@@ -403,7 +403,7 @@ export interface Task {
   wantedRate: number | null
   /** Rates requested for single scenarios during the run, with the revision of the task at that time. */
   wantedRates?: Record<string, { rate: number; revision: number }>
-  /** The current run is stopped if more than this part fails, 0–1. Only the store of a cluster keeps it. */
+  /** The current run is stopped if its recent error rate exceeds this value, 0–1. Only a cluster's store saves it. */
   stopAtErrors?: number | null
   /** Why the run failed or was aborted, in one sentence; otherwise null. */
   reason: string | null

@@ -110,7 +110,7 @@ export function templateProblems(spec: TaskSpec): Problem[] {
   ]
 }
 
-/** Checks the templates of `draw`. Each can use only those before it. */
+/** Checks the templates of `draw`. Each can use only the ones defined before it. */
 function drawProblems({ draw, ...spec }: TaskSpec): Problem[] {
   if (draw === undefined) return []
   const names = Object.keys(draw)

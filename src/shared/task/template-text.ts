@@ -51,7 +51,7 @@ export interface KnownNames {
   maybe?: readonly string[]
 }
 
-/** Values of `draw` are columns of a data source of this name. */
+/** The values of `draw` are treated as columns of a data source with this name. */
 export const DRAWN = 'draw'
 
 type ParsedVariable = { ok: true; part: TemplatePart } | { ok: false; message: Text; hint: Text }
@@ -114,7 +114,7 @@ function parseVariable(text: string, known: KnownNames | undefined): ParsedVaria
   )
 }
 
-/** @param how the value is inserted. */
+/** Parses `{{raw name}}` or `{{json name}}`. */
 function parseInserted(
   how: 'raw' | 'json',
   name: string | undefined,

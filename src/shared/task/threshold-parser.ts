@@ -29,7 +29,7 @@ const PLAIN_NUMBER = /^\d{1,9}(?:\.\d{1,9})?$/
 const PER_SECOND = /\s*(?:req)?\s?\/\s?s$/i
 /** `login: …`, `"Log in": …` or `'Log in': …` */
 const NAMED = /^(?:"([^"]{1,100})"|'([^']{1,100})'|([^\s:"'<>={}][^:"'<>={}]{0,99}))\s*:([^]*)$/
-/** `p95(login) < 300ms`, with the name behind the metric. A number there is a percentile: `p(95) < 300`. */
+/** `p95(login) < 300ms`: the name follows the metric. A number in the parentheses is a percentile: `p(95) < 300`. */
 const NAMED_AFTER =
   /^([a-z_][\w.]{0,60}(?:\([\d.]{1,8}\))?)\s*\(\s*(?![\d.]+\s*\))(?:"([^"]{1,100})"|'([^']{1,100})'|([^\s:"'<>={}()][^:"'<>={}()]{0,99}))\s*\)\s*([<>][^]*)$/i
 const CONDITION = /^([a-z_][\w.]{0,60}(?:\([\d.]{1,8}\))?)\s*(<=|>=|<|>)\s*([^<>=]{1,40})$/i

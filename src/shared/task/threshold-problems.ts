@@ -34,7 +34,7 @@ export function thresholdProblems(spec: TaskSpec): Problem[] {
   })
 }
 
-/** The name may also be a mistyped metric of k6. */
+/** Reports an unknown step or scenario. The hint also considers k6 metrics, in case the name is a mistyped one. */
 function unknownStep(path: string, name: string, names: readonly string[], areScenarios: boolean): Problem {
   const known = nearest(name, K6_METRICS) === null ? names : [...names, ...K6_METRICS]
   return problem(

@@ -25,7 +25,10 @@ export type Threshold = {
   | { metric: 'custom'; figure: MetricFigure; unit: ''; operator: Bound; limit: number }
 )
 
-/** A value of a metric that is not a trend: the sum and the mean per second of a counter, the share of a rate, the latest value of a gauge. */
+/**
+ * A value of a metric that is not a trend. `count` is the sum of a counter. `rate` is a counter's mean per second, or
+ * the share of non-zero values in a rate metric. `value` is the latest value of a gauge.
+ */
 export type MetricFigure = 'count' | 'rate' | 'value'
 
 /** A percentile (0 < p ≤ 100), or another statistic of a distribution. */
@@ -172,8 +175,8 @@ function valueOfMetric(threshold: Threshold, metric: MetricFigures): number | nu
 }
 
 /**
- * Whether the threshold is a lower limit of a number that grows during the run, or of a rate that may still rise. It can
- * be met at any time, and fails only at the end.
+ * Whether the threshold sets a minimum for a count that grows during the run, or for a rate that may still rise. Such a
+ * threshold can be met at any time, so it fails only at the end.
  */
 export function failsOnlyAtEnd(threshold: Threshold): boolean {
   const grows = 'unit' in threshold && (threshold.metric !== 'custom' || threshold.figure === 'count')

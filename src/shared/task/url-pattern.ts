@@ -1,11 +1,12 @@
 /**
  * Groups URLs by their pattern: the parts that differ between requests (numbers, ids, dates, query values) are replaced
- * by their kind, so that similar URLs share one row of a breakdown.
+ * by placeholders, so that similar URLs share one row of a breakdown.
  *
- *     https://shop.example/users/123/orders/9f86d081884c7d65?page=2   →   https://shop.example/users/{id}/orders/{hex}?page={}
+ *     https://shop.example/users/123/orders/9f86d081884c7d65?page=2
+ *     → https://shop.example/users/{id}/orders/{hex}?page={}
  *
- * The URL is never decoded or resolved, and variables (`{{users.id}}`) are kept. The pattern of a pattern is the
- * pattern itself. Words are kept too, so the number of patterns (`/tags/blue`, …) must be limited by the caller.
+ * The URL is never decoded or resolved, and variables (`{{users.id}}`) are kept. Converting a pattern again leaves it
+ * unchanged. Words are kept too, so the caller must limit the number of patterns (`/tags/blue`, …).
  */
 
 const MAX_SEGMENTS = 12

@@ -2,7 +2,10 @@ import type { HealthRange } from '../health-ranges.ts'
 import type { NodeTotal } from '../node-total.ts'
 import { addCounts } from '../tally-total.ts'
 
-/** The results of each node in all scenarios. @param parts id and results of each node in each scenario. */
+/**
+ * Adds up each node's results over all scenarios.
+ * @param parts one entry per node and scenario.
+ */
 export function mergeNodes(
   parts: readonly (readonly [id: string, node: Readonly<NodeTotal>])[],
 ): Map<string, NodeTotal> {
@@ -25,7 +28,7 @@ function addNode(to: NodeTotal, { counts, seconds, cpuSum, loopLagMs, gap, ended
   to.lostAtMs = to.lostAtMs === null || lostAtMs === null ? (to.lostAtMs ?? lostAtMs) : Math.min(to.lostAtMs, lostAtMs)
 }
 
-/** Problems of the generators, ordered by their start. Each scenario reports those of its nodes; they are listed once. */
+/** Merges the generator problems of all scenarios, ordered by their start. Overlapping duplicates become one range. */
 export function mergeHealth(ranges: readonly HealthRange[]): HealthRange[] {
   const merged: HealthRange[] = []
   for (const range of ranges.toSorted((a, b) => a.atMs - b.atMs)) {

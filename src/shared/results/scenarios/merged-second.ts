@@ -79,8 +79,8 @@ function statusesOf(points: readonly Point[]): Record<string, number> {
 }
 
 /**
- * One row per node, with its highest schedule lag in any scenario. A node is left out if a scenario's list has reached
- * its size limit and lacks the node, because its counts would be too low.
+ * One row per node, with its highest schedule lag in any scenario. If a scenario's list is at its size limit, nodes
+ * missing from that list are left out, because their counts would be too low.
  */
 function nodesOf(points: readonly Point[]): Point['nodes'] {
   const lists = points.map(({ nodes }) => nodes)

@@ -6,7 +6,7 @@ import { stepAt } from '../step-total.ts'
 import { TallyTotal } from '../tally-total.ts'
 import type { TimedCheck } from '../without-delay.ts'
 
-/** What all scenarios together have measured, in the form in which the results of one run are computed. */
+/** The combined measurements of all scenarios, in the same form as those of a single run. */
 export interface MergedTotal {
   /** Contains the checks of all scenarios, one scenario after the other, but only the steps listed in `parts`. */
   total: TallyTotal

@@ -67,7 +67,7 @@ const RECENT_SECONDS = 5
 
 /**
  * The results of a run with several scenarios, computed from those of the scenario runs: counts are added, histograms
- * merged. Its own state is only that of the thresholds on the whole run.
+ * merged. This class itself only tracks the thresholds on the whole run.
  *
  * Each second, after the scenario runs have closed their seconds, call {@link closeSeconds}; it returns the points of
  * the whole run. The run has ended when all scenario runs have.
@@ -100,8 +100,8 @@ export class ScenarioResults implements MeasuredRun {
   }
 
   /**
-   * Closes the seconds that all scenarios still running have closed. Returns their points, except empty ones after
-   * sending has ended.
+   * Closes each second that is already closed in every running scenario. Returns the new points, except for empty ones
+   * after sending has ended.
    */
   closeSeconds(): Point[] {
     const points: Point[] = []
@@ -296,7 +296,7 @@ export class ScenarioResults implements MeasuredRun {
     return this.#watch.results(this.#figures(measured), this.#figuresWithoutDelay(measured), this.ended)
   }
 
-  /** Whether a threshold on the whole run fails so that `abortOnFail` stops it. */
+  /** Whether a failing threshold on the whole run should stop the run if `abortOnFail` is set. */
   get isFailing(): boolean {
     return this.#watch.isFailing && isStoppedBy(this.thresholds(), this.atMs - this.load.warmupMs)
   }
@@ -422,7 +422,7 @@ export class ScenarioResults implements MeasuredRun {
     })
   }
 
-  /** Thresholds can name a scenario as they name a step. */
+  /** Lets thresholds refer to a scenario by name, in the same way as to a step. */
   #withScenarios(whole: ThresholdFigures, figuresAt: (place: number) => ThresholdFigures): ThresholdFigures {
     return {
       ...whole,

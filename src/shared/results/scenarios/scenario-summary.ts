@@ -58,10 +58,7 @@ function nodesOf(results: ScenarioResults, scenarios: readonly EndedScenario[]):
   ).map(({ share, parts: [{ id, name }] }) => ({ id, name, share }))
 }
 
-/**
- * How the whole run ended, from the ends of its scenarios: it failed if one of them could not be executed, and was
- * aborted if one was.
- */
+/** The final status of the whole run: failed if any scenario could not be executed, aborted if any was aborted. */
 export function endingOf(scenarios: readonly EndedScenario[]): { status: Summary['status']; failure?: Text } {
   const failed = scenarios.find(({ summary }) => summary.status === 'failed')
   if (failed !== undefined) {

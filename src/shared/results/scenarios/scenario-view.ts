@@ -88,7 +88,7 @@ function pendingOf(results: ScenarioResults, views: readonly RunView[]): RunView
   }
 }
 
-/** A node's phase is the first of these that it has in any scenario, so it is running while any scenario is. */
+/** Phases by priority. A node shows the first that it has in any scenario, so it is running while any scenario is. */
 const PHASES: readonly (AssignmentPhase | null)[] = ['run', 'drain', 'armed', 'prepare', null, 'stop']
 
 function nodesOf(results: ScenarioResults, views: readonly RunView[]): RunNode[] {

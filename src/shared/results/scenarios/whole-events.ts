@@ -10,12 +10,14 @@ const ABOUT_ALL: ReadonlySet<RunEvent['kind']> = new Set([
   'generator-problem',
   'stop-requested',
 ])
-/** Events of one kind and node within this time (ms) count as one: scenario runs notice them at different times. */
+/**
+ * Events of the same kind and node within this time (ms) count as one. Scenario runs notice them at different times.
+ */
 const SAME_TIME_MS = 3000
 
 /**
- * The events of a run with several scenarios, from those of the scenario runs. What happens to a node is listed once, and
- * so is a command for all scenarios. In other events, `detail.scenario` names the scenario.
+ * Merges the events of the scenario runs into one list for the whole run. Events about a node and commands for all
+ * scenarios are listed once. In other events, `detail.scenario` names the scenario.
  */
 export class WholeEvents {
   /** When each kind of event was last listed for each node, ms of the run. */

@@ -6,7 +6,7 @@ import { toneOf } from '../run-view.ts'
 import type { ScenarioSummary, Summary, ThresholdResult, Verdict } from '../summary.ts'
 import type { Tone } from '../verdict.ts'
 
-/** The verdict of a scenario, or that of the whole run before the verdicts of its scenarios are considered. */
+/** The verdict of a scenario, or the whole run's own verdict, which does not include those of its scenarios yet. */
 export interface Judged {
   /** Missing while the run continues. */
   verdict?: Verdict
@@ -52,8 +52,8 @@ function mainKeyOf({ key, messages }: MessageData): string {
 const BY_THRESHOLDS = /^(?:verdict\.(?:passed|failed)|live\.(?:passing|failing|pending))(?:\.|$)/
 
 /**
- * The verdict of a run with several scenarios: the worst of its own and theirs. A failure counts more than a result that
- * is not trustworthy, because no other scenario can change it. The sentence names the scenario that decided.
+ * The verdict of a run with several scenarios: the worst of its own verdict and those of the scenarios. `failed`
+ * outranks `not-trustworthy`, because no other scenario can undo a failure. The sentence names the deciding scenario.
  */
 export function judgeWhole<T extends Judged & { thresholds: readonly ThresholdResult[] }>(
   own: T,
@@ -71,15 +71,15 @@ export function judgeWhole<T extends Judged & { thresholds: readonly ThresholdRe
   return { ...judged, tone: worst.tone, sentence: msg('verdict.scenario', { name: worst.name, sentence }) }
 }
 
-/** Rewords "No thresholds were set" for a scenario that has none of its own, if those of the whole run are met. */
+/** Rewords "No thresholds were set" for a scenario without thresholds, when the whole run has thresholds and passed. */
 function asPassed(sentence: Message): Message {
   const { key, params } = sentence
   return SHORT_OF_TARGET.test(key) ? messageOf({ key: key.replace('.done.', '.passed.'), params }) : sentence
 }
 
 /**
- * If the run has thresholds, generator delay matters only where it may have decided one. So this leaves out scenarios
- * that have no thresholds and whose only problem is such delay.
+ * Leaves out scenarios that have no thresholds and whose only problem is generator delay. This applies only if the run
+ * has thresholds, because delay then matters only where it may have decided a threshold.
  */
 function withoutDelayedFigures(
   { thresholds }: { thresholds: readonly ThresholdResult[] },
