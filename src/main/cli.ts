@@ -2,8 +2,8 @@
 import * as nodeModule from 'node:module'
 
 /**
- * Entry point of the command line. Plain Node, never Electron; also runs inside the packaged app
- * (ELECTRON_RUN_AS_NODE).
+ * Entry point of the command line. It uses only Node's APIs, never Electron's. The packaged app runs it with
+ * ELECTRON_RUN_AS_NODE.
  */
 const [major = 0, minor = 0] = process.versions.node.split('.').map(Number)
 if (major < 22 || (major === 22 && minor < 19)) {

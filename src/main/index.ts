@@ -22,7 +22,7 @@ const opening = new Opening()
 const argumentsOfUser = ([, ...args]: readonly string[]): string[] =>
   args.filter((argument) => app.isPackaged || argument !== process.argv[1])
 
-/** Election priority. Medium, because a user watches this node, but may close it at any time, like a laptop. */
+/** Election priority. It is medium, because a user watches this node but may close the app or laptop at any time. */
 const PRIORITY = 5
 
 async function start(): Promise<void> {
@@ -89,7 +89,7 @@ async function start(): Promise<void> {
   app.on('activate', () => showFirstWindow() || open())
 }
 
-/** Without the app there is nothing to show: prints the reason and exits. */
+/** Shows why the app could not start, and exits. */
 function failToStart(error: unknown): void {
   dialog.showErrorBox('Stampede', error instanceof Error ? error.message : String(error))
   app.exit(3)

@@ -43,9 +43,9 @@ export function run(task: string | UrlInput | TaskInput, options: RunOptions = {
 }
 
 /**
- * The driver kit: nodes, elections, sentinels, distribution of work and fail-over for other kinds of distributed jobs.
- * Drivers are registered by name, as in Go's `database/sql`; then a backend is opened and nodes are started that use
- * them. `examples/word-count` shows it in a few dozen lines. Only the exports of this file are a stable interface.
+ * The driver kit lets other kinds of distributed jobs use Stampede's nodes, elections, sentinels, work distribution and
+ * fail-over. Register drivers by name, as in Go's `database/sql`, then open a backend and start nodes that use those
+ * drivers. `examples/word-count` shows how in a few dozen lines. Only the exports of this file are a stable interface.
  */
 
 const kit = stressDrivers()
@@ -74,8 +74,8 @@ export function registeredNames(): { masters: string[]; workers: string[]; strat
 }
 
 /**
- * Opens the state that nodes share: a cluster with `redis`, otherwise only this process. Nothing is stored on this
- * machine without a `storePath`. Throws AppError `bad-input` and `cannot-start`.
+ * Opens the state that nodes share. With `redis` it belongs to a cluster, otherwise only to this process. Nothing is
+ * stored on this machine without a `storePath`. Throws AppError `bad-input` and `cannot-start`.
  */
 export function openBackend(options: Partial<BackendOptions> = {}): Promise<Backend> {
   return openParts({ storePath: ':memory:', ...options })
@@ -86,8 +86,8 @@ export interface KitNodeOptions extends Partial<Omit<NodeOptions, 'cluster' | 't
   /** Names of registered drivers. The defaults are those of load tests. */
   drivers?: { master?: string; work?: string; strategy?: string }
   /**
-   * Defaults: the host name as name; role `auto`, which works and may lead (`worker` never leads); priority 5. Pass an
-   * id that is kept over restarts, so that the records of elections stay readable.
+   * By default, the name is the host name, the priority is 5, and the role is `auto`: the node works and may become
+   * master, which a `worker` never does. Pass an id that survives restarts, so that election records stay readable.
    */
   identity?: Partial<NodeIdentity>
 }

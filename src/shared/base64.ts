@@ -11,8 +11,8 @@ export function toBase64(bytes: Uint8Array): string {
   const { Buffer: native } = globalThis as WithBuffer
   if (native !== undefined) return native.from(bytes).toString('base64')
   let text = ''
-  // The number of arguments of a call is limited. `apply` is 8 times faster than spreading a typed array: 12 KB in 0.4
-  // ms.
+  // Convert in chunks, because a call can take only a limited number of arguments. `apply` is 8 times faster than
+  // spreading a typed array (12 KB in 0.4 ms).
   for (let at = 0; at < bytes.length; at += CHUNK)
     text += String.fromCharCode.apply(null, bytes.subarray(at, at + CHUNK) as unknown as number[])
   return btoa(text)

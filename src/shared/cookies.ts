@@ -1,4 +1,4 @@
-/** Limit of a jar; the oldest cookie is removed. */
+/** When a jar has this many cookies, a new cookie replaces the oldest. */
 const MAX_COOKIES = 100
 
 /** The cookies of one iteration or of one user of a script. */
@@ -36,8 +36,8 @@ export class CookieJar {
   }
 
   /**
-   * Value of the Cookie field for a request: longer paths first, then older cookies (RFC 6265 §5.4). Empty: send no
-   * such field.
+   * The value of the Cookie header for a request: longer paths first, then older cookies (RFC 6265 §5.4). If it is
+   * empty, no Cookie header should be sent.
    */
   headerFor(site: CookieSite, nowMs = Date.now()): string {
     return this.cookiesFor(site, nowMs)
@@ -57,7 +57,7 @@ export class CookieJar {
   }
 }
 
-/** A cookie as set by a server (RFC 6265 §5.2, §5.3). Texts hold bytes, one character each. */
+/** A cookie as set by a server (RFC 6265 §5.2, §5.3). In its strings, each character stands for one byte. */
 export interface Cookie {
   name: string
   value: string
@@ -79,7 +79,7 @@ export interface CookieSite {
   path: string
 }
 
-/** The minimum that RFC 6265 §6.1 requires, and the limit of browsers. */
+/** Size limit for name and value together. It is the minimum that RFC 6265 §6.1 requires, and the limit of browsers. */
 const MAX_PAIR = 4096
 const CONTROL = /[\0-\x08\x0a-\x1f\x7f]/
 const LOOPBACK = /^(localhost|127\.\d+\.\d+\.\d+|::1)$|\.localhost$/
@@ -127,8 +127,8 @@ function isFor({ domain, hostOnly, path, secure }: Cookie, site: CookieSite): bo
 }
 
 /**
- * Sets the domain of a cookie. A server may use its own domain and parent domains, but not an address or a whole
- * top-level domain.
+ * Sets the domain of a cookie, or returns false if the server may not use that domain. A server may use its own domain
+ * and parent domains, but not a whole top-level domain or part of an IP address.
  */
 function claim(cookie: Cookie, domain: string, host: string): boolean {
   if (domain === host) cookie.hostOnly = /^[\d.]+$|:/.test(host)

@@ -148,8 +148,8 @@ export interface CsvHeader {
   /** Indices (from 0) of the leading rows that were skipped as a title. */
   left: number[]
   /**
-   * The `header` option ({@link CsvOptions}) that reads the same rows again; undefined if the file contains the column
-   * names.
+   * The value of the `header` option ({@link CsvOptions}) with which the file gives the same rows again. Undefined if
+   * the file contains the column names.
    */
   header: boolean | undefined
 }
@@ -222,8 +222,8 @@ function isSame(names: readonly string[], others: readonly string[]): boolean {
 }
 
 /**
- * Number of title rows above the column names; 0 if that is uncertain, so that unsuitable rows are reported as problems
- * later.
+ * Counts the title rows above the column names. Returns 0 if in doubt; rows that do not fit are then reported as
+ * problems later.
  */
 function rowsAbove(rows: readonly string[][]): number {
   const { width } = commonWidth(rows.map(filledWidth))

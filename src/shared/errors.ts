@@ -57,7 +57,7 @@ export interface Problem extends Translatable {
   message: string
   /** How to correct it, e.g. `Did you mean "duration"?` */
   hint?: string
-  /** The invalid value, if a screen can offer an action for it, such as allowing a host. */
+  /** The invalid value. Set only if a screen can offer an action for it, such as allowing a host. */
   value?: string
 }
 
@@ -65,7 +65,7 @@ export function problem(path: string, message: Text, hint?: Text, value?: string
   return { path, ...texts({ message, hint }), ...(value === undefined ? {} : { value }) }
 }
 
-/** The result of a parser that refuses its text. The caller knows the path of the problem. */
+/** The result of a parser for invalid text. The problem's path is empty, because only the caller knows it. */
 export function refuse(message: Text, hint: Text): { ok: false; problem: Problem } {
   return { ok: false, problem: problem('', message, hint) }
 }
@@ -148,7 +148,7 @@ export function inputError(problems: readonly [Problem, ...Problem[]]): AppError
   })
 }
 
-/** What is wrong according to an error of any kind, to quote it in a message. */
+/** The message of any thrown value, for quoting in another message. */
 export function reasonOf(error: unknown): Text {
   if (error instanceof TranslatableError) return textOf(error, 'message')
   return error instanceof Error ? error.message : String(error)

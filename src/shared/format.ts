@@ -16,7 +16,7 @@ export function significant(value: Figure): Figure {
   return value === null || !Number.isFinite(value) ? null : Number(value.toPrecision(3))
 }
 
-/** Rounds a rate for summaries: to one decimal place, below 100 to three significant digits. */
+/** Rounds a rate for summaries to one decimal place, or to three significant digits if it is below 100. */
 export function roundedRate(perSecond: number): number {
   return perSecond >= 100 ? Math.round(perSecond * 10) / 10 : significant(perSecond)
 }
@@ -135,8 +135,8 @@ function rateDigits(perSecond: number): string {
 }
 
 /**
- * Number of decimal places, chosen so that two significant digits are visible of the value or, near 100 %, of the
- * difference from 100.
+ * The number of decimal places that shows two significant digits. Near 100 %, the digits of the difference from 100
+ * count instead.
  */
 function percentDigits(value: number): number {
   if (value < 1 || value > 99.9) return 2

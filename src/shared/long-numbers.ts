@@ -12,7 +12,7 @@ export function hasLongNumber(text: string): boolean {
 
 /**
  * Like `JSON.parse`, but each integer that is too long becomes an object that `JSON.stringify` writes with all digits.
- * @param keep converts the digits of such an integer, in place of the default.
+ * @param keep converts the digits of such an integer to another value instead.
  */
 export function parseExactly(text: string, keep: (digits: string) => unknown = rawJSON): unknown {
   if (!hasLongNumber(text)) return JSON.parse(text)

@@ -51,8 +51,8 @@ function withValidInput<C extends CommandName>(name: C, command: Api[C]): Api[C]
 }
 
 /**
- * The part of the API that a short-lived CLI command can use without joining the cluster. It validates input in the
- * same way.
+ * The part of the API that a short-lived CLI command can use without joining the cluster. It validates its input like
+ * the full API.
  */
 export type ClientApi = Pick<
   Api,

@@ -33,7 +33,7 @@ const KEPT = 20
 const DEFAULT_HOLD_MS = 20_000
 const DEFAULT_RATE = 100
 
-/** The search for capacity. A node runs one search at a time and keeps the results in the settings of this machine. */
+/** Capacity search commands. A node runs one search at a time and stores the results in this machine's settings. */
 export function capacityCommands(
   parts: ApiParts,
   commands: HoldCommands,
@@ -118,14 +118,14 @@ export type HoldCommands = Pick<Api, 'task.start' | 'task.stop' | 'run.summary' 
 
 /** Length of the warm-up at each rate, ms. It opens the connections and lets V8 compile the code. */
 const SETTLE_MS = 3000
-/** A hold is ended early once a threshold has failed for this long, ms. */
+/** The run at one rate (a hold) is ended early once a threshold has failed for this long, ms. */
 const CLEARLY_FAILED_MS = 3000
 /** Interval at which a hold is checked, ms. */
 const LOOK_EVERY_MS = 200
 
 /**
- * One search for capacity. Each rate is tested in a separate, ordinary run, called a hold. So it has its own verdict,
- * works on a cluster too, and can be opened in the history.
+ * One capacity search. Each rate is tested in a separate, ordinary run, called a hold. So each hold has its own
+ * verdict, can run on a cluster, and appears in the history.
  */
 class CapacityRun {
   readonly #parts: ApiParts
@@ -214,7 +214,7 @@ class CapacityRun {
       ],
       bounds: this.#search.bounds,
     })
-    // If a lower rate has passed, the target is reachable and has collapsed under this one.
+    // A run without responses is an error unless a lower rate has passed; then the target collapsed under the load.
     if (summary.sentence.key.startsWith('verdict.no-response') && this.#search.bounds.holds === null)
       throw new AppError('cannot-start', new Message(summary.sentence, summary.reason))
   }
@@ -249,7 +249,7 @@ class CapacityRun {
     }
   }
 
-  /** The status of the task changes shortly after the end of its run; only then can it be started again. */
+  /** Whether the task can be started again. Its status changes only shortly after its run has ended. */
   async #isFree(taskId: string): Promise<boolean> {
     const task = await this.#parts.tasks.task(taskId).catch(outOfReach)
     return task !== null && !isLive(task.status)
@@ -269,7 +269,7 @@ const nullIf =
     throw error
   }
 
-/** Ignores an unreachable cluster: its runs continue, so the search keeps waiting. */
+/** Ignores an unreachable cluster. The runs continue meanwhile, so the search keeps waiting. */
 const outOfReach = nullIf('store-unavailable')
 /** A run that was stopped before it began has no summary. */
 const withoutSummary = nullIf('conflict')

@@ -43,7 +43,7 @@ export function clusterCommands(
   }
 }
 
-/** Commands on nodes. Those that change a node are sent to the master. */
+/** Node commands. Commands that change a node are sent to the master. */
 export function nodeCommands(
   parts: Pick<Parts, 'newId'> & { cluster: Pick<Parts['cluster'], 'request'> },
   watch: ClusterWatch,
@@ -125,8 +125,8 @@ function inNames(
 }
 
 /**
- * The highest rate of recent runs on this machine (`measuredRate`), and the rate at which its CPU was the limit
- * (`mostRate`).
+ * Returns the highest rate that recent runs reached on this machine (`measuredRate`), and the highest rate of a run
+ * that was limited by the CPU (`mostRate`).
  */
 async function measuredRates({ tasks }: Parts): Promise<Pick<Capabilities, 'measuredRate' | 'mostRate'>> {
   const runs = await tasks.runs({ limit: LOOK_BACK_RUNS })

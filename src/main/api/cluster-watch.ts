@@ -28,8 +28,8 @@ const MAX_FORMER = 1000
 type Clocks = { now: () => number; monotonic: () => number }
 
 /**
- * What screens and commands show of the cluster: its nodes, its master, and whether Redis can be reached. A master
- * counts as alive while it keeps renewing its lease. Without a connection, the last known state is shown.
+ * Tracks the cluster for screens and commands: its nodes, its master, and whether Redis can be reached. A master counts
+ * as alive while it keeps renewing its lease. Without a connection, the last known state is shown.
  */
 export class ClusterWatch {
   readonly #cluster: Pick<ClusterState, 'nodes' | 'master'>
@@ -43,7 +43,7 @@ export class ClusterWatch {
   #lease: Lease | null = null
   /** Monotonic time at which the lease was last renewed. */
   #renewedAt: number
-  /** Monotonic time of the last response of the cluster state; null before the first. */
+  /** Monotonic time of the last successful read of the cluster state; null before the first. */
   #answeredAt: number | null = null
   #contactAt: number | null = null
   #connected = true
@@ -173,7 +173,10 @@ export class ClusterWatch {
     if (this.#members.silentMs(info.id) > FORGOTTEN_MS) this.forget(info.id)
   }
 
-  /** A node that sent heartbeats until it disappeared has left cleanly, and is not shown as lost. */
+  /**
+   * Handles a node that is no longer listed. If it sent heartbeats until then, it left cleanly and is not shown as
+   * lost.
+   */
   #noteMissing(id: string): void {
     const silentMs = this.#members.silentMs(id)
     if (silentMs < QUIET_MS || silentMs > FORGOTTEN_MS) this.forget(id)
@@ -192,7 +195,7 @@ export class ClusterWatch {
     return this.#lease !== null && this.#seenAt(now) - this.#renewedAt < UNRENEWED_MS
   }
 
-  /** The instant up to which the silence of nodes is measured: now, or the last response if there is no connection. */
+  /** The end time for measuring a node's silence: now, or the last successful read while disconnected. */
   #seenAt(now: number): number {
     return this.#connected ? now : (this.#answeredAt ?? now)
   }

@@ -48,7 +48,7 @@ export class EventHub {
     if (this.#notices.size > MAX_KEPT_NOTICES && oldest !== undefined) this.#notices.delete(oldest)
   }
 
-  /** Whether anybody listens. Events that are expensive to produce are skipped otherwise. */
+  /** Whether the event has listeners. Lets callers skip events that are expensive to produce. */
   hasListeners(event: EventName): boolean {
     return (this.#listeners.get(event)?.size ?? 0) > 0
   }

@@ -10,13 +10,11 @@ import type { TaskStore } from '../backend/task-store.ts'
 import type { EventHub } from './events.ts'
 import { liveView, maskedView } from './run-commands.ts'
 
-/**
- * Functions that turn changes in this process and in the cluster into events. Each returns the function that stops it.
- */
+/** Feeds turn changes in this process and in the cluster into events. Each returns a function that stops the feed. */
 
 /**
- * Emits events for the runs that change: first each newly closed second, in order and once, then the view. A listener
- * that sees the end of a run has therefore received all of its points. Returns the function that stops it.
+ * Emits events whenever a run changes: first each new point, once and in order, then the view of the run. So a listener
+ * has received all points by the time it sees the run end. Returns a function that stops the feed.
  */
 export function feedRuns(live: Pick<LiveRuns, 'view' | 'summary' | 'points' | 'watch'>, hub: EventHub): () => void {
   const published = new Map<string, { atMs: number; events: number }>()
@@ -68,12 +66,12 @@ export function withChangeListener(store: TaskStore, changed: (taskId: string) =
   })
 }
 
-/** How often the tasks are compared with the last read, ms. A notification triggers it sooner. */
+/** How often the tasks are read to find changes, ms. A notification from the cluster triggers a read sooner. */
 const READ_TASKS_EVERY_MS = 2000
 
 /**
- * Emits an event for each task that was changed by another node of the cluster: by commands there, or by the master.
- * Reads the tasks only while there are listeners. Returns the function that stops it.
+ * Emits an event for each task that another node has changed, whether by a user's command or as the master. Reads the
+ * tasks only while there are listeners. Returns a function that stops the feed.
  */
 export function feedTasks(
   tasks: Pick<TaskStore, 'tasks'>,
@@ -110,14 +108,14 @@ export function changedTasks(before: ReadonlyMap<string, number>, now: ReadonlyM
 
 /** Nodes send a heartbeat every second. */
 const READ_NODES_EVERY_MS = 1000
-/** Longer interval while no run is active. The screen with the nodes requests the state itself. */
+/** The interval while there is no cluster and no active run, ms. The Nodes screen requests the state itself. */
 const REST_MS = 5000
 
 type ClusterEvent = 'node:changed' | 'cluster:changed'
 
 /**
- * Emits the state of the nodes and of the master, and notices about lost nodes: at once when a node joins or leaves,
- * otherwise every second, or every 5 s while `isAtRest`. Reads nothing while there are no listeners.
+ * Emits the state of the nodes and the master, and notices about lost nodes. The state is read as soon as a node joins
+ * or leaves, and otherwise every second (every 5 s while `isAtRest`). Nothing is read while there are no listeners.
  */
 export function feedCluster(
   cluster: Pick<ClusterState, 'watch'>,
@@ -152,12 +150,12 @@ export function feedCluster(
   }
 }
 
-/** More nodes than this are reported as a number. */
+/** A notice names at most this many nodes, and only counts the rest. */
 const MAX_NAMED = 3
 
 /**
- * Reports workers that are lost, and those that are back, once each. Only nodes that were alive while this process
- * watched count as lost: a node that died before stays registered for a while.
+ * Reports each worker once when it is lost, and once when it is back. A node is reported only if this process has seen
+ * it alive, because nodes that died earlier stay registered for a while.
  */
 export class LostNodes {
   readonly #proven = new ConfirmedNodes()
@@ -179,7 +177,7 @@ export class LostNodes {
   }
 }
 
-/** The id of the first node identifies the notice, so that a later notice about it replaces the earlier one. */
+/** The notice's id is based on the first node, so that a later notice about that node replaces this one. */
 function noticeOf(rows: readonly NodeRow[], level: Notice['level'], text: Text): Notice {
   return { id: `node-${rows[0]!.info.id}`, level, sentence: msg('notice.text', { text }) }
 }

@@ -21,7 +21,7 @@ import type { ProbeOptions } from '../backend/redis/probe.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { ThisNode } from './cluster-watch.ts'
 
-/** A finished run with what a report adds to it. */
+/** A finished run, with the additional data that its report shows. */
 export interface ReportSource extends ComparableRun {
   baseline: ComparableRun | null
   note: string
@@ -33,7 +33,7 @@ export interface ReportSource extends ComparableRun {
  * interfaces.
  */
 export interface ApiParts {
-  /** The view of a run that another process on the same data folder is executing; null: any other run. */
+  /** Returns the view of a run that another process with the same data folder is executing; null for other runs. */
   viewOfOtherProcess?: (runId: string) => RunView | null
   tasks: TaskStore
   /** The settings of this machine. They are not shared with a cluster. */
@@ -56,8 +56,8 @@ export interface ApiParts {
   /** Throws AppError `target-not-allowed` unless the user may send load to the target. */
   admit: (spec: TaskSpec, allowedHosts: readonly string[]) => Promise<void>
   /**
-   * Joins the cluster of the settings now. Throws `conflict` while that is not possible, and `cannot-start` if the
-   * cluster cannot be joined.
+   * Joins the cluster that is configured in the settings. Throws `conflict` if that is not possible at the moment, and
+   * `cannot-start` if joining fails.
    */
   changeOver: () => Promise<void>
   /**
@@ -72,14 +72,14 @@ export interface ApiParts {
   exportComparison: (runs: readonly ComparableRun[], language: 'en' | 'zh-CN') => Promise<string>
   /** Called before a run starts. Finds the mistakes in a task that its schema cannot. */
   startProblems: (spec: TaskSpec) => Promise<Problem[]>
-  /** Executes the setup of a task, then calls `start` with a spec that contains its values. */
+  /** Executes the setup of a task, then calls `start` with a spec that contains the values from the setup. */
   startAfterSetup: (task: Task, runId: string, start: (spec: TaskSpec) => Promise<void>) => Promise<void>
   /** Publishes the progress of a search for capacity. */
   publishCapacity: (view: CapacityView) => void
   recordings: Recordings
-  /** Publishes the state of the recording; null: there is none any more. */
+  /** Publishes the state of the recording, or null once the recording has been saved or discarded. */
   publishRecording: (view: RecordingView | null) => void
-  /** Registers work that continues after its command has returned. The store stays open for it. It must not reject. */
+  /** Keeps the store open for work that continues after its command has returned. `work` must not reject. */
   continueInBackground: (work: Promise<void>) => void
 }
 
@@ -87,7 +87,7 @@ export interface ApiParts {
 export interface Recordings {
   /** Whether a browser window can be opened for the user. */
   canOpen: () => Promise<boolean>
-  /** Resolves when the browser is open. Throws `cannot-start` without one. */
+  /** Resolves when the browser is open. Throws `cannot-start` if there is no browser. */
   open: (url: string, options: VisitOptions) => Promise<Visit>
   /** Reads the text of a HAR file. Throws `bad-input` if it is not JSON. */
   read: (text: string, options: VisitOptions) => Promise<Visit>
@@ -107,9 +107,9 @@ export interface Visit {
   readonly origins: readonly string[]
   /** Ends the recording and closes its browser. */
   stop(): Promise<void>
-  /** Starts sending the requests once more. Throws `conflict` unless the visit is recorded. */
+  /** Starts replaying the recorded requests. Throws `conflict` unless the state is `recorded` or `ready`. */
   correlate(input: RecordCorrelateInput): void
-  /** Changes how a value is written. Throws `not-found` and `bad-input`. */
+  /** Changes how a recorded value is written in the task. Throws `not-found` and `bad-input`. */
   choose(id: string, as: ValueChoice): void
   /** The task with its data. Throws `conflict` before it is ready. */
   task(): TaskSpec

@@ -14,7 +14,7 @@ type RecordCommand = Extract<keyof Api, `record.${string}`>
 const EVENT_EVERY_MS = 250
 
 /**
- * Commands that make a task of a visit to a site. A node has one recording at a time.
+ * Commands that turn a recorded visit to a site into a task. A node has one recording at a time.
  * @param admit throws unless the user may send requests to the hosts of a task.
  */
 export function recordCommands(
@@ -87,13 +87,13 @@ export function recordCommands(
   }
 }
 
-/** A task that sends requests to these servers, to check whether the user may do so. */
+/** Builds a dummy task with these URLs, so that `admit` can check whether their hosts are allowed. */
 function specFor(urls: readonly string[]): TaskSpec {
   const steps = urls.map((url, i) => ({ name: String(i), request: { method: 'GET', url } }))
   return requireTaskSpec({ load: { connections: 1, requests: 1 }, steps })
 }
 
-/** Calls a function at most once in an interval, and always after the last change. */
+/** Throttles `call` to once per `EVENT_EVERY_MS`. The last call is delayed, never dropped. */
 function atIntervals(call: () => void): () => void {
   let last = -Infinity
   let timer: NodeJS.Timeout | null = null

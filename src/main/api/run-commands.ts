@@ -62,7 +62,7 @@ async function pointsOf({ tasks, live }: Parts, id: string, page: PointPage): Re
     : withWritten<Output<'run.points'>>('points', written, { events })
 }
 
-/** The first points of a long run are only in the task store. */
+/** Returns the summary with all points. For a long run, the early points must be read from the task store. */
 async function summaryOf(parts: Parts, id: string): ReturnType<Api['run.summary']> {
   const summary = parts.live.summary(id)
   if (summary === null) return (await parts.tasks.summary(id)) ?? noSummary(parts, id)
@@ -104,7 +104,7 @@ async function viewOf(parts: Parts, id: string): Promise<RunView | null> {
   return liveView(parts.live, id) ?? (await storedView(parts, id)) ?? (await requestedView(parts, id))
 }
 
-/** The view of a run that is active or has just ended; null: any other run. */
+/** The view of a run that is active or has just ended. Null for other runs. */
 export function liveView(live: Pick<LiveRuns, 'view' | 'summary'>, id: string): RunView | null {
   const [view, summary] = [live.view(id), live.summary(id)]
   return view === null || summary === null ? view : viewOfEnded(view.run, summary)
@@ -118,8 +118,8 @@ async function storedView({ tasks, viewOfOtherProcess }: Parts, id: string): Pro
 }
 
 /**
- * Between `task.start` and the first step of the master, a run exists only as a command in its task. If the task is
- * stopped or fails before that step, nothing else is known of the run.
+ * The view of a run that the master has not picked up yet. Until then, the run exists only as a start command in its
+ * task. If the task is stopped or fails before that, nothing more is ever known about the run.
  */
 async function requestedView({ tasks }: Parts, id: string): Promise<RunView | null> {
   const task = (await tasks.tasks()).find(({ runId }) => runId === id)

@@ -7,12 +7,12 @@ import type { TaskStore } from '../backend/task-store.ts'
 /** How many runs a trend has by default. */
 const RUNS = 50
 /**
- * Limit for the total duration of the runs that are read, because reading costs time for each second of a run. A run
- * that would exceed the limit is skipped. The two newest runs are always read, and do not count.
+ * Limit for the total duration of the runs in a trend, because longer runs take longer to read. A run that would exceed
+ * the limit is skipped. The two newest runs are always read, and do not count towards the limit.
  */
 const MAX_MS = 24 * 3_600_000
 
-/** Compares the newest finished runs of a task. Other work of this process goes on meanwhile. */
+/** Compares the newest finished runs of a task. Yields to the event loop after each run. */
 export async function readTrend(
   tasks: Pick<TaskStore, 'runs' | 'summary'>,
   { limit = RUNS, ...task }: Pick<RunFilter, 'taskId' | 'taskName' | 'limit'>,

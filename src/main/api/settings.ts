@@ -113,9 +113,9 @@ const DAY_MS = 86_400_000
 const PAGE = 1000
 
 /**
- * Deletes runs beyond the limits of the retention settings, the oldest first. Live runs, pinned runs and baselines are
- * kept, and do not count towards the number of runs. The size limit never deletes the newest of the other runs. Returns
- * the ids of the deleted runs.
+ * Deletes runs that exceed the retention limits, oldest first, and returns their ids. Live runs, pinned runs and
+ * baselines are always kept, and do not count towards the number of runs. The size limit always spares the newest
+ * deletable run.
  * @param cluster the cluster's store. If a run is pinned or a baseline there, its local copy is kept too.
  */
 export async function applyRetention(

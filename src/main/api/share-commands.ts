@@ -8,7 +8,7 @@ type ShareCommand = (`share.${string}` & keyof Api) | 'run.delete'
 type Parts = Pick<ApiParts, 'tasks' | 'live' | 'settings'>
 
 const KEY = 'shares'
-/** Below this path, the server of the console shows shared results to everybody. */
+/** The console's server serves shared results under this path, without a sign-in. */
 export const SHARED_PATH = '/shared/'
 
 /**
@@ -19,7 +19,7 @@ export function shareCommands(parts: Parts, deleteRun: Api['run.delete']): Pick<
   const { settings } = parts
   const read = async (): Promise<Share[]> => JSON.parse((await settings.setting(KEY)) ?? '[]') as Share[]
   const changes = new SerialQueue()
-  /** One change after the other, because each replaces the whole list. */
+  /** Applies changes one at a time, because each rewrites the whole list. */
   const change = <T>(work: (shares: Share[]) => Promise<T>): Promise<T> => changes.run(async () => work(await read()))
   const write = (shares: readonly Share[]): Promise<void> => settings.setSetting(KEY, JSON.stringify(shares))
 
@@ -57,7 +57,7 @@ function isOf(share: Share, ids: readonly string[]): boolean {
   return share.ids.join() === ids.join()
 }
 
-/** Without the links to deleted runs. */
+/** Filters out the links to deleted runs. */
 async function existing({ tasks }: Parts, shares: readonly Share[]): Promise<Share[]> {
   const runs = new Set(shares.flatMap(({ ids }) => ids))
   const known = new Set<string>()

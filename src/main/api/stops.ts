@@ -15,9 +15,9 @@ export const MASTER_MAY_TAKE_MS = 1000
 const TRY_AGAIN_MS = 500
 
 /**
- * Delivers stops to the workers. Normally the master does it, so that all workers stop at the same instant. If it does
- * not react, a stop record is written, which workers follow without a master. If the cluster cannot be reached, the
- * stop is queued and repeated.
+ * Delivers stop commands to the workers. Normally the master passes them on, so that all workers stop at the same
+ * instant. If the master does not react, this class writes a stop record, which workers obey without a master. If the
+ * cluster cannot be reached, the stop is queued and retried.
  */
 export class Stops {
   readonly #parts: StopParts
@@ -36,8 +36,8 @@ export class Stops {
   }
 
   /**
-   * Calls `start`, which executes the setup of the task. A stop in the meantime aborts the signal. Throws AppError
-   * `conflict` if the setup is in progress already.
+   * Calls `start`, which executes the setup of the task. Stopping the task meanwhile aborts the signal passed to
+   * `start`. Throws AppError `conflict` if the setup is already in progress.
    */
   async duringSetup({ id, spec }: Task, start: (stopped: AbortSignal) => Promise<void>): Promise<void> {
     if (this.#inSetup.has(id)) throw new AppError('conflict', msg('task.inSetup', { name: spec.name }))
@@ -86,7 +86,7 @@ export class Stops {
     setTimeout(() => void this.#stopWithoutMaster(task).catch(() => this.#queue(id)), MASTER_MAY_TAKE_MS).unref()
   }
 
-  /** A command that the store cannot save, for example because its disk is full, is sent to the workers directly. */
+  /** If the store cannot save the stop, for example because its disk is full, stops the workers directly. */
   async #withoutStore(error: unknown, id: string): Promise<null> {
     if (!isUnreachable(error)) throw error
     const task = await this.#parts.tasks.task(id)
@@ -121,8 +121,8 @@ export class Stops {
 }
 
 /**
- * Writes a stop that workers follow without a master, for the task or for each of its scenarios. The stop applies only
- * to assignments with a lower `orderNo`.
+ * Writes a stop record for the task, or for each of its scenarios. Workers obey it without a master, but only for
+ * assignments with a lower `orderNo`.
  */
 export async function stopWorkers(
   cluster: Pick<ApiParts['cluster'], 'stop'>,

@@ -27,8 +27,8 @@ export function guardTargets(
 }
 
 /**
- * The same check for a node of a cluster, which executes runs that others have started. Its allowed hosts are
- * configured where it runs.
+ * Like `guardTargets`, for a cluster node that executes runs started by others. The allowed hosts are configured on the
+ * node's own machine.
  */
 export function nodeGuard(
   allowedHosts: () => Promise<readonly string[]>,

@@ -27,9 +27,10 @@ type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'tryOnce' | 'startProblems' | 
 }
 
 /**
- * Commands on tasks. A command changes the wanted state in the store and notifies the master; the outcome follows in
- * events.
- * @param admit throws unless the user may send load to the target. `allowedNow`: further hosts that are allowed this time.
+ * Task commands. A command changes the desired state in the store and notifies the master. Events report the outcome
+ * later.
+ * @param admit throws unless the user may send load to the target. Its `allowedNow` lists additional hosts that are
+ * allowed for this call only.
  */
 export function taskCommands(
   { tasks, cluster, live, tryOnce, startProblems, startAfterSetup, newId }: Parts,
@@ -118,7 +119,7 @@ async function startWithSetup(
   )
 }
 
-/** Throws AppError `cannot-start` if the master is of the first release and the task uses a newer feature. */
+/** Throws AppError `cannot-start` if the master runs Stampede's first release and the task needs a newer one. */
 async function checkMasterVersion(cluster: Parts['cluster'], spec: TaskSpec): Promise<void> {
   const lease = await cluster.master()
   const master = lease === null ? null : await cluster.node(lease.nodeId)
@@ -130,7 +131,10 @@ async function checkMasterVersion(cluster: Parts['cluster'], spec: TaskSpec): Pr
     })
 }
 
-/** The task itself, or one of its scenarios as an ordinary task. Default: the first. Throws AppError `bad-input`. */
+/**
+ * Returns the named scenario (default: the first) as an ordinary task, or the task itself if it has no scenarios.
+ * Throws AppError `bad-input` for an unknown name.
+ */
 function workloadOf(task: TaskSpec, scenario: string | undefined): TaskSpec {
   const scenarios = scenarioTasks(task)
   const found = scenario === undefined ? scenarios[0] : scenarios.find(({ name }) => name === scenario)
@@ -152,8 +156,8 @@ export async function elapsedOf(tasks: Pick<TaskStore, 'run'>, { runId }: Task):
 }
 
 /**
- * The masked form of each listed task, and its JSON text. Stores return the same object again for a task that has not
- * changed, so with thousands of tasks a list takes a fifth of the time.
+ * Caches of each listed task's masked form and JSON text. They work because stores return the same object for an
+ * unchanged task. With thousands of tasks, they make listing five times as fast.
  */
 const maskedTasks = new WeakMap<Task, Task>()
 const taskTexts = new WeakMap<Task, string>()

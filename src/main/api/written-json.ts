@@ -7,15 +7,15 @@ export function jsonOf(result: unknown): string {
   return write === undefined ? JSON.stringify(result) : write()
 }
 
-/** Sets how HTTP writes a result: `write` returns the same text as `JSON.stringify`, but faster. Returns the result. */
+/** Registers a faster serializer for a result and returns the result. `write` must match `JSON.stringify`. */
 export function withWriter<Result extends object>(result: Result, write: () => string): Result {
   writers.set(result, write)
   return result
 }
 
 /**
- * Returns a result with a field whose value a store delivers as JSON text. HTTP sends this text as it is; the value is
- * parsed only if it is read. For a page of a long run this saves most of the work.
+ * Builds a result whose field `name` is already JSON text from a store. The HTTP API sends that text as it is; it is
+ * parsed only if the field is read. This saves most of the work for a page of a long run's points.
  */
 export function withWritten<Result extends object>(
   name: keyof Result & string,

@@ -39,11 +39,11 @@ export interface NodeConfig {
   maxDurationMs: number | null
   /** Maximum number of iterations of one run that this node has waiting or in flight; null: the limit of the task. */
   maxInFlight: number | null
-  /** As master: stop a run when the error rate of the last seconds' iterations exceeds this, 0 … 1; null: never. */
+  /** As master, this node stops a run when the recent error rate exceeds this fraction (0–1). Null: never. */
   stopAtErrors: number | null
   /**
-   * As master: whether a node that joins during a run gets only load that no other node executes, or its full share at
-   * once.
+   * Applies while this node is master. A node that joins during a run gets either only the load that no other node
+   * executes (`never`), or its full share at once (`on-join`).
    */
   rebalance: 'never' | 'on-join'
   /** As master: how the load is divided. */
@@ -72,7 +72,7 @@ const CONTROL = /\p{C}/u
 
 /**
  * Combines all sources of the cluster settings (flag > environment > configuration > settings > default) and validates
- * each value. Throws AppError `bad-input` with the name under which the value was given, and how to fix it.
+ * each value. For an invalid value, throws AppError `bad-input` that names its flag or variable and says how to fix it.
  * @param stored the settings of this machine, for an app that has a settings screen.
  */
 export function resolveCluster(sources: ValueSources, stored: StoredCluster | null = null): ClusterConfig {
@@ -121,8 +121,8 @@ function loginOf(sources: ValueSources, warnings: string[]): RedisLogin {
 }
 
 /**
- * Login for the Redis Sentinels. The settings have no fields for it, so these values also apply to a cluster from the
- * settings.
+ * The login for the Redis Sentinels. The stored settings have no fields for it, so it is read from `sources` even if
+ * the rest of the cluster is configured in the settings.
  */
 export function sentinelLoginOf(
   sources: ValueSources,
@@ -154,7 +154,7 @@ export function clusterSources(sources: ValueSources): { name: ClusterKey; value
   })
 }
 
-/** The Redis of the settings. Its password and secret are never sent to a Redis that was named by a flag. */
+/** Redis access from the stored settings. The stored password and secret are never sent to a Redis named by a flag. */
 function redisOf(
   { address, namespace, username, ca, password, secret }: StoredCluster,
   name: string,

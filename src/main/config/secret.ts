@@ -32,8 +32,8 @@ function secretIn(file: GivenValue, warnings: string[]): string {
 }
 
 /**
- * Checks the file with a password and returns its path. The password is read when it is needed, but a wrong path is
- * reported at once.
+ * Checks a password file and returns its path. The password is read later, when it is needed, but this check reports a
+ * wrong path at once.
  */
 export function passwordFile(file: GivenValue, warnings: string[]): string {
   if (readText(file).trim() === '')
@@ -71,7 +71,7 @@ function readText(file: GivenValue): string {
   return decodeText(readBytes(file))
 }
 
-/** The content of pipes such as `<(command)`, by path. They can be read only once. */
+/** Caches the content of pipes such as `<(command)` by path, because a pipe can be read only once. */
 const pipes = new Map<string, Buffer>()
 
 function readBytes({ name, value }: GivenValue): Buffer {

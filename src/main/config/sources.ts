@@ -50,8 +50,8 @@ function defaultFolder(machine: Machine): string {
 }
 
 /**
- * Where a value was given, strongest first. For settings of a task, the task file comes between environment and
- * configuration.
+ * Where a value came from, in order of precedence. For the settings of a task, the task file ranks between the
+ * environment and the configuration.
  */
 export type Source = 'flag' | 'environment' | 'configuration' | 'settings' | 'default'
 
@@ -91,9 +91,7 @@ export interface ClusterValues {
 
 export type ClusterKey = keyof ClusterValues
 
-/**
- * Names of each value on the command line and in the environment. In a configuration file it has the name of the key.
- */
+/** The flag and the environment variable of each value. A configuration file uses the key itself. */
 const NAMES: Record<ClusterKey, { flag: string; env: string }> = {
   redis: { flag: '--redis', env: 'STAMPEDE_REDIS_URL' },
   namespace: { flag: '--namespace', env: 'STAMPEDE_NAMESPACE' },
@@ -119,14 +117,13 @@ const NAMES: Record<ClusterKey, { flag: string; env: string }> = {
 
 export const CLUSTER_KEYS = Object.keys(NAMES) as ClusterKey[]
 
-/** The sources of values. */
 export interface ValueSources {
   flags: ClusterValues
   env: NodeJS.ProcessEnv
   file: ClusterValues
 }
 
-/** Returns a value from the strongest source that has one. An empty value counts as missing. */
+/** Returns a value from the first source that has it: flag, environment, file. An empty value counts as missing. */
 export function givenValue<K extends ClusterKey>(
   key: K,
   { flags, env, file }: ValueSources,
@@ -151,7 +148,10 @@ export function givenValue<K extends ClusterKey>(
   return found === undefined ? null : (found as GivenValue<NonNullable<ClusterValues[K]>>)
 }
 
-/** Throws the error for an invalid value. @param what is expected, with its article: `a valid priority`. */
+/**
+ * Throws the error for an invalid value.
+ * @param what the expected value, with its article, such as `a valid priority`.
+ */
 export function refuse({ name, value }: GivenValue<unknown>, what: string, hint: string): never {
   throw new AppError('bad-input', `${name}: "${String(value)}" is not ${what}.`, { hint })
 }

@@ -10,7 +10,7 @@ import { keepScanned, scanFile, scannedBefore, type ScannedFile } from './scan-f
 /**
  * Prepares the data files of a task for reading rows by number, on the machine that sends the load. Throws AppError
  * `bad-input` for a file that is missing or differs from the one the task was created with.
- * @param onNote receives notes about how a file was read, if its author may not expect it; once per version of a file.
+ * @param onNote is called if a file was read in a way that its author may not expect, once per version of the file.
  */
 export async function openData(
   { data = {} }: Pick<TaskSpec, 'data'>,

@@ -12,11 +12,11 @@ import { keepScanned, scanFile } from './scan-file.ts'
 type RawData = Record<string, unknown>
 
 /**
- * Reads the data files that a task names, on the machine where the task is given. The content of small files becomes
+ * Reads the data files that a task names, on the machine where the task is created. The content of small files becomes
  * part of the task; for large files the task stores path, size and hash. Entries that already contain rows stay as they
  * are.
  * @param folder base of relative paths.
- * @param notes receives notes about how a file was read, if its author may not expect it.
+ * @param notes receives a note if a file was read in a way that its author may not expect.
  */
 export async function readData(
   data: Record<string, unknown>,

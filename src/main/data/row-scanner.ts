@@ -28,7 +28,7 @@ export class RowScanner {
   /** The current line, from 1. */
   line = 1
   readonly #onRow: (row: FoundRow) => void
-  /** −1: every line is a row, whatever it contains. */
+  /** The delimiter's character code. −1 for JSON lines, where every line is a row, whatever it contains. */
   readonly #delimiter: number
   readonly #encoding: DataEncoding
   #at: number
@@ -36,11 +36,11 @@ export class RowScanner {
   #start = -1
   #startLine = 1
   #quoteLine = 0
-  /** A quoted cell has ended on a later line than it began, and nothing has followed yet. */
+  /** True right after the closing quote of a cell that spans several lines. */
   #closedLater = false
   /**
-   * Line of a quote that is most likely stray: it is closed on a later line, and more text follows in that cell. 0:
-   * none.
+   * The line of an opening quote that is probably a mistake, because it is closed on a later line and more text follows
+   * in the same cell. 0 if there is none.
    */
   #tornLine = 0
   #cells = 1
@@ -77,7 +77,7 @@ export class RowScanner {
     this.#at += bytes.length
   }
 
-  /** To be called after the last chunk. Returns the line of a quote that is never closed; 0: there is none. */
+  /** Call this after the last chunk. Returns the line of a stray or unclosed quote, or 0 if there is none. */
   end(): number {
     const unclosed = this.#state === QUOTED ? this.#quoteLine : 0
     this.#row()

@@ -13,7 +13,7 @@ export interface SharedRows {
   /** Null: JSON lines. */
   delimiter: Delimiter | null
   encoding: DataEncoding
-  /** First byte of each block of rows, and the end. */
+  /** The byte offset of each block of rows, followed by the offset at which the data ends. */
   starts: Float64Array
   rowsPerBlock: number
   /** The rows themselves; null: they are read from the file. */
@@ -23,7 +23,7 @@ export interface SharedRows {
 
 /** Maximum number of cached blocks. With the cache, rows that are read in order are parsed only once. */
 const MAX_BLOCKS = 1024
-/** Limit for the size that the cached blocks have in the file. */
+/** Limit for the total size of the cached blocks, measured in bytes of the file. */
 const MAX_CACHED_BYTES = 16 * 2 ** 20
 
 function cacheLength(starts: Float64Array): number {
@@ -82,12 +82,12 @@ export class RowTable {
 
 /** Rows are read by block, so that only one offset per block is stored. */
 const MAX_ROWS_PER_BLOCK = 32
-/** Blocks of this mean size get no further rows, because a whole block is parsed to read one random row. */
+/** Blocks stop growing at this average size, because reading one random row parses its whole block. */
 const FULL_BLOCK_BYTES = 4096
 
 /**
- * Offsets of the rows of a file: the first byte of every block of rows, and the end. Ten million short rows take 2.5
- * MB.
+ * Collects the byte offset of each block of rows in a file, and of the file's end. The index of ten million short rows
+ * takes 2.5 MB.
  */
 export class RowIndex {
   rows = 0

@@ -65,9 +65,7 @@ export interface ScannedFile {
 const CHUNK_BYTES = 1_048_576
 /** The first part of a file, in which the column names are searched. */
 const HEAD_BYTES = 131_072
-/**
- * A row is held in memory when it is read. A longer one is most likely caused by a stray quote or missing line ends.
- */
+/** Limits a row, which must fit in memory. A longer row most likely means a stray quote or missing line breaks. */
 const MAX_ROW_BYTES = 4 * 1_048_576
 
 /**
@@ -162,7 +160,7 @@ class Scan {
   readonly #leadLines: number[] = []
   #bytes = 0
   #seen = 0
-  /** The beginning of an incomplete JSON line, and the line numbers of the complete ones. */
+  /** The start of a JSON line that continues in the next chunk, and the line numbers of the complete lines. */
   #line = ''
   #lineNumbers: number[] = []
 
@@ -301,10 +299,7 @@ function refused(problems: Problem[]): AppError {
   return new AppError('bad-input', problems[0]!.message, { problems })
 }
 
-/**
- * Cache of large files that were read, so that a task that is read and then run, or run repeatedly, reads its file
- * once.
- */
+/** Caches the scans of large files, so that a file is read only once when its task is loaded and run repeatedly. */
 const known = new Map<string, ScannedFile>()
 const MAX_KNOWN = 8
 

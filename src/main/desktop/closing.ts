@@ -15,8 +15,8 @@ interface ClosingParts {
 }
 
 /**
- * Keeps runs going when the user closes the window: it is only hidden, and shown again when the run has ended. Quitting
- * during a run asks for confirmation. The app is closed cleanly before the process exits.
+ * Keeps runs going when the user closes the window. The window is only hidden, and is shown again when the runs have
+ * ended. Quitting during a run asks for confirmation. The app is closed cleanly before the process exits.
  */
 export class Closing {
   readonly #parts: ClosingParts

@@ -6,7 +6,9 @@ import type { Words } from './words.ts'
 
 /** In the PATH of every terminal on macOS. */
 const PLACE = '/usr/local/bin/stampede'
-/** The folder belongs to the system, so macOS asks for the password of an administrator. */
+/**
+ * AppleScript that creates the link. macOS asks for an administrator's password, because the system owns the folder.
+ */
 const SCRIPT = [
   'on run argv',
   `do shell script "mkdir -p /usr/local/bin && ln -sfn " & quoted form of (item 1 of argv) & " ${PLACE}" with administrator privileges`,

@@ -21,7 +21,7 @@ export class LiveRunList {
 
   constructor(on: On) {
     on('run:changed', (view) => {
-      // A script can add results to a run that has ended.
+      // Ignore further changes of a run that has ended. They occur because a script can still add results.
       if (this.#ended === view.run.id || view.inOtherProcess === true) return
       if (view.run.endedAt !== null) this.#ended = view.run.id
       if (view.run.endedAt === null) this.#live.set(view.run.id, view)
@@ -43,8 +43,8 @@ export class LiveRunList {
 const LONG_RUN_MS = 60_000
 
 /**
- * While a run is live, keeps the machine awake (its screen may sleep) and shows the progress in the title and the task
- * bar; then notifies about its end. The settings can switch off both.
+ * While a run is live, keeps the machine awake (the screen may sleep) and shows the progress in the title and the task
+ * bar. Shows a notification when the run ends. Keeping awake and notifications can be turned off in the settings.
  */
 export function showRunsInSystem(runs: LiveRunList, settings: () => Settings): void {
   let blocker: number | null = null
@@ -65,7 +65,7 @@ function showProgress(window: BrowserWindow, live: readonly RunView[]): void {
   window.setTitle(
     first === undefined ? 'Stampede' : `● ${rateShort(first.recent.achievedRate)}/s ${first.run.taskName}`,
   )
-  // −1 removes the bar, 2 shows one without a known end.
+  // −1 removes the bar, and 2 shows an indeterminate bar.
   window.setProgressBar(
     first === undefined ? -1 : first.plannedMs === null ? 2 : Math.min(1, first.elapsedMs / first.plannedMs),
   )

@@ -135,7 +135,8 @@ function viewMenu(text: Words): Item {
 }
 
 /**
- * Shows a shortcut without registering it: the page handles its own keys, and a click on the item has the same effect.
+ * A menu item that sends an action to the page. Its shortcut is shown but not registered, because the page handles the
+ * keys itself.
  */
 function action(label: string, accelerator: string | undefined, name: MenuAction): Item {
   const click: Item['click'] = (_item, window) => {

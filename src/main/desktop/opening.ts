@@ -14,8 +14,8 @@ import { ownWindows } from './window.ts'
 const KNOWN = new RegExp(`\\.(${OPENABLE.join('|')})$`, 'i')
 
 /**
- * Links and files that the system asks the app to open: from the command line, from a second start, or from macOS
- * events, perhaps before there is a window. They wait here until the page fetches them.
+ * Queues the links and files that the system asks the app to open, until the page fetches them. They come from the
+ * command line, a second instance or macOS events, and may arrive before there is a window.
  */
 export class Opening {
   #waiting: Opened[] = []

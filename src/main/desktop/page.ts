@@ -85,8 +85,8 @@ function isOurs({ sender, senderFrame }: IpcMainInvokeEvent): boolean {
 }
 
 /**
- * Sends every event to a window until it is closed. Starts after the page has loaded, because stored notices are sent at
- * once.
+ * Forwards every event to a window until it is closed. Subscribes only after the page has loaded, because a new
+ * listener receives the stored notices at once.
  */
 export function forwardEvents(contents: WebContents, on: On): void {
   contents.once('did-finish-load', () => {

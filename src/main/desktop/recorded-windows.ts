@@ -12,7 +12,7 @@ let recordings = 0
 export async function openRecordedWindow({ insecure }: { insecure: boolean }): Promise<RecordedBrowser> {
   const own = session.fromPartition(`recording-${++recordings}`)
   own.setPermissionRequestHandler((_contents, _permission, answer) => answer(false))
-  // Some sites refuse to log in browsers that they do not know.
+  // Hide Electron in the user agent, because some sites refuse logins from unknown browsers.
   own.setUserAgent(own.getUserAgent().replace(/ (?:Electron|Stampede)\/\S+/gi, ''))
   if (insecure) own.setCertificateVerifyProc((_request, answer) => answer(0))
   const window = new BrowserWindow({ ...WINDOW, webPreferences: { ...WINDOW.webPreferences, session: own } })
@@ -42,7 +42,7 @@ class RecordedWindows implements RecordedBrowser {
 
   readonly on = (event: string, listener: Listener): void => void this.#listeners.set(event, listener)
 
-  /** A command without a session id is meant for the browser. It is not forwarded, but starts watching all pages. */
+  /** Sends a DevTools command. A command without a session id is not forwarded; it starts watching all pages. */
   readonly send = async (method: string, params: object = {}, id?: string): Promise<Record<string, unknown>> => {
     if (id === undefined) {
       this.#isWatching = true

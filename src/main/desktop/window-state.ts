@@ -22,8 +22,8 @@ const FIRST: WindowState = { position: null, width: 1440, height: 900, maximized
 const GRIP_PX = 100
 
 /**
- * Reads the last position of the window. A file that cannot be read counts as a first start. @param displays work areas
- * of the connected displays.
+ * Reads the last position of the window. If the file cannot be read, the defaults of a first start are used.
+ * @param displays work areas of the connected displays.
  */
 export function readWindowState(path: string, displays: readonly Bounds[]): WindowState {
   try {

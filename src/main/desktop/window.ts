@@ -70,7 +70,8 @@ function stayOnOurPage({ webContents }: BrowserWindow): void {
 
 /**
  * Whether this is the only instance for this user and data folder. If not, the first instance comes to the front, and
- * this one must exit. @param onSecond receives the command line and working directory of each later start.
+ * this one must exit.
+ * @param onSecond receives the command line and working directory of each later start.
  */
 export function isFirstInstance(onSecond: (args: readonly string[], folder: string) => void): boolean {
   if (!app.requestSingleInstanceLock()) return false

@@ -14,8 +14,8 @@ import type {
 } from '../../shared/task/task.ts'
 
 /**
- * The types of `run`. Its task has the same fields as a task file, so most of them are optional, and numbers can also
- * be written as text: `30s`, `12k`.
+ * Types for the library function `run`. A task has the same fields as in a task file, so most fields are optional, and
+ * numbers can also be written as text, such as `30s` or `12k`.
  */
 
 type Value = string | number | boolean
@@ -81,7 +81,7 @@ export interface TaskInput extends SharedFields {
   transport?: TransportInput
 }
 
-/** One of several workloads. Fields that it lacks are those of the task. */
+/** One of several workloads. Missing fields are inherited from the task. */
 export interface ScenarioInput
   extends
     Omit<ScenarioSpec, 'load' | 'request' | 'steps' | 'transport' | 'auth' | 'tags' | 'vars'>,
@@ -93,34 +93,34 @@ export interface ScenarioInput
 export type UrlInput = SharedFields & RequestInput & LoadInput & TransportInput
 
 export interface RunOptions {
-  /** Stops the run. The promise then rejects with the reason of the signal, as that of `fetch` does. */
+  /** Aborts the run. As with `fetch`, the promise then rejects with the signal's reason. */
   signal?: AbortSignal
   /** Called for each second of the run. If it throws or rejects, the run is stopped, and `run` rejects with the error. */
   onSecond?: (point: Point) => unknown
   /** Judges the thresholds even if this machine was too slow for the load. By default such a run is not trustworthy. */
   allowSaturated?: boolean
   /**
-   * Address of the Redis of a cluster, whose machines then share the load: `redis://10.0.0.5:6379`. By default the load
-   * comes from this machine only.
+   * The Redis address of a cluster, such as `redis://10.0.0.5:6379`. The cluster's machines then share the load. By
+   * default, only this machine sends load.
    */
   redis?: string
   /** Secret and namespace of the cluster. Defaults: STAMPEDE_SECRET and STAMPEDE_NAMESPACE. */
   secret?: string
   namespace?: string
   /**
-   * Starts when this many workers are ready, and rejects after a minute. Without `redis`, they are those of the cluster
-   * that is configured on this machine.
+   * Waits until this many workers are ready, and rejects if that takes more than a minute. Without `redis`, the cluster
+   * that is configured on this machine is used.
    */
   workers?: number
   /**
-   * Stores the task and its result: `true` in the data folder of the user, where `stampede history` and the screens
-   * show them, or in the folder with this path. By default nothing is stored.
+   * Stores the task and its result. `true` uses the user's data folder, where `stampede history` and the screens find
+   * them. A string is the path of another folder. By default nothing is stored.
    */
   store?: boolean | string
 }
 
 /** A run that was started. */
 export interface StartedRun extends Promise<Summary> {
-  /** Ends the run early. The promise then resolves with the summary of the time until then. */
+  /** Ends the run early. The promise then resolves with the summary of the run so far. */
   stop(): void
 }

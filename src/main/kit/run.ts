@@ -19,7 +19,7 @@ const FLAGS = { keepalive: true, color: false }
 /**
  * Runs a task to its end, as the command line does, but without output. Rejects with an AppError whose message lists
  * all problems.
- * @param stopped ends the run early, with its summary.
+ * @param stopped aborting this signal ends the run early. The summary is still returned.
  */
 export async function execute(
   task: unknown,

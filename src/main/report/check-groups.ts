@@ -11,10 +11,10 @@ export interface CheckGroup {
   checks: { name: string; path: string; id: string; passes: number; fails: number }[]
 }
 
-/** Functions of a script that are groups of their own. */
+/** The checks in these functions of a script form separate groups. */
 const STAGES = ['setup', 'teardown']
 
-/** Sorts the checks of a script into its groups, which precede their names: `checkout: pay: status is 200`. */
+/** Builds the tree of groups from the prefixes of the check names, such as `checkout: pay: status is 200`. */
 export function checkGroupsOf({ run, steps, checks }: Pick<Summary, 'run' | 'steps' | 'checks'>): CheckGroup {
   const groups = steps.filter(({ transaction }) => transaction === true).map(({ name }) => name)
   const names = run.method === SCRIPT_METHOD ? [...groups, ...STAGES].sort((a, b) => b.length - a.length) : []
@@ -45,7 +45,7 @@ function emptyGroup(name: string, path: string): CheckGroup {
   return { name, path, id: path, groups: [], checks: [] }
 }
 
-/** The same group in the format of `k6 run --summary-export`, with objects by name in place of lists. */
+/** Converts a group to the format of `k6 run --summary-export`, which has objects keyed by name instead of lists. */
 export function exportedGroup(group: CheckGroup): object {
   return {
     ...group,

@@ -33,8 +33,8 @@ export function renderReport(input: ReportInput): string {
 }
 
 /**
- * The task as YAML, as a cURL command and as a Stampede command. The cURL command is null if curl cannot do it, for
- * example with steps or a WebSocket.
+ * The task as YAML, as a cURL command and as a Stampede command. The cURL command is null if curl cannot express the
+ * task, for example if it has steps or uses a WebSocket.
  */
 export async function taskTexts(spec: TaskSpec): Promise<TaskTexts> {
   const { stringify } = await import('yaml')

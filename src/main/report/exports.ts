@@ -58,7 +58,7 @@ export async function exportRun(format: ExportFormat, source: ExportSource, opti
   }
 }
 
-/** Exports the comparison of two to four runs with the first of them as an HTML file. */
+/** Exports an HTML file that compares two to four runs with the first one. */
 export async function exportComparison(
   runs: readonly ComparableRun[],
   { language, now = Date.now(), zone = ownZone() }: ExportOptions,
@@ -83,7 +83,7 @@ async function inputOf(
   return { summary, task, requests, baseline, note, tags, language, madeAt: now, zone, ...teardown }
 }
 
-/** Compares the run with its baseline, without their secrets. Null without one. */
+/** Compares the run with its baseline, with secrets masked. Null if there is no baseline. */
 export async function comparisonOf({ summary, spec, baseline }: ExportSource): Promise<Comparison | null> {
   return baseline === null
     ? null

@@ -63,7 +63,7 @@ function withoutScenarios({ run, scenarios = [] }: Summary): Parameters<typeof c
   }
 }
 
-/** Adds the metrics that thresholds of scenarios limit, such as `http_req_duration{scenario:browse}`. */
+/** Adds the scenario metrics that have a threshold, such as `http_req_duration{scenario:browse}`. */
 function withScenarios(metrics: K6Data['metrics'], { scenarios = [] }: Summary): K6Data['metrics'] {
   const all = { ...metrics }
   for (const scenario of scenarios) {
@@ -139,7 +139,7 @@ function metricsOf(summary: Results): K6Data['metrics'] {
   return metrics as K6Data['metrics']
 }
 
-/** The same data as a file. */
+/** The data of `k6DataOf` as the text of a JSON file. */
 export function k6SummaryOf(summary: Summary): string {
   return `${JSON.stringify(k6DataOf(summary), null, 2)}\n`
 }
@@ -160,7 +160,7 @@ function failedRequests({ scenarios, steps, metrics = [], ledger }: Results): Sh
   return share(failed, sent.reduce((sum, step) => sum + step.requests, 0) - failed)
 }
 
-/** As in k6, a metric with a threshold exists even if it has no values. The threshold shows its type. */
+/** As in k6, a metric with a threshold exists even without values. Its type is inferred from the threshold. */
 function emptyMetric(threshold: Threshold): object {
   if ('stat' in threshold) return trend({ unit: 'ms', ...Object.fromEntries(PERCENTILES.map((name) => [name, 0])) }, 0)
   const figure = threshold.metric === 'custom' ? threshold.figure : 'rate'
@@ -182,7 +182,7 @@ function ownMetric(metric: MetricResult): object {
   }
 }
 
-/** The same results in the format of `k6 run --summary-export`, in which `false` marks a threshold that was met. */
+/** The results in the format of `k6 run --summary-export`, in which `false` marks a threshold that was met. */
 export function k6ExportOf(summary: Summary): string {
   const { root_group: root, metrics } = k6DataOf(summary)
   const flat = Object.entries(metrics).map(([name, { type, values, thresholds }]) => {

@@ -17,7 +17,7 @@ import { maskUrl } from '../../shared/task/masking.ts'
 import { html, type Markup } from './page/markup.ts'
 
 /**
- * The run as tests for CI systems: one per threshold, and one for whether the result can be trusted. A failed test is
+ * The run as JUnit XML, with one test per threshold and one for whether the result can be trusted. A failed test is
  * added if `comparison` shows that the run is worse than its baseline, and another for `teardownError`.
  */
 export function junitOf(
@@ -155,9 +155,7 @@ function quoted(column: string, scenario: string): string {
 /** Number of lines for each halving of the distance to 100 %, as in HdrHistogram. */
 const PER_HALVING = 5
 
-/**
- * The distribution of the response time in the text format of HdrHistogram, in ms. Its plotter and other tools read it.
- */
+/** The response time distribution in ms, in the text format that HdrHistogram's plotter and other tools read. */
 export function hgrmOf({ histogram, run }: Summary): string {
   if (histogram === undefined)
     throw new AppError('bad-input', msg('report.noHistogram', { id: run.id }), { hint: msg('report.runAgain') })

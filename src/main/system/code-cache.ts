@@ -2,9 +2,10 @@ import { createRequire, getCompileCacheDir } from 'node:module'
 import type { Script } from 'node:vm'
 
 /**
- * Loads the large files of the build, and keeps their compiled code between launches. Node's own cache is filled before
- * a file runs, so it lacks nearly all functions: V8 compiles a function at its first call. This cache is filled again
- * after a run, which saves a fifth of the CPU time of later starts. `scripts/cached-chunks.ts` prepares the files.
+ * Loads the large files of the build, and caches their compiled code between launches. Node's own cache is written
+ * before a file runs, so it lacks nearly all functions, because V8 compiles a function only at its first call. This
+ * cache is written again after a run, which saves later starts a fifth of their CPU time. `scripts/cached-chunks.ts`
+ * prepares the files.
  */
 
 // Not `import`, which would also load the optional parts of these modules in each thread.
@@ -31,7 +32,7 @@ export function loadWithCache(path: string): unknown {
 /**
  * Adds the functions that this thread has compiled so far to the cache. That takes about 20 ms, so it is done only once
  * for each purpose, not in every launch.
- * @param purpose a word for the work that the thread has done.
+ * @param purpose one word that names the work the thread has done, such as `run`.
  */
 export function saveCompiledCode(purpose: string): void {
   for (const file of loaded) file.save(purpose)
@@ -64,14 +65,14 @@ export class CachedFile {
   save(purpose: string): void {
     if (this.#purposes.includes(purpose)) return
     const data = this.#script.createCachedData()
-    // In a long run, V8 discards the code that only the start needs. The cache must keep that code.
+    // In a long run, V8 discards the start-up code. Keep the larger cache, which still contains that code.
     if (data.length < this.#savedBytes) return
     this.#purposes.push(purpose)
     this.#savedBytes = data.length
     this.#write(Buffer.concat([Buffer.from(`${this.#checksumOf(data)} ${this.#purposes.join(' ')}\n`), data]))
   }
 
-  /** V8 compares only the length of the source, and can crash on damaged data. So the checksum covers both. */
+  /** A checksum of both source and data, because V8 checks only the source's length and can crash on damaged data. */
   #checksumOf(data: Buffer): string {
     return String(crc32(data, this.#sourceChecksum))
   }
@@ -88,7 +89,7 @@ export class CachedFile {
     }
   }
 
-  /** Other processes never see a partial file. Errors are ignored, because the program also works without the cache. */
+  /** Writes the cache file atomically. Errors are ignored, because the program also works without the cache. */
   #write(bytes: Buffer): void {
     const draft = `${this.#cachePath}.${process.pid}-${threadId}`
     try {

@@ -3,31 +3,31 @@ import { availableParallelism, cpus, totalmem } from 'node:os'
 import type { CpuInfo } from 'node:os'
 import { join } from 'node:path'
 
-/** Control groups of version 1 write "no limit" as a number that exceeds any memory. */
+/** cgroups v1 reports "no limit" as a number that is larger than any real memory. */
 const NO_LIMIT_BYTES = 2 ** 60
 
 /**
- * The processors and the memory that this process may use. In a Linux container they are limited by control groups
- * (versions 1 and 2), by the group of the process or one above it. They are read again each time, because limits can
- * change. Without limits it is the whole machine.
+ * The processors and memory that this process may use. In a Linux container, the process's cgroup (v1 or v2) or one of
+ * its ancestors sets the limits. They are read on every access, because they can change. Without limits, the process
+ * may use the whole machine.
  */
 export class Container {
   readonly #root: string
   /** Files that do not exist. They never appear later, and trying to read one is expensive. */
   readonly #missing = new Set<string>()
 
-  /** @param root holds `proc` and `sys`. */
+  /** @param root the folder that contains `proc` and `sys`. */
   constructor(root = '/') {
     this.#root = root
   }
 
-  /** Number of processors, not always whole: limited by the share of CPU time (`cpu.max`) and by `cpuset`. */
+  /** The number of usable processors, limited by the CPU quota (`cpu.max`) and by `cpuset`. May be a fraction. */
   get cores(): number {
     const { length } = this.processors ?? { length: availableParallelism() }
     return Math.min(length, this.#cpuLimit() ?? Infinity)
   }
 
-  /** Numbers of the processors on which the process may run; null where the system does not report them. */
+  /** The ids of the processors on which the process may run. Null if the system does not report them. */
   get processors(): number[] | null {
     const list = /^Cpus_allowed_list:\s*([\d,-]+)$/m.exec(this.#read('proc/self/status') ?? '')?.[1]
     return (

@@ -13,7 +13,7 @@ const GLOBAL = ['fetch', 'WebSocket', 'EventSource', 'BroadcastChannel']
  */
 export function prepareForForeignCode(): void {
   const rights = process.permission
-  // Without a path, Node 22.19 would answer for the working directory, which may always be read.
+  // `fs.read` needs a path here. Without one, Node 22.19 checks the working directory, which is always readable.
   const isRestricted =
     rights !== undefined &&
     !rights.has('fs.read', '/any-other-file') &&

@@ -10,7 +10,7 @@ export interface ParentLink<Sent, Received> {
 export function connectToParent<Sent, Received>(): ParentLink<Sent, Received> {
   // Unlike exit(), this also ends threads that are busy in native code.
   process.once('disconnect', () => process.kill(process.pid, 'SIGKILL'))
-  // A terminal or service manager sends these to all processes of a group; the parent decides what they mean.
+  // Ignore stop signals. A terminal or service manager sends them to the whole group, and the parent handles them.
   for (const signal of STOP_SIGNALS) process.on(signal, () => undefined)
   // Bound now, because foreign code could replace it.
   const send = process.send?.bind(process)

@@ -7,12 +7,12 @@ import type { Text } from '../../shared/messages/message.ts'
 import { programFolder, rights } from './rights.ts'
 
 /**
- * Starts a part of the program in a separate process with minimal permissions, for untrusted code. It can use the
- * network, read the built program and the given files, and nothing else: no writing, no other programs, no native
- * addons, no environment variables but those in {@link PASSED_ON}.
+ * Starts a part of the program in a separate process with minimal permissions, for untrusted code. The process can only
+ * use the network and read the built program and the given files. It cannot write files, start programs or load native
+ * addons, and it inherits only the environment variables in {@link PASSED_ON}.
  *
- * The entry calls `connectToParent()` (parent-link.ts). The process ends when this process does, however that happens.
- * Its messages are structured clones, and may be forged by the code that it runs.
+ * The entry file must call `connectToParent()` (parent-link.ts). The child ends whenever this process ends, for any
+ * reason. Its messages are structured clones, and may be forged by the code that it runs.
  */
 export function restrictedProcess<Sent, Received>(options: RestrictedOptions): RestrictedProcess<Sent, Received> {
   return new NodeProcess(options)
@@ -25,7 +25,7 @@ export interface RestrictedOptions {
   readable?: readonly string[]
   /** Environment variables in addition to {@link PASSED_ON}. */
   env?: Readonly<Record<string, string>>
-  /** Whether it may start threads. Start those that run foreign code with the flags of `threadRights()`. */
+  /** Whether it may start threads. A thread that runs untrusted code must get the flags from `threadRights()`. */
   threads?: boolean
   /** Limit of its JavaScript heap, MB. Not for a process with `threads`, which must limit each thread itself. */
   heapMb?: number
@@ -44,7 +44,7 @@ export interface RestrictedProcess<Sent, Received> {
 
 /** Variables that contain paths. The child process gets absolute ones, because it runs in a different folder. */
 const PATH_VARIABLES = ['SSL_CERT_FILE', 'SSL_CERT_DIR', 'NODE_EXTRA_CA_CERTS']
-/** Variables for time zone, language, certificates and name resolution, and those without which Windows has no network. */
+/** Variables for time zone, language, certificates and name resolution, and those that Windows needs for networking. */
 const PASSED_ON = [
   'TZ',
   'LANG',

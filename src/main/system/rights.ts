@@ -22,8 +22,9 @@ export function rights(readable: readonly string[]): string[] {
 }
 
 /**
- * The folder with the built program: the closest one with a package.json, which Node reads with each module. In the
- * packaged desktop app it is inside an archive, which only Electron can open, so it is the folder with the archive.
+ * The folder of the built program. This is the closest folder with a package.json, because Node reads that file for
+ * each module. The packaged desktop app is inside an archive that only Electron can open, so there the folder that
+ * contains the archive is returned.
  */
 export function programFolder(entry: URL): string {
   const file = fileURLToPath(entry)

@@ -13,7 +13,7 @@ export interface SystemProbe {
   memory: () => Promise<{ active: number; total: number }>
 }
 
-/** Reading the memory starts a program on Windows and macOS, so this is done rarely. */
+/** Memory use is read rarely, because on Windows and macOS that starts another program. */
 const MEMORY_EVERY_MS = 5000
 
 /** CPU use is averaged over this time, ms. Shares of the load depend on it, and shorter measurements vary too much. */
@@ -22,12 +22,12 @@ const CPU_OVER_MS = 3000
 const CPU_AT_LEAST_MS = 400
 
 /**
- * Measures this machine: CPU over the last seconds, memory in use, and the 99th percentile of this thread's event-loop
- * delay, sampled often while the node is busy (default).
+ * Measures this machine: CPU use over the last seconds, memory use, and the p99 of this thread's event-loop delay. The
+ * delay is sampled more often while the node is busy, which `read` assumes by default.
  *
- * In a container everything is relative to the limits of the container. CPU comes from the kernel's counters. The
- * library that reads the memory is loaded only after `detailAfterMs`, so that the first request of a run never waits
- * for it; Infinity: never load it.
+ * In a container, all values are relative to the container's limits. CPU use comes from the kernel's counters. The
+ * library that reads memory use is loaded only after `detailAfterMs` (never if that is Infinity), so that it cannot
+ * delay the first request of a run.
  */
 export function createVitals({
   now = Date.now,
@@ -86,8 +86,8 @@ interface CpuReading {
 }
 
 /**
- * CPU use over the last seconds, % of what this process may use: of the CPU time its container gets, or of the
- * processors it shares with others, whichever is higher.
+ * Measures CPU use over the last seconds, in %. The result is the higher of two values: the use of the container's CPU
+ * quota, and the total use of the processors that this process shares with others.
  */
 class CpuCounters {
   readonly ready = new Promise<void>((resolve) => void setTimeout(resolve, CPU_AT_LEAST_MS).unref())
@@ -148,10 +148,7 @@ export class LoopLag {
     this.#monitor.enable()
   }
 
-  /**
-   * 99th percentile since the last call, ms. From now on the delay is sampled every 10 ms if `isBusy`, else every 250
-   * ms.
-   */
+  /** Returns the p99 since the last call, ms. Then samples every 10 ms if `isBusy`, otherwise every 250 ms. */
   read(isBusy: boolean): number {
     const lagMs = Math.max(0, this.#monitor.percentile(99) / 1e6 - this.#stepMs)
     this.#monitor.reset()

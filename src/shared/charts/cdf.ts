@@ -11,13 +11,13 @@ export interface Cdf {
 /** The shares of responses, in %, that tables list in place of the chart. */
 export const LISTED_SHARES: readonly number[] = [1, 10, 25, 50, 75, 90, 95, 99, 99.9, 99.99, 100]
 
-/** The time in ms within which this share of the responses had ended, in %. Null without responses. */
+/** The response time at this percentile (0–100), in ms. Null without responses. */
 export function timeOfShare(histogram: Histogram, percent: number): number | null {
   const us = histogram.percentile(percent)
   return us === null ? null : us / 1000
 }
 
-/** The distributions of several runs at the same times; empty if nothing was recorded. */
+/** Evaluates the distributions of several runs at the same x values. Empty if nothing was recorded. */
 export function cdfOf(histograms: readonly Histogram[], steps = 400): Cdf {
   const [low, high] = [
     Math.min(...histograms.map(({ min }) => min ?? Infinity)),

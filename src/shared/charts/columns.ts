@@ -9,7 +9,8 @@ import { FEW_FOR_ANY, pooledSeconds } from './pooled-seconds.ts'
  */
 
 /**
- * With fewer responses, a p99 is mostly noise and is drawn as a dot. Below FEW_FOR_ANY only the maximum is shown.
+ * With fewer responses than this, a p99 is mostly noise and is drawn as a dot. With fewer than FEW_FOR_ANY, only the
+ * maximum is shown.
  */
 const FEW_FOR_P99 = 100
 
@@ -83,10 +84,7 @@ function reduced<Key extends string>({ x, columns }: Columns<Key>, maxValues: nu
   return thin
 }
 
-/**
- * End of the group that starts at `from`: its elements are either all gaps or all values. The result is at most
- * `limit`.
- */
+/** Returns the end of the group that starts at `from`, at most `limit`. A group has only gaps or only values. */
 function endOfStretch(columns: readonly Column[], from: number, limit: number): number {
   const gap = isGap(columns, from)
   let to = from + 1
@@ -161,7 +159,7 @@ export function latencyColumns(
 
 /**
  * Rates in iterations per second.
- * @param endMs when the run ended. A line must not fall at the end only because the last second is not complete.
+ * @param endMs when the run ended. Keeps the line from dropping just because the last second is incomplete.
  */
 export function rateColumns(
   points: readonly ChartPoint[],
@@ -247,8 +245,8 @@ export function maxCompleted(points: readonly ChartPoint[]): number {
 export type RangePoint = Pick<ChartPoint, 'p50' | 'max'> & Partial<Pick<ChartPoint, 'heat'>>
 
 /**
- * Range of the axis of response times, ms: from half of the lowest p50 up to the highest maximum. If the points have
- * cells of the heat map, the range also includes the lowest cell. Null without responses.
+ * The range of the response time axis, ms: from half the lowest p50 to the highest maximum. If the points have heat map
+ * cells, the range also includes the lowest cell. Null without responses.
  */
 export function latencyRange(points: readonly RangePoint[]): { low: number; high: number } | null {
   let low = Infinity

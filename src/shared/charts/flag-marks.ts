@@ -29,7 +29,7 @@ export const FREQUENT_EVENTS: ReadonlySet<RunEvent['kind']> = new Set([
 const CHARACTER_PX = 7
 const GAP_PX = 4
 
-/** Numbers the events in the order of time. Some are added late, for example when the generator has had a problem. */
+/** Numbers the events by time. They need sorting, because some, such as generator problems, are recorded late. */
 export function flagsOf(events: readonly RunEvent[]): Flag[] {
   return events.toSorted((one, other) => one.atMs - other.atMs).map((event, i) => ({ number: i + 1, event }))
 }

@@ -23,7 +23,7 @@ export function heatCells(points: readonly ChartPoint[], msPerPx: number, pointM
   const [first, last] = [points[0], points.at(-1)]
   if (first === undefined || last === undefined) return []
   const from = columnOf(first.atMs, pointMs, spanMs)
-  // One array element for every cell, which is fast enough to add up hours of a run while it continues.
+  // A flat array with one element per cell is fast enough to add up hours of a live run.
   const counts = new Float64Array((columnOf(last.atMs, pointMs, spanMs) - from + 1) * BINS)
   for (const { atMs, heat } of points) addHeat(heat, counts, (columnOf(atMs, pointMs, spanMs) - from) * BINS)
   return cellsOf(counts, from, spanMs)

@@ -11,7 +11,7 @@ export function planPoints(
   return corners.map(([ms, rate]) => `${xOf(ms).toFixed(1)},${yOf(rate).toFixed(1)}`).join(' ')
 }
 
-/** The planned number of virtual users at an instant; after the end of the plan, the last one. */
+/** The planned number of virtual users at an instant. After the end of the plan, the final number applies. */
 export function usersIn(plan: readonly (readonly [number, number])[], ms: number): number {
   return Math.round(targetAt(plan, ms) ?? plan.at(-1)?.[1] ?? 0)
 }

@@ -12,8 +12,8 @@ import type { CommandName, Input } from './contract.ts'
 import { VALUE_CHOICES } from './recording.ts'
 
 /**
- * Validates the input of commands; the OpenAPI document is generated from the same schemas. For a task spec they only
- * require that it is present; `parseTaskSpec` validates it with more helpful messages.
+ * Schemas for the input of commands, from which the OpenAPI document is also generated. For a task spec they check only
+ * that it is present, because `parseTaskSpec` validates it with more helpful messages.
  */
 
 /** Limit for imported text, in characters. Recordings are large. */

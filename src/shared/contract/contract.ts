@@ -35,7 +35,8 @@ export interface Api {
   /** `queued`: the cluster cannot be reached at the moment; the stop is sent as soon as it can. */
   'task.stop'(input: { id: string }): Promise<{ queued: boolean }>
   /**
-   * Changes the rate of a running task. `scenario`: only of this one; otherwise all scenarios keep their proportion.
+   * Changes the rate of a running task, or only of the given `scenario`. Without `scenario`, all scenarios keep their
+   * proportions.
    */
   'task.setRate'(input: { id: string; rate: number; scenario?: string | undefined }): Promise<Empty>
   /**
@@ -51,9 +52,9 @@ export interface Api {
 
   /** Newest first. `live`: only the runs of this app or its cluster that are in progress or have just ended. */
   'run.list'(input: RunFilter & { live?: boolean }): Promise<Run[]>
-  /** Works for running and finished runs. While it is running, the view shows the last closed second. */
+  /** Works for running and finished runs. During a run, the view shows the last complete second. */
   'run.get'(input: { id: string }): Promise<RunView>
-  /** The seconds after `afterMs`: all of them, or the first `limit`. A day has 86,400, so read a long run in pages. */
+  /** Returns the points after `afterMs`, at most `limit`. Read a long run in pages: a day has 86,400 points. */
   'run.points'(input: {
     id: string
     afterMs?: number
@@ -72,11 +73,11 @@ export interface Api {
   /** Compares two to four runs with the first of them. */
   'run.compare'(input: { ids: string[] }): Promise<Comparison>
   /**
-   * Returns the figures of a task's last finished runs (default: 50), and the runs at which they became worse or
-   * better. `taskName` finds the runs of all tasks with this name, as `stampede run` creates them.
+   * Returns the figures of a task's last finished runs (default: 50), and the runs at which the figures became worse or
+   * better. `taskName` selects the runs of all tasks with that name, because `stampede run` creates a task each time.
    */
   'run.trend'(input: Pick<RunFilter, 'taskId' | 'taskName' | 'limit'>): Promise<Trend>
-  /** The same comparison as one HTML file. */
+  /** The result of `run.compare` as one HTML file. */
   'run.compareReport'(input: { ids: string[]; language?: 'en' | 'zh-CN' }): Promise<RunReport>
   /**
    * Sets the baseline with which later runs of the same task are compared. A task has at most one; `on: false` removes
@@ -91,22 +92,22 @@ export interface Api {
   /** The results that have a link, newest first. */
   'share.list'(input: Empty): Promise<Share[]>
   /**
-   * Makes a link to the report of a run, or to the comparison of two to four runs. If it exists already, it stays the
-   * same. Throws `conflict` while a run is going.
+   * Creates a link to the report of a run, or to the comparison of two to four runs. If such a link already exists, it
+   * is returned. Throws `conflict` if one of the runs has not ended.
    */
   'share.create'(input: { ids: string[] }): Promise<Share>
   /** The link stops working at once. */
   'share.revoke'(input: { ids: string[] }): Promise<Empty>
 
   'node.list'(input: Empty): Promise<NodeRow[]>
-  /** The master executes the commands for nodes later; `node.list` shows when they have taken effect. */
+  /** The master executes node commands asynchronously. `node.list` shows when they have taken effect. */
   'node.drain'(input: { id: string }): Promise<Empty>
   'node.resume'(input: { id: string }): Promise<Empty>
   /** Priority for becoming master; higher values are preferred, 0 means never. */
   'node.setPriority'(input: { id: string; priority: number }): Promise<Empty>
   /** `reason` is stored in the log of elections. */
   'node.makeMaster'(input: { id: string; reason?: string }): Promise<Empty>
-  /** Gives up an unresponsive node immediately instead of waiting for the timeout, and removes it from the list. */
+  /** Declares an unresponsive node lost without waiting for the timeout, and removes it from the list. */
   'node.markLost'(input: { id: string }): Promise<Empty>
   'cluster.get'(input: Empty): Promise<ClusterView>
   /** Joins the cluster in the settings without a restart. If that fails, nothing changes. Not possible during a run. */
@@ -138,21 +139,21 @@ export interface Api {
   'capacity.list'(input: Empty): Promise<CapacityView[]>
 
   /**
-   * Opens a browser window and records what its pages send, until the window is closed. `insecure`: accept any
-   * certificate, also in the task. Throws `conflict` while another recording is open, and `target-not-allowed` for a
-   * public host without permission.
+   * Opens a browser window and records what its pages send, until the window is closed. With `insecure`, the browser
+   * and the resulting task accept any certificate. Throws `conflict` while another recording is open, and
+   * `target-not-allowed` for a public host without permission.
    */
   'record.start'(input: { url: string; insecure?: boolean }): Promise<RecordingView>
-  /** The same for the text of a HAR file with responses. */
+  /** Like `record.start`, but reads the recording from the text of a HAR file with responses. */
   'record.read'(input: { text: string; insecure?: boolean }): Promise<RecordingView>
   /** The recording of this node; null if there is none. */
   'record.get'(input: Empty): Promise<RecordingView | null>
   /** Ends the visit, as closing the window does. */
   'record.stop'(input: Empty): Promise<RecordingView>
   /**
-   * Starts replaying the requests, to find the values that change. Requests that write data write it again. `user`: log
-   * in as another user, which finds more values. `thinkTime: false` leaves out the pauses of the visit. Throws
-   * `target-not-allowed` for a public host without permission.
+   * Starts replaying the requests, to find the values that change. Requests that write data will write it again. With
+   * `user`, the replay logs in as another user, which finds more values. `thinkTime: false` leaves out the pauses of
+   * the visit. Throws `target-not-allowed` for a public host without permission.
    */
   'record.correlate'(input: RecordCorrelateInput): Promise<RecordingView>
   /** Changes how a value (`id` of a ReviewItem) is written in the task. Nothing is sent. */
@@ -184,7 +185,7 @@ export interface Events {
   'task:changed': { id: string }
   /** A run was started, or its status, explanation or thresholds changed. */
   'run:changed': RunView
-  /** A second of a run was closed. */
+  /** A second of a run is complete. */
   'run:point': { runId: string; point: Point; events: RunEvent[] }
   'node:changed': NodeRow[]
   /**
@@ -327,7 +328,7 @@ export interface ElectionView extends Translatable {
   kind: 'election' | 'handover'
   /** The sentinel that won the election, or the master that handed over. */
   by: string
-  /** The epoch that ended with it. */
+  /** The epoch that this election or handover ended. */
   epoch: number
   term: number
   deputies: string[]
@@ -362,8 +363,8 @@ export interface ImportInput {
   /** At most 32 Mi characters; for a curl command 1 Mi. */
   text: string
   /**
-   * Base URL to use instead of the one in the file. For OpenAPI, part of the URL or the description of one of its
-   * servers is sufficient.
+   * Base URL to use instead of the one in the file. For OpenAPI, it can also select one of the listed servers by a part
+   * of its URL or description.
    */
   server?: string
   /** Requests to import, e.g. `GET /orders/*` or the name of a request. The default is described in docs/tasks.md. */
@@ -374,14 +375,14 @@ export interface ImportInput {
   environments?: string[]
   /** Name of an environment in an Artillery script or an Insomnia export. */
   environment?: string
-  /** Data files that the plan uses, or their beginnings: the names of their columns can be variables of the plan. */
+  /** The data files that the plan uses, or just their beginnings. The plan may use their column names as variables. */
   dataFiles?: FileBeside[]
 }
 
 export interface ScriptInput {
   /** The script with its modules and files, by path or by name. */
   script: Pick<ScriptSpec, 'file' | 'modules' | 'files' | 'env' | 'scenario'>
-  /** The stored task that holds the values of `env` which are masked in the script. */
+  /** The id of the stored task that has the real values of the masked entries in `script.env`. */
   id?: string
 }
 
@@ -483,8 +484,8 @@ export interface Settings {
   /** Public hosts that the user has confirmed as load targets. */
   allowedHosts: string[]
   /**
-   * Limits of this node for every run; null: no limit. `stopAtErrors` applies while it is master: the run is stopped if
-   * this share of iterations (0–1) failed in the last five seconds.
+   * This node's limits for every run; null means no limit. `stopAtErrors` applies while the node is master: it stops a
+   * run if this fraction of the iterations (0–1) failed in the last five seconds.
    */
   limits: {
     maxRate: number | null
@@ -520,10 +521,7 @@ export interface ClusterSettings {
   nodeName: string
   /** Priority for becoming master; 0 means never. */
   priority: number
-  /**
-   * Certificate (PEM) of the authority that signed the certificate of Redis; empty: use the authorities that the system
-   * trusts.
-   */
+  /** The CA certificate (PEM) for verifying Redis. If empty, the CAs that the system trusts are used. */
   ca: string
 }
 

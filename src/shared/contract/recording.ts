@@ -2,7 +2,7 @@ import type { Translatable } from '../messages/message.ts'
 
 /** A recorded visit to a site, which becomes a task. Passwords are masked. */
 export interface RecordingView {
-  /** The opened address; for a HAR file that of its first request. */
+  /** The URL that was opened. For a HAR file, the URL of its first request. */
   url: string
   /**
    * `recording`: the browser is open. `recorded`: waiting for `record.correlate`, or for a retry if it has failed.
@@ -15,11 +15,14 @@ export interface RecordingView {
    * without a response are left out.
    */
   requests: { method: string; url: string; status: number }[]
-  /** True for more than `MAX_STEPS` requests. Then read-only ones are left out, unless others use their values. */
+  /**
+   * True if there are more than `MAX_STEPS` requests. Read-only requests are then left out of the task, unless other
+   * requests use values from their responses.
+   */
   isFull: boolean
   /** Name of the recorded user; null if nobody has logged in. */
   user: string | null
-  /** How many of the requests have been sent once more. */
+  /** How many of the requests have been replayed so far. */
   sent: number
   /** Why the recording or the last `record.correlate` has failed. */
   problem?: { message: string; hint?: string } & Translatable
@@ -36,17 +39,17 @@ export interface RecordingResult {
   /** The values of the requests, in the order of the steps. Equal values from the same source are one item. */
   review: ReviewItem[]
   /**
-   * Requests whose response differs from the recorded one, such as `POST /save: 500 / 200` (now / recorded). The first
-   * part can also be the text with which the site refuses the request.
+   * Requests whose response in the replay differs from the recorded one, such as `POST /save: 500 / 200` (replayed /
+   * recorded). If the site refused the request with a message, that message replaces the first status.
    */
   different: string[]
   /** Requests that send a whole document as recorded, so that virtual users overwrite each other's changes. */
   replacing?: string[]
-  /** In a very large recording: requests whose responses were searched for values only at their beginning. */
+  /** Requests for which only the start of the response was searched for values, because the recording is very large. */
   shortened?: string[]
   /**
-   * What the page has sent over WebSockets after the user had entered something, each message cut and without
-   * passwords. It is not part of the task.
+   * The WebSocket messages that the page sent after the user had entered something, shortened and without passwords.
+   * They are not part of the task.
    */
   socketMessages?: string[]
   /** Names of the users in the data of the task. */
@@ -82,9 +85,13 @@ export interface ReviewItem {
   /** As recorded; masked if it is a password. Long texts are cut. */
   value: string
   /**
-   * `extracted`: from an earlier response. `user`, `password`: from the data. `typed`: a text that the user has entered.
-   * `time`: the time of the request. `random`: an id that the page makes. `lost`: as recorded, because the page did not
-   * offer it again. `fixed`: as recorded.
+   * - `extracted`: from an earlier response.
+   * - `user`, `password`: from the task's data.
+   * - `typed`: a text that the user entered.
+   * - `time`: the time of the request.
+   * - `random`: an id that the page generates.
+   * - `lost`: sent as recorded, because no response contained the value in the replay.
+   * - `fixed`: sent as recorded.
    */
   origin: 'extracted' | 'user' | 'password' | 'typed' | 'time' | 'random' | 'lost' | 'fixed'
   /**
@@ -92,16 +99,16 @@ export interface ReviewItem {
    * as another user, or that user got a response with different text.
    */
   canBelongToUser?: true
-  /** For an extracted value: the number of the step that it comes from, and how. */
+  /** For an extracted value, the number of the step that it comes from and the expression that extracts it. */
   from?: { step: number; expression: string }
-  /** Where it is sent: number of the step, from 1, and its request and field, such as `POST /login: token`. */
+  /** Where the value is sent. `step` counts from 1; `place` names request and field, such as `POST /login: token`. */
   places: { step: number; place: string }[]
   /** How it is written in the task. */
   as: ValueChoice
-  /** What `record.choose` accepts for it. Names and passwords are always from the data. */
+  /** The choices that `record.choose` accepts for this value. User names and passwords always come from the data. */
   choices: ValueChoice[]
 }
 
-/** `found`: according to its origin. `fixed`: as recorded. `data`: from a column of the task's data. */
+/** How the task gets a value: as its `origin` says (`found`), as recorded (`fixed`), or from a data column (`data`). */
 export const VALUE_CHOICES = ['found', 'fixed', 'data'] as const
 export type ValueChoice = (typeof VALUE_CHOICES)[number]

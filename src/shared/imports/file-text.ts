@@ -23,8 +23,8 @@ type Open = () => Promise<ReadableStream<Uint8Array>>
 
 /**
  * Throws AppError `bad-input`.
- * @param maxOfRecording limit for a recording, in characters, if it differs from that of other files.
- * @param keep `responses`: keep the responses of a recording.
+ * @param maxOfRecording limit for a recording, in characters. By default the same as for other files.
+ * @param keep set `responses` to keep the responses of a recording.
  */
 export async function textOfFile(
   file: Blob,
@@ -81,8 +81,8 @@ async function fromZip(file: Blob, name: string): Promise<Open> {
 }
 
 /**
- * Returns the text, or the actual encoding if it turns out to be a different one than assumed.
- * @param known encoding; null: detect it.
+ * Returns the text. If the assumed encoding turns out to be wrong, returns the actual encoding instead.
+ * @param known the encoding, or null to detect it.
  */
 async function read(
   open: Open,
@@ -145,7 +145,7 @@ function markedEncoding(first: Uint8Array): DataEncoding {
 }
 
 /**
- * Detects an older encoding. Null for UTF-8 with a few invalid bytes, in which most characters are valid.
+ * Detects a legacy encoding such as GBK. Returns null for text that is mostly valid UTF-8 with a few invalid bytes.
  * @param text the chunk decoded as UTF-8.
  */
 function olderEncoding(piece: Uint8Array, text: string): DataEncoding | null {

@@ -2,7 +2,7 @@ import { copiedCommand } from './copied-command.ts'
 import { isForeignCode } from './foreign-code.ts'
 import { isJMeterPlan } from './jmeter-plan.ts'
 
-/** Files of other tools, which can be executed like a task file. */
+/** Recognizes files of other tools that Stampede can run like a task file. */
 
 /** The top-level fields of a document. A value is empty unless it is on the same line as its name. */
 type Fields = Readonly<Record<string, string>>

@@ -4,9 +4,10 @@
  */
 
 /**
- * Which members of an object are kept. The rule of a list applies to its elements. `cookies`: of a list of headers,
- * keep only Set-Cookie. `body`: keep the start of a response, unless it is a static file. `method` and `type`: keep the
- * value, and use it to recognize static files.
+ * Says which parts of a JSON value are kept. The rule for a list applies to its elements.
+ * - `cookies`: keep only the Set-Cookie entries of a list of headers.
+ * - `body`: keep the start of a response body, unless it is a static file.
+ * - `method`, `type`: keep the value, and use it to recognize static files.
  */
 type Rule =
   | 'keep'
@@ -43,7 +44,7 @@ const documentOf = (entries: Rule): Rule => ({
   others: 'keep',
 })
 
-/** Whether a recording contains the text of a response, also if the filter has replaced it by 0. */
+/** Whether a recording has response bodies. Bodies that the filter has replaced by 0 count too. */
 export function hasResponses(text: string): boolean {
   return /"content"\s*:\s*\{[^{}]*"text"\s*:\s*(?:0|"[^"])/.test(text)
 }
@@ -77,7 +78,7 @@ export class RecordingFilter {
   #type = ''
   /** Length of the current response so far. */
   #length = 0
-  /** Limit of the current response, and what is left for all further ones. */
+  /** The limit for the current response body, and the characters that are left for all later bodies. */
   #limit = MAX_OF_BODY
   #left = ALL_BODIES.max
   /** The previous chunk ended with a backslash that escapes the next character. */
@@ -88,7 +89,7 @@ export class RecordingFilter {
   /** Start of the current response header in this chunk; -1 if there is none. */
   #header = -1
 
-  /** `responses`: keep them, because their values are needed. */
+  /** With `responses`, the responses are kept too, so that they can be searched for values. */
   constructor({ responses } = { responses: false }) {
     this.#entry = responses ? WHOLE_ENTRY : ENTRY
     this.#rule = documentOf(this.#entry)
@@ -173,7 +174,7 @@ export class RecordingFilter {
     this.#length = 0
   }
 
-  /** Where a response has reached its limit within the text from `start` to `end`; -1 if it has not. */
+  /** Returns where to cut the response body between `start` and `end`, or −1 if it can continue. */
   #endOfBody(text: string, start: number, end: number): number {
     const rest = this.#limit - this.#length
     this.#length += end - start
@@ -220,7 +221,7 @@ export class RecordingFilter {
   }
 }
 
-/** The last position at which a string can end; -1 if there is none. */
+/** The last position at which a string can be cut without splitting an escape sequence; −1 if there is none. */
 function lastPlain(text: string, from: number, to: number): number {
   for (let at = to - 1; at >= from; at--) if (PLAIN.test(text[at]!)) return at
   return -1

@@ -1,4 +1,4 @@
-/** Texts of the report that no screen has. */
+/** Texts that are used only in reports, not on the screens. */
 export const reportText = {
   'report.title': { en: 'Load test of {name}', 'zh-CN': '{name} 的压测报告' },
   'report.span': { en: '{from} to {to} ({duration})', 'zh-CN': '{from} 至 {to}（{duration}）' },

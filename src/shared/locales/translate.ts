@@ -1,7 +1,7 @@
 import { english } from '../messages/en/all.ts'
 import { write, type Catalog, type Language, type MessageData, type Translatable } from '../messages/message.ts'
 
-/** English is always loaded, Chinese by `load-chinese.ts` where it is shown. */
+/** English is always loaded. Code that shows Chinese imports `load-chinese.ts`. */
 const catalogs: Record<Language, Catalog> = { en: english, 'zh-CN': {} }
 
 export function addLanguage(language: Language, texts: Catalog): void {
@@ -11,7 +11,7 @@ export function addLanguage(language: Language, texts: Catalog): void {
 /**
  * A message in the language of the reader.
  *
- * @param text its English text, if known. It is shown for a message of a newer version.
+ * @param text the English text, if known. It is the fallback for an unknown message from a newer version.
  */
 export function translate(language: Language, message: MessageData, text?: string): string {
   return write(catalogs[language], message, text)
@@ -28,7 +28,7 @@ export function translateField<K extends string>(
   return message === undefined || language === 'en' ? text : translate(language, message, text)
 }
 
-/** The texts that these messages need, in every language, for a document that is translated elsewhere. */
+/** The catalog entries for these messages in every language, to embed in a report that can switch its language. */
 export function textsFor(messages: readonly MessageData[]): Record<Language, Catalog> {
   const keys = messages.flatMap(keysOf)
   const chosen = (texts: Catalog): Catalog =>

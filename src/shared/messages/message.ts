@@ -1,9 +1,9 @@
 /**
- * Messages: the texts that the program shows its users, in their language.
+ * Messages are the texts that the program shows its users, in their language.
  *
- * A message has an id (`key`) and values (`params`). Its English text is in `en/`, its Chinese text in `zh-CN/`. Text
- * fields of errors, results and events hold the English text; the messages behind them are stored and sent beside them,
- * in the field `messages`, so that the screens can translate them.
+ * A message has an id (`key`) and values (`params`). Its English text is in `en/`, its Chinese text in `zh-CN/`. The
+ * text fields of errors, results and events hold English text. The same objects also have a field `messages` with the
+ * key and values of each text, so that the screens can translate it.
  */
 
 /** Languages of the product. */
@@ -12,7 +12,7 @@ export type Language = 'en' | 'zh-CN'
 /** A message, or a text from outside that has no translation, such as an error of the system. */
 export type Text = string | Message
 
-/** Texts of one language by key. `{name}` is replaced by a value; `{{name}}` is text. */
+/** The texts of one language, by key. `{name}` is replaced by a value; `{{name}}` is left as it is. */
 export type Catalog = Readonly<Record<string, string>>
 
 /** A message as it is stored and sent. */
@@ -34,7 +34,7 @@ export class Message implements MessageData {
   readonly key: string
   readonly params: Record<string, string | number>
   declare readonly messages?: Record<string, MessageData>
-  /** The English text. It is not enumerable, because wherever a message is stored or sent, its text is beside it. */
+  /** The English text. It is not enumerable, because the object that contains the message already stores the text. */
   declare readonly text: string
 
   constructor({ key, params, messages }: MessageData, text: string) {
@@ -63,7 +63,7 @@ type NameAfterBrace<T extends string> = T extends `${string}{${infer Name}`
         : Name
   : never
 
-/** The values of a text as an argument, which is missing for a text without values. */
+/** The arguments that a text needs: one object with its values, or none if the text has no placeholders. */
 export type Values<T extends string> = [ValueNames<T>] extends [never]
   ? []
   : [values: Readonly<Record<ValueNames<T>, Text | number>>]
@@ -149,9 +149,10 @@ function mapValues<T>(values: Record<string, T>, change: (value: T) => T): Recor
 }
 
 /**
- * Writes a message with the texts of a language.
+ * Returns the text of a message in the language of the catalog `texts`.
  *
- * @param text its English text if known; shown for a message that the texts lack, because a newer version sent it.
+ * @param text the English text, if known. It is returned if the catalog lacks the message, which happens with messages
+ * from newer versions.
  */
 export function write(texts: Catalog, message: MessageData, text: string = message.key): string {
   const { key, params, messages = {} } = message

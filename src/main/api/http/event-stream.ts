@@ -6,7 +6,7 @@ import type { On } from '../events.ts'
 
 /** Number of events kept for clients that reconnect. A client that missed more must reload the state. */
 const KEPT = 256
-/** After this time without events, an event `alive` shows that the connection works. */
+/** After this time without events, an `alive` event is sent to show that the connection still works. */
 const HEARTBEAT_MS = 2000
 /** A client that does not read is disconnected at this backlog. It can reconnect and resume. */
 const MAX_BACKLOG_BYTES = 4 * 2 ** 20
@@ -17,8 +17,8 @@ interface Entry {
 }
 
 /**
- * Server-sent events that can be resumed. Every event has an id `<start of this server>-<number>`. A client that
- * reconnects with the last id it received gets the events it missed, or the event `reset` if they are no longer kept.
+ * Server-sent events that can be resumed. Every event has the id `<random id of this server>-<number>`. A client that
+ * reconnects with its last id gets the events it missed, or a `reset` event if they are no longer kept.
  */
 export class EventStream {
   readonly #start = randomBytes(6).toString('base64url')
@@ -36,7 +36,7 @@ export class EventStream {
     this.#heartbeat = setInterval(() => this.#beat(), HEARTBEAT_MS).unref()
   }
 
-  /** A client without a last id is new, and receives the kept notices first. */
+  /** Adds a client. A client without a `Last-Event-ID` header is new, and first receives the stored notices. */
   open(request: IncomingMessage, response: ServerResponse): void {
     response.writeHead(200, {
       'content-type': 'text/event-stream; charset=utf-8',

@@ -86,7 +86,7 @@ export class HttpExchange {
     if (path === '/sign-in') return void this.#response.writeHead(303, { location: '/' }).end()
     if (path.startsWith('/api/')) return this.#api(path.slice('/api/'.length))
     if (!this.#methodIs('GET', 'HEAD')) return
-    // Browsers request it by themselves, and would show a 404 as an error in their console.
+    // Browsers request the icon automatically, and would log a 404 as an error in their console.
     if (path === '/favicon.ico') return void this.#response.writeHead(204).end()
     if (path === '/metrics') return this.#metrics()
     return sendFile(this.#response, fileURLToPath(this.#server.staticDir), path, this.#request.method !== 'HEAD')
@@ -108,7 +108,7 @@ export class HttpExchange {
     this.#page(401, signInPage(language, problem), { 'content-security-policy': PAGE_POLICY })
   }
 
-  /** Everybody who has the link sees this result, and nothing else. */
+  /** Serves a shared result. Anyone with the link can see that result, but nothing else. */
   async #shared(path: string): Promise<void> {
     if (!this.#methodIs('GET', 'HEAD')) return
     const { PAGE_POLICY, languageOf, notSharedPage } = await import('./pages.ts')

@@ -20,8 +20,8 @@ export interface HealthServer {
 }
 
 /**
- * Answers probes and Prometheus without a sign-in, so it shows no addresses, headers or bodies of tasks, and controls
- * nothing. Throws AppError `cannot-start` if the port is taken.
+ * Starts a server for health probes and Prometheus. It needs no sign-in, so it accepts no commands and never shows the
+ * addresses, headers or bodies of tasks. Throws AppError `cannot-start` if the port is taken.
  */
 export async function startHealthServer(options: HealthOptions): Promise<HealthServer> {
   const server = createServer((request, response) => {

@@ -54,7 +54,7 @@ export const QUANTILES: readonly [label: string, value: (totals: RunTotals) => n
   ['0.999', ({ p999 }) => seconds(p999)],
 ]
 
-/** Reads the runs in progress, and those that have just ended. */
+/** Returns the Prometheus text for the runs that are in progress or have ended recently. */
 export async function readRunMetrics(api: Pick<Api, 'app.capabilities' | 'run.list' | 'run.get'>): Promise<string> {
   const [{ version }, newest, live] = await Promise.all([
     api['app.capabilities']({}),
@@ -69,7 +69,7 @@ export async function readRunMetrics(api: Pick<Api, 'app.capabilities' | 'run.li
   return metricsText(runMetrics(views, version))
 }
 
-/** Counters of all these runs, and current values of those in progress. */
+/** Returns counters for all given runs, and gauges for the runs that are still in progress. */
 export function runMetrics(views: readonly RunView[], version: string): MetricFamily[] {
   const live = views.filter(({ run }) => run.endedAt === null)
   return [

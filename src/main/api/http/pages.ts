@@ -35,7 +35,7 @@ export function notSharedPage(acceptLanguage: string): string {
   return page(acceptLanguage, `<h1>${text(msg('share.unknown'))}</h1>\n<p>${text(msg('share.askAgain'))}</p>`)
 }
 
-/** The language of the product that a browser prefers. */
+/** Chooses English or Chinese from an `Accept-Language` header. */
 export function languageOf(acceptLanguage: string): Language {
   return /^\s*zh\b/i.test(acceptLanguage) ? 'zh-CN' : 'en'
 }

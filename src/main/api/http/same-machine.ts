@@ -9,7 +9,7 @@ export function isFromThisMachine({ socket, headers }: Pick<IncomingMessage, 'so
   return !isForwarded && socket.remoteAddress === socket.localAddress
 }
 
-/** Whether a request was sent to the address of the proxy. Some proxies add no header of their own. */
+/** Whether a request was sent to the proxy's public URL. This also detects proxies that add no header. */
 export function isForPublicUrl(
   { socket, headers }: Pick<IncomingMessage, 'socket' | 'headers'>,
   publicUrl: string | undefined,
@@ -20,7 +20,7 @@ export function isForPublicUrl(
   )
 }
 
-/** Refuses commands that open a window on this machine. For users of other machines, who could not see that window. */
+/** The API for remote users. It refuses commands that open a window on this machine, which they could not see. */
 export function withoutWindows(api: Api): Api {
   return {
     ...api,

@@ -28,14 +28,14 @@ export interface HttpOptions {
   staticDir: URL
   /** Fixed token, e.g. from the environment; a random one by default. */
   token?: string
-  /** The secret of signed-in browsers, kept from an earlier start; a random one by default. */
+  /** The secret in the cookies of signed-in browsers, kept from an earlier start. Random by default. */
   session?: string
   /** Receives unexpected errors; clients see only the code `internal`. */
   onError?: (error: unknown) => void
 }
 
 export interface HttpServer {
-  /** Contains the token. The link works once. */
+  /** The sign-in link, which contains the token. It works only once. */
   url: string
   /** The same link for other machines. Null if they cannot reach the server. */
   remoteUrl: string | null
@@ -104,7 +104,7 @@ function reachableName(host: string): string {
   return isIP(address) === 6 ? `[${address}]` : address
 }
 
-/** How other machines reach the server. Null if it listens only to this one. */
+/** The URL at which other machines reach the server. Null if it accepts only local connections. */
 function addressFor(scheme: string, host: string, port: number): string | null {
   if (host === 'localhost' || host === '::1' || host.startsWith('127.')) return null
   if (host !== '0.0.0.0' && host !== '::') return `${scheme}://${reachableName(host)}:${port}`

@@ -27,7 +27,7 @@ export async function sharedResult(api: Api, path: string, language: Language): 
   }
 }
 
-/** Only this server shows shared results, so only its screens offer links to them. */
+/** Adds the `sharing` capability. Only this server serves shared results, so only its screens offer such links. */
 export function withSharing(api: Api, address: string | null): Api {
   return {
     ...api,

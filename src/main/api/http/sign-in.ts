@@ -6,9 +6,10 @@ import type { SecretStore } from '../parts.ts'
 const COOKIE_SECONDS = 7 * 24 * 3600
 
 /**
- * Controls access to the server: for clients with the token in an `Authorization: Bearer` header, and for browsers in
- * which somebody opened the printed link or entered it on the sign-in page. The link itself works once, so that a copy in
- * a history or a log is useless. The cookie that it sets is another secret, which scripts and other sites cannot read.
+ * Controls access to the server. API clients send the token in an `Authorization: Bearer` header. In a browser, the
+ * user opens the printed link or enters it on the sign-in page. Opening the link works only once, so a copy in a
+ * history or a log is useless. Signing in sets a cookie with a separate secret, which scripts and other sites cannot
+ * read.
  */
 export class SignIn {
   readonly token: string
@@ -18,9 +19,9 @@ export class SignIn {
   #linkUsed = false
 
   /**
-   * @param port part of the name of the cookie, because cookies do not depend on the port: two servers on one machine
-   * need two names.
-   * @param isSecure whether the browser has used HTTPS. It then sends the cookie only with HTTPS.
+   * @param port becomes part of the cookie's name. Browsers send a cookie to all ports of a host, so two servers on one
+   * machine need different names.
+   * @param isSecure tells whether the browser uses HTTPS. If so, the cookie is marked `Secure`.
    */
   constructor(
     port: number,
@@ -43,7 +44,7 @@ export class SignIn {
     )
   }
 
-  /** Handles the printed link: redirects to the console without the token in the address. False: it is not valid. */
+  /** Handles the printed link: redirects to the console without the token. Returns false if the link is invalid. */
   enter(request: IncomingMessage, response: ServerResponse, shown: string): boolean {
     const known = this.isSignedIn(request)
     if (!known && (this.#linkUsed || !same(shown, this.token))) return false
@@ -70,8 +71,8 @@ export class SignIn {
 }
 
 /**
- * Returns the session of earlier starts, so that open pages reconnect by themselves when the console is started again. It
- * is renewed after a week, and not kept if the folder is not writable.
+ * Returns the session secret from an earlier start, so that open pages reconnect after the console restarts. The secret
+ * is renewed after a week. It is not stored if the data folder is not writable.
  */
 export async function keptSession(secrets: SecretStore, now = Date.now()): Promise<string> {
   const [secret, since] = (await secrets.get('console-session'))?.split(' ') ?? []

@@ -46,7 +46,7 @@ export async function sendFile(
 
 async function read(folder: string, path: string): Promise<Buffer | null> {
   const name = decoded(path)
-  // URL parsing has already resolved plain `..`; what is left was encoded to get around that.
+  // URL parsing has already resolved plain `..` segments. Any that remain were encoded to bypass that.
   if (name === null || name.includes('\0') || name.split(/[/\\]/).includes('..')) return null
   const file = join(folder, name)
   return file.startsWith(folder.endsWith(sep) ? folder : folder + sep) ? readFile(file).catch(() => null) : null

@@ -3,7 +3,7 @@ import type { ComparisonData } from '../page/comparison-data.ts'
 import { comparisonBody, titleOf } from '../page/comparison.ts'
 import { reportWords } from '../page/view.ts'
 
-/** The script of a comparison: shows it in the other language. It never sends a request. */
+/** The script embedded in a comparison report. It switches the language, and never sends a request. */
 const data = JSON.parse(document.getElementById('data')?.textContent ?? '') as ComparisonData
 
 document.addEventListener('click', ({ target }) => {

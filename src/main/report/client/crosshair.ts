@@ -89,7 +89,7 @@ export class Crosshair {
     event.preventDefault()
   }
 
-  /** Shows the line on every chart, and the figures on this one. */
+  /** Shows the crosshair on every chart, and the tooltip only on `plot`. */
   #show(plot: HTMLElement, ms: number | null): void {
     const { seconds, data } = this.#view()
     const half = data.seconds.spanMs / 2

@@ -9,8 +9,8 @@ import { viewReport, type ReportView } from '../page/view.ts'
 import { Crosshair } from './crosshair.ts'
 
 /**
- * The script of a report. It renders the page again with the functions that created the file: in the other language, or
- * zoomed into a period. It never sends a request.
+ * The script embedded in a report. To switch the language or zoom in, it renders the page again with the same functions
+ * that created the file. It never sends a request.
  */
 const data = JSON.parse(document.getElementById('data')?.textContent ?? '') as ReportData
 let view = viewReport(data)

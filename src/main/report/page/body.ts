@@ -8,8 +8,8 @@ import { head, thresholdSection, tiles } from './verdict.ts'
 import type { ReportView } from './view.ts'
 
 /**
- * Renders the whole report as markup, with the verdict before the data. It is a pure function: the file can be shown
- * before any script runs, and the script uses the same function for the other language.
+ * Renders the whole report as markup, with the verdict before the data. This function is pure, so it can both create
+ * the file, which is readable without scripts, and render it again in the browser to switch the language.
  */
 export function bodyOf(view: ReportView): Markup {
   const { words, language } = view

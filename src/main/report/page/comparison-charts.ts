@@ -35,7 +35,7 @@ export function overlayChart(lines: readonly RunLine[], stat: LineStat, label: s
   )
 }
 
-/** Instants and values of a line. Where seconds are missing, a null breaks it. */
+/** The times and values of a line. A null is inserted where seconds are missing, so that the line has a gap. */
 function withGaps({ atMs, spanMs, ...columns }: RunLine, stat: LineStat): [xs: number[], values: (number | null)[]] {
   const xs: number[] = []
   const values: (number | null)[] = []

@@ -6,7 +6,7 @@ import { Histogram } from '../../../shared/results/histogram.ts'
 import type { Point, Summary } from '../../../shared/results/summary.ts'
 import { joinSeconds } from './data.ts'
 
-/** The data in the file of a comparison, which is enough to render it in both languages. */
+/** The data embedded in a comparison report. It is enough to render the report in both languages. */
 export interface ComparisonData {
   schema: 'stampede.comparison-report/1'
   version: string

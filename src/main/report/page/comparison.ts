@@ -47,7 +47,7 @@ export function titleOf({ runs: [first] }: Comparison, words: ReportWords): stri
   return words('compare.of', { name: first?.name ?? '' })
 }
 
-/** The target, and what each letter stands for. */
+/** Renders the target, and a legend that says which run each letter stands for. */
 function runs({ comparison, zone }: ComparisonData, words: ReportWords): Markup {
   const targets = comparison.runs.map(({ name, method, target }) => ({ name, request: `${method} ${target}` }))
   const [first] = targets
@@ -75,7 +75,7 @@ function settings({ differences }: Comparison, words: ReportWords): Markup | nul
   return card('settings', words('compare.changes'), html`<dl class="settings">${rows}</dl>`)
 }
 
-/** One row per metric, one column per run, and the change from the first run to each other. */
+/** A table with a row per metric. The columns show each run, then each later run's change from the first. */
 function figures(comparison: Comparison, place: number, words: ReportWords): Markup {
   const heads = [
     words('compare.figure'),

@@ -40,7 +40,10 @@ export interface ReportData extends Omit<ReportInput, 'summary'> {
   seconds: PackedSeconds
 }
 
-/** How many groups of errors have samples, and the limits of a sample. They keep the file small enough for mail. */
+/**
+ * Limits that keep the file small enough for email: how many error groups have samples, how many samples each group
+ * has, and the size of a sample.
+ */
 const MAX_GROUPS = 20
 const MAX_SAMPLES = 3
 const MAX_HEAD = 1024
@@ -102,7 +105,7 @@ export function summaryIn(data: ReportData): Summary {
   return { ...data.summary, points: secondsIn(data) }
 }
 
-/** More points than this do not fit into the pixels of a line. */
+/** A chart is not wide enough to show more points than this. */
 const MAX_POINTS = 1200
 
 const FIGURES = [
@@ -133,8 +136,8 @@ type Figure = (typeof FIGURES)[number]
 
 interface PackedSeconds {
   /**
-   * Length of one point, ms. Above 1000 the points come in pairs: one has the lowest values of both periods, the other
-   * the highest.
+   * Length of one point, ms. If it is above 1000, the points come in pairs. One point of a pair has the lowest values
+   * of the pair's whole period, and the other has the highest.
    */
   spanMs: number
   atMs: number[]
@@ -171,7 +174,7 @@ function packSeconds(points: readonly Point[], errors: readonly ErrorGroup[]): P
   }
 }
 
-/** Restores the points, without the figures of single nodes. */
+/** Restores the points, without the figures of individual nodes. */
 function unpackSeconds(
   packed: PackedSeconds,
   errors: readonly Pick<ErrorGroup, 'kind' | 'status' | 'message'>[],
@@ -193,8 +196,8 @@ function unpackSeconds(
 }
 
 /**
- * Reduces the seconds to two points for every two periods: one with the lowest values and one with the highest. So no
- * peak is lost, and no value is an average.
+ * Reduces a long run to pairs of points. One point of a pair has the lowest values of the seconds that the pair covers,
+ * and the other has the highest. So no peak is lost, and no value is an average.
  */
 export function joinSeconds(points: readonly Point[]): { spanMs: number; joined: Point[] } {
   const last = points.at(-1)?.atMs ?? 0

@@ -90,7 +90,7 @@ export function events(view: ReportView): Markup {
   )
 }
 
-/** The task in three forms, to run it again. */
+/** The task as a file, a cURL command and a Stampede command, so that the reader can run it again. */
 export function task({ data: { task: texts }, words }: ReportView): Markup {
   if (texts === null) return card('task', words('report.task'), html`<p class="note">${words('report.noTask')}</p>`)
   const forms = [

@@ -6,8 +6,8 @@ import { elapsed } from '../../../shared/format.ts'
 import { html, Markup, type Part } from './markup.ts'
 
 /**
- * The frame of all charts over time in a report, drawn as SVG text without a browser. The geometry is the same as on
- * the screens.
+ * The geometry of a time chart in a report, which is drawn as SVG text without a browser. It is the same as on the
+ * screens.
  */
 export interface Plot {
   width: number
@@ -112,7 +112,7 @@ export function linePath(
   return path
 }
 
-/** Like {@link linePath}, but closed to the bottom, separately for each piece. */
+/** The area under the line of {@link linePath}. Each stretch between gaps is a separate shape. */
 export function areaPath(
   plot: Plot,
   xs: readonly number[],
@@ -131,7 +131,7 @@ export function areaPath(
     .join('')
 }
 
-/** Dots of one size as a single path, which needs a stroke with round ends. */
+/** Dots of one size as a single path. They are visible only with `stroke-linecap: round`. */
 export function dotPath(places: readonly (readonly [x: number, y: number])[]): string {
   return places.map(([x, y]) => `M${px(x)} ${px(y)}h0`).join('')
 }

@@ -9,7 +9,7 @@ import { card, html, table, type Markup } from './markup.ts'
 import { sorted } from './times.ts'
 import type { ReportView } from './view.ts'
 
-/** How many groups are shown; all are in the data. */
+/** How many error groups are shown. The embedded data contains all of them. */
 const MAX_GROUPS = 20
 
 /** Runs stored by older versions have no number of failures for a step. */

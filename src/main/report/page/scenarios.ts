@@ -62,7 +62,7 @@ function section(scenario: ScenarioSummary, place: number, whole: ReportView): M
   </section>`
 }
 
-/** The report of a scenario alone, for the functions that render the parts of a run. */
+/** A view of one scenario as if it were a whole run, so that the same functions can render it. */
 function viewOf({ name, ...results }: ScenarioSummary, place: number, whole: ReportView): ReportView {
   const { schema, version, nodes } = whole.data.summary
   const comparisons = whole.data.baseline === null ? [] : comparisonsOfScenarios(whole.data.baseline)

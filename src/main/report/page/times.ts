@@ -12,7 +12,8 @@ import { sceneOf, type ReportView } from './view.ts'
 const EVENTS_IN_TITLE = 3
 
 /**
- * Rate, percentiles, heat map and errors below each other on the same time axis. @param window the period to zoom into.
+ * Renders the charts of rate, percentiles, heat map and errors, stacked on the same time axis.
+ * @param window the period to zoom into.
  */
 export function overTime(view: ReportView, window?: Band): Markup {
   const { words, data, seconds } = view
@@ -30,7 +31,7 @@ export function overTime(view: ReportView, window?: Band): Markup {
     <details class="card table-of" data-seconds=""><summary>${words('report.asTable')}</summary></details>`
 }
 
-/** Returns the name of a node, because events contain only its id. */
+/** Returns a function that looks up a node's name, because events contain only its id. */
 export function nameIn({ data: { summary } }: ReportView): (id: string) => string {
   const names = new Map(summary.nodes.map(({ id, name }) => [id, name]))
   return (id) => names.get(id) ?? id

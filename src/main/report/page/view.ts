@@ -23,7 +23,7 @@ export interface ReportView {
   words: ReportWords
   /** Translates a text field of an object, such as the `message` of an error. */
   fieldText: <K extends string>(object: Translatable & { readonly [N in K]: string }, field: K) => string
-  /** Writes a message. */
+  /** Returns the text of a message in the report's language. */
   sentence: (message: MessageData) => string
 }
 
@@ -43,7 +43,7 @@ export function viewReport(data: ReportData, language: Language = data.language)
   }
 }
 
-/** Data for the charts over time; without a window, of the whole run. */
+/** The data for the time charts. By default, `window` covers the whole run. */
 export function sceneOf({ data, seconds, words }: ReportView, window: Band = wholeRun(seconds)): ChartScene {
   const { summary } = data
   const thresholds = latencyThresholds(summary.thresholds, words)
@@ -103,7 +103,7 @@ export function generatorSentence(summary: Pick<Summary, 'health' | 'ledger' | '
   return summary.verdict === 'not-trustworthy' || isHealthUnknown(summary) ? '' : words('report.say.trust')
 }
 
-/** `2026-11-23 14:02:11` in the time zone of the author, so that it reads the same wherever it is opened. */
+/** Formats a time like `2026-11-23 14:02:11` in the author's time zone, so that all readers see the same text. */
 export function moment(at: string | number, zone: string): string {
   const date = new Date(at)
   if (Number.isNaN(date.getTime())) return '–'

@@ -1,7 +1,10 @@
 import { messagesOf } from '../message.ts'
 import { common } from './common.ts'
 
-/** Causes of failed requests. They are counted by their text, so they contain no addresses, ports or times that differ between requests. */
+/**
+ * Causes of failed requests. Failures are grouped by their text, so these texts contain no addresses, ports or times
+ * that differ between requests.
+ */
 export const lanes = {
   'grpcFailure.statusInvalid': 'bad grpc-status',
   'grpcFailure.statusMissing': 'response without grpc-status',
