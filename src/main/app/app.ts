@@ -51,7 +51,7 @@ export interface AppOptions extends OwnNodeOptions {
   cluster?: Pick<ClusterConfig, 'redis' | 'node'>
   /** The keychain of the system. By default secrets are stored in a file that only this user may read. */
   cipher?: Cipher
-  /** Waits for the Redis of the cluster; by default it is tried once. */
+  /** If set, the app waits until the cluster's Redis is available. By default it tries to connect once. */
   patience?: Patience
   /** Where events and notices go, if they must outlive this instance of the app. */
   events?: { hub: EventHub; board: NoticeSender }
@@ -74,7 +74,7 @@ export interface App {
   readonly nodeId: string
   /** The address of Redis, without user and password; null on a single machine. */
   readonly address: string | null
-  /** What a script does after a run that was started here. */
+  /** Calls into the script of a run that was started here, after the run has ended. */
   readonly scripts: Pick<ScriptStages, 'scrubberOf' | 'tearDown' | 'handleSummary'>
   /** Call before the machine sleeps. The node then sends no load and gives up being master. */
   suspend(): void
@@ -161,7 +161,7 @@ interface Context {
   ownRuns: OwnRuns
   /** The tasks to remove when the app closes; null if tasks are kept. */
   temporary: TemporaryTasks | null
-  /** Public hosts that a run may load from this machine. Without `runId`: those for a run that this process starts. */
+  /** Public hosts that this machine may target in a run. Without `runId`, the hosts for this process's own runs. */
   allowedHosts: (runId?: string) => Promise<string[]>
   scripts: ScriptStages
   stages: RunStages
@@ -341,7 +341,7 @@ function capabilitiesOf(host: Capabilities['host'], { place }: SecretStore): Api
   }
 }
 
-/** Closes the runs of processes that died as aborted, with the results recorded so far, and notifies the user. */
+/** Closes the runs that dead processes left open, as aborted and with their results so far. Notifies the user. */
 async function closeOrphanedRuns({ local }: Backend, board: NoticeSender): Promise<void> {
   try {
     const { length } = await local.closeOrphans()

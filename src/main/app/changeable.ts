@@ -24,8 +24,8 @@ export interface ChangeableOptions extends Omit<AppOptions, 'cluster' | 'events'
 }
 
 /**
- * An app that can change to the cluster of its settings while it runs. Its object, api and listeners stay valid. Throws
- * AppError `bad-input` and `cannot-start`.
+ * Creates an app that can switch to the cluster in its settings while it runs. The app object, its api and its
+ * listeners stay valid. Throws AppError `bad-input` or `cannot-start`.
  */
 export async function createChangeableApp(options: ChangeableOptions): Promise<App> {
   const hub = new EventHub()

@@ -17,7 +17,7 @@ import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { startProblems } from './start-problems.ts'
 
-/** The connection of a short command to a cluster. It can read and send commands, but is not a node. */
+/** A cluster connection for short CLI commands. It can read data and send commands, but is not a node. */
 export interface ClusterClient {
   cluster: ClusterState
   tasks: TaskStore
@@ -33,7 +33,10 @@ export interface ClusterClient {
 /** A short command does not follow runs. */
 const NOTHING_FOLLOWED = { view: () => null, views: () => [] }
 
-/** @param allowedHosts public hosts that may be loaded from here. Throws the errors of `openRedisBackend`. */
+/**
+ * Throws the errors of `openRedisBackend`.
+ * @param allowedHosts public hosts that are allowed as targets.
+ */
 export async function connectToCluster(
   redis: RedisAccess,
   onNotice: (text: Text) => void,
@@ -59,7 +62,7 @@ export async function connectToCluster(
   return { cluster, tasks, address: link.label, notices: link.notices, api, close }
 }
 
-/** A short command ends before the run does, so it cannot execute a teardown. */
+/** Refuses tasks with a setup or teardown: a short command ends before the run does, so it cannot tear down. */
 function withoutStages(spec: TaskSpec): TaskSpec {
   if (hasStageSteps(spec))
     throw new AppError('conflict', taskMsg('step.stagesNeedNode'), { hint: taskMsg('step.startElsewhere') })

@@ -5,7 +5,7 @@ type Settings = Pick<TaskStore, 'setting' | 'setSetting'>
 
 const keyOf = (url: string): string => `demo-target ${url}`
 
-/** Saves that this is the URL of a demo target, so that tasks with it can run again after the target has ended. */
+/** Records that this URL belongs to a demo target, so that the target can be restarted for tasks that use it. */
 export async function rememberDemoTarget(settings: Settings, url: string): Promise<void> {
   await settings.setSetting(keyOf(url), 'true')
 }

@@ -4,7 +4,7 @@ import { NEXT_HEARTBEAT_MS } from '../../shared/cluster/timings.ts'
 import type { Api } from '../../shared/contract/contract.ts'
 import type { Backend } from '../backend/open/backend.ts'
 
-/** How long live runs may take to end when the app is closed, ms. Then their load is cut. */
+/** How long live runs may take to end when the app is closed, ms. After that, their load is cut off. */
 const ENDING_MS = 7000
 
 /**

@@ -9,9 +9,9 @@ import { checkOptions, taskOfScript } from './script-task.ts'
 const INIT_LIMIT_MS = 20_000
 
 /**
- * Makes a task of a script that a screen has sent with its modules and files. The script is compiled and executed in a
- * restricted process that can read nothing else. Throws AppError `bad-input` with the places of its errors.
- * @param process entry of the process: `engine-process.ts`.
+ * Turns a script that a screen has sent, with its modules and files, into a task. The script is compiled and executed
+ * in a restricted process that can read nothing else. Throws AppError `bad-input` with the locations of its errors.
+ * @param process entry file of that process: `engine-process.ts`.
  */
 export async function importScript(process: URL, given: ScriptSpec): Promise<Imported> {
   const { exports, script } = await inScriptProcess(process, { type: 'read', script: given }, 'read', {

@@ -44,7 +44,7 @@ export class LateResults {
     if (complete === summary) return
     this.#summaries.set(runId, complete)
     for (const id of [...this.#summaries.keys()].slice(0, -MAX_RUNS)) this.#summaries.delete(id)
-    // The master reports problems of the store.
+    // A store error is ignored here, because the master reports such problems.
     await this.#tasks.closeRun(runId, complete).catch(() => undefined)
     for (const listener of this.#listeners) listener(runId)
   }

@@ -30,7 +30,7 @@ export async function resolveNodeId({ cluster, nodeId, boot, onNotice }: NodeIdO
   return id
 }
 
-/** Retries the claim, because Redis may fail at any moment and must not end a node that is joining. */
+/** Retries the claim, so that a short failure of Redis does not end a node that is joining. */
 async function claimed(
   cluster: NodeIdOptions['cluster'],
   ...claim: Parameters<ClusterState['claim']>
@@ -70,9 +70,9 @@ async function isFree(
 }
 
 /**
- * Whether the old process has ended. Waits as long as a master does before it gives a node's work to others: until then
- * the old process may still be sending. The time watched locally counts too, because the clock of Redis may have been
- * changed.
+ * Whether the old process has ended. It gets as much time as a master allows before it gives a node's work to others,
+ * because until then it may still be sending. `watchedMs`, measured locally, counts too, because the clock of Redis may
+ * have been changed.
  */
 function hasEnded({ silentMs, connected }: Occupant, watchedMs: number): boolean {
   if (connected === false) return Math.max(silentMs, watchedMs) >= TIMINGS.goneAfterMs

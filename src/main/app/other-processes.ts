@@ -21,8 +21,8 @@ interface OtherProcessesParts {
 }
 
 /**
- * Follows what other processes write to the same data folder, such as `stampede run` while the app is open. Their tasks
- * and runs become events, and their runs are closed if they are killed.
+ * Follows what other processes write to the same data folder, such as `stampede run` while the app is open. Emits
+ * events for their tasks and runs, and closes the runs of a process that was killed.
  */
 export class OtherProcesses {
   readonly #parts: OtherProcessesParts

@@ -25,7 +25,7 @@ export interface ReadScript extends ScriptExports {
   script: ScriptSpec
 }
 
-/** Reads a k6 script with everything that it needs, and what it exports. Throws AppError `bad-input`. */
+/** Reads a k6 script with the modules and files it needs, and finds its exports. Throws AppError `bad-input`. */
 export async function readScript(path: string, options: ScriptReading): Promise<ReadScript> {
   const { folders, file } = foldersOf(path)
   const remote = new RemoteModules(join(options.dataDir, 'modules'))

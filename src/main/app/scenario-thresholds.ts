@@ -23,14 +23,14 @@ export function divideThresholds(thresholds: unknown, scenarios: readonly string
   return divided
 }
 
-/** The thresholds of both together. */
+/** Merges two sets of thresholds. */
 export function joinThresholds(one: Thresholds, other: Thresholds = {}): Thresholds {
   const joined = { ...one }
   for (const [metric, conditions] of Object.entries(other)) joined[metric] = [...(joined[metric] ?? []), ...conditions]
   return joined
 }
 
-/** Separates the tag `scenario` from the others. */
+/** Splits the `scenario` tag off a metric name: `m{scenario:buy,a:b}` gives `m{a:b}` and `buy`. */
 export function withoutScenario(written: string): { metric: string; scenario: string | null } {
   const [, name = '', list = ''] = /^([^{]*)\{([^]*)\}\s*$/.exec(written) ?? []
   const tags = list.split(',')

@@ -83,7 +83,7 @@ export function optionProblems(
   ]
 }
 
-/** @param limited the metric of a threshold, which tags can follow: `http_req_duration{name:login}`. */
+/** @param limited the metric name of a threshold, possibly with tags: `http_req_duration{name:login}`. */
 function metricProblems(limited: string, known: readonly string[], lineOf: (name: string) => string): Problem[] {
   const name = limited.replace(/\{.*/s, '').trim()
   return known.includes(name)

@@ -82,7 +82,7 @@ export class ScriptStages {
     return Object.keys(sharedArrays).length === 0 ? script : { ...script, sharedArrays }
   }
 
-  /** To be called when the run has ended. Resolves when `teardown()` has ended; what it throws is printed and returned. */
+  /** Call when the run has ended. Waits for `teardown()`. If that throws, the error is printed and returned. */
   async tearDown(runId: string): Promise<Error | null> {
     const run = this.#runs.get(runId)
     if (run === undefined) return null
@@ -106,7 +106,7 @@ export class ScriptStages {
     }
   }
 
-  /** Returns what the script's `handleSummary()` makes of the results; null if it has no such function. */
+  /** Calls the script's `handleSummary()` and returns its result; null if the script has no such function. */
   async handleSummary(runId: string, data: unknown): Promise<Record<string, unknown> | null> {
     const spec = this.#runs.get(runId)?.spec
     if (spec !== undefined && isSwitchedOff('handleSummary', spec.script)) return {}

@@ -19,7 +19,7 @@ import type { ReadScript } from './read-script.ts'
 import { lineFinder, optionProblems } from './script-options.ts'
 import { divideThresholds, joinThresholds } from './scenario-thresholds.ts'
 
-/** Makes a task of a k6 script: its options become the load, thresholds, connection settings and tags. */
+/** Turns a k6 script into a task. Its options become the load, thresholds, connection settings and tags. */
 
 type Fields = Record<string, unknown>
 
@@ -47,13 +47,13 @@ export interface ScriptChoice {
   name: string
   /** Which of `options.scenarios` is executed. Default: all of them. */
   scenario?: string | undefined
-  /** Replaces the load of the options, with their scenarios. */
+  /** Replaces the load and the scenarios in the script's options. */
   load?: Fields | null
   /** Scenarios of a task file, which replace those of the options. */
   scenarios?: Fields | null
 }
 
-/** Returns the fields of the task, and the options without an effect. Throws AppError `bad-input`. */
+/** Returns the fields of the task, and notes on options that have no effect. Throws AppError `bad-input`. */
 export function taskOfScript(
   read: ReadScript,
   { name, scenario, load = null, scenarios: given = null }: ScriptChoice,

@@ -79,7 +79,7 @@ function mergedMetrics(summary: Summary, { setup, teardown }: Stages): MetricTot
   return totals
 }
 
-/** The values of a metric in the run. Null if nothing is to be added to them. */
+/** The values of a metric in the run. Null if the values from `setup()` and `teardown()` must not be added to them. */
 function talliesOf(summary: Summary, name: string): MetricTally[] | null {
   if (name === FAILED_REQUESTS) return failedRequests(summary)
   const metric = summary.metrics?.find((one) => one.name === name)
@@ -127,7 +127,7 @@ function thresholdOf({ expression }: ThresholdResult): Threshold | null {
   return parsed.ok ? parsed.threshold : null
 }
 
-/** @param judge returns null for a threshold whose result stays. */
+/** @param judge returns null if the threshold keeps its previous result. */
 function judgedAgain(
   result: ThresholdResult,
   judge: (threshold: Threshold) => Judgement | null,

@@ -19,7 +19,7 @@ interface Part {
 }
 
 interface StartedRun {
-  /** The task, or those of its scenarios, whose setup has succeeded. */
+  /** One part for the task, or one for each scenario. Contains only parts whose setup has succeeded. */
   parts: Part[]
   teardown: Promise<void> | null
 }
@@ -41,8 +41,8 @@ export class StepStages {
   }
 
   /**
-   * Returns the task with the values that its setup has extracted. Throws AppError `cannot-start` if a step fails, after
-   * the teardown of the scenarios that were set up before.
+   * Runs the setup steps and returns the task with the values they extracted. If a step fails, tears down the scenarios
+   * that are already set up, and throws AppError `cannot-start`.
    */
   async setUp(spec: TaskSpec, runId: string): Promise<TaskSpec> {
     for (const [id, { teardown }] of this.#runs) if (teardown !== null) this.#runs.delete(id)

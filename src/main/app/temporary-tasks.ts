@@ -24,7 +24,7 @@ export class TemporaryTasks {
     })
   }
 
-  /** Removes the tasks. One that still runs is stopped instead. Resolves with a warning for each one that stays. */
+  /** Removes the tasks. A running task is only stopped. Resolves with a warning for each task that was not removed. */
   async remove(stop: (id: string) => Promise<unknown>): Promise<Text[]> {
     const warnings: Text[] = []
     for (const id of this.#ids)

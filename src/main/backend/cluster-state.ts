@@ -5,8 +5,8 @@ import type { Sample } from '../../shared/results/sample.ts'
 import type { Point, RunEvent, Summary } from '../../shared/results/summary.ts'
 
 /**
- * What nodes share, as atomic operations. The memory adapter implements the rules as plain functions, the Redis adapter
- * as one Lua script each. One contract suite runs on both.
+ * The state that nodes share, with atomic operations on it. The memory adapter implements each operation as a plain
+ * function, the Redis adapter as a Lua script. The same contract tests run on both.
  *
  * Guarantees: each epoch has one master, and epochs only rise. A write with an outdated lease changes nothing. Each
  * sample is accepted once and in order. All manifests are replaced together. Notifications are not guaranteed to
@@ -55,8 +55,8 @@ export interface ClusterState {
   /** The last committed view of each run that is active or has just ended. */
   views(): Promise<RunView[]>
   /**
-   * At most `limit` points after `afterMs` (default: all), and all events of a run that is active or has just ended;
-   * null: unknown run.
+   * Reads a run that is active or has just ended: all its events, and at most `limit` points (default: all) after
+   * `afterMs`. Returns null for an unknown run.
    */
   live(runId: string, afterMs: number, limit?: number): Promise<LiveRun | null>
   /** Deletes the samples and counts of a finished run. */
@@ -81,8 +81,13 @@ export interface ClusterState {
 }
 
 /**
- * `work`: manifests; `intents`: the task store or users' commands; `results`: samples; `live`: views of runs; `nodes`:
- * nodes and the master; `master`: only the master.
+ * Each topic announces changes to one part of the state:
+ * - `work`: manifests
+ * - `intents`: the task store or users' commands
+ * - `results`: samples
+ * - `live`: views of runs
+ * - `nodes`: the nodes or the master
+ * - `master`: only the master
  */
 export type Topic = 'work' | 'intents' | 'results' | 'live' | 'nodes' | 'master'
 
@@ -97,7 +102,7 @@ export interface Occupant {
   boot: string
   /** Number of its last heartbeat; 0: it has claimed the id and sent none yet. */
   beat: number
-  /** Time since then by the cluster's clock, ms. */
+  /** Time since that heartbeat or claim, by the cluster's clock, ms. */
   silentMs: number
   /** See {@link Member.connected}. */
   connected: boolean | null
@@ -127,8 +132,8 @@ export interface HeartbeatReply {
   /** Last accepted sample number of this boot, per run. */
   accepted: Record<string, number>
   /**
-   * Number of this boot's previous heartbeat; 0: none, or the data is lost. Null while there is a master, because only
-   * candidates need it.
+   * Number of this boot's previous heartbeat; 0 if there was none or the data is lost. Null while there is a master,
+   * because only candidates for master need it.
    */
   heardBefore: number | null
   /** The last heartbeat under this node's id if it came from another boot; null otherwise. */
@@ -202,8 +207,8 @@ export interface AggregateCommit {
   /** Revision of the previous aggregate; 0: none. */
   expectRevision: number
   /**
-   * Must be new for every attempt, also if the result of the last one is unknown. It identifies the attempt, which the
-   * cursor cannot do, because it may not have moved.
+   * Identifies the attempt, so it must be new each time, even if it is unknown whether the last attempt succeeded. The
+   * cursor cannot serve as this id, because it may not have moved.
    */
   revision: number
   cursor: string
@@ -234,21 +239,25 @@ export type Guarded<T = 'done'> =
 export type Notify = (text: Text, level?: 'info' | 'warn' | 'bad', id?: string) => void
 
 /**
- * What sentinels share, as atomic operations: opinions on the master, candidates, votes, and elected nodes. Sentinels
- * only decide who becomes master and when. The lease guarantees that there is one master per epoch, so the safety of
- * the cluster does not depend on this state.
+ * The state that sentinels share: opinions on the master, candidates, votes, and elected nodes. Each operation is
+ * atomic. Sentinels only decide who becomes master and when. The lease guarantees that there is one master per epoch,
+ * so the safety of the cluster does not depend on this state.
  *
- * Guarantees: each sentinel has one vote per term, one sentinel wins a term, and a lock is only taken from the epoch
- * that was judged.
+ * Guarantees: each sentinel has one vote per term, and one sentinel wins a term. An election can only remove the master
+ * of the epoch that the sentinels voted on.
  */
 export interface SentinelState {
   /** Registers this sentinel as alive, and returns everything on which it bases its decisions. */
   watch(sentinelId: string): Promise<SentinelView>
-  /** Records for 3 s whether this sentinel finds the master of this epoch down. Returns how many sentinels do now. */
+  /**
+   * Records for 3 s whether this sentinel considers the master of this epoch down. Returns how many sentinels currently
+   * consider it down.
+   */
   opinion(sentinelId: string, epoch: number, down: boolean): Promise<{ down: number }>
   /**
-   * Becomes the candidate of a new term, with its own vote. Null if there has been another master since `epoch`, if
-   * nodes are already elected, or if another candidate is younger than 1.5 s. `claimed`: highest term known.
+   * Makes this sentinel the candidate of a new term, and counts its own vote. Returns null if there has been another
+   * master since `epoch`, if nodes are already elected, or if the current candidacy began less than 1.5 s ago.
+   * @param claimed the highest term known to the caller.
    */
   stand(sentinelId: string, claimed: number, epoch: number): Promise<{ term: number } | null>
   /**
@@ -257,8 +266,8 @@ export interface SentinelState {
    */
   vote(sentinelId: string, term: number): Promise<number | null>
   /**
-   * Elects nodes that may become master, if the candidate has a majority of all sentinels. Takes the lock from the
-   * master of that epoch.
+   * Elects nodes that may become master, if the candidate has a majority of all sentinels. The master of the proposal's
+   * epoch loses its lease.
    */
   elect(proposal: Proposal): Promise<'done' | 'refused'>
   /** The master names its successors itself and gives up the lock, in one step. */
@@ -275,7 +284,7 @@ export interface Election {
   deputies: string[]
   /** Cluster clock, ms since the epoch. */
   at: number
-  /** The epoch that it ended. */
+  /** The epoch that this election ended. */
   epoch: number
   term: number
 }
@@ -346,10 +355,7 @@ export const SENTINEL_TIMES = {
   alive: 5000,
   registered: 600_000,
 } as const
-/**
- * How many nodes of an election are stored with the reasons for their rank. A record of a thousand nodes would be too
- * big.
- */
+/** An election record explains the ranking of at most this many nodes. With a thousand it would be too big. */
 export const KEPT_CONSIDERED = 50
 /** How many elections are kept. */
 export const KEPT_ELECTIONS = 100
@@ -405,6 +411,6 @@ export type PieceOutcome = { ok: true; value: unknown } | ({ ok: false; why: str
 /** Lets a long-running process wait for its Redis, without limit unless `until` is aborted. */
 export interface Patience {
   until: AbortSignal
-  /** Receives the reason for waiting, and a message when it is over. */
+  /** Is told why the process waits, and when the wait is over. */
   notify: Notify
 }

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 
-/** The key of a text that is stored once. */
+/** The key under which a large text is stored. Equal texts get the same key, so they are stored only once. */
 export function hashOf(text: string): string {
   return createHash('sha256').update(text).digest('base64url')
 }

@@ -3,9 +3,9 @@ import type { Point, RunEvent, Summary } from '../../shared/results/summary.ts'
 import type { ClusterState } from './cluster-state.ts'
 
 /**
- * Runs that are active or have just ended, wherever the master is. The master commits a view of each run every second,
- * and every node reads these views. Older runs are in the task store. Between `task.start` and the master's first step
- * a run is in neither. The runs of single scenarios are left out, because the run of the whole task contains them.
+ * The runs that are active or have just ended, readable on any node: the master commits a view of each run every
+ * second, and every node reads these views. Older runs are in the task store. Between `task.start` and the master's
+ * first step, a run is in neither place. Scenario runs are left out, because the task's combined run contains them.
  */
 export interface LiveRuns {
   /** As last committed; null: unknown run. */
@@ -13,7 +13,7 @@ export interface LiveRuns {
   views(): RunView[]
   /** The result of an ended run with its points. It is available even if the task store could not save it. */
   summary(runId: string): Summary | null
-  /** At most `limit` points after `afterMs` (default: all), and all events; null: unknown run. */
+  /** Returns all events, and at most `limit` points (default: all) after `afterMs`. Null for an unknown run. */
   points(runId: string, afterMs: number, limit?: number): Promise<{ points: Point[]; events: RunEvent[] } | null>
   /** Calls the listener with the id of each run whose view has changed. Returns the function that unsubscribes. */
   watch(listener: (runId: string) => void): () => void

@@ -8,7 +8,7 @@ export interface NodeId {
   id: string
   /** Releases the id for other processes. */
   release(): void
-  /** Replaces the id by a new one that is kept from now on, because another machine uses the same. */
+  /** Replaces the id permanently with a new one. Needed when another machine uses the same id. */
   renew(): string
 }
 
@@ -72,8 +72,8 @@ function newIdIn(path: string, now: number): string {
 }
 
 /**
- * Takes the lock for this process; false if another living process holds it. The lock of a dead process is removed by
- * only one of several successors.
+ * Takes the lock for this process. Returns false if another living process holds it. If several processes find the lock
+ * of a dead process, only one of them removes it.
  */
 function take(lock: string, owner: Owner, now: number): boolean {
   for (let attempt = 0; attempt < 3; attempt += 1) {

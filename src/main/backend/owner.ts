@@ -2,10 +2,10 @@ import { readFileSync } from 'node:fs'
 import { uptime } from 'node:os'
 
 /**
- * The process that executes a run. It lets another process on the same file find out whether a run is still active. The
- * process id alone is not enough, because ids are reused. On Linux the start time of the process is compared as well.
- * On other systems, a process recorded before the machine was started is dead, and a living one with the same id counts
- * as the owner.
+ * Identifies the process that executes a run, so that other processes using the same store can tell whether the run is
+ * still active. The process id alone is not enough, because ids are reused. On Linux, the start time of the process is
+ * compared as well. On other systems, the owner counts as alive if a process with its id exists and the machine has not
+ * restarted since.
  */
 export interface Owner {
   pid: number
@@ -15,7 +15,7 @@ export interface Owner {
   at: number
 }
 
-/** Uncertainty of the machine's start computed from its uptime, ms. */
+/** Tolerance for the machine's start time, which is computed from its uptime, ms. */
 const BOOT_SLACK_MS = 60_000
 
 export function thisProcess(now: number): Owner {

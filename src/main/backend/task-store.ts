@@ -31,7 +31,9 @@ export interface TaskStore {
    * store stays.
    */
   putBack(task: Task): Promise<void>
-  /** Applies `transition()`. Throws `conflict` with its message. */
+  /**
+   * Applies an event to the task with `transition()`. Throws `conflict` if the task's status does not allow the event.
+   */
   change(id: string, event: TaskEvent): Promise<Task>
   /**
    * Tasks in pending-run, pending-rate-change or pending-stop that this process has to handle. If several independent
@@ -67,8 +69,8 @@ export interface TaskStore {
   /** Throws `conflict` while the run is going, `not-found` for an unknown id. */
   deleteRun(id: string): Promise<void>
   /**
-   * Closes runs that a dead process has left open: as aborted, with the data recorded so far, and their tasks too.
-   * Returns their ids.
+   * Closes the runs that a dead process has left open, with the data recorded so far. These runs and their tasks are
+   * marked as aborted. Returns the ids of the runs.
    */
   closeOrphans(): Promise<string[]>
 

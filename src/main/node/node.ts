@@ -55,18 +55,16 @@ export interface NodeOptions {
   now?: () => number
   /** Monotonic clock, ms. */
   monotonic?: () => number
-  /** Wall clock of the machine, ms since the epoch, and time since the machine was started, including sleep, ms. */
+  /** `wall`: the machine's clock, ms since the epoch. `uptime`: time since the machine started, including sleep, ms. */
   wall?: () => number
   uptime?: () => number
   onNotice?: (notice: NodeNotice) => void
-  /**
-   * Called when another living process uses the id of this node. This one has stopped for good and has to be restarted.
-   */
+  /** Called when another living process uses this node's id. This node has then stopped and must be restarted. */
   onIdTaken?: () => void
 }
 
 export interface RunningNode {
-  /** Its current description, as sent with heartbeats. */
+  /** The node's current state, as sent with heartbeats. */
   readonly info: NodeInfo
   /**
    * Hands over mastership and work if there are other nodes, and leaves the cluster. Aborting `hurry` skips the
@@ -234,8 +232,8 @@ class MasterRole {
   }
 
   /**
-   * Restores what the cluster state has lost before the term starts. The lease is renewed meanwhile, however long that
-   * takes. Null: the term is over.
+   * Before the term starts, restores any data that the cluster state has lost. The lease is renewed meanwhile, however
+   * long that takes. Returns null if the term is over.
    */
   async #restored(term: Term): Promise<Snapshot | null> {
     const done = new AbortController()

@@ -79,8 +79,8 @@ export interface WorkReport {
   /** Number of samples, if the run ended on this node without a last sample and without a problem. */
   samples?: number
   /**
-   * How far its virtual users have got, if they have a fixed number of iterations. Missing if the node does not know, or
-   * is of an older release.
+   * Progress of the node's virtual users, if they have a fixed number of iterations. Missing if the node does not know
+   * it, or runs an older release.
    */
   users?: UserProgress[]
   /** The transport implementation that the engine chose, and why. Available from the phase `armed` on. */
@@ -114,8 +114,8 @@ export interface Assignment {
   taskId: string
   runId: string
   /**
-   * Revision of the task at the latest user command included in this assignment. A stop sent directly to the nodes
-   * applies only to assignments with a lower number.
+   * The task's revision after the latest user command that this assignment includes. A stop sent directly to the nodes
+   * applies only to assignments whose `orderNo` is lower than its own.
    */
   orderNo: number
   spec: TaskSpec
@@ -132,8 +132,8 @@ export interface Assignment {
    */
   former?: Share
   /**
-   * How far the virtual users of the share had got when it was assigned, if they have a fixed number of iterations. Users
-   * that are not listed had not started. Missing for the first share, and from masters of an older release.
+   * Progress of the share's virtual users when the share was assigned, if they have a fixed number of iterations. Users
+   * that are not listed had not started. Missing for the first share, or if the master runs an older release.
    */
   users?: UserProgress[]
   phase: AssignmentPhase
@@ -164,9 +164,7 @@ export interface JobPart {
   share: Share
 }
 
-/**
- * Settings of a node ordered by the master. They apply until the node stops; the current values are in its NodeInfo.
- */
+/** Settings that the master gives a node. They apply until the node stops; the current values are in its NodeInfo. */
 export interface NodeOrders {
   drained: boolean
   /** Null: keep the priority from the start of the node. */
@@ -193,8 +191,8 @@ export interface ReportBatch {
   boot: string
   entries: { seq: number; sample: Sample }[]
   /**
-   * The oldest number that the node still has. If earlier ones never arrived, the batch is accepted and the gap is
-   * recorded.
+   * The oldest sample number that the node still has. If earlier samples never arrived, the batch is still accepted and
+   * the gap is recorded.
    */
   ringFrom: number
 }

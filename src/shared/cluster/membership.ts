@@ -26,7 +26,7 @@ function seenNode(before: SeenNode | undefined, info: NodeInfo, at: number): See
   return { info, changedAt: isSilent ? before.changedAt : at }
 }
 
-/** Reads all nodes at `at`. Those that are not listed any more are left out. */
+/** Updates the records from the node list that was read at time `at`. Nodes that are no longer listed are dropped. */
 export function seenNodes(
   before: ReadonlyMap<string, SeenNode> | undefined,
   nodes: readonly NodeInfo[],
@@ -125,7 +125,7 @@ export class Membership {
     return pauseMs
   }
 
-  /** Takes note of a listed node. `silentMs`: its silence so far if it is read for the first time. */
+  /** Records a listed node. `silentMs` is its initial silence, used only if the node is seen for the first time. */
   see(info: NodeInfo, silentMs = 0): void {
     const before = this.#nodes.get(info.id)
     const at = this.#readAt ?? 0

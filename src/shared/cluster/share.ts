@@ -35,8 +35,8 @@ export function union(shares: readonly Share[]): Share {
 }
 
 /**
- * The part of a share that is not in the other one. Runs in linear time, because after the loss of many nodes shares
- * have thousands of intervals.
+ * The part of `share` that is not in `other`. Runs in linear time, because shares can have thousands of intervals after
+ * many nodes were lost.
  */
 export function without(share: Share, other: Share): Share {
   const taken = union([other])

@@ -10,8 +10,8 @@ import type { Interval, Share } from './cluster.ts'
  */
 
 /**
- * Splits `total` into whole numbers in proportion to the weights. If all weights are 0, the parts are equal. Equal
- * remainders are resolved in favour of the first.
+ * Splits `total` into whole numbers in proportion to the weights. If all weights are 0, the parts are equal. If two
+ * remainders are equal, the earlier part is rounded up first.
  */
 export function split(total: number, weights: readonly number[]): number[] {
   const usable = orEqual(weights)
@@ -83,8 +83,8 @@ function add(numbers: readonly number[]): number {
 }
 
 /**
- * Adds the remainder to the parts one by one in the given order. If rounding gave too much, subtracts it starting from
- * the last.
+ * Adds 1 to each part in the given order until the remainder is used up. A negative remainder, caused by rounding, is
+ * subtracted in reverse order.
  */
 function distributeRemainder(parts: number[], order: readonly number[], remainder: number): void {
   for (let k = 0; k < remainder; k++) {

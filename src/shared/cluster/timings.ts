@@ -1,7 +1,7 @@
 import { AppError } from '../errors.ts'
 
 /**
- * This file has all times by which the cluster decides who is alive, who is master, and who may send load.
+ * This file has all time limits that decide which nodes are alive, which is master, and which may send load.
  *
  * The times in this interface (ms) can be changed for work other than load tests. All nodes of a cluster should use the
  * same values.
@@ -24,7 +24,7 @@ export interface Timings {
   ordersMs: number
   /** How long a node must be silent before its work is given to others. By then it has certainly stopped sending. */
   lostAfterMs: number
-  /** The same for a node whose connection to Redis is known to be closed. */
+  /** Like `lostAfterMs`, for a node whose connection to Redis is known to be closed. */
   goneAfterMs: number
   /** How long nodes leave the election of a master to the sentinels, if there are any. */
   sentinelGraceMs: number

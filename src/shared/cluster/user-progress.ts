@@ -36,7 +36,7 @@ export function userCount({ connections }: ClosedLoad, share: Share): number {
   return usersIn(share, connections).reduce((sum, { first, end }) => sum + end - first, 0)
 }
 
-/** All users before the start. The iterations are divided equally, and the first users take the remainder. */
+/** The progress of all users at the start. The iterations are divided equally; the first users take the remainder. */
 export function initialProgress({ connections, requests }: ClosedLoad): UserProgress[] {
   const [each, more] = requests === null ? [Infinity, 0] : [Math.floor(requests / connections), requests % connections]
   return [
@@ -76,7 +76,7 @@ export function mergeProgress(entries: readonly UserProgress[]): UserProgress[] 
   return merged
 }
 
-/** The entries for these users, cut to their ranges. */
+/** The progress entries that overlap these user ranges, clipped to the ranges. */
 export function progressOf(progress: readonly UserProgress[], users: readonly UserRange[]): UserProgress[] {
   return users.flatMap(({ first, end }) =>
     progress

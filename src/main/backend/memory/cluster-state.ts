@@ -253,7 +253,7 @@ export class MemoryClusterState implements ClusterState {
     return { ok: false, fenced: holder && { epoch: holder.epoch, nodeId: holder.nodeId } }
   }
 
-  /** Returns the previous heartbeat under this id. */
+  /** Stores this heartbeat, and returns information about the previous one with the same node id. */
   #recordHeartbeat(
     { id, boot, beat }: NodeInfo,
     at: number,
@@ -302,7 +302,7 @@ export class MemoryClusterState implements ClusterState {
   }
 }
 
-/** The same rule as in the script `acquire` of Redis, which explains it. */
+/** Uses the same rule as the Redis script `acquire`. See `redis/cluster-scripts.ts` for the explanation. */
 function nextEpoch(highest: number, now: number): number {
   const ahead = Math.max(0, highest + 1 - now)
   return now + (ahead > 1000 ? Math.ceil(ahead / 1000) * 1000 : ahead)

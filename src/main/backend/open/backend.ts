@@ -41,8 +41,8 @@ export interface BackendOptions {
 
 /**
  * Opens the stores and the cluster state. If the local store cannot be opened, everything is stored in memory, and
- * `notices` contains the reason. Throws AppError `cannot-start` for a store written by a newer version, and for a
- * cluster the errors of `openRedisBackend`.
+ * `notices` contains the reason. Throws AppError `cannot-start` if a newer version wrote the store. When joining a
+ * cluster, it also throws the errors of `openRedisBackend`.
  */
 export async function openBackend(options: BackendOptions): Promise<Backend> {
   const clock = options.now === undefined ? {} : { now: options.now }

@@ -18,8 +18,8 @@ interface RunCopiesParts {
 const RETRY_MS = 5000
 
 /**
- * Saves a copy of every run of the cluster that ends while this process is running, so that this machine has the
- * results without the cluster too. Runs never wait for it, and each is saved once.
+ * Saves a local copy of every cluster run that ends while this process is running, so that this machine has the results
+ * even without the cluster. Copying never delays a run, and each run is saved once.
  */
 export class RunCopies {
   readonly #parts: RunCopiesParts

@@ -59,10 +59,7 @@ const LONGEST_DELAY_MS = 15_000
 /** Failures that only another configuration can solve. */
 const FOR_GOOD: ReadonlySet<RedisFailure | null> = new Set<RedisFailure>(['no-database', 'cluster', 'foreign-keys'])
 
-/**
- * Like `openRedisBackend`, but tries again after temporary failures. Rejects with the reason of `until` if that is
- * aborted.
- */
+/** Like `openRedisBackend`, but retries after temporary failures. If `until` is aborted, it stops and rejects. */
 export async function awaitRedisBackend(
   redis: RedisAccess,
   options: Parameters<typeof openRedisBackend>[1],
@@ -90,8 +87,8 @@ export function delayBefore(attempt: number, random: () => number = Math.random)
 
 /**
  * Whether the failure came from the network or the server, and so may be temporary. This includes a wrong password or
- * certificate, because a change may be under way. Errors that this process finds itself, such as a different secret,
- * have no `cause` and are permanent.
+ * certificate, because someone may be replacing it right now. Errors that this process detects itself, such as a
+ * different secret, have no `cause` and are permanent.
  */
 function mayBeTemporary(error: unknown): error is AppError {
   return (
@@ -115,8 +112,8 @@ const UNSEEN_MS = 1000
 const OUTAGE_NOTICE = 'redis-outage'
 
 /**
- * Reports that Redis is not available: at once with the reason, again when the reason changes, once a minute, and when
- * it is back.
+ * Tells the user that Redis is not available, and why. The message is repeated once a minute and whenever the reason
+ * changes. Also reports when Redis is back.
  */
 export class Outage {
   readonly #label: string

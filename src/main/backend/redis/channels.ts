@@ -5,8 +5,8 @@ import { Notifications } from '../notifications.ts'
 import { numberOf, pairsOf, textOf, type RedisSpace } from './space.ts'
 
 /**
- * Notifications that follow within this time are delivered as one, ms. With a thousand nodes the master would otherwise
- * poll a thousand times.
+ * Notifications that follow each other within this time are merged into one, ms. Otherwise a thousand nodes would make
+ * the master poll a thousand times.
  */
 const PACE_MS = 50
 
@@ -97,15 +97,15 @@ type Boot = Pick<NodeInfo, 'id' | 'boot'>
 
 /**
  * Detects dead processes by counting the subscribers of a per-node channel. Each node subscribes to its own channel, on
- * which nothing is ever sent, and notes this in Redis. When the process dies, its connection closes and the count drops
- * to 0. When it only hangs, the connection stays. For nodes without a note nothing is known; they may not be allowed to
- * subscribe.
+ * which nothing is ever sent, and records the subscription in Redis. When the process dies, its connection closes and
+ * the count drops to 0. When it only hangs, the connection stays open. A node without such a record has an unknown
+ * state, because it may not be allowed to subscribe.
  */
 export class Presence {
   readonly #space: RedisSpace
   /** The channels of this process; true: subscribed. */
   readonly #own = new Map<string, boolean>()
-  /** The data set in which each subscription is noted. */
+  /** For each channel, the id of the Redis data set (`incarnation`) in which the subscription was recorded. */
   readonly #noted = new Map<string, string>()
 
   constructor(space: RedisSpace) {
@@ -165,8 +165,8 @@ export class Presence {
   }
 
   /**
-   * Subscribers per channel, for nodes that have noted their subscription. Not available in a Redis Cluster, where each
-   * server counts only its own subscribers.
+   * Subscribers per channel, for nodes that have recorded their subscription. Not available in a Redis Cluster, where
+   * each server counts only its own subscribers.
    */
   async #listeners(nodes: readonly NodeInfo[]): Promise<Map<string, number>> {
     if (nodes.length === 0 || this.#space.subscriber instanceof Cluster) return new Map()

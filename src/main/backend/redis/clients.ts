@@ -22,8 +22,8 @@ const COMMAND_TIMEOUT_MS = 1500
 const CONNECT_TIMEOUT_MS = 3000
 const SENTINEL_RECONNECT_MS = 5000
 /**
- * After this time a closing connection is cut, ms. So a dead connection is replaced sooner, and a refused one does not
- * keep the process alive.
+ * A connection that has not closed after this time is destroyed, ms. This replaces a dead connection sooner, and stops
+ * a refused one from keeping the process alive.
  */
 const DISCONNECT_TIMEOUT_MS = 200
 
@@ -127,7 +127,7 @@ function clientOf(
               // Without this, ioredis sends everything to the primary in plain text despite `tls`, even the password.
               enableTLSForSentinelMode: true,
               tls: {},
-              // What this returns is added to the options of the connection to the primary.
+              // ioredis adds the result of `natMap` to its options for connecting to the primary.
               natMap: (key: string) => ({ ...placeOf(key), ...tls(placeOf(key).host) }),
             }
           : {}),
@@ -198,8 +198,8 @@ type TlsFor = (host: string) => TlsOptions
 
 /**
  * Node.js does not send a server's name (SNI) by itself, so it is set here, and the certificate must match it.
- * Sentinels and Redis Clusters often know their servers only by IP address, which certificates seldom contain. Such a
- * server may also have a certificate for one of the names in the address.
+ * Sentinels and Redis Clusters often know their servers only by IP address, which certificates seldom contain. So for
+ * an IP address, a certificate for any host name in the Redis address is accepted too.
  */
 export function tlsFor({ hosts }: RedisAddress, { ca, cert, key }: Pick<RedisLogin, 'ca' | 'cert' | 'key'>): TlsFor {
   const names = hosts.map(({ host }) => host).filter((host) => isIP(host) === 0)
@@ -236,7 +236,7 @@ function sentinelConnector(address: RedisAddress, tls: TlsFor): NonNullable<Redi
   }
 }
 
-/** Makes the client silent on errors, lets the process end, and hides the failovers of other primaries. */
+/** Makes the client ignore errors and the failovers of other primaries, and stops it from keeping the process alive. */
 function prepareFailoverListener(client: Redis, primary: string): void {
   surviveFailedSubscriptions(client)
   client.on('error', () => undefined).on('connect', () => client.stream.unref())

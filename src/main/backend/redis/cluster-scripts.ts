@@ -1,7 +1,7 @@
 import { script } from './script.ts'
 
 /**
- * The first command on a connection. It writes on purpose, because a replica refuses that.
+ * The first command on a connection. It writes on purpose: a replica refuses writes, and so is detected at once.
  *
  * KEYS 1 prefix
  * ARGV 1 name for a new data set

@@ -76,7 +76,7 @@ export interface RedisClusterOptions {
 
 /** Version of the layout of the keys. Namespaces with a newer one are refused. */
 const SCHEMA = 1
-/** Reply instead of a manifest that the node has already applied. */
+/** What the heartbeat script returns in place of a manifest that the node has already applied. */
 const SAME = '='
 /** Maximum number of samples per run that one poll returns. */
 const SAMPLES_AT_ONCE = 5000
@@ -343,8 +343,8 @@ export class RedisClusterState implements ClusterState {
   }
 
   /**
-   * Stampede's locks always expire, so another program has changed this one. If its holder is dead, no node can become
-   * master.
+   * Warns of a master lock without an expiry. Stampede's locks always expire, so another program has changed this one.
+   * If its holder is dead, no node can become master.
    */
   #warnOfEndlessLock(nodeId: string): void {
     if (this.#warned) return
@@ -358,7 +358,7 @@ export class RedisClusterState implements ClusterState {
   }
 
   /**
-   * Whether anything but the sequence number has changed since the last heartbeat. If not, the others need no
+   * Whether the node's boot, settings or work have changed since the last heartbeat. If not, the other nodes need no
    * notification, because the master polls anyway.
    */
   #hasChanged({ boot, drained, priority, work }: NodeInfo): boolean {
@@ -372,8 +372,8 @@ export class RedisClusterState implements ClusterState {
   }
 
   /**
-   * A manifest is for one boot: a restarted node never gets the one of its previous process, nor one that was copied
-   * from another place.
+   * A manifest is for one boot: a restarted node never gets the manifest of its previous process. A manifest that was
+   * copied from another place in Redis is refused too.
    */
   #manifest(nodeId: string, sealed: string, boot?: string): Manifest | null {
     const manifest = this.#vault.open<Manifest>(

@@ -26,7 +26,7 @@ export interface RedisLink {
   readonly subscriber: RedisClient
   /** Warnings about this server for the user, e.g. that it deletes data when it is full. */
   readonly notices: Text[]
-  /** Whether this Redis supports flags of scripts. */
+  /** Whether this Redis supports script flags, such as `allow-oom`. */
   readonly knowsFlags: boolean
   /** Opens a third connection for a large value, which could otherwise delay heartbeats or time out. */
   transfer<T>(command: (redis: RedisClient) => Promise<T>): Promise<T>
@@ -126,7 +126,7 @@ async function reach(client: RedisClient): Promise<void> {
   }
 }
 
-/** Throws for a server that cannot be used, unless any is accepted. Returns warnings for the user. */
+/** Throws if the server cannot be used, unless `anyServer` is set. Returns warnings for the user. */
 function inspected(facts: ServerFacts, label: string, anyServer: boolean): Pick<RedisLink, 'notices' | 'knowsFlags'> {
   const knowsFlags = hasScriptFlags(facts)
   if (anyServer) return { notices: [], knowsFlags }

@@ -14,8 +14,9 @@ const REMEMBERED = 1000
 const ALARM_AT = 10
 
 /**
- * Signs what is written to Redis, and checks what is read. An entry with a wrong signature, or for another place,
- * counts as missing. Each place is reported once, and if it keeps happening, the user is warned.
+ * Signs the entries written to Redis, and checks the entries read from it. An entry counts as missing if its signature
+ * is wrong or was made for another place (key or field). Such entries are reported once per place. If there are many,
+ * the user also gets a warning.
  */
 export class Vault {
   readonly #envelopes: Envelopes
@@ -75,7 +76,7 @@ export class Vault {
   }
 }
 
-/** The purposes of envelopes, each with the most characters that its JSON may have. This is checked before parsing. */
+/** The maximum length of an envelope's JSON for each purpose, in characters. It is checked before parsing. */
 const CAPS = {
   node: 64 << 10,
   manifest: 16 << 20,
@@ -108,9 +109,9 @@ const FORBIDDEN_KEYS = new Set(['__proto__', 'constructor', 'prototype'])
 const SUSPICIOUS = /__proto__|constructor|prototype|\\u/
 
 /**
- * The form of everything in Redis on which nodes act: `1.<kid>.<mac>.<json>`, with mac = HMAC-SHA256(key, purpose ‖ 0 ‖
- * namespace ‖ 0 ‖ place ‖ 0 ‖ json). The key is derived from the cluster's secret and the namespace. The JSON is signed
- * exactly as it is sent, so no canonical form is needed.
+ * Everything in Redis that nodes act on is wrapped in a signed envelope: `1.<kid>.<mac>.<json>`, with mac =
+ * HMAC-SHA256(key, purpose ‖ 0 ‖ namespace ‖ 0 ‖ place ‖ 0 ‖ json). The key is derived from the cluster's secret and
+ * the namespace. The JSON is signed exactly as it is sent, so no canonical form is needed.
  *
  * Guarantees: write access to Redis without the secret is enough to disturb a cluster, but not to command it. An
  * envelope that was copied to another place, namespace or purpose is refused. The content is not encrypted. An older

@@ -11,7 +11,7 @@ export type RedisFailure = keyof typeof redis extends infer K
     : never
   : never
 
-/** Messages of Redis, TLS or the network, as patterns for `code message`, and the failures they mean. */
+/** Maps errors of Redis, TLS or the network to failures. The patterns are matched against `<code> <message>`. */
 const MEANINGS: readonly (readonly [said: RegExp, means: RedisFailure])[] = [
   [/sentinels are unreachable.*(WRONGPASS|NOAUTH|NOPERM|invalid password|Authentication required)/is, 'sentinel-login'],
   [/DB index is out of range|invalid DB index|SELECT is not allowed/i, 'no-database'],
@@ -84,7 +84,7 @@ export function isUnselected(error: unknown): boolean {
   return (error as { command?: { name?: string } } | null)?.command?.name === 'select'
 }
 
-/** Code and message of an error. For a Redis Cluster client, those of its last node's error. */
+/** The code and message of an error. For a Redis Cluster, they come from the error of the last node that was tried. */
 function messageOf(error: unknown): string {
   const {
     code = '',

@@ -12,8 +12,9 @@ import { pairsOf, textOf, type RedisSpace } from './space.ts'
 const FINDS_TEXTS = 1
 
 /**
- * Stores each large part of a cluster's tasks and runs once, and records which of them use it. While a node of the
- * first release is present, tasks are written whole, because that node may become master or execute them.
+ * Stores each large text of a cluster's tasks and runs only once, and records which tasks and runs use it. While a node
+ * runs the first release, tasks are written with their texts inline, because that node may become master or execute
+ * them.
  */
 export class RedisLargeTexts {
   readonly #space: RedisSpace
@@ -26,7 +27,10 @@ export class RedisLargeTexts {
     this.#vault = vault
   }
 
-  /** Returns the task as it is to be written. @param owner id of the task or run. */
+  /**
+   * Stores the task's large texts, and returns the task in the form to write.
+   * @param owner id of the task or run.
+   */
   async keep(given: TaskSpec, owner: string): Promise<TaskSpec> {
     const light = lightSpec(given, (text) => {
       const hash = hashOf(text)

@@ -34,7 +34,7 @@ export class NodeList {
     return [...this.#seen.values()].flatMap(({ info }) => info ?? [])
   }
 
-  /** Nodes whose entries have not changed for so long that they are removed: ids and fingerprints, alternating. */
+  /** The nodes that have been silent long enough to be removed, as a flat list: id, SHA-1 of its entry, id, … */
   longSilent(now: number): string[] {
     return [...this.#seen]
       .filter(([, { at }]) => now - at > FORGOTTEN_MS)

@@ -62,7 +62,7 @@ export class RedisResults {
     return { accepted: numberOf(accepted) }
   }
 
-  /** `reply`: runs and their entries after `cursor`, alternating. */
+  /** Reads the samples of a poll. `reply` alternates between a run id and that run's stream entries after `cursor`. */
   read(reply: unknown, cursor: string): { results: Result[]; cursor: string } {
     const before = positionsOf(cursor)
     const streams = pairsOf(reply).map(([runId, entries]) => ({ runId, entries: entriesOf(entries) }))
@@ -141,8 +141,8 @@ export class RedisResults {
   }
 
   /**
-   * `reply`: run, revision, cursor and state, repeated. If a state cannot be read, its run is lost, and the user is
-   * notified.
+   * `reply` is a flat list with four values per run: id, revision, cursor and state. If a state cannot be read, its run
+   * is lost, and the user is notified.
    */
   aggregates(reply: unknown): Snapshot['aggregates'] {
     const flat = listOf(reply).map(textOf)

@@ -10,8 +10,8 @@ export interface Script {
   /** SHA-1 under which Redis caches the script. */
   sha: string
   /**
-   * The same script with a flag that lets Redis 7.0 and newer run it even when memory is full; null if it should fail
-   * then.
+   * The same script with a flag that lets Redis 7.0 and newer run it even when memory is full. Null for scripts that
+   * should fail when memory is full.
    */
   pressing: { source: string; sha: string } | null
 }
@@ -23,8 +23,8 @@ export interface Script {
 type ScriptKind = 'control' | 'bulk'
 
 /**
- * Adds the helpers that the source uses, and no others, because each makes every call slower. KEYS[1] is the common
- * prefix of all keys, `{stampede:<namespace>}:`. The braces put them all into one slot of a Redis Cluster.
+ * Builds a script. Adds only the helpers that the source uses, because each helper slows down every call. KEYS[1] is
+ * the common prefix of all keys, `{stampede:<namespace>}:`. The braces put all keys into one slot of a Redis Cluster.
  */
 export function script(name: string, source: string, kind: ScriptKind = 'control'): Script {
   const whole = `-- stampede ${name}\nlocal P = KEYS[1]\n${helpersOf(source)}${source}`

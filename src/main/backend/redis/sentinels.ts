@@ -129,7 +129,9 @@ export class RedisSentinels implements SentinelState {
   }
 }
 
-/** `reply`: elected nodes by line, time, epoch and term, or empty. */
+/**
+ * `reply` holds the elected nodes (one per line), the time, the epoch and the term. It is empty without an election.
+ */
 export function electionOf(reply: unknown): Election | null {
   const [deputies, at, epoch, term] = listOf(reply)
   if (textOf(deputies) === '') return null

@@ -35,7 +35,9 @@ export class RedisSpace {
     return this.#link.subscriber
   }
 
-  /** Runs a script by its SHA-1. If Redis does not know the script, it has not run it, so the source is sent. */
+  /**
+   * Runs a script by its SHA-1. If Redis does not know the script, nothing has run, so it is safe to send the source.
+   */
   async run(script: Script, args: readonly (string | number)[] = []): Promise<unknown> {
     const { source, sha } = this.#link.knowsFlags ? (script.pressing ?? script) : script
     return this.ask(async (redis) => {

@@ -17,7 +17,7 @@ import { eventShape, pointShape, runShape, summaryShape } from './shapes.ts'
 import { listOf, pairsOf, textOf, type RedisSpace } from './space.ts'
 
 const MAX_ATTEMPTS = 5
-/** More points than the longest run has: seven days are 604,800 s, and a warm-up can be as long. */
+/** Enough points for the longest run: seven days (604,800 s), plus a warm-up of the same length. */
 const KEPT_POINTS = 2_000_000
 /** Old runs are deleted when Redis uses more than this fraction of `maxmemory`. */
 const NEARLY_FULL = 0.8
@@ -200,7 +200,9 @@ export class StoredRuns {
     return run
   }
 
-  /** The signed part is the run as opened or closed. Whether it has started to send is stored in a separate field. */
+  /**
+   * The signed run is written when the run is opened or closed. A separate field says whether it has started to send.
+   */
   #open(id: string, [sealed, begun]: readonly unknown[]): Run | null {
     const run = this.#vault.open<Run>('run', `store/run/${id}`, textOf(sealed), runShape, (value) => value.id === id)
     return run !== null && run.endedAt === null && begun === '1' ? { ...run, status: 'running' } : run

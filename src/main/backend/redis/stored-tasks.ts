@@ -10,8 +10,8 @@ import { deletedShape, taskShape } from './shapes.ts'
 import { pairsOf, textOf, type RedisSpace } from './space.ts'
 
 /**
- * A change is retried if another process has written meanwhile, up to this number of attempts. This many conflicts in a
- * row mean that something is wrong.
+ * Maximum number of attempts for a change that conflicts with writes of other processes. This many conflicts in a row
+ * mean that something is wrong.
  */
 const ATTEMPTS = 100
 const PENDING: ReadonlySet<Task['status']> = new Set(['pending-run', 'pending-rate-change', 'pending-stop'])
@@ -82,7 +82,7 @@ export class StoredTasks {
     throw new AppError('conflict', msg('task.writeConflict'), { hint: msg('hint.tryAgain') })
   }
 
-  /** Removes tasks for good that were deleted before this instant. */
+  /** Permanently removes the tasks that were deleted before this time. */
   async purge(before: number): Promise<void> {
     const all = pairsOf(await this.#space.ask((redis) => redis.call('HGETALL', this.#keyOf('deleted'))))
     const due = all
@@ -92,7 +92,7 @@ export class StoredTasks {
     for (const { id, deleted } of due) await this.#texts.release(textsOf({ task: null, deleted }), id)
   }
 
-  /** Stores large texts separately, unless a node is present that cannot find them there. */
+  /** Stores large texts separately, unless the cluster has a node that is too old to read them that way. */
   async #written(id: string, { task, deleted }: TaskSlot): Promise<TaskSlot> {
     return {
       task: task && { ...task, spec: await this.#texts.keep(task.spec, id) },

@@ -210,8 +210,9 @@ function asAppError(error: unknown, path: string): AppError {
 }
 
 /**
- * The tables of the task store, one step per version. `user_version` of a file is the number of steps applied. Only
- * append steps, never change one. Documents (specs, points, summaries) are JSON; values used in queries have columns.
+ * The schema of the task store, as one migration per version. A file's `user_version` is the number of migrations
+ * applied. Only append migrations, never change one. Documents (specs, points, summaries) are stored as JSON; values
+ * used in queries have their own columns.
  */
 const MIGRATIONS: readonly string[] = [
   `

@@ -3,7 +3,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import { hashOf, RecentTexts } from '../large-texts.ts'
 import { LARGE_TEXT_TABLES, type SqliteDatabase } from './database.ts'
 
-/** Stores each large part of the tasks and runs in one database once, and records which of them use it. */
+/** Stores each large text of a database's tasks and runs only once, and records which tasks and runs use it. */
 export class SqliteLargeTexts {
   readonly #database: SqliteDatabase
   readonly #recent = new RecentTexts()
@@ -12,7 +12,11 @@ export class SqliteLargeTexts {
     this.#database = database
   }
 
-  /** Returns the task as it is to be written. Call it in the same transaction. @param owner id of the task or run. */
+  /**
+   * Stores the task's large texts, and returns the task in the form to write. Call it in the same transaction as that
+   * write.
+   * @param owner id of the task or run.
+   */
   keep(spec: TaskSpec, owner: string): TaskSpec {
     const light = lightSpec(spec, (text) => {
       const hash = hashOf(text)
@@ -35,14 +39,12 @@ export class SqliteLargeTexts {
     return wholeSpec(spec, (hash) => this.#recent.get(hash) ?? this.#read(hash))
   }
 
-  /** Records that a task will no longer use its present parts. */
+  /** Records that a task no longer uses the large texts it has now. */
   release(owner: string): void {
     if (this.#isUsed()) this.#database.run('DELETE FROM large_text_owners WHERE owner = ?', owner)
   }
 
-  /**
-   * Deletes parts that no task or run uses any more. Also covers tasks and runs that an earlier release has deleted.
-   */
+  /** Deletes the texts that no task or run uses any more, even if an earlier release deleted that task or run. */
   tidy(): void {
     if (!this.#isUsed()) return
     this.#database.run(
@@ -51,7 +53,7 @@ export class SqliteLargeTexts {
     this.#database.run('DELETE FROM large_texts WHERE hash NOT IN (SELECT hash FROM large_text_owners)')
   }
 
-  /** Space that all parts need. */
+  /** Total size of all large texts. */
   bytes(): number {
     return this.#isUsed()
       ? Number(this.#database.get('SELECT total(octet_length(text)) AS bytes FROM large_texts')!['bytes'])

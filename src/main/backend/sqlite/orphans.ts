@@ -12,8 +12,8 @@ import type { TaskStore } from '../task-store.ts'
 import { runOf, type Row, type SqliteDatabase } from './database.ts'
 
 /**
- * Closes what dead processes have left open: runs with the data recorded so far, tasks as aborted. Returns the ids of
- * the runs.
+ * Closes the runs that dead processes have left open, with the data recorded so far, and marks their tasks as aborted.
+ * Returns the ids of the runs.
  */
 export async function closeOrphans(
   database: SqliteDatabase,

@@ -31,7 +31,7 @@ export class SqliteTaskList {
     this.#database = database
   }
 
-  /** The last changed first. */
+  /** Returns the tasks, most recently changed first. */
   async read(): Promise<Task[]> {
     const present = JSON.parse(this.#database.get(VERSIONS)!['versions'] as string) as [id: string, revision: number][]
     const known = this.#known

@@ -28,7 +28,7 @@ import { SqliteTaskList } from './task-list.ts'
 
 interface SqliteTaskStoreOptions {
   now?: () => number
-  /** Stores new runs for another process, whose file is not locked. Tests use this to simulate several processes. */
+  /** Records another process as the owner of new runs, without a lock file. Lets tests simulate several processes. */
   owner?: Owner
 }
 
@@ -333,7 +333,7 @@ class SqliteTaskStore implements LocalTaskStore {
     return { ...holder, spec: this.#texts.whole(holder.spec) }
   }
 
-  /** The stored form of a run that begins. */
+  /** The JSON to store for a new run, with secrets masked and large texts stored separately. */
   #written(run: Run): string {
     const { spec, ...rest } = masked(run)
     return JSON.stringify({ ...rest, spec: this.#texts.keep(spec, run.id) })

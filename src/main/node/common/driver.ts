@@ -60,11 +60,11 @@ export interface MasterDriver extends BaseNodeDriver {
   listenTask(signal: AbortSignal): Promise<void>
   /** Turns pending commands into manifests for the nodes. */
   distributeTask(signal: AbortSignal): Promise<void>
-  /** What this process restores in its next term if the cluster state has lost its data; null if there is nothing. */
+  /** The data that this process needs in its next term to restore a lost cluster state; null if there is none. */
   memory(): MasterMemory | null
 }
 
-/** The working side of a node, for its whole life. */
+/** The worker side of a node. Unlike the master driver, it exists as long as the node runs. */
 export interface WorkNodeDriver extends BaseNodeDriver {
   readonly info: NodeInfo
   /**
@@ -79,7 +79,7 @@ export interface WorkNodeDriver extends BaseNodeDriver {
    * the rest.
    */
   readonly followedMs: number
-  /** How long this node has been in contact with the cluster state without a break or a jump of its clock, ms. */
+  /** How long this node has had unbroken contact with the cluster state, with no jump of the cluster's clock, ms. */
   readonly watchedMs: number
   /** False after the machine slept or the cluster's clock was set, until that clock has been measured again. */
   hasTime(): boolean
@@ -118,7 +118,7 @@ export interface Carried {
   obey(manifest: Manifest, order: Applied): void
   obeyStops(stops: HeartbeatReply['stops']): void
   /**
-   * Called with the results that the cluster state has accepted.
+   * Tells the work which of its results the cluster state has accepted.
    * @param sentAt when the heartbeat was sent, monotonic ms.
    */
   hearAccepted(accepted: HeartbeatReply['accepted'], sentAt: number): void
@@ -184,8 +184,8 @@ export interface NodeLimits {
   /** Longest run that it accepts, ms; null: no limit. */
   maxDurationMs: number | null
   /**
-   * Maximum number of iterations of one run that wait or are in flight. Further ones are dropped and counted. Null: the
-   * limit of the task.
+   * Maximum number of queued or in-flight iterations per run. Further ones are dropped and counted. If null, the task's
+   * limit applies.
    */
   maxInFlight: number | null
   /** Whether it executes tasks with a script. Default: true. */
@@ -207,7 +207,7 @@ export interface WorkDeps {
   threads: number
   /** Whether this node may send to the task's target. Throws AppError `target-not-allowed`. */
   admit: (spec: TaskSpec, runId: string) => Promise<void>
-  /** Adds the large parts that the task of an assignment leaves out. */
+  /** Loads the large parts of a task, which assignments leave out. */
   whole: (spec: TaskSpec) => Promise<TaskSpec>
   limits: NodeLimits
   /** False: the node takes part in the cluster and may become master, but gets no load. Default: true. */
@@ -222,7 +222,7 @@ export interface WorkDeps {
   /** Time since the machine was started, including sleep, ms. */
   uptime: () => number
   onNotice: (notice: NodeNotice) => void
-  /** Called when another living process uses the id of this node. This one then has to stop. */
+  /** Called when another living process uses the id of this node. This process then has to stop. */
   onIdTaken?: () => void
 }
 
@@ -258,8 +258,8 @@ export interface MasterDeps {
 export type Rebalance = 'never' | 'on-join'
 
 /**
- * What a master knows at the end of a term, as plain data. If the cluster state has lost data by the next term of the
- * same process, it is restored from here.
+ * What a master knows at the end of a term, as plain data. If the same process becomes master again and the cluster
+ * state has lost data, that data is restored from here.
  */
 export interface MasterMemory {
   /** The highest revision that was written. */

@@ -57,13 +57,13 @@ export type IdStatus = 'sole' | 'unsure' | 'taken'
 export class DuplicateIdDetector {
   readonly #boot: string
   /**
-   * When this node's previous heartbeat arrived, cluster clock; null: none yet. Earlier heartbeats under this id are
-   * from its previous process.
+   * When this process's previous heartbeat arrived, by the cluster clock; null before the first. Heartbeats that came
+   * earlier under this id are from the node's previous process.
    */
   #seenAt: number | null = null
   /**
-   * The other process: the number of the first heartbeat seen from it, and the times of the first and the last one,
-   * monotonic ms.
+   * The other process with this id. `beat` is the number of the first heartbeat seen from it. `since` and `last` are
+   * when its first and latest heartbeats were seen, monotonic ms.
    */
   #other: (Pick<LastHeartbeat, 'boot' | 'beat'> & { since: number; last: number }) | null = null
 

@@ -8,7 +8,7 @@ export interface LeadTimes {
   startMs: number
   /** Lead time for a change of rate, a stop, and the assignment of load that no node executes now. */
   commandMs: number
-  /** For a share that moves between two live nodes: one gives it up, acknowledges that, then the other gets it. */
+  /** Lead time for moving a share: the old node gives it up and acknowledges that, then the new node gets it. */
   moveMs: number
 }
 
@@ -25,7 +25,7 @@ export const LONGEST_LEAD_MS = 2000
 const LEADS_PER_MOVE = 3
 export const LONGEST_MOVE_MS = LEADS_PER_MOVE * LONGEST_LEAD_MS
 
-/** `nodes`: those that execute the run; `self`: the master's own node. */
+/** The lead times for a run that `nodes` execute. `self` is the id of the master's own node. */
 export function leadTimes(nodes: readonly Pick<NodeInfo, 'id' | 'rttMs'>[], self: string): LeadTimes {
   if (nodes.every(({ id }) => id === self)) return ONE_NODE
   const leadMs = Math.min(LONGEST_LEAD_MS, ROUND_TRIPS * Math.max(...nodes.map(({ rttMs }) => rttMs)))

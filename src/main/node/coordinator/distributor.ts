@@ -54,7 +54,7 @@ export class Distributor {
   readonly #manifests: ManifestWriter
   /** All runs of this term, including ended ones: an outdated command must not start one of them again. */
   readonly #seenRunIds: Set<string>
-  /** Revision of the last command per task that was reported as carried out, and when, monotonic ms. */
+  /** For each task, the revision of the last command that was reported as done, and when (monotonic ms). */
   readonly #reported = new Map<string, { revision: number; at: number }>()
 
   constructor(deps: MasterDeps, nodes: ClusterNodes, settings: NodeSettings, runs: Runs) {
@@ -156,7 +156,7 @@ export class Distributor {
     }
   }
 
-  /** The active runs of a task, each with the command for it: one, or one for each scenario. */
+  /** The active runs of a task, each with its command. A task with scenarios has one run per scenario. */
   #commandsOf(task: Task): { manager: RunManager; command: Task }[] {
     return partsOf(task).flatMap(({ task: command }) => {
       const manager = this.#runs.active.get(command.runId ?? '')

@@ -9,8 +9,10 @@ const REMEMBERED_MS = 60_000
 const RETRY_MS = 5000
 
 /**
- * `inherited`: ended under the previous master, which may not have stored it. `unstored`: the task store failed to save
- * it. `lost`: some of its data is missing, so that it cannot be continued.
+ * The status of a run that has ended.
+ * - `inherited`: it ended under the previous master, which may not have stored it.
+ * - `unstored`: the task store failed to save it.
+ * - `lost`: some of its data is missing, so it cannot be continued.
  */
 type Ended =
   | { status: 'stored'; at: number }

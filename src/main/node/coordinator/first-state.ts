@@ -8,8 +8,8 @@ import { fractionOf, openedRun, participantOf, runEvent, type ActiveRunState } f
 import type { Round } from '../run/round.ts'
 
 /**
- * The state of a new run: its load is divided among the usable nodes, and an event names each node that is too old for
- * the task. Throws AppError `bad-input` for a load without an end, and if no node may execute any of it.
+ * Creates the state of a new run. Divides its load among the usable nodes, and adds an event for each node that is too
+ * old for the task. Throws AppError `bad-input` if the load has no end, or if no node may execute any of it.
  */
 export function firstStateOf({ scenario, task }: TaskPart, wholeId: string, round: Round): ActiveRunState {
   const opened = openedRun(task, task.runId ?? wholeId, round.now)

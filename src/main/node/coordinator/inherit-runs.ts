@@ -12,7 +12,7 @@ export interface InheritedRuns {
   wholes: Map<string, WholeRun>
   /** Ids of runs that have ended. */
   ended: string[]
-  /** Ids of runs that cannot be continued, because their task has several scenarios and one of its runs is missing. */
+  /** Ids of runs that cannot be continued, because a scenario run or the parent run of the same task is missing. */
   lost: string[]
 }
 

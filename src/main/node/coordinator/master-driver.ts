@@ -14,7 +14,7 @@ import { ResultProcessor } from './result-processor.ts'
 
 /** How often all tasks are read, ms. */
 const REMEMBER_EVERY_MS = 5000
-/** Pause between two rounds per node, ms: 100 ms for a thousand nodes. */
+/** The pause between two rounds grows by this much per node, ms. A thousand nodes give 100 ms. */
 const REST_MS_PER_NODE = 0.1
 const MAX_REST_MS = 200
 
@@ -30,8 +30,8 @@ export class StressMasterDriver extends BaseMasterDriver implements MasterDriver
   readonly #results: ResultProcessor
   readonly #clock: RunClock
   /**
-   * Null until the tasks were read. No manifests may be written before that. If the cluster state has lost a run, they
-   * would omit it, and the nodes would stop it.
+   * Null until the tasks have been read. No manifests may be written before that: if the cluster state has lost a run,
+   * the manifests would omit it, and the nodes would stop it.
    */
   #pendingTasks: Task[] | null = null
   #tasks: Task[]

@@ -13,8 +13,8 @@ export interface RestoreDeps {
 }
 
 /**
- * Restores the tasks, runs and counts that the cluster state has lost, from the memory of this process. That is only
- * possible if it was the last master. Workers then resend their samples, and duplicates are recognised by their
+ * Restores the tasks, runs and counts that the cluster state has lost, from the memory of this process. This works only
+ * if this process was the last master. Workers then resend their samples, and duplicates are recognised by their
  * numbers. Returns the state from which the term starts, or null if the term has ended meanwhile.
  */
 export async function restoreLost(
@@ -74,7 +74,7 @@ function progressOf(state: string): { taken: number; savedAt: number } {
   return { taken: Object.values(collector.taken).reduce((sum, seq) => sum + seq, 0), savedAt }
 }
 
-/** False: this node is no longer master. */
+/** Writes a remembered run back to the stores. Returns false if this node is no longer master. */
 async function putBack(
   { task, run, aggregate }: RememberedRun,
   snapshot: Snapshot,
@@ -107,7 +107,7 @@ function nextRevision(runId: string, { aggregates }: Snapshot): number {
   return (aggregates.find((stored) => stored.runId === runId)?.revision ?? 0) + 1
 }
 
-/** Adds all events of the runs to the state from which a new master starts. */
+/** A run's saved state has only its latest events. This adds the earlier ones, so that a new master has them all. */
 export async function withAllEvents(snapshot: Snapshot, cluster: Pick<ClusterState, 'live'>): Promise<Snapshot> {
   const aggregates = await Promise.all(
     snapshot.aggregates.map(async (saved) => {

@@ -24,8 +24,8 @@ interface Hooks {
 }
 
 /**
- * Adds the nodes' samples to the counts of the runs, closes seconds, commits what all screens show, and ends runs. It
- * has a loop of its own, so that results and commands cannot delay each other.
+ * Adds the nodes' samples to the counts of the runs, closes complete seconds, commits the views for the screens, and
+ * ends runs. It has a loop of its own, so that results and commands cannot delay each other.
  */
 export class ResultProcessor {
   readonly #deps: MasterDeps

@@ -6,8 +6,8 @@ import type { Task } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../backend/task-store.ts'
 
 /**
- * The task store for the master: each scenario of a task is an ordinary task too. The runs of single scenarios are not
- * stored, because their parent run contains their results. Only the parent run reports its state. A stop of one
+ * Wraps the task store so that the master can treat each scenario of a task as an ordinary task. Scenario runs are not
+ * stored, because their parent run contains their results. Only the parent run reports its state. Stopping one
  * scenario, for example because a threshold failed, stops all of them.
  */
 export function withScenarioTasks(store: TaskStore): TaskStore {

@@ -153,10 +153,7 @@ class JobShares {
   #nodes = ''
   readonly #shares = new Map<string, Map<string, Share>>()
 
-  /**
-   * @param manifests those of the previous master. Their division of the work is kept as long as the nodes are the
-   * same.
-   */
+  /** @param manifests the previous master's manifests. Their shares are kept as long as the nodes stay the same. */
   constructor(strategy: Strategy, manifests: readonly Manifest[]) {
     this.#strategy = strategy
     const withJobs = manifests.filter(({ jobs = [] }) => jobs.length > 0)

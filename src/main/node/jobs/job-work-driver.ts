@@ -94,7 +94,7 @@ class AssignedJobs implements Carried {
     // pieces do not depend on a common clock
   }
 
-  /** Others do the open pieces again. */
+  /** Abandons the pieces in progress. Other nodes do them again. */
   cancelOpen(): void {
     void this.kill()
   }
@@ -214,7 +214,7 @@ class AssignedPieces {
     }
   }
 
-  /** Repeats a step until it succeeds. Returns undefined if this part has ended, and if the step can never succeed. */
+  /** Retries a step until it succeeds. Returns undefined after `end()`, or if the step can never succeed. */
   async #withRetries<T>(step: () => Promise<T>): Promise<T | undefined> {
     while (!this.#ended.signal.aborted) {
       try {

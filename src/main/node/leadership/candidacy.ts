@@ -41,12 +41,12 @@ export const NO_OBSERVATION: MasterObservation = {
   lastManifestIn: null,
 }
 
-/** Limits the wait of a candidate: those ranked further down wait as long as one with this rank. */
+/** Caps a candidate's wait: all candidates below this rank wait as long as the one at this rank. */
 const LAST_RANK = 20
 
 /**
- * Records the reply to a heartbeat. Another node counts as silent from when this node first noticed it. Time in which
- * this node was disconnected itself does not count.
+ * Records the reply to a heartbeat. The master counts as missing or silent from the moment this node first notices it.
+ * Time in which this node itself was disconnected does not count.
  */
 export function recordHeartbeat(
   before: MasterObservation,
@@ -78,8 +78,8 @@ export interface CandidateInfo {
   priority: number
   cpuPercent: number
   /**
-   * Epoch of the last term of this process; 0: none. A previous master goes first, because it may know what the cluster
-   * state has lost.
+   * The epoch in which this process was last master; 0 if it never was. A previous master goes first, because it may
+   * remember data that the cluster state has lost.
    */
   remembered: number
   /** Whether this process has tried to become master before. */
@@ -128,7 +128,7 @@ function isOwnLock({ nodeId }: { nodeId: string }, { id, hasTried }: Pick<Candid
   return hasTried && nodeId === id
 }
 
-/** `nodes`: all nodes of the cluster. */
+/** Decides whether this node should try to become master now. `nodes`: all nodes of the cluster. */
 export function choose(
   seen: MasterObservation,
   self: CandidateInfo,

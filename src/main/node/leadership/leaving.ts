@@ -13,7 +13,7 @@ export interface LeaveOptions {
   timings: Timings
 }
 
-/** How long the counts of requests that are cancelled at the end may take to arrive, ms. */
+/** How long a leaving node waits to deliver the counts of the requests it has cancelled, ms. */
 const LAST_COUNTS_MS = 2000
 
 /**

@@ -42,7 +42,7 @@ export interface SentinelMemory {
   view: SentinelView | null
   /** Epoch of the master that this sentinel has reported as down; null: none. */
   reportedDown: number | null
-  /** The last vote. There is only one per term, even if the cluster state loses its data. */
+  /** This sentinel's last vote. It votes only once per term, even if the cluster state loses its data. */
   voted: { term: number; sentinelId: string }
   /** The newest candidate, and when it was first seen. */
   candidacy: { term: number; sentinelId: string; since: number } | null
@@ -59,7 +59,7 @@ export interface Decision {
 
 /** Random delay before becoming a candidate, so that not all sentinels do so at once, ms. */
 const JITTER_MS = 300
-/** A candidate that has not won by then is ignored, ms. */
+/** A candidate that has not won within this time is ignored, ms. */
 const CANDIDACY_MS = 1500
 /** Pause between two polls while votes are collected, ms. */
 const VOTE_POLL_MS = 100
@@ -294,7 +294,7 @@ function watchedMaster(
 ): WatchedMaster {
   const { epoch, master } = view
   const same = before?.epoch === epoch ? before : null
-  // An expired lock counts like one that is not renewed: the silence goes on.
+  // An expired lock is treated like a lock that is not renewed, so the master's silence keeps growing.
   const renews = master?.renews ?? same?.renews ?? 0
   return {
     epoch,

@@ -18,7 +18,10 @@ export interface SentinelDeps {
   cluster: ClusterState
   /** `isBusy`: whether the node has work. An idle node may measure less often. */
   vitals: (isBusy: boolean) => Promise<Vitals>
-  /** The id should survive a restart: a sentinel that is gone counts towards the majority for ten minutes more. */
+  /**
+   * The id should survive a restart, because an old id counts as one more registered sentinel for ten minutes, which
+   * can raise the majority needed.
+   */
   identity: Omit<NodeIdentity, 'role' | 'priority'>
   /** How many sentinels the cluster should have, >= 1. */
   configured: number
@@ -32,7 +35,7 @@ export interface SentinelDeps {
    * holds the lock.
    */
   progressOf?: (view: SentinelView) => number | null
-  /** Called when another living process uses the id of this sentinel. This one then has to stop. */
+  /** Called when another living process uses the id of this sentinel. This process then has to stop. */
   onIdTaken?: () => void
 }
 

@@ -16,7 +16,10 @@ export interface Succession {
 /** Returns why a node cannot be master; null if it meets the requirement. */
 type Requirement = (sighting: Sighting) => Message | null
 
-/** A requirement that is dropped if no node meets it. With `despite`, its message is worded as a remark. */
+/**
+ * A requirement that is dropped if no node meets it. `despite` selects the wording for a node that is ranked although
+ * it fails the requirement.
+ */
 type Preference = (sighting: Sighting, despite?: '' | '.despite') => Message | null
 
 const SUCCESSORS = 3
@@ -37,7 +40,7 @@ const REQUIREMENTS: readonly Requirement[] = [
   ({ silentMs }) => (silentMs < DOWN_MS ? null : silentFor(silentMs)),
 ]
 
-/** Dropped one by one, from the last to the first, until a node is left. */
+/** If no node meets all of these, they are dropped one by one, starting with the last, until a node qualifies. */
 const PREFERENCES: readonly Preference[] = [
   ({ silentMs }, despite = '') => (silentMs <= RECENT_MS ? null : silentFor(silentMs, despite)),
   ({ info }, despite = '') =>
@@ -51,8 +54,8 @@ const PREFERENCES: readonly Preference[] = [
 ]
 
 /**
- * Ranks the nodes that could be the next master: by higher priority, then less busy CPU in classes of 10 %, then
- * smaller id. `replacedId`: the master to replace, which is excluded. The result does not depend on the order of the
+ * Ranks the nodes that could be the next master: by higher priority, then lower CPU usage (in steps of 10 %), then
+ * smaller id. `replacedId` is the master to replace, which is excluded. The result does not depend on the order of the
  * sightings.
  */
 export function succession(sightings: readonly Sighting[], replacedId: string | null): Succession {

@@ -29,7 +29,7 @@ export abstract class BaseMasterDriver {
   /** Minimum pause between two rounds, however many notifications arrive, ms. */
   protected abstract get restMs(): number
 
-  /** Sent by the working side of this node. */
+  /** The work driver of this node sends the heartbeats, also for the master. */
   sendNodeInfo(): Promise<void> {
     return this.deps.workDriver.sendNodeInfo()
   }
@@ -47,7 +47,7 @@ export abstract class BaseMasterDriver {
     return rounds(
       async () => {
         const members = await cluster.members()
-        // A node knows a newer epoch, which the cluster state has lost. End the term: nodes would not follow it.
+        // A node knows a newer epoch, which the cluster state has lost. End this term, because nodes would ignore it.
         if (members.some(({ info }) => info.maxEpoch > term.lease.epoch)) return term.fenced()
         this.clusterNodes.update(members, monotonic())
         this.distributeNow()

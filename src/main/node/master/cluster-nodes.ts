@@ -5,14 +5,16 @@ import type { Commit, LastHeartbeat, Member } from '../../backend/cluster-state.
 import type { WorkNodeDriver } from '../common/driver.ts'
 import { bootKey, PROTOCOL } from '../common/process.ts'
 
-/** A node that was lost this often within this time gets no load for a while. */
+/** A node that is lost `losses` times within `withinMs` gets no load for `quarantineMs`. */
 const FLAPPING = { losses: 3, withinMs: 60_000, quarantineMs: 300_000 }
 /** Maximum number of previous boots that are remembered. */
 const MAX_PREVIOUS_BOOTS = 10_000
 
 /**
- * `alive`: sent a heartbeat recently. `silent`: not recently, but may still be sending load. `lost`: certainly sends
- * nothing any more. `gone`: has left the cluster or was restarted.
+ * - `alive`: has sent a heartbeat recently.
+ * - `silent`: has sent no recent heartbeat, but may still be sending load.
+ * - `lost`: has certainly stopped sending load.
+ * - `gone`: has left the cluster or was restarted.
  */
 export type Presence = 'alive' | 'silent' | 'lost' | 'gone'
 
@@ -76,7 +78,7 @@ export class ClusterNodes {
     return this.#membership.all().filter(isWorker)
   }
 
-  /** The same nodes with how long each has been silent. */
+  /** The nodes of `known()`, each with how long it has been silent. */
   sightings(): Sighting[] {
     return this.#membership.sightings().filter(({ info }) => isWorker(info))
   }
@@ -216,11 +218,11 @@ function isWorker({ role, protocol }: NodeInfo): boolean {
 }
 
 /**
- * How long each node had been silent when this term began. With it, a new master continues the timeouts of its
+ * How long each node had been silent when this term began. This lets a new master continue the timeouts of its
  * predecessor instead of restarting them.
  *
- * Only here do timestamps decide whether a node is alive. They all come from the cluster's clock, and are trusted only
- * for the period in which this node had no connection problems itself (`UnbrokenContact`).
+ * This is the only place where timestamps decide whether a node is alive. They all come from the cluster's clock, and
+ * are trusted only for the period in which this node had no connection problems itself (`UnbrokenContact`).
  */
 export class SilenceBeforeTerm {
   readonly #lastHeartbeats: ReadonlyMap<string, LastHeartbeat>

@@ -6,8 +6,9 @@ import type { MasterDeps } from '../common/driver.ts'
 export type ManifestHeader = Pick<Manifest, 'epoch' | 'token' | 'revision'>
 
 /**
- * `unchanged`: there was nothing to write. `fenced`: another master has written meanwhile, so this term has ended.
- * `alive`: nothing was written, because this node was to be removed as lost but has sent a heartbeat.
+ * - `unchanged`: there was nothing to write.
+ * - `fenced`: another master has written meanwhile, so this term has ended.
+ * - `alive`: nothing was written, because the named node was to be removed as lost but has sent a heartbeat.
  */
 export type CommitOutcome = 'written' | 'unchanged' | 'fenced' | { alive: string }
 

@@ -53,7 +53,7 @@ export class NodeCommands {
     }
   }
 
-  /** The requested node becomes first choice, before those that an election would choose. */
+  /** Hands over to the requested node. The nodes that an election would choose are its fallbacks. */
   async #handOver(node: NodeInfo, reason: string | undefined): Promise<void> {
     const { cluster, term, workDriver } = this.#deps
     const self = workDriver.info.id

@@ -57,7 +57,7 @@ export interface ActiveRunState {
   readonly changes: readonly ProfileChange[]
   /** Number of nodes among which the first shares were divided. */
   readonly dividedAmong: number
-  /** Shares that nodes gave up and no other has taken yet. */
+  /** Shares that nodes gave up and that no other node has taken yet. */
   readonly freed: readonly FreedShare[]
   /** Fraction of all arrivals that no node can execute, as last reported to the user. */
   readonly deficit: number
@@ -75,11 +75,12 @@ export interface Participant extends ShareHolder {
   readonly boot: string
   readonly name: string
   /**
-   * `in`: executes its share. `joining`: gets ready while the run goes on. `leaving`: gives up its share, finishes what
-   * it has begun and sends its last samples. `out`: no longer takes part; nothing is expected from it.
+   * - `in`: executes its share.
+   * - `joining`: gets ready while the run goes on.
+   * - `leaving`: gives up its share, finishes its open iterations and sends its last samples.
+   * - `out`: no longer takes part; nothing is expected from it.
    */
   readonly status: 'in' | 'joining' | 'leaving' | 'out'
-  /** The shares that were assigned to it. */
   readonly shareAssignments: ShareHolder['shareAssignments']
   /** The share that it prepares for while it is joining. */
   readonly plannedShare: Share
@@ -106,7 +107,7 @@ export interface Participant extends ShareHolder {
    * fixed number of iterations.
    */
   readonly progress?: UserProgress[]
-  /** How far the users of its newest share had got when the share was assigned. */
+  /** The progress of the virtual users in its newest share, at the time that share was assigned. */
   readonly assignedProgress?: UserProgress[]
   /** Number of its last sample that was counted; 0: none. */
   readonly countedSamples: number
@@ -114,7 +115,7 @@ export interface Participant extends ShareHolder {
   readonly hasFinalSample: boolean
   /** Whether its final sample says that a user stopped the node directly. States of older releases do not have it. */
   readonly stoppedDirectly?: boolean
-  /** When the node was given up as lost, ms of the run; null: it was not, or it is back. */
+  /** When the node was declared lost, ms of the run; null if it never was, or has come back. */
   readonly lostAtMs: number | null
   /** Whether its process has ended, so that it cannot come back. */
   readonly isGone: boolean
@@ -354,9 +355,7 @@ export function hasSentAllSamples({ report, countedSamples }: Participant): bool
   return report?.phase === 'stop' && report.samples !== undefined && countedSamples >= report.samples
 }
 
-/**
- * Whether all nodes were lost while getting ready, without an error of the run itself. Other nodes may still start it.
- */
+/** Whether all nodes were lost before the start, and none reported a problem. Other nodes may still start the run. */
 export function awaitsNodes(state: ActiveRunState): boolean {
   return (
     !hasBegun(state) &&

@@ -66,7 +66,7 @@ import {
 
 /** How many changes of the load profile are kept. */
 const KEPT_CHANGES = 8
-/** How long to wait for a first node that is ready, ms. */
+/** How long a run waits for at least one node to be ready, ms. */
 const PREPARE_LIMIT_MS = 30_000
 /** How long a node's final sample may be late before the node is given up, ms. */
 const OVERDUE_MS = 10_000
@@ -82,9 +82,9 @@ const SHARE_TOLERANCE = 1e-9
 type Outcome = Extract<TaskReport, { type: 'finished' | 'failed' | 'aborted' }>
 
 /**
- * A run on the master: its commands, the nodes that take part, and whether it is over. Only this class changes its
- * state. The methods follow the life of a run. None of them sends anything: the nodes follow the manifests, which are
- * made from {@link assignmentOf}. `now` is always the cluster's clock.
+ * A run on the master: its commands, the nodes that take part, and whether it is over. Only this class changes the
+ * run's state. The methods are in the order of a run's life cycle. None of them sends anything: the nodes follow the
+ * manifests, which are made from {@link assignmentOf}. `now` is always the cluster's clock.
  */
 export class ActiveRun {
   readonly #state: WritableRunState
@@ -192,8 +192,8 @@ export class ActiveRun {
   // ── Commands of the user ──
 
   /**
-   * Changes the rate at an instant slightly ahead. The number of arrivals due by then stays the same, and so do the
-   * shares. `settledMs`: before this instant of the run, the details of the load profile are no longer needed.
+   * Changes the rate `leadMs` from now. The number of arrivals due until then stays the same, and so do the shares. The
+   * load profile before `settledMs` of the run is compacted, because its details are no longer needed.
    */
   changeRate(rate: number, orderNo: number, now: number, leadMs: number, settledMs = 0): void {
     const state = this.#state
@@ -316,7 +316,7 @@ export class ActiveRun {
       this.#set(participant, { sentAhead: executedAhead(this.#state, participant, report, appliedByMs), report })
       this.#changed()
     }
-    // Right after a sleep, a node does not know how far the run is, but it may go on.
+    // Right after a sleep, a node does not know the elapsed time of the run, but it may continue to send load.
     const { elapsedMs } = report
     this.#set(participant, {
       lastHeartbeatMs: elapsedMs === undefined ? null : Math.max(participant.lastHeartbeatMs ?? 0, elapsedMs),
@@ -353,7 +353,7 @@ export class ActiveRun {
     else this.#addProgress(participant, progress)
   }
 
-  /** For users that leave a node without a final report. They skip ahead, so that no iteration number is used twice. */
+  /** Advances the virtual users that leave a node without a final report, so that no iteration number is used twice. */
   #skipUsersAhead(participant: Participant, share: Share, nowMs: number): void {
     const { load } = this.#state
     if (!isCounted(load) || !hasBegun(this.#state)) return
@@ -419,7 +419,7 @@ export class ActiveRun {
     }
   }
 
-  /** Gives a node up: it is out of the run until it sends reports again. */
+  /** Declares a node lost. It is out of the run until it sends reports again. */
   giveUp(participant: Participant, now: number, reason?: Text): void {
     const atMs = elapsedOf(this.#state, now)
     if (participant.status === 'out')
@@ -437,21 +437,21 @@ export class ActiveRun {
     this.#set(participant, { shareAssignments: asGivenUp(participant, atMs, this.#aheadUntil(participant, atMs)) })
   }
 
-  /** Lets a node take part again that was declared lost but is alive. It has no share at first. */
+  /** Readmits a node that was declared lost but is alive. It has no share at first. */
   #takeBack(participant: Participant, atMs: number): void {
     this.#set(participant, { status: 'in', lostAtMs: null })
     this.#report(atMs, 'node-joined', { node: participant.name, share: 0 })
     this.#changed()
   }
 
-  /** Whether the process of a node has ended, so that it cannot come back. */
+  /** Records whether the node's process has ended, in which case it cannot come back. */
   noteGone(participant: Participant, isGone: boolean): void {
     this.#set(participant, { isGone })
   }
 
   /**
-   * Gives up nodes whose final sample is long overdue, so that a run always ends. Nodes that still send samples are only
-   * slow, for example because other programs use their CPU.
+   * Gives up on nodes whose final sample is long overdue, so that a run always ends. It waits as long as samples still
+   * arrive, because the nodes are then only slow, for example when other programs use their CPU.
    */
   giveUpOverdue(now: number): void {
     const samples = this.#state.participants.reduce((sum, participant) => sum + participant.countedSamples, 0)

@@ -3,7 +3,7 @@ import { textOf, texts, type MessageData, type Text } from '../../../shared/mess
 import type { Summary } from '../../../shared/results/summary.ts'
 import type { TaskReport } from '../../../shared/task/task.ts'
 
-/** The final report on a task that follows from the result of its run. */
+/** Turns the summary of a run into the event that ends its task: finished, failed or aborted. */
 export function endReportOf({ status, sentence, nodes }: Summary): TaskReport {
   switch (status) {
     case 'finished':

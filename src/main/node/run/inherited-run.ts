@@ -83,8 +83,8 @@ function isJoinUnwritten({ status, shareAssignments }: Participant): boolean {
 }
 
 /**
- * Handles nodes whose manifest no longer contains the run: the previous master had their final sample, but could not
- * save that.
+ * Marks nodes as leaving if their manifest no longer contains the run. The previous master had received their final
+ * sample, but could not save that fact.
  */
 function inheritDepartures(active: WritableRunState, manifests: readonly Manifest[]): void {
   const silent = new Map(
@@ -115,7 +115,8 @@ function inheritDepartures(active: WritableRunState, manifests: readonly Manifes
 }
 
 /**
- * A change of the load profile is saved before the manifests are written. Keeps it only if the manifests contain it.
+ * Keeps a saved change of the load profile only if the manifests contain it. Changes are saved before the manifests are
+ * written.
  */
 function inheritChanges(active: WritableRunState, newest: WrittenAssignment | undefined): void {
   const isWritten = newest !== undefined && JSON.stringify(newest.load) === JSON.stringify(active.load)

@@ -67,7 +67,7 @@ export class Round {
     return (this.#usable ??= this.nodes.usable().filter(({ id, boot }) => !settings.of(id, boot).drained))
   }
 
-  /** Usable nodes that can execute this task. One of the first release cannot if the task uses a newer feature. */
+  /** Usable nodes that can execute this task. Nodes on the first release are left out if it uses a newer feature. */
   usableFor(spec: TaskSpec): NodeInfo[] {
     const nodes = this.usable()
     return nodes.some(isFirstRelease) && newerFeatureOf(spec) !== null

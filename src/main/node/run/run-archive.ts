@@ -7,8 +7,8 @@ import type { TaskStore } from '../../backend/task-store.ts'
 import type { NodeNotice } from '../common/driver.ts'
 
 /**
- * Writes a run to the task store. Failures of the store never disturb the run: what could not be written is kept and
- * tried again with the next second, so nothing is lost when the disk is back.
+ * Writes a run to the task store. Failures of the store never disturb the run: unwritten data is kept and written with
+ * the next second's data, so nothing is lost once the store works again.
  */
 export class RunArchive {
   readonly #tasks: TaskStore

@@ -5,7 +5,7 @@ import type { ClusterNodes } from '../master/cluster-nodes.ts'
 import { hasBegun, type Participant } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 
-/** A difference above this means that a clock was set, not that it was measured badly, ms. */
+/** A larger difference in time means that a clock was changed, and is not just a measuring error, ms. */
 const STEP_MS = 100
 /**
  * How much reported start times may differ, because nodes know the cluster's clock less exactly over a slow connection,
@@ -13,8 +13,8 @@ const STEP_MS = 100
  */
 const DRIFT_MS = 500
 /**
- * Oldest possible age of a report when the master reads it, ms: heartbeat interval, network, and time between two reads
- * of the member list.
+ * Maximum age of a report when the master reads it, ms. It covers the heartbeat interval, the network delay, and the
+ * time between two reads of the member list.
  */
 const REPORT_AGE_MS = 2000
 /** If no node reports a run's elapsed time within this time, the master relies on its own clock, ms. */
@@ -27,7 +27,7 @@ const UNDELAYED = { spanMs: 1500, apartMs: 500, jitterMs: 500 }
 
 type Worker = Pick<WorkNodeDriver, 'steppedMs' | 'followedMs' | 'clusterNow' | 'hasTime' | 'elapsed'>
 
-/** A run, and the start of its newest second that has a sample, ms; -Infinity: there are no samples. */
+/** `reportedMs` is the start of the run's newest second that has a sample; -Infinity if there are no samples. */
 interface RunWithProgress {
   run: ActiveRun
   reportedMs: number
@@ -63,7 +63,7 @@ export class RunClock {
   readonly #epoch: number
   /** Runs whose elapsed time has been confirmed in this term. */
   readonly #known = new WeakSet<ActiveRun>()
-  /** Since when a report on the elapsed time is awaited, monotonic ms. */
+  /** When the master began to wait for a node to report the run's elapsed time, monotonic ms. */
   readonly #askedSince = new WeakMap<ActiveRun, number>()
   /** The last report of each process, and the report with which its current series of undelayed reports began. */
   readonly #latest = new Map<string, ElapsedReport & { beat: number; first: ElapsedReport; isFresh: boolean }>()
@@ -78,7 +78,7 @@ export class RunClock {
     this.#followedMs = worker.followedMs
   }
 
-  /** Whether the elapsed time of a run is known, so that changes can be made for an instant of it. */
+  /** Whether the elapsed time of a run is known. Only then can changes be scheduled for a time in the run. */
   isSynced(run: ActiveRun): boolean {
     if (!this.#worker.hasTime()) return false
     if (!hasBegun(run.state) || this.#known.has(run) || this.#worker.elapsed(run.state.run.id) !== null) return true
@@ -106,15 +106,15 @@ export class RunClock {
     if (!this.#askedSince.has(run)) this.#askedSince.set(run, this.#monotonic())
     const reports = state.participants.flatMap((participant) => this.#progressFrom(run, participant) ?? [])
     this.#applyReports(run, reports)
-    // The run is at least as far as its reports and samples, whatever the clock says.
+    // The run has lasted at least as long as its reports and samples show, whatever the clock says.
     const minMs = Math.max(reportedMs, ...reports.map((each) => each.elapsedMs))
     if (this.#elapsed(run) < minMs) move(run, this.#worker.clusterNow() - minMs - state.startAt)
   }
 
   /**
-   * Corrects the start time by the median of the reported ones. A reported start time is ignored if it contradicts the
-   * reported elapsed time, as happens after a change of the clock. If none is usable, falls back on the elapsed times,
-   * which are less precise.
+   * Sets the start time to the median of the start times that the nodes report. A reported start time is ignored if it
+   * contradicts the reported elapsed time, as happens after a change of the clock. If none is usable, falls back on the
+   * elapsed times, which are less precise.
    */
   #applyReports(run: ActiveRun, reports: readonly Progress[]): void {
     const now = this.#worker.clusterNow()

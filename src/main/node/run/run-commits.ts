@@ -13,7 +13,7 @@ type Commit = Omit<AggregateCommit, 'expectRevision' | 'revision' | 'points' | '
 
 /** What is written of a run each second, besides new points and events. */
 export interface RunSnapshot extends Pick<Commit, 'state' | 'view' | 'summary'> {
-  /** The state for the task store, if it differs from that for the next master. */
+  /** The state to save in the task store, if it differs from `state`, which is for the next master. */
   storedState?: string
   /** Whether screens show the run. Otherwise its view and summary stay on this node. */
   isShown?: boolean
@@ -58,8 +58,8 @@ export class RunCommits {
   }
 
   /**
-   * Adds what this process remembers from its own last term. Returns the task as it was then; null: nothing is
-   * remembered.
+   * Restores this run's points and view from this process's last term as master. Returns the task as it was then, or
+   * null if the run is not remembered.
    */
   restoreFromMemory(state: string): Task | null {
     const former = this.#deps.former?.runs.find(({ run }) => run.id === this.#runId)
@@ -107,7 +107,7 @@ export class RunCommits {
     return true
   }
 
-  /** What the next term of this process restores if the cluster state has lost it. */
+  /** The data that this process needs in its next term to restore the run, if the cluster state has lost it. */
   memory(task: Task | null, run: Run): RememberedRun | null {
     if (this.#last === null || task === null) return null
     return { task, run, aggregate: { ...this.#last, points: this.#remembered, events: this.events } }

@@ -28,7 +28,7 @@ import type { ScenarioRun } from './whole-run.ts'
  */
 const RECEIVED_WITHIN_MS = 30_000
 
-/** What the master saves of a run each second. Fields keep their names, also for masters of another release. */
+/** The state that the master saves each second. Don't rename fields: masters of other releases read them too. */
 interface SavedRun extends RunState, SavedResults {
   active: StoredState
   /** Cluster clock, ms. */
@@ -207,8 +207,10 @@ export class RunManager implements ScenarioRun {
   }
 
   /**
-   * Whether the run has to be stopped: a threshold failed and the task asks to stop then, its script has asked to end
-   * it, or more requests fail than this node or the command that started the run allows.
+   * Whether the run has to be stopped. That is the case if:
+   * - a threshold has failed and the task has `abortOnFail`,
+   * - the script has asked to end the run, or
+   * - the error rate exceeds the limit of this node, or of the command that started the run.
    */
   mustStop(): boolean {
     const { phase, run } = this.run.state
@@ -247,8 +249,9 @@ export class RunManager implements ScenarioRun {
   }
 
   /**
-   * Adds the event of a stop if it is missing. With `stop --all`, nodes stop without waiting for the master, so the run
-   * can end before the master has added it. A capacity search needs the event to know that it must not continue.
+   * Adds the `stop-requested` event if it is missing. With `stop --all`, nodes stop without waiting for the master, so
+   * the run can end before the master has added the event. A capacity search needs it to know that it must not
+   * continue.
    */
   #reportStop(): void {
     const wasRequested = this.run.state.phase === 'stop' || wasStoppedDirectly(this.run.state)
@@ -322,7 +325,7 @@ export class RunManager implements ScenarioRun {
     }
   }
 
-  /** What the next term of this process restores if the cluster state has lost it. */
+  /** The data that this process needs in its next term to restore the run, if the cluster state has lost it. */
   memory(): RememberedRun | null {
     return this.#commits.memory(this.task, this.run.state.run)
   }

@@ -29,7 +29,7 @@ export class RunReports {
   }
 
   read(run: ActiveRun, round: Round): void {
-    // The time of the last member list: nothing newer is known of the nodes.
+    // Use the time when the member list was last read, because nothing newer is known about the nodes.
     const at = round.nodes.readAt
     if (at - this.#readAt > OWN_PAUSE_MS) this.#unacknowledgedSince.clear()
     this.#readAt = at
@@ -65,8 +65,8 @@ export class RunReports {
   }
 
   /**
-   * Whether a node sends heartbeats but has acknowledged no manifest for long. The replies do not reach it, so its
-   * lease has ended and it sends no load.
+   * Whether a node sends heartbeats but has not acknowledged a manifest for a long time. Then the replies do not reach
+   * it, so its lease has ended and it sends no load.
    */
   #ignoresManifests(participant: Participant, { stamp }: Round): boolean {
     if (participant.report === null || !isBefore(participant.report, stamp)) {
@@ -79,9 +79,7 @@ export class RunReports {
   }
 }
 
-/**
- * Whether the run can do without this node. If it is the only one, it is waited for, because it may come back in time.
- */
+/** Whether the run can do without this node. The master waits for a run's only node, because it may still come back. */
 function canDoWithout(state: ActiveRunState, participant: Participant): boolean {
   return (
     participant.status === 'joining' ||

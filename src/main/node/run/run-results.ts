@@ -23,7 +23,7 @@ export class RunResults {
   readonly #aggregate: RunAggregate
   readonly #collector: Collector
   #bySource = new Map<string, Participant>()
-  /** Version of the run that the aggregate has followed. */
+  /** The `ActiveRun.version` that was last applied to the aggregate. */
   #followed = -1
   /** Requests that wait for a connection, from the last sample. */
   queued = 0
@@ -134,7 +134,7 @@ export class RunResults {
       this.#run.addEvent({ atMs, kind: 'rows-limited', detail: { data: limiting.name, rows: limiting.rows } })
   }
 
-  /** Whether virtual users have executed the number of iterations with which their run ends. */
+  /** Whether the virtual users have started the fixed number of iterations that ends the run. */
   #hasAllRequests(): boolean {
     const { load } = this.#run.state
     return isCounted(load) && this.aggregate.ledger().started >= load.requests
@@ -161,8 +161,8 @@ export class RunResults {
   }
 
   /**
-   * Random arrivals have no exact planned number per second. What is missing is estimated from the shares of the nodes
-   * that have reported.
+   * The fraction of the load whose nodes have reported this second. It is used to estimate missing iterations, because
+   * random arrivals have no exact planned number per second. Returns 1 for other loads.
    */
   #reportedFraction(second: number): number {
     const { load, participants } = this.#run.state
@@ -186,7 +186,7 @@ const LATE_AFTER_MS = 3000
 
 /** A node as the collector sees it: which samples are still expected from it. */
 export interface SampleSource {
-  /** The process of a node that numbers the samples, see `process.ts`. */
+  /** The node process that sends and numbers the samples, as `bootKey` in `process.ts` names it. */
   source: string
   /** No more samples are expected: the final one has arrived, or the node is lost. */
   done: boolean

@@ -28,13 +28,13 @@ const READY_WITHIN_MS = 10_000
 const READY_IF_PREPARING_MS = 60_000
 /** Minimum time between two rounds in which nodes give up load for joining ones, ms. */
 const REBALANCE_EVERY_MS = 5000
-/** If less of the run is left, no node joins any more, ms. */
+/** Nodes join only if at least this much of the run is left, ms. */
 const MIN_REMAINING_TO_JOIN_MS = 3000
-/** How long the last drained nodes of a run keep their load until another node is ready for it, ms. */
+/** If all nodes of a run are drained, they keep their load at most this long while another node gets ready, ms. */
 const KEPT_WHEN_DRAINED_MS = 3000
 /** How many nodes join at a time to take load that no node executes. */
 const MAX_JOINING_NODES = 8
-/** How long load must be without a node before this is reported, ms: often another node is about to take it. */
+/** A rise of the deficit is reported only after this long, because often another node is about to take the load, ms. */
 const REPORT_DEFICIT_AFTER_MS = 2000
 /** Smaller changes of the deficit are not reported. */
 const MIN_DEFICIT_CHANGE = 0.005
@@ -60,8 +60,8 @@ export class RunShares {
   }
 
   /**
-   * Invites nodes to take load that no node executes. With `rebalance: on-join` they also get their part of the rest. A
-   * node gets its share only when it is ready.
+   * Invites nodes to take load that no node executes. With `rebalance: on-join`, new nodes also take over load from the
+   * other nodes. A node gets its share only when it is ready.
    */
   #inviteNodes(run: ActiveRun, round: Round): void {
     const { state } = run

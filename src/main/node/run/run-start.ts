@@ -26,7 +26,7 @@ export function prepareStart(run: ActiveRun, round: Round): void {
 /**
  * Starts the runs of all scenarios of a task at the same instant, when all of them are ready. If one of them has ended
  * already, because no node could execute it, the others wait to be stopped.
- * @param runs all that take part in this term.
+ * @param runs the scenario runs that have not ended.
  * @param scenarios number of scenarios of the task.
  */
 export function startTogether(runs: readonly ActiveRun[], scenarios: number, round: Round): void {
@@ -43,10 +43,11 @@ export function startTogether(runs: readonly ActiveRun[], scenarios: number, rou
 }
 
 /**
- * Brings a run to its start. Nodes that appear meanwhile are added, and nodes that cannot execute the run are removed,
- * with the shares divided anew each time. When all remaining nodes are ready, the run can begin. A node that is only late
- * joins with its share when it is ready. Nothing is executed yet, so shares can be moved freely. Returns whether the run
- * can begin.
+ * Prepares a run for its start. Returns true when all its nodes are ready, so that it can begin.
+ *
+ * Nodes that appear meanwhile are added, and nodes that cannot execute the run are removed. Each time, the shares are
+ * divided again, which is safe because nothing is executed yet. A node that is only late joins with its share when it
+ * is ready.
  */
 function getReady(run: ActiveRun, round: Round): boolean {
   const { state } = run

@@ -37,7 +37,7 @@ export interface ScenarioRun {
   readonly summary: Summary | null
 }
 
-/** What the master saves of the parent run each second. Scenario runs that have not ended are saved separately. */
+/** The parent run's state, which the master saves each second. Active scenario runs are saved separately. */
 type SavedWhole = ScenariosState & {
   /** Makes masters of earlier releases treat the run as ended, because they cannot continue it. */
   active: { run: { endedAt: number } }
@@ -62,7 +62,7 @@ export class WholeRun {
   #run: Run
   /** Events that could not be saved yet. */
   #unsaved: RunEvent[] = []
-  /** Revisions of the scenario runs when the whole was last saved. */
+  /** Revisions of the scenario runs when this parent run was last saved. */
   #followed = ''
   #final: { view: RunView; summary: Summary } | null = null
   /** Results of scenario runs that have ended, as saved with the parent run. */
@@ -130,7 +130,7 @@ export class WholeRun {
       startTogether(runs, this.#scenarios.length, round)
   }
 
-  /** Whether a scenario run was saved since the whole was. */
+  /** Whether a scenario run was saved after this parent run was last saved. */
   get hasChanges(): boolean {
     return this.#followed !== this.#revisions
   }
@@ -229,7 +229,7 @@ export class WholeRun {
     return known
   }
 
-  /** What the next term of this process restores if the cluster state has lost it. */
+  /** The data that this process needs in its next term to restore the run, if the cluster state has lost it. */
   memory(): RememberedRun | null {
     return this.#commits.memory(this.task, this.#run)
   }
@@ -243,7 +243,7 @@ export function isWhole(state: string): boolean {
 /** The saved state of a scenario run, in which the summary is part of the state. */
 type SavedScenario = ScenarioState['state'] & Pick<ScenarioState, 'summary'>
 
-/** A scenario run that has ended. Null: it has not. */
+/** Restores a scenario run that has ended from its saved state. Returns null if it has not ended. */
 export function endedScenario({ name, state, summary }: ScenarioState): ScenarioRun | null {
   if (summary === undefined) return null
   const view = { ...viewOfEnded(state.run, summary), events: latestEvents(summary.events).events }
@@ -257,7 +257,7 @@ export function savedScenario(name: string, savedState: string): ScenarioState {
   return { name, state, ...(summary === undefined ? {} : { summary }) }
 }
 
-/** What is needed of a scenario run that has ended, as JSON. */
+/** The data that the parent run needs from an ended scenario run, as JSON. */
 function endedState({ scenario, savedState }: ScenarioRun): string {
   const { state, summary } = savedScenario(scenario, savedState)
   const { version, run, load, lane, nodes, events, aggregate } = state

@@ -7,9 +7,9 @@ import { isSame, union, without } from '../../../shared/cluster/share.ts'
  */
 export interface ShareAssignment {
   readonly share: Share
-  /** In force for arrivals that are due at this instant of the run, ms, or later. */
+  /** The share applies to arrivals that are due from this time on, ms of the run. */
   readonly fromMs: number
-  /** From this instant of the run, ms, the node certainly follows no older share; null: not acknowledged yet. */
+  /** The time from which the node certainly follows no older share, ms of the run; null until it acknowledges. */
   readonly confirmedMs: number | null
   /** The first manifests that contained it; null: not written yet. */
   readonly writtenIn: Stamp | null
@@ -35,7 +35,7 @@ export function latestFromMs({ shareAssignments }: ShareHolder): number {
   return shareAssignments.at(-1)?.fromMs ?? 0
 }
 
-/** The share that the node may execute of the arrivals that are due at `ms` of the run or later. */
+/** The union of all shares that the node may still execute at `ms` of the run or later. */
 export function mayExecute({ shareAssignments }: ShareHolder, ms: number): Share {
   return union(shareAssignments.filter((_, index) => !isOver(shareAssignments, index, ms)).map(({ share }) => share))
 }
@@ -62,7 +62,7 @@ export function firstAssignment(share: Share, writtenIn: Stamp | null = null): A
   return [{ share, fromMs: 0, confirmedMs: null, writtenIn }]
 }
 
-/** Adds another share. It replaces one that was not written yet, and never takes effect before an earlier one. */
+/** Assigns a new share. It replaces an assignment that is not written yet, and never starts before an earlier one. */
 export function withShare({ shareAssignments }: ShareHolder, share: Share, fromMs: number): Assignments {
   const written = shareAssignments.at(-1)?.writtenIn === null ? shareAssignments.slice(0, -1) : shareAssignments
   if (written.length > 0 && isSame(share, latestShare({ shareAssignments: written }))) return written
@@ -110,7 +110,7 @@ export function asGivenUp(holder: ShareHolder, atMs: number, confirmedMs: number
   return withoutPast({ shareAssignments: [last, { share: [], fromMs: atMs, confirmedMs, writtenIn: null }] }, atMs)
 }
 
-/** Restored from the newest manifest of a node. It is unknown whether the node has received it already. */
+/** Rebuilds a node's assignments from its newest manifest, which the node may not have received yet. */
 export function fromManifest(share: Share, former: Share, fromMs: number, writtenIn: Stamp): Assignments {
   return [
     { share: union([share, former]), fromMs: Math.min(0, fromMs), confirmedMs: 0, writtenIn },

@@ -4,9 +4,9 @@ import { measure, split } from '../../../shared/cluster/split.ts'
 import { isSettled, latestFromMs, latestShare, mayExecute, type ShareHolder } from './assignments.ts'
 
 /**
- * Computes the next step towards the wanted division of a run's arrivals among its nodes, as pure functions. A node
- * never gets arrivals that another may still execute, so one share shrinks before another grows. Nodes keep what they
- * have unless it must move, and no node gets more than its limit. What no node can execute is the deficit.
+ * Pure functions that compute the next step towards the wanted division of a run's arrivals among its nodes. A node
+ * never gets arrivals that another may still execute, so one share shrinks before another grows. Nodes keep their
+ * shares unless these must move, and no node gets more than its limit. Load that no node can execute is the deficit.
  */
 export interface SharingNode extends ShareHolder {
   weight: number

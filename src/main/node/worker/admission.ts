@@ -74,9 +74,7 @@ function checkUsers({ maxInFlight }: NodeLimits, load: LoadPlan, share: Share): 
     })
 }
 
-/**
- * Wait between attempts to reach the store, ms. All attempts together take less time than a run waits for its nodes.
- */
+/** Pause between attempts to reach the store, ms. All attempts together must fit into a run's wait for its nodes. */
 const RETRY_MS = 250
 const ATTEMPTS = 80
 

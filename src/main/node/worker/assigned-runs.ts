@@ -5,8 +5,8 @@ import type { SampleRing } from './sample-ring.ts'
 import { WorkRun, type WorkRunDeps } from './work-run.ts'
 
 /**
- * How long samples of a run that has left the manifest are still sent, ms. They are sent again if the cluster state
- * loses them: every request that was made should be counted.
+ * How long a run's samples are kept after the run has left the manifest, ms. They are sent again if the cluster state
+ * loses them, so that every request is counted.
  */
 const RESEND_WINDOW_MS = 30_000
 
@@ -21,7 +21,7 @@ export interface AssignedRunsDeps extends Omit<WorkRunDeps, 'onSample'> {
   isFresh: (sentAt: number) => boolean
 }
 
-/** The runs that a node executes, and their samples that have not arrived yet. */
+/** The runs that a node executes, and their samples that the cluster state has not accepted yet. */
 export class AssignedRuns implements Carried {
   readonly #deps: AssignedRunsDeps
   readonly #runs = new Map<string, WorkRun>()

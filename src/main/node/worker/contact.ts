@@ -25,7 +25,7 @@ export interface Reading {
 const MIN_SLEEP_MS = 1000
 
 /**
- * Contact with the cluster, and the lease on sending load that depends on it. Load may be sent only if the last
+ * Tracks the node's contact with the cluster, which gives it a lease to send load. Load may be sent only if the last
  * answered heartbeat was sent less than `runLeaseMs` ago, by every clock. So after a longer silence the node's work can
  * be given to others without being sent twice.
  */
@@ -107,7 +107,7 @@ export class Contact {
 export interface AnsweredHeartbeat {
   askedAt: number
   at: number
-  /** Its number, and the last number that the cluster state had before it; null: unknown. */
+  /** The heartbeat's number, and the previous number that the cluster state had stored (null if unknown). */
   beat: number
   previousBeat: number | null
   /** False if the reply took too long, or the cluster's clock was set meanwhile. */
@@ -168,8 +168,8 @@ export class ClockOffset {
   }
 
   /**
-   * Adds a measurement. All in ms: this machine's clock before and after the round trip, and the cluster's clock in
-   * between. Returns by how much the cluster's clock was set, 0 if it was not.
+   * Adds a measurement. `sentAt` and `receivedAt` are by this machine's clock, and `clusterNow` is the cluster's time
+   * in the reply, all in ms. Returns how far the cluster's clock has jumped; 0 if it has not.
    */
   add(sentAt: number, clusterNow: number, receivedAt: number): number {
     const sample = { offsetMs: clusterNow - (sentAt + receivedAt) / 2, errorMs: (receivedAt - sentAt) / 2 }

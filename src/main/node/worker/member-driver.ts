@@ -22,9 +22,10 @@ const TRIES = 3
 const NO_SETTINGS: NodeOrders = { drained: false, priority: null }
 
 /**
- * The working side of a node, for any kind of work: sends a heartbeat each second, applies the newest manifest, uploads
- * results. It needs no master to go on or to be stopped, and a missing manifest never changes its work. Without contact
- * it continues until its lease ends. Then it is parked: it sends nothing until its manifest is confirmed.
+ * The worker side of a node, for any kind of work. It sends a heartbeat each second, applies the newest manifest and
+ * uploads results. It can continue and be stopped without a master, and a missing manifest never changes its work. If
+ * it loses contact, it continues until its lease ends. Then it is parked: it sends no load until its manifest is
+ * confirmed.
  */
 export class MemberDriver implements WorkNodeDriver {
   steppedMs = 0
@@ -47,14 +48,17 @@ export class MemberDriver implements WorkNodeDriver {
   #measuring = false
   #measured = false
   #beat = 0
-  /** Number of the last heartbeat with a reply, and when the last one was sent, monotonic ms. */
+  /** The number of the last answered heartbeat, and when the latest heartbeat was sent (monotonic ms). */
   #answered = 0
   #sentAt = 0
   #applied = { epoch: 0, revision: 0 }
   #token = ''
   /** The last renewal of a master's lease that this node has seen. */
   #renewal = ''
-  /** Offset of the cluster's clock before a jump that is not measured exactly yet; null: there was none. */
+  /**
+   * The clock offset from before the cluster's clock jumped. Kept until the new offset is measured exactly; null if
+   * there was no jump.
+   */
   #offsetBefore: number | null = null
   #settings = NO_SETTINGS
   /** The last time at which this node had no work, or had both a master and a confirmed manifest, monotonic ms. */
@@ -338,7 +342,7 @@ export class MemberDriver implements WorkNodeDriver {
     this.#renewal = renewal
   }
 
-  /** Measures the cluster's clock. Returns by how much it was set, ms. */
+  /** Measures the cluster's clock. Returns how far it has jumped, ms. */
   #measureClock(askedAt: number, clusterNow: number): number {
     const { offsetMs } = this.#clock.best
     const steppedMs = this.#clock.add(askedAt, clusterNow, this.#deps.now())

@@ -11,7 +11,7 @@ const KEPT_AFTER_ACCEPTED_MS = 10_000
 
 interface Kept {
   entry: ReportBatch['entries'][number]
-  /** Since when the cluster state has it, monotonic ms; null: it does not have it, or has lost it. */
+  /** When the cluster state accepted the sample, monotonic ms; null if it has not yet, or has lost it. */
   acceptedAt: number | null
 }
 
@@ -52,7 +52,7 @@ export class SampleRing {
       : { runId: this.#runId, nodeId, boot, entries, ringFrom: first.entry.seq }
   }
 
-  /** Whether the cluster state has lost samples: it had more than `seq` before. */
+  /** Whether the cluster state has lost samples: `seq`, its last accepted number, is lower than it was before. */
   isBehind(seq: number): boolean {
     return seq < this.#accepted
   }

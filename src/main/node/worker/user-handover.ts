@@ -12,7 +12,7 @@ import type { Applied } from '../../backend/cluster-state.ts'
  * together with their progress.
  */
 export class UserHandover {
-  /** How far the users had got in the last sample. */
+  /** The progress of the users in the last sample. */
   #progress: UserProgress[] = []
   /** The share that the engine has last been given. */
   #share: Share = []

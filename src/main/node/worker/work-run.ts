@@ -19,7 +19,7 @@ import { UserHandover } from './user-handover.ts'
 export interface WorkRunDeps {
   engine: Engine
   threads: number
-  /** Maximum number of iterations of one run that wait or are in flight on this node; null: the limit of the task. */
+  /** Maximum number of queued or in-flight iterations per run on this node. If null, the task's limit applies. */
   maxInFlight: () => number | null
   /** Throws AppError if this node does not accept the run. */
   admit: (assignment: Assignment) => Promise<void>
@@ -61,7 +61,7 @@ export class WorkRun {
   #begun = false
   /** Start of the run, by this node's steady clock. */
   #beginsAt = 0
-  /** Whether that clock stood still since the start, so that it no longer gives the elapsed time. */
+  /** Whether the steady clock has stood still since the start (sleep), so that it no longer gives the elapsed time. */
   #hasClockStopped = false
   #stopped = false
   #stoppedDirectly = false
@@ -154,7 +154,7 @@ export class WorkRun {
     if (untilMs !== Infinity) this.#engineRun?.extendLease(untilMs)
   }
 
-  /** The engine's clock stood still while the run went on. A new engine continues at the current time of the run. */
+  /** Replaces the engine after its clock stood still. The new engine continues at the current time of the run. */
   rejoin(): void {
     const engine = this.#engineRun
     if (engine === null || !this.#begun) return
@@ -170,7 +170,7 @@ export class WorkRun {
     void this.#prepare()
   }
 
-  /** A stop command that came without a master. Ignored if the assignment is newer. */
+  /** Applies a stop command that bypassed the master. It is ignored if the assignment is at least as new. */
   stopBefore(orderNo: number): void {
     if (orderNo <= this.#assignment.orderNo) return
     this.#stoppedDirectly = true
