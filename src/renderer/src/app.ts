@@ -9,7 +9,7 @@ import { createTexts } from './locales/use-text.ts'
 import { createConsoleRouter } from './router.ts'
 import { useSettings } from './stores/settings.ts'
 
-/** Creates the app on top of a bridge. The desktop app, the browser and the tests share it. */
+/** Creates the Vue app, which sends its commands through `bridge`. Used by the desktop app, the browser and tests. */
 export function createConsole(bridge: ScreenBridge): { app: VueApp; router: Router } {
   const app = createApp(App)
   const router = createConsoleRouter()
@@ -27,9 +27,7 @@ export function createConsole(bridge: ScreenBridge): { app: VueApp; router: Rout
   return { app, router }
 }
 
-/**
- * Keeps the theme and language of the document up to date: the user's choice, or the system's. Neither needs a reload.
- */
+/** Applies the user's theme and language, or else the system's, to the document whenever they change. */
 function followSettings(setLocale: (language: 'en' | 'zh-CN') => void): void {
   const settings = useSettings()
   const dark = matchMedia('(prefers-color-scheme: dark)')

@@ -6,7 +6,10 @@ import { latency, rate, rateShort, type RateUnit } from '../../../shared/format.
 import { useText } from '../locales/use-text.ts'
 import { holdMark } from './hold-marks.ts'
 
-/** The measured rates as bars (in order) or as points (latency by rate), each with a symbol for its result. */
+/**
+ * Plots the rates of a capacity search: as bars in the order tested, or as points that show latency against rate. A
+ * symbol marks the result of each rate.
+ */
 const props = defineProps<{
   points: readonly { hold: CapacityHold; x: number; y: number }[]
   bars?: boolean

@@ -17,7 +17,7 @@ import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import PlainField from './PlainField.vue'
 
-/** The form for a new search: task, range of rates, and how long to test each. */
+/** The form for a new capacity search: the task, the range of rates, and how long to test each rate. */
 const props = defineProps<{ task: string | null }>()
 const emit = defineEmits<{ started: [] }>()
 const [capacity, tasks, notices] = [useCapacity(), useTasks(), useNotices()]
@@ -117,7 +117,7 @@ async function start(): Promise<void> {
 .task :deep(.trigger) {
   width: 100%;
 }
-/* As high as the button beside them. */
+/* Makes the fields as tall as the button beside them. */
 .form :deep(:is(.text-box, .trigger)) {
   height: 32px;
 }

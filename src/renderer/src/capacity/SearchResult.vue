@@ -38,7 +38,7 @@ const saved = computed(() =>
 /** Saves a task at 80 % of the capacity, for regular tests. */
 async function save(perSecond: number): Promise<void> {
   try {
-    // Cloned in the core, because the screens never receive secrets.
+    // The backend makes the copy, because the UI never receives the task's secrets.
     const { id, spec } = await tasks.clone(props.search.taskId)
     const task = await tasks.update(id, {
       ...spec,

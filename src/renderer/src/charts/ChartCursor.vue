@@ -8,8 +8,9 @@ import { useText } from '../locales/use-text.ts'
 import { useRunCharts } from './run-charts.ts'
 
 /**
- * The crosshair of one chart, with a tooltip of all figures of that second, or those of a single step. Screen readers
- * announce them when the crosshair moves. It is a component of its own so that pointer moves do not re-render the chart.
+ * The crosshair of one chart, with a tooltip that lists the figures of that second for the run or the selected step.
+ * Screen readers announce them when the crosshair moves. This is a separate component so that pointer moves do not
+ * re-render the chart.
  */
 const props = defineProps<{ box: PlotBox; width: number; xOf: (ms: number) => number; tooltip: boolean }>()
 const charts = useRunCharts()

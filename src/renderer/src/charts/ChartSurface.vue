@@ -8,9 +8,9 @@ import { useCrosshair } from './use-crosshair.ts'
 import ChartCursor from './ChartCursor.vue'
 
 /**
- * The frame of every chart over time: size, shared crosshair (pointer and arrow keys), zoom by dragging, striped time
- * ranges, event marks and the line for the current time. The chart itself goes into the slots: `default` below these,
- * `labels` on top.
+ * The frame around every time chart. It provides the size, the shared crosshair (pointer and arrow keys), drag to zoom,
+ * striped time ranges, event marks and a line at the current time. The `default` slot, which holds the chart, is drawn
+ * below all of these, and the `labels` slot on top.
  */
 const props = defineProps<{ inset: Inset; label: string; flags?: boolean; plain?: boolean }>()
 const surface = useTemplateRef<HTMLElement>('surface')

@@ -13,7 +13,7 @@ import type { Painter } from './palette.ts'
 import { PIXELS, useRunCharts } from './run-charts.ts'
 import { timeTicks } from '../../../shared/charts/ticks.ts'
 
-/** A heat map of response times per second. The colour is the logarithm of the count. */
+/** A heat map of response times per second. The colour shows the number of responses, on a logarithmic scale. */
 const props = defineProps<{ scale: LatencyScale }>()
 const charts = useRunCharts()
 const { t } = useText()

@@ -67,8 +67,8 @@ function endLabels(box: PlotBox) {
 }
 
 /**
- * Paints the maximum as small grey dots, and a p99 of few samples as larger dots in the colour of p99. Each pixel
- * column gets only the highest one.
+ * Paints each second's maximum as a small grey dot. A p99 that is based on few samples is painted as a larger dot in
+ * the p99 colour. Of the dots in the same pixel column, only the highest is drawn.
  */
 function dotPainter(dots: readonly Dot[]): (plot: uPlot) => void {
   return (plot) => {

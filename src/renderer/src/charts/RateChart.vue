@@ -49,7 +49,7 @@ const userY = (box: PlotBox) => (count: number) =>
 const last = computed(() => lastRate(charts.points.value, 1000, endMs.value))
 const shown = computed(() => charts.nowMs.value >= charts.fromMs.value && charts.nowMs.value <= charts.toMs.value)
 const endTarget = computed(() => plan.value.at(-1)?.[1] ?? null)
-/** Keeps the label of the achieved rate clear of that of the target rate, and of the time axis. */
+/** Positions the label of the achieved rate so that it overlaps neither the target label nor the time axis. */
 function labelY(box: PlotBox): number {
   const y = yOf(box)(last.value?.completed ?? 0)
   const target = endTarget.value

@@ -4,7 +4,7 @@ import { isAnyWithin } from '../../../shared/charts/bands.ts'
 import { useText } from '../locales/use-text.ts'
 import { useRunCharts } from './run-charts.ts'
 
-/** Explains the striped time ranges of all charts, if any is visible. */
+/** The legend for the stripes that mark load generator problems in the charts. Shown only if stripes are in view. */
 const charts = useRunCharts()
 const { t } = useText()
 const isNeeded = computed(() =>

@@ -15,8 +15,8 @@ interface HeatPicture {
 }
 
 /**
- * Paints the cells, coloured by the logarithm of their count, with thin gaps between columns where there is room. Each
- * image row is stretched to its place, because drawing thousands of rectangles takes longer than all the lines.
+ * Paints the cells, coloured by the logarithm of their count, with thin gaps between columns where there is room. It
+ * stretches the rows of a small image, because drawing thousands of rectangles would take longer than all line charts.
  */
 export function heatPainter(cells: readonly HeatCell[], scale: LatencyScale, fromMs: number, toMs: number): Painter {
   return (ctx, palette, width, height) => {
@@ -56,7 +56,7 @@ function pictureOf(cells: readonly HeatCell[], ramp: readonly Rgb[]): HeatPictur
   return { image, fromMs: first.fromMs, columnMs }
 }
 
-/** Draws each row between whole device pixels, so that no background shows between rows. */
+/** Draws each row aligned to device pixels, so that no background shows between rows. */
 function stretchRows(
   ctx: CanvasRenderingContext2D,
   { image }: HeatPicture,

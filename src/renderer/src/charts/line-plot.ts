@@ -10,7 +10,7 @@ export interface Line {
   colour: string
   width: number
   dash?: number[]
-  /** Opacity at the top of the filled area below the line. At the bottom it is a fifth of that. */
+  /** Opacity at the top of the filled area below the line. It fades to a fifth of this value at the bottom. */
   fill?: number
 }
 
@@ -22,7 +22,7 @@ export interface LinePlot {
   /** Both ends of the horizontal axis, ms. */
   fromMs: number
   toMs: number
-  /** Ticks of a logarithmic horizontal axis. Without it, the axis shows the time of the run. */
+  /** Makes the horizontal axis logarithmic, with these ticks. By default, the axis shows the time of the run. */
   logX?: { ticks: number[]; label: (ms: number) => string }
   yMin: number
   yMax: number
@@ -42,7 +42,10 @@ const FONT = "11px Inter, system-ui, 'Segoe UI', sans-serif"
 
 const LOG = { distr: 3, log: 10 } as const
 
-/** `plot` is called for each drawing, so that only a new type of scale or new colours need a new uPlot. */
+/**
+ * Returns the options for uPlot. They call `plot` on every redraw, so the same uPlot instance can be kept until the
+ * type of scale or the colours change.
+ */
 export function lineOptions(size: Size, plot: () => LinePlot, palette: Palette): uPlot.Options {
   const { inset, lines, log, logX } = plot()
   const axis = {

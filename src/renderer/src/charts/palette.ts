@@ -1,4 +1,4 @@
-/** Returns a colour of tokens.css by its name. A canvas cannot use custom properties, so it needs the current value. */
+/** Returns the current value of a colour in tokens.css, because a canvas cannot use CSS custom properties. */
 export type Palette = (token: string) => string
 
 /** Paints a canvas. The width and height are CSS px. */

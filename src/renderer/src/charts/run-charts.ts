@@ -29,7 +29,7 @@ export interface TimeRange {
  */
 export interface RunCharts {
   points: Readonly<Ref<readonly ChartPoint[]>>
-  /** The points in the visible time range, of the selected step if there is one. */
+  /** The points in the visible time range. If a step is selected, they hold only its results. */
   inView: ComputedRef<readonly ChartPoint[]>
   /** The points in the visible time range, not limited to the selected step or scenario. */
   allInView: ComputedRef<readonly ChartPoint[]>
@@ -37,7 +37,7 @@ export interface RunCharts {
   step: Ref<number | null>
   /** The selected scenario. Null: the charts show the whole run or a step. */
   scenario: ComputedRef<ScenarioView | null>
-  /** The planned load of what the charts show. Steps have none of their own. */
+  /** The planned load of the run or of the selected scenario. Empty if a step is selected. */
   planned: ComputedRef<Pick<RunView, 'plan' | 'users'>>
   view: Readonly<Ref<RunView>>
   live: ComputedRef<boolean>
@@ -49,7 +49,7 @@ export interface RunCharts {
   nowMs: ComputedRef<number>
   flags: ComputedRef<Flag[]>
   bands: ComputedRef<Band[]>
-  /** Totals of the zoomed time range, of the selected scenario if there is one. Null without a zoom. */
+  /** Totals for the zoomed time range, limited to the selected scenario if there is one. Null when not zoomed. */
   stretch: ComputedRef<Stretch | null>
   /** Time under the crosshair, ms. Null without a crosshair. */
   cursorMs: Ref<number | null>
@@ -66,7 +66,7 @@ const RECENT_MS = 120_000
 const HALF_SECOND_MS = 500
 /** Width of a plot on a typical screen. It is fixed, so that resizing the window does not recompute the columns. */
 export const PIXELS = 660
-/** Columns per line. Each pixel needs two, for the lowest and the highest value. */
+/** Maximum number of values drawn per line. Each pixel needs two: its lowest and its highest value. */
 export const MAX_COLUMNS = 2 * PIXELS
 const MAX_REDRAW_MS = 5000
 
@@ -83,8 +83,8 @@ export function useRunCharts(): RunCharts {
 }
 
 /**
- * Limits the charts to one step or scenario. Only the first `known` steps have data per second, because a point holds a
- * limited number of steps. Runs of older versions have none.
+ * Limits the charts to one step or scenario. `known` is the number of steps that have per-second data: a point stores
+ * only the first steps, and runs of older versions store none.
  */
 export function useStepFilter() {
   const { step, view, allInView } = useRunCharts()
@@ -121,7 +121,7 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
     },
     { flush: 'sync' },
   )
-  /** Adds the target rate of the selected scenario. Steps have none of their own. */
+  /** Adds the selected scenario's target rate to a point. A step has no target rate, so its points stay unchanged. */
   function withTarget(point: ChartPoint): ChartPoint {
     if (scenario.value === null) return point
     return { ...point, target: targetAt(scenario.value.plan, point.atMs - HALF_SECOND_MS) ?? 0 }

@@ -9,8 +9,9 @@ const SECOND_MS = 1000
 const MIN_ZOOM_MS = 2000
 
 /**
- * Pointer and keyboard input on one chart. It moves the crosshair that all charts of the run share, and zooms: by
- * dragging, or by marking both ends with Enter or Shift+click. A click or the space bar selects a second to explain.
+ * Handles pointer and keyboard input on one chart, and moves the crosshair that all charts of the run share. The user
+ * zooms by dragging, or by marking both ends with Enter or Shift+click. A click or the space bar selects a second,
+ * whose details are then shown.
  */
 export function useCrosshair(
   surface: Readonly<Ref<HTMLElement | null>>,
@@ -50,7 +51,7 @@ export function useCrosshair(
     if (!zoom.endDrag()) explain()
   }
 
-  /** Selects the second under the crosshair, or none if it is selected already. */
+  /** Selects the second under the crosshair, or deselects it if it is already selected. */
   function explain(): void {
     const at = charts.cursorPoint.value?.atMs ?? null
     charts.second.value = at === charts.second.value ? null : at

@@ -9,7 +9,10 @@ import type { LinePlot } from '../charts/line-plot.ts'
 import { useElementSize } from '../composables/use-drawing.ts'
 import { RUN_COLOURS } from '../../../shared/compare/run-colours.ts'
 
-/** The share of responses that took at most a given time, one line per run. `colours`: indexes of the runs. */
+/**
+ * The cumulative distribution of response times, one line per run. `colours` holds an index into `RUN_COLOURS` for each
+ * line.
+ */
 const props = defineProps<{ cdf: Cdf; colours: readonly number[]; label: string }>()
 const surface = useTemplateRef<HTMLElement>('surface')
 const size = useElementSize(surface)

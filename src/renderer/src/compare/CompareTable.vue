@@ -11,8 +11,8 @@ import { useText } from '../locales/use-text.ts'
 import { RUN_COLOURS, RUN_LETTERS } from '../../../shared/compare/run-colours.ts'
 
 /**
- * One row per metric, one column per run, and the change from the first run to each other. Symbols and texts make it
- * readable without colours.
+ * A table with one row per metric and one column per run, followed by each run's change against the first. Symbols and
+ * text make it readable without colour.
  */
 defineProps<{ comparison: Comparison }>()
 const { t, language } = useText()

@@ -16,7 +16,7 @@ import CdfCard from './CdfCard.vue'
 import CompareTable from './CompareTable.vue'
 import OverlayChart from './OverlayChart.vue'
 
-/** Compares up to three runs with a first one: differences in settings, then in results. */
+/** Compares two to four runs against the first of them. Shows the differences in settings, then in results. */
 const props = defineProps<{ ids: string[] }>()
 const bridge = useBridge()
 const { t, sentenceText, fieldText } = useText()

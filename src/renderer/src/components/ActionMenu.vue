@@ -13,14 +13,17 @@ export interface MenuItem {
   label: string
   danger?: boolean
   disabled?: boolean
-  /** The action moves the focus. It runs after the menu has closed, because closing returns the focus to the button. */
+  /**
+   * Set if the action moves the focus. It then runs after the menu has closed, because closing the menu returns the
+   * focus to the button.
+   */
   focuses?: boolean
   run: () => void
 }
 
 /**
- * A menu of actions. It opens from an icon, or from a text in the style of a link. Long lists have a menu in each row, so
- * its items are computed and drawn only while it is open.
+ * A menu of actions, opened by an icon or a text link. Its items are computed and rendered only while it is open,
+ * because long lists have a menu in every row.
  */
 withDefaults(defineProps<{ label: string; items: () => readonly MenuItem[]; opener?: 'icon' | 'text' }>(), {
   opener: 'icon',

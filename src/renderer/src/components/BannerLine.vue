@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import AppIcon, { type IconName } from './AppIcon.vue'
 
-/** A message across the screen, above the content that it concerns. */
+/** A full-width message, shown above the content that it refers to. */
 defineProps<{
   icon: IconName
   tone: 'pending' | 'warn' | 'plain'

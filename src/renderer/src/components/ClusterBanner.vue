@@ -9,8 +9,8 @@ import { useCluster } from '../stores/cluster.ts'
 import BannerLine from './BannerLine.vue'
 
 /**
- * Warns that the cluster has no master or that Redis is unreachable, and what happens to the load. `live`: shown above
- * a live run.
+ * Warns that the cluster has no master or that Redis is unreachable, and says what happens to the load. `live` is true
+ * when the banner is shown above a live run.
  */
 const props = defineProps<{ live: boolean }>()
 const cluster = useCluster()

@@ -4,7 +4,7 @@ import { copyText } from '../composables/export-text.ts'
 import { useText } from '../locales/use-text.ts'
 import AppButton from './AppButton.vue'
 
-/** A text to copy, with one click or by selecting it. */
+/** Shows a text that the user can copy with a button or by selecting it. */
 const props = defineProps<{ text: string; label: string; testid?: string }>()
 const { t } = useText()
 const SHOWN_MS = 1500

@@ -4,7 +4,7 @@ import { useTemplateRef } from 'vue'
 import { useText } from '../locales/use-text.ts'
 import IconButton from './IconButton.vue'
 
-/** A dialog in the middle of the window, with a title and a close button. `width`: px. */
+/** A centred dialog with a title and a close button. `width` is in px. */
 defineOptions({ inheritAttrs: false })
 defineProps<{ title: string; width: number }>()
 const open = defineModel<boolean>('open', { required: true })

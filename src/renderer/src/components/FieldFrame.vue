@@ -1,7 +1,7 @@
 <script setup lang="ts">
 /**
- * The label, the box, the unit and the problem of a single-line field. The input goes into the slot. `bare`: the parent
- * shows the problem.
+ * Wraps a single-line input (the slot) with a label, a border, a unit and an error message. With `bare`, the parent
+ * shows the error message instead.
  */
 withDefaults(
   defineProps<{

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { useTemplateRef } from 'vue'
 
-/** A hidden file field, for buttons and links that open the file dialog. `accept` and `multiple` are those of the input. */
+/** A hidden file input that lets a button or link open the file dialog. `accept` and `multiple` are passed on to it. */
 const emit = defineEmits<{ choose: [files: File[]] }>()
 const input = useTemplateRef<HTMLInputElement>('input')
 defineExpose({ open: () => input.value?.click() })

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 /**
- * A visible label for a control that has an accessible name of its own. `beside`: the label is on the left, and screen
+ * A visible label for a control that already has an accessible name. With `beside`, the label is on the left and screen
  * readers skip it.
  */
 defineProps<{ label: string; beside?: boolean }>()

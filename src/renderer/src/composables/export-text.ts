@@ -12,10 +12,7 @@ export function download(text: string, mediaType: string, fileName: string): voi
   setTimeout(() => URL.revokeObjectURL(link.href), 10_000)
 }
 
-/**
- * Copies a text to the clipboard. Returns false if the browser does not allow it, as for a console that is opened at a
- * network address.
- */
+/** Copies a text to the clipboard. Returns false if the browser does not allow it. */
 export async function copyText(text: string): Promise<boolean> {
   // `navigator.clipboard` is missing on pages that are not secure, although its type says otherwise.
   if ((navigator.clipboard as Clipboard | undefined) === undefined) return copySelected(text)
@@ -29,7 +26,7 @@ export async function copyText(text: string): Promise<boolean> {
 function copySelected(text: string): boolean {
   const field = Object.assign(document.createElement('textarea'), { value: text })
   const focused = document.activeElement
-  // Within a dialog, nothing outside of it can be focused.
+  // The field goes next to the focused element, because an open dialog keeps the focus inside itself.
   ;(focused?.parentElement ?? document.body).append(field)
   field.select()
   const copied = document.execCommand('copy')
@@ -38,7 +35,7 @@ function copySelected(text: string): boolean {
   return copied
 }
 
-/** Returns a function that copies a text and shows a notification. `done`: its text on success. */
+/** Returns a function that copies a text and shows a notification. `done` is the message shown on success. */
 export function useCopy(done: TextKey = 'shell.copied'): (text: string) => Promise<void> {
   const notices = useNotices()
   const { t } = useText()

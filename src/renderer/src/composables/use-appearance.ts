@@ -4,7 +4,10 @@ import { useText } from '../locales/use-text.ts'
 import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
 
-/** Language and theme with their options. Each language is listed under its own name, so that its speakers recognise it. */
+/**
+ * The language and theme settings with their options. Each language is listed under its native name, so that its
+ * speakers recognise it.
+ */
 export function useAppearance() {
   const [store, notices] = [useSettings(), useNotices()]
   const { t } = useText()

@@ -1,6 +1,6 @@
 import { onBeforeUnmount, onMounted, ref, type Ref } from 'vue'
 
-/** Follows the size of an element, px. It is 0 before the first layout. */
+/** Tracks the size of an element in px. It is 0 before the first layout. */
 export function useElementSize(element: Readonly<Ref<HTMLElement | null>>): {
   width: Ref<number>
   height: Ref<number>
@@ -19,8 +19,8 @@ export function useElementSize(element: Readonly<Ref<HTMLElement | null>>): {
 }
 
 /**
- * Limits drawing to once per frame. Nothing is drawn while the window is hidden; it catches up when the window is shown
- * again. Returns the function that requests a drawing.
+ * Returns a function that requests a call of `draw`, at most once per frame. While the window is hidden, the call is
+ * put off until it is shown again.
  */
 export function useFrame(draw: () => void): () => void {
   let frame = 0

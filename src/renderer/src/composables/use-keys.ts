@@ -2,13 +2,13 @@ import { onBeforeUnmount, onMounted } from 'vue'
 
 const MAC = /Mac|iPhone|iPad/.test(navigator.platform)
 
-/** Formats a shortcut for this system: `keys('.')` is ⌘. or Ctrl+. */
+/** Formats a shortcut for this platform: `keys('K')` is `⌘K` on a Mac and `Ctrl+K` elsewhere. */
 export function keys(key: string, shift = false): string {
   const name = key === 'Enter' ? '↩' : key
   return MAC ? `⌘${shift ? '⇧' : ''}${name}` : `Ctrl+${shift ? 'Shift+' : ''}${name}`
 }
 
-/** The shortcut for a new task. In a browser, Ctrl+N opens a window and cannot be changed. */
+/** The shortcut for a new task. In a browser it is plain N, because browsers reserve Ctrl+N for a new window. */
 export function newTaskKeys(): string {
   return window.stampede === undefined ? 'N' : keys('N')
 }
@@ -17,8 +17,8 @@ export function newTaskKeys(): string {
 export type Shortcuts = Record<string, () => void>
 
 /**
- * Listens on the window while the component is mounted. Combinations are handled before the focused element receives
- * them; otherwise a list would treat Ctrl+Enter as Enter and open.
+ * Handles shortcuts while the component is mounted. Ctrl and ⌘ combinations are handled before the focused element gets
+ * them; otherwise a drop-down list would treat Ctrl+Enter as Enter and open.
  */
 export function useShortcuts(shortcuts: Shortcuts): void {
   function act(event: KeyboardEvent): boolean {
@@ -45,12 +45,12 @@ export function useShortcuts(shortcuts: Shortcuts): void {
 }
 
 /**
- * While an input method composes text, as for Chinese, Enter confirms that text and Esc discards it. Fields must not act
- * on these keys. Call this before any other listener is added.
+ * Hides key presses from other listeners while an input method composes text, as for Chinese. Enter and Esc then
+ * confirm or discard that text, so fields must not act on them. Call this before any other listener is added.
  */
 export function leaveKeysToInputMethod(): void {
   const hide = (event: KeyboardEvent): void => {
-    // Safari ends the composition before the last key, which then has only the code 229.
+    // Safari ends the composition before it reports the last key, so only the key code 229 identifies that key.
     if (event.isComposing || event.keyCode === 229) event.stopImmediatePropagation()
   }
   window.addEventListener('keydown', hide, true)
@@ -66,14 +66,14 @@ export function comboOf(event: KeyPress): string {
   const mod = event.ctrlKey || event.metaKey
   const typed = mod ? latinKeyOf(event) : event.key
   const key = typed.length === 1 ? typed.toLowerCase() : typed
-  // A French keyboard needs Shift for the full stop itself.
+  // On a French keyboard, typing a full stop takes Shift, so Shift is not part of the shortcut there.
   const shift = mod && event.shiftKey && !(event.key === '.' && event.code === 'Comma')
   return `${mod ? 'mod+' : ''}${shift ? 'shift+' : ''}${event.altKey ? 'alt+' : ''}${key}`
 }
 
 /** The character that shortcuts use for a key. It differs from the typed one on Russian, French or German keyboards. */
 function latinKeyOf({ key, code, shiftKey }: KeyPress): string {
-  // Plus and minus zoom the page.
+  // Latin letters need no mapping. Plus and minus are not mapped either, because they zoom the page.
   if (/^[a-z+-]$/i.test(key)) return key
   const isLetter = /^\p{L}$/u.test(key)
   if (/^Digit\d$/.test(code) || (isLetter && /^Key[A-Z]$/.test(code))) return code.slice(-1)

@@ -29,13 +29,16 @@ export function useNow(
 }
 
 export interface ClusterClock {
-  /** Adds the time that has passed since the cluster reported a duration, ms. */
+  /** Brings a duration that the cluster reported up to date, by adding the time since that report. In ms. */
   grown: (ms: number) => number
   /** Whole seconds, rounded up, until the disconnected workers stop by themselves. Null while Redis is reachable. */
   stopInSeconds: ComputedRef<number | null>
 }
 
-/** Advances durations between two updates of the cluster: silence of a node, time without a master, countdown. */
+/**
+ * Keeps durations ticking between cluster updates, such as how long a node has been silent, how long there has been no
+ * master, and the countdown until the workers stop.
+ */
 export function useClusterClock(): ClusterClock {
   const cluster = useCluster()
   const now = useNow(250, () => cluster.view?.mode === 'redis')

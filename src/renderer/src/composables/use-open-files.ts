@@ -41,7 +41,7 @@ export function useOpenFiles(): {
   const { openText, openScript } = usePaste()
   const { t } = useText()
 
-  /** @param beside data files that were opened with it. */
+  /** @param beside the data files that were opened together with this file. */
   async function openOne(
     { name, text, file }: ReadFile,
     beside: readonly ReadFile[],
@@ -98,7 +98,7 @@ export function useOpenFiles(): {
     })
   }
 
-  /** Opens a script with the files that it reads. Returns false if there is none. */
+  /** Opens a script together with the files that it reads. Returns false if none of the files is a script. */
   async function openWithScript(list: readonly File[], { signal }: Progress): Promise<boolean> {
     const read = await Promise.all(
       list.map(async (file): Promise<ScriptFile> => {
@@ -113,7 +113,7 @@ export function useOpenFiles(): {
     return true
   }
 
-  /** Shows the error of one file, so that the others can still be opened. After a cancellation, ends all of them. */
+  /** Shows an error instead of throwing it, so that the other files still open. Throws only if the user cancelled. */
   async function reportErrors(signal: AbortSignal, work: () => Promise<void>): Promise<void> {
     signal.throwIfAborted()
     await work().catch((error: unknown) => {

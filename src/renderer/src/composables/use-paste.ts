@@ -50,7 +50,7 @@ interface Source {
   signal?: AbortSignal
 }
 
-/** The load of a script whose options cannot be read yet. */
+/** The placeholder load for a script whose options cannot be read because it has errors. */
 const ONE_ITERATION = { connections: 1, requests: 1 }
 
 function hasChoice({ requests = [], servers = [], namedEnvironments = [] }: Imported): boolean {
@@ -58,8 +58,8 @@ function hasChoice({ requests = [], servers = [], namedEnvironments = [] }: Impo
 }
 
 /**
- * Opens a URL, a cURL command or the text of a file (k6 script, HAR, OpenAPI, Postman, JMeter, vegeta, task) as a new task in the
- * editor. A message there lists what was imported.
+ * Opens a URL, a cURL command or the text of a file (k6 script, HAR, OpenAPI, Postman, JMeter, vegeta, task) as a new
+ * task in the editor, which lists what was imported.
  */
 export function usePaste(): {
   fromClipboard: () => Promise<void>
@@ -70,7 +70,7 @@ export function usePaste(): {
   const [tasks, notices, router, bridge] = [useTasks(), useNotices(), useRouter(), useBridge()]
   const { t } = useText()
 
-  /** Returns null if the text is nothing that can be opened. Throws AppError `bad-input` if it is invalid. */
+  /** Returns null if there is nothing to open in the text. Throws AppError `bad-input` if its content is invalid. */
   async function parseText(text: string, beside: readonly FileBeside[] = []): Promise<Pasted | null> {
     if (text.trim() === '') return null
     const read = /\s/.test(text.trim()) || /^[{[]/.test(text.trim()) ? null : readTaskUrl(text.trim())

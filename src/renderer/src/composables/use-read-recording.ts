@@ -10,7 +10,7 @@ const MAX_CHARACTERS = 2 ** 28
 
 /**
  * Returns a function that opens a HAR file on the recording screen, where its dynamic values can be found.
- * @param replaced id of the task that a plain import has made of the same file.
+ * @param replaced the id of a task that was already imported from the same file, and that the recording will replace.
  */
 export function useReadRecording(): (file: File, replaced?: string | null) => Promise<void> {
   const [recording, notices, router, opening] = [useRecording(), useNotices(), useRouter(), useOpening()]

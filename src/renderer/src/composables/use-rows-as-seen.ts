@@ -1,13 +1,13 @@
 import { computed, ref, useTemplateRef, watch, type ComputedRef } from 'vue'
 
-/** Rows that are drawn first. A screen has room for about 25. */
+/** Number of rows rendered at first. About 25 fit on a screen. */
 const FIRST = 30
 /** Rows that are added at a time. */
 const PAGE = 50
 
 /**
- * Draws the rows of a long list only when the user scrolls towards them. Place an element with `ref="rest"` after the
- * list while there are `more`.
+ * Renders the rows of a long list only when the user scrolls towards them. While `more` is true, the template must have
+ * an element with `ref="rest"` after the list.
  */
 export function useRowsAsSeen<Row>(rows: () => readonly Row[]): {
   seen: ComputedRef<readonly Row[]>

@@ -6,7 +6,7 @@ import { useRuns } from '../stores/runs.ts'
 import { download } from './export-text.ts'
 import { useShortcuts } from './use-keys.ts'
 
-/** Commands for a finished run that is open or selected, by button, shortcut and menu. */
+/** Commands for the open or selected run once it has ended. Buttons, shortcuts and the menu share them. */
 export function useRunCommands(of: () => Run | undefined): { save: () => void; toggleBaseline: () => void } {
   const [runs, notices] = [useRuns(), useNotices()]
   const report = useReport()

@@ -36,8 +36,8 @@ export function useStart() {
   }
 
   /**
-   * Starts several tasks at the same time, each as its own run. Those that cannot start report why and do not affect
-   * the others.
+   * Starts several tasks at the same time, each as its own run. If one cannot start, the reason is shown and the others
+   * start anyway.
    */
   async function startTogether(wanted: readonly Startable[]): Promise<void> {
     const edited = wanted.filter(({ id }) => hasDraft(id))
@@ -57,7 +57,7 @@ export function useStart() {
     )
   }
 
-  /** Asks once per host, however many tasks use it. */
+  /** Shows why tasks did not start. Asks for permission only once per host, however many tasks use it. */
   function reportFailures(refused: readonly { url: string; refusal: AppError; again: () => Promise<void> }[]): void {
     const byHost = Map.groupBy(refused, ({ url, refusal }) =>
       refusal.code === 'target-not-allowed' ? refusedHost(refusal, url) : null,

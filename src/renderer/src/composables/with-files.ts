@@ -2,7 +2,7 @@ import type { Imported, ImportInput } from '../../../shared/contract/contract.ts
 import { fileNamed, startsOf, withDataFiles, type FileBeside } from '../../../shared/imports/data-files.ts'
 import type { Pasted } from '../stores/tasks.ts'
 
-/** Adds data files to an import, and removes the notes that they are missing. */
+/** Adds data files to an import, and removes the import notes that report these files as missing. */
 export function withFiles(parsed: Pasted, beside: readonly FileBeside[]): Pasted {
   const isThere = ({ what, sentence }: Imported['skipped'][number]): boolean =>
     sentence.key === 'imports.skipped.choose-data' && fileNamed(what, beside) !== undefined

@@ -8,8 +8,8 @@ import type { CheckRow, CheckSubject } from './checks/check-form.ts'
 import CheckRows from './checks/CheckRows.vue'
 
 /**
- * What happens with the response of the selected step: its checks, those that it inherits from the task, and the values
- * that are extracted for later steps.
+ * Shows the checks of the selected step, the checks that it inherits from the task, and the values that it extracts for
+ * later steps.
  */
 const props = defineProps<{ draft: Draft }>()
 const { t } = useText()

@@ -30,8 +30,8 @@ const runLabel = computed(() => {
   return durationMs === null ? t('tasks.run') : t('editor.run', { duration: durationText(durationMs) })
 })
 /**
- * The problem that prevents saving the task or, after a click on Run, running it. It is shown here because its field
- * may be on another tab.
+ * The problem that keeps the task from being saved or, after a click on Run, from running. It is shown in the header
+ * because the field with the problem may be on another tab.
  */
 const obstacle = computed(() => {
   const { showAll, problems, problemAt, saveError } = props.draft

@@ -66,7 +66,7 @@ watch(
   },
   { immediate: true },
 )
-// Puts the id of a new task into the route when it is first saved, unless another task is being opened by then.
+// When a new task is first saved, puts its id into the route, unless the user has moved on to another task.
 watch(
   () => draft.id,
   (id, former) => {
@@ -128,7 +128,7 @@ function importPasted(): boolean {
   return true
 }
 
-/** Opens an imported recording on the recording screen. The task saved there replaces the one made by the import. */
+/** Opens an imported HAR file on the recording screen. The task saved there replaces the imported task. */
 async function findValues(file: File): Promise<void> {
   const id = await draft.flush().catch(() => null)
   await readRecording(file, imports.intoNewTask() ? id : null)
@@ -166,7 +166,7 @@ async function sendOnce(): Promise<void> {
   await tryOnce(draft.spec, draft.id, draft.scenario?.name)
 }
 
-/** If the task has a problem, shows all of them and goes to the first. */
+/** Returns whether the task is valid. If it is not, shows all problems and jumps to the first. */
 function isComplete(): boolean {
   if (draft.spec !== null) return true
   draft.showAll = true
@@ -174,7 +174,10 @@ function isComplete(): boolean {
   return false
 }
 
-/** Focuses the field of a path, or else that of a parent path. A name is also selected, so that typing replaces it. */
+/**
+ * Focuses the field for a path in the task, or else the field for a parent path. In a name field the text is selected,
+ * so that typing replaces it.
+ */
 async function jumpTo(taskPath: string): Promise<void> {
   const path = draft.reveal(taskPath)
   const fields = (): HTMLElement[] => [...(root.value?.querySelectorAll<HTMLElement>('[data-path]') ?? [])]

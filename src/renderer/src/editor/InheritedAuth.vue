@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 
-/** The header or the parameter that the request inherits from the authentication of the task. */
+/** Shows the header or query parameter that the task's authentication adds to the request. */
 const props = defineProps<{ draft: Draft; place: 'header' | 'query' }>()
 const { t } = useText()
 /** The name of the header or parameter. Null if nothing is added at this place. */
@@ -11,7 +11,7 @@ const name = computed(() => {
   const { auth, request } = props.draft
   if (auth.type === 'none') return null
   if (auth.type === 'api-key') return auth.in === props.place ? auth.name : null
-  // A request keeps an Authorization header of its own.
+  // The request's own Authorization header takes precedence.
   const hasOwn = request.headers.some((header) => header.name.trim().toLowerCase() === 'authorization')
   return props.place === 'header' && !hasOwn ? 'Authorization' : null
 })

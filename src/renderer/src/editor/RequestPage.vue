@@ -11,8 +11,8 @@ import RequestTabs from './RequestTabs.vue'
 import UrlBar from './request/UrlBar.vue'
 
 /**
- * The steps, the request of the selected one, and its response at the last attempt. The event `jump` asks to focus a
- * field.
+ * Shows the list of steps, the selected step's request, and its response from the last "Try once". The `jump` event
+ * asks the parent to focus a field.
  */
 const props = defineProps<{ draft: Draft; attempt: Attempt | null; trying: boolean }>()
 const emit = defineEmits<{ import: [text: string]; try: []; jump: [path: string] }>()

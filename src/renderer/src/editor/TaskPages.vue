@@ -16,8 +16,8 @@ import TabBar from './fields/TabBar.vue'
 import { pagesOf, pathsOfPage, type PageName } from './tabs.ts'
 
 /**
- * The pages of the editor: the steps (the default slot), and the settings that all of them share. Their tabs show the
- * most important values.
+ * The pages of the editor: one for the steps (the default slot), and the others for settings that all steps share. The
+ * tab of each page shows its most important values.
  */
 const props = defineProps<{ draft: Draft }>()
 const { t } = useText()
@@ -31,7 +31,7 @@ const tabs = computed(() =>
     hasProblem: pathsOfPage(name).some((path) => props.draft.problemAt(path) !== undefined),
   })),
 )
-/** TCP has no page for authentication. */
+/** The open page. Falls back to the request page if the protocol lacks the selected page, as TCP lacks Auth. */
 const page = computed({
   get: () => (names.value.includes(props.draft.page) ? props.draft.page : 'request'),
   set: (name) => (props.draft.page = name),

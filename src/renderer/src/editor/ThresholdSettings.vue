@@ -3,7 +3,7 @@ import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import ThresholdsCard from './checks/ThresholdsCard.vue'
 
-/** The thresholds of the task, or of the selected scenario and of all together. */
+/** The thresholds of the task. With scenarios, one card for the selected scenario and one for the whole run. */
 defineProps<{ draft: Draft }>()
 const { t } = useText()
 </script>

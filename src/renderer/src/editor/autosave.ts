@@ -10,9 +10,9 @@ import { emptyForm, taskForm, type TaskForm } from './task-form.ts'
 const SAVE_AFTER_MS = 600
 
 /**
- * Opens tasks in the form and saves each change: at once as a draft in the browser, and a moment later as a task, if it
- * is complete.
- * @param spec the form as the parser understands it, null while it is incomplete.
+ * Loads tasks into the form and saves every change. A change is stored at once as a draft in the browser. A moment
+ * later the task itself is saved, if the form is complete.
+ * @param spec the parsed form, or null while the form is incomplete.
  * @param onOpen called when another task has been loaded into the form.
  */
 export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, onOpen: () => void) {
@@ -52,8 +52,8 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
   }
 
   /**
-   * Fills the form with a stored task and the changes that were not saved, or with a new task.
-   * @param isForImport whether a new task is about to be filled by an import, which must not mix with a draft.
+   * Loads a stored task into the form, including its unsaved draft. If `taskId` is null, opens a new task.
+   * @param isForImport whether an import is about to fill the new task. An existing draft is then set aside.
    */
   async function open(taskId: string | null, isForImport = false): Promise<void> {
     if (state.value === 'edited' || state.value === 'saving') await leave()
@@ -79,8 +79,8 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
   }
 
   /**
-   * Saves the changes before the task is closed; those that cannot be saved stay as a draft. An old draft that was only
-   * looked at is not saved, because the task may have newer changes.
+   * Saves the changes before the task is closed. Changes that cannot be saved stay in the draft. An old draft that the
+   * user has only looked at is not saved, because it could overwrite newer changes to the task.
    */
   async function leave(): Promise<void> {
     if (!isOldDraft) await flush().catch(() => null)

@@ -12,10 +12,10 @@ const MAX_CONTENT = 200_000
 /** The id under which an unfinished new task is kept while an import uses the editor. */
 const asideId = (n: number): string => `aside-${n}`
 
-/** The drafts with their secrets, until the page is loaded again. */
+/** The drafts including their secrets, which localStorage does not get. Lost when the page is reloaded. */
 const inMemory = new Map<string, TaskForm>()
 
-/** Stores an incomplete task, which the task store would reject, in the browser. Its secrets are left out. */
+/** Stores the form in the browser without its secrets. Unlike a saved task, a draft may be incomplete. */
 export function storeDraft(id: string | null, form: TaskForm): void {
   inMemory.set(keyOf(id), { ...form })
   try {
@@ -36,7 +36,10 @@ export function loadDraft(id: string | null, stored: TaskForm | null): TaskForm 
   return displaced
 }
 
-/** Makes room for an import. The draft of a new task comes back when the imported task has been saved. */
+/**
+ * Sets the draft of a new task aside, so that an import does not overwrite it. The draft comes back for the next new
+ * task after the imported one has been saved.
+ */
 export function setDraftAside(): void {
   const draft = readDraft(null, null)
   if (draft !== null) storeDraft(asideId(countAside()), draft)

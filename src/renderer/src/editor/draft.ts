@@ -14,7 +14,7 @@ import { emptyForm, importInto, specInput, type TaskForm } from './task-form.ts'
 
 export type Draft = ReturnType<typeof createDraft>
 
-/** The task in the editor: its form, what the parser makes of it, its problems, and the selected step and tab. */
+/** Creates the editor's state: the form, the parsed task, its problems, and the selected step and tab. */
 export function createDraft() {
   const form = reactive<TaskForm>(emptyForm())
   const parsed = computed(() => parseForm(form))
@@ -57,7 +57,10 @@ export function createDraft() {
   return reactive({ ...selection, ...fields, ...autosave, form, spec, load, problems, fill })
 }
 
-/** Parses the form. Duplicate scenario names are detected here, because names are keys in the input of the parser. */
+/**
+ * Parses the form. Duplicate scenario names are detected here, because the parser gets the names as object keys and
+ * would never see a duplicate.
+ */
 function parseForm(form: TaskForm): ParseResult<TaskSpec> {
   const repeated = form.scenarios[repeatedName(form.scenarios)]
   if (repeated === undefined) return parseTaskSpec(specInput(form))
@@ -75,7 +78,7 @@ function parseForm(form: TaskForm): ParseResult<TaskSpec> {
   }
 }
 
-/** Converts the path of a load, also in a scenario, to that of the field that shows it. */
+/** Maps a load path that the parser reports, for the task or a scenario, to the path of its form field. */
 function shownPath(path: string, form: TaskForm): string {
   for (const { name, load } of form.scenarios) {
     const start = `${joinPath('scenarios', name.trim())}.`

@@ -11,7 +11,7 @@ export function settingsOf(form: ScriptSettings): ScriptSettings {
 }
 
 /**
- * Applies changed options of an edited script to the form, except for settings that the user has changed there.
+ * Updates the form after the script's options have changed. Settings that the user has changed in the form are kept.
  * @param before the settings from the previous options.
  */
 export function updateSettings(form: ScriptSettings, before: ScriptSettings, now: ScriptSettings): void {

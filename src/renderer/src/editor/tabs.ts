@@ -3,7 +3,7 @@ import { protocolOf, type Protocol } from '../../../shared/task/protocol.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import type { TaskForm } from './task-form.ts'
 
-/** The pages of the editor, each with the parts of the task that it shows: the steps, and the settings they share. */
+/** The pages of the editor, each with the task fields that it shows. */
 const PAGES = {
   request: ['request', 'steps', 'checks'],
   load: ['load', 'thresholds', 'abortOnFail', 'stepOrder', 'flow', 'cookies'],
@@ -39,7 +39,7 @@ export function pagesOf(protocol: Protocol): PageName[] {
   return (Object.keys(PAGES) as PageName[]).filter((page) => page !== 'auth' || protocol !== 'tcp')
 }
 
-/** @param stepwise the task has steps. Their responses are always read whole, so there is no Streaming tab. */
+/** @param stepwise whether the task has steps. Steps cannot stream responses, so they have no Streaming tab. */
 export function tabsOf(protocol: Protocol, stepwise: boolean): TabName[] {
   return stepwise ? [...REQUEST_TABS[protocol].filter((tab) => tab !== 'answer'), 'step'] : [...REQUEST_TABS[protocol]]
 }
@@ -89,7 +89,7 @@ export function createSelection(form: TaskForm) {
   const scenario = computed(() => form.scenarios[place.value] ?? form.scenarios[0])
   /** The requests and the load to edit: those of the selected scenario, or of the task. */
   const workload = computed(() => scenario.value ?? form)
-  /** Null if the scenario inherits the authentication of the task, which it does whenever it has none of its own. */
+  /** The selected scenario's own authentication, or null if it inherits the task's. */
   const ownAuth = computed(() => {
     const own = scenario.value?.auth ?? null
     return own?.type === 'none' && form.auth.type !== 'none' ? null : own
@@ -135,8 +135,8 @@ export function createSelection(form: TaskForm) {
   }
 
   /**
-   * Selects the scenario and the step, and opens the page and the tab that show a path of the task. Returns the path of
-   * the field there.
+   * Brings the field for a path in the task into view, by selecting its scenario, step, page and tab. Returns the path
+   * that the field has in the form.
    */
   function reveal(taskPath: string): string {
     const path = revealScenario(taskPath)
@@ -149,7 +149,7 @@ export function createSelection(form: TaskForm) {
     return field?.startsWith('request') === true ? field : path
   }
 
-  /** Returns the path inside the scenario. */
+  /** Selects the scenario that a path points into, and returns the path relative to that scenario. */
   function revealScenario(path: string): string {
     const pathOf = (name: string): string => joinPath('scenarios', name.trim())
     const index = form.scenarios.findIndex(({ name }) => path === pathOf(name) || path.startsWith(`${pathOf(name)}.`))

@@ -22,7 +22,7 @@ import { cookiesForm, cookiesInput, soleStep, stepForm, stepInput, type StepsFor
  */
 export interface TaskForm extends ScenariosForm {
   name: string
-  /** A k6 script, which replaces all settings of requests; null: the task describes its requests. */
+  /** The k6 script, which replaces all request settings. Null if the task defines its requests itself. */
   script: ScriptSpec | null
   tags: Record<string, string>
   vars: Pair[]
@@ -83,10 +83,10 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
 }
 
 /**
- * Fills the form from an import. A whole task replaces the form. Otherwise it depends on the format whether the load,
- * checks and thresholds are imported: from a k6 script always, from a cURL command never, from other formats only into
- * a new task.
- * @param scenario the selected one. Imported requests go into it, unless the import has a script or scenarios.
+ * Fills the form from an import. A whole task replaces the form. For other imports, the format decides whether the
+ * load, checks and thresholds are taken over: always from a k6 script, never from a cURL command, and from other
+ * formats only if the task is new.
+ * @param scenario the selected scenario. Imported requests go into it, unless the import has a script or scenarios.
  */
 export function importInto(
   form: TaskForm,
@@ -131,12 +131,12 @@ function importIntoScenario(form: TaskForm, scenario: ScenarioForm, imported: Ta
   form.data = withRows(form.data, imported.data)
 }
 
-/** Adds rows. They replace those of the same name. */
+/** Appends rows, replacing existing rows of the same name. */
 function withRows<Row extends { name: string }>(rows: readonly Row[], added: readonly Row[]): Row[] {
   return [...new Map([...rows, ...added].map((row) => [row.name, row])).values()]
 }
 
-/** Returns the names that variables can refer to. They are also known while the task is incomplete. */
+/** Returns the names that variables can refer to. This works even while the form is incomplete. */
 export function variableNames({ vars, env, draw, data }: TaskForm): Pick<TaskSpec, 'vars' | 'env' | 'draw' | 'data'> {
   return {
     vars: Object.fromEntries(vars.map(({ name, value }) => [name, value])),
@@ -185,7 +185,7 @@ function scriptTaskInput(form: TaskForm, script: ScriptSpec): unknown {
   }
 }
 
-/** The load and the requests are in the scenarios, everything else is shared by them. */
+/** Returns the parser input for a task with scenarios. Each has its own load and requests; the rest is shared. */
 function scenariosInput(form: TaskForm): unknown {
   const {
     load: _,
@@ -219,8 +219,8 @@ function lacksSetting(own: TransportSpec, shared: TransportSpec): boolean {
 }
 
 /**
- * The transport settings of the task. If a scenario uses another protocol, HTTP settings with default values are left
- * out.
+ * Returns the transport settings that the scenarios share. If any scenario does not use HTTP, the HTTP settings that
+ * have their default value are left out.
  */
 function sharedTransport({ scenarios, script, transport }: TaskForm): Record<string, unknown> {
   const protocols = scenarios.map(({ steps }) => protocolOf(steps[0]?.request.url ?? ''))
@@ -232,7 +232,7 @@ function sharedTransport({ scenarios, script, transport }: TaskForm): Record<str
   return Object.fromEntries(unchanged)
 }
 
-/** Without these, a scenario of another protocol would inherit the HTTP settings of the task. */
+/** Default values that keep a non-HTTP scenario from inheriting the task's HTTP settings. */
 const NO_HTTP = { protocol: 'auto', follow: false }
 
 function scenarioInput(scenario: ScenarioForm, task: TaskForm): Record<string, unknown> {

@@ -11,8 +11,8 @@ import { settingsOf, updateSettings, type ScriptSettings } from './script-settin
 const READ_AFTER_MS = 700
 
 /**
- * Reads the script in the editor when it is opened and after each change: its errors, and the load, thresholds and tags
- * of its options.
+ * Analyses the editor's script when it is opened and after each change, to find its errors and to take the load,
+ * thresholds and tags from its options.
  */
 export function useScript(draft: Draft) {
   const bridge = useBridge()
@@ -23,7 +23,7 @@ export function useScript(draft: Draft) {
   let last: Promise<void> = Promise.resolve()
   /** Incremented when another task is loaded into the form, so that replies for the previous one are ignored. */
   let opened = 0
-  /** What was last read, or is being read. */
+  /** The script content that was last read, or is being read now. */
   let readText = ''
   const content = computed(() => (draft.form.script === null ? '' : contentOf(draft.form.script)))
 
@@ -53,7 +53,8 @@ export function useScript(draft: Draft) {
     readText = text
     const [{ script }, task] = [draft.form, opened]
     if (script === null) return void (problems.value = [])
-    // A script without options was never read. Its options will replace all settings that the user leaves unchanged.
+    // If `options` is missing, the script has never been read successfully. Once it is, its options replace every
+    // setting that the user has not changed in the meantime.
     if (known === null && script.options === undefined) known = settingsOf(draft.form)
     const { file, modules, files, env, scenario } = script
     const given = { file, modules, ...(files && { files }), ...(env && { env }), ...(scenario && { scenario }) }
@@ -65,7 +66,7 @@ export function useScript(draft: Draft) {
       if (task !== opened) return
       const settings = settingsOf(taskForm(spec))
       if (content.value === text) accept(spec.script!, settings)
-      // The user has edited the script meanwhile, so these settings only serve for comparison with the next ones.
+      // The script was edited during the read. These settings are not applied, only compared with the next result.
       else known ??= settings
     } catch (error) {
       if (content.value === text) problems.value = problemsOf(error)
@@ -103,7 +104,7 @@ export function useScript(draft: Draft) {
   return reactive({ problems, restart, settled, names, addFiles })
 }
 
-/** Everything that the options depend on, to notice changes. */
+/** Serialises everything that the script's options depend on, so that changes can be detected. */
 function contentOf({ modules, files = {}, env = {} }: ScriptSpec): string {
   return JSON.stringify([modules, env, Object.entries(files).map(([name, content]) => [name, content.length])])
 }

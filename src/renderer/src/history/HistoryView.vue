@@ -42,7 +42,7 @@ watch(filter, load)
 useRunCommands(() => (chosen.value.length === 1 ? chosen.value[0] : undefined))
 useShortcuts({ 'mod+f': () => search.value?.focus() })
 
-/** The baseline comes first, then the oldest: later runs are compared with earlier ones. */
+/** Compares the selected runs against the baseline if it is among them, or else against the oldest. */
 function compare(): void {
   const ids = chosen.value
     .toSorted((a, b) => Number(b.baseline === true) - Number(a.baseline === true) || a.startedAt - b.startedAt)

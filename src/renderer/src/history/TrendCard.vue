@@ -36,7 +36,7 @@ const newest = computed(() =>
     .flatMap(({ recent }) => recent.filter(({ p99 }) => p99 !== null).map(({ runId }) => runId))
     .join(),
 )
-/** The newest finished run in the list. A change of it reloads the trend, even if the task was deleted. */
+/** The newest finished run in the history list. Watching it reloads the trend even if the task was deleted. */
 const newestListed = computed(
   () => runs.list.find(({ taskName, endedAt }) => taskName === props.task.taskName && endedAt !== null)?.id,
 )

@@ -9,7 +9,7 @@ import { moment } from '../labels/time-text.ts'
 import { useText } from '../locales/use-text.ts'
 import { trendPlot } from './trend-marks.ts'
 
-/** One figure of each run. A click opens the run; the list below does the same for the keyboard. */
+/** Plots one metric for each run. A click on a point opens the run; keyboard users use the list below the chart. */
 const props = defineProps<{ trend: Trend; metric: TrendMetric }>()
 const router = useRouter()
 const { t, language } = useText()

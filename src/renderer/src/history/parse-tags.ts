@@ -1,6 +1,6 @@
 /**
- * Reads `name=value, name`; a name alone gets the value `true`.
- * @param former the tags before the text was edited. Those that are still in it stay as they are, even with commas.
+ * Parses tags written as `name=value, name`. A name without a value gets the value `true`.
+ * @param former the tags before the edit. Any that are still in the text are kept whole, even if they contain commas.
  */
 export function parseTags(text: string, former: Readonly<Record<string, string>>): Record<string, string> {
   const known = new Map(Object.entries(former).map((tag) => [tag.join('=').trim(), tag]))

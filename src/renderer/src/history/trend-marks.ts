@@ -20,10 +20,10 @@ export interface TrendMark {
 export interface TrendPlot {
   box: PlotBox
   marks: TrendMark[]
-  /** One line for each series, as points of a polyline. `present`: it contains the newest run. */
+  /** One polyline for each series of comparable runs. `present` is true for the series of the newest run. */
   lines: { points: string; present: boolean }[]
   levels: { y: number; value: number }[]
-  /** Axis labels: each release at its first run. Without releases, the dates of the first and the last run. */
+  /** Axis labels. Each release is labelled at its first run. Without releases, the first and last run show dates. */
   labels: { x: number; text: string; anchor: 'start' | 'middle' | 'end' }[]
 }
 

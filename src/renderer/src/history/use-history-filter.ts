@@ -11,8 +11,8 @@ const DAY_MS = 86_400_000
 const SPANS = { any: null, day: 1, week: 7, month: 30 } as const
 
 /**
- * Finds the runs of the tasks with this name. Each `stampede run` creates a task, so there can be several. A single task
- * is found by its id, because it may have had another name.
+ * Returns the filter for the runs of all tasks with this name. There can be several, because each `stampede run`
+ * creates a task. If there is only one, the filter uses its id, which also finds its runs from before a rename.
  */
 function filterOf(
   name: string,

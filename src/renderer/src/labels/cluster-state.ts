@@ -2,7 +2,7 @@ import type { ClusterView, NodeRow } from '../../../shared/contract/contract.ts'
 import type { TextKey } from '../locales/index.ts'
 import type { Tone } from './run-state.ts'
 
-/** The cluster problem that a banner reports. Null: there is none, or this machine is not in a cluster. */
+/** A cluster problem that is reported in a banner. */
 export type ClusterTrouble = 'disconnected' | 'masterless'
 
 export function troubleOf(view: ClusterView | null): ClusterTrouble | null {
@@ -21,7 +21,7 @@ export const NODE_STATES: Record<NodeRow['state'], { shape: string; tone: Tone; 
   incompatible: { shape: '✕', tone: 'bad', key: 'nodes.incompatible' },
 }
 
-/** A clock that is off by more than this is shown, ms. */
+/** A node's clock offset is shown only if it exceeds this value. */
 const MAX_CLOCK_OFFSET_MS = 50
 
 export function isClockOff({ info }: NodeRow): boolean {
@@ -41,7 +41,7 @@ export function roleKey(row: NodeRow): TextKey {
   return row.info.role === 'worker' || row.info.priority === 0 ? 'nodes.workerOnly' : 'nodes.worker'
 }
 
-/** Compares a version with the one of this machine. Returns null if they are equal. */
+/** Returns whether a version is older or newer than this machine's (`own`), or null if they are equal. */
 export function versionAgainst(version: string, own: string | undefined): 'older' | 'newer' | null {
   if (own === undefined || version === own) return null
   const [a, b] = [numbersOf(version), numbersOf(own)]

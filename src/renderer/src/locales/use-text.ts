@@ -9,7 +9,7 @@ type Texts<K extends string> = Translatable & { readonly [N in K]?: string | nul
 export interface Text {
   /** Translates a text of the screens. The parameter `n` also selects singular or plural. */
   t: (key: TextKey, params?: Record<string, string | number>) => string
-  /** Translates a sentence from the core. */
+  /** Translates a message from the backend. */
   sentenceText: (sentence: MessageData) => string
   /** Joins sentences. Chinese has no space between them. */
   sentences: (parts: readonly string[]) => string
@@ -20,7 +20,7 @@ export interface Text {
   language: ComputedRef<Language>
 }
 
-/** Texts without parameters. Translating them again for each row of a list and each second of a run takes long. */
+/** Caches texts without parameters. Translating them again for every list row and every second of a run is slow. */
 const plainTexts: Record<Language, Map<TextKey, string>> = { en: new Map(), 'zh-CN': new Map() }
 
 export function useText(): Text {

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 
-/** The CPU usage of the last seconds as small bars up to 100 %. The exact value stands beside it. */
+/** Recent CPU usage as small bars, on a scale up to 100 %. The parent shows the exact value beside it. */
 const props = defineProps<{ values: readonly number[]; stale: boolean }>()
 const [HEIGHT, STEP, COUNT, HOT] = [14, 3, 12, 90]
 const bars = computed(() =>

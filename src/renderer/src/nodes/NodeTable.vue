@@ -7,7 +7,8 @@ import MakeMasterRow from './MakeMasterRow.vue'
 import NodeTableRow from './NodeTableRow.vue'
 
 /**
- * All nodes with their role, state and figures. Lost nodes stay for a while, in grey. `chosen`: the node to highlight.
+ * A table of all nodes with their role, state and figures. Lost nodes stay listed for a while, in grey.
+ * `chosen`: the id of the node to highlight.
  */
 defineProps<{ stale: boolean; chosen: string | null }>()
 const cluster = useCluster()

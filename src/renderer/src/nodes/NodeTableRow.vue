@@ -32,7 +32,7 @@ const word = computed(() =>
     ? t(state.value.key)
     : t('nodes.lostFor', { time: elapsed(clock.grown(props.row.silentMs)) }),
 )
-/** The node's share of all iterations started now. Null while there are none. */
+/** The node's share of the iterations that the cluster is currently starting. Null while the cluster is idle. */
 const share = computed(() =>
   cluster.sentPerSecond === 0 || sentinel.value ? null : percent(info.value.startedPerSecond / cluster.sentPerSecond),
 )

@@ -22,7 +22,7 @@ const route = useRoute()
 const chosen = computed(() => (typeof route.query['node'] === 'string' ? route.query['node'] : null))
 const trouble = computed(() => troubleOf(cluster.view))
 const alone = computed(() => cluster.view?.mode !== 'redis')
-/** The master renews its lease every second. The age of the lease keeps growing between two updates. */
+/** The cluster view, with the lease age ticking between updates. The master renews its lease every second. */
 const view = computed(() => {
   const { view: seen } = cluster
   return seen?.master ? { ...seen, master: { ...seen.master, renewedMs: clock.grown(seen.master.renewedMs) } } : seen

@@ -29,7 +29,7 @@ async function cancel(): Promise<void> {
     <AppButton kind="stop" data-testid="record-discard-now" @click="emit('discard')">
       {{ t('record.discard') }}
     </AppButton>
-    <!-- In the place of the first button, so that a double click discards nothing. -->
+    <!-- Keep appears where the first Discard button was, so that a double click discards nothing. -->
     <AppButton ref="keep" @click="cancel">{{ t('record.keep') }}</AppButton>
   </div>
 </template>

@@ -9,7 +9,7 @@ import { useText } from '../locales/use-text.ts'
 import { useRecording } from '../stores/recording.ts'
 import { useRecordingCommands } from './use-recording-commands.ts'
 
-/** Sends the recorded requests once more, after a warning that they save data again. */
+/** Replays the recorded requests to find dynamic values. Warns first that any data they save is saved again. */
 const props = defineProps<{ view: RecordingView }>()
 const recording = useRecording()
 const { attempt } = useRecordingCommands()

@@ -17,7 +17,10 @@ import StartCard from './StartCard.vue'
 import { useRecordingCommands } from './use-recording-commands.ts'
 import VisitCard from './VisitCard.vue'
 
-/** Records a visit to a site and makes a task of it: address, visit, search for dynamic values, review. */
+/**
+ * Turns a visit to a site into a task. The user enters the address, browses the site, has the dynamic values detected,
+ * and reviews them.
+ */
 const [recording, settings, notices] = [useRecording(), useSettings(), useNotices()]
 const { attempt, openInEditor } = useRecordingCommands()
 const { t, messageText } = useText()

@@ -10,8 +10,8 @@ import ReviewRow from './ReviewRow.vue'
 import { useRecordingCommands } from './use-recording-commands.ts'
 
 /**
- * The values of the recording, where they come from, responses that differed, and requests that are not part of the
- * task.
+ * The review of a recording. It lists the values in the requests and where they come from, the responses that differed
+ * in the replay, and the requests that were left out of the task.
  */
 const props = defineProps<{ result: RecordingResult }>()
 const recording = useRecording()

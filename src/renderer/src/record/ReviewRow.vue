@@ -23,7 +23,7 @@ const steps = computed(() => {
 })
 const places = computed(() => props.item.places.map(({ step, place }) => `${step} ${place}`).join('\n'))
 const source = computed(() => `review.from.${props.item.canBelongToUser ? 'own' : props.item.origin}` as const)
-/** Where the load test gets a value that is found: logins are in the data of the task, typed texts in its variables. */
+/** Where the task stores values that the user entered: logins go into its data, typed texts into its variables. */
 const FOUND_IN = { user: 'data', password: 'data', typed: 'variables' } as const
 function labelOf(as: ValueChoice): string {
   const { origin } = props.item

@@ -9,7 +9,7 @@ import { useText } from '../locales/use-text.ts'
 import { useRecording } from '../stores/recording.ts'
 import { useRecordingCommands } from './use-recording-commands.ts'
 
-/** Asks for the address of the site, or for a recording. `canOpen`: this host can open a browser window. */
+/** Asks for the address of a site or for a HAR file. `canOpen` is true if this host can open a browser window. */
 const props = defineProps<{ canOpen: boolean }>()
 const recording = useRecording()
 const { attempt } = useRecordingCommands()

@@ -24,7 +24,7 @@ export function useRecordingCommands() {
     }
   }
 
-  /** Stores the task and opens it. It replaces the plain import of the same file. */
+  /** Saves the task and opens it. A task that was imported earlier from the same HAR file is deleted. */
   async function openInEditor(): Promise<void> {
     const { replaced } = recording
     const task = await recording.save()

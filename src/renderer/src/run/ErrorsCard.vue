@@ -23,7 +23,7 @@ const charts = useRunCharts()
 const cluster = useCluster()
 const actions = useTaskActions()
 const opened = ref<string | null>(null)
-/** Minimum heights of the card while a sample is open, and while the hint about users is shown. */
+/** Minimum heights of the card while a sample is open, and while the hint about shared accounts is shown. */
 const READING = '520px'
 const WITH_HINT = '300px'
 /** The errors of the run or of the zoomed time range, each with the samples of the whole run. */
@@ -34,7 +34,7 @@ const groups = computed<ErrorGroup[]>(() => {
   const known = new Map(props.view.errors.map((group) => [errorKey(group), group]))
   return stretch.errors.map((group) => ({ ...group, ...known.get(errorKey(group)), count: group.count }))
 })
-/** The node that recorded a sample, if the run has several. */
+/** Returns the name of the node that recorded a sample, or null if the run has only one node. */
 const nodeOf = (id: string): string | null => (id === '' || props.view.nodes.length < 2 ? null : cluster.nameOf(id))
 /** A separate computed value, so that `bodies` is not recomputed when the view changes every second. */
 const spec = computed(() => props.view.run.spec)

@@ -8,7 +8,7 @@ import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { eventText } from '../../../shared/results/labels.ts'
 
-/** The numbered events beside the chart: the newest ones, as many as there is room for, and all of them on click. */
+/** Lists the numbered events beside the chart. It shows the newest that fit; a click shows all of them. */
 const charts = useRunCharts()
 const cluster = useCluster()
 const { t } = useText()

@@ -6,7 +6,7 @@ import { PHASE_COLUMNS, PHASES, TIME_ROWS } from '../../../shared/results/time-r
 import ScrolledTable from '../components/ScrolledTable.vue'
 import { useText } from '../locales/use-text.ts'
 
-/** The figures of the report that the tiles leave out, for the whole run. Closed until the user wants to see them. */
+/** The whole-run figures that the report has but the tiles leave out. Collapsed by default. */
 const props = defineProps<{ figures: NonNullable<RunView['figures']> }>()
 const { t } = useText()
 const phases = computed(() => PHASES.filter((phase) => props.figures.phases[phase].p50 !== null))

@@ -12,8 +12,8 @@ import { useCluster } from '../stores/cluster.ts'
 import type { GeneratorRow, GeneratorState } from './generators.ts'
 
 /**
- * What each node sends and whether it keeps up, because a slow generator distorts the results. Lost nodes stay, with
- * the time of their loss.
+ * Shows what each node sends and whether it keeps up, because a slow generator distorts the results. Lost nodes stay in
+ * the list, with the time at which they were lost.
  */
 const props = defineProps<{ view: RunView; rows: readonly GeneratorRow[] }>()
 const cluster = useCluster()
@@ -35,7 +35,7 @@ const isMaster = ({ id }: GeneratorRow): boolean =>
   live.value && props.rows.length > 1 && cluster.view?.master?.nodeId === id
 const wordOf = ({ state, lostAtMs }: GeneratorRow): string =>
   state === 'lost' ? t('node.lostAt', { time: elapsed(lostAtMs) }) : t(`node.${state}`)
-/** The symbol shows whether a node is healthy; other states are also written beside the name. */
+/** The note beside a node's name: its state, or "master". The states `ok` and `hot` are shown only as a symbol. */
 const noteOf = (row: GeneratorRow): string =>
   row.state === 'ok' || row.state === 'hot' ? (isMaster(row) ? t('node.master') : '') : wordOf(row)
 /** Nodes that are still in the cluster. Others have no page to open. */

@@ -16,8 +16,9 @@ import { useTasks } from '../stores/tasks.ts'
 import { generatorRemedy, type GeneratorRow } from './generators.ts'
 
 /**
- * Problems of the cluster and of the generators that affect this run. If generators do not keep up: which ones, since when,
- * and buttons that help. `newest`: the last seconds of the run.
+ * Banners for cluster and generator problems that affect this run. If generators do not keep up, a banner says which
+ * ones and since when, and offers remedies as buttons.
+ * `newest`: the points for the last seconds of the run.
  */
 const props = defineProps<{ view: RunView; rows: readonly GeneratorRow[]; newest: readonly Point[] }>()
 const [charts, cluster, notices, router, tasks] = [useRunCharts(), useCluster(), useNotices(), useRouter(), useTasks()]

@@ -46,8 +46,8 @@ const scenario = computed(() => charts.scenario.value)
 /** The selected scenario, or the whole run. */
 const shown = computed(() => (scenario.value === null ? props.view : viewOfScenario(props.view, scenario.value)))
 /**
- * Thresholds of the selected step or scenario, or else of the whole run. Equal results are reused, so that the charts are redrawn
- * only when a limit changes.
+ * The latency thresholds of the selected step or scenario, or else of the whole run. An equal result reuses the old
+ * array, so that the charts are redrawn only when a limit changes.
  */
 const thresholds = computed<ReturnType<typeof latencyThresholds>>((before) =>
   reuseEqual(before, [

@@ -13,9 +13,9 @@ import RunTile from './RunTile.vue'
 import { usersOf } from './scenarios/scenario-view.ts'
 
 /**
- * The key figures: of the last 5 s during a run, of the whole run afterwards, or of the time range that the charts are
- * zoomed to (`stretch`). A rate is always shown with its target, and a response time with its percentile. `scenario`: the
- * name of the scenario, if the view covers only one.
+ * The key figures. They cover the last 5 s during a run, the whole run afterwards, or the zoomed time range (`stretch`)
+ * if there is one. A rate is always shown with its target, and a response time with its percentile.
+ * `scenario`: the name of the scenario, if the view covers only one.
  */
 const props = defineProps<{ view: RunView; stretch: Stretch | null; scenario: string | null }>()
 const { t } = useText()
@@ -42,7 +42,7 @@ const isShort = computed(() => ofTarget.value !== null && ofTarget.value < ENOUG
 const requests = computed(() =>
   unit.value === 'req/s' || figures.value.requests === undefined ? null : rate(figures.value.requests),
 )
-/** A time range has no comparison with the baseline. */
+/** Returns the props that compare a tile with the baseline. A zoomed time range is not compared. */
 const comparedTo = (metric: TileMetric) =>
   props.stretch === null ? { change: changeOf(metric), base: base.value } : {}
 

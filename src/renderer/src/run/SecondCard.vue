@@ -13,13 +13,13 @@ import { useBridge } from '../stores/bridge.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
 
-/** What was different in the second that was clicked in a chart. */
+/** Explains how the second that the user clicked in a chart differs from the rest of the run. */
 const props = defineProps<{ view: RunView }>()
 const [bridge, charts, cluster, notices] = [useBridge(), useRunCharts(), useCluster(), useNotices()]
 const { t, fieldText } = useText()
 /** The selected second with the figures of each node, which the points of the charts lack. */
 const second = shallowRef<Point | null>(null)
-/** Made once for each selected second, not again with each new second of a live run. */
+/** Computed once when a second is selected, not on every update of a live run. */
 const findings = shallowRef<Finding[]>([])
 
 watch(

@@ -11,8 +11,9 @@ import { useNotices } from '../stores/notices.ts'
 import { useSettings } from '../stores/settings.ts'
 
 /**
- * Gives a result, or the comparison of several, to people without Stampede: as a file, and as a link if the console is
- * served. `ids`: the runs in their order.
+ * Shares a run, or a comparison of runs, with people who do not have Stampede. It offers a file, and also a link if the
+ * UI comes from a server.
+ * `ids`: the ids of the runs, in order.
  */
 const props = defineProps<{ ids: readonly string[] }>()
 const open = defineModel<boolean>('open', { required: true })
@@ -21,7 +22,7 @@ const { t } = useText()
 const save = useReport()
 const share = shallowRef<Share | null>(null)
 const sharing = computed(() => settings.capabilities?.sharing)
-/** Links use the address in this browser. If that is a loopback address, they use the sharing address, if any. */
+/** Links use this page's origin. If that is a loopback address, the server's network address is preferred. */
 const isLocal = /^(localhost|127\.[\d.]+|\[::1\])$/.test(location.hostname)
 const origin = computed(() => (isLocal ? sharing.value?.address : null) ?? location.origin)
 const ids = computed(() => [...props.ids])

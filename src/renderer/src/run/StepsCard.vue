@@ -7,12 +7,18 @@ import ScrolledTable from '../components/ScrolledTable.vue'
 import { useText } from '../locales/use-text.ts'
 import { useRunCharts, useStepFilter } from '../charts/run-charts.ts'
 
-/** The results of each step over the whole run, then those of the transactions. Clicking a name limits the charts to that step, except in a scenario. */
+/**
+ * The whole-run results of each step, followed by those of the transactions. Clicking a name limits the charts to that
+ * step, except while a scenario is selected.
+ */
 const props = defineProps<{ view: RunView }>()
 const { scenario } = useRunCharts()
 const { t } = useText()
 const { step: chosen, known, choose } = useStepFilter()
-/** Sorts transactions last, because a script's groups are listed among its requests. `place`: the index in a point. */
+/**
+ * The steps, with transactions moved to the end, because a script lists its groups among its requests. `place` is the
+ * step's index in `point.steps`.
+ */
 const rows = computed(() =>
   props.view.steps
     .map((step, place) => ({ step, place }))

@@ -9,8 +9,8 @@ import { useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 
 /**
- * Stops the run without a confirmation, because stopping is safe. The button confirms the click at once, and shows
- * which nodes have not stopped after 5 s and whether the stop must wait for Redis.
+ * Stops the run without asking for confirmation, because stopping is safe. The button reacts to the click at once. It
+ * shows whether the stop is waiting for Redis and, after 5 s, which nodes have not stopped yet.
  */
 const props = defineProps<{ view: RunView }>()
 const SILENT_AFTER_MS = 5000

@@ -16,7 +16,7 @@ import EventList from './EventList.vue'
 defineProps<{
   scale: LatencyScale
   thresholds: { label: string; ms: number }[]
-  /** Whether the end of the run is still being loaded. */
+  /** Whether the later points of the run are still being loaded. */
   isLoading: boolean
 }>()
 const charts = useRunCharts()

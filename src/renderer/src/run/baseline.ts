@@ -23,8 +23,8 @@ interface Baseline {
 }
 
 /**
- * Compares the figures of a run, or of one of its scenarios, with the baseline of its task. Null if there is none or if
- * it is this run.
+ * Compares the figures of a run, or of one of its scenarios, with the baseline of its task. `changeOf` returns null if
+ * the task has no baseline or if this run is the baseline.
  */
 export function useBaseline(
   view: () => RunView,
@@ -53,7 +53,7 @@ export function useBaseline(
 }
 
 /**
- * Loads the baseline of the run. It is loaded again only when the run ends or its own baseline mark changes, not every
+ * Loads the baseline for a run. It is reloaded only when the run ends or is set or unset as the baseline, not every
  * second.
  */
 export function followBaseline(bridge: Pick<ScreenBridge, 'invoke'>, view: () => RunView): ShallowRef<Baseline | null> {
@@ -83,7 +83,7 @@ async function baselineOf(bridge: Pick<ScreenBridge, 'invoke'>, run: RunView['ru
 export type TileMetric = Extract<Metric, 'rate' | 'errors' | 'p50' | 'p95' | 'p99'>
 
 export interface TileChange {
-  /** `+31%`, `+0.04 points`. */
+  /** The change as text, such as `+31%` or `+0.04 points`. */
   figure: string
   /** The change with an explanation. */
   words: string

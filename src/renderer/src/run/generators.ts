@@ -5,7 +5,7 @@ import { MAX_NODES_PER_POINT, type Point } from '../../../shared/results/summary
 
 export type GeneratorState = 'preparing' | 'ready' | 'ok' | 'hot' | 'drained' | 'parked' | 'silent' | 'lost'
 
-/** One node of a run, with its figures of the last seconds. They are null if the node has reported none. */
+/** One node of a run, with its figures for the last few seconds. A figure is null if the node has not reported it. */
 export interface GeneratorRow {
   id: string
   name: string
@@ -37,8 +37,9 @@ const NO_FIGURES: Figures = {
 }
 
 /**
- * Returns all nodes that take or took part, in the order in which they joined, lost ones last. The figures cover the
- * last 5 s; for a finished run, the last 5 s in which requests were sent. `ids`: all nodes that any point mentions.
+ * Returns a row for every node that has taken part in the run, in the order of joining, with lost nodes last. The
+ * figures cover the last 5 s or, for a finished run, the last 5 s in which requests were sent.
+ * @param ids the ids of all nodes that appear in any point.
  */
 export function generatorRows(
   view: Pick<RunView, 'nodes' | 'run' | 'elapsedMs'>,
@@ -130,7 +131,7 @@ export interface GeneratorRemedy {
   movable: GeneratorRow | null
   /** Other programs use the CPU, so a lower rate would help little. */
   others: boolean
-  /** The results are unreliable. False: requests are late, but the results are valid. */
+  /** True if the results are unreliable; false if requests are sent late but the results are still valid. */
   unreliable: boolean
   /** A rate that the generators can sustain, iterations per second. Null without a target rate. */
   lowerTo: number | null
@@ -140,12 +141,13 @@ export interface GeneratorRemedy {
 const MIN_SECONDS = 3
 /** Keys of the verdicts that call a result unreliable because of the generators (`shared/results/doubt.ts`). */
 const GENERATOR_VERDICTS = /^(live\.generator|verdict\.(generator|unsent|doubt))/
-/** The share of the target to suggest if everything is sent, but late. */
+/** If all requests are sent, but late, this fraction of the target rate is suggested as the new rate. */
 const BELOW_TARGET = 0.9
 
 /**
- * Returns null while the generators keep up. `newest`: the last seconds of the run; `bands`: its time ranges with
- * generator problems.
+ * Suggests what to do about overloaded generators. Returns null while they keep up.
+ * @param newest the points for the last seconds of the run.
+ * @param bands the run's time ranges with generator problems.
  */
 export function generatorRemedy(
   view: Pick<RunView, 'run' | 'recent' | 'events' | 'tone' | 'sentence'>,
@@ -171,7 +173,7 @@ export function generatorRemedy(
   }
 }
 
-/** Rounds down to two significant digits. */
+/** Returns the rate to suggest, rounded down to two significant digits. */
 function lowerRate({ achievedRate, targetRate }: RunView['recent']): number | null {
   if (targetRate === null) return null
   const sent = Math.min(achievedRate, targetRate * BELOW_TARGET)

@@ -9,8 +9,8 @@ export function verdictParts(sentence: string): { lead: string; rest: string } {
 }
 
 /**
- * Splits a formatted value into number and unit, for places that show the unit smaller: `6.12 ms` → `6.12`, `ms`; `≈
- * 6.1 ms` → `≈ 6.1`, `ms`.
+ * Splits a formatted value into number and unit, so that the unit can be shown smaller. For example, `≈ 6.1 ms` becomes
+ * `≈ 6.1` and `ms`.
  */
 export function figureParts(text: string): { number: string; unit: string } {
   const match = /^([<>]?(?:[≈≤] )?[\d.,–−+]+)\s*(.*)$/.exec(text)

@@ -29,7 +29,7 @@ const modes = computed(() => [
   { value: 'redis' as const, label: t('cluster.redis') },
 ])
 const place = computed(() => t(`cluster.${settings.value.keptIn}`))
-/** Whether the saved settings differ from those in use. */
+/** Whether the saved mode, address or namespace differs from the one in use. */
 const differs = computed(() => {
   const now = cluster.view
   if (now === null || (settings.value.mode === 'redis' && settings.value.address === '')) return false

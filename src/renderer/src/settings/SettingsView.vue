@@ -20,7 +20,7 @@ import SettingRow from './SettingRow.vue'
 const [store, notices, route] = [useSettings(), useNotices(), useRoute()]
 const { t } = useText()
 const measured = computed(() => store.capabilities?.measuredRate ?? null)
-/** Fills in the cluster that a link asked to join. */
+/** Fills in the cluster settings from the join link that the user has opened. */
 async function acceptOffer(): Promise<void> {
   const { offer } = store
   if (offer === null) return

@@ -23,7 +23,7 @@ const { messageText } = useText()
 const id = useId()
 const text = ref('')
 const problem = ref('')
-/** While saving, or after a refusal, the typed text is not overwritten, so that it can be corrected. */
+/** The typed text is not overwritten while it is being saved, or after it was rejected and needs correcting. */
 let isSaving = false
 watch(
   () => props.value,
@@ -33,7 +33,7 @@ watch(
   { immediate: true },
 )
 
-/** Shows the error of an action below the field. */
+/** Runs an action. If it fails, shows the error below the field. */
 async function attempt(action: () => Promise<unknown>): Promise<void> {
   isSaving = true
   try {

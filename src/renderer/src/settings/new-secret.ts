@@ -1,4 +1,4 @@
-/** Number of random bytes: the length of the key that is derived from the secret. */
+/** Number of random bytes. It equals the length of the key that is derived from the secret. */
 const BYTES = 32
 
 /** Generates a cluster secret in base64url, which is safe in shells, files and environment variables. */

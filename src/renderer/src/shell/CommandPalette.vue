@@ -42,7 +42,7 @@ function choose(entry: PaletteEntry): void {
       <DialogOverlay class="palette-veil" />
       <DialogContent class="palette" :aria-describedby="undefined">
         <DialogTitle class="sr-only">{{ t('palette.title') }}</DialogTitle>
-        <!-- If the list shrinks away from the pointer, it loses its highlight. Enter needs one, so it is restored. -->
+        <!-- The highlight is lost when the list shrinks from under the pointer. Restore it, or Enter does nothing. -->
         <ListboxRoot ref="list" highlight-on-hover @leave="list?.highlightFirstItem()">
           <ListboxFilter
             v-model="typed"

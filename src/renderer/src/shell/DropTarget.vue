@@ -3,8 +3,8 @@ import { onBeforeUnmount, onMounted, ref } from 'vue'
 import { useText } from '../locales/use-text.ts'
 
 /**
- * Accepts files dropped anywhere on the window, and shows a hint while they are dragged over it. A field that accepts
- * files itself cancels the event.
+ * Accepts files dropped anywhere on the window, and shows a hint while they are dragged over it. An element that
+ * handles dropped files itself opts out by calling `preventDefault`.
  */
 const emit = defineEmits<{ files: [files: File[]] }>()
 const { t } = useText()

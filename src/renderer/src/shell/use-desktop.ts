@@ -35,8 +35,8 @@ const SHORTCUTS: Record<Exclude<MenuAction, 'record'>, { key: string; ctrlKey?: 
 }
 
 /**
- * Connects the menu of the desktop app, and the links and files that the system opens with it. Each opens a filled-in form
- * or a stored run; none starts a run. In a browser it does nothing.
+ * Handles the desktop app's menu, and the links and files that the operating system passes to the app. A link or file
+ * opens a filled-in form or a stored run, but never starts a run. Does nothing in a browser.
  */
 export function useDesktop(): void {
   const [tasks, settings, notices, router] = [useTasks(), useSettings(), useNotices(), useRouter()]

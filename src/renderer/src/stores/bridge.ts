@@ -4,7 +4,7 @@ import type { Bridge } from '../../../shared/contract/rpc.ts'
 import { AppError, type WireError } from '../../../shared/errors.ts'
 import { createHttpBridge, type HttpBridge } from './http-bridge.ts'
 
-/** The bridge that the screens use. The desktop app cannot lose its connection, so it lacks the two listeners. */
+/** The UI's connection to the backend. The desktop app cannot lose it, and so lacks `onReset` and `onConnection`. */
 export type ScreenBridge = Bridge & Partial<Pick<HttpBridge, 'onReset' | 'onConnection'>>
 
 export const BRIDGE: InjectionKey<ScreenBridge> = Symbol('bridge')
@@ -19,8 +19,9 @@ export function openBridge(): ScreenBridge {
 }
 
 /**
- * A browser opens at most six connections to a server. If each of six tabs used one for events, no command could be sent,
- * not even Stop. So hidden tabs pause, except for the one that was used last, whose title still shows the rate.
+ * Pauses the event stream in hidden tabs. A browser opens at most six connections to a server, so six tabs with a
+ * stream each would block every command, even Stop. The tab used last keeps its stream, so that its title still shows
+ * the rate.
  */
 function pauseWhileHidden(bridge: HttpBridge): void {
   const otherTabs = new BroadcastChannel('stampede.tabs')

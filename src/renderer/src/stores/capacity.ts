@@ -17,7 +17,7 @@ export const useCapacity = defineStore('capacity', () => {
   const bridge = useBridge()
   const searches = shallowRef<CapacityView[]>([])
   const loaded = ref(false)
-  /** What was entered for the last search, for when its screen is opened again. */
+  /** The form input of the last search, restored when the screen is opened again. */
   const entered = shallowRef<CapacityForm | null>(null)
   const running = computed(() => searches.value.find(({ status }) => status === 'running') ?? null)
 

@@ -14,7 +14,8 @@ export const useCluster = defineStore('cluster', () => {
   const view = shallowRef<ClusterView | null>(null)
   const elections = shallowRef<ElectionView[]>([])
   /**
-   * When `nodes` and `view` were received, ms since 1970 by the local clock. Their durations are advanced from then.
+   * When `nodes` and `view` were received, in ms since 1970 by the local clock. The UI adds the time since then to the
+   * durations that they report.
    */
   const receivedAt = ref(Date.now())
   const { trends, remember, nameOf, follow } = createNodeMemory()
@@ -110,8 +111,8 @@ function nodeCommands(bridge: ScreenBridge) {
 }
 
 /**
- * Detects a change of cluster. Tasks, runs and nodes of the old cluster do not exist in the new one, so `startOver` is
- * called.
+ * Returns a listener that calls `startOver` when this node switches to another cluster, where the old tasks, runs and
+ * nodes do not exist.
  */
 export function detectClusterChange(startOver: () => void): (view: ClusterView) => void {
   let known: string | null = null

@@ -1,4 +1,4 @@
-/** Where the browser keeps the changes to a task that the editor has not saved. Null: a new task. */
+/** Returns the localStorage key for a task's unsaved changes. `id` is null for a new task. */
 export function draftKey(id: string | null): string {
   return `stampede.draft.3.${id ?? 'new'}`
 }

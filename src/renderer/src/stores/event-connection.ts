@@ -1,4 +1,4 @@
-/** `signed-out`: the server responds, but does not know this browser any more. */
+/** The state of the connection. `signed-out` means that the server responds but no longer knows this browser. */
 export type Connection = 'open' | 'lost' | 'signed-out'
 
 /** The part of EventSource that is used. Tests pass their own implementation. */
@@ -10,14 +10,15 @@ export interface EventStream {
 
 /** EventSource.CLOSED: the server refused the stream, so the browser does not try again. */
 const CLOSED = 2
-/** The server sends at least one event every 2 s. */
+/** After this long without an event, the stream counts as dead. The server sends at least one every 2 s. */
 const SILENT_MS = 6000
 const CHECK_MS = 2000
 const RETRY_MS = 1000
 
 /**
- * The events of the server, over one stream for all listeners. The browser reconnects and resumes by itself after a
- * short interruption. After a longer one, or if the server refuses, a new stream is opened, and `reset` is reported.
+ * Receives the server's events over one stream that all listeners share. After a short interruption, the browser
+ * reconnects and resumes by itself. After a longer one, or if the server refuses the stream, this class opens a new
+ * stream and emits `reset`.
  */
 export class EventConnection {
   readonly #open: () => EventStream
@@ -28,7 +29,7 @@ export class EventConnection {
   #state: Connection = 'open'
   #receivedAt = 0
   #isPaused = false
-  /** A new stream is opened as soon as the server responds. */
+  /** True while waiting for the server to respond, so that a new stream can be opened. */
   #isReplacing = false
 
   /** @param probe sends any command; resolves with the status of the response, rejects without a response. */
@@ -52,7 +53,7 @@ export class EventConnection {
     return () => this.#stateListeners.delete(listener)
   }
 
-  /** Closes the stream, or opens a new one and reports `reset`. */
+  /** Pausing closes the stream. Resuming opens a new one and emits `reset`. */
   setPaused(isPaused: boolean): void {
     if (isPaused === this.#isPaused) return
     this.#isPaused = isPaused

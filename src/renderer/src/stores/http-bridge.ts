@@ -6,8 +6,8 @@ import { EventConnection, type Connection, type EventStream } from './event-conn
 
 export interface HttpBridge extends Bridge {
   /**
-   * Called when events were lost for good, because the server restarted or the connection was down too long. Load
-   * everything again.
+   * Called when events were lost for good, because the server restarted or the connection was down too long. The
+   * listener should reload all data.
    */
   onReset(listener: () => void): () => void
   /** Called when the connection to the server is lost or restored. */
@@ -43,7 +43,7 @@ async function post(fetcher: typeof fetch, url: string, input: unknown): Promise
       headers: { 'content-type': 'application/json' },
       body: JSON.stringify(input),
       credentials: 'same-origin',
-      // A deletion that can still be undone is sent when the page closes, so the request must outlive the page.
+      // A deletion that is waiting for Undo is sent when the page closes, so its request must outlive the page.
       keepalive: url.endsWith('/run.delete'),
     })
   } catch (cause) {

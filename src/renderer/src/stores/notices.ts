@@ -7,8 +7,8 @@ import { asAppError, useBridge } from './bridge.ts'
 import { useCluster } from './cluster.ts'
 
 /**
- * A notification at the bottom of the window. It comes from the core (a sentence, or an error) or from a screen
- * (a text, with an optional action).
+ * A notification at the bottom of the window. The backend supplies a `sentence` or an `error`; a screen supplies a
+ * `text` and optionally an `action`.
  */
 export interface NoticeRow {
   id: string
@@ -16,7 +16,7 @@ export interface NoticeRow {
   text?: string
   /** A failed command: what is wrong and how to fix it. */
   error?: AppError
-  /** An error that asks for a decision, so only its message is shown. */
+  /** An error that the user can resolve with `action`. Only its message is shown, not its hint. */
   question?: AppError
   sentence?: MessageData
   /** The notification disappears by itself. */

@@ -4,7 +4,7 @@ import { reactive, ref } from 'vue'
 /** The progress is shown only if opening takes longer than this. */
 const SHOWN_AFTER_MS = 300
 
-/** Files that are being read and converted. `read` and `size`: bytes of the current one; null: it is being converted. */
+/** The progress of opening files. `read` and `size` are bytes of the current file; `read` is null during conversion. */
 export interface Opening {
   name: string
   read: number | null
@@ -12,10 +12,10 @@ export interface Opening {
   cancel: () => void
 }
 
-/** Lets the work on files report its progress, and end when the user cancels it. */
+/** Passed to the code that opens files, so that it can report progress and stop when the user cancels. */
 export interface Progress {
   signal: AbortSignal
-  /** Returns the same file. Reading it as a stream counts its bytes, and fails once the user has cancelled. */
+  /** Wraps a file so that streaming it updates the progress, and fails once the user has cancelled. */
   reading: (file: File) => Blob
   /** The files have been read, and are being converted now. */
   converting: () => void
@@ -26,8 +26,8 @@ export const useOpening = defineStore('opening', () => {
   const shown = ref<Opening[]>([])
 
   /**
-   * Shows the progress of some work on files, unless it ends at once. Errors are ignored after the user has cancelled.
-   * @param name of the files, for the title.
+   * Runs `work` and shows its progress, unless it finishes quickly. Errors are ignored after the user has cancelled.
+   * @param name the file names, shown in the title.
    */
   async function follow(name: string, work: (progress: Progress) => Promise<void>): Promise<void> {
     const controller = new AbortController()

@@ -6,7 +6,7 @@ import { packSeconds } from './packed-seconds.ts'
 export const SERIES_CAPACITY = 3 * 86_400
 /** Number of points packed at once. At least this many of the newest points stay unpacked. */
 const BLOCK = 300
-/** Number of points kept with the figures of each node. Older ones keep only what the charts draw. */
+/** Number of newest points that keep their per-node figures. Older points keep only what the charts draw. */
 const NEWEST = 10
 
 /**

@@ -4,12 +4,12 @@ import type { Input } from '../../../shared/contract/contract.ts'
 import type { RecordingView, ValueChoice } from '../../../shared/contract/recording.ts'
 import { useBridge } from './bridge.ts'
 
-/** The recording of this node, from the visit in the browser to the stored task. */
+/** The state of this node's site recording, from the visit in the browser until the task is saved. */
 export const useRecording = defineStore('recording', () => {
   const bridge = useBridge()
   const view = shallowRef<RecordingView | null>(null)
   const loaded = ref(false)
-  /** The task that a plain import made of the same file. It is deleted when the recording is saved. */
+  /** The id of a task that was imported earlier from the same HAR file. It is deleted when the recording is saved. */
   const replaced = ref<string | null>(null)
   /** The last address, to record the same site again. */
   const address = ref('')

@@ -24,7 +24,7 @@ export function createRunList(bridge: ScreenBridge, onDelete: (id: string) => vo
   /** Number of rows that the user has asked for. */
   let size = PAGE
 
-  /** Loads the first page that matches the filter, or, if none is given, the same pages again. */
+  /** Loads the first page of runs that match a filter. Without an argument, reloads the pages that are shown. */
   async function loadList(wanted: RunFilter = filter): Promise<void> {
     size = wanted === filter ? Math.min(size, MAX_RELOADED) : PAGE
     filter = wanted
@@ -47,10 +47,7 @@ export function createRunList(bridge: ScreenBridge, onDelete: (id: string) => vo
     more.value = page.length > count
   }
 
-  /**
-   * Removes runs from the list at once, and deletes them when the time to undo is over. Returns the function that
-   * undoes it.
-   */
+  /** Removes runs from the list at once, but deletes them only after the undo period. Returns the undo function. */
   function remove(ids: readonly string[], onError: (error: unknown) => void): () => void {
     for (const id of ids) deleting.add(id)
     list.value = list.value.filter(({ id }) => !deleting.has(id))
@@ -71,7 +68,7 @@ export function createRunList(bridge: ScreenBridge, onDelete: (id: string) => vo
   return { list, listed, more, loadList, loadMore, remove }
 }
 
-/** Acts when the time to undo is over, or earlier if the page is closed or reloaded. Returns a function that cancels it. */
+/** Calls `action` after the undo period, or earlier if the page is closed or reloaded. Returns a cancel function. */
 function afterUndoTime(action: () => void): () => void {
   const timer = setTimeout(act, UNDO_MS)
   window.addEventListener('pagehide', act)

@@ -116,7 +116,7 @@ function createOpenRuns(bridge: ScreenBridge) {
     }
   }
 
-  /** Shows the view as soon as it arrives: the points of a long run take longer. */
+  /** Loads the run's view and shows it without waiting for the points, which take longer for a long run. */
   async function loadView({ id }: LiveRun): Promise<void> {
     const before = views.get(id)
     const view = await bridge.invoke('run.get', { id })

@@ -10,7 +10,7 @@ import { useBridge } from './bridge.ts'
 export const useSettings = defineStore('settings', () => {
   const bridge = useBridge()
   const settings = ref<Settings>(DEFAULT_SETTINGS)
-  /** The settings as the core has last confirmed them. */
+  /** The settings as the backend last confirmed them. */
   let saved = DEFAULT_SETTINGS
   const capabilities = ref<Capabilities | null>(null)
   /** A cluster that a link asks to join. Nothing changes until the user agrees. */

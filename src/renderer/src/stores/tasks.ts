@@ -10,14 +10,14 @@ const LIVE: ReadonlySet<TaskStatus> = new Set(['pending-run', 'running', 'pendin
 /** Number of Postman environments kept. The newest come first and take precedence. */
 const MAX_ENVIRONMENTS = 5
 
-/** An imported task. `text` is its source, stored if there is a choice of requests or servers. */
+/** An imported task. The source `text` is kept if the user can still choose among its requests or servers. */
 export interface Pasted extends Imported {
   text?: string
   /** The Postman environments that were used for the import. */
   environments?: string[]
   /** A HAR file with responses, in which the dynamic values can be found. */
   recording?: File
-  /** Data files that were opened with it. */
+  /** Data files that were opened together with the imported file. */
   beside?: readonly FileBeside[]
 }
 
@@ -80,7 +80,7 @@ export const useTasks = defineStore('tasks', () => {
     remove: (id: string) => bridge.invoke('task.delete', { id }),
     restore: (id: string) => bridge.invoke('task.restore', { id }),
     stop: (id: string) => bridge.invoke('task.stop', { id }),
-    /** @param scenario undefined: the rate of all scenarios together. */
+    /** @param scenario if omitted, sets the total rate of all scenarios. */
     setRate: (id: string, rate: number, scenario?: string) =>
       bridge.invoke('task.setRate', { id, rate, ...(scenario === undefined ? {} : { scenario }) }),
     /** @param id the stored task that holds the secrets which are masked in the spec. */
@@ -100,8 +100,8 @@ function usedAt(row: TaskRow): number {
 }
 
 /**
- * Returns a function that requests a reload. Requests that arrive together, such as the three when a run starts, cause
- * only one. A request during a reload causes a second one, because the first may have missed the change.
+ * Returns a function that requests a reload. Calls that arrive together, such as the three when a run starts, cause
+ * only one reload. A call during a reload causes another, because the first may have missed the change.
  */
 function reloadOnce(load: () => Promise<void>): () => void {
   let [isStale, isLoading] = [false, false]

@@ -18,7 +18,7 @@ import { useTasks } from '../stores/tasks.ts'
 import { durationLabel } from '../labels/task-text.ts'
 import { thresholdLabel } from '../../../shared/results/labels.ts'
 
-/** The first start: a prepared task for the built-in demo target, ready to run with one key. */
+/** The screen for the first start. It offers a task for the built-in demo target that runs with one key press. */
 const [bridge, tasks, notices, router, { start }] = [useBridge(), useTasks(), useNotices(), useRouter(), useStart()]
 const { t } = useText()
 const { fromClipboard, openText } = usePaste()

@@ -23,7 +23,7 @@ import RunningRow from './RunningRow.vue'
 import TaskTableRow from './TaskTableRow.vue'
 import { useFolders } from './use-folders.ts'
 
-/** The running tasks, then all others in their folders, ready to start. */
+/** The task list: running tasks first, then all others grouped by folder. */
 const tasks = useTasks()
 const actions = useTaskActions()
 const { startTogether } = useStart()

@@ -31,8 +31,8 @@ export function folderNames(rows: readonly TaskRow[]): string[] {
 }
 
 /**
- * Puts the tasks below the headings of their folders; tasks without a folder come last. The order within a folder stays.
- * Without any folder there are no headings.
+ * Groups the tasks under folder headings and keeps their order within each folder. Tasks without a folder come last. If
+ * there are no folders, there are no headings.
  * @param closed names of the folders whose tasks are hidden.
  */
 export function entriesOf(rows: readonly TaskRow[], closed: ReadonlySet<string>): Entry[] {

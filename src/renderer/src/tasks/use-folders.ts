@@ -8,7 +8,7 @@ const KEY = 'stampede.closed-folders'
 /** The names of the closed folders, for all lists of this window. */
 const closed = shallowRef<ReadonlySet<string>>(storedNames())
 
-/** The folders of the tasks: which are closed, and how tasks get into another one. */
+/** Lists the task folders, opens and closes them, and moves tasks between them. */
 export function useFolders() {
   const [tasks, notices] = [useTasks(), useNotices()]
   const names = computed(() => folderNames(tasks.rows))
@@ -23,7 +23,7 @@ export function useFolders() {
     }
   }
 
-  /** @param folder empty: takes the tasks out of their folders. */
+  /** Moves tasks to a folder, or out of their folders if `folder` is empty. */
   async function move(moved: readonly Pick<Task, 'id'>[], folder: string): Promise<void> {
     try {
       for (const { id } of moved) {

@@ -11,8 +11,9 @@ import { useFieldProblems } from '../fields/field-problems.ts'
 import { metricsFor, newThreshold, splitMetric, thresholdUnit, type ThresholdRow } from './threshold-form.ts'
 
 /**
- * Conditions that the run must meet to pass. Each is a single field, such as `p99 latency below 200 ms`. `steps`: the
- * names that can have conditions of their own; `path`: the place of the list in the task.
+ * Conditions that the run must meet to pass. Each is a single field, such as `p99 latency below 200 ms`.
+ * `steps`: the names of the steps or scenarios that can have their own thresholds.
+ * `path`: the path of this list in the task.
  */
 const props = defineProps<{ thresholds: ThresholdRow[]; steps: string[]; title: string; sub: string; path: string }>()
 const abortOnFail = defineModel<boolean>('abortOnFail', { required: true })
@@ -43,7 +44,7 @@ onMounted(() => {
     card.value?.$el.querySelector('button')?.focus()
 })
 
-/** `p99 response time`, `login: errors`. An unknown metric is shown as written. */
+/** Returns a label such as `p99 response time` or `login: errors`. An unknown metric is shown as written. */
 function metricLabel(written: string): string {
   const { step, name: metric } = splitMetric(written)
   return `${step}${labelOf(metric)}`

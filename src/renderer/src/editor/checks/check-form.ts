@@ -77,7 +77,7 @@ export function newCheck(subject: CheckSubject): CheckRow {
 
 export function checkRow(expression: string): CheckRow {
   const parsed = parseCheck(expression)
-  // A single-line field cannot hold a line break and would lose it.
+  // A text with a line break stays an escaped expression, because a single-line field would drop the break.
   return parsed.ok &&
     !isJsonTest(parsed.check) &&
     !('text' in parsed.check && /[\u0000-\u001f]/.test(parsed.check.text))
@@ -85,7 +85,7 @@ export function checkRow(expression: string): CheckRow {
     : { subject: 'text', name: '', operator: '', value: expression }
 }
 
-/** Returns a check that the value at a JSON path is equal to this one. */
+/** Returns a check that the JSON value at `path` equals `value`. */
 export function jsonCheck(path: string, value: string): CheckRow {
   return { subject: 'json', name: path, operator: '==', value }
 }

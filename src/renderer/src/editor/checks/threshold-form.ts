@@ -9,7 +9,7 @@ export interface ThresholdRow {
   value: string
 }
 
-/** The metrics of the whole run in the menu. Others, such as `p99.99` and `min`, are shown as written. */
+/** The whole-run metrics that the menu offers. Others, such as `p99.99` and `min`, are shown as written. */
 const METRICS = [
   'p50',
   'p90',

@@ -8,8 +8,8 @@ import { useFieldProblems } from '../fields/field-problems.ts'
 import { base64Of } from '../fields/file-base64.ts'
 
 /**
- * A certificate or key as PEM text, from a file or the clipboard. `binary`: the bytes of a file, as base64. Keys are
- * never shown again.
+ * Reads a certificate or key as PEM text from a file or the clipboard. With `binary`, it stores the file's bytes as
+ * base64 instead. Keys are never shown again.
  */
 const props = defineProps<{ label: string; path: string; secret?: boolean; binary?: boolean; none: string }>()
 const pem = defineModel<string | undefined>({ required: true })

@@ -28,7 +28,7 @@ const [proxy, age, passphrase, sni] = [
   optional('sni'),
 ]
 
-/** A setting that a task may leave out. Its field is then empty. */
+/** Binds a text field to an optional setting. The field is empty if the task lacks the setting. */
 function optional(name: 'proxy' | 'connectionAge' | 'passphrase' | 'sni') {
   return computed({ get: () => props.transport[name] ?? '', set: (text: string) => (props.transport[name] = text) })
 }

@@ -6,7 +6,7 @@ import { attachFiles, type Refusal } from './attached-files.ts'
 import type { DataRow } from './data-form.ts'
 import DataFile from './DataFile.vue'
 
-/** Data files, of which each iteration uses one row. They can be chosen or dropped. */
+/** The task's data files, added by file dialog or drag and drop. Each iteration uses one row of each file. */
 const props = defineProps<{ data: DataRow[] }>()
 const text = useText()
 const { t } = text

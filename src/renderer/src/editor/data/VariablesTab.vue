@@ -9,8 +9,8 @@ import SecretField from '../fields/SecretField.vue'
 import SectionTitle from '../fields/SectionTitle.vue'
 
 /**
- * The variables of the task. Values in `env` are secrets: they can be entered, but are never shown. `usedIn`: the parts of
- * the task that can contain variables.
+ * The variables of the task. Values in `env` are secrets: they can be entered, but are never shown.
+ * `usedIn`: the parts of the task that can contain variables.
  */
 const props = defineProps<{ env: Pair[]; usedIn: unknown }>()
 const vars = defineModel<Pair[]>('vars', { required: true })

@@ -5,7 +5,7 @@ import { MAX_CONTENT_CHARACTERS } from '../../../../shared/task/data-schema.ts'
 import type { Text } from '../../locales/use-text.ts'
 import { readFileRow, type Chosen, type DataRow } from './data-form.ts'
 
-/** The bytes of the files chosen in this window, by their row. They can be read again in another encoding. */
+/** The raw bytes of each file attached in this window, kept so that it can be decoded again in another encoding. */
 const attached = new WeakMap<DataRow, Uint8Array>()
 
 /** A file that cannot be used, and why. */
@@ -72,8 +72,8 @@ export function canReread(row: DataRow): boolean {
 }
 
 /**
- * Replaces the rows of a file by an edited text, which starts with the names of the columns. If it cannot be read, it
- * returns the problem and the row stays as it is.
+ * Replaces the content of a data file with an edited text, which starts with the column names. If the text cannot be
+ * parsed, returns the problem and leaves `row` unchanged.
  */
 export function rewrite(row: DataRow, text: string): Problem | null {
   const read = readFileRow(row.file, new TextEncoder().encode(text), [], {

@@ -24,7 +24,7 @@ export interface DataRow {
   bytes: number | null
   hash: string | null
   content: string | null
-  /** Notes on how the file was interpreted, if that may surprise its author. They are not stored. */
+  /** Notes about anything surprising in how the file was parsed. They are not stored in the task. */
   notes: Problem[]
   /** The user chose that the first row holds values, not column names. */
   isHeadless: boolean

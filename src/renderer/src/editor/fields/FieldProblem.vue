@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from './field-problems.ts'
 
-/** The problem of a field and how to fix it, shown below the field. If there is none, a warning. */
+/** Shows a field's problem and how to fix it. With `warnings`, shows its warning if it has no problem. */
 const props = defineProps<{ path: string; warnings?: boolean }>()
 const { problemAt, warningAt } = useFieldProblems()
 const { messageText } = useText()

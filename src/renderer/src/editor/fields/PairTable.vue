@@ -7,8 +7,9 @@ import { useFieldProblems } from './field-problems.ts'
 import type { Pair } from './pairs.ts'
 
 /**
- * Names and values, one pair per row. The last row is always empty, for a new entry. `plain`: values cannot contain
- * variables. `headers`: the usual headers are suggested.
+ * Names and values, one pair per row. The last row is always empty, for a new entry.
+ * `plain`: values cannot contain variables.
+ * `headers`: common header names and values are suggested.
  */
 const props = defineProps<{ path: string; nameLabel: string; plain?: boolean; headers?: boolean }>()
 const rows = defineModel<Pair[]>({ required: true })

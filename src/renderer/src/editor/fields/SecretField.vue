@@ -6,8 +6,9 @@ import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from './field-problems.ts'
 
 /**
- * A secret, which is never shown again: typing replaces it. A reference to a variable is not secret and stays visible.
- * `removable`: the parent has a button to remove the whole entry.
+ * A field for a secret. The stored value is never shown, and typing replaces it. A reference to a variable is not
+ * secret and stays visible.
+ * `removable`: the parent has a button that removes the whole entry, so this field needs none.
  */
 const props = defineProps<{ label: string; path: string; hideLabel?: boolean; removable?: boolean }>()
 const value = defineModel<string>({ required: true })

@@ -3,8 +3,8 @@ import { TabsContent, TabsRoot } from 'reka-ui'
 import TabBar, { type Tab } from './TabBar.vue'
 
 /**
- * Tabs with their contents, which fill the rest of a card. The content of a tab is in the slot with its name. `whole`:
- * names of tabs whose content has no margin and scrolls by itself.
+ * A tab bar and the content of the open tab, which fills the rest of a card. Each tab has a slot with its name.
+ * `whole`: the names of the tabs whose content has no margin and scrolls by itself.
  */
 defineProps<{ tabs: readonly Tab<Name>[]; label: string; whole: readonly Name[] }>()
 defineSlots<{ [N in Name]?: () => unknown }>()

@@ -5,8 +5,10 @@ import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from './field-problems.ts'
 
 /**
- * A text field. `path` is its place in the task, by which its problems are found. `variables`: the text can contain
- * variables. `bare`: the parent shows the problem.
+ * A text field that shows its own validation problem.
+ * `path`: the field's path in the task, used to look up its problems.
+ * `variables`: the text can contain variables.
+ * `bare`: the parent shows the problem instead.
  */
 const props = defineProps<{
   label: string

@@ -7,9 +7,9 @@ import { useFieldProblems } from './field-problems.ts'
 import { caretPoint, offersOf, openBraces, withVariable, type Offer, type OpenBraces } from './variable-menu.ts'
 
 /**
- * Suggests variables after `{{` in any field that accepts them, and common header names and values. A field with an
- * empty `data-header` gets header names; otherwise it gets values for the header named there. Arrow keys select, Enter
- * or Tab inserts, Escape closes. All fields share one menu.
+ * The autocomplete menu that all fields share. It suggests variables after `{{` in any field that accepts them. It also
+ * suggests header names if the field's `data-header` attribute is empty, or values if the attribute names a header.
+ * Arrow keys select, Enter or Tab inserts, Escape closes.
  */
 const props = defineProps<{
   names: Pick<TaskSpec, 'vars' | 'env' | 'draw' | 'data'>

@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useCopy } from '../../composables/export-text.ts'
 import { useText } from '../../locales/use-text.ts'
 
-/** A variable as requests contain it, such as `{{users.name}}`. A click copies it. */
+/** Shows a variable as it is written in a request, such as `{{users.name}}`. A click copies it. */
 const props = defineProps<{ name: string }>()
 const { t } = useText()
 const copy = useCopy()

@@ -71,7 +71,7 @@ const MEDIA_TYPES = [
   'image/webp',
 ]
 
-/** Usual values by the name of the header, in lower case. */
+/** Common values for each header, keyed by its lower-case name. */
 const VALUES: Record<string, readonly string[]> = {
   'content-type': MEDIA_TYPES,
   accept: ['*/*', ...MEDIA_TYPES],

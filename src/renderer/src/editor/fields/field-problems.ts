@@ -26,8 +26,8 @@ export function useFieldProblems(): FieldProblems {
 }
 
 /**
- * Decides which problems the fields show. Before the first attempt to run (`showAll`), only fields that the user has
- * left show any.
+ * Decides which problems the fields show. A field shows its problems once the user has left it. After the first attempt
+ * to run the task (`showAll`), all fields show theirs.
  * @param taskPath converts the path of a field in the selected request to its path in the task.
  */
 export function createFieldProblems(

@@ -60,8 +60,8 @@ function tokensWith(characters: string): RegExp {
 }
 
 /**
- * Splits the text into coloured pieces. Joined, they are the same text.
- * @param variables false: `{{…}}` is plain text.
+ * Splits JSON into tokens for syntax highlighting. Joining the tokens gives the original text.
+ * @param variables if false, `{{…}}` is treated as plain text.
  */
 export function jsonTokens(text: string, variables = true): Token[] {
   return pieces(text, variables ? TOKENS : PLAIN_TOKENS, ([all, string, colon]) => {

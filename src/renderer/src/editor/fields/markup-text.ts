@@ -9,8 +9,8 @@ export function looksLikeMarkup(text: string): boolean {
 }
 
 /**
- * Writes each tag and each text of an HTML or XML document on a line of its own, indented by two spaces. An element that
- * contains only text stays on one line. Tags and texts themselves are not changed.
+ * Formats HTML or XML with each tag and each text on its own line, indented by two spaces. An element that contains
+ * only text stays on one line. The tags and texts themselves are not changed.
  */
 export function formatMarkup(source: string): string {
   const lines: string[] = []

@@ -47,7 +47,7 @@ function decoded(text: string): string {
   }
 }
 
-/** Keeps variables as written, and braces, so that an unfinished variable stays readable. */
+/** URL-encodes a text, except for variables. Braces stay too, so that an unfinished variable remains readable. */
 function encoded(written: string): string {
   const { text, restore } = maskVariables(written)
   return restore(encodeURIComponent(text).replaceAll('%7B', '{').replaceAll('%7D', '}'))

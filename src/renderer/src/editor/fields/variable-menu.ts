@@ -72,7 +72,7 @@ export function withVariable(
   return { text: before + after, caret: before.length }
 }
 
-/** Returns the position of a character in a text field: its left edge and the bottom of its line, px of the window. */
+/** Returns where a character of a text field is in the window, in px: its left edge and the bottom of its line. */
 export function caretPoint(
   field: HTMLInputElement | HTMLTextAreaElement,
   index: number,

@@ -11,8 +11,10 @@ import type { Pasted } from '../../stores/tasks.ts'
 import { AS_WRITTEN, ELSEWHERE, MAX_TAKEN, NO_ENVIRONMENT, inputOf } from './import-choice.ts'
 
 /**
- * Selects the requests of an imported file and the server to send them to. Nothing changes until the user confirms.
- * `format`: the name of the format. `isEdited`: the task was changed since the import; those changes are replaced.
+ * A dialog for choosing which requests of a file to import, and the server to send them to. Nothing changes until the
+ * user confirms.
+ * `format`: the display name of the file's format.
+ * `isEdited`: the user has edited the task since the import, and confirming would discard those edits.
  */
 const props = defineProps<{ imported: Pasted; format: string; isEdited: boolean }>()
 const open = defineModel<boolean>('open', { required: true })
@@ -48,7 +50,7 @@ watch(
   { immediate: true },
 )
 
-/** Selects or deselects requests. The buttons for all requests pass only those that match the filter. */
+/** Selects or deselects requests. "Select all" and "Select none" apply only to the requests that match the filter. */
 function mark(marked: readonly string[], on: boolean): void {
   const next = new Set(chosen.value)
   for (const request of marked)

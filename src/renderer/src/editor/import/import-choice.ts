@@ -3,10 +3,10 @@ import type { Pasted } from '../../stores/tasks.ts'
 
 /** Maximum number of requests that one task can import. */
 export const MAX_TAKEN = 100
-/** Keeps the server of each request. */
+/** The server option that sends each request to the server that the file names for it. */
 export const AS_WRITTEN = 'as-written'
 export const ELSEWHERE = 'elsewhere'
-/** A placeholder, because a list option cannot have an empty value. No real environment has this name. */
+/** Stands for "no environment", because a select option cannot be empty. No real environment has this name. */
 export const NO_ENVIRONMENT = '\n'
 
 /** Which requests of a file to import, and where to send them. */

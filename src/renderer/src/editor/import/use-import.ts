@@ -4,10 +4,10 @@ import { useNotices } from '../../stores/notices.ts'
 import type { Pasted } from '../../stores/tasks.ts'
 
 /**
- * Imports into the form of the editor.
- * @param form changes when the user edits the task.
+ * Applies imports to the editor's form, and lets the user undo the last one.
+ * @param form watched to notice when the user edits the task.
  * @param isNew whether the task is new and has no content of its own.
- * @param fill fills the form. Returns the function that undoes it.
+ * @param fill fills the form, and returns a function that undoes this.
  */
 export function useImport(form: object, isNew: () => boolean, fill: (imported: Pasted, wasNew: boolean) => () => void) {
   const { parseText } = usePaste()
@@ -28,7 +28,7 @@ export function useImport(form: object, isNew: () => boolean, fill: (imported: P
     fillAndReport(imported)
   }
 
-  /** Replaces the last import and later changes, after other requests or another server were selected. */
+  /** Redoes the import after the user has chosen other requests or another server. Discards any edits made since. */
   function replace(imported: Pasted): void {
     if (!canUndo.value) edits = JSON.parse(JSON.stringify(form)) as object
     restore()

@@ -13,8 +13,10 @@ import LoadPreview from './LoadPreview.vue'
 import StageList from './StageList.vue'
 
 /**
- * The load: by rate, in one of several shapes, or by virtual users. `spec`: the load as the parser understands it, null
- * while it is incomplete. `timeout`: the request timeout. `unit`: the unit of rates. The slot is for further fields.
+ * The load settings: a rate or a number of virtual users, in one of several shapes. The slot takes extra fields.
+ * `spec`: the parsed load, or null while the form is incomplete.
+ * `timeout`: the request timeout.
+ * `unit`: the unit of rates.
  */
 const props = defineProps<{ load: LoadForm; spec: LoadSpec | null; timeout: string; unit: RateUnit }>()
 const { t } = useText()
@@ -31,7 +33,7 @@ const userShapes = computed(() =>
 const plan = computed(() =>
   props.spec === null ? null : compileLoad(props.spec, parseDuration(props.timeout) ?? undefined),
 )
-/** The limit that applies if the field for it is empty. */
+/** The placeholder of the "Max in flight" field: the limit that applies if the field is empty. */
 const automaticLimit = computed(() =>
   plan.value?.model === 'open' ? t('editor.autoOf', { count: count(plan.value.maxInFlight) }) : t('editor.auto'),
 )

@@ -7,8 +7,8 @@ import { useText } from '../../locales/use-text.ts'
 import { useSettings } from '../../stores/settings.ts'
 
 /**
- * A preview of the rate or of the number of virtual users over time. For a rate, with the number of requests or iterations
- * and what this machine can generate.
+ * A preview of the rate or the number of virtual users over time. For a rate, it also shows the total number of
+ * requests or iterations, and the rate that this machine has reached so far.
  */
 const props = defineProps<{ plan: LoadPlan | null; unit: RateUnit }>()
 const [LEFT, TOP, HEIGHT, FOOT] = [34, 8, 66, 22]

@@ -4,8 +4,8 @@ import { useText } from '../../locales/use-text.ts'
 import TextField from '../fields/TextField.vue'
 
 /**
- * The stages or steps of a load, one per row, with a button that adds another like the last. `path`: the place of the
- * list in the task.
+ * The stages or steps of a load, one per row, with a button that appends a copy of the last row.
+ * `path`: the path of this list in the task.
  */
 const props = defineProps<{
   stages: Record<string, string>[]

@@ -18,9 +18,9 @@ export interface LoadForm {
   ramp: string
   /** Number of virtual users, if it does not change. */
   users: string
-  /** Limit of open connections for a rate. Empty: automatic. */
+  /** Maximum number of open connections in the open model. Empty means automatic. */
   connections: string
-  /** Total number of iterations. Null: the load has none, and the editor has no field for it. */
+  /** Total number of iterations. Null if the load does not set one; the editor then hides the field. */
   requests: string | null
   steps: { target: string; hold: string }[]
   spike: { base: string; peak: string; before: string; length: string; after: string }

@@ -13,7 +13,7 @@ import { base64Of, bytesIn } from '../fields/file-base64.ts'
 import MultipartRows from './MultipartRows.vue'
 import { setBodyKind, type RequestForm } from './request-form.ts'
 
-/** The body in one of four types. Switching keeps what was entered for the others. */
+/** Edits the request body as text, form, multipart or file. Switching the type keeps the input for the others. */
 const props = defineProps<{ request: RequestForm }>()
 const { t } = useText()
 const kind = computed({ get: () => props.request.bodyKind, set: (chosen) => setBodyKind(props.request, chosen) })

@@ -10,7 +10,7 @@ import TextField from '../fields/TextField.vue'
 import { answersFor, expectFields, expectText, newExpectation, takesText, type Answer } from './expect-form.ts'
 import type { RequestForm } from './request-form.ts'
 
-/** What ends an iteration: a choice that depends on where the response comes from, and its value. */
+/** Selects the condition that ends an iteration, and its value. The options depend on the protocol or stream type. */
 const props = defineProps<{ request: RequestForm; source: ResponseSource }>()
 const { t } = useText()
 const answers = computed(() => answersFor(props.source).map((value) => ({ value, label: t(`expect.${value}`) })))

@@ -10,8 +10,8 @@ import { formatJson, jsonFault, jsonTokens } from '../fields/json-text.ts'
 import { calledMethod, withMethod, type RequestForm } from './request-form.ts'
 
 /**
- * A gRPC call: the definition of the service, and the message as JSON. The definition comes from .proto files, which are
- * stored in the task, or from server reflection.
+ * Edits a gRPC call: the service definition, and the message as JSON. The definition comes from server reflection, or
+ * from .proto files that are stored in the task.
  */
 const props = defineProps<{ request: RequestForm }>()
 const bridge = useBridge()

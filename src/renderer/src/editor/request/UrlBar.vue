@@ -11,8 +11,8 @@ import FieldProblem from '../fields/FieldProblem.vue'
 import { withProtocol, type RequestForm } from './request-form.ts'
 
 /**
- * Protocol, method and URL. Changing the protocol changes the scheme of the URL, so the two always agree. Enter asks for a
- * test request. A pasted command or export is passed on (`import`), because it fills in the whole form.
+ * Protocol, method and URL. Changing the protocol changes the scheme of the URL, so the two always agree. Enter emits
+ * `try`, which sends a test request. Pasting a command or an export emits `import`, which fills in the whole form.
  */
 const props = defineProps<{ request: RequestForm }>()
 const emit = defineEmits<{ import: [text: string]; try: [] }>()
@@ -46,8 +46,8 @@ function paste(event: ClipboardEvent): void {
   emit('import', text)
 }
 /**
- * Adds a missing scheme to the field, where the user can see it. An empty field is not reported until the task is
- * tried.
+ * Adds a missing scheme to the URL in the field, so that the user sees it. An empty URL shows no error until the user
+ * tries the task.
  */
 function complete(): void {
   if (props.request.url.trim() === '') return

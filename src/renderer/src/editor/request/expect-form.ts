@@ -5,7 +5,7 @@ import {
   type ResponseSource,
 } from '../../../../shared/task/expect.ts'
 
-/** What ends an iteration, as a choice and its value. `auto`: the default. */
+/** The kind of condition that ends an iteration. `auto` is the default. */
 export type Answer = Expectation['answer'] | 'auto'
 
 export interface ExpectFields {

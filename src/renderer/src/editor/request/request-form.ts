@@ -16,7 +16,7 @@ export interface RequestForm {
   parts: PartRow[]
   /** For WebSocket and TCP. */
   send: string
-  /** The task sends an empty message. Otherwise an iteration without `send` only opens a connection. */
+  /** If true, an empty `send` is sent as an empty message. If false, the iteration then only opens a connection. */
   sendsEmpty?: boolean
   sendAs: SendAs
   /** Text areas only produce LF, but many TCP protocols need CRLF. */
@@ -26,7 +26,7 @@ export interface RequestForm {
   stream: '' | 'sse' | 'chunks'
   /** The gRPC message, as JSON. */
   message: string
-  /** Name of the .proto file behind the descriptor. If both are empty, server reflection is used. */
+  /** Name of the .proto file that `descriptor` was built from. If both are empty, server reflection is used. */
   proto: string
   descriptor: string
 }

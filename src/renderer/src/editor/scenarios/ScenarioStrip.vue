@@ -6,7 +6,7 @@ import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
 import { addScenario, duplicateScenario, removeScenario, renameScenario, type ScenariosForm } from './scenario-form.ts'
 
-/** Selects the scenario that the editor shows, and names it. A dot marks a scenario with a problem. */
+/** Selects and renames the scenario that the editor shows. A dot marks a scenario with a problem. */
 const props = defineProps<{ form: ScenariosForm; pathOf: (name: string) => string }>()
 const selected = defineModel<number>('selected', { required: true })
 const { problemAt, problemsAt, touch } = useFieldProblems()

@@ -15,30 +15,30 @@ export interface ScenarioForm extends WorkloadForm {
   name: string
   /** Time from the start of the run; empty: at once. */
   startAfter: string
-  /** Null in `auth` or `transport`: the scenario uses the settings of the task. */
+  /** If `auth` or `transport` is null, the scenario inherits that setting from the task. */
   auth: AuthForm | null
   transport: TransportSpec | null
   /** Settings that the editor does not show, but keeps. */
   rest: Pick<ScenarioSpec, 'vars' | 'draw' | 'tags' | 'script'>
 }
 
-/** The part of a task that adding and removing scenarios changes. */
+/** The fields of a task that change when scenarios are added or removed. */
 export interface ScenariosForm extends WorkloadForm {
-  /** Empty: the task is a single workload. Otherwise the task's own requests and load are not used. */
+  /** Empty for a task without scenarios. If there are any, the task's own requests and load are not used. */
   scenarios: ScenarioForm[]
   auth: AuthForm
   transport: TransportSpec
 }
 
-/** A copy, so that changes of one do not affect the other. */
+/** Returns a deep copy. */
 function copy<T>(value: T): T {
   return JSON.parse(JSON.stringify(value)) as T
 }
 
 /**
- * Adds a scenario with the load of the last one and a request to the same host. An ordinary task becomes the first
- * scenario; its thresholds for the whole run stay those of the task.
- * @returns its index.
+ * Adds a scenario with the same load and host as the last one. If the task has no scenarios yet, its requests and load
+ * first become scenario 1, while its whole-run thresholds stay with the task.
+ * @returns the index of the new scenario.
  */
 export function addScenario(form: ScenariosForm): number {
   if (form.scenarios.length === 0) {
@@ -91,7 +91,7 @@ export function removeScenario(form: ScenariosForm, index: number): void {
   })
 }
 
-/** Renames a scenario, also in the thresholds of the task, unless another scenario has the old or the new name. */
+/** Renames a scenario. The task's thresholds are updated too, unless another scenario has the old or the new name. */
 export function renameScenario(form: ScenariosForm, index: number, name: string): void {
   const scenario = form.scenarios[index]!
   const isTaken = form.scenarios.some(
@@ -101,7 +101,7 @@ export function renameScenario(form: ScenariosForm, index: number, name: string)
   scenario.name = name
 }
 
-/** Sets the function of the script that the scenario executes; empty: the same as the task. */
+/** Sets which function of the script the scenario executes. If `exec` is empty, it uses the task's function. */
 export function setFunction(scenario: ScenarioForm, exec: string): void {
   const { exec: _, ...part } = scenario.rest.script ?? {}
   const { script: __, ...rest } = scenario.rest

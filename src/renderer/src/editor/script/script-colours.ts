@@ -1,7 +1,10 @@
 import { tokenizer, tokTypes, type Comment, type Token as AcornToken } from 'acorn'
 import type { Token } from '../fields/json-text.ts'
 
-/** Splits a script into coloured tokens. After a syntax error, such as an unfinished string, it goes on in the next line. */
+/**
+ * Splits a script into tokens for syntax highlighting. After a syntax error, such as an unfinished string, it continues
+ * on the next line.
+ */
 export function colourScript(text: string): Token[] {
   const tokens: Token[] = []
   let at = 0
@@ -44,7 +47,7 @@ function readTokens(text: string, add: (start: number, end: number, kind: Token[
   }
 }
 
-/** Words that are names in other places, so that acorn does not treat them as keywords. */
+/** Contextual keywords, which acorn reports as plain names. */
 const WORDS = new Set(['async', 'await', 'from', 'let', 'of', 'static', 'yield'])
 const STRINGS = new Set([
   tokTypes.string,

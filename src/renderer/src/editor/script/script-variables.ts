@@ -1,8 +1,8 @@
-/** `__ENV.HOST`, `__ENV['HOST']` and `const { HOST, USER: user = 'ada' } = __ENV`. */
+/** These patterns match `__ENV.HOST`, `__ENV['HOST']` and `const { HOST, USER: user = 'ada' } = __ENV`. */
 const MEMBER = /\b__ENV\s*(?:\?\.|\.)\s*([A-Za-z_$][\w$]*)|\b__ENV\s*(?:\?\.)?\[\s*(['"`])([^'"`\n]+)\2\s*\]/g
 const PATTERN = /\{([^{}]*)\}\s*=\s*__ENV\b/g
 
-/** Returns the names of the values of `__ENV` that a script and its modules use, in the order of the texts. */
+/** Returns the names of the `__ENV` variables that a script and its modules use, in order of appearance. */
 export function scriptVariables(modules: Record<string, string>): string[] {
   const names = Object.values(modules).flatMap((text) => {
     const found = [

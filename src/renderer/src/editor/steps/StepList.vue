@@ -10,8 +10,8 @@ import { duplicateStep, moveStep, removeStep, type StepForm, type StepsForm } fr
 import { useRowDrag } from './use-row-drag.ts'
 
 /**
- * The list of steps, with the selected step beside it. `results` holds the outcome of each step at the last attempt, by
- * name. The event `add` requests a new step; `rename` and `order` open the fields for the name and the order.
+ * The list of steps. `results` holds each step's outcome from the last "Try once", by step name. The `add` event asks
+ * for a new step; `rename` and `order` ask to open the fields for the name and the order.
  */
 const props = defineProps<{ form: StepsForm; results: ReadonlyMap<string, { ok: boolean; status: number | null }> }>()
 const selected = defineModel<number>('selected', { required: true })
@@ -42,7 +42,7 @@ function menuOf(index: number): MenuItem[] {
   ]
 }
 
-/** What happens with the response: `2 checks, 1 extracted value`. */
+/** Summarises a step's checks and extractions, such as `2 checks, 1 extracted value`. */
 function marksOf({ checks, extract }: StepForm): string {
   return [
     checks.length > 0 ? t('steps.checkCount', { n: checks.length }) : '',

@@ -28,7 +28,7 @@ export function removeFromFlow(text: string, removed: string): string {
   return changed(text, (flow) => withSteps(flow, (name) => (name === removed ? [] : [name])))
 }
 
-/** Leaves a text that is not a valid list as it is. */
+/** Applies a change to the flow in a JSON text. A text that is not a valid JSON array is returned unchanged. */
 function changed(text: string, change: (flow: readonly unknown[]) => unknown[]): string {
   const flow = flowInput(text)
   return Array.isArray(flow) ? flowText(change(flow)) : text

@@ -7,7 +7,7 @@ import { filled } from '../fields/filled.ts'
 import { addToFlow, flowText, removeFromFlow, renameInFlow } from './flow-form.ts'
 import { requestForm, requestInput, type RequestForm } from '../request/request-form.ts'
 
-/** One request of an iteration. A task without steps has exactly one, of which only `request` is used. */
+/** One request of an iteration. A single-request task is held as one step, of which only `request` is used. */
 export interface StepForm {
   name: string
   request: RequestForm
@@ -22,7 +22,7 @@ export interface StepForm {
   rest: Partial<StepSpec>
 }
 
-/** `flow`: in the order that the field `flow` of the task determines. */
+/** With `flow`, the task's `flow` field determines the order. */
 export type StepOrder = 'sequence' | 'weighted' | 'flow'
 
 /** `auto`: cookies are kept per virtual user if a step is executed once per user, otherwise per iteration. */
@@ -39,7 +39,7 @@ export function cookiesInput(cookies: Cookies): Pick<TaskSpec, 'cookies'> {
   return value === undefined ? {} : { cookies: value }
 }
 
-/** The part of a task that adding, moving and removing steps changes. */
+/** The fields of a task that change when steps are added, moved or removed. */
 export interface StepsForm {
   /** Always at least one. */
   steps: StepForm[]
@@ -54,7 +54,7 @@ export interface StepsForm {
   thresholds: ThresholdRow[]
 }
 
-/** `text`: a whole expression, as in a task file. */
+/** Where a value is extracted from. With `text`, the user types a whole expression, as in a task file. */
 export type ExtractSource = 'json' | 'header' | 'cookie' | 'body' | 'input' | 'meta' | 'status' | 'text'
 
 /** A value to extract from a response. `where` is a path, a name or an expression. */
@@ -177,8 +177,8 @@ function extractText({ source, where, pattern }: Omit<ExtractRow, 'name'>): stri
 }
 
 /**
- * Returns the names of the values that earlier steps extract. Steps in random order have no earlier steps; in a flow any
- * step can be an earlier one.
+ * Returns the names of the values that earlier steps extract. In random order, no step counts as earlier; in a flow,
+ * every step does.
  */
 export function extractedBefore({ steps, stepwise, stepOrder }: StepsForm, index: number): string[] {
   if (!stepwise || stepOrder === 'weighted') return []
@@ -216,7 +216,7 @@ function isInFlow({ once }: StepForm): boolean {
   return once === 'iterations'
 }
 
-/** Renames a step, also in the flow and in thresholds, unless another step has the old or the new name. */
+/** Renames a step. The flow and the thresholds are updated too, unless another step has the old or the new name. */
 export function renameStep(form: StepsForm, index: number, name: string): void {
   const step = form.steps[index]
   if (step === undefined) return
@@ -228,7 +228,7 @@ export function renameStep(form: StepsForm, index: number, name: string): void {
   step.name = name
 }
 
-/** Adds a step to the same host at the end. Returns its index. */
+/** Appends a step that uses the same host as the last one. Returns its index. */
 export function addStep(form: StepsForm): number {
   const last = form.steps.at(-1)
   if (!form.stepwise && last !== undefined) last.name = 'step 1'
@@ -250,9 +250,10 @@ export function duplicateStep(form: StepsForm, index: number): number {
 }
 
 /**
- * Removes a step. If one or none would be left, the task becomes a single request without steps. The step that is left
- * stays a step if it has settings that a single request lacks, such as a think time.
- * @param selected index of the selected step. Returns its new index.
+ * Removes a step. If only one step is left, the task becomes a single request, unless that step has settings that a
+ * single request lacks, such as a think time. Removing the only step also turns it into a single request.
+ * @param selected the index of the selected step.
+ * @returns the new index of the selected step.
  */
 export function removeStep(form: StepsForm, index: number, selected: number): number {
   const isOnly = form.steps.length === 1
@@ -272,7 +273,8 @@ function needsStep({ thinkTime, rest }: StepForm): boolean {
 
 /**
  * Moves a step to another index.
- * @param selected index of the selected step, which stays selected. Returns its new index.
+ * @param selected the index of the selected step, which stays selected.
+ * @returns the new index of the selected step.
  */
 export function moveStep(form: StepsForm, from: number, to: number, selected: number): number {
   const shown = form.steps[selected]

@@ -10,8 +10,8 @@ import { markedText, type ResponseValue } from './response-value.ts'
 import { useFind } from './use-find.ts'
 
 /**
- * The body of a response: formatted, if it is JSON, HTML or XML, or as received. A value of JSON or any marked text can be
- * selected. `isWhole`: the text is not cut off.
+ * Shows a response body, either raw or formatted as JSON, HTML or XML. The user can select a JSON value or any piece of
+ * text. `isWhole` is false if the body was truncated.
  */
 const props = defineProps<{ body: string; isWhole: boolean }>()
 const chosen = defineModel<ResponseValue | null>({ required: true })
@@ -32,7 +32,7 @@ const text = computed(() =>
 const { text: wanted, matches, index, current, go } = useFind(box, () => [text.value, isJson.value])
 watch([() => props.body, view], () => (chosen.value = null))
 
-/** Selects the text that the user has marked with the mouse or the keyboard. */
+/** Sets `chosen` to the text that the user has highlighted with the mouse or the keyboard. */
 function mark(): void {
   const selection = getSelection()
   if (isJson.value || selection === null || selection.isCollapsed || selection.rangeCount === 0) return
@@ -40,7 +40,7 @@ function mark(): void {
 }
 
 let lastFound: Range | undefined
-/** Selects the current match of the search, then with each call the next or previous one. */
+/** The first call selects the current search match. Each further call moves to the next or previous match. */
 function find(by: 1 | -1): void {
   if (current.value === lastFound) go(by)
   lastFound = current.value

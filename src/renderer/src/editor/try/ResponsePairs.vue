@@ -2,7 +2,10 @@
 import { useText } from '../../locales/use-text.ts'
 import type { ResponseValue } from './response-value.ts'
 
-/** Headers or cookies, one per row. A click selects the `value` of a row; the rows of a request have none. */
+/**
+ * Headers or cookies, one per row. A click selects a row's `value`. Request headers have no `value`, so they cannot be
+ * selected.
+ */
 defineProps<{ rows: readonly { name: string; text: string; note?: string; value?: ResponseValue }[]; label: string }>()
 const chosen = defineModel<ResponseValue | null>({ default: null })
 const { t } = useText()

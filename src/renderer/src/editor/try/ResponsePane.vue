@@ -20,8 +20,9 @@ import type { Attempt } from './use-attempt.ts'
 import ValueBar from './ValueBar.vue'
 
 /**
- * The response of the selected step in the last attempt, which uses the same code as a real run. A selected value can
- * become a check or a variable. The event `next` asks to open the next step, to use the variable there.
+ * Shows the selected step's response from the last "Try once", which uses the same code as a real run. The user can
+ * turn a value in it into a check or a variable. The `next` event asks to open the next step, to use the variable
+ * there.
  */
 const props = defineProps<{ form: StepsForm; protocol: Protocol; attempt: Attempt | null; trying: boolean }>()
 /** Index of the selected step. */

@@ -7,8 +7,8 @@ import { addStep, nameFor, type StepsForm } from '../steps/step-form.ts'
 import type { ResponseValue } from './response-value.ts'
 
 /**
- * Turns a selected value of a response into a check, or into a variable for later steps. `step`: an index in the form.
- * `next` asks for the next step.
+ * Turns a selected value of a response into a check, or into a variable for later steps. `step` is the index of the
+ * step that got the response. The `next` event asks to open the next step.
  */
 const props = defineProps<{ value: ResponseValue; form: StepsForm; step: number }>()
 defineEmits<{ close: []; next: [] }>()
@@ -18,7 +18,7 @@ const shown = computed(() => {
   const { text } = props.value
   return text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text
 })
-/** What the last click has done. */
+/** The confirmation shown after a check or an extraction was added. */
 const status = ref('')
 /** The name of the step that can use the value which has just been extracted. */
 const next = ref('')
@@ -33,7 +33,7 @@ function check(row: CheckRow): void {
   status.value = t('try.checked')
 }
 
-/** A task with a single request gets a second step, which can use the value. */
+/** Adds an extraction to the step. A single-request task gets a second step, which can then use the value. */
 function extract(found: NonNullable<ResponseValue['extract']>): void {
   if (!props.form.stepwise) addStep(props.form)
   const name = nameFor(props.value.place, props.form.steps)

@@ -3,7 +3,7 @@ import { formatExtraction } from '../../../../shared/task/extraction.ts'
 import { jsonCheck, type CheckRow } from '../checks/check-form.ts'
 import type { ExtractRow } from '../steps/step-form.ts'
 
-/** A part of a response that the user has selected, with the checks and the extraction that it can become. */
+/** A part of a response that the user has selected, with the checks and the extraction that can be made from it. */
 export interface ResponseValue {
   /** Where it is: a JSON path or the name of a header or cookie; empty for marked text. */
   place: string
@@ -49,8 +49,8 @@ export function cookieValue(name: string, value: string): ResponseValue {
 }
 
 /**
- * A marked part of the body.
- * @param before the text before it in the same line, by which the value is found in other responses.
+ * Describes a piece of body text that the user has highlighted.
+ * @param before the text before it on the same line, used to locate the value in other responses.
  */
 export function markedText(body: string, before: string, marked: string): ResponseValue {
   const text = marked.trim()
@@ -69,7 +69,7 @@ function isMasked(text: string): boolean {
   return text.includes(MASK)
 }
 
-/** Lengths of the text before a value that are tried, the shortest first. */
+/** How many characters before a value to include in its pattern. The shortest length that finds the value is used. */
 const CONTEXTS = [8, 16, 32, 64]
 
 function extractionOf(body: string, before: string, text: string): ResponseValue['extract'] {
@@ -82,7 +82,7 @@ function extractionOf(body: string, before: string, text: string): ResponseValue
   )
   const first = patterns.find((pattern) => new RegExp(pattern).exec(body)?.[1] === text)
   if (first !== undefined) return { source: 'body', where: first, pattern: '' }
-  // Other values follow the same text, so the extraction also says which match to take.
+  // The pattern matches another value first, so the extraction must also say which match to take.
   const pattern = patterns.at(-1) ?? value
   const which = [...body.matchAll(new RegExp(pattern, 'g'))].findIndex((match) => match[1] === text) + 1
   return which === 0
@@ -90,7 +90,7 @@ function extractionOf(body: string, before: string, text: string): ResponseValue
     : { source: 'text', where: formatExtraction({ source: 'body', pattern, which }), pattern: '' }
 }
 
-/** The group that matches the value: everything up to the text that follows it. */
+/** Returns the regex group that captures the value, by matching up to the text that follows it. */
 function groupFor(text: string, after: string): string {
   const [next = ''] = after
   if (next === '') return text.includes('\n') ? '([^]+)$' : String.raw`([^\n]+)$`
@@ -99,7 +99,7 @@ function groupFor(text: string, after: string): string {
   return `([^]+?)${escaped(after.slice(0, length))}`
 }
 
-/** Escapes a text for a regular expression that a single-line field can hold. */
+/** Escapes a text for a regular expression. Line breaks and tabs are escaped too, to fit a single-line field. */
 function escaped(text: string): string {
   return text
     .replace(/[\\^$.*+?()[\]{}|/-]/g, String.raw`\$&`)

@@ -11,7 +11,7 @@ export interface Attempt {
   at: number
   result: TryResult | null
   error: AppError | null
-  /** A public host that needs permission, and the function that gives it for this one request. */
+  /** Set if a public host needs the user's permission. `send` allows the host for this one request and retries. */
   ask?: { host: string; send: () => Promise<void> }
 }
 
@@ -24,8 +24,8 @@ export function useAttempt() {
   let latest = 0
 
   /**
-   * @param id the stored task, which holds the secrets that are masked in the spec.
-   * @param scenario the name of the one to try.
+   * @param id the id of the stored task, which holds the secrets that are masked in the spec.
+   * @param scenario the name of the scenario to try.
    * @param allow public hosts that the user has allowed for this one request.
    */
   async function tryOnce(

@@ -1,6 +1,6 @@
 import { computed, onBeforeUnmount, ref, shallowRef, watch, type Ref } from 'vue'
 
-/** More matches are not counted. */
+/** The search stops after this many matches. */
 const MOST = 1000
 
 /**
@@ -46,7 +46,7 @@ export function useFind(box: Readonly<Ref<HTMLElement | null>>, content: () => u
   return { text, matches, index, current, go }
 }
 
-/** The ranges of an element that contain the text, in any case. */
+/** Returns a range for each occurrence of the text in the element, ignoring case. */
 function rangesOf(box: HTMLElement, text: string): Range[] {
   if (text === '') return []
   const nodes: { node: Node; start: number }[] = []

@@ -3,7 +3,7 @@ import { computed, ref, useTemplateRef, watch, watchEffect } from 'vue'
 import { rateNumber } from '../../../../shared/format.ts'
 import { parseDecimal } from '../../../../shared/quantity.ts'
 
-/** A rate as a number that can be typed over. Enter applies it, Escape reverts. */
+/** An editable rate. Enter applies the typed value, Escape reverts it. */
 const props = defineProps<{ rate: number; label: string; disabled: boolean }>()
 /** Whether the text differs from the rate in effect. */
 const typed = defineModel<boolean>('typed', { default: false })

@@ -10,11 +10,11 @@ import { sliderScale } from './slider-scale.ts'
 import { ratePlan, useRate } from './use-rate.ts'
 
 /**
- * The target rate of a scenario, or of all together, as a slider and a number. The bar shows the rate in effect, the
- * handle the requested one.
+ * A slider and a number field for the target rate of one scenario or of the whole run. The bar shows the rate in
+ * effect, and the handle shows the requested rate.
  */
 const props = defineProps<{ view: RunView; scenario?: ScenarioView | undefined; label: string }>()
-/** Holding an arrow key sends one command, not one per step. */
+/** The delay before a new rate is sent, so that holding an arrow key sends only one command. */
 const SEND_AFTER_MS = 300
 const { t } = useText()
 const { current, wanted, disabled, change } = useRate(
@@ -45,7 +45,7 @@ function send([to]: number[]): void {
     if (moved.value === to) moved.value = null
   }, SEND_AFTER_MS)
 }
-/** A handle that was moved back to where it was sends nothing. */
+/** Ends a drag that sent no rate, because the handle was released where it started. */
 async function release(): Promise<void> {
   await nextTick()
   if (timer === undefined) moved.value = null

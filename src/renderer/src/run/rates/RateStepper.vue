@@ -9,8 +9,8 @@ import RateField from './RateField.vue'
 import { steppedRate, useRate } from './use-rate.ts'
 
 /**
- * The target rate, which can be changed during the run: type a value and press Enter, or use the buttons for ±10 % (±1
- * % with Shift). Escape reverts.
+ * Changes the target rate during a run. The user types a value and presses Enter (Escape reverts), or clicks the
+ * buttons for ±10 % (±1 % with Shift).
  */
 const props = defineProps<{ view: RunView }>()
 const { t } = useText()

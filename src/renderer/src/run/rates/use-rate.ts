@@ -17,10 +17,10 @@ export interface RateControl {
   change: (rate: number) => Promise<void>
 }
 
-/** @param scenario undefined: the rate of the whole run. */
+/** @param scenario returns the scenario to control, or undefined to control the rate of the whole run. */
 export function useRate(run: () => RunView, scenario: () => ScenarioView | undefined = () => undefined): RateControl {
   const [tasks, notices] = [useTasks(), useNotices()]
-  /** Sent, but not in the view yet. */
+  /** A rate that has been sent but does not appear in the run's view yet. */
   const sent = ref<number | null>(null)
   const part = computed(() => scenario() ?? run())
   const current = computed(() => plannedNow(part.value))
@@ -57,7 +57,7 @@ export function steppedRate(rate: number, share: number): number {
 
 type Planned = Pick<RunView, 'plan' | 'scenarios'>
 
-/** The planned rate. If only some scenarios of a run have a rate, the sum of theirs. */
+/** Returns the planned rate over time. If only some scenarios of a run have a rate, returns the sum of those rates. */
 export function ratePlan({ plan, scenarios = [] }: Planned): RunView['plan'] {
   const rates = scenarios.flatMap((scenario) => (scenario.plan.length === 0 ? [] : [profileOf(scenario.plan)]))
   return plan.length > 0 || rates.length === 0 ? plan : planBorders(sumOfProfiles(rates))

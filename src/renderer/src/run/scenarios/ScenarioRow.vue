@@ -10,7 +10,7 @@ import { ratePlan } from '../rates/use-rate.ts'
 import { MARKS, thresholdChips } from '../../labels/threshold-chips.ts'
 import { beginsAt, hasEnded, usersOf, viewOfScenario } from './scenario-view.ts'
 
-/** One scenario, or all together: the target rate, which can be changed, and the main results. */
+/** The table row for one scenario or for the whole run: its adjustable target rate and its main results. */
 const props = defineProps<{ view: RunView; scenario?: ScenarioView; chosen: boolean }>()
 defineEmits<{ choose: [] }>()
 /** Below this share of the target, the achieved rate is highlighted. */

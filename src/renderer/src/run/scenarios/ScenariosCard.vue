@@ -7,8 +7,8 @@ import { useText } from '../../locales/use-text.ts'
 import ScenarioRow from './ScenarioRow.vue'
 
 /**
- * All scenarios of a run, first together and then each with its own rate and results. The rest of the screen shows the
- * selected row.
+ * A table with a row for the whole run and one for each scenario, with its rate and results. The selected row decides
+ * what the rest of the screen shows.
  */
 defineProps<{ view: RunView }>()
 const { t } = useText()

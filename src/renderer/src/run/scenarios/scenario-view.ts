@@ -15,7 +15,7 @@ export function hasEnded(status: Run['status']): boolean {
   return status === 'finished' || status === 'aborted' || status === 'failed'
 }
 
-/** Number of virtual users at this moment, of all scenarios that have any. After the end, the highest. */
+/** Returns the current number of virtual users, summed over all scenarios. After the run, returns the peak number. */
 export function usersOf(view: RunView): number {
   const { users, run, elapsedMs, scenarios } = view
   if (scenarios !== undefined)
