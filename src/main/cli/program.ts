@@ -52,7 +52,7 @@ export async function runCommandLine(argv: string[], entries: Entries): Promise<
 
 type AddCommands = (program: Command, entries: Entries, done: (code: number) => void) => void
 
-/** The function that adds each command, in the order of the help. */
+/** Maps each command to the function that adds it, in the order in which `--help` lists them. */
 const COMMANDS = new Map<string, AddCommands>([
   ['run', addRun],
   ['demo', addDemo],
@@ -308,14 +308,14 @@ function addMembers(program: Command, entries: Entries, done: (code: number) => 
   )
 }
 
-/** `run` has the same flag. */
+/** The `--log` flag of long-running commands. `run` defines the same flag in `run-flags.ts`. */
 function logOption(): Option {
   return withVariable(new Option('--log <format>', LOG_TEXT))
 }
 
 type Named<T> = T & { name?: string }
 
-/** `--name` sets the name of the node in commands where it is not the name of the task. */
+/** Renames the flag `name` to `nodeName`, for commands in which `--name` names the node and not the task. */
 function named<T extends NodeFlags>({ name, ...flags }: Named<T>): T {
   return { ...flags, ...(name === undefined ? {} : { nodeName: name }) } as unknown as T
 }

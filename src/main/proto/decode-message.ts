@@ -4,9 +4,9 @@ import type { MessageType, Schema, Field } from './schema.ts'
 import { WireError, WireReader, BYTES } from './wire.ts'
 
 /**
- * Decodes a message to ProtoJSON: 64-bit numbers and bytes as text, enums by name, names in camelCase. Fields without
- * presence (whose default equals unset) are included with their default, so that checks can use them. Throws
- * {@link WireError}.
+ * Decodes a message to ProtoJSON: 64-bit numbers and bytes become strings, enums their names, and field names
+ * camelCase. Unset fields without presence (where unset means the default value) get their default, so that checks can
+ * use them. Throws {@link WireError}.
  * @param unset whether the other unset fields are left out or set to null. Those of a oneof are always left out.
  */
 export function decodeMessage(
@@ -190,7 +190,7 @@ function duration(seconds: string, nanos: number): string {
   return `${nanos < 0 && seconds === '0' ? '-' : ''}${seconds}${fraction(Math.abs(nanos))}s`
 }
 
-/** Formats 500 million as `.5`: as few digits as necessary, in groups of three. */
+/** Formats nanoseconds as a fraction of a second with 3, 6 or 9 digits: 500 million becomes `.500`. */
 function fraction(nanos: number): string {
   if (nanos === 0) return ''
   return `.${String(nanos)
@@ -198,7 +198,7 @@ function fraction(nanos: number): string {
     .replace(/(000){1,2}$/, '')}`
 }
 
-/** A type that the schema does not describe stays base64. */
+/** Decodes a google.protobuf.Any. Its value stays base64 if the schema does not have its type. */
 function any(typeUrl: string, value: string, schema: Schema, inner: Inner): unknown {
   const type = schema.message(`.${typeUrl.slice(typeUrl.lastIndexOf('/') + 1)}`)
   if (type === null) return { '@type': typeUrl, value }

@@ -10,8 +10,8 @@ import { BYTES, WireWriter } from './wire.ts'
 type Members = Record<string, unknown>
 
 /**
- * Encodes JSON values as messages (protobuf.dev/programming-guides/json), compiled once per type. No JavaScript code is
- * generated from a schema.
+ * Encodes JSON values as protobuf messages (protobuf.dev/programming-guides/json). The writer for each type is built
+ * once, without generating JavaScript code from the schema.
  */
 export class MessageEncoder {
   readonly #write: WriteValue
@@ -43,8 +43,8 @@ class Compiler {
   }
 
   /**
-   * Writes the content of a message, without its length. A type may contain itself, so its parts are compiled on first
-   * use.
+   * Returns a writer for the content of a message, without its length. The writers for its fields are built on first
+   * use, because a type may contain itself.
    */
   message(type: MessageType): WriteValue {
     const known = this.#known.get(type)

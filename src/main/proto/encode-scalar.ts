@@ -85,7 +85,7 @@ function zigZag64(value: bigint): bigint {
   return value >= 0n ? value * 2n : -value * 2n - 1n
 }
 
-/** Whether the value is a safe integer from 0 up. Most values are, and can be written without BigInt. */
+/** Whether the value is a non-negative safe integer. Most values are, and can be written without BigInt. */
 function isIndex(value: unknown): value is number {
   return typeof value === 'number' && value >= 0 && Number.isSafeInteger(value)
 }
@@ -137,7 +137,7 @@ function bytes(value: unknown): Buffer {
   throw new MessageError(msg('base64.fieldInvalid', { name: show(value) }), msg('proto.bytesExample'))
 }
 
-/** A value that does not match its field. `path` leads to it from the message, such as `items[0].quantity`. */
+/** Thrown for a value that does not match its field. `path` locates it in the message, e.g. `items[0].quantity`. */
 export class MessageError extends TranslatableError {
   path = ''
 
@@ -145,7 +145,7 @@ export class MessageError extends TranslatableError {
     super(message, hint === undefined ? {} : { hint })
   }
 
-  /** Adds the member or element that contains the value to the path. */
+  /** Prepends the enclosing field name or array index to the path. */
   within(step: string): this {
     this.path = this.path === '' || this.path.startsWith('[') ? `${step}${this.path}` : `${step}.${this.path}`
     return this

@@ -81,7 +81,7 @@ function secondsAndNanos(seconds: bigint, nanos: number, writer: WireWriter): vo
   writer.varint64(BigInt(nanos))
 }
 
-/** `user.name,items`: names as in JSON. */
+/** Writes a FieldMask. In JSON it is a string of comma-separated camelCase paths, such as `user.name,items`. */
 const writeMask: WriteValue = (value, writer) => {
   if (typeof value !== 'string')
     throw new MessageError(msg('proto.fieldMaskInvalid', { value: show(value) }), msg('proto.fieldMaskExample'))
@@ -129,7 +129,10 @@ const writeList: WriteValue = (value, writer) => {
   for (const one of value) inner(1, writeValue, one, writer)
 }
 
-/** `{"@type": "type.googleapis.com/shop.Item", …}`; a type with a special format has its value in `value`. */
+/**
+ * Writes an Any, given as `{"@type": "type.googleapis.com/shop.Item", …}`. For a type with a special JSON format, the
+ * content is in the property `value`.
+ */
 function anyWriter(schema: Schema, messageWriter: (type: MessageType) => WriteValue): WriteValue {
   return (value, writer) => {
     const { '@type': url, ...members } =

@@ -9,7 +9,7 @@ import { decodeText } from '../../shared/task/encoding.ts'
 import { KIND } from './schema.ts'
 import { WireWriter, VARINT, BYTES } from './wire.ts'
 
-/** Limits for one task; a whole repository of .proto files has a few hundred. */
+/** Limits for the .proto files of one task. Even a whole repository has only a few hundred such files. */
 const MAX_FILES = 1000
 const MAX_BYTES = 32 * 1024 * 1024
 
@@ -25,7 +25,7 @@ export interface ProtoSource {
 /** Finds an imported file; null: not found. */
 type Find = (name: string, importer: ProtoSource) => ProtoSource | null
 
-/** Converts .proto files to a descriptor. @param cure what to do if an imported file is missing. */
+/** Converts .proto files to a descriptor. @param cure the hint to show if an imported file is missing. */
 export type DescribeProto = (sources: readonly ProtoSource[], find: Find, cure: Text) => ReadProto
 
 /**
@@ -49,7 +49,7 @@ export async function readProto(path: string, folders: readonly string[] = []): 
 }
 
 /**
- * Like {@link readProto}, for files whose texts are given, in any order. Imports are matched by the end of their names.
+ * Like {@link readProto}, but takes the files' contents, in any order. Imports are matched by the end of their paths.
  */
 export async function readProtoTexts(files: readonly { name: string; text: string }[]): Promise<ReadProto> {
   const sources = files.map(({ name, text }) => ({ place: name, name, text }))
@@ -286,7 +286,7 @@ class DescriptorWriter {
   }
 }
 
-/** `item_count` → `ItemCountEntry`, as protoc names the entry types of maps; so no other type can have this name. */
+/** Names the entry type of a map as protoc does, so it cannot clash with another: `item_count` → `ItemCountEntry`. */
 function entryName({ name }: { name: string }): string {
   return `${name.replace(/(?:^|_+)(.?)/g, (_, letter: string) => letter.toUpperCase())}Entry`
 }

@@ -3,8 +3,8 @@ import { readFields } from './schema.ts'
 import { BYTES, WireWriter } from './wire.ts'
 
 /**
- * The messages of server reflection (github.com/grpc/grpc, doc/server-reflection.md), with which a server itself
- * describes its services.
+ * The messages of gRPC server reflection (github.com/grpc/grpc, doc/server-reflection.md), which lets a client ask a
+ * server for its services.
  */
 
 /** Versions of the service, to be tried in this order. */
@@ -12,10 +12,10 @@ export const REFLECTION_METHODS = ['v1', 'v1alpha'].map(
   (version) => `/grpc.reflection.${version}.ServerReflection/ServerReflectionInfo`,
 )
 
-/** What a request asks for, by the numbers of its fields: a file by its name or a symbol in it, or all services. */
+/** Field numbers of the kinds of request: a file by name, the file that contains a symbol, or the list of services. */
 export const ASKED = { file: 3, symbol: 4, services: 7 } as const
 
-/** Limits for the description of a server. */
+/** Limits for the descriptors that are fetched from a server. */
 export const MAX_DESCRIBED_FILES = 500
 export const MAX_DESCRIBED_BYTES = 16 * 1024 * 1024
 
@@ -27,7 +27,7 @@ export interface ReflectionResponse {
   error: string | null
 }
 
-/** Returns a request with its prefix. */
+/** Encodes a reflection request, including the gRPC message prefix. */
 export function reflectionRequest(asked: keyof typeof ASKED, text: string): Buffer {
   const writer = new WireWriter()
   writer.tag(ASKED[asked], BYTES)

@@ -34,7 +34,7 @@ export interface Field {
   kind: number
   repeated: boolean
   packed: boolean
-  /** Whether an unset field differs from one with the default value; then unset fields are left out. */
+  /** Whether "unset" differs from the default value. If so, decoding leaves the field out when it is unset. */
   presence: boolean
   /** Index of the oneof it belongs to; −1: none. */
   oneof: number
@@ -44,7 +44,7 @@ export interface Field {
 }
 
 export interface MessageType {
-  /** With its package, without a leading dot. */
+  /** The full name, including the package, without a leading dot. */
   name: string
   fields: readonly Field[]
   byName: ReadonlyMap<string, Field>
@@ -313,7 +313,7 @@ const REPEATED = 3
 const MAX_NESTED = 32
 const UNPACKABLE = new Set<number>([KIND.string, KIND.bytes, KIND.message, KIND.group])
 
-/** Passes each field that has an entry in `known` to that function, and skips the others. */
+/** Reads a message. For each field, calls the function that `known` has for its number, or skips the field. */
 export function readFields(bytes: Uint8Array, known: Record<number, (reader: WireReader) => unknown>): void {
   const reader = new WireReader(bytes)
   while (reader.more) {

@@ -19,7 +19,8 @@ export class WireWriter {
   #length = 0
 
   /**
-   * Returns a copy of what was written and clears the writer. @param before number of bytes to leave free before it.
+   * Returns a copy of what was written, and clears the writer.
+   * @param before number of bytes to leave free at the start of the copy.
    */
   finish(before = 0): Buffer {
     const copy = Buffer.allocUnsafe(before + this.#length)
@@ -179,7 +180,7 @@ export class WireReader {
     return this.#bytes.readDoubleLE(this.#advance(8))
   }
 
-  /** A view, valid as long as the underlying bytes. */
+  /** Reads a length-prefixed value. Returns a view of the underlying bytes, not a copy. */
   bytes(): Buffer {
     const length = this.varint()
     const at = this.#advance(length)

@@ -1,4 +1,4 @@
-/** Writes a text as a name or value of a form, as k6 does: spaces become `+`. */
+/** URL-encodes the name or value of a form field as k6 does: spaces become `+`. */
 export function escapeField(text: string): string {
   return encodeURIComponent(text.toWellFormed())
     .replace(/%20/g, '+')

@@ -30,9 +30,9 @@ export interface IterationNumbers {
 export interface IterationEnd {
   /** What the script threw, with its line. */
   error: Text | null
-  /** The script called `exec.test.abort()`: the reason. */
+  /** The reason, if the script called `exec.test.abort()`. */
   abort?: string
-  /** The script called `exec.test.fail()`: the run has failed, but goes on. */
+  /** The reason, if the script called `exec.test.fail()`. The run has then failed, but continues. */
   failsRun?: string
 }
 
@@ -76,7 +76,7 @@ export interface ScriptRequest {
   spentMs?: number
   /** False if the script does not read the body; then its bytes are only counted. */
   needsBody: boolean
-  /** Whether a status counts as a failed request. */
+  /** Whether a status counts as a success. Any other status makes the request count as failed. */
   isExpected(status: number): boolean
 }
 
@@ -114,11 +114,11 @@ export interface SocketRequest {
   compresses: boolean
   /** WebSockets with the same name are counted together. Null: named by their path. */
   name: string | null
-  /** Limit for connecting, and for the reply. */
+  /** Time limit for connecting and for the server's reply to the handshake. */
   timeoutMs: number
 }
 
-/** Receives what happens on a WebSocket, also before the script has received its reply. */
+/** Receives the events of a WebSocket. They can arrive before {@link ScriptHost.connect} has resolved. */
 export interface SocketEvents {
   message(data: string | ArrayBuffer): void
   ping(): void
@@ -162,7 +162,7 @@ export interface ChannelTarget {
 
 /** A connection for gRPC calls. */
 export interface GrpcChannel {
-  /** Begins a call, also on a connection that was lost: the call then fails. */
+  /** Begins a call. If the connection was lost, the call still begins, and then fails. */
   call(request: GrpcRequest, events: GrpcEvents): GrpcCall
   /** Ends the calls under way with the status CANCELLED. */
   close(): void
@@ -182,7 +182,7 @@ export interface GrpcRequest {
 }
 
 export interface GrpcEvents {
-  /** A message without its prefix. */
+  /** Receives a message, without the gRPC message prefix. */
   message(bytes: Buffer): void
   /** Called once, after all messages. */
   ended(end: GrpcEnd): void
@@ -204,9 +204,9 @@ export interface GrpcEnd {
 }
 
 export interface GrpcCall {
-  /** @param message with its prefix. */
+  /** @param message must include the gRPC message prefix. */
   send(message: Buffer): void
-  /** The script sends no further messages. */
+  /** Tells the server that no more messages follow. */
   end(): void
   /** Ends the call with a status that does not come from the server. */
   fail(code: number, message: string): void

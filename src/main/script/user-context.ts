@@ -1,8 +1,8 @@
 import type { ScriptHost } from './host.ts'
 
 /**
- * What the modules that a script imports know about the virtual user that calls them. A module is a function that
- * creates the module's object for one user, when the user first needs it: {@link ModuleFactory}.
+ * What a built-in module knows about the virtual user that calls it. Each module is a {@link ModuleFactory}, which
+ * creates the module's object for a user when that user first needs it.
  */
 export interface UserContext {
   /** `__VU`: from 1; 0 while `setup()` and `teardown()` are executed. */
@@ -18,7 +18,7 @@ export interface UserContext {
   random(): number
   /** Keeps the iteration from ending until the promise has settled. */
   waitFor<T>(promise: Promise<T>): Promise<T>
-  /** Another module, as this user's script gets it. */
+  /** Returns this user's instance of another built-in module. */
   use<S extends keyof UsedModules>(specifier: S): UsedModules[S]
 }
 
@@ -37,7 +37,7 @@ export interface UsedModules {
 }
 
 export interface K6Module {
-  /** Counts each check; a promise if a function of the checks returns one. */
+  /** Runs and counts each check. Returns a promise if one of the check functions does. */
   check(value: unknown, checks: Record<string, unknown>, tags?: Record<string, string>): boolean | Promise<boolean>
   /** Returns the result of the callback. Everything that the callback does belongs to the group. */
   group<T>(name: string, callback: () => T): T

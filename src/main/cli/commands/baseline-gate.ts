@@ -26,7 +26,7 @@ export interface BaselineGate {
  */
 const RUNS_TO_FAIL = 3
 
-/** Throws AppError `bad-input` for wrong flags. @param baseline null if there is none yet. */
+/** Throws AppError `bad-input` for invalid flags. @param baseline null if there is no baseline yet. */
 export function openGate(
   { failOn, baseline: wanted, lang }: Pick<RunFlags, 'failOn' | 'baseline' | 'lang'>,
   baseline: ComparableRun | null,

@@ -41,7 +41,7 @@ export async function capacity(target: string | undefined, flags: CapacityFlags,
   )
 }
 
-/** These flags are for the result of a single run. */
+/** Warns about flags that `capacity` ignores, because they apply to the result of a single run. */
 function warnOfUnusedFlags({ out = [], ndjson, summaryExport, baseline, failOn }: CapacityFlags): void {
   const unused = Object.entries({
     '--out': out[0],

@@ -140,7 +140,7 @@ interface Check {
   cure?: string
 }
 
-/** A larger clock offset from Redis is reported, ms. Runs do not depend on it, but logs become harder to compare. */
+/** A clock offset from Redis above this gets a warning, ms. Runs still work, but logs are harder to compare. */
 const APART_MS = 1000
 /** How many node names are printed in one line. */
 const NAMED = 5
@@ -164,7 +164,10 @@ export function versionChecks({ nodes }: Pick<ClusterStatus, 'nodes'>, own: { ve
   ]
 }
 
-/** Sentinels do not measure their clock offset, and a node that has just joined has not measured it yet. */
+/**
+ * Compares all clocks with that of Redis. The offset is unknown for sentinels, which do not measure it, and for nodes
+ * that have only just joined.
+ */
 export function clockCheck({ nodes, aheadMs }: ClusterStatus): Check {
   const clocks = [
     { name: 'this machine', aheadMs },
@@ -197,7 +200,7 @@ export function clockCheck({ nodes, aheadMs }: ClusterStatus): Check {
   }
 }
 
-/** `Stampede 0.2.0: w1, w2; 0.1.0: w3`. More than one version is a warning. */
+/** Lists the nodes by version, as in `Stampede 0.2.0: w1, w2; 0.1.0: w3`. Warns if the versions differ. */
 function sameOn(name: string, what: string, found: [node: string, version: string][], cure: string): Check {
   const byVersion = Map.groupBy(found, ([, version]) => version)
   const isSame = [...byVersion.keys()].filter((version) => version !== 'unknown').length <= 1

@@ -11,7 +11,7 @@ import type { ScriptEntries } from '../input/task-source.ts'
 
 const SOURCES: Record<string, string> = { cli: 'flag', env: 'environment', default: 'default' }
 
-/** Flags that are printed separately, because they can also come from the environment or the configuration file. */
+/** Cluster flags. They are printed separately, because the environment or the configuration file can also set them. */
 const CLUSTER = new Set<string>([...CLUSTER_KEYS, 'allowHost'])
 
 /** `run --explain`: prints every value and its source (flag > environment > task file > default). Sends nothing. */

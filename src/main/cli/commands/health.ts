@@ -9,7 +9,7 @@ export interface HealthFlags {
   healthHost: string
 }
 
-/** Adds the flags of a process that answers probes and Prometheus. */
+/** Adds the flags for the server that answers health probes and serves Prometheus metrics. */
 export function addHealthFlags(command: Command): Command {
   return command
     .addOption(
@@ -24,7 +24,7 @@ export function addHealthFlags(command: Command): Command {
     )
 }
 
-/** Starts the server if the user wants one, and returns the function that stops it. */
+/** Starts the health server if `--health-port` is set. Returns a function that stops it. */
 export async function startHealth(
   { healthPort, healthHost }: HealthFlags,
   source: Pick<HealthOptions, 'notReady' | 'metrics'>,

@@ -19,7 +19,7 @@ export interface WorkerFlags extends NodeFlags, HealthFlags {
   threads?: string
 }
 
-/** Election priority with `--may-lead` and without `--priority`. */
+/** Default election priority of a worker that is started with `--may-lead`. */
 const PRIORITY = 5
 
 /** `stampede worker`: joins a cluster as a load node, and runs until it is stopped. */
@@ -51,7 +51,7 @@ export async function worker(flags: WorkerFlags, entries: Entries): Promise<numb
   return runUntilSignal(new WorkerStatus(member), signalled, member).finally(stopHealth)
 }
 
-/** Starts the server for probes before joining, because Redis may not be available yet. */
+/** Starts the health server. This happens before the node joins, so that probes work while it waits for Redis. */
 async function answerProbes(
   flags: HealthFlags,
 ): Promise<{ stopHealth: () => Promise<void>; joined: (member: Member) => void }> {
@@ -63,12 +63,12 @@ async function answerProbes(
   return { stopHealth, joined: (member) => void (joined = member) }
 }
 
-/** Maps the ids of a scenario to those of its run and task: a node executes scenarios separately, users see one run. */
+/** Maps a scenario's ids to those of its run and task. Nodes execute scenarios separately, but users see one run. */
 function wholeWork({ runId, taskId, phase }: WorkReport): Pick<WorkReport, 'runId' | 'taskId' | 'phase'> {
   return { runId: wholeOf(runId)?.id ?? runId, taskId: wholeOf(taskId)?.id ?? taskId, phase }
 }
 
-/** Reads only the state of this node. If every one of 1,000 workers read all others, that would be a million reads. */
+/** The log lines of a worker. Reads only its own node: 1,000 workers reading each other would need a million reads. */
 class WorkerStatus implements StatusSource {
   readonly #member: Member
   readonly #names = new Map<string, string>()
@@ -194,7 +194,7 @@ class SentinelStatus implements StatusSource {
   }
 }
 
-/** `master desk (epoch 7)`, or a note that there is none. */
+/** Returns a text such as `master desk (epoch 7)`, or `no master yet`. */
 async function masterLine(cluster: Pick<Member['cluster'], 'master' | 'node'>): Promise<string> {
   const lease = await cluster.master()
   if (lease === null) return 'no master yet'

@@ -13,8 +13,8 @@ import { displayWidth, pad } from '../output/terminal.ts'
 import { LOOK_EVERY_MS, parseWait, waitForWorkers } from './workers.ts'
 
 /**
- * Nodes send a heartbeat every second. Listening this long separates live nodes from dead ones that are still
- * registered, ms.
+ * How long to listen for heartbeats, ms. Nodes send one every second, so this is enough to tell live nodes from dead
+ * ones that are still registered.
  */
 const LISTEN_MS = 2200
 const HOT_CPU_PERCENT = 90
@@ -153,7 +153,7 @@ function render(facts: ClusterFacts): string {
     .join('')}`
 }
 
-/** The cells after the name. */
+/** The cells of a node's table row, except its name. */
 function cellsOf({ info, isMaster, state }: NodeLine): string[] {
   const isSentinel = info.role === 'sentinel'
   return [

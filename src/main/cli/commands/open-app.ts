@@ -7,7 +7,8 @@ import { configuresNode, GIVE_REDIS, mayHaveCluster } from '../input/cluster-fla
 import { parseThreads, type RunFlags } from '../input/run-flags.ts'
 
 /**
- * URLs of the built parts. Only the entry file can resolve them, because the bundler may place other chunks anywhere.
+ * URLs of the bundled entry points. Only the main entry file can resolve them, because the bundler may place other
+ * chunks anywhere.
  */
 export interface Entries {
   cli: URL
@@ -18,9 +19,9 @@ export interface Entries {
   renderer: URL
 }
 
-/** How a program opens the app. A command uses the defaults. */
+/** Options for programs that use Stampede as a library. CLI commands use the defaults. */
 interface Embedding extends Pick<AppOptions, 'memoryStore'> {
-  /** Variables with the settings of the cluster; default: those of this process. */
+  /** Environment variables that configure the cluster. Default: `process.env`. */
   env?: NodeJS.ProcessEnv
   /** Ends the wait for workers. */
   signal?: AbortSignal | undefined
@@ -78,7 +79,7 @@ export async function withApp<T extends TaskSpec | string, R>(
   }
 }
 
-/** A task on the command line may load the hosts that it names. As in k6, a script may load any host. */
+/** A task from the command line may send load to the hosts that it names. As in k6, a script may reach any host. */
 function permissionsFor(spec: TaskSpec): NonNullable<AppOptions['allowForOwnRuns']> {
   return hasScript(spec)
     ? { hosts: ['*'], scripts: true }

@@ -38,7 +38,7 @@ export interface RecordFlags extends ReplayFlags {
 
 const PASSWORD_VARIABLE = 'STAMPEDE_RECORD_PASSWORD'
 const USERS = 'users.csv'
-/** Limit of a recording with its responses, in characters. */
+/** Maximum size of a recording, including its responses, in characters. */
 const MAX_OF_RECORDING = 2 ** 28
 
 /** `stampede record`: records a visit in a browser, and writes it as a task file. */
@@ -72,7 +72,7 @@ export async function record(given: string, flags: RecordFlags): Promise<number>
   return writeRecorded(recording, credentials, flags)
 }
 
-/** `stampede import --correlate`: the same for a recording of another program. */
+/** `stampede import --correlate`: like `record`, but reads a HAR file that another program has recorded. */
 export async function importRecording(source: string, flags: ReplayFlags): Promise<number> {
   const ignored = ['server', 'select'].find((name) => name in flags)
   if (ignored !== undefined)
@@ -122,7 +122,7 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
   return 0
 }
 
-/** An existing file is never replaced: users of another recording go to `users-2.csv`. */
+/** Writes `users.csv` and returns its name. If that file exists, uses `users-2.csv` and so on instead. */
 async function writeUsers(content: string | null, folder: string): Promise<string | null> {
   if (content === null) return null
   for (let n = 1; ; n++) {
@@ -179,7 +179,7 @@ const ORIGINS: Record<ReviewItem['origin'], string> = {
 const MAX_LEFT_OUT = 50
 const MAX_UNSURE = 10
 const MAX_MESSAGES = 10
-/** Widths of the first column, of the name of a field in it, and of a value. */
+/** Column widths in the review: the first column, a field name within that column, and a value. */
 const WIDTH = 56
 const MAX_NAME = 20
 const MAX_VALUE = 24
@@ -242,7 +242,7 @@ function printList(title: string, requests: readonly string[]): void {
   if (lines.size > MAX_LEFT_OUT) print(`  and ${lines.size - MAX_LEFT_OUT} more`)
 }
 
-/** The first place where a value is used, with its field, and the number of other places. Omits the URL's query. */
+/** Describes the first request and field that use a value, and counts the other uses. Omits the URL's query. */
 function placesOf({ name, places }: ReviewItem): string {
   const { step, place } = places[0]!
   const field = name !== '' && place.endsWith(`: ${name}`) ? `: ${fit(name, MAX_NAME)}` : ''

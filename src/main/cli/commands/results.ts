@@ -65,7 +65,7 @@ function runLine(run: Run): string {
   return `${mark} ${shortId(run.id)}  ${localTime(run.startedAt)}  ${figures}  ${run.taskName}${notesOf(run)}`
 }
 
-/** Baseline mark, pin, tags and note, which users add to a run afterwards. */
+/** Formats what users can add to a run afterwards: the baseline mark, the pin, tags and a note. */
 function notesOf({ baseline, pinned, note = '', tags }: Run): string {
   const marks = [
     baseline === true ? '★' : '',

@@ -14,9 +14,9 @@ interface RunListener {
 
 /** Interval at which the store is polled, ms. */
 const POLL_EVERY_MS = 2000
-/** Workers keep their results for this long while Redis is not available, ms. After that, waiting is useless. */
+/** How long to wait for Redis to come back, ms. Workers do not keep their results any longer than this. */
 const REDIS_BACK_WITHIN_MS = 5 * 60_000
-/** How long a stop waits for the run to be opened, ms. */
+/** How long `stop()` waits for the master to open the run, ms. */
 const OPENED_WITHIN_MS = 3000
 
 /**
@@ -101,8 +101,8 @@ export class RunWatch {
   }
 
   /**
-   * If this process loses the cluster, it can miss the end of the run, so the store is polled as well. One more
-   * interval leaves time for the last point to arrive.
+   * Polls the store until the run has ended, because this process can miss that event if it loses the cluster. Then
+   * waits one more interval, so that the last point can arrive.
    */
   async #endedInStore(id: string): Promise<void> {
     let goneSince: number | null = null
@@ -116,7 +116,7 @@ export class RunWatch {
       } catch (error) {
         const code = error instanceof AppError ? error.code : null
         if (!this.#hasSeenRun && (code === 'conflict' || code === 'not-found')) {
-          // A run that still has no summary one interval after the end of its task was never opened.
+          // The task ended one interval ago and there is still no summary, so the run was never opened.
           if (endReason !== undefined) throw new AppError('cannot-start', endReason)
           endReason = await this.#endReason()
         }

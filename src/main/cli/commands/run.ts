@@ -56,7 +56,7 @@ export async function executeTask(taskId: string, flags: RunFlags, entries: Entr
   )
 }
 
-/** Runs the task, and again if `--fail-on worse` needs more than one run to decide. Resolves with the exit code. */
+/** Runs the task, and repeats it if `--fail-on worse` needs more runs to decide. Resolves with the exit code. */
 async function follow(app: App, taskId: string, flags: RunFlags, outputs: Outputs): Promise<number> {
   const language = languageOf(flags.lang)
   const { spec } = await app.api['task.get']({ id: taskId })
@@ -155,7 +155,7 @@ async function runOnce(
   }
 }
 
-/** Calls `handleSummary()`. Returns what the script prints in place of the summary; null: nothing. */
+/** Calls `handleSummary()`. Returns the text to print instead of the summary, or null to print the usual one. */
 async function summaryOfScript(app: App, runId: string, summary: Summary): Promise<string | null> {
   const [{ k6DataOf }, { writeScriptSummary }] = await Promise.all([
     import('../../report/k6-data.ts'),

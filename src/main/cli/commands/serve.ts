@@ -21,10 +21,7 @@ export interface ServeFlags extends NodeFlags, HealthFlags {
   publicUrl?: string
 }
 
-/**
- * Election priority without `--priority`. Higher than that of a worker, because a console keeps running, and a user
- * watches it.
- */
+/** Default election priority. Higher than a worker's, because a console keeps running and has a user watching it. */
 const PRIORITY = 10
 
 /**

@@ -2,8 +2,8 @@ import { STOP_SIGNALS } from '../../system/stop-signals.ts'
 import { EXIT, exitCodeOfSignal } from '../output/exit-codes.ts'
 
 /**
- * npm forwards Ctrl-C to a process that the terminal has already interrupted. A signal this soon after the first is
- * that copy, ms.
+ * A signal that follows the first within this time is ignored, ms. Under npm, one Ctrl-C arrives twice: from the
+ * terminal, and forwarded by npm.
  */
 const ECHO_MS = 250
 
@@ -52,7 +52,7 @@ export function firstSignal(): Promise<NodeJS.Signals> {
   })
 }
 
-/** Joins a cluster, unless a signal arrives first; then it resolves with null, and there is nothing to leave. */
+/** Joins a cluster. Resolves with null if a signal arrives first; the caller then has no cluster to leave. */
 export async function unlessSignalled<T>(
   signalled: Promise<unknown>,
   join: (until: AbortSignal) => Promise<T>,

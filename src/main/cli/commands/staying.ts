@@ -5,9 +5,9 @@ import { english } from '../../../shared/messages/message.ts'
 
 /** Interval of the status lines while nothing changes, ms. */
 const STATUS_EVERY_MS = 10_000
-/** Interval at which changes are looked for, ms. */
+/** How often to poll for changes, ms. */
 const LOOK_EVERY_MS = 250
-/** A node needs at most 10 s to leave cleanly. After this time the process exits anyway, ms. */
+/** Time limit for shutting down, after which the process exits anyway, ms. A clean shutdown takes at most 10 s. */
 const LEAVING_MS = 12_000
 
 /** Provides the log lines of a long-running command, such as `worker`. */
@@ -19,9 +19,10 @@ export interface StatusSource {
 }
 
 /**
- * Prints a line for every change, and one every 10 s, until a signal arrives; then leaves the cluster cleanly (exit 0).
- * A second signal ends the process at once (exit 130). It also ends if another process has taken its node id (exit 3);
- * after a restart it gets a new id. The lines have no colours, because most of these processes write to a log.
+ * Prints a line for every change, and a status line every 10 s, until a signal arrives. Then leaves the cluster cleanly
+ * (exit 0). A second signal ends the process at once (exit 130).
+ * The process also ends if another one has taken its node id (exit 3); it gets a new id when it is restarted.
+ * The lines have no colours, because they usually go to a log.
  * @param signalled from {@link firstSignal}, which must be called before joining.
  */
 export async function runUntilSignal(

@@ -111,8 +111,8 @@ function printNotes({ spec, taken, skipped }: Imported, { output, lang }: Import
 }
 
 /**
- * Writes a task as YAML for people to edit. Never overwrites a file. Throws AppError `bad-input`. @param otherName hint
- * for a name that is taken.
+ * Writes a task as YAML for people to edit. Never overwrites a file. Throws AppError `bad-input`.
+ * @param otherName the hint of that error, which suggests another file name.
  */
 export async function writeTaskFile(file: string, text: string, otherName: string): Promise<void> {
   try {

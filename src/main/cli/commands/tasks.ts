@@ -123,7 +123,10 @@ export async function rateOfRun(id: string, value: string, flags: RateFlags): Pr
   return withAccess(flags, async (access) => changeRate(access, await taskOfRun(access.store, id), value, flags))
 }
 
-/** A name means the run that is in progress, which need not be the newest. Throws `bad-input` if there are several. */
+/**
+ * Finds the task of a live run, by run id or task name. A name refers to the run in progress, which need not be the
+ * newest. Throws `bad-input` if several match.
+ */
 async function taskOfRun(store: StoreAccess['store'], id: string): Promise<Task> {
   const named = (await store.tasks()).filter((task) => [task.spec.name, task.runId].includes(id) && isLive(task.status))
   if (named.length > 0)
@@ -160,10 +163,13 @@ async function stopTask({ store, cluster, commands }: StoreAccess, task: Task, a
   return 0
 }
 
-/** Interval at which a stop is looked for in the run, ms. */
+/** How often to check whether the run is stopping, ms. */
 const LOOK_EVERY_MS = 100
 
-/** Waits until the master has passed on the stop. A master can be dead although its lock still exists for some seconds. */
+/**
+ * Waits for the master to pass on the stop, and returns whether it did. The master may be dead even though it holds the
+ * lease, which takes a few seconds to expire.
+ */
 async function isStoppedByMaster(cluster: Cluster, { runId }: Task): Promise<boolean> {
   if (runId === null || (await cluster.master()) === null) return false
   for (let waitedMs = 0; waitedMs < MASTER_MAY_TAKE_MS; waitedMs += LOOK_EVERY_MS) {
@@ -202,7 +208,7 @@ async function changeRate(
 
 type Cluster = NonNullable<StoreAccess['cluster']>
 
-/** A command stays in the store until there is a master. */
+/** Returns a note for the user if there is no master. The command then waits in the store for the next one. */
 async function masterNote(cluster: Cluster): Promise<string> {
   return (await cluster.master()) === null
     ? ' The cluster has no master at the moment; the next one executes the command.'

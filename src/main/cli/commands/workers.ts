@@ -5,11 +5,11 @@ import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 
-/** Interval at which the nodes are read, ms. */
+/** How often to poll the list of nodes, ms. */
 export const LOOK_EVERY_MS = 250
 /** Default time to wait for the workers, ms. */
 const DEFAULT_WAIT_MS = 60_000
-/** How many missing workers are named. */
+/** The error message names at most this many workers that are not ready. */
 const MAX_NAMED = 5
 
 type List = Pick<Api, 'node.list'>
@@ -49,7 +49,7 @@ export async function waitForOwnNode(api: List): Promise<void> {
   }
 }
 
-/** Prints a warning if the master ignores the `--stop-at-errors` of a run. */
+/** Prints a warning if the master's version is too old to apply a run's `--stop-at-errors`. */
 export async function warnOfOldMaster(api: List): Promise<void> {
   const master = (await api['node.list']({})).find(({ isMaster }) => isMaster)?.info
   if (master !== undefined && isFirstRelease(master))

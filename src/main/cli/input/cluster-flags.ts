@@ -4,7 +4,7 @@ import { Option, type Command } from 'commander'
 import { AppError } from '../../../shared/errors.ts'
 import { dataDirOf, givenValue, type ClusterKey } from '../../config/sources.ts'
 
-/** Flags that select a cluster. The environment variables for them are read in `config/`, with all others. */
+/** Flags that select a cluster. The corresponding environment variables are read in `config/`. */
 export interface ClusterFlags {
   redis?: string
   namespace?: string
@@ -71,14 +71,12 @@ export function addNodeFlags(command: Command, nameFlag: '--name' | '--node-name
   return command
 }
 
-/** For flags that can be repeated: adds a value to those before. */
+/** Parser for repeatable flags: appends a value to the earlier ones. */
 export function collect(value: string, before: string[] | undefined): string[] {
   return [...(before ?? []), value]
 }
 
-/**
- * Everybody on the machine can read the arguments of a process, so a secret there is refused, and not printed again.
- */
+/** Refuses `--secret` without echoing its value. Everybody on the machine can read the arguments of a process. */
 function refuseSecret(): never {
   throw new AppError(
     'bad-input',
@@ -98,7 +96,7 @@ const OF_THE_NODE = [
   'strategy',
 ] as const satisfies (keyof NodeFlags & ClusterKey)[]
 
-/** Whether a flag or an environment variable configures this node itself. That applies without a cluster, too. */
+/** Whether a flag or environment variable configures this node. Such settings also apply without a cluster. */
 export function configuresNode(flags: NodeFlags, env: NodeJS.ProcessEnv = process.env): boolean {
   return (
     flags.allowHost !== undefined ||

@@ -63,7 +63,7 @@ export function proxyOfEnvironment(
   return { proxy: first.proxy, ...(noProxy.length === 0 ? {} : { noProxy }) }
 }
 
-/** Warns that a proxy in the environment is ignored, because other clients would use it. */
+/** Returns a warning if the environment names a proxy. Other HTTP clients would use it, but this run does not. */
 export function unusedProxy(spec: TaskSpec, env: NodeJS.ProcessEnv): Problem[] {
   const [first] = spec.transport.proxy === undefined ? proxiesFor(spec, env) : []
   return first === undefined
@@ -77,7 +77,7 @@ export function unusedProxy(spec: TaskSpec, env: NodeJS.ProcessEnv): Problem[] {
       ]
 }
 
-/** The proxy of each target that other clients would reach through one. */
+/** Returns the proxies that the environment sets for the task's URLs, leaving out hosts in NO_PROXY. */
 function proxiesFor(spec: TaskSpec, env: NodeJS.ProcessEnv): Found[] {
   if (hasScenarios(spec)) return scenarioTasks(spec).flatMap((scenario) => proxiesFor(scenario.spec, env))
   const { request, steps, script } = spec

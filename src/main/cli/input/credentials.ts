@@ -80,15 +80,15 @@ function fieldsOf(
 /** Used when no flag names a source for the passphrase. */
 const PASSPHRASE_VARIABLE = 'STAMPEDE_KEY_PASSPHRASE'
 /**
- * DER tags. Both file types start with a sequence; in PKCS#12 it starts with the version, in a certificate with another
- * sequence.
+ * DER tags that tell PKCS#12 files from certificates. Both start with a sequence. Its first element is an integer (the
+ * version) in PKCS#12, and another sequence in a certificate.
  */
 const SEQUENCE = 0x30
 const INTEGER = 0x02
 
 /**
- * Reads certificates and keys given by flags in any format, and returns them as text, as a task has them. Flags override
- * the task file.
+ * Reads the certificate and key files that flags name, and converts them to the text form that a task uses. Flags
+ * override the task file.
  */
 export async function certificatesOf(
   written: Fields,
@@ -122,7 +122,10 @@ export async function certificatesOf(
   return passphrase === undefined ? given : { ...given, passphrase }
 }
 
-/** Reads the `--cert` file, PKCS#12 or a certificate. The undefined fields clear the other form in the task. */
+/**
+ * Reads the `--cert` file: PKCS#12 or a certificate. Sets the fields of the other format to undefined, so that they
+ * override those in the task file.
+ */
 async function clientCertificate(path: string): Promise<Fields> {
   const bytes = await readBytes(path, '--cert')
   const lengthBytes = (bytes[1] ?? 0) > 0x80 ? bytes[1]! & 0x7f : 0
@@ -147,7 +150,7 @@ function pemOf(bytes: Buffer): string {
  * arguments of a process, and the shell keeps them in its history.
  */
 interface SecretSource {
-  /** Values and names of the two flags. */
+  /** `env` and `file` are the values of the two flags; `envFlag` and `fileFlag` are their names. */
   env: string | undefined
   file: string | undefined
   envFlag: string
@@ -157,8 +160,8 @@ interface SecretSource {
 }
 
 /**
- * Returns the secret as the task holds it. One from the environment becomes `{{env.NAME}}`, so that the task can be
- * shown without it.
+ * Returns the value to store in the task. A secret from the environment becomes `{{env.NAME}}`, so that showing the
+ * task does not reveal it.
  */
 async function secretOf(
   { env, file, envFlag, fileFlag, variable }: SecretSource,

@@ -8,7 +8,7 @@ import { maskUrl } from '../../../shared/task/masking.ts'
 import type { ReadPart } from '../../imports/common/notes.ts'
 import { MAX_OF_RECORDING, reasonOf } from './named-files.ts'
 
-/** Reads what is to be imported: a file, standard input or a URL, and the other files of an OpenAPI document. */
+/** Reads the input of an import (a file, standard input or a URL), and files that an OpenAPI document refers to. */
 
 const DOWNLOAD_TIMEOUT_MS = 60_000
 const MAX_DOWNLOADED_BYTES = 32 * 2 ** 20
@@ -23,7 +23,7 @@ export async function readSource(source: string): Promise<string> {
   return textOfFile(await blobOf(source), basename(source), MAX_OF_RECORDING)
 }
 
-/** A pipe, as in `import <(command)`, has no size and can be read only once. */
+/** Opens a file as a Blob. A pipe, as in `import <(command)`, is buffered: it has no size and can be read only once. */
 async function blobOf(path: string): Promise<Blob> {
   try {
     return (await stat(path)).isFile() ? await openAsBlob(path) : new Blob([await readFile(path)])

@@ -12,8 +12,8 @@ import { isUrl, partsOf, readSource } from './import-source.ts'
 import { readNamed } from './named-files.ts'
 
 /**
- * Files of other tools that can be executed like a task file. Other files that they refer to are looked for in the current
- * folder and beside them.
+ * Imports files of other tools, so that they can be run like a task file. Any files that they refer to are looked up in
+ * the current folder, then next to the imported file.
  */
 
 export interface ImportFlags extends DataFlags {
@@ -59,7 +59,7 @@ export async function importedFrom(
     ...(server === undefined ? {} : { server }),
     ...(select === undefined ? {} : { select }),
   }
-  // A downloaded file must not be able to send the files of this machine.
+  // A downloaded file must not be able to put local files into its requests.
   const readFile = isUrl(source) ? undefined : readerBeside(source)
   const [data] = Object.entries(flaggedData(flags))
   const found = await importText(input, readFile, {
@@ -71,7 +71,7 @@ export async function importedFrom(
   const imported = found.format === 'postman' && data !== undefined ? withDataFile(found, data[1]) : found
   if (config !== undefined && imported.format !== 'artillery')
     throw new AppError('bad-input', '--config applies only to scripts of k6 and Artillery.', { hint: 'Remove it.' })
-  // Other formats have no environments, so the name can only be that of a missing file.
+  // In formats without environments, the name must have meant a file. Reading it reports that it is missing.
   if (name !== undefined && !WITH_ENVIRONMENTS.has(imported.format)) await readSource(name)
   const given = Object.keys(imported.spec.env ?? {}).filter((name) => values.has(name))
   if (given.length === 0) return imported
@@ -102,7 +102,7 @@ function withDataFile(imported: Imported, file: FlaggedData): Imported {
 const WITH_ENVIRONMENTS: ReadonlySet<Imported['format']> = new Set(['artillery', 'insomnia'])
 const PAIR = /^([A-Za-z_][\w.-]*)=([^]*)$/
 
-/** The values as an environment of Postman. */
+/** Converts the values to the JSON of a Postman environment. */
 function environmentOf(values: ReadonlyMap<string, string>): string {
   const entries = [...values].map(([key, value]) => ({ key, value }))
   return JSON.stringify({ name: '--env', _postman_variable_scope: 'environment', values: entries })
@@ -120,7 +120,7 @@ export async function readPlan(
   notes: Problem[],
 ): Promise<Partial<TaskSpec>> {
   const found = await importedFrom(text, source, flags)
-  // The path of the target is added later, as for every task.
+  // Only the origin of `--target` is used here. Its path is added later, as for every task.
   const origin = flags.server === undefined && lacksServer(found) ? originOf(flags.target) : undefined
   const imported =
     origin === undefined
@@ -174,7 +174,7 @@ function readerBeside(source: string): ReadFile {
   return (path, max) => readNamed(foundBeside(path, source), max)
 }
 
-/** Writes the paths of data files so that they are valid in a task file in another folder. */
+/** Makes the paths of data files relative to `folder`, so that they are valid in a task file there. */
 export function withDataPaths(spec: TaskSpec, source: string, folder: string): TaskSpec {
   if (spec.data === undefined) return spec
   const data = Object.entries(spec.data).map(([name, entry]) => {

@@ -6,17 +6,17 @@ import { isScriptName } from '../../../shared/imports/k6-script.ts'
  * unchanged. `k6-settings.ts` applies them.
  */
 
-/** Values as text by the name of their setting. */
+/** The unparsed values of k6 flags, keyed by setting name. */
 export type K6Flags = Record<string, string[]>
 
 export interface K6Setting {
   /** The name of the option in a script, where there is one. */
   name: string
-  /** `list`: separated by commas, or repeated. */
+  /** The values of a `list` are separated by commas, or given by repeating the flag. */
   kind: 'switch' | 'number' | 'text' | 'list'
   flags?: string
   variable?: string
-  /** Set if the setting has no effect here. Users get a warning if they could miss the effect, such as a log file. */
+  /** Set if Stampede ignores the setting. `warning` is for those that users would miss, such as a log file. */
   ignored?: 'silently' | 'warning'
 }
 
@@ -104,7 +104,8 @@ export function addK6Flags(command: Command): void {
   for (const { name, kind, flags } of K6_SETTINGS) {
     if (flags === undefined) continue
     command.addOption(new K6Option(flags, name, kind === 'switch' ? 'true' : undefined))
-    // An optional value in commander would also take the next argument, which is often the script.
+    // Add `--flag=value` as separate flags. With an optional value, commander would consume the next argument, which is
+    // often the script.
     for (const value of kind !== 'switch' ? [] : name === 'httpDebug' ? ['headers', 'full'] : ['true', 'false'])
       command.addOption(new K6Option(`${longFlag(flags)}=${value}`, name, String(value !== 'false')))
   }

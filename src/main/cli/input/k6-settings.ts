@@ -90,7 +90,7 @@ function onlyOptions(values: Fields): Fields {
   return Object.fromEntries(Object.entries(values).filter(([name]) => K6_OPTION_NAMES.includes(name)))
 }
 
-/** `k6 inspect` writes null for everything that is not set, and people save that as their configuration. */
+/** Removes nulls. `k6 inspect` writes them for unset options, and people save its output as their configuration. */
 function withoutNulls(values: Fields): Fields {
   return JSON.parse(JSON.stringify(values, (_, value: unknown) => value ?? undefined)) as Fields
 }

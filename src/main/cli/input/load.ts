@@ -27,7 +27,7 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
   if (scenarios !== undefined) {
     if (given.length === 0) return
     if (flags.scenario === undefined) return void problems.push(...given.map(unclearScenario))
-    // An imported task has a copy of its first scenario's load at the top. It would no longer match.
+    // An imported task repeats its first scenario's load at the top level. That copy would now be out of date.
     delete raw.load
     changed = new Map(Object.entries(Object(scenarios) as Fields)).get(flags.scenario)
   }
@@ -41,7 +41,7 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
   if (isRate && (flags.rate ?? flags.stage) !== undefined) renewUsers(changed, notes)
 }
 
-/** Notifies the user that `--rate` has also replaced the length of the task. */
+/** Returns a note that `--rate` has also replaced the task's duration or number of requests. */
 function lostLength(duration: unknown, requests: unknown): Problem[] {
   const [flag, length] = duration === undefined ? ['--requests', requests] : ['--duration', duration]
   if ((typeof length !== 'string' && typeof length !== 'number') || length === DEFAULT_DURATION) return []
@@ -95,7 +95,7 @@ function hasUserStages(stages: unknown): boolean {
   return Array.isArray(stages) && stages.map(withoutShortForm).some((stage) => isRecord(stage) && 'users' in stage)
 }
 
-/** Without a rate: a closed loop of 10 virtual users. Without a duration or a count: 10 s. */
+/** Without a rate, the default is 10 virtual users (closed model). Without a duration or a count, it is 10 s. */
 function applyDefaults(load: Fields): void {
   if (load['rate'] === undefined && load['stages'] === undefined) load['connections'] ??= 10
   if (load['stages'] === undefined && load['requests'] === undefined) load['duration'] ??= DEFAULT_DURATION

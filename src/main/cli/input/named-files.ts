@@ -5,7 +5,7 @@ import { AppError } from '../../../shared/errors.ts'
 import { MAX_BODY_BYTES } from '../../../shared/task/body-schema.ts'
 import { decodeText } from '../../../shared/task/encoding.ts'
 
-/** Limit for a recording without its responses, in characters: about 50,000 requests. */
+/** Maximum size of a recording without its responses, in characters. That is about 50,000 requests. */
 export const MAX_OF_RECORDING = 2 ** 27
 
 /** Reads a file named by a flag. Throws AppError `bad-input`. */
@@ -26,8 +26,8 @@ export async function readSecretFile(path: string): Promise<string> {
 }
 
 /**
- * Reads a file that an imported request refers to, relative to the current folder. The message of the error is the
- * reason.
+ * Reads a file that an imported request refers to, relative to the current folder. On failure, throws an Error whose
+ * message is just the reason, such as "no permission".
  * @param max if given, only the first `max` bytes are read, and the file may have any size.
  */
 export function readNamed(path: string, max?: number): Uint8Array {

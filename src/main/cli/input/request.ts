@@ -188,7 +188,10 @@ export async function readRequestFiles(raw: RawTask, folder: string, problems: P
   raw['scenarios'] = Object.fromEntries(await Promise.all(read))
 }
 
-/** Returns the requests of a task or scenario with their files read. @param at prefix of their paths in the task. */
+/**
+ * Returns the requests of a task or scenario, with the files that they name replaced by their contents.
+ * @param at prefix of the requests' paths in the task.
+ */
 async function requestsWithFiles(
   { request, steps }: Fields,
   at: string,
@@ -206,8 +209,9 @@ async function requestsWithFiles(
 }
 
 /**
- * Replaces the files named in a request by their contents. @param at path of the request in the task. @param folder
- * base of relative paths.
+ * Replaces the files named in a request by their contents.
+ * @param at path of the request in the task.
+ * @param folder base of relative paths.
  */
 async function withFiles(written: Fields, at: string, folder: string, problems: Problem[]): Promise<Fields> {
   const request = await withDescriptor(written, at, folder, problems)
@@ -237,7 +241,7 @@ async function partWithFile(part: unknown, at: string, folder: string, problems:
   }
 }
 
-/** Text stays text, so that variables in it are replaced; other bytes become base64. */
+/** Converts a file to a body. UTF-8 stays text, so that variables in it are replaced; other bytes become base64. */
 function bodyOf(bytes: Buffer | null): { body?: string; bodyBase64?: string } {
   if (bytes === null) return {}
   const asText = bytes.toString('utf8')

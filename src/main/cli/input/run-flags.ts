@@ -115,7 +115,7 @@ interface FlagRow {
 
 export const LOG_TEXT = 'json: write messages as JSON, one object on each line'
 
-/** In the order of the help. */
+/** The flags, in the order in which `--help` lists them. */
 const ROWS: FlagRow[] = [
   {
     flags: '-r, --rate <n>',
@@ -271,9 +271,10 @@ function optionOf(row: FlagRow): Option {
 }
 
 /**
- * Lets an environment variable set the option: `STAMPEDE_MAX_IN_FLIGHT` for `--max-in-flight`. Commander would turn a
- * switch on even for `false`, and replace a default by an empty value, so such variables are left out. Other empty values
- * are refused later: ignoring an empty target or rate would send a load that the user did not ask for.
+ * Lets an environment variable set the option: `STAMPEDE_MAX_IN_FLIGHT` for `--max-in-flight`.
+ * The variable is ignored where commander would misread it: `false` would turn a switch on, and an empty value would
+ * replace a default. Other empty values are refused later, because ignoring an empty target or rate would send a load
+ * that the user did not ask for.
  */
 export function withVariable(option: Option): Option {
   const name = `STAMPEDE_${option.name().replaceAll('-', '_').toUpperCase()}`

@@ -10,9 +10,9 @@ import type { RunFlags } from './run-flags.ts'
 import { parsePairs, type Fields, type RawTask } from './task-source.ts'
 
 /**
- * The scenario that the user has chosen, as a task that begins at once; without a choice the whole task. Throws AppError
- * `bad-input` if there is no such scenario.
- * @param notes receives the thresholds that are left out.
+ * Returns the chosen scenario as a task of its own, without its start delay. Returns the whole task if none is chosen.
+ * Throws AppError `bad-input` if there is no such scenario.
+ * @param notes receives a note for each threshold that is left out.
  */
 export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: Problem[]): TaskSpec {
   if (name === undefined || !hasScenarios(spec)) return spec
@@ -29,7 +29,7 @@ export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: 
   return { ...alone, script }
 }
 
-/** A threshold of the task, as it applies if only one of its scenarios runs. */
+/** Adapts a task-level threshold to a run of just one scenario. Returns an empty list if it does not apply. */
 function forScenario(
   expression: string,
   chosen: { name: string; load: LoadSpec },

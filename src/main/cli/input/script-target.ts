@@ -18,12 +18,12 @@ interface MovedScript {
   script: ScriptSpec
   /** Changes the addresses in other settings of the script, such as the `env` of its scenarios. */
   movedValues: <T>(values: T) => T
-  /** Says what was moved. */
+  /** A sentence that tells the user which server was replaced. */
   moved: string
 }
 
 /**
- * Returns the script for the other server; null if the script uses `__ENV.TARGET`, and so needs no change.
+ * Points the script at the server `to`. Returns null if the script uses `__ENV.TARGET`, and so needs no change.
  * Throws AppError `bad-input` if the script names no server, or several.
  */
 export function moveScript(script: ScriptSpec, to: URL): MovedScript | null {

@@ -23,9 +23,9 @@ import {
 } from './task-source.ts'
 
 /**
- * Reads the k6 script that a task names. Its options become the load, thresholds and connection settings, unless the task
- * sets them. Returns also the flags that remain to be applied.
- * @param folder to which the path of the script is relative.
+ * Reads the k6 script that a task names. Its options become the load, thresholds and connection settings, unless the
+ * task sets them. Also returns the flags that remain to be applied.
+ * @param folder base of the script's path.
  */
 export async function readScriptTask(
   task: RawTask,
@@ -77,7 +77,7 @@ function withoutThresholds({ thresholds: _, ...others }: Fields): Fields {
   return others
 }
 
-/** Treats the environment variables of k6 for the load, such as `K6_VUS`, like flags. A flag on the command line wins. */
+/** Treats k6's load variables, such as `K6_VUS`, like flags. A flag on the command line wins. */
 function withLoadVariables(flags: RunFlags, { scenarios }: Fields, env: NodeJS.ProcessEnv): RunFlags {
   const valueOf = (name: string): string | undefined => env[`K6_${name}`]?.trim() || undefined
   const hasLength = [flags.rate, flags.duration, flags.requests, flags.stage].some((flag) => flag !== undefined)
@@ -104,8 +104,8 @@ interface FlaggedLoad {
 }
 
 /**
- * Flags for the load have the meaning of k6: `-u` is the number of virtual users, and so is the target of a stage,
- * unless it has a unit: `30s:500/s`.
+ * Interprets the load flags as k6 does: `-u` is the number of virtual users. A stage's target also counts users, unless
+ * it has a unit, as in `30s:500/s`.
  */
 function withLoadOf({ user, ...flags }: RunFlags, { vus, stages: written }: Fields): FlaggedLoad {
   const users = flags.connections ?? user
@@ -127,7 +127,10 @@ function withLoadOf({ user, ...flags }: RunFlags, { vus, stages: written }: Fiel
   return { load: null, flags: others, firstUsers: Number(users) }
 }
 
-/** Scripts read their load and tags from `exec.test.options`, for example to divide data among their users. */
+/**
+ * Writes the load and tags from flags into the options. Scripts read them from `exec.test.options`, for example to
+ * divide data among their users.
+ */
 function withFlaggedOptions(written: Fields, { load, flags, firstUsers }: FlaggedLoad, tags?: string[]): Fields {
   const options = { ...written }
   assignDefined(options, { vus: firstUsers, tags: tags && parsePairs(tags, '--tag', 'tag', []) })

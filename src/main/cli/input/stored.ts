@@ -19,11 +19,11 @@ export interface StoreFlags extends ClusterFlags {
   allowHost?: string[]
 }
 
-/** The task store that a command works on: of this machine or of a cluster. */
+/** The task store that a command works on, either this machine's or a cluster's. */
 export interface StoreAccess {
   store: TaskStore
   /**
-   * Null without a cluster. No notification is needed then, because the running process polls the store twice a second.
+   * Null without a cluster. A local run needs no notification of changes, because it polls the store twice a second.
    */
   cluster: ClusterClient['cluster'] | null
   /** Sends commands to the cluster; null for this machine. */
@@ -84,14 +84,14 @@ type RunFinder = Pick<TaskStore, 'run' | 'runs' | 'runsEndingWith'>
 
 const TASK = { kind: 'task', list: 'stampede task list' }
 const RUN = { kind: 'run', list: 'stampede history' }
-/** How many runs are read at once in the search for a name. */
+/** Page size when searching the runs for a task name. */
 const PAGE = 50
 /** The end of a ULID, as `history` prints it. */
 const END_OF_ID = /^[0-9A-HJKMNP-TV-Z]{8,26}$/i
 
 /**
- * Finds a run by its id, the end of its id, or the name of its task (then the newest). An id costs one look-up, whatever
- * the number of runs.
+ * Finds a run by its id or the end of its id, or the newest run of the task with this name. An id needs only one
+ * look-up, however many runs there are.
  */
 export async function findRun(store: RunFinder, wanted: string): Promise<Run> {
   const byName = async (): Promise<string | null> => (await newestOf(store, wanted))?.id ?? null
@@ -114,7 +114,7 @@ async function newestOf(store: RunFinder, taskName: string): Promise<Run | null>
   }
 }
 
-/** The end of the id, because ULIDs of the same minute begin alike. */
+/** Shortens an id to its last characters, because ULIDs from the same minute begin alike. */
 export function shortId(id: string): string {
   return id.slice(-8)
 }
@@ -122,16 +122,14 @@ export function shortId(id: string): string {
 interface Lookup<T> {
   idOf: (one: T) => string
   names: (one: T) => string[]
-  /** What is looked for, and the command that lists all of them. */
+  /** For error messages: the kind of item, such as `task`, and the command that lists such items. */
   kind: string
   list: string
 }
 
-/**
- * Finds the item with this id, this end of an id, or this name. Throws `not-found`, or `bad-input` if several match.
- */
+/** Finds an item by its id, the end of its id, or its name. Throws `not-found`, or `bad-input` if several match. */
 export function onlyOne<T>(all: readonly T[], wanted: string, { idOf, names, kind, list }: Lookup<T>): T {
-  // A name comes first, because a short one such as `b` can be the end of another id by chance.
+  // Names take priority, because a short name such as `b` can happen to match the end of another item's id.
   const named = all.filter((one) => names(one).includes(wanted) || idOf(one) === wanted)
   const fits =
     named.length > 0 || wanted === ''
@@ -184,7 +182,7 @@ async function runInFile(path: string): Promise<RunSource> {
   return { run: null, spec: null, summary: parseSummary(decodeText(await readBytes(path, 'result file')), path) }
 }
 
-/** The newest run of the same task is looked for among this many runs. */
+/** How many of the newest runs are searched for a baseline. */
 const MAX_RUNS = 1000
 
 /**

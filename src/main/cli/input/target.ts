@@ -7,11 +7,11 @@ import { isRecord } from '../../../shared/records.ts'
 import { mapParts, type Fields, type RawTask } from './task-source.ts'
 
 /**
- * `--target URL`: runs the same task on another server. Requests to the task's main host go there; requests to other
- * hosts, such as an identity provider, are unchanged. A task that uses `{{env.TARGET}}` chooses itself which ones move.
+ * `--target URL`: runs the same task against another server. Only requests to the task's main host move; those to other
+ * hosts, such as an identity provider, are unchanged. If the task uses `{{env.TARGET}}`, only those URLs move.
  */
 
-/** A host in lower case and its port; '' for the usual port of the scheme. */
+/** A host in lower case, and its port. The port is '' if it is the scheme's default. */
 export interface Place {
   host: string
   port: string
@@ -21,7 +21,7 @@ const URL_PARTS = /^([a-z][a-z0-9+.-]*):\/\/([^/?#]*)([^]*)$/i
 const USUAL_PORTS: Readonly<Record<string, string>> = { http: '80', ws: '80', https: '443', wss: '443', grpcs: '443' }
 const IN_TASK = "Write the server as a variable in the task, e.g. url: '{{env.TARGET}}/orders'."
 
-/** Reads the value of the flag. Throws AppError `bad-input`. */
+/** Parses the value of `--target`. Throws AppError `bad-input`. */
 export function parseTarget(written: string): URL {
   const read = readTargetUrl(written)
   if (!read.ok) throw new AppError('bad-input', `--target: ${english(read.message)}`, { hint: read.hint })
@@ -30,7 +30,7 @@ export function parseTarget(written: string): URL {
   throw new AppError('bad-input', '--target: a server has no query.', { hint: `Remove ${url.search}` })
 }
 
-/** As users write it: `https://preview-12.example`. */
+/** Formats a server as users write it, without a trailing slash: `https://preview-12.example`. */
 export function serverText(server: URL): string {
   return server.href.replace(/\/$/, '')
 }
@@ -90,7 +90,7 @@ export function moveTask(task: Fields, to: URL): { task: Fields; moved: string }
   return { task: moved, moved: movedText(`${count} ${count === 1 ? 'request' : 'requests'}`, from, to, others) }
 }
 
-/** The host of most requests. */
+/** Returns the host that most requests go to. Throws AppError `bad-input` if there is a tie. */
 function usualPlace(places: readonly Place[]): Place {
   const counts = new Map<string, number>()
   for (const { host } of places) counts.set(host, (counts.get(host) ?? 0) + 1)
@@ -110,7 +110,9 @@ export function movedText(what: string, from: Place, to: URL, others: readonly s
   return `Target: ${what} ${before === to.host ? 'sent' : `moved from ${before}`} to ${serverText(to)}.${rest}`
 }
 
-/** The URL on the other server. A URL with another port is a different service, so it keeps that port. */
+/**
+ * Moves a URL to the server `to`. If its port differs from that of `from`, it is another service and keeps its port.
+ */
 export function movedUrl(url: string, from: Place, to: URL): string {
   const [, scheme = '', , rest = ''] = URL_PARTS.exec(url) ?? []
   const { host, port } = placeOf(url)
@@ -124,7 +126,7 @@ export function movedUrl(url: string, from: Place, to: URL): string {
   return `${SCHEMES[protocol][isSecure ? 1 : 0]}://${to.hostname}${newPort && `:${newPort}`}${base}${rest}`
 }
 
-/** Servers compare these headers with their own address. */
+/** Rewrites Host, Origin and Referer, because servers compare these headers with their own address. */
 function movedHeaders(headers: Fields, from: Place, to: URL): Fields {
   const valueOf = (name: string, value: unknown): unknown => {
     if (typeof value !== 'string') return value
@@ -145,7 +147,7 @@ function isSame(one: Place, other: Place): boolean {
   return one.host === other.host && one.port === other.port
 }
 
-/** The URLs of the requests of a task. `counts` can leave out steps. */
+/** Returns the URLs of a task's requests. Steps for which `counts` returns false are left out. */
 function requestUrls(task: Fields, counts: (step: Fields) => boolean = () => true): string[] {
   const { request, steps, scenarios } = task
   if (isRecord(scenarios))
@@ -156,7 +158,7 @@ function requestUrls(task: Fields, counts: (step: Fields) => boolean = () => tru
   return requests.flatMap((one) => (isRecord(one) && typeof one['url'] === 'string' ? one['url'] : []))
 }
 
-/** Changes the URLs of a task: of its requests, and of the OAuth 2.0 token. */
+/** Applies a change to the URLs of a task's requests, and to its OAuth 2.0 token URL. */
 function mapUrls(
   task: Fields,
   change: (url: string) => string,

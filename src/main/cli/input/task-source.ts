@@ -34,7 +34,7 @@ export interface RawTask extends Fields {
   transport?: unknown
 }
 
-/** The built process that executes the init code of a script. */
+/** The entry point of the process that executes a script's init code. */
 export interface ScriptEntries {
   process: URL
 }
@@ -42,12 +42,12 @@ export interface ScriptEntries {
 /** What `run` executes: a URL, the path of a task file, `-` for standard input, or the fields of a task. */
 export type Target = string | RawTask | undefined
 
-/** Assigns the values that are given. */
+/** Like `Object.assign()`, but skips undefined values. */
 export function assignDefined(into: Fields, values: Fields): void {
   for (const [key, value] of Object.entries(values)) if (value !== undefined) into[key] = value
 }
 
-/** Reads `name=value` pairs of a repeatable flag. @param what a pair is, for messages. */
+/** Reads the `name=value` pairs of a repeatable flag. @param what how error messages call a pair, e.g. `tag`. */
 export function parsePairs(pairs: string[], flag: string, what: string, problems: Problem[]): Record<string, string> {
   const values: Record<string, string> = {}
   for (const pair of pairs) {
@@ -199,7 +199,7 @@ async function parseText(content: string, source: string): Promise<RawTask> {
   return value
 }
 
-/** The name of a task that is only a URL. */
+/** Derives a task name from a URL, for runs without a task file. */
 function nameOf(url: string): string {
   try {
     const { host, pathname } = new URL(url.includes('://') ? url : `http://${url}`)
@@ -209,7 +209,7 @@ function nameOf(url: string): string {
   }
 }
 
-/** Paths in a task file are relative to that file. */
+/** The base of relative paths in a task: the folder of the task file, otherwise the current folder. */
 export function folderOf(target: Target): string {
   return typeof target === 'string' && target !== '-' && !isScript(target) && looksLikeFile(target)
     ? dirname(resolve(target))
@@ -249,7 +249,7 @@ export async function readYaml(text: string, source: string): Promise<unknown> {
   const lines = new LineCounter()
   const document = parseDocument(text, { merge: true, prettyErrors: false, lineCounter: lines, logLevel: 'error' })
   const problems: Problem[] = []
-  /** One problem for each line, because further ones are often caused by the first. */
+  /** Reports at most one problem per line, because further ones are often caused by the first. */
   const report = (offset: number | undefined, message: string, hint: string): void => {
     const path = `line ${lines.linePos(offset ?? 0).line}`
     if (problems.every((problem) => problem.path !== path)) problems.push({ path, message, hint })
@@ -303,7 +303,7 @@ function valueOf(document: Document, source: string): unknown {
   }
 }
 
-/** `url: {{vars.base}}/x` → how it is written with quotes. */
+/** Returns a hint that shows the line with its value quoted, e.g. `url: '{{vars.base}}/x'`. */
 function quotesFor(line: string): string {
   const [, field = '', value = ''] = /^\s*((?:- )?(?:[\w$.-]+: )?)(.*\S)\s*$/.exec(line) ?? []
   return value === '' || /^["'{[|>]($|[^{])/.test(value)

@@ -144,10 +144,7 @@ function applyResultFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): v
     raw['tags'] = { ...(isRecord(raw['tags']) && raw['tags']), ...parsePairs(flags.tag, '--tag', 'tag', problems) }
 }
 
-/**
- * Variables given by flags override those in the file. Of the environment, only variables that the requests use are
- * read.
- */
+/** Variables from flags override those in the file. An environment variable is read only if the requests use it. */
 function applyVariables(
   raw: RawTask,
   flags: RunFlags,

@@ -4,7 +4,7 @@ import { answersOf } from '../../../shared/results/answers.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { SCRIPT_METHOD } from '../../../shared/task/script.ts'
 
-/** Scripts rely on these exit codes: a released one must not change. */
+/** Users' shell scripts rely on these exit codes, so a code must not change once it is released. */
 export const EXIT = {
   passed: 0,
   internal: 1,
@@ -14,7 +14,7 @@ export const EXIT = {
   worseThanBaseline: 97,
   notTrustworthy: 98,
   thresholdFailed: 99,
-  // The codes of k6: setup() or teardown() took too long, a script threw an error, exec.test.abort(), exec.test.fail().
+  // The next five are k6's: setup() timeout, teardown() timeout, script error, exec.test.abort(), exec.test.fail().
   setupTimeout: 100,
   teardownTimeout: 101,
   scriptFailed: 107,
@@ -47,7 +47,7 @@ function exitCodeOfFailure({ sentence }: Summary): number {
   return containsMessage(sentence, 'script.abortsAtStart') ? EXIT.scriptAborted : EXIT.couldNotStart
 }
 
-/** As in k6, only thresholds and the script itself decide, not whether a server responded. */
+/** As in k6, the exit code depends only on thresholds and the script itself, not on whether a server responded. */
 function exitCodeOfScript(summary: Summary): number {
   const { sentence, verdict } = summary
   if (sentence.key === 'verdict.script-ended') return EXIT.scriptAborted

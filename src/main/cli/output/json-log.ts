@@ -4,12 +4,12 @@ import { AppError } from '../../../shared/errors.ts'
 
 /** Commands whose standard output is a log as well. The other commands print their result there. */
 const STAYING: ReadonlySet<string> = new Set(['serve', 'worker', 'sentinel'])
-/** Lines for people begin with the time, such as `14:02:07 `. JSON has a field for it. */
+/** Matches the time at the start of a plain log line, such as `14:02:07 `. JSON has a separate field for it. */
 const CLOCK = /^\d\d:\d\d:\d\d (?=\D)/
 
 let isJson = false
 
-/** Throws AppError `bad-input` for an unknown format. @param command its name. */
+/** Throws AppError `bad-input` for an unknown format. @param command the name of the command, such as `worker`. */
 export function setLogFormat(format: string, command: string): void {
   if (format === 'text') return
   if (format !== 'json')
@@ -24,7 +24,7 @@ export function printFailure(text: string): void {
   process.stderr.write(isJson ? `error: ${text}` : text)
 }
 
-/** Every message is written with one call, which becomes one object. */
+/** Turns each write to the stream into one JSON object. This works because every message is a single write. */
 function logAsJson(stream: NodeJS.WriteStream): void {
   const write = stream.write.bind(stream)
   stream.isTTY = false
@@ -41,7 +41,7 @@ interface LogEntry {
   message: string
 }
 
-/** @param text as people read it, with its level in front: `warning: …`. */
+/** @param text a plain log line, which may start with its level: `warning: …`. */
 function entryOf(text: string): LogEntry {
   const [, word = '', message = ''] = /^(?:(warn|warning|error): )?([^]*)$/.exec(text.trim().replace(CLOCK, '')) ?? []
   const level = word === '' ? 'info' : word === 'error' ? 'error' : 'warn'

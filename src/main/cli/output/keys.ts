@@ -28,7 +28,7 @@ export class KeyReader {
     this.#actions = actions
     if (!input.isTTY) return
     input.setRawMode(true)
-    // An earlier run of the same command has paused the input.
+    // If the command repeats a run, the previous run has paused the input, so resume it.
     input.on('data', this.#onData).resume()
     input.unref()
   }

@@ -5,7 +5,10 @@ const NO_WRAP = '\x1b[?7l'
 const WRAP = '\x1b[?7h'
 const HIDE_CURSOR = '\x1b[?25l'
 const SHOW_CURSOR = '\x1b[?25h'
-/** Erases from the second column first, because tmux copies the screen to its history if all of it is erased at once. */
+/**
+ * Erases from the cursor down: first from the second column on, then the first row. If the whole screen were erased at
+ * once, tmux would copy it to its history.
+ */
 const ERASE_DOWN = '\x1b[C\x1b[0J\r\x1b[K'
 
 /** The last rows of a terminal, which are redrawn in place. All other output appears above them, and stays. */
@@ -21,7 +24,7 @@ export class LiveArea {
     this.#write = out.write.bind(out)
     this.#restorers = [out, ...others].map((stream) => beforeEachWrite(stream, () => this.#erase()))
     this.#write(HIDE_CURSOR)
-    // A second Ctrl-C ends the process at once.
+    // Restore the terminal even if a second Ctrl-C ends the process at once.
     process.once('exit', this.close)
   }
 

@@ -185,7 +185,7 @@ export class LiveView {
   }
 }
 
-/** What the run sends. */
+/** The method and URL of the run, or its number of scenarios. */
 function subject({ run: { spec }, scenarios }: RunView, word: ReturnType<typeof words>): string {
   return scenarios === undefined
     ? `${spec.request.method} ${spec.request.url}`

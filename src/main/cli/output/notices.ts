@@ -38,11 +38,11 @@ function stateText(state: ClusterState, { address, workersStopInMs, master, form
   return master === null ? msg('notice.reconnected') : msg('notice.recovered', { name: master.name })
 }
 
-/** A start is explained if it takes longer than this, ms. */
+/** If a start takes longer than this, the user is told which nodes it is waiting for, ms. */
 const SLOW_START_MS = 3000
 const MAX_NAMED = 5
 
-/** Names the nodes that a run is waiting for if its start takes long, and again when they change. */
+/** If a run is slow to start, reports the nodes that it is waiting for. Reports again whenever that list changes. */
 export function startNotices(report: (notice: Notice) => void): { update(view: RunView): void; close(): void } {
   let waitingFor: string[] = []
   let reported = ''

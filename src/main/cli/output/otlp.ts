@@ -67,7 +67,7 @@ export function sendMetrics(address: string): MetricsSender {
   }
 }
 
-/** The library would log each failed attempt. A user needs the reason once. */
+/** Keeps the library from logging every failed export. Remembers the reason instead, so that it is shown once. */
 function quiet(exporter: PushMetricExporter): { exporter: PushMetricExporter; problem: () => string | null } {
   const send = exporter.export.bind(exporter)
   let problem: string | null = null

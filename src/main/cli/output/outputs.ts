@@ -11,7 +11,7 @@ import type { MetricsSender } from './otlp.ts'
 import { ResultFile } from './result-file.ts'
 
 const FORMATS = ['ndjson', ...EXPORT_FORMATS] as const
-/** Not a file: `otlp=http://collector:4318` sends metrics during the run. */
+/** Prefix of an output that sends metrics during the run instead of writing a file: `otlp=http://collector:4318`. */
 const OTLP = 'otlp='
 type Format = (typeof FORMATS)[number] | typeof SUMMARY_EXPORT
 /** The format that `--summary-export` writes, as in k6. */
@@ -24,7 +24,7 @@ export interface Outputs {
   point(point: Point): void
   /** @param printed text to print instead of the readable summary; null: print the summary. */
   summary(source: ExportSource, language: Language, color: boolean, printed?: string | null): Promise<void>
-  /** Discards the files of a run that did not finish; the old ones stay. */
+  /** Discards the output files if the run did not finish. Existing files with the same names are kept. */
   close(): void
 }
 
@@ -137,7 +137,7 @@ class MetricsOutput {
   }
 }
 
-/** Opens all of them, or none. */
+/** Opens all files. If one fails, the others are discarded. */
 function openFiles(wanted: readonly { format: Format; path: string }[]): FileOutput[] {
   const files: FileOutput[] = []
   try {

@@ -11,7 +11,7 @@ import { eventLine } from './words.ts'
 /** The progress of a run on stderr: a view that redraws in place on a terminal, otherwise one plain line every 5 s. */
 interface Progress {
   show(view: RunView): void
-  /** @param events those since the previous point. */
+  /** @param events the events since the previous point. */
   point(point: Point, events: readonly RunEvent[]): void
   notice: (notice: Notice) => void
   close(): void
@@ -56,7 +56,7 @@ function plainProgress(language: Language): Progress {
   }
 }
 
-/** A line for the run, and one for each scenario that sends now. */
+/** Returns a line for the run, and one for each scenario that is currently sending. */
 export function plainLines(view: RunView, point: Pick<Point, 'atMs' | 'warmup'>): string[] {
   const state = view.run.status === 'stopping' ? 'stop' : point.warmup ? 'warm' : 'run'
   const scenarios = (view.scenarios ?? []).filter(
@@ -71,8 +71,8 @@ export function plainLines(view: RunView, point: Pick<Point, 'atMs' | 'warmup'>)
 }
 
 /**
- * One line for logs, without ANSI codes: `03:10 run 11,958/12,000 req/s p50 6.1 ms p99 111 ms err 0.42% lag 0.3 ms`. With
- * several requests per iteration `30/30 iter/s 90 req/s`.
+ * One line for logs, without ANSI codes: `03:10 run 11,958/12,000 req/s p50 6.1 ms p99 111 ms err 0.42% lag 0.3 ms`.
+ * If an iteration has several requests, the rate is written as `30/30 iter/s 90 req/s`.
  */
 function plainLine(atMs: number, state: string, recent: RunTotals, unit: RateUnit): string {
   const goal = recent.targetRate === null ? '' : `/${rate(recent.targetRate).replace(/ .*$/, '')}`

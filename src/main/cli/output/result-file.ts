@@ -49,8 +49,8 @@ function endUnlessHandled(signal: NodeJS.Signals): void {
 }
 
 /**
- * After these errors of a rename, the file may still be writable. It can be mounted into a container, belong to another
- * user or be open on Windows, or someone has removed the temporary file.
+ * Rename errors after which the target may still be writable directly. For example, it is mounted into a container,
+ * belongs to another user or is open on Windows, or someone has removed the temporary file.
  */
 const NOT_REPLACEABLE = ['EBUSY', 'EPERM', 'EACCES', 'ENOENT']
 
@@ -60,7 +60,7 @@ const NOT_REPLACEABLE = ['EBUSY', 'EPERM', 'EACCES', 'ENOENT']
  */
 export class ResultFile {
   readonly #target: string
-  /** Null if the target is written directly. */
+  /** The temporary file; null if the target is written directly. */
   #beside: { fd: number; path: string } | null
   #opened: WriteStream | null = null
   #error: Error | null = null
@@ -74,7 +74,8 @@ export class ResultFile {
       throw new AppError('bad-input', `${path} is a folder.`, { hint: 'Write the name of a file.' })
     this.#target = target
     this.#beside = isPlain(target, former) ? openBeside(target, former) : null
-    // The reader of a named pipe waits until it is opened for writing.
+    // Open now, because the reader of a named pipe waits for that. Only a regular file that is written directly is
+    // opened later, because opening erases it.
     if (this.#beside !== null || !isPlain(target, former)) this.#open()
   }
 
@@ -114,7 +115,7 @@ export class ResultFile {
     return this.#opened
   }
 
-  /** Returns false if the target cannot be replaced. From then on, it is written directly. */
+  /** Renames the temporary file to the target. Returns false if that fails; the target is then written directly. */
   #takePlace(): boolean {
     if (this.#isPlaced || this.#beside === null) return true
     try {
@@ -132,7 +133,7 @@ export class ResultFile {
   }
 }
 
-/** The file that a symbolic link points to, so that the link itself stays. */
+/** Resolves symbolic links, so that the file behind a link is replaced and the link itself stays. */
 function targetOf(path: string): string {
   const full = resolve(path)
   if (isDevice(full)) return full
@@ -165,7 +166,7 @@ function isPlain(target: string, former: Stats | undefined): boolean {
   return !isDevice(target) && (former === undefined || former.isFile())
 }
 
-/** Null if the folder is read-only but the file itself can be written. */
+/** Opens a temporary file next to the target. Returns null if the folder is read-only but the target is writable. */
 function openBeside(target: string, former: Stats | undefined): { fd: number; path: string } | null {
   const path = join(dirname(target), `.${basename(target).slice(0, 200)}.${process.pid}.tmp`)
   if (unfinished.has(path))

@@ -41,7 +41,7 @@ export function scenarioRows(
   ]
 }
 
-/** The steps of all scenarios that have several, named `scenario: step`. */
+/** Returns the steps of all multi-step scenarios, named `scenario: step`. */
 export function stepsOfScenarios({ scenarios = [] }: Summary): Summary['steps'] {
   return scenarios
     .filter(({ steps }) => steps.length > 1)
@@ -52,7 +52,7 @@ export const STATE_MARKS = { ok: '✓', bad: '✕', warn: '▲', pending: '◐',
 export const STATE_STYLES = { ok: 'green', bad: 'red', warn: 'yellow', pending: 'cyan', plain: 'cyan' } as const
 /** Width of the first column of the live view. */
 export const LABEL_WIDTH = 10
-/** The live view must fit into a small terminal. */
+/** Maximum number of scenarios in the live view, which must fit into a small terminal. */
 const SHOWN_LIVE = 8
 
 /** One line per scenario in the live view; those with problems come first if there are too many. */

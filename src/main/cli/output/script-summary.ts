@@ -1,13 +1,13 @@
 import { writeFile } from 'node:fs/promises'
 import { basename, isAbsolute, relative, resolve, sep } from 'node:path'
 
-/** Formats of results. Other files could be programs or their settings, which a script from elsewhere must not write. */
+/** File types that `handleSummary()` may write. An untrusted script must not write programs or their settings. */
 const RESULT = /\.(?:html?|json|jsonl|ndjson|txt|log|xml|csv|md|svg)$/i
 const SETTINGS =
   /^(?:package|npm-shrinkwrap|composer|tsconfig|jsconfig|deno|bower|lerna|nx|turbo|vercel|firebase)\b.*\.json$/i
 
 /**
- * Writes what `handleSummary()` returned: texts by path, `stdout` or `stderr`. Returns the text for stdout.
+ * Writes the result of `handleSummary()`, whose keys are file paths, `stdout` or `stderr`. Returns the text for stdout.
  * @param folder the script may only write into this folder.
  * @param scrub masks secrets in error messages.
  */

@@ -92,7 +92,7 @@ export function renderSummary(
   return `${lines.join('\n')}\n`
 }
 
-/** What the run has sent. */
+/** The method and URL of the run, or its number of scenarios. */
 function subject({ run, scenarios }: Summary, word: Words<Word>): string {
   return scenarios === undefined ? `${run.method} ${run.target}` : word('scenarioCount', { n: scenarios.length })
 }
@@ -101,7 +101,7 @@ function headline(summary: Summary, language: Language, paint: Paint): string {
   const outcome = outcomeOf(summary)
   const { mark, tone } = OUTCOME_MARKS[outcome]
   const label = wordsIn(language, runText)(`outcome.${outcome}`).toUpperCase()
-  // Some sentences begin with the label, because they also stand alone.
+  // Remove the label from the sentence. Some sentences begin with it, because they are also shown on their own.
   const text = translate(language, summary.sentence).replace(new RegExp(`^${label}(: |：)`, 'i'), '')
   return ` ${paint(STATE_STYLES[tone], `${mark} ${label}`)}   ${text}`
 }
@@ -150,8 +150,8 @@ interface Baseline {
 }
 
 /**
- * Response and service time side by side: the difference is the time spent waiting to be sent. With a baseline, its
- * value and the change follow.
+ * Shows response time and service time side by side. Their difference is the time spent waiting to be sent. With a
+ * baseline, each row also shows the baseline's value and the change.
  */
 function distribution(
   { responseTime, serviceTime }: Summary,
@@ -236,7 +236,7 @@ function p99Of({ responseTime }: Summary['steps'][number]): number {
   return responseTime.p99 ?? 0
 }
 
-/** Steps and checks that are shown. Result files contain all. */
+/** Maximum number of steps, and of checks, in the summary. Result files contain all of them. */
 const MAX_ROWS = 50
 
 /** Returns the first `MAX_ROWS` items according to `compare`, in their original order. */
@@ -265,7 +265,7 @@ function errorRows(summary: Summary, row: Row, language: Language): string[] {
     const cause = `${group.kind === 'check' ? '' : `${group.kind}: `}${causeOf(group, language)}`.replace(/\s+/g, ' ')
     return row(
       index === 0 ? 'errors' : '',
-      // A long cause overflows its column, because it begins with a file or step and ends with what went wrong.
+      // Let a long cause overflow its column. Cutting it there would lose the end, which says what went wrong.
       pad(`${fit(cause, MAX_CAUSE_WIDTH)}  `, 56),
       pad(count(group.count), 10),
       `${word('first')} ${elapsed(group.firstAtMs)}`,
@@ -297,7 +297,7 @@ function thresholdRows(summary: Summary, row: Row, word: Words<Word>, paint: Pai
   })
 }
 
-/** Width of a column of thresholds or checks. A very long one does not move the values of all others. */
+/** Column width for threshold or check expressions. Very long ones are ignored, so that they do not widen every row. */
 function expressionWidth(rows: readonly { expression: string }[]): number {
   return Math.max(22, ...rows.map(({ expression }) => displayWidth(expression)).filter((width) => width <= 44))
 }
@@ -314,7 +314,7 @@ function checkRows({ checks }: Summary, row: Row, paint: Paint): string[] {
   return rows.map((text, index) => row(index === 0 ? 'checks' : '', text))
 }
 
-/** Whether the generator kept up, what its delay adds to the response times, and its problems. */
+/** Lines about the load generator: whether it kept up, how much delay it added to response times, and its problems. */
 function generatorLines(summary: Summary, language: Language, paint: Paint): string[] {
   if (isHealthUnknown(summary)) return []
   const word = words(language)

@@ -22,7 +22,7 @@ const STORES_TEXTS: ProxyHandler<Record<string, string>> = {
   set: (env, name, value: string | number | null) => Reflect.set(env, name, String(value ?? '')),
 }
 
-/** The names that a script can use without an import: their values for a user in one file. */
+/** Maps each global name of a script to a function that returns its value for a given user and file. */
 export function globalNames(source: GlobalSource): Readonly<Record<string, GlobalValue>> {
   // Users share the contents of files.
   const texts = new Map<string, string>()
@@ -48,7 +48,7 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
     setInterval: timer('setInterval'),
     clearTimeout: timer('clearTimeout'),
     clearInterval: timer('clearInterval'),
-    // With the function of Node, an error in the callback would end the thread.
+    // With Node's own `queueMicrotask`, an error in the callback would end the thread.
     queueMicrotask: () => (callback: () => unknown) => void Promise.resolve().then(callback),
   }
   const ownGlobal: GlobalValue = (user, file) => (user.ownGlobal ??= globalObject(names, user, file))
@@ -62,13 +62,13 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
   }
 }
 
-/** A built-in object whose functions a user can replace without affecting other users or the engine. */
+/** Returns the user's own copy of a built-in object, so that changes to it do not affect other users or the engine. */
 function ownCopy(user: User, builtIn: object, replaced: object = {}): object {
   user.ownBuiltIns ??= new Map()
   return cached(user.ownBuiltIns, builtIn, () => Object.assign(Object.create(builtIn) as object, replaced))
 }
 
-/** The path of a file that the script opens: relative to the file that contains the call, with `/`. */
+/** Resolves a path that the script opens against `from`, the file that contains the call. The result uses `/`. */
 export function resolvePath(from: string, path: string): string {
   const own = fileOfUrl(path)
   if (own !== null) return own
@@ -76,7 +76,7 @@ export function resolvePath(from: string, path: string): string {
   return posix.isAbsolute(plain) || /^[a-z]:\//i.test(plain) ? plain : posix.join(posix.dirname(from), plain)
 }
 
-/** What `globalThis` has in a script: the built-in names of JavaScript. */
+/** JavaScript's built-in globals, which every user's `globalThis` starts with. */
 const BUILT_IN = Object.fromEntries(
   Object.entries(Object.getOwnPropertyDescriptors(globalThis)).filter(
     ([name, { value }]) => value !== undefined && ![...HIDDEN, 'global', 'globalThis'].includes(name),

@@ -42,9 +42,9 @@ export interface CallEnd extends IterationEnd {
   value: unknown
 }
 
-/** What a program gets besides the script. */
+/** The inputs of a {@link ScriptProgram}, apart from the script itself. */
 export interface ProgramInput {
-  /** Returns the bytes of a file that the script opens; the path is relative to the same folder as the script's. */
+  /** Returns the bytes of a file that the script opens. The path has the same base folder as the script's own path. */
   readFile(path: string): Uint8Array
   /** Timeout of HTTP requests that do not set their own. The default is that of k6. */
   timeoutMs?: number
@@ -54,7 +54,7 @@ export interface ProgramInput {
   exec?: string
   /** What `setup()` returned, as JSON text. */
   setupData?: string
-  /** JSON texts by name. These shared arrays are used instead of calling their functions. */
+  /** Precomputed shared arrays as JSON, keyed by name. The script's functions for these arrays are not called. */
   sharedArrays?: Record<string, string>
   /** The options of the run: those of the script, changed by flags. */
   options: Record<string, unknown>
@@ -146,7 +146,9 @@ function isUsed(name: string, { modules }: CompiledScript): boolean {
   return modules.some(({ code }) => pattern.test(code))
 }
 
-/** Specifiers of the modules that the script imports, and of the one behind `response.html()`. */
+/**
+ * Returns the built-in modules that the script imports, plus `k6/html` if it may call `response.html()` or the like.
+ */
 function usedModules({ modules }: CompiledScript): string[] {
   const imported = modules.flatMap(({ dependencies }) => dependencies.flatMap(({ builtIn }) => builtIn ?? []))
   const readsPages = modules.some(({ code }) => /\b(html|submitForm|clickLink)\b/.test(code))

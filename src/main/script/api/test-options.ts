@@ -1,8 +1,8 @@
 type Options = Readonly<Record<string, unknown>>
 
 /**
- * The options as a script sees them in `exec.test.options`: the short form of the load (`vus`, `duration`, `iterations`,
- * `stages`) is a scenario called `default`.
+ * The options as a script sees them in `exec.test.options`. The shorthand options `vus`, `duration`, `iterations` and
+ * `stages` become a scenario called `default`.
  */
 export function testOptions(options: Options): Options {
   const { vus, duration, iterations, stages, ...others } = options

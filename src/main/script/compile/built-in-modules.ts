@@ -1,10 +1,10 @@
 import { BuiltInFunction, Factory, ObjectValue, ValueSet } from './values.ts'
 
-/** What the compiler has to know of modules of k6 and of our own library. */
+/** What the compiler needs to know about a built-in module, either one of k6's or one from `library/`. */
 interface BuiltInModule {
   /** Matches the specifier. */
   specifier: RegExp
-  /** Functions that end when a response has arrived, or time has passed. */
+  /** Functions that block until a response arrives or time has passed. */
   waits?: readonly string[]
   /** Functions that run a function of the script and wait for it. */
   callsBack?: readonly string[]
@@ -37,7 +37,7 @@ const BUILT_IN_MODULES: readonly BuiltInModule[] = [
   { specifier: /jslib\.k6\.io\/k6-utils\//, callsBack: ['check'] },
 ]
 
-/** Returns a built-in module as a value, with only those functions that wait or take a callback. */
+/** Models a built-in module for the analysis. Includes only the functions that wait or take a callback. */
 export function valueOfBuiltIn(specifier: string): ObjectValue {
   const module = moduleOf(specifier)
   const value = new ObjectValue()

@@ -50,7 +50,9 @@ function idOf(node: AnyNode, module: SourceModule): string | undefined {
   return property.key.type === 'Literal' ? String(property.key.value) : undefined
 }
 
-/** Webpack writes its modules as methods of one object, but calls each with its exports as `this`. */
+/**
+ * Whether a function is a webpack module. Webpack writes these as methods, but calls each with its exports as `this`.
+ */
 export function isWebpackModule(node: AnyNode, { module, script }: FlowContext): boolean {
   return script.skipped !== null && idOf(node, module) !== undefined
 }
@@ -71,7 +73,7 @@ export function loadedByWebpack(node: AnyNode, { module, own, script }: FlowCont
   return own.bundled.property(String(id.value))
 }
 
-/** If the function is a module of webpack, makes its exports the result of loading it, and returns true. */
+/** If the function is a webpack module, records its exports under its id for the loader, and returns true. */
 export function registerWebpackModule(value: FunctionValue, context: FlowContext): boolean {
   const id = idOf(value.node, context.module)
   if (id === undefined) return false
@@ -81,8 +83,9 @@ export function registerWebpackModule(value: FunctionValue, context: FlowContext
 }
 
 /**
- * Calls the function of a module, and returns what it exports.
- * @param position of the parameter `module`. The other one of the first two is `exports`.
+ * Simulates a call of a bundled module's function, and returns its exports.
+ * @param position index of the parameter `module`. The first two parameters are `module` and `exports`, in either
+ * order.
  */
 export function exportsOf(value: FunctionValue, position: 0 | 1): ValueSet {
   const module = new ObjectValue()

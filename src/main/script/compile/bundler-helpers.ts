@@ -50,7 +50,10 @@ export function valuesOfHelper(call: CallExpression, context: FlowContext): Valu
   return HELPERS.find((helper) => helper.code.test(code))?.result(call, context)
 }
 
-/** A bundle with a single module has no loader. Its helpers are then properties of an ordinary object. */
+/**
+ * Finds the webpack helper that a call refers to. Helpers are properties of the loader, or of an ordinary object if the
+ * bundle has only one module and so no loader.
+ */
 function webpackHelper(callee: MemberExpression, module: SourceModule): Helper | undefined {
   const name = memberName(callee) ?? ''
   const helper = HELPERS.find(({ ofWebpack }) => ofWebpack === name)
@@ -64,7 +67,7 @@ function webpackHelper(callee: MemberExpression, module: SourceModule): Helper |
   return isAssigned === true ? helper : undefined
 }
 
-/** Returns an empty text for what cannot be a helper, such as the result of a call. */
+/** Returns the source text of a node, or '' if the node cannot be a helper, such as the result of a call. */
 function codeOf(node: AnyNode | null | undefined, { text }: SourceModule): string {
   return node && node.type !== 'CallExpression' && node.end - node.start <= MAX_LENGTH
     ? text.slice(node.start, node.end)
@@ -126,7 +129,7 @@ function loaderOf(call: CallExpression, context: FlowContext): ValueSet | undefi
   return ValueSet.of(loader)
 }
 
-/** The result is a function that returns the default export, and also has it as its property `a`. */
+/** Handles `__webpack_require__.n()`. It returns a function whose result and property `a` are the default export. */
 function getterOfDefault(call: CallExpression, context: FlowContext): ValueSet | undefined {
   const module = firstArgument(call, context)
   if (module === undefined) return undefined
@@ -135,7 +138,7 @@ function getterOfDefault(call: CallExpression, context: FlowContext): ValueSet |
   return ValueSet.of(getter)
 }
 
-/** The result has the exports of the module, and the module itself as `default`. */
+/** Handles `__toESM()` and the like. The result has the module's exports, and the module itself as `default`. */
 function withDefault(call: CallExpression, context: FlowContext): ValueSet | undefined {
   const module = firstArgument(call, context)
   if (module === undefined) return undefined

@@ -10,7 +10,7 @@ import { loadModules, type SourceModule } from './source-module.ts'
 import { TooComplexError } from './values.ts'
 import { findWaits, type Waits } from './waits.ts'
 
-/** Ten times as many steps of the analysis as typical scripts need. */
+/** Step limit for the first attempt at the analysis. Typical scripts need a tenth of it. */
 const QUICK_STEPS = 300_000
 
 /**
@@ -32,9 +32,10 @@ export function compileScript(entry: string, source: ScriptSource, analysis?: Fl
 }
 
 /**
- * If the full analysis does not end quickly, two shortcuts are tried: functions of bundles are skipped until they
- * matter, and computed keys are followed only within their own objects. The second can miss a call if such a key holds a
- * function that waits, so the full analysis then gets more time.
+ * Finds the calls that wait. If the full analysis does not finish quickly, it is retried with two shortcuts: functions
+ * in bundles are skipped until they matter, and computed keys are followed only within their own objects.
+ * The second shortcut can miss a call if a computed key holds a function that waits. In that case, the full analysis
+ * runs again with a higher step limit.
  */
 function findWaitsIn(modules: readonly SourceModule[]): Waits {
   const quick = analyse(modules, { maxSteps: QUICK_STEPS })

@@ -8,7 +8,7 @@ export interface ScriptSource {
   resolve(specifier: string, from: string): string | null
 }
 
-/** A script whose functions wait for responses. Plain data, so that it can be sent to threads. */
+/** A script that was rewritten to await its blocking calls. Plain data, so that it can be sent to threads. */
 export interface CompiledScript {
   /** In order of execution: a module comes after those that it imports, the script itself last. */
   modules: CompiledModule[]
@@ -16,7 +16,7 @@ export interface CompiledScript {
 
 export interface CompiledModule {
   file: string
-  /** The body of a function with the parameters of `run-modules.ts`. Its line numbers match the source file. */
+  /** A function body that takes the parameters listed in `run-modules.ts`. Its line numbers match the source file. */
   code: string
   /** Whether the top-level code waits. */
   isAsync: boolean

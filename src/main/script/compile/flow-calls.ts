@@ -9,7 +9,7 @@ import { elementsOf, Factory, FunctionValue, LibraryValue, ValueSet } from './va
 
 type Call = CallExpression | NewExpression | TaggedTemplateExpression
 
-/** Passes the arguments of a call to the functions that it can reach. Returns what these return. */
+/** Passes the arguments of a call to every function that it may call. Returns the possible results. */
 export function valuesOfCall(node: Call, context: FlowContext): ValueSet | undefined {
   const required = requiredValues(node, context) ?? loadedByWebpack(node, context)
   if (required !== undefined) return required
@@ -112,7 +112,7 @@ function calleeOf(node: Call, context: FlowContext): Callee {
   return { targets: context.follow(callee, context), method: isGlobal ? callee.name : undefined }
 }
 
-/** Follows values through functions of JavaScript. */
+/** Follows values through JavaScript's built-in functions. */
 function valuesOfNative(
   node: Call,
   { method, object }: Callee,

@@ -33,19 +33,19 @@ export interface ScriptValues {
   global: ObjectValue
   /** Keyed by module, or by specifier for built-in modules. */
   modules: Map<SourceModule | string, ModuleValues>
-  /** The libraries that are not followed. */
+  /** The libraries whose code is not analysed. */
   libraries: LibraryValue[]
   /** What the script's own code stores under computed keys, as in `actions[name] = visit`. */
   underComputedKeys: ValueSet
   /** A response of `k6/http`. Its methods have rare names, so they are also recognised in bundles. */
   response: ObjectValue
-  /** The functions of bundles whose bodies have not been followed yet. Null: none are skipped. */
+  /** Functions in bundles whose bodies have not been analysed yet. Null if skipping is turned off. */
   skipped: SkippedFunction[] | null
 }
 
 export interface SkippedFunction {
   value: FunctionValue
-  /** What it receives: its arguments, and what is passed to its results. */
+  /** The values that the function receives: its arguments, and anything passed to the values that it returns. */
   given: ValueSet[]
   followBody: () => void
 }
@@ -111,7 +111,7 @@ export function writeProperty(
   })
 }
 
-/** Getters are stored under a name of their own, because reading the property calls them. */
+/** The key under which a getter function is stored. The property's own name holds what the getter returns. */
 export function getterName(name: string): string {
   return `get ${name}`
 }

@@ -11,14 +11,14 @@ import { declaredNames, exportName, forEachChild } from './syntax-tree.ts'
 import { keyName } from './symbol-keys.ts'
 import { elementsOf, FunctionValue, LibraryValue, limitSteps, ObjectValue, ValueSet } from './values.ts'
 
-/** Limit of the analysis, reached after a few seconds. Typical scripts need a hundredth of it. */
+/** Step limit of the analysis, reached after a few seconds. Typical scripts need a hundredth of it. */
 const MAX_STEPS = 3_000_000
 
 export interface FlowOptions {
   maxSteps?: number
   /**
-   * Where a value can be read after `actions[name] = value`: only in `actions`, or in any property of any object. The
-   * second also covers objects that the analysis does not know, but can be very slow.
+   * Where the analysis expects to find `value` after `actions[name] = value`: only in `actions`, or in any property of
+   * any object. `any-object` also covers objects that the analysis does not know, but can be very slow.
    */
   computedKeys?: 'same-object' | 'any-object'
   /** See `skipped-functions.ts`. */

@@ -3,8 +3,8 @@
 const OF_NODE = new Set(Object.getOwnPropertyNames(globalThis))
 
 /**
- * Returns the object in which an assignment changes a global variable. If there is no such variable, the assignment
- * throws a ReferenceError.
+ * Returns the object that holds a global variable, so that compiled code can assign to it. If there is no such
+ * variable, assigning to the returned object throws a ReferenceError.
  * @param own the `globalThis` of the virtual user.
  */
 export function ownerOf(own: object, name: string): object {

@@ -3,14 +3,14 @@ import { functionsOfBuiltIn, methodsOfBuiltIn } from './built-in-modules.ts'
 import type { SourceModule } from './source-module.ts'
 import { exportName, memberName, parentOf, visitAll } from './syntax-tree.ts'
 
-/** Whether a module was minified or joined from many, so that the same names have many meanings. */
+/** Whether a module is minified or bundled from many files. In such code, the same name means many different things. */
 export function isBundle({ text }: SourceModule): boolean {
   return text.length > 100_000 || text.length / text.split('\n').length > 400
 }
 
 /**
- * Whether a module and its imports never call a function of k6 that waits. Such a module waits only if it gets a function
- * that does.
+ * Whether neither a module nor its imports call a k6 function that waits. Such a module can only wait if it is passed a
+ * function that waits.
  */
 export function isLibrary(module: SourceModule, seen = new Set<SourceModule>()): boolean {
   if (seen.has(module)) return true

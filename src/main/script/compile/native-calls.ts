@@ -7,10 +7,10 @@ const NATIVE_CLASSES = new Set(
   'Array Map Set WeakMap WeakSet Date RegExp URL URLSearchParams Promise Error Uint8Array DataView'.split(' '),
 )
 
-/** Global objects whose functions return what they are given, or its parts. */
+/** Global objects whose functions return their arguments, or parts of them. */
 const NATIVE_TOOLS = new Set(['Object', 'Array', 'Promise', 'Reflect', 'Map'])
 
-/** Functions of these objects whose result is known more exactly. */
+/** Functions of `NATIVE_TOOLS` with a simpler result: their first argument, or plain data. */
 const RETURNS_ITS_ARGUMENT = new Set(['freeze', 'seal'])
 const RETURNS_DATA = new Set(['keys', 'getOwnPropertyNames', 'hasOwn', 'isArray'])
 
@@ -71,7 +71,7 @@ export function valuesOfNativeTool(callee: MemberExpression, given: Arguments): 
     elementsOf(elementsOf(first))?.flowInto(object.elements)
     return ValueSet.of(object)
   }
-  // The second argument of these is a callback, and not part of the result.
+  // The second argument of `from` and `groupBy` is a callback, and not part of the result.
   const kept = name === 'from' || name === 'groupBy' ? [first] : given
   const result = ValueSet.of(containerOf([...kept, ...kept.map(elementsOf), ...given.map(returnsOf)]))
   for (const values of kept) values?.flowInto(result)

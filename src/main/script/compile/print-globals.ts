@@ -60,14 +60,17 @@ export function printGlobals(code: MagicString, module: SourceModule, variables:
   return start
 }
 
-/** If the user has no such variable, the plain name is read, which throws the usual ReferenceError. */
+/**
+ * Returns code that accesses a global variable in `$global`. If it is not there, a read falls back to the plain name,
+ * which throws the usual ReferenceError.
+ */
 function lookUp(reference: Reference): string {
   const { name } = reference.identifier
   const parent = parentOf(nodeOf(reference))
   const operator = parent.type === 'UnaryExpression' ? parent.operator : null
   if (createsVariable(reference) || operator === 'delete') return `$global.${name}`
   if (reference.isWrite()) return `$support.ownerOf($global, "${name}").${name}`
-  // Scripts restore `globalThis.require` to its first value, which is undefined here.
+  // A script may save `globalThis.require` and restore it later. The saved value is undefined here, so fall back.
   if (name === 'require') return '($global.require ?? require)'
   const otherwise = operator === 'typeof' ? `typeof ${name} === "undefined" ? void 0 : ${name}` : name
   return `("${name}" in $global ? $global.${name} : ${otherwise})`

@@ -9,12 +9,12 @@ import type { SourceModule } from './source-module.ts'
 import { declaredNames, exportName, lineBreaksIn, visitAll } from './syntax-tree.ts'
 import type { Waits } from './waits.ts'
 
-/** Gives each module its position: files in order of execution, then the built-in modules. */
+/** The index of each module in `$modules`: files in order of execution, then the built-in modules. */
 export type Positions = ReadonlyMap<SourceModule | string, number>
 
 /**
  * Prints a module as the body of a function. Its text is edited in place, so that line numbers are kept. Imported names
- * become properties of `$modules`, and exports become getters there, because modules see each other's changes.
+ * become properties of `$modules`. Exports become getters there, so that importers see later changes to a variable.
  */
 export function printModule(
   module: SourceModule,
@@ -49,10 +49,10 @@ export function printModule(
   }
 }
 
-/** Edits from the outside to the inside, because several can start or end at the same place. */
+/** Edits outer expressions before inner ones, because several can start or end at the same position. */
 function printExpressions(code: MagicString, module: SourceModule, waits: Waits): void {
   const edits: { node: AnyNode; print: () => void }[] = []
-  // Copies are printed first, because they enclose an `await` of the same expression.
+  // Add the `withOwnFields()` wrappers first, because they must enclose an `await` of the same expression.
   for (const node of copiedValues(module.program)) edits.push({ node, print: () => printCopy(code, node) })
   for (const [site, kind] of waits.calls) {
     if (site.module === module) edits.push({ node: site.node, print: () => printCall(code, site, kind) })
@@ -64,7 +64,7 @@ function printExpressions(code: MagicString, module: SourceModule, waits: Waits)
   for (const { print } of edits) print()
 }
 
-/** Replaces names that are not variables of the module itself. */
+/** Removes the `import` statements, and replaces imported names and `import.meta`. */
 function printImportedNames(code: MagicString, module: SourceModule, positions: Positions): void {
   for (const node of module.program.body) {
     if (node.type !== 'ImportDeclaration') continue

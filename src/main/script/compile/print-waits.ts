@@ -6,7 +6,7 @@ import type { FunctionValue } from './values.ts'
 import type { WaitingCall } from './waits.ts'
 
 /**
- * Makes calls wait, by inserting text around them. Lines stay as they are. Inserted words start with a space,
+ * Makes a call wait by inserting code around it, without changing line numbers. Inserted words start with a space,
  * because minified code may have none after `return`.
  */
 export function printCall(code: MagicString, { node, module: { text } }: CallSite, kind: WaitingCall): void {

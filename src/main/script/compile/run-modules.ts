@@ -5,9 +5,8 @@ import * as support from './support.ts'
 /**
  * Executes the modules of a compiled script. The code is prepared once per thread; each virtual user executes it again
  * and so has its own variables.
- *
- * A function of a built-in module that runs a callback of the script (`group`, `check`) gets an async function if the
- * callback waits for responses. It must then wait for it and return a promise.
+ * If a callback of the script waits for responses, it is compiled to an async function. Built-in functions that run
+ * callbacks (`group`, `check`) must then wait for it and return a promise.
  */
 export interface PreparedScript {
   /** Returns what the script exports. Rejects with what the script throws. */
@@ -33,7 +32,7 @@ type ModuleFunction = (...args: unknown[]) => unknown
 
 /**
  * Prepares a script for a thread. `globalNames` are the names that the script can use without an import, such as
- * `console`. They hide the global names of Node; one without a value is undefined for the script.
+ * `console`. They shadow Node's globals, so a name without a value is undefined in the script.
  */
 export function prepareScript(script: CompiledScript, globalNames: readonly string[]): PreparedScript {
   const functions = script.modules.map(({ code, file }) =>

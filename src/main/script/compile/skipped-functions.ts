@@ -16,8 +16,8 @@ import {
 
 /**
  * A bundle that contains packages such as lodash is too large to analyse as a whole. But a function can only wait if it
- * can get at a function that waits: through its arguments, `this`, or the variables around it. So the bodies of a
- * bundle's functions are skipped at first, and each is followed only when this turns out to be possible.
+ * can reach a function that waits, through its arguments, `this` or outer variables. So the bodies of a bundle's
+ * functions are skipped at first. Each is analysed only once it turns out to reach such a function.
  */
 
 const METHODS_OF_RESPONSES = methodsOfBuiltIn('k6/http')
@@ -28,7 +28,7 @@ const METHODS_OF_RESPONSES = methodsOfBuiltIn('k6/http')
  */
 export function skipBody(value: FunctionValue, context: FlowContext, followBody: () => void): void {
   const { node, module } = value
-  // `bundled-modules.ts` takes the place of the loader.
+  // Never analyse the webpack loader. `bundled-modules.ts` models it instead.
   if (node.type === 'FunctionDeclaration' && node.id !== null && isWebpackLoader(node.id, module)) return
   const unknown = new LibraryValue(module)
   const isModule = registerWebpackModule(value, context)
@@ -48,8 +48,8 @@ export function skipBody(value: FunctionValue, context: FlowContext, followBody:
 }
 
 /**
- * Returns the values that a function uses from outside, and those of them that it may change: all that it does not just
- * call. Adds `unknown` to the variables that it assigns.
+ * Returns the outer values that a function uses, and those that it may change. A value counts as changed unless the
+ * function only calls it. Adds `unknown` to the outer variables that the function assigns.
  */
 function outerValues(
   node: AnyNode,
@@ -86,7 +86,7 @@ function usesThis(node: AnyNode): boolean {
   return isUsed
 }
 
-/** Follows the skipped functions that can get at one that waits. Returns false if there are none. */
+/** Analyses the skipped functions that can reach a function that waits. Returns false if there are none. */
 export function followSkipped(script: ScriptValues, waiting: ReadonlySet<FunctionValue>): boolean {
   const { skipped } = script
   if (skipped === null) return false

@@ -13,7 +13,7 @@ export interface SourceModule {
   file: string
   /** The file as messages show it: relative to the folder of the script. */
   name: string
-  /** JavaScript. */
+  /** The source as JavaScript, with any TypeScript types removed. */
   text: string
   program: Program
   isCommonJs: boolean
@@ -116,7 +116,7 @@ function resolveNames(
 interface ImportPlace {
   specifier: string
   node: AnyNode
-  /** A library may look for modules that do not exist here. */
+  /** Whether the module may be missing. Libraries often try to `require()` modules that do not exist here. */
   isOptional: boolean
 }
 

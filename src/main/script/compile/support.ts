@@ -9,7 +9,7 @@ export { ownerOf, repeatable } from './global-support.ts'
 type Callback = (...args: unknown[]) => unknown
 type AwaitingMethod = (list: readonly unknown[], callback: Callback, self: unknown) => Promise<unknown>
 
-/** Methods of arrays that have a variant here. Empty slots are skipped where the built-in method skips them. */
+/** Array methods that await their callback. They skip empty slots wherever the built-in method does. */
 const ARRAY_METHODS: Readonly<Record<string, AwaitingMethod>> = {
   async forEach(list, callback, self) {
     for (let i = 0, { length } = list; i < length; i++) if (i in list) await callback.call(self, list[i], i, list)

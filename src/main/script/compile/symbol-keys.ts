@@ -17,8 +17,8 @@ export function keyName(node: Keyed, module: SourceModule): string | undefined {
 }
 
 /**
- * Returns the value of a variable that is never changed. Exported ones are left out, because the modules that import
- * them would not find the same name.
+ * Returns the initializer of a variable that is never reassigned. Exported variables are left out, because the analysis
+ * would not derive the same key name in the modules that import them.
  */
 function constantValue(node: AnyNode, { variables }: SourceModule): AnyNode | null | undefined {
   const variable = variables.get(node)
@@ -31,7 +31,9 @@ function constantValue(node: AnyNode, { variables }: SourceModule): AnyNode | nu
     : (definition.node.init as AnyNode)
 }
 
-/** For `Symbol('send')` and `Symbol.for('send')`. Symbols with the same description count as one. */
+/**
+ * Returns the key name for `Symbol('send')` or `Symbol.for('send')`. Symbols with the same description count as one.
+ */
 function symbolName(node: AnyNode, { variables }: SourceModule): string | undefined {
   if (node.type !== 'CallExpression') return undefined
   const { callee } = node

@@ -106,7 +106,7 @@ function nameOfKey(key: AnyNode, computed: boolean): string | undefined {
   return key.type === 'Identifier' && !computed ? key.name : constantText(key)
 }
 
-/** Returns the value of a text in quotes or backticks, or undefined for any other node. */
+/** Returns the value of a string literal or a template without expressions; undefined for any other node. */
 export function constantText(node: AnyNode | null | undefined): string | undefined {
   if (node?.type === 'Literal') return typeof node.value === 'string' ? node.value : undefined
   const isPlain = node?.type === 'TemplateLiteral' && node.expressions.length === 0

@@ -62,7 +62,7 @@ export class ValueSet {
     if (this.listeners.length > 0) notifyLater(this)
   }
 
-  /** The values of this set, now and later, are also values of the other one. */
+  /** Adds all current and future values of this set to `target`. */
   flowInto(target: ValueSet): void {
     if (target === this || this.targets?.has(target) === true) return
     this.targets ??= new Set()
@@ -138,7 +138,7 @@ export class ObjectValue {
     return this.properties.get(name)
   }
 
-  /** Gives this object all properties of others: of a prototype, or of objects that are copied into it. */
+  /** Gives this object all properties of `parents`, which are prototypes or objects that are copied into it. */
   inherit(parents: ValueSet | undefined): void {
     parents?.forEach((parent) => {
       if (!(parent instanceof ObjectValue) || parent === this || parent.derived.has(this)) return
@@ -249,7 +249,8 @@ export function elementsOf(set: ValueSet | undefined): ValueSet | undefined {
   const elements = new ValueSet()
   set.forEach((value) => {
     if (value instanceof ObjectValue) value.contents.flowInto(elements)
-    // Entries of a Map or of Object.entries() are followed as their values: [name, action] as action.
+    // An entry of a Map or of Object.entries(), such as [name, action], is modelled as just its value. So destructuring
+    // that value must return the value itself.
     if (!(value instanceof ObjectValue) || value instanceof FunctionValue) elements.add(value)
   })
   return elements

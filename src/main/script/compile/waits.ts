@@ -12,17 +12,18 @@ export interface Waits {
   calls: Map<CallSite, WaitingCall>
   /** Calls that have to wait where this is impossible. */
   refused: { site: CallSite; obstacle: Obstacle }[]
-  /** Libraries that were not followed, but get a function that waits. */
+  /** Libraries whose code was not analysed, but that are passed a function that waits. */
   concernedLibraries: SourceModule[]
   /** Whether a function that waits is stored under a computed key. */
   dependsOnComputedKeys: boolean
 }
 
 /**
+ * How a call is rewritten:
  * - `await`: the call is awaited.
- * - `callback`: a method of JavaScript gets a callback that waits; `awaiting` replaces the method.
+ * - `callback`: a built-in JavaScript method gets a callback that waits, so `$support.awaiting` replaces the method.
  * - `promise`: the callback of `new Promise` waits.
- * - `guard`: the call may have to wait where this is impossible. `now` throws an error if it does.
+ * - `guard`: the call might wait in a place where `await` is impossible. `$support.now` throws an error if it does.
  */
 export type WaitingCall = 'await' | 'callback' | 'promise' | 'guard'
 
@@ -179,8 +180,8 @@ class WaitFinder {
     for (const value of values) {
       if (value instanceof BuiltInFunction && value.kind === 'waits') return 'certain'
       if (!(value instanceof FunctionValue)) continue
-      // Calls of async functions are not awaited: the script handles their promise. The exception is a function without
-      // `await` whose promise is unused, because k6 runs it to its end.
+      // Calls of async functions are not awaited, because the script handles their promise. The exception is an async
+      // function that has no `await` and whose promise is unused: k6 runs it to its end before the caller continues.
       if (value.isAsync && (value.awaits || !promiseIsUnused)) continue
       certainty = stronger(certainty, this.waiting.get(value))
     }
@@ -197,13 +198,13 @@ function synchronousFunction({ method, targets, sameNamed, object }: CallSite): 
   return hasFunction(sameNamed) && !isNative(object) ? undefined : method
 }
 
-/** Returns the arguments that a function of JavaScript may call: `JSON.stringify()` does not call its first one. */
+/** Returns the arguments that a built-in function may call. For example, `JSON.stringify()` does not call its first. */
 function callbacksOf(site: CallSite): CallSite['arguments'] {
   const position = SYNCHRONOUS_FUNCTIONS.get(site.method ?? '')
   return position !== undefined && synchronousFunction(site) !== undefined ? [site.arguments[position]] : site.arguments
 }
 
-/** Whether the callback is a function that is written in the call, or the name of one. */
+/** Whether the callback is an inline function, or a name that is declared as a function. */
 function hasPlainCallback({ node, method, module }: CallSite): boolean {
   const position = SYNCHRONOUS_FUNCTIONS.get(method ?? '')
   if (position === undefined || node.type !== 'CallExpression') return true
@@ -257,7 +258,7 @@ function hasFunction(values: ValueSet | undefined): boolean {
   return values?.values.some((value) => value instanceof FunctionValue || value instanceof BuiltInFunction) === true
 }
 
-/** Whether an object surely is an array, Map or the like. */
+/** Whether an object is certain to be an array, a Map or the like. */
 function isNative(object: ValueSet | undefined): boolean {
   const values = object?.values ?? []
   return values.length > 0 && values.every((value) => value instanceof ObjectValue && value.isNative)

@@ -2,8 +2,8 @@ import { Assertion, AssertionError, util } from 'chai'
 import { RunAborted, type ModuleFactory, type UserContext } from '../user-context.ts'
 
 /**
- * `k6chaijs`: the assertions of Chai. Each one is also counted as a check, whose name says what was expected, but not
- * the values, so that all users count the same checks.
+ * `k6chaijs`: Chai's assertions, each of which also counts as a check. The name of the check says what was expected. It
+ * leaves out the actual values, so that all users count the same checks.
  */
 export function createChai(version: string): ModuleFactory {
   return (user) => {
@@ -22,7 +22,7 @@ export function createChai(version: string): ModuleFactory {
 
 /** What scripts can change in `chai.config`. */
 const DEFAULTS = {
-  /** Longest value in a text. */
+  /** Maximum length of a value in a message. */
   truncateVariableThreshold: 100,
   /** Longest name of a check. */
   truncateMsgThreshold: 300,
@@ -51,8 +51,8 @@ class Owner {
 type AddedAssertion = (this: object, ...args: unknown[]) => unknown
 
 /**
- * What plugins such as k6chaijs-contracts use to add assertions. Each user loads the plugin for itself, so the shared
- * class calls the function of the user that created the assertion.
+ * The API with which plugins such as k6chaijs-contracts add assertions. Each user loads its own copy of a plugin, but
+ * all share Chai's class. So an added method calls the copy of the user that created the assertion.
  */
 function forPlugins(owner: Owner, expect: (value: unknown, message?: string) => object) {
   const adder = (kind: 'addMethod' | 'addProperty') => (name: string, added: AddedAssertion) => {
@@ -104,7 +104,7 @@ function assertFor({ user, config }: Owner, assertion: object, args: Chai.Assert
   const name = config.aggregateChecks
     ? shorten(fill(label || '${this}', '${actual}'), config.truncateVariableThreshold)
     : shorten(withValues(), config.truncateMsgThreshold)
-  // The version of Chai that k6 scripts use does not check first whether a value can be compared.
+  // Do not count a passed "to be numeric" assertion, because the version of Chai that k6 uses does not make it.
   if (!passed || !template.endsWith('to be numeric')) void user.use('k6').check(null, { [name]: passed })
   if (passed) return
   const reason = shorten(withValues(), config.truncateVariableThreshold)
@@ -116,7 +116,7 @@ function assertFor({ user, config }: Owner, assertion: object, args: Chai.Assert
 /** Returns what the assertion expects, with `#{this}`, `#{exp}` and `#{act}` for values. */
 function templateOf(assertion: object, [, positive, negative]: Chai.AssertionArgs): string {
   const text = (util.flag(assertion, 'negate') ? negative : positive) as string | (() => string) | undefined
-  // The texts of Chai are for failures: "to have property 'a' of 1, but got 2".
+  // Remove "but", because Chai words its messages for failures: "to have property 'a' of 1, but got 2".
   const template = ((typeof text === 'function' ? text() : text) ?? '')
     .replace('but ', '')
     // As in the version of Chai that k6 scripts use.

@@ -13,7 +13,7 @@ interface CsvOptions {
   fromLine?: number
   /** Number of the last row. */
   toLine?: number
-  /** Rows are objects with the names in the first line. */
+  /** Returns each row as an object, with the column names from the first line as keys. */
   asObjects?: boolean
 }
 

@@ -30,7 +30,7 @@ function b64decode(input: unknown = '', encoding = 'std', format?: string): stri
   return format === 's' ? bytes.toString() : arrayBufferOf(bytes)
 }
 
-/** Encodes as `std`, `url` (for addresses), or `rawstd` and `rawurl` (the same without `=` at the end). */
+/** Encodes as base64 in the variant `std` or `url` (URL-safe). `rawstd` and `rawurl` omit the `=` padding. */
 export function base64(bytes: Uint8Array, encoding: string): string {
   const buffer = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   const text = buffer.toString(encoding.endsWith('url') ? 'base64url' : 'base64')

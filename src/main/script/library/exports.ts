@@ -1,4 +1,4 @@
-/** Adds the default import, an object with the same functions, as the modules of k6 have it. */
+/** Adds a default export with the same functions, as k6's modules have. */
 export function withDefault<T extends object>(functions: T): T & { default: T } {
   return { ...functions, default: functions }
 }

@@ -1,6 +1,6 @@
 import type { HttpResponse, ModuleFactory, UserContext } from '../user-context.ts'
 
-/** `httpx`: requests with a common address, headers and tags. */
+/** `httpx`: sessions whose requests share a base URL, headers and tags. */
 export const createHttpx: ModuleFactory = (user) => ({
   Httpx: class extends Session {
     constructor(options?: SessionOptions) {
@@ -28,7 +28,7 @@ type Condition = (response: HttpResponse) => boolean
 
 interface SessionOptions extends Params {
   baseURL?: string
-  /** Gets true for each failed request. */
+  /** A metric that receives true for each failed request, and false for the others. */
   errorMetric?: { add(hasFailed: boolean): void } | null
   /** Whether a request has succeeded. Default: the status is 200 to 399. */
   errorMetricCondition?: Condition
@@ -128,7 +128,7 @@ class Session {
   }
 }
 
-/** Merges headers and tags too. */
+/** Merges two sets of parameters, including their nested headers and tags. */
 function merge(first: Params = {}, second: Params = {}): Params {
   return {
     ...first,

@@ -1,11 +1,11 @@
 import type { ModuleFactory } from '../user-context.ts'
 
 /**
- * The modules that scripts can import and that send no requests by themselves: some of k6, and our own versions of the
- * libraries that k6 scripts load from the web. Nothing is loaded from the web.
+ * Built-in modules that send no requests by themselves: some of k6's own modules, and our versions of the libraries
+ * that k6 scripts import from the web. None of them is downloaded.
  */
 
-/** Loads a module for a given version of the original library, so that a thread loads only what its script uses. */
+/** Loads a module on demand, so that a thread loads only what its script uses. `version` is the imported version. */
 type Loader = (version: string) => Promise<ModuleFactory>
 
 const K6_MODULES: Record<string, Loader> = {
@@ -19,7 +19,7 @@ const K6_MODULES: Record<string, Loader> = {
   'k6/secrets': async () => (await import('./secrets.ts')).createSecrets,
 }
 
-/** At https://jslib.k6.io/NAME/VERSION/index.js. */
+/** Libraries that scripts import from https://jslib.k6.io/NAME/VERSION/index.js. */
 const JSLIB: Record<string, Loader> = {
   'k6-utils': async (version) => (await import('./utils.ts')).createUtils(version),
   httpx: async () => (await import('./httpx.ts')).createHttpx,
@@ -32,7 +32,7 @@ const JSLIB: Record<string, Loader> = {
   papaparse: async () => (await import('./papaparse.ts')).createPapaparse,
 }
 
-/** At https://raw.githubusercontent.com/OWNER/NAME/VERSION/…, or the same at cdn.jsdelivr.net. */
+/** Libraries that scripts import from https://raw.githubusercontent.com/OWNER/NAME/VERSION/… or cdn.jsdelivr.net. */
 const GITHUB: Record<string, Loader> = {
   'benc-uk/k6-reporter': async () => (await import('./html-report.ts')).createHtmlReport,
 }

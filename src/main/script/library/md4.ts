@@ -2,7 +2,7 @@
 
 const BLOCK = 64
 
-/** Order of the words, amounts to rotate by and constant of each round. */
+/** For each round: the order of the words, the rotation amounts, and the constant to add. */
 const ROUNDS = [
   { words: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15], rotations: [3, 7, 11, 19], constant: 0 },
   { words: [0, 4, 8, 12, 1, 5, 9, 13, 2, 6, 10, 14, 3, 7, 11, 15], rotations: [3, 5, 9, 13], constant: 0x5a827999 },

@@ -1,6 +1,6 @@
 import type { ModuleFactory } from '../user-context.ts'
 
-/** `k6/secrets`: reads secrets from the environment variables of the test. All sources have the same ones. */
+/** `k6/secrets`: reads secrets from the test's environment variables, whichever secret source the script asks for. */
 export const createSecrets: ModuleFactory = ({ env }) => {
   const source = {
     // Errors are rejections, as in k6.

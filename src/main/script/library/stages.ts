@@ -2,7 +2,7 @@ import type { UserContext } from '../user-context.ts'
 
 const UNITS: Record<string, number> = { d: 86_400_000, h: 3_600_000, m: 60_000, s: 1_000, ms: 1 }
 
-/** Returns ms. A number without a unit is in ms. */
+/** Converts a duration such as `1m30s` to ms. A number without a unit is in ms. */
 export function parseDuration(text: string): number {
   const parts = [...String(text).matchAll(/([\d.]+)([^\d.]*)/g)]
   const units = parts.map(([, , unit]) => unit)

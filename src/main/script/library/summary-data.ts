@@ -23,6 +23,6 @@ export interface SummaryMetric {
   type: 'counter' | 'gauge' | 'rate' | 'trend'
   contains: 'default' | 'time' | 'data'
   values: Record<string, number>
-  /** By their conditions, e.g. `p(95)<200`. */
+  /** Keyed by the threshold's expression, e.g. `p(95)<200`. */
   thresholds?: Record<string, { ok: boolean }>
 }

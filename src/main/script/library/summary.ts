@@ -15,7 +15,7 @@ interface TextOptions {
   summaryTrendStats: string[]
 }
 
-/** Colours and styles of terminals. */
+/** ANSI codes for colours and styles. */
 const STYLE = { faint: 2, red: 31, green: 32, cyan: 36 }
 
 type Paint = (text: string, ...styles: number[]) => string
@@ -122,7 +122,7 @@ function cellsOf({ type, values }: SummaryMetric, format: (value: number) => str
   }
 }
 
-/** A test case for each threshold. */
+/** Returns a JUnit report with a test case for each threshold. */
 function jUnit(data: SummaryData, options: { name?: string; classname?: string } = {}): string {
   const { name = 'k6 thresholds', classname = 'Unnamed folder' } = options
   const cases = Object.entries(data.metrics).flatMap(([metricName, { type, thresholds = {}, values }]) =>

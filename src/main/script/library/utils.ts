@@ -57,7 +57,7 @@ function findBetween(text: string, left: string, right: string, all: boolean): s
   return found.length > 0 ? found : null
 }
 
-/** Stages whose targets follow a bell curve, between a ramp up and a ramp down of a sixth of the duration each. */
+/** Returns stages whose targets follow a bell curve. The ramp-up and ramp-down each take a sixth of the duration. */
 function normalDistributionStages(
   maxUsers: number,
   seconds: number,

@@ -1,6 +1,6 @@
 import type { ModuleFactory, UserContext } from '../user-context.ts'
 
-/** The global name `crypto`: the Web Crypto API. An iteration ends after the calls that it started. */
+/** The global `crypto`: the Web Crypto API. An iteration does not end until its calls of this API have finished. */
 export function createWebCrypto(user: UserContext): object {
   return {
     subtle: new Subtle(user),

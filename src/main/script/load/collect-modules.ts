@@ -15,7 +15,7 @@ export interface CollectedModules {
 /**
  * Reads a script with all modules that it imports. The compiler is synchronous, so it is started again after missing
  * modules have been downloaded. Throws AppError `bad-input`.
- * @param text of the script itself, if it is not in a file.
+ * @param text the source of the script, if it is not read from a file.
  */
 export async function collectModules(
   file: string,

@@ -4,9 +4,9 @@ import type { ScriptHost } from '../host.ts'
 import { compileSpec, programOf } from './script-program.ts'
 
 /**
- * In k6, a SharedArray is created once, so `setup()` can register random users with which the iterations log in. Here,
- * `setup()` and each thread execute the init code by themselves. Arrays that would differ between them are therefore
- * created once before the run, and sent with the task.
+ * In k6, a SharedArray is created only once. So `setup()` can register random accounts from it, and the iterations can
+ * log in with them. Here, `setup()` and each thread execute the init code separately. Arrays that would come out
+ * differently each time are therefore created once before the run, and sent with the task.
  */
 
 /** The clock is this far ahead in the second execution, so that arrays with timestamps come out differently. */

@@ -10,7 +10,7 @@ import { readingFrom } from './read-modules.ts'
 
 export interface GivenScript {
   exports: ScriptExports
-  /** The script with all modules and files. Each one that it has used is stored under the path that the script gave. */
+  /** The script with all modules and files. Each one that was used is stored under the path written in the script. */
   script: ScriptSpec
 }
 
@@ -39,12 +39,12 @@ async function read({ file, env = {} }: ScriptSpec, texts: GivenEntries, content
     return Buffer.from(content, 'base64')
   }
   const program = await createProgram(compiled, { readFile, env, options: {} })
-  // The script is read again while it is edited, so what it prints would be repeated.
+  // Discard the script's log output. The script is read after every edit, so the output would be repeated.
   const exports = await program.readExports(() => undefined)
   return { exports, script: { file, modules: texts.all(), files: contents.all(), env } }
 }
 
-/** Modules or files by path, or by name: a browser does not know in which folder a dropped file was. */
+/** Modules or files, found by path or by base name, because a browser does not know the folder of a dropped file. */
 class GivenEntries {
   readonly #entries: Map<string, string>
   readonly #script: string | undefined
@@ -79,7 +79,7 @@ class GivenEntries {
   }
 }
 
-/** An imported or opened file on a line of code. */
+/** Matches the path in an `import`, `require()` or `open()`. */
 const REFERENCE = /\b(from|import|require\s*\(|open\s*\()\s*(['"`])([^'"`]+)\2/g
 
 /** Searches the source for further missing files, because executing the script only reveals the first one. */

@@ -40,7 +40,7 @@ export function readScriptFile({ root, readable }: ScriptFolders, file: string):
   return readFileSync(path)
 }
 
-/** Imports need the extension of the file, as in k6. */
+/** Suggests adding `.js` or `.ts` if such a file exists. As in k6, imports need the file's extension. */
 function suggestion(path: string): string {
   const missing = extname(path) === '' ? ['.js', '.ts'].find((extension) => existsSync(path + extension)) : undefined
   return missing === undefined ? '' : ` Add the extension ${missing}.`

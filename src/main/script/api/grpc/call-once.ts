@@ -2,13 +2,13 @@ import type { GrpcChannel, GrpcEnd, GrpcRequest } from '../../host.ts'
 
 const INTERNAL = 13
 
-/** How a call with one message ended, and the response. */
+/** How a unary call ended, and its response. */
 export interface UnaryEnd extends GrpcEnd {
-  /** Null: the server sent none. */
+  /** Null if the server sent no message. */
   response: Buffer | null
 }
 
-/** Sends one message and waits for one response. @param message with its prefix. */
+/** Sends one message and waits for one response. @param message must include the gRPC message prefix. */
 export function callOnce(channel: GrpcChannel, request: GrpcRequest, message: Buffer): Promise<UnaryEnd> {
   return new Promise((resolve) => {
     let response: Buffer | null = null

@@ -82,7 +82,7 @@ export class GrpcClient {
     return this.#user.block(call)
   }
 
-  /** Like {@link invoke}, but the script goes on. */
+  /** Like {@link invoke}, but does not block the script. */
   async asyncInvoke(method: unknown, message: unknown, params?: unknown): Promise<InvokeResponse> {
     const call = this.#prepare(method, message, params)
     return this.#user.waitFor(call())
@@ -118,7 +118,7 @@ export class GrpcClient {
     return this.#connection
   }
 
-  /** Returns a method that was loaded. */
+  /** Looks up a method in the loaded services. Throws if it is unknown. */
   methodOf(written: unknown): CallableMethod {
     const name = `${(written ?? '') as string}`
     const method = this.#services?.find(name.startsWith('/') ? name : `/${name}`) ?? null

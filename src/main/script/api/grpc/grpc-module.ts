@@ -6,7 +6,7 @@ import type { User } from '../user/virtual-user.ts'
 import { GrpcClient } from './client.ts'
 import { GrpcStream } from './stream.ts'
 
-/** `HealthCheckServiceUnkown` is written as in k6. */
+/** The misspelling in `HealthCheckServiceUnkown` is k6's. */
 const HEALTH = ['HealthCheckUnknown', 'HealthCheckServing', 'HealthCheckNotServing', 'HealthCheckServiceUnkown']
 
 const CONSTANTS = Object.fromEntries([
@@ -19,7 +19,7 @@ export async function loadGrpc(): Promise<ModuleFactory> {
   const describe = await loadDescribeProto()
   return createModule<User>(
     {
-      // Functions that can be called with `new`.
+      // Not arrow functions, because scripts call these with `new`.
       Client: function (user: User) {
         return new GrpcClient(user, describe)
       },

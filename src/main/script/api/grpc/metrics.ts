@@ -11,7 +11,7 @@ export const METRICS = {
   received: counter('grpc_streams_msgs_received'),
 }
 
-/** Records how long a call took. Thresholds can limit the calls with certain tags, as in k6. */
+/** Records how long a call took. As in k6, the value is tagged, so that thresholds can select certain calls. */
 export function recordCall(user: User, request: GrpcRequest, { durationMs, code }: GrpcEnd): void {
   const [, service, method] = request.method.split('/')
   const measured = { service, method, name: request.method, status: code }

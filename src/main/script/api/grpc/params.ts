@@ -119,7 +119,7 @@ class ParamReader {
     return value === undefined ? null : (millisecondsOf(value) ?? this.refuse('timeout', "a duration, such as '10s'"))
   }
 
-  /** Values of names that end with `-bin` are bytes. */
+  /** Reads gRPC metadata. Keys that end with `-bin` take binary values, which are encoded as base64. */
   metadata(name: string): Metadata {
     return Object.entries(this.object(name)).map(([key, value]): [string, string] => {
       const isBinary = key.toLowerCase().endsWith('-bin')

@@ -4,7 +4,7 @@ import { PREFIX_BYTES, writePrefix } from '../../../proto/grpc-prefix.ts'
 import { readFields, Schema, type Method } from '../../../proto/schema.ts'
 import { cached } from '../user/cached.ts'
 
-/** What `client.load()` returns for each method, with the names of k6. */
+/** What `client.load()` returns for each method. The fields are named as in k6. */
 export interface MethodInfo {
   package: string
   service: string
@@ -28,7 +28,7 @@ export class Services {
     )
   }
 
-  /** @param path with a slash at the beginning: `/shop.v1.Cart/Add`. Returns null if there is no such method. */
+  /** Returns null if there is no such method. @param path starts with a slash, as in `/shop.v1.Cart/Add`. */
   find(path: string): CallableMethod | null {
     const known = this.#callable.get(path)
     if (known !== undefined) return known

@@ -105,7 +105,7 @@ export class GrpcStream {
     if (!this.#method.streamsRequests) this.end()
   }
 
-  /** The script sends no further messages. */
+  /** Tells the server that no more messages follow. */
   end(): void {
     this.#isWritable = false
     this.#call.end()
@@ -151,7 +151,7 @@ export class GrpcStream {
     )
   }
 
-  /** Ends the call without calling the script, because its iteration ends. */
+  /** Cancels the call at the end of its iteration, without calling the script's listeners. */
   #abandon(): void {
     this.#call.cancel()
     this.#queue.close()

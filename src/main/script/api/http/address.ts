@@ -1,7 +1,7 @@
 import type { CookieSite } from '../../../../shared/cookies.ts'
 import { INVALID_URL, OTHER_ERROR, RequestError } from './failures.ts'
 
-/** What http.url`…` returns: an address, and the name under which requests to such addresses are counted. */
+/** What http.url`…` returns: a URL, and the name under which all requests from the same template are counted. */
 export class NamedUrl {
   readonly url: string
   readonly name: string
@@ -18,15 +18,15 @@ export class NamedUrl {
 
 export interface Address {
   url: string
-  /** `user:password` from the address, as written there. */
+  /** `user:password` from the URL, still percent-encoded. */
   credentials: string | null
 }
 
-/** Most addresses can be sent as they are: a name or IPv4 address without credentials, and only printable ASCII. */
+/** Matches the common URLs that need no parsing: a host name or IPv4 address, no credentials, only printable ASCII. */
 const PLAIN = /^https?:\/\/[\w.-]+(?::\d{1,5})?(?:[/?#][!-~]*)?$/
 const CREDENTIALS = /^(https?:\/\/)([^/?#]*)@/i
 
-/** Checks the address of a request. Throws RequestError. */
+/** Validates the URL of a request and splits off its credentials. Throws RequestError. */
 export function parseAddress(address: unknown): Address {
   const written = address instanceof NamedUrl ? address.url : address
   if (typeof written !== 'string') {
@@ -43,7 +43,7 @@ export function parseAddress(address: unknown): Address {
   return { url: parsed.href, credentials }
 }
 
-/** The parts of an address that decide which cookies apply. */
+/** The parts of a URL that decide which cookies apply. */
 export function siteOf(url: string): CookieSite {
   const { protocol, hostname, pathname } = new URL(url)
   return { secure: protocol === 'https:', host: hostname.replace(/^\[|\]$/g, ''), path: pathname }

@@ -10,8 +10,8 @@ interface BatchRequest {
 }
 
 /**
- * Sends requests at the same time, but no more than the options `batch` and `batchPerHost` allow. Returns the responses
- * in an array or an object, as the requests were given.
+ * Sends requests in parallel, up to the limits of the options `batch` and `batchPerHost`. Returns an array of responses
+ * for an array of requests, and an object for an object.
  */
 export async function sendBatch(user: User, requests: unknown): Promise<Response[] | Record<string, Response>> {
   if (typeof requests !== 'object' || requests === null) {
@@ -22,7 +22,7 @@ export async function sendBatch(user: User, requests: unknown): Promise<Response
   return Object.fromEntries(Object.keys(requests).map((name, i) => [name, responses[i]!]))
 }
 
-/** A request is an address, `[method, url, body, params]` or `{ method, url, body, params }`. */
+/** A request is a URL, `[method, url, body, params]` or `{ method, url, body, params }`. */
 function readRequest(request: unknown): BatchRequest {
   if (Array.isArray(request)) {
     const [method, address, body, params] = request as [unknown, unknown, unknown, Params]

@@ -42,7 +42,7 @@ export class ScriptCookieJar {
   }
 }
 
-/** One option of `jar.set()` in the form of a Set-Cookie field. */
+/** Converts an option of `jar.set()` to an attribute of a Set-Cookie header. */
 function attributeOf(name: string, value: unknown): string {
   if (name === 'secure' || name === 'http_only') return value === true && name === 'secure' ? '; Secure' : ''
   const text = String(value).replaceAll(';', '')
@@ -72,7 +72,7 @@ export function readRequestCookies(cookies: unknown): RequestCookie[] {
   })
 }
 
-/** The Cookie field of a request: the cookies that the script gave, then those of the jar. Empty: no such field. */
+/** Returns a request's Cookie header: the script's cookies, then those from the jar. Empty if there are none. */
 export function cookieField(url: string, given: readonly RequestCookie[] | null, jar: CookieJar | null): string {
   const stored = jar === null || jar.isEmpty ? [] : jar.cookiesFor(siteOf(url))
   const kept = stored.filter(({ name }) => given?.some((one) => one.replace && one.name === name) !== true)

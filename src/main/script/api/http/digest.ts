@@ -4,8 +4,8 @@ import type { ScriptReply, ScriptRequest } from '../../host.ts'
 const ALGORITHMS: Readonly<Record<string, string>> = { MD5: 'md5', 'SHA-256': 'sha256' }
 
 /**
- * The Authorization field for the challenge of a response with the status 401 (RFC 7616); null if the server does not
- * ask for digest authentication.
+ * Returns the Authorization header that answers the challenge in a 401 response (RFC 7616). Returns null if the server
+ * does not ask for digest authentication.
  */
 export function digestAuthorization(request: ScriptRequest, reply: ScriptReply, credentials: string): string | null {
   const challenge = reply.headers.find(([name, value]) => isChallenge(name, value))?.[1]

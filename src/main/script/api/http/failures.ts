@@ -2,7 +2,7 @@ import { english } from '../../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../../shared/errors.ts'
 import type { ScriptReply } from '../../host.ts'
 
-/** A request that cannot be sent as the script describes it. Has a number like the `error_code` of k6. */
+/** Thrown for a request that cannot be sent as the script describes it. `code` is the `error_code` of k6. */
 export class RequestError extends Error {
   readonly code: number
 

@@ -55,7 +55,7 @@ export const createHttp = createModule<User>(
     request: (user, method: string, url: unknown, body?: unknown, params?: Params) =>
       send(user, true, method, url, body, params),
     batch: (user, requests: unknown) => user.block(() => sendBatch(user, requests)),
-    /** The script goes on while the request is sent. */
+    /** Sends the request without blocking the script. */
     asyncRequest: (user, method: string, url: unknown, body?: unknown, params?: Params) =>
       user.waitFor(send(user, false, method, url, body, params)),
     url: (_, texts: readonly string[], ...values: unknown[]) => new NamedUrl(texts, values),
@@ -64,7 +64,7 @@ export const createHttp = createModule<User>(
       if (!user.isStarted) throw new Error('http.cookieJar() can only be used within functions.')
       return new ScriptCookieJar((user.jar ??= new CookieJar()))
     },
-    // A function that can be called with `new`.
+    // Not an arrow function, because scripts call it with `new`.
     CookieJar: function () {
       return new ScriptCookieJar(new CookieJar())
     },

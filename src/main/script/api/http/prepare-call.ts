@@ -10,7 +10,7 @@ import type { ResponseType, StatusTest } from '../user/http-settings.ts'
 import { compressBody, encodeBody, type EncodedBody } from './request-body.ts'
 import { statusTestOf } from './statuses.ts'
 
-/** A call such as `http.get()`: its first request, and how to go on from the response. */
+/** A call such as `http.get()`: its first request, and the settings for handling the response. */
 export interface Call {
   request: ScriptRequest
   /** How many redirects are followed. */
@@ -20,14 +20,14 @@ export interface Call {
   /** `params.jar`; null: the jar of the user. */
   jar: CookieJar | null
   cookies: RequestCookie[] | null
-  /** `user:password` from the address, as written there. */
+  /** `user:password` from the URL, still percent-encoded. */
   credentials: string | null
   /** Digest authentication: the first response is expected to have the status 401. */
   usesDigest: boolean
   isExpected: StatusTest
 }
 
-/** Requests are counted under the tag `name`. */
+/** Returns the tag `name`, or null. Requests with the same name are counted together. */
 export function nameTag(tags: unknown): string | null {
   const { name } = (tags ?? {}) as { name?: unknown }
   return name === undefined || name === null ? null : `${name as string}`
@@ -88,7 +88,7 @@ export function headersOf(common: Headers, body: EncodedBody, own: unknown): Hea
     if (/[\r\n\0]/.test(value) || !/^[!#$%&'*+.^`|~\w-]+$/.test(name)) {
       throw new RequestError(OTHER_ERROR, `The header ${JSON.stringify(`${name}: ${value}`)} cannot be sent.`)
     }
-    // The length always follows from the body.
+    // Ignore the script's Content-Length, because it is always computed from the body.
     if (name.length !== 14 || name.toLowerCase() !== 'content-length') setHeader(headers, name, value)
   }
   return headers
@@ -146,7 +146,7 @@ function compress(request: ScriptRequest, compression: string): void {
   }
 }
 
-/** Uses the credentials of the address. */
+/** Sets up basic or digest authentication with the credentials from the URL. */
 function authorize(call: Call, credentials: string, method: unknown): void {
   if (method === 'ntlm') throw new RequestError(OTHER_ERROR, 'NTLM authentication is not supported.')
   if (method === 'digest') {
@@ -170,7 +170,7 @@ export function addCookies(request: ScriptRequest, cookies: RequestCookie[] | nu
   appendCookies(request.headers, field)
 }
 
-/** Adds cookies to a request, behind those of a header that the script wrote. */
+/** Adds cookies to the Cookie header, after any that the script has set there. */
 export function appendCookies(headers: Headers, field: string): void {
   const own = headers.find(([name]) => isSameName(name, 'Cookie'))
   setHeader(headers, 'Cookie', own === undefined ? field : `${own[1]}; ${field}`)

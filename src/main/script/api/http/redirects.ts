@@ -1,14 +1,14 @@
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
 
-/** Headers that describe a body; they are removed with it. */
+/** Headers that describe the body. They are removed when a redirect drops the body. */
 const OF_BODY = new Set(['content-type', 'content-encoding', 'content-language', 'content-location'])
-/** Headers that only the first host and its subdomains get. */
+/** Headers that are sent only to the original host and its subdomains. */
 const OF_HOST = new Set(['authorization', 'www-authenticate', 'proxy-authorization', 'proxy-authenticate'])
 
 /**
- * The request that a response redirects to, by the rules of k6; null if the response is final. Cookies are added later.
- *
- * @param first the request of the script: its credentials belong to its host.
+ * Builds the request that follows a redirect, by the rules of k6. Returns null if the response is final. Cookies are
+ * added later.
+ * @param first the script's original request. Its credentials are sent only to its own host and subdomains.
  */
 export function redirectedRequest(from: ScriptRequest, reply: ScriptReply, first: ScriptRequest): ScriptRequest | null {
   const { status } = reply

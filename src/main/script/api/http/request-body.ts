@@ -22,7 +22,7 @@ export class FileData {
 
 export interface EncodedBody {
   data: string | Uint8Array | null
-  /** For bodies that are given as an object. */
+  /** Set only if the script gave the body as an object with form fields. */
   contentType: string | null
 }
 
@@ -42,7 +42,7 @@ export function encodeBody(body: unknown): EncodedBody {
   return { data: encodeForm(fields), contentType: 'application/x-www-form-urlencoded' }
 }
 
-/** Sorted by name, as k6 does. */
+/** URL-encodes form fields, sorted by name as in k6. */
 export function encodeForm(fields: [name: string, value: unknown][]): string {
   return fields
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))

@@ -18,7 +18,7 @@ export class Response extends LazyFields implements HttpResponse {
   #cookies: Record<string, ResponseCookie[]> | undefined
   #timings: Record<string, number> | undefined
   #json: unknown
-  /** Address of the last request, after redirects. */
+  /** URL of the last request, after redirects. */
   url: string
 
   constructor(user: UserContext, request: ScriptRequest, url: string, reply: ScriptReply, type: ResponseType) {
@@ -59,7 +59,7 @@ export class Response extends LazyFields implements HttpResponse {
     return this.#reply.remotePort
   }
 
-  /** Details of TLS are not known: scripts find the fields of k6 without values. */
+  /** TLS details are not available. The fields exist as in k6, but are empty. */
   get tls_version(): string {
     return ''
   }
@@ -104,7 +104,7 @@ export class Response extends LazyFields implements HttpResponse {
     })
   }
 
-  /** What was sent first, before redirects. */
+  /** The original request, before any redirects. */
   get request(): object {
     const { method, url, headers, body } = this.#request
     const cookie = headers.find(([name]) => name.toLowerCase() === 'cookie')?.[1] ?? ''
@@ -174,10 +174,10 @@ export class Response extends LazyFields implements HttpResponse {
 
   /** Makes all fields and methods ordinary properties, so that `{ ...response }` copies them as in k6. */
   [MAKE_FIELDS_OWN](): void {
-    // A proxy of a response, one that is already converted, or a frozen one.
+    // Skip a proxy of a response, and a response that is already converted or frozen.
     if (!(#reply in this) || Object.hasOwn(this, 'status') || !Object.isExtensible(this)) return
     const { url } = this
-    // The fields get the order that they have in k6.
+    // Remove `url` and add it again below, so that the fields have the same order as in k6.
     Reflect.deleteProperty(this, 'url')
     const methods = (['clickLink', 'html', 'json', 'submitForm'] as const).map(
       (name) => [name, this[name].bind(this)] as const,
@@ -234,7 +234,7 @@ export function joinedHeaders(headers: ScriptReply['headers']): Record<string, s
 
 const canonicalNames = new Map<string, string>()
 
-/** Names as k6 gives them: `content-type` is `Content-Type`. */
+/** Capitalizes a header name as k6 does: `content-type` becomes `Content-Type`. */
 function canonicalName(name: string): string {
   const known = canonicalNames.get(name)
   if (known !== undefined) return known

@@ -13,10 +13,10 @@ import { isRecord } from '../../../../shared/records.ts'
 
 export const MISSING = Symbol('missing')
 
-/** Selects from a value, and goes on with the steps from `next`. */
+/** One step of a path. It selects a part of the value, then applies the remaining steps, from index `next`. */
 type Step = (value: unknown, steps: readonly Step[], next: number) => unknown
 
-/** The steps of each part between pipes. Scripts use the same few paths again and again. */
+/** Cache of parsed paths, because scripts reuse the same few. Each has one list of steps per `|`-separated part. */
 const parsedPaths = new Map<string, Step[][]>()
 
 /** Returns {@link MISSING} if there is no such value. */
@@ -90,7 +90,7 @@ function fieldStep(part: string): Step {
   }
 }
 
-/** `#`: the number of elements, or what the other steps select in each. */
+/** The step `#`. At the end of a path it counts the elements; otherwise it applies the remaining steps to each. */
 const elementsStep: Step = (value, steps, next) => {
   if (!Array.isArray(value)) return MISSING
   if (next === steps.length) return value.length

@@ -76,13 +76,13 @@ async function followUp(user: User, call: Call, first: ScriptReply): Promise<Res
   return new Response(user, call.request, pageOf(call, request.url), reply, call.responseType)
 }
 
-/** The address of a response. It has the credentials of the first request, so that links on the page have them too. */
+/** Returns `response.url`. On the original host it keeps the URL's credentials, so that relative links inherit them. */
 function pageOf({ credentials, request }: Call, url: string): string {
   if (credentials === null || new URL(url).host !== new URL(request.url).host) return url
   return url.replace('//', `//${credentials}@`)
 }
 
-/** As in k6, the script gets a response with the status 0. The results do not show this request, so the log does. */
+/** As in k6, an unsent request gets a response with status 0. It is logged, because the results do not include it. */
 function unsentResponse(user: User, method: string, address: unknown, error: RequestError): Response {
   const request: ScriptRequest = {
     method,

@@ -23,7 +23,7 @@ export class ExpectedStatuses {
 
 const isExpectedAlways: StatusTest = () => true
 
-/** Reads a `responseCallback`. Null: no status is a failure. */
+/** Reads a `responseCallback`. With null, every status counts as a success. */
 export function statusTestOf(callback: unknown): StatusTest {
   if (callback === null || callback === undefined) return isExpectedAlways
   if (callback instanceof ExpectedStatuses) return callback.test

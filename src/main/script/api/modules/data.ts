@@ -3,7 +3,7 @@ import type { User } from '../user/virtual-user.ts'
 
 /** `k6/data`. */
 export const createData = createModule<User>({
-  // A function that can be called with `new`.
+  // Not an arrow function, because scripts call it with `new`.
   SharedArray: function (user: User, name: string, load: unknown) {
     return sharedArray(user, String(name ?? ''), load)
   },
@@ -19,7 +19,7 @@ function sharedArray(user: User, name: string, load: unknown): readonly unknown[
   if (known !== undefined) return known
   const loaded = (load as () => unknown)()
   if (!Array.isArray(loaded)) throw new Error(`The function of the SharedArray "${name}" must return an array.`)
-  // As JSON, like in k6: functions are left out, and dates become texts.
+  // As in k6, the values are copied through JSON, so functions are left out and dates become strings.
   const values = frozenArray(JSON.stringify(loaded))
   arrays.set(name, values)
   return values

@@ -2,7 +2,7 @@ import { parseDuration } from '../../../../shared/duration.ts'
 import type { ModuleFactory } from '../../user-context.ts'
 import type { User } from '../user/virtual-user.ts'
 
-/** `k6/execution`: what the script can learn about the run, and how it ends it. */
+/** `k6/execution`: gives the script information about the run, and lets it abort or fail the run. */
 export const createExecution: ModuleFactory = (user) => new Execution(user as User)
 
 class Execution {
@@ -75,8 +75,8 @@ class Execution {
 }
 
 /**
- * `exec.vu.tags`: the tags of the options, of the scenario and of the current group, and those that the script sets.
- * Tags are texts: numbers and booleans are converted, and objects are refused.
+ * `exec.vu.tags`: the tags from the options, the scenario and the current group, plus those that the script sets.
+ * Values are strings: numbers and booleans are converted, and objects are refused.
  */
 function tagsOf(user: User): Record<string, unknown> {
   const { name: scenario, settings } = user.shared.scenario
@@ -106,7 +106,7 @@ function withReason(text: string, reason: unknown): string {
 
 type Settings = Readonly<Record<string, unknown>>
 
-/** From 0 to 1: the part of the iterations, or of the time, that is over. */
+/** The scenario's progress from 0 to 1, by iterations if their number is set, otherwise by time. */
 function progressOf(user: User, { executor, vus = 1, iterations, stages, duration }: Settings): number {
   const parts = Array.isArray(stages) ? (stages as Settings[]).map((stage) => stage.duration) : [duration]
   const totalMs = parts.reduce<number>((sum, part) => sum + (parseDuration((part ?? 0) as string) ?? 0), 0)

@@ -19,7 +19,9 @@ export const createK6 = createModule<User>({
   },
 })
 
-/** Calls the function of each check with the value. A function that sends a request returns a promise. */
+/**
+ * Calls each check's function with the value. Returns a promise if one of them does, e.g. because it sends a request.
+ */
 function check(
   user: User,
   value: unknown,

@@ -43,7 +43,7 @@ class Metric {
   }
 }
 
-/** A function that can be called with `new`. */
+/** Creates the constructor for a type of metric. It is not an arrow function, because scripts call it with `new`. */
 function constructorOf(type: ScriptMetric['type']): (user: User, name: string, isTime?: boolean) => Metric {
   return function (user, name, isTime = false) {
     return new Metric(user, metricOf(user, String(name), type, Boolean(isTime)))

@@ -24,12 +24,12 @@ const MODULES: Readonly<Record<string, ModuleFactory>> = {
   'k6/ws': createWs,
 }
 
-/** Modules that only few scripts need. */
+/** Modules that are loaded on demand, because few scripts need them. */
 const LOADED_LATER: Readonly<Record<string, () => Promise<ModuleFactory>>> = {
   'k6/net/grpc': async () => (await import('../grpc/grpc-module.ts')).loadGrpc(),
 }
 
-/** Whether a script can import this module, which is not a file. */
+/** Whether the specifier names a built-in module, as opposed to a file. */
 export function isBuiltInModule(specifier: string): boolean {
   return Object.hasOwn(MODULES, specifier) || Object.hasOwn(LOADED_LATER, specifier) || isLibraryModule(specifier)
 }

@@ -67,7 +67,7 @@ export async function connect(
   return reply
 }
 
-/** Cookies are the same for WebSockets and HTTP. */
+/** Converts a WebSocket URL to an HTTP URL, because both use the same cookies. */
 function siteUrl(url: string): string {
   return url.replace(/^ws/i, 'http')
 }

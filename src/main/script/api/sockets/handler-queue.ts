@@ -22,7 +22,10 @@ export class HandlerQueue {
     this.#wake?.()
   }
 
-  /** Waits for a handler that was called directly, even if the queue is closed. {@link run} reports its error. */
+  /**
+   * Makes {@link run} wait for a handler that was called outside the queue, and report its error. Works even if the
+   * queue is closed.
+   */
   waitFor(handler: Promise<unknown>): void {
     handler.catch(() => {})
     this.#handlers.push(() => handler)
@@ -66,7 +69,7 @@ export function callAll(user: User, handlers: readonly Handler[]): Promise<void>
   return undefined
 }
 
-/** Waits until a handler has finished, or waits for something other than a request or a pause. */
+/** Resolves once the handler has finished, or once it is waiting for something other than a request or a pause. */
 async function untilIdle(user: User, result: Promise<unknown>): Promise<void> {
   let isDone = false
   const done = result.then(() => void (isDone = true))

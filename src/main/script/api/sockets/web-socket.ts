@@ -19,8 +19,7 @@ const NORMAL = 1000
 const MAX_REASON_BYTES = 123
 
 /**
- * A WebSocket like that of browsers. The script goes on while it is open, and the iteration lasts until all of them are
- * closed.
+ * A browser-style WebSocket. It does not block the script, and the iteration lasts until all its WebSockets are closed.
  */
 export class ScriptWebSocket {
   readonly url: string
@@ -69,7 +68,7 @@ export class ScriptWebSocket {
     this.#tags = call.tags
     this.#queue = new HandlerQueue(user)
     this.#pings = new Pings(user, call.tags)
-    // Added now, because messages can arrive before the reply.
+    // Queue the `open` event now, so that it comes first. Messages can arrive before `connect()` has returned.
     this.#queue.add(() => this.#opened())
     user.hold()
     user.sockets ??= new Set()
@@ -152,12 +151,12 @@ export class ScriptWebSocket {
     this.#countSent()
   }
 
-  /** As in k6, pings and the close frame count too, unlike those of `k6/ws`. */
+  /** Counts a sent message. As in k6, this includes pings and the close frame, which `k6/ws` does not count. */
   #countSent(): void {
     this.#user.host.record(METRICS.sent, 1, this.#tags)
   }
 
-  /** Closes the WebSocket without calling the script, because its iteration ends. */
+  /** Closes the WebSocket at the end of its iteration, without calling the script's listeners. */
   #abandon(): void {
     this.#state = CLOSED
     this.#socket?.close(NORMAL)

@@ -4,7 +4,7 @@ import { ScriptWebSocket } from './web-socket.ts'
 
 /** `k6/websockets`, which was `k6/experimental/websockets` before. */
 export const createWebSockets = createModule<User>({
-  // Functions that can be called with `new`.
+  // Not arrow functions, because scripts call these with `new`.
   WebSocket: function (user, url: unknown, protocols?: unknown, params?: unknown) {
     return new ScriptWebSocket(user, url, protocols, params)
   },

@@ -88,7 +88,7 @@ class Session implements SocketEvents {
     this.#tags = tags
     this.#queue = new HandlerQueue(user)
     this.#pings = new Pings(user, tags)
-    // Added now, because messages can arrive before the reply.
+    // Queue these now, so that they come first. Messages can arrive before `connect()` has returned.
     this.#queue.add(() => setUp(this.#scriptObject()))
     this.#queue.add(() => this.#emit('open'))
   }
@@ -188,7 +188,7 @@ class Session implements SocketEvents {
     this.#timers.clear()
   }
 
-  /** Closes the WebSocket and calls the `close` handlers directly, even from within a call of the script. */
+  /** Closes the WebSocket and calls the `close` handlers at once, even while another handler is running. */
   #close(code: number): void {
     if (this.#isClosed) return
     this.#isClosed = true

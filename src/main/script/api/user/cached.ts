@@ -1,4 +1,4 @@
-/** Returns the value for a key, which is created when it is first needed. */
+/** Returns the cached value for a key. On first use, calls `read` to create it. */
 export function cached<K, T>(values: Map<K, T>, key: K, read: () => T): T {
   const known = values.get(key)
   if (known !== undefined) return known

@@ -4,8 +4,8 @@ import type { ModuleFactory, UserContext } from '../../user-context.ts'
 type ModuleFunctions<U> = Readonly<Record<string, (user: U, ...args: never[]) => unknown>>
 
 /**
- * Creates a module. A user's function is bound when the script first uses it: a thread with 10,000 users then holds only
- * what they call.
+ * Creates a module. Each function is bound to a user only when that user first needs it, which saves memory in a thread
+ * with 10,000 users.
  */
 export function createModule<U extends UserContext>(
   functions: ModuleFunctions<U>,

@@ -1,4 +1,4 @@
-/** Writes a value as `console.log()` of k6 does: texts as they are, objects with their fields. */
+/** Formats a value like k6's `console.log()`: strings as they are, objects with their fields. */
 export function inspectValue(value: unknown): string {
   return typeof value === 'object' && value !== null ? inspect(value, []) : inspectPlain(value)
 }

@@ -1,4 +1,4 @@
-/** Node fires a timer with a longer delay at once. */
+/** The longest delay that Node supports. A timer with a longer one would fire at once. */
 export const MAX_DELAY_MS = 2 ** 31 - 1
 
 /** The user whose iteration lasts until all timers have ended. */
@@ -43,7 +43,10 @@ export class Timers {
     return id
   }
 
-  /** Waits for the blocking calls of a callback, but not for promises that it awaits. These must not delay an interval. */
+  /**
+   * Runs a callback and waits for its blocking calls, including `ws.connect()`. It does not wait for other promises
+   * that the callback awaits, because they must not delay an interval.
+   */
   async #execute(callback: () => unknown): Promise<void> {
     const done = new Promise((resolve) => resolve(callback())).catch((error: unknown) => this.#user.fail(error))
     await this.#user.untilFree()

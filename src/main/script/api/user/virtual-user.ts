@@ -25,7 +25,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   readonly shared: SharedState
   iteration = 0
   iterationOfRun = 0
-  /** False while the script is loaded: it cannot send requests then. */
+  /** False while the init code runs, which cannot send requests. */
   isStarted = false
   /** The cookies that servers set; null as long as there are none. */
   jar: CookieJar | null = null
@@ -61,12 +61,12 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   /** The argument of `main`: this user's own copy of what `setup()` returned. */
   setupData: unknown = undefined
   #modules: Record<string, object> | null = null
-  /** Calls and timers under way. */
+  /** Number of pending calls and timers. */
   #pending = 0
   #isBlocked = false
   /** What a callback threw. */
   #callbackError: string | null = null
-  /** Calls that wait for the one under way. */
+  /** Blocking calls that are waiting for the current one to end. */
   #queue: (() => void)[] | null = null
   #onDone: (() => void) | null = null
   #finish: ((end: CallEnd) => void) | null = null
@@ -101,7 +101,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     return this.id === 0
   }
 
-  /** The iteration was ended: code that is still left must not be executed. */
+  /** Whether the iteration has ended. Any of its code that is still pending must not run. */
   get isOver(): boolean {
     return this.#finish === null && this.isStarted
   }
@@ -259,8 +259,8 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   }
 
   /**
-   * Begins a call like {@link block}, without the cost of another function. Returns a promise if the call has to wait
-   * for another one.
+   * Begins a blocking call like {@link block}, but without the overhead of a callback. Returns a promise if the call
+   * has to wait for another one.
    */
   beginCall(): Promise<void> | null {
     if (this.isOver) return new Promise(() => {})

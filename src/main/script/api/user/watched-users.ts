@@ -37,8 +37,8 @@ export function unwatchUser(user: WatchedUser): void {
 }
 
 /**
- * Ends iterations that wait for a promise which nothing can resolve: no call and no timer was under way during a whole
- * interval. k6 ends them too.
+ * Ends iterations that wait for a promise which nothing can resolve, as k6 does. An iteration counts as stuck if it had
+ * no pending call or timer for a whole interval.
  */
 export function endIdleIterations(): void {
   for (const user of users) {
@@ -51,11 +51,10 @@ export function endIdleIterations(): void {
 }
 
 /**
- * Handles an error of an async function that the script did not await. Before and after the load, it makes the script
- * fail. During the load it is only logged, because its user is unknown.
- *
- * Every unhandled rejection counts as such an error. Its stack trace need not name the script: after
- * `.then(JSON.parse)`, it does not.
+ * Handles an error from an async function that the script did not await. Before and after the load phase, as in
+ * `setup()`, the error fails the script. During the load it is only logged, because it cannot be traced to a user.
+ * Every unhandled rejection is treated this way, because the stack trace does not always name the script, for example
+ * after `.then(JSON.parse)`.
  */
 export function reportRejection(reason: unknown, promise: Promise<unknown>): void {
   if (latestUser === null) throw reason

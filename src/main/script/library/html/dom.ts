@@ -9,7 +9,7 @@ type Predicate = (node: AnyNode) => boolean
 const COMPILED = new Map<string, Predicate>()
 const MAX_COMPILED = 500
 
-/** What the selectors of k6 have in addition to CSS. */
+/** Pseudo-classes that k6's selectors support in addition to standard CSS. */
 const PSEUDO_CLASSES = {
   containsown: (element: Element, text: string | null | undefined) =>
     ownTextOf(element)
@@ -28,7 +28,7 @@ function ownTextOf(element: Element): string {
   return element.children.map((child) => (child instanceof Text ? child.data : '')).join('')
 }
 
-/** Returns whether nodes match a CSS selector. One that is not valid matches nothing, as in k6. */
+/** Returns a function that tests nodes against a CSS selector. As in k6, an invalid selector matches nothing. */
 export function matcher(selector: string): Predicate {
   const known = COMPILED.get(selector)
   if (known !== undefined) return known

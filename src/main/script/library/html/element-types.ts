@@ -12,7 +12,10 @@ export function elementOf(node: AnyNode, page: Page): HtmlElement {
   return new (classOf(nameOf(node)))(node, page)
 }
 
-/** Methods that read the attribute of the same name in lower case: `texts` its value, `flags` whether it exists. */
+/**
+ * Creates methods that read the attribute with the method's name in lower case. Those from `texts` return its value,
+ * and those from `flags` return whether it exists.
+ */
 function texts(...names: string[]): Methods {
   return Object.fromEntries(names.map((name) => [name, text(name.toLowerCase())]))
 }
@@ -39,7 +42,7 @@ function text(attribute: string): Method {
   return (node) => attributeOf(node, attribute) ?? ''
 }
 
-/** One of the allowed values, which are separated by spaces; otherwise `missing`. */
+/** A method that returns the attribute if it is in the space-separated list `allowed`, and otherwise `missing`. */
 function oneOf(attribute: string, missing: string | undefined, allowed: string): Method {
   const values = allowed.split(' ')
   return (node) => {

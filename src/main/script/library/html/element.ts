@@ -17,7 +17,7 @@ import { innerHtml } from './render.ts'
 
 /** The page of an element, through which it creates other elements and selections. */
 export interface Page {
-  /** Address, for relative links. Empty: unknown. */
+  /** URL of the page, for relative links. Empty if unknown. */
   url: string
   element(node: AnyNode): HtmlElement
   /** Returns a selection with this node. */
@@ -39,7 +39,7 @@ export class HtmlElement {
     this.#page = page
   }
 
-  /** Internal: scripts have no use for nodes. */
+  /** Returns the parser's node behind an element. It is static to hide it from scripts. */
   static nodeOf(element: HtmlElement): AnyNode {
     return element.#node
   }

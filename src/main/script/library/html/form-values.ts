@@ -7,7 +7,7 @@ const isSelectedOption = matcher('option[selected]')
 const isFormField = matcher('input,select,textarea,keygen')
 const WITHOUT_VALUE = new Set(['submit', 'button', 'reset', 'image', 'file'])
 
-/** Returns the value of a form field; several for a list with multiple choices. */
+/** Returns the value of a form field, or an array of values for a `<select multiple>`. */
 export function valueOf(node: AnyNode | undefined): string | string[] | undefined {
   if (node === undefined) return undefined
   switch (nameOf(node)) {
@@ -40,7 +40,7 @@ export interface FormValue {
   value: string | string[] | undefined
 }
 
-/** Returns what a form would send. As in k6, a choice counts only if it has the attribute `checked="checked"`. */
+/** Returns what a form would send. As in k6, a checkbox or radio button counts only with `checked="checked"`. */
 export function formValues(nodes: readonly AnyNode[]): FormValue[] {
   const fields = nodes.some((node) => nameOf(node) === 'form') ? find(nodes, isFormField) : nodes.filter(isFormField)
   return fields

@@ -23,7 +23,7 @@ import { innerHtml } from './render.ts'
 type Target = string | Selection | HtmlElement
 type Callback = (index: number, one: Selection) => unknown
 
-/** Nodes of a page, with the methods of k6, which are those of jQuery. */
+/** A selection of nodes on a page, with the jQuery-style methods that k6 offers. */
 export class Selection {
   /** Address of the page, for relative links. */
   readonly url: string
@@ -213,7 +213,10 @@ export class Selection {
     return this.#nodes.map((node) => this.#with([node]))
   }
 
-  /** Position of the first node among its siblings, or among what a selector finds; or of a given node in this selection. */
+  /**
+   * As in jQuery, returns the position of the first node among its siblings, or among the matches of a selector. Given
+   * an element or a selection, returns its position in this selection.
+   */
   index(target?: Target): number {
     const first = this.#nodes[0]
     if (target !== undefined && typeof target !== 'string') return this.#nodes.indexOf(nodesOf(target)[0]!)
@@ -223,7 +226,7 @@ export class Selection {
       : find([rootOf(first)], matcher(target)).indexOf(first as never)
   }
 
-  /** Internal: scripts have no use for nodes. */
+  /** Returns the parser's nodes behind a selection. It is static to hide it from scripts. */
   static nodesOf(selection: Selection): readonly AnyNode[] {
     return selection.#nodes
   }
