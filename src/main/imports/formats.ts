@@ -21,7 +21,7 @@ import { isVegetaTargets } from './formats/vegeta.ts'
  * that matches a file is its format.
  */
 
-/** A format is detected by the beginning of its text, without reading it all, or by the keys of its document. */
+/** How to detect a format: by the start of the text, or by the keys of the parsed document. */
 interface Signs {
   begins?: (text: string) => boolean
   has?: (document: Foreign) => boolean

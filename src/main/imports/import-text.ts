@@ -59,7 +59,7 @@ export async function importText(
   return importedOf(known, await reader.parse(document, known === 'openapi' ? options : withBaseUrl(options)))
 }
 
-/** As in Artillery, the settings of the configuration replace those of the script. */
+/** As in Artillery, settings from the config file override those in the script. */
 async function withConfig(script: unknown, config: string): Promise<unknown> {
   const { merged } = await import('./artillery/script.ts')
   return merged(script, await readDocument(config, msg('import.artillery')))

@@ -14,8 +14,8 @@ import { ResponseValues } from './response-values.ts'
 import type { TypedValues } from './typed-values.ts'
 
 /**
- * Finds the dynamic values of a recording. Its requests are sent once more, in order and as another user. A value that
- * the server gives differently this time has to be extracted from the response that it comes from.
+ * Finds the dynamic values of a recording by replaying its requests in order, as another user. If the server returns a
+ * different value in the replay, the task has to extract that value from the response.
  */
 
 /** A request that takes this much longer than in the recording counts as a long poll, ms. */
@@ -33,8 +33,8 @@ export interface Correlation {
 }
 
 /**
- * @param credentials of the other user; null: the same user again.
- * @param onStep is called before each request with the number of those before it.
+ * @param credentials the login for the replay; null to replay as the recorded user.
+ * @param onStep called before each request, with the number of requests handled so far.
  */
 export async function correlate(
   requests: readonly RecordedRequest[],
@@ -126,7 +126,7 @@ class Playing {
 
   /** The value of a place as a whole, or else the values of its parts. */
   #valuesOf(place: Place, step: Step): PlaceValue[] {
-    // Responses can repeat an id that the page has made.
+    // Do not extract the whole value if it contains an id that the page generated: responses may just echo it.
     const hasOwnId = idsIn(place.value).some(({ id }) => id !== place.value && this.entered.drawn.get(id) !== undefined)
     const kept = this.#responses.keptText(place, step)
     const whole = hasOwnId || kept !== null ? null : this.#valueOf(place, step)
@@ -160,8 +160,8 @@ class Playing {
   }
 
   /**
-   * The field `id` in the body of `PUT /posts/5` belongs to the post, even if a user has the same id. The path can also
-   * be in the query, such as `?route=/posts/5`.
+   * Gives a field named `id` the same source as an equal id in the URL: in the body of `PUT /posts/5`, it means the
+   * post, even if a user has the same id. The path can also be in the query, as in `?route=/posts/5`.
    */
   #idOfAddress(place: Place, values: readonly PlaceValue[], step: Step): PlaceValue | null {
     const { where, name, value, within } = place

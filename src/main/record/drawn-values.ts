@@ -10,7 +10,7 @@ export interface Drawn {
   /** Name of its variable in `draw`. */
   name: string
   origin: 'typed' | 'random'
-  /** The value that was sent this time. */
+  /** The value that was sent in the replay. */
   live: string
 }
 
@@ -32,7 +32,7 @@ export class DrawnValues {
   readonly #byRecorded = new Map<string, Drawn>()
   readonly #fixed = new Set<string>()
 
-  /** The recorded texts that are new each time. */
+  /** The typed texts that vary in each iteration, as they were recorded. */
   get texts(): string[] {
     return [...this.#byRecorded].flatMap(([text, { origin }]) => (origin === 'typed' ? [text] : []))
   }
@@ -48,8 +48,8 @@ export class DrawnValues {
   }
 
   /**
-   * Adds a text with random digits at its end; undefined if it has to stay as it is.
-   * @param user the user's name in the recording, which can be empty, and in the replay.
+   * Adds a typed text and appends random digits to it. Returns undefined if the text must stay unchanged.
+   * @param user the user's name in the recording (may be empty) and in the replay.
    */
   addText(recorded: string, field: string, user: { recorded: string; live: string }): Drawn | undefined {
     if (this.#fixed.has(recorded)) return undefined
@@ -88,7 +88,7 @@ export class DrawnValues {
     )
   }
 
-  /** Adds the short form of a text, such as `a-trip` for `A trip`. */
+  /** Adds a slug, such as `a-trip` for `A trip`, and appends random digits to it. */
   addSlug(recorded: string, field: string): Drawn {
     const [digits, sign] = [randomDigits(), /[-_]/.exec(recorded)?.[0] ?? '']
     const pieces = [`${recorded}${sign}`, { variable: `digits ${RANDOM_DIGITS}` }]

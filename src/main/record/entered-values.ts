@@ -12,7 +12,7 @@ import { NOT_PASSWORD, type TypedValue, type TypedValues } from './typed-values.
 const MIN_PART = 6
 /** Shortest drawn text that is replaced within another typed text. */
 const MIN_NAMED = 4
-/** A time counts as that of the request if it differs by less than this, ms. */
+/** A timestamp counts as the request's own time if it differs from it by less than this, ms. */
 const NEAR_MS = 60_000
 /** These headers are kept, because sites can serve different pages to different browsers and languages. */
 const OF_BROWSER = /^(?:user-agent|accept-language)$/i
@@ -109,7 +109,7 @@ export class EnteredValues {
     )
   }
 
-  /** What is sent this time instead of an entered text. */
+  /** The text that the replay sends in place of an entered text. */
   liveOf(text: string): string {
     return this.drawn.get(text)?.live ?? (text === this.#typed.user?.value ? this.credentials.name : text)
   }
@@ -142,13 +142,13 @@ export class EnteredValues {
     return drawn === undefined ? null : drawnValue(place, drawn)
   }
 
-  /** An id that the page has made, perhaps only for a later request. */
+  /** Looks up an id that the page generated. It may only have been recognized in a later request. */
   madeId(place: Place): PlaceValue | null {
     const known = this.drawn.get(place.value)
     return known?.origin === 'random' ? drawnValue(place, known) : null
   }
 
-  /** The name and the language of the browser, which all requests send. */
+  /** Moves `User-Agent` and `Accept-Language` to variables, because all requests send them. */
   #ofBrowser(place: Place): PlaceValue | null {
     if (place.where !== 'header' || !OF_BROWSER.test(place.name)) return null
     const variable = `vars.${this.#keepText(variableName(place.name), place.value)}`
@@ -158,7 +158,7 @@ export class EnteredValues {
   #credential(place: Place, step: Step): PlaceValue | null {
     const { user, password } = this.#typed
     if (place.where === 'header' && user !== null && password !== null) {
-      // The task has its own authentication instead of this header.
+      // Drop this header. The task's `auth` setting replaces it.
       if (place.value === basicHeader({ name: user.value, password: password.value }))
         return { place, origin: 'password', live: basicHeader(this.credentials), pieces: [] }
     }
@@ -179,15 +179,15 @@ export class EnteredValues {
   }
 
   /**
-   * Whether a value that equals the user's name is the login name, regardless of its field name. It is if the request
-   * also contains the password, or was sent after the user typed the name and before the password.
+   * Whether a value that equals the user's name is the login name, whatever its field is called. This is assumed if the
+   * request also contains the password, or was sent between typing the name and typing the password.
    */
   #isNameAtLogin(place: Place, { request: { at }, places: { places } }: Step): boolean {
     const { user, password } = this.#typed
     if (user === null || password === null || !isField(place)) return false
     const isLogin =
       places.some(({ value }) => isSameText(value, password.value)) || (at >= user.at - 50 && at <= password.at)
-    // Prefer a field that is named like a user: another field, such as the database, can have the same value.
+    // Prefer a field named like `user` or `email`: another field, such as the database, can have the same value.
     const isOther = places.some(
       (other) => isField(other) && isNamedAsUser(other, user) && isSameText(other.value, user.value),
     )
@@ -244,7 +244,7 @@ export class EnteredValues {
 
 /** Field names of ids that pages generate: for new objects, and as idempotency keys. */
 const OF_NEW = /^(?:_?id|u?uid|guid|key)$|idempot|(?:request|mutation|transaction|message|operation)[-_]?id$/i
-/** Parameters that pages fill with new values: for a visit, against caches, and to check that a name is free. */
+/** Query parameters with generated values: visit ids, cache busters, and names that are checked for availability. */
 const OF_VISIT =
   /^(?:_|[trv]|sid|cb|state|name)$|nonce|rand|cache|session|client|device|visitor|trace|correlation|slug/i
 const MIN_RANDOM = 10
@@ -280,14 +280,14 @@ function drawnValue(place: Place, { name, origin, live }: Drawn): PlaceValue {
   return { place, origin, live, pieces: [{ variable: `draw.${name}` }] }
 }
 
-/** A text as it is, in HTML, in XML and in JSON. */
+/** The forms that a text can take: plain, or escaped for HTML, XML or JSON. */
 function writingsOf(text: string): string[] {
   const html = text.replaceAll('&', '&amp;').replaceAll('<', '&lt;')
   const xml = html.replaceAll('>', '&gt;')
   return [...new Set([text, html, xml, xml.replaceAll('"', '&quot;'), JSON.stringify(text).slice(1, -1)])]
 }
 
-/** Line breaks in text areas are sent in another form than they are typed. */
+/** Ignores carriage returns, because browsers send the line breaks of a text area as CRLF. */
 function isSameText(one: string, other: string): boolean {
   return other !== '' && withoutReturns(one) === withoutReturns(other)
 }

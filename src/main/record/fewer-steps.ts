@@ -29,10 +29,13 @@ export function mostNeeded<T extends { request: RecordedRequest }>(
   return left.toSorted((one, other) => one.i - other.i).map(({ step }) => step)
 }
 
-/** Number of requests for elements of the same list that are kept. */
+/** How many requests for elements of the same list are kept. */
 const MAX_OF_ROW = 3
 
-/** Some pages request each element of a list separately. Keeps only the first few: the list can become shorter. */
+/**
+ * Some pages request each element of a list separately. Keeps only the first few of these requests, because the list
+ * may be shorter during the run.
+ */
 export function withoutRows(steps: readonly Step[]): Step[] {
   const lists = new Lists()
   const counts = new Map<string, number>()
@@ -68,7 +71,7 @@ class Lists {
   }
 
   have(text: string): boolean {
-    // Most bodies do not contain it as a whole value, and need not be parsed.
+    // Search the raw text first, so that most bodies need not be parsed.
     const value = new RegExp(`[:[,]\\s*"?${escaped(text)}"?\\s*[,\\]}]`)
     return this.#responses.some(
       (one) => value.test(one.body) && one.json.with(text).some(({ path }) => path.some(Number.isInteger)),

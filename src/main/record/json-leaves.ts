@@ -29,7 +29,7 @@ export function leavesIn(json: unknown): Leaf[] {
   return leaves
 }
 
-/** @param path is changed after each call of `visit`. */
+/** @param path is reused between calls of `visit`, which must copy it to keep it. */
 function forEachLeaf(json: unknown, path: JsonKey[], visit: (value: Leaf['value'], path: JsonKey[]) => void): void {
   if (typeof json !== 'object' || json === null) return visit(json as Leaf['value'], path)
   const keys = Array.isArray(json) ? json.keys() : Object.keys(json)
@@ -40,7 +40,7 @@ function forEachLeaf(json: unknown, path: JsonKey[], visit: (value: Leaf['value'
   }
 }
 
-/** A JSON document in which values are found by their text and by their place. */
+/** A JSON document whose values can be looked up by text or by path. */
 export class JsonValues {
   readonly #root: unknown
 
@@ -58,7 +58,7 @@ export class JsonValues {
     return leavesIn(this.#root)
   }
 
-  /** The values with this text, also numbers. */
+  /** The leaves that equal this text when converted to a string, including numbers. */
   with(text: string): Leaf[] {
     const found: Leaf[] = []
     // Compare as numbers first, which is faster than converting each number to text.
@@ -74,7 +74,7 @@ export class JsonValues {
     return found
   }
 
-  /** The values of the object or of the list in this place, without the objects and lists within it. */
+  /** The primitive members of the object or list at this path. */
   valuesIn(path: readonly JsonKey[]): [key: string, value: Leaf['value']][] {
     return Object.entries(this.valueAt(path) as object).filter(
       ([, value]) => typeof value !== 'object' || value === null,
@@ -85,7 +85,7 @@ export class JsonValues {
     return path.reduce<unknown>((value, key) => (value as Partial<Record<JsonKey, unknown>> | null)?.[key], this.#root)
   }
 
-  /** Whether a place is in a list of several elements. */
+  /** Whether the path leads through a list with more than one element. */
   isOneOfMany(path: readonly JsonKey[]): boolean {
     let value = this.#root
     for (const key of path) {
@@ -101,7 +101,7 @@ export function keyOf({ path }: Pick<Leaf, 'path'>): string {
   return String(path.findLast((key) => typeof key === 'string') ?? '')
 }
 
-/** Writes a JSON value again, with other texts in place of its leaves and of the names of its fields. */
+/** Serializes a JSON value, with `textOf` supplying each leaf and `nameOf` each field name. */
 export function rewritten(
   value: unknown,
   textOf: (path: JsonKey[]) => string,

@@ -2,7 +2,7 @@ import { formatJsonPath } from '../../shared/task/json-path.ts'
 import type { JsonKey, Leaf } from './json-leaves.ts'
 import type { Answer } from './recorded-request.ts'
 
-/** Many APIs report errors with status 200. */
+/** Fields that say whether a request succeeded. Many APIs report errors with status 200. */
 
 const RESULT = /^(?:ok|success(?:ful)?|succeeded|valid|saved|accepted|routed|result)$/i
 /** Longer responses are not checked: in them, fields with these names are data rather than the result. */
@@ -19,7 +19,7 @@ export function resultsOf(answer: Answer): boolean[] {
   return resultLeaves(answer).map(({ value }) => value as boolean)
 }
 
-/** Checks that find errors, for a request that has succeeded both times. */
+/** Builds checks that detect error responses, for a request that succeeded in both the recording and the replay. */
 export function resultChecks(recorded: Answer, live: Answer): string[] {
   if (hasErrors(recorded) || hasErrors(live)) return []
   // `not exists` would also fail for an empty list of errors, so neither response may have the field.

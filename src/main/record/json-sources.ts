@@ -9,19 +9,19 @@ import { isWord, singular } from './text.ts'
 /** Names of fields with the id of the object itself, and with the id of another object. */
 const OWN_ID = /^(?:_?id|slug|key|u?uid|uuid|guid|name|number|ref|code|bare_id|iid|pk)$/
 const OTHERS_ID = /[a-z\d](?:_id|_key|_no|_number|Id|ID|Key|Number)$/
-/** Fields that only count or limit ids, or name the next thing. */
+/** Fields that hold a count, a limit or a neighboring id, rather than an object's id. */
 export const NO_ID = /max|min|last|next|prev|total|count/i
-/** Texts by which a user recognizes a thing in a list. */
+/** Fields with a text by which a user recognizes an element of a list. */
 const TITLE = /name|title|label|caption|subject|summary|slug|code/i
 const MAX_TITLE = 80
 /** Fields that say what kind of object it is. An id such as `post-5` does so too. */
 const KIND = /type|kind|^_?id$/i
-/** Words that say nothing about the thing. */
+/** Generic words that do not name a kind of object. */
 const GENERAL = /^(?:id|ids|key|uid|uuid|ref|number|no|value|data|result|api|get|new|by|to|of|is|html|php|v\d)$/
 const OF_USER =
   /^(?:user|username|people|person|author|owner|account|profile|member|customer|assign(?:ee|ed)?|creat(?:or|ed))$/
 
-/** @param path of the request that the response belongs to. */
+/** @param path the URL path of the request that got this response. */
 export function jsonSources(
   place: Place,
   { text, isToken, isEntered }: Searched,
@@ -66,7 +66,7 @@ function selected(path: readonly JsonKey[], at: number, [key, value]: [string, s
   return { steps: [...(isNested ? [true as const] : path.slice(0, at)), filter, ...path.slice(at + 1)] }
 }
 
-/** A text that only this element of the list has. */
+/** Finds a title field whose text is unique to this list element. */
 function titleIn({ path, value }: Leaf, json: JsonValues, at: number): [key: string, text: string] | undefined {
   const isTitle = (entry: [string, Leaf['value']]): entry is [string, string] => {
     const [key, text] = entry

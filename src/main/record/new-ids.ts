@@ -10,12 +10,12 @@ import { isIdPlace } from './text-sources.ts'
  * `"params": [[3]]`. Such an id differs in the replay, so even a single digit can be matched.
  */
 
-/** Fields of a response that can hold the id of what was saved. */
+/** Response fields that can hold the id of a saved object. */
 const OF_SAVED = /^(?:_?ids?|pk|key|number|results?|data|value|response|)$/i
-/** Fields of a request that do not say what their ids are. */
+/** Request fields whose names do not say what kind of object an id refers to. */
 const UNNAMED = /^(?:_?ids?|pks?|keys?|params|arg(?:ument)?s|data|values?|)$/i
 
-/** @param step sends the value in this place. @param from the earlier step whose response is searched. */
+/** @param step the step that sends the value. @param from the earlier step whose response is searched. */
 export function newIdSources(place: Place, step: Step, from: Step): Source[] {
   const { live, request } = from
   if (live === null || !/^[1-9]\d*$/.test(place.value) || !canNameThing(place)) return []
@@ -38,7 +38,7 @@ export function newIdSources(place: Place, step: Step, from: Step): Source[] {
   })
 }
 
-/** An element of a list, a field such as `party_id`, or the number in a name such as `party,3`. */
+/** Whether a place can hold an id: a list element, a field such as `party_id`, or the number in `party,3`. */
 function canNameThing(place: Place): boolean {
   const { value, path, within, at } = place
   if (within === undefined) return typeof path?.at(-1) === 'number' || isIdPlace(place)

@@ -2,8 +2,8 @@ import type { RecordedRequest } from './recorded-request.ts'
 import { RequestPlaces } from './request-places.ts'
 
 /**
- * In a wiki, users search for the name of a page that does not exist yet, and follow the link that creates it. Its address
- * contains the name in another form.
+ * In a wiki, users search for a page that does not exist yet, and follow the link that creates it. The new page's URL
+ * contains the search text in another form.
  */
 
 /** Words in a URL that open the editor of a page, as in `?do=edit` or `/page/create`. */
@@ -27,7 +27,7 @@ function isEmptyForm(page: string): boolean {
   return texts.length > 0 && texts.every(([, text = '']) => text.trim() === '')
 }
 
-/** Such as `heather_on_the_slope` or `heather_slope` for `Heather on the slope`. */
+/** Whether a URL part stands for a title: `heather_on_the_slope` or `heather_slope` for `Heather on the slope`. */
 function isAddressOf(value: string, text: string): boolean {
   const [inValue, inText] = [wordsOf(value), wordsOf(text)]
   const longWords = inText.filter(isLong).join(' ')

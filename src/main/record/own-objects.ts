@@ -5,13 +5,13 @@ import type { Place } from './request-places.ts'
 import { source, type Source } from './source.ts'
 
 /**
- * Some pages send a whole object back when one of its fields has changed, such as the profile of the user with the time of the
- * last visit. The other fields have to come from the response as well: otherwise all users get the name of the recorded one.
+ * Some pages send a whole object back when one field changes, such as the user's profile with a new time of the last
+ * visit. The other fields must be extracted from the response too, or every user would get the recorded user's name.
  */
 
 const ID = /^(?:_?id|uuid|guid|key)$/i
 
-/** @param step sends the value in this place. @param from the earlier step whose response is searched. */
+/** @param step the step that sends the value. @param from the earlier step whose response is searched. */
 export function ownSources(place: Place, step: Step, { request: { url, response } }: Step): Source[] {
   const { path = [], within, value } = place
   const key = path.at(-1)

@@ -4,8 +4,8 @@ import type { Step } from './recorded-step.ts'
 const VERSION = /^(?:_?rev(?:ision)?|_?version|lock_?version|e_?tag|if-match)$/i
 
 /**
- * Returns the pause after each request, ms. Pauses between reading a document and saving it with its version are moved
- * before the reading. Otherwise other users would change the document meanwhile, and most saves would be refused.
+ * Returns the pause after each request, in ms. Pauses between reading a versioned document and saving it are moved to
+ * before the read. Otherwise other users would change the document meanwhile, and most saves would be refused.
  */
 export function pausesOf(steps: readonly Step[]): number[] {
   const pauses = steps.map(({ request: { at, durationMs } }, i) => {

@@ -12,7 +12,7 @@ export interface RecordOptions<B extends RecordedBrowser> {
   url: string
   /** Opens a browser for this recording alone. */
   open: () => Promise<B>
-  /** Ends the recording; so do closing the browser and too many requests. */
+  /** Ends the recording when it settles. Closing the browser or reaching the request limit also ends it. */
   until: Promise<unknown>
   /** Called when the browser is open. */
   opened: (browser: B, recorder: Recorder) => void

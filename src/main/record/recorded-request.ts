@@ -48,7 +48,7 @@ export interface Answer {
   headers: [name: string, value: string][]
   body: string
   readonly json: JsonValues
-  /** Whether the body is a page, or JSON that contains one or a script. */
+  /** Whether the body may contain HTML or a script: it is not JSON, or one of its strings contains such code. */
   readonly hasPage: boolean
 }
 
@@ -155,8 +155,8 @@ export function recordedRequests(entries: readonly RecordedEntry[]): RecordedReq
 }
 
 /**
- * Names of the cookies to which a response gives a value. One that it only deletes, for example at the logout, may have been
- * set by a script.
+ * The names of the cookies that a response sets to a value. Cookies that it only deletes, as at logout, do not count,
+ * because a script may have set them.
  */
 function cookiesSet({ entry: { url, startMs, durationMs, setsCookies }, response }: RecordedEntry): string[] {
   const jar = new CookieJar()
@@ -200,7 +200,7 @@ function requestOf({ entry, response }: RecordedEntry, set: ReadonlySet<string>)
   }
 }
 
-/** Browsers send the name and the password in an address as a header, which is not recorded. */
+/** Moves credentials from the URL to an `Authorization` header. Browsers send that header, but it is not recorded. */
 function withoutLogin(recorded: URL): { url: URL; login: [string, string][] } {
   if (recorded.username === '') return { url: recorded, login: [] }
   const [name = '', password = ''] = [recorded.username, recorded.password].map(

@@ -29,11 +29,11 @@ export interface PlaceValue {
   origin: Origin
   /** The text in the task; undefined: as recorded. */
   pieces?: readonly Piece[]
-  /** The value that was sent this time. */
+  /** The value that was sent in the replay. */
   live: string
-  /** For an extracted value: the step that it comes from, and how. */
+  /** For an extracted value: the step that it comes from, and the expression that extracts it. */
   from?: { step: Step; expression: string }
-  /** A short value, which can be equal by chance. */
+  /** True for a short value, which may have matched its source by chance. */
   isGuess?: boolean
 }
 
@@ -55,7 +55,7 @@ export function requestOf(
   return places.write(textOf, namesPage)
 }
 
-/** A longer value with other texts for its parts; undefined if all are as recorded. */
+/** Rebuilds a value with its dynamic parts replaced. Returns undefined if all parts stay as recorded. */
 function joined(
   place: Place,
   parts: readonly Place[],
@@ -72,7 +72,7 @@ function joined(
   return [...written, place.value.slice(end)].filter((piece) => piece !== '')
 }
 
-/** Name of a variable for a place: of its field, or `order_id` for a number after `orders/`. */
+/** A variable name for a place: its field name, or for example `order_id` for a number after `orders/`. */
 export function placeName({ name, before }: Place): string {
   return variableName(name === '' ? `${singular(before.replace(/\W$/, ''))}_id` : name)
 }
@@ -90,7 +90,7 @@ export function refusalOf(step: Step): string | null {
   return refusal
 }
 
-/** The refusals by response. They are kept, because a long page takes time to search. */
+/** Caches `refusalOf` per response, because searching a long page is slow. */
 const refusals = new WeakMap<Answer, string | null>()
 
 function refusalNow(step: Step, live: Answer): string | null {
@@ -122,8 +122,8 @@ export function redirectQueryOf(step: Step): string | null {
 }
 
 /**
- * Whether the response is like the recorded one: the same status and, for a redirect, the same page. Something that was
- * missing in the recording can exist now.
+ * Whether the replayed response is like the recorded one: the same status, and no new error or refusal. A request that
+ * failed in the recording may also succeed now.
  */
 export function isAsRecorded(step: Step): boolean {
   if (step.live === null) return false
@@ -132,7 +132,7 @@ export function isAsRecorded(step: Step): boolean {
   return known
 }
 
-/** The results by response. They are kept, because the search for each value needs them again. */
+/** Caches `isAsRecorded` per response, because it is needed again for every value that is searched for. */
 const asRecorded = new WeakMap<Answer, boolean>()
 
 function isLike(step: Step, live: Answer): boolean {

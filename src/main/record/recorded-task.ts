@@ -38,7 +38,7 @@ import { sendsWholeDocument } from './whole-documents.ts'
 export interface Recording {
   requests: RecordedRequest[]
   typed: TypedValues
-  /** Requests beyond the number that can be sent. */
+  /** Requests that are left out because the replay is limited to `MAX_SENT`. */
   late: RecordedRequest[]
   /** Requests that may change data, but go to another site or got no response. */
   foreign: LeftOutRequest[]
@@ -144,7 +144,7 @@ export interface RecordedTask extends Pick<
   data: string | null
 }
 
-/** File with the values that each user has of their own. */
+/** The data file with the per-user values. */
 export const USERS = 'users.csv'
 
 /** Builds a task that repeats the visit with many users. */

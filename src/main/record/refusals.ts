@@ -14,7 +14,7 @@ const MAX_PHRASE = 300
 const MAX_OF_RESULT = 5000
 
 /**
- * The text with which a site refuses a request that it has accepted in the recording; null if there is none.
+ * Returns the error text if the replay was refused although the recorded request was accepted; otherwise null.
  * @param saves whether the request can change data.
  */
 export function refusalIn(recorded: Answer, live: Answer, saves: boolean): string | null {
@@ -26,7 +26,7 @@ export function refusalIn(recorded: Answer, live: Answer, saves: boolean): strin
   return clearest(phrasesOf(live, REFUSAL).filter((phrase) => !known.has(withoutNumbers(phrase)))) ?? null
 }
 
-/** Checks that find a refusal, for a request that has succeeded both times. */
+/** Builds checks that detect a refusal, for a request that succeeded in both the recording and the replay. */
 export function acceptedChecks(recorded: Answer, live: Answer): string[] {
   const answers = [recorded, live]
   const isResult = ({ status, body, json }: Answer): boolean =>
@@ -60,7 +60,7 @@ export function otherRedirect(recorded: URL, live: URL, saves: boolean): string 
   return isLogin || !isNamed ? `${live.pathname}${live.search}` : null
 }
 
-/** A part of the query to which both responses redirect, and which the request itself does not have; null: none. */
+/** Finds a query parameter that both redirect targets have and the request lacks. Returns null if there is none. */
 export function redirectQuery(request: URL, recorded: URL, live: URL): string | null {
   for (const [name, value] of recorded.searchParams) {
     const now = live.searchParams.get(name)

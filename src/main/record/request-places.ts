@@ -18,16 +18,16 @@ export interface Place {
   /** Name of the field; empty for a part of the path. */
   name: string
   value: string
-  /** What stands before the value in a link, such as `orders/` or `id=`. */
+  /** The text that precedes the value, such as `orders/` or `id=`. */
   before: string
   /** The value as recorded, with its encoding. */
   raw: string
-  /** Where it stands in JSON. */
+  /** The value's path in a JSON body. */
   path?: readonly JsonKey[]
   /** For a part of a longer value: the place of that value, and where the part begins in it. */
   within?: Place
   at?: number
-  /** For a text in Base64, which is decoded in `value`. */
+  /** Set if the recorded text is in Base64. `value` then holds the decoded text. */
   encoding?: Encoding
 }
 
@@ -45,7 +45,7 @@ const OF_BROWSER =
   /^(?::|sec-|host$|connection$|accept-(?:encoding|charset)$|content-length$|origin$|referer$|priority$|pragma$|cache-control$|upgrade-insecure|if-(?:none-match|modified-since)$|dnt$|te$)/i
 /** A short form of the `Accept` header that browsers send for a page. Without it, some sites respond with JSON. */
 const ANY_PAGE = 'text/html,*/*;q=0.8'
-/** A thing with its id, such as `party,3`. */
+/** An object name followed by an id, such as `party,3`. */
 const NAMES_THING = /^[a-z][\w.]*[,:/#]\d+$/i
 /** Maximum number of characters before a part that are kept in `before`. */
 const MAX_BEFORE = 40
@@ -155,7 +155,7 @@ type BodySpec = Pick<RequestSpec, 'body' | 'bodyBase64' | 'form' | 'multipart'>
 
 interface Body {
   places: Place[]
-  /** Content type that the task has to name; empty: it follows from the body. */
+  /** The content type to set in the task; empty if the kind of body implies it. */
   type: string
   write(piecesOf: (place: Place) => readonly Piece[] | undefined): BodySpec
 }
@@ -191,7 +191,7 @@ function formBody(fields: readonly (readonly [string, string])[]): Body {
   }
 }
 
-/** Encodes a field for a body that is text, without its variables, which are encoded when they are replaced. */
+/** Form-encodes a field for a text body. Variables are skipped, because their values are encoded when inserted. */
 function encodeForTask(text: string): string {
   const variables = maskVariables(text)
   return variables.restore(encodeFormText(variables.text))

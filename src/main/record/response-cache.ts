@@ -1,4 +1,4 @@
-/** What has been computed from responses. It is kept, because the search for each value needs it again. */
+/** Caches for results computed from responses, which are needed again for every value that is searched for. */
 
 /** Results for each response, by a key. For small results only: they are kept as long as the response. */
 export class ResponseCache<T> {
@@ -12,7 +12,7 @@ export class ResponseCache<T> {
   }
 }
 
-/** Length of the bodies whose values are kept, in characters. */
+/** Maximum total length of the bodies whose values are cached, in characters. */
 const MAX_KEPT = 3 * 2 ** 20
 
 /**

@@ -24,23 +24,23 @@ interface Candidate extends Source {
   from: Step
   /** Number of that step. */
   at: number
-  /** Whether it gives the id of what that step has saved. */
+  /** Whether the source yields the id of an object that this step saved. */
   isNew: boolean
 }
 
-/** Length of the responses that are searched for a short value. */
+/** Maximum total length of the responses that are searched for a short value. */
 const MAX_SEARCHED = 2 * 2 ** 20
-/** Longest response that consists of a random value, in characters. */
+/** Longest response that `isRewritten` searches for a random value, in characters. */
 const MAX_OF_RANDOM = 500
 /** A request that took longer than this may be a long poll, ms. */
 const LONG_POLL_MS = 1000
-/** Rank of an id in the response to what was saved. */
+/** The rank of an id found in the response to a save. */
 const SAVED = 2
 /** Matches any user name. The backslash is doubled, because the pattern is part of a quoted expression. */
 const ANY_NAME = '[\\\\w.@%-]+'
 /** At most this many words of one value are searched for. */
 const MAX_WORDS = 100
-/** Shortest text of a text area that is found within a longer value. */
+/** Minimum length of a text area's prefilled text for it to be matched within a longer value. */
 const MIN_KEPT = 4
 /** Only this many of the latest pages with a text area are searched for the one that a request sends. */
 const MAX_OPEN_FORMS = 10
@@ -134,7 +134,7 @@ export class ResponseValues {
       const [source] = from.live === null || from.isLeftOut ? [] : textAreaSources(place, response.body)
       const text = source === undefined ? null : extracted(response, source.expression)
       if (text === null) continue
-      // Browsers send line breaks in another form.
+      // Browsers send line breaks as CRLF.
       const kept = [text, text.replace(/\r?\n/g, '\r\n')].find((one) => place.value.includes(one)) ?? ''
       const live = extracted(from.live!, source!.expression)
       if (kept.length < MIN_KEPT || live === null) return null
@@ -144,7 +144,7 @@ export class ResponseValues {
     return null
   }
 
-  /** What a source gives this time. */
+  /** The value that a source extracts from the replayed response. */
   #liveOf({ from, expression, entered }: Source & { from: Step }): string | null {
     if (from.live === null) return null
     const written =
@@ -158,7 +158,7 @@ export class ResponseValues {
     return drawn === undefined ? expression : entered!.expressionFor(`{{draw.${drawn.name}}}`)
   }
 
-  /** The words of a value that can come from different responses: tokens, then what contains a digit. */
+  /** The parts of a value that can come from different responses: first tokens, then words that contain a digit. */
   partsOf(place: Place): Place[] {
     // A number or a time is one value.
     if (/^(?:-?\d+(?:[.,]\d+)?|\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-]\d\d:?\d\d)?)?)$/.test(place.value)) return []
@@ -171,14 +171,14 @@ export class ResponseValues {
       .map(({ 0: word, index }) => partAt(place, index, word))
   }
 
-  /** Whether a response to an earlier request contains a text. @param since the time of the first one that counts. */
+  /** Whether a response to an earlier request contains a text. @param since requests before this time are ignored. */
   has(text: string, step: Step, since: number): boolean {
     return this.#holdersOf(text).some(
       (from) => from.live !== null && from !== step && from.request.at >= since && !isLater(from, step),
     )
   }
 
-  /** Whether a page has written a random value of an earlier response in another way, such as `abcd-efgh` for `ABCDEFGH`. */
+  /** Whether a text is a reformatted random value from an earlier response, such as `abcd-efgh` for `ABCDEFGH`. */
   isRewritten(text: string, step: Step): boolean {
     if (!/^[\w.-]{8,200}$/.test(text)) return false
     const plain = lettersOf(text)
@@ -247,7 +247,7 @@ export class ResponseValues {
     )
   }
 
-  /** Whether the element of a list is the one that the user has made this time. */
+  /** Whether the list element is the one that the user created in the replay. */
   #isSameThing({ json }: Answer, { path, text }: NonNullable<Source['beside']>): boolean {
     return json.valueAt(path) === this.#entered.liveOf(text)
   }
@@ -258,7 +258,7 @@ export class ResponseValues {
       if (yieldsValue(source.from.request.response, source, place.value)) yield source
   }
 
-  /** The most certain sources first; of equal ones the latest response. */
+  /** Yields the most reliable sources first. Among equals, the latest response comes first. */
   *#candidates(place: Place, step: Step, isToken: boolean): Generator<Candidate> {
     const searched = {
       text: place.value,

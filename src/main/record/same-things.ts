@@ -10,8 +10,8 @@ import { isAsRecorded, type Step } from './recorded-step.ts'
 const known = new WeakMap<Answer, boolean>()
 
 /**
- * Whether the response to a step contains all words of the recorded one. A redirect is judged by the page that it leads to.
- * @param ownName of the recorded user, which can differ.
+ * Whether a step's replayed response contains all words of the recorded one. A redirect is judged by its target page.
+ * @param ownName the recorded user's name, which may be missing in the replay.
  */
 export function showsSameThing(steps: readonly Step[], i: number, ownName: string): boolean {
   const { live, request } = steps[i]!
@@ -34,7 +34,7 @@ function wordsIn(text: string): Set<string> {
   return new Set(text.match(/(?<![\p{L}\d])\p{L}{3,}(?![\p{L}\d])/gu))
 }
 
-/** What the user can read. */
+/** The visible text of a response, in lower case. */
 function textOf({ body, json }: Answer): string {
   const text = !json.isJson ? body : json.leaves.map(({ value }) => value).join(' ')
   return text

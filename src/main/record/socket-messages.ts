@@ -11,7 +11,7 @@ const MIN_TEXT = 3
 const KEEP_ALIVE = /^\P{L}*(?:probe)?$|^.{0,80}\b(?:ping|pong|heartbeat|keep-?alive)\b.{0,40}$/iu
 /** Messages that only subscribe or authenticate, and change no data. */
 const SUBSCRIPTION = /^\P{L}*(?:(?:un)?subscribe|auth)\b/iu
-/** Between the packets of Engine.IO, from version 4 on. */
+/** The separator between Engine.IO packets, from version 4 on. */
 const PACKETS = '\x1e'
 
 interface Message {

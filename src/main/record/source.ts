@@ -6,22 +6,22 @@ export interface Source {
   /** Lower is more reliable. Ranks 1 to 4 find the value by its name, 5 and 6 only by the text before it. */
   rank: number
   expression: string
-  /** The expression selects a list element by its position, where another element can be next time. */
+  /** The expression selects a list element by position, so it may find a different element next time. */
   isByPlace?: boolean
   /** For an id that is the only one of its kind in the response: checks whether the same is true of another body. */
   isOnlyIn?: (body: string) => boolean
-  /** The value can be missing in the responses to other users, who then send the recorded one. */
+  /** The value may be missing from other users' responses. They then send the recorded value. */
   mayBeMissing?: boolean
   /**
    * The value belongs to the user: a field of their own object that the page sends back, or an option that only they
    * have.
    */
   isOwn?: boolean
-  /** Within an element of a list, which can be empty for other users. */
+  /** The value is inside a list element, and the list can be empty for other users. */
   isInList?: boolean
   /** The field refers to another object, such as `feed_id` in an article. */
   isOfOther?: boolean
-  /** For a value beside a text that the user has entered: writes the expression with another text. */
+  /** Set if the value is located by a nearby typed text. `expressionFor` builds the expression for another text. */
   entered?: { text: string; expressionFor: (text: string) => string }
   /** A typed text in the same list element. The source is only valid if the element has this text in the replay too. */
   beside?: { path: JsonKey[]; text: string }
@@ -34,7 +34,7 @@ export interface Searched {
   path: string
   /** Whether the value looks like a token. Other values are only matched if a fitting name stands next to them. */
   isToken: boolean
-  /** The texts that the user has entered and that are new each time. */
+  /** The typed texts that vary in each iteration. */
   entered: readonly string[]
   /** Whether the user has entered a text. */
   isEntered: (text: string) => boolean

@@ -19,7 +19,7 @@ import {
 
 /** Finds the sources of values. Each expression is evaluated by the code that later extracts the value in a load test. */
 
-/** Longest value whose sources are kept, in characters. */
+/** Longest value whose sources are cached, in characters. */
 const MAX_CACHED = 100
 
 /** Whether a value is long enough for a token. */
@@ -42,7 +42,7 @@ export function isRandomText(value: string): boolean {
 
 const extractedValues = new ResponseCache<string | null>()
 
-/** Returns what an expression extracts; null: nothing, or the expression is not allowed. */
+/** Returns the value that an expression extracts; null if it finds nothing or is invalid. */
 export function extracted(answer: Answer, expression: string): string | null {
   return extractedValues.of(answer, expression, () => extract(answer, expression))
 }
@@ -63,7 +63,7 @@ function extract({ exchange }: Answer, expression: string): string | null {
   }
 }
 
-/** Whether a source gives a value in this response. */
+/** Whether a source extracts exactly this value from the response. */
 export function yieldsValue(answer: Answer, { expression }: Source, value: string): boolean {
   return extracted(answer, expression) === value
 }
@@ -97,12 +97,12 @@ function searchSources(place: Place, searched: Searched, answer: Answer, path: s
   return [...named, ...(isInText ? textSources(place, searched, answer) : [])]
 }
 
-/** Whether the value is that of the header `ETag` in an earlier response. */
+/** Whether the place is an `If-Match` header, whose value is the `ETag` of an earlier response. */
 function isVersion({ where, name }: Place): boolean {
   return where === 'header' && /^if-match$/i.test(name)
 }
 
-/** A field of a form on the page, whatever its value. */
+/** Finds the form field on the page that has the same name as the place. */
 function fieldSources({ where, name, within }: Place, searched: Searched, { body }: Answer): Source[] {
   const value = searched.text
   const isField = (where === 'form' || where === 'part') && within === undefined

@@ -10,9 +10,9 @@ import { isOfUser, thingsIn } from './json-sources.ts'
 import { ResponseCache } from './response-cache.ts'
 import { source, type Searched, type Source } from './source.ts'
 
-/** Where a value stands in HTML, in a script or in other text. */
+/** Finds a value in HTML, in a script or in other text. */
 
-/** Fields with the same name are searched up to this number. */
+/** At most this many fields with the same name are searched. */
 export const MAX_FIELDS = 50
 /** An expression contains at most this many characters of the text before a value. */
 const MAX_BEFORE = 90
@@ -65,7 +65,7 @@ function idsOfUser({ name, within }: Place, { text: value, isEntered }: Searched
   return own === undefined ? [] : [source(3.4, { source: 'body', pattern: `${escaped(own[1]!)}([\\w-]+)`, which: 1 })]
 }
 
-/** A value after an identifier of the same thing, such as `set_draft_id("1")` for the field `_draft_saveid`. */
+/** Finds a value after a related identifier, such as `set_draft_id("1")` for the field `_draft_saveid`. */
 function namedSources({ name, within }: Place, value: string, body: string): Source[] {
   if (!/\d/.test(value) || !/^[\w-]+$/.test(value)) return []
   return thingsIn(name).flatMap((thing) => {
@@ -79,10 +79,10 @@ function namedSources({ name, within }: Place, value: string, body: string): Sou
   })
 }
 
-/** Where the entered texts stand. */
+/** Caches the position of each entered text in a response. */
 const enteredPlaces = new ResponseCache<ReturnType<typeof placeOfText>>()
 
-/** A value beside a text that the user has entered, such as the id in the link to what was saved. */
+/** Finds a value near a text that the user entered, such as the id in the link to a newly saved item. */
 export function besideSources(place: Place, { text: value, isToken, entered }: Searched, answer: Answer): Source[] {
   const { body } = answer
   if (!/\d/.test(value) || !/^[\w-]+$/.test(value)) return []
@@ -166,12 +166,12 @@ function settingPattern({ name, within }: Place): string | null {
   return within === undefined && /^[a-z]\w*id$/i.test(name) ? `\\b${name}["']?:\\s*["']?(\\d+)\\b` : null
 }
 
-/** Whether a place names a thing by its id. */
+/** Whether a place may hold an id: it is a path segment, or its name ends in `id`. */
 export function isIdPlace({ where, name }: Place): boolean {
   return where === 'path' || /id\]?$/i.test(name)
 }
 
-/** An option of a list on the page: the selected one, the first one, or the one that the user has chosen by its text. */
+/** Sources for a `<select>` field: the preselected option, the first option, or the option with the chosen label. */
 export function optionSources(
   { name }: Pick<Place, 'name'>,
   { text: value, entered, isEntered }: Searched,
@@ -232,7 +232,7 @@ export function occursIn(body: string, text: string): boolean {
   return body.includes(text) || (hasSigns(text) && placeOfText(body, text) !== null)
 }
 
-/** Inputs and meta tags with another name. */
+/** Finds input and meta tags that hold the value, whatever their name. */
 function tagSources(value: string, { body }: Answer): Source[] {
   return [...body.matchAll(/<(input|meta)\b[^>]*>/gi)].flatMap(([tag, kind]) => {
     const name = /\s(?:name|property)=(?:"([^"]*)"|'([^']*)')/i.exec(tag)
@@ -268,8 +268,8 @@ function hasSigns(text: string): boolean {
 }
 
 /**
- * Expressions that find a value by the text before it, with more and more of that text. Numbers in the text match any
- * number.
+ * Builds expressions that find a value by the text before it, each using more of that text than the last. Numbers in
+ * that text become wildcards.
  */
 function describedBy(rank: number, body: string, { at, length: size, isEncoded }: Occurrence, min: number): Source[] {
   const end = body[at + size] ?? ''

@@ -31,8 +31,8 @@ export const NOT_PASSWORD = /^(?:user(?:_?name)?|e?mail|login|name|role|db|datab
 const ONE_TEXT_MS = 20_000
 
 /**
- * The recorder writes what was typed to the field `_typed` of the recording. In a recording of another program, the
- * credentials are those of the first form with a password.
+ * Reads what the user typed from the recording's `_typed` field. Recordings from other programs lack it, so the
+ * credentials are then taken from the first form with a password.
  */
 export function typedValues(document: unknown, requests: readonly RecordedRequest[]): TypedValues {
   const entered = list(member(record(document)['log'], '_typed')).map(record)
@@ -124,7 +124,7 @@ function isAccepted({ response }: RecordedRequest): boolean {
   return response.status < 400
 }
 
-/** Of the versions of an entry, those that the site has accepted. All of them if that cannot be seen. */
+/** Keeps the typed values that the site accepted, or all of them if no successful request contains any. */
 function accepted<T extends TypedValue>(entries: readonly T[], requests: readonly RecordedRequest[]): readonly T[] {
   const sent = new Set(requests.filter(isAccepted).flatMap((request) => bodyFields(request).map(([, value]) => value)))
   const found = entries.filter(({ value }) => sent.has(value))

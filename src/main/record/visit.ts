@@ -37,7 +37,7 @@ export class Visit {
   #recorded: Promise<void> = Promise.resolve()
   #correlating: Promise<void> = Promise.resolve()
 
-  /** @param url that will be recorded; empty: that of the first request of a HAR document. */
+  /** @param url the site to record. If it is empty, the URL of the first request in the HAR document is used. */
   constructor(url: string, { insecure, changed }: VisitOptions) {
     this.#insecure = insecure
     this.#changed = changed

@@ -7,7 +7,7 @@ import { splitName } from './expressions.ts'
 export interface Captured {
   /** The variable as the script uses it: `user.id` for a captured `user`. */
   name: string
-  /** As in the steps of a task; null if there is nothing like it. */
+  /** The extraction in the syntax of task steps; null if Stampede has no equivalent. */
   expression: string | null
   isText: boolean
   /** The value is JSON text. */
@@ -16,7 +16,10 @@ export interface Captured {
   isStrict: boolean
 }
 
-/** @param used the names that the script uses. Others are not extracted. @param isStrict the default of the script. */
+/**
+ * @param used the names that the script uses. Only these are extracted.
+ * @param isStrict the script's default for `strict`.
+ */
 export function capturedBy(request: Foreign, used: ReadonlySet<string>, isStrict: boolean): Captured[] {
   return capturesIn(request).flatMap((capture) => {
     const as = text(capture['as']) ?? ''
@@ -40,7 +43,10 @@ export function asJson(name: string): string {
   return `${name} json`
 }
 
-/** A JSON body needs values with their types, so that the text "123" stays a text. @param typed their names. */
+/**
+ * Also extracts values as JSON, so that they keep their type in a JSON body: the string "123" stays a string.
+ * @param typed the names of the values that need this.
+ */
 export function withJsonValues(captured: readonly Captured[], typed: ReadonlySet<string>): Captured[] {
   return captured.flatMap((one) =>
     one.isText || !typed.has(one.name)
@@ -86,14 +92,14 @@ function expressionOf(capture: Foreign, inside: string): string | null {
   return tagExtraction(path, attribute, whichOf(capture['index']))
 }
 
-/** @param index from 0. */
+/** Returns the suffix that selects one of several matches. @param index starts at 0. */
 function whichOf(index: unknown): string {
   const written = text(index) ?? '0'
   if (written === 'random' || written === 'last') return ` ${written}`
   return Number(written) > 0 ? ` ${Number(written) + 1}` : ''
 }
 
-/** Writes elements as `[0]` and the last one as `[-1]`. */
+/** Normalizes array indexes: `.0` becomes `[0]`, and the last element becomes `[-1]`. */
 function plainPath(path: string): string {
   return path
     .trim()

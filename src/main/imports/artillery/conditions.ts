@@ -4,8 +4,8 @@ const VARIABLE = /^(not\s+|!\s*)?([A-Za-z_][\w.]*)$/
 const COMPARISON = /^([A-Za-z_][\w.]*)\s*(==|!=|<=|>=|<|>)\s*(?:"([^"]*)"|'([^']*)'|(-?\d+(?:\.\d+)?|true|false))$/
 
 /**
- * Reads the condition of a request (`ifTrue`): a variable, or its comparison with a fixed value. If the variable has a
- * fixed value, returns the result; otherwise the condition for the flow of a task. Null for any other condition.
+ * Translates a request's `ifTrue`, which may be a variable or its comparison with a constant. Returns a flow condition,
+ * or true or false if the variable has a fixed value. Returns null for other expressions.
  * @param isCaptured whether a response changes this variable.
  */
 export function readCondition(

@@ -28,7 +28,10 @@ export class ScriptData {
     return { variable: `${this.#fileOf(payload)}.${column}`, isText: payload['cast'] === false }
   }
 
-  /** A random element of a list of objects, or of texts that cannot be written in a variable. */
+  /**
+   * Stores a list as a data set with random rows, and returns the variable for one column. Used for lists of objects,
+   * and of strings that do not fit into `{{pick …}}`.
+   */
   element(name: string, elements: readonly unknown[], column: string): string {
     const rows = elements.map((element) => (typeof element === 'object' ? record(element) : { value: element }))
     const columns = [...new Set(rows.flatMap((row) => Object.keys(row)))]

@@ -8,7 +8,7 @@ const UNITS: readonly (readonly [RegExp, number])[] = [
   [/^(?:d|days?)$/, 86_400],
 ]
 
-/** A duration in seconds: a number, or a text such as `5m` or `1.5 hours`. Null if it is none. */
+/** Converts a number, or a text such as `5m` or `1.5 hours`, to seconds. Returns null if it is not a duration. */
 export function secondsOf(value: unknown): number | null {
   const [, number, unit = ''] = /^\s*(\d*\.?\d+)\s*([a-z]*)\s*$/i.exec(text(value) ?? '') ?? []
   const factor = UNITS.find(([names]) => names.test(unit.toLowerCase()))?.[1]

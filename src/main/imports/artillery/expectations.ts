@@ -17,7 +17,7 @@ export interface ExpectPlugin {
   endsUser: boolean
 }
 
-/** Null if the script does not enable it. */
+/** Returns null if the script does not enable the plugin. */
 export function expectPluginOf(config: Foreign): ExpectPlugin | null {
   const settings = member(config['plugins'], 'expect')
   if (settings === undefined) return null
@@ -59,7 +59,10 @@ export function matchedOf({ request, place }: Call, values: ScriptValues, notes:
   )
 }
 
-/** Returns the valid checks, and reports expectations without any. @param place names the request in notes. */
+/**
+ * Returns the valid checks, and reports expectations that could not be converted.
+ * @param place names the request in notes.
+ */
 function soundChecks(
   found: readonly { name: string; checks: string[] | null }[],
   place: string,
@@ -76,7 +79,7 @@ function soundChecks(
   ]
 }
 
-/** Null if a task has nothing like it. */
+/** Converts one expectation to checks. Returns null if Stampede has no equivalent. */
 function checksFor(name: string, value: unknown, request: Foreign, values: ScriptValues): string[] | null {
   const texts = [value].flat().map((one) => values.fixed(text(one) ?? ''))
   if (name === 'equals') return equality([value].flat(), request, values)
@@ -105,7 +108,7 @@ function checksFor(name: string, value: unknown, request: Foreign, values: Scrip
   return null
 }
 
-/** Compares values that the same request captures with fixed ones. */
+/** Converts `equals`, if it compares values captured by this request with a constant. */
 function equality(sides: readonly unknown[], request: Foreign, values: ScriptValues): string[] | null {
   const paths = sides.flatMap((side) => capturedPath(request, wholeExpression(text(side) ?? '') ?? '') ?? [])
   const fixed = sides.flatMap((side) => values.fixed(text(side) ?? '') ?? [])

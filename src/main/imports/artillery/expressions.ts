@@ -15,13 +15,13 @@ export function piecesOf(text: string): Piece[] {
   return pieces
 }
 
-/** The expression that a text consists of; null if there is anything else. */
+/** Returns the expression if the whole text is a single `{{ … }}`, otherwise null. */
 export function wholeExpression(text: string): string | null {
   const [first, ...others] = piecesOf(text.trim())
   return typeof first === 'object' && others.length === 0 ? first.expression : null
 }
 
-/** All names that the texts of a value use, for example `user.id`. */
+/** The variable names, such as `user.id`, that occur in any string inside a value. */
 export function namesIn(value: unknown): Set<string> {
   const names = new Set<string>()
   eachText(value, (text) => {
@@ -50,8 +50,9 @@ function eachText(value: unknown, visit: (text: string) => void): void {
 }
 
 /**
- * Replaces expressions in all texts of a value. @param replace returns undefined to keep an expression; a text that
- * consists of one expression becomes the new value, whatever its type.
+ * Replaces the expressions in all strings inside a value. A string that is a single expression takes the type of its
+ * replacement.
+ * @param replace returns undefined to keep an expression.
  */
 export function replaced(value: unknown, replace: (expression: string) => unknown): unknown {
   if (typeof value === 'string') {
@@ -73,7 +74,7 @@ export function replaced(value: unknown, replace: (expression: string) => unknow
   )
 }
 
-/** The value at a path such as `.name` or `[0].id` below another; undefined if there is none. */
+/** Looks up a path such as `.name` or `[0].id` in a value. Returns undefined if the path does not exist. */
 export function valueAt(value: unknown, path: string): unknown {
   const names = [...path.matchAll(/\.?([^.[\]'"]+)|\[['"]?([^\]'"]+)['"]?\]/g)].map(([, name, index]) => name ?? index!)
   return names.reduce<unknown>(

@@ -34,7 +34,7 @@ const MAX_REPETITIONS = 1000
 
 interface Loop {
   body: readonly unknown[]
-  /** The names of the variables for the number of the repetition, and for the element of the list. */
+  /** The names of the loop variables: for the index, and for the current list element. */
   index: string
   element: string
   /** The place in the script, as import notes name it. */
@@ -70,7 +70,7 @@ export class FlowReader {
     this.#context = context
   }
 
-  /** @param once for the steps before and after the test. */
+  /** @param once set for the script's `before` and `after` sections. */
   read(scenario: Scenario, once?: StepSpec['once']): FlowPart[] {
     const { notes } = this.#context
     ;[this.#scenario, this.#once, this.#last, this.#cookies] = [scenario.name, once, null, {}]

@@ -11,7 +11,7 @@ const MAX_STAGES = 1000
 
 interface Phase {
   seconds: number
-  /** Arrivals per second, which change evenly. */
+  /** Arrivals per second at the start and the end of the phase. The rate changes linearly. */
   from: number
   to: number
   /** Total number of arrivals, if the phase sets it. */

@@ -80,7 +80,7 @@ function baseOf(source: Omit<RequestSource, 'files'>): string {
   return /^https?:\/\//i.test(url) && URL.canParse(url) ? url.replace(/[?#].*$|\/+$/gs, '') : hostOf(source, written)
 }
 
-/** For a host that is only known during the run, or missing. */
+/** Returns a substitute for a host that is missing or only known during the run. */
 function hostOf({ server, notes }: Pick<RequestSource, 'server' | 'notes'>, written: string): string {
   if (server !== undefined) return server.replace(/\/+$/, '')
   notes.skip(written || 'target', 'no-host', { server: NO_HOST })

@@ -19,7 +19,7 @@ export interface Script {
 }
 
 export interface Scenario {
-  /** Its number, if it has no name. */
+  /** For a scenario without a name, a default such as `scenario 2`. */
   name: string
   isNamed: boolean
   /** How often it is chosen. */
@@ -34,7 +34,7 @@ export interface Scenario {
 const OFTEN_BESIDE = ['environments', 'ensure', 'payload', 'phases', 'variables', 'defaults'] as const
 const HOOKS = ['beforeScenario', 'afterScenario', 'beforeRequest', 'afterResponse', 'onError']
 
-/** Whether a document is a test script. It has a list of scenarios; in k6 they are an object. */
+/** Whether a document is an Artillery script. Its `scenarios` are a list, whereas those of k6 are an object. */
 export function isArtillery({ config, scenarios }: Foreign): boolean {
   return (
     list(scenarios).some(
@@ -48,7 +48,7 @@ export function isArtillery({ config, scenarios }: Foreign): boolean {
   )
 }
 
-/** Throws AppError `bad-input` for an unknown environment. @param chosen its name. */
+/** Throws AppError `bad-input` for an unknown environment. @param chosen the name of the environment to use. */
 export function readScript(document: unknown, chosen: string | undefined, notes: ImportNotes): Script {
   const top = record(document)
   const beside = OFTEN_BESIDE.flatMap((name) => (top[name] === undefined ? [] : [[name, top[name]] as const]))
@@ -91,14 +91,14 @@ function readScenario(scenario: Foreign, config: Foreign, otherwise: string): Sc
     name: text(scenario['name'])?.trim() || otherwise,
     isNamed: Boolean(text(scenario['name'])?.trim()),
     weight: Number.isFinite(weight) ? Math.max(0, weight) : 0,
-    // A list may contain others, which YAML references have inserted.
+    // YAML references may have inserted nested lists.
     flow: Array.isArray(flow) ? (flow as unknown[]).flat(5) : flow === undefined || flow === null ? [] : [flow],
     engine: text(scenario['engine']) ?? (testFunction === undefined ? text(config['engine']) : undefined) ?? 'http',
     functions: HOOKS.flatMap((hook) => [scenario[hook]].flat().flatMap((name) => text(name) ?? [])),
   }
 }
 
-/** As Artillery merges the settings of an environment: lists element by element. */
+/** Merges an environment's settings into the config. As in Artillery, lists are merged element by element. */
 export function merged(value: unknown, over: unknown): unknown {
   if (over === undefined) return value
   if (Array.isArray(value) && Array.isArray(over)) {

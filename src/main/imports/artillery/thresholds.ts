@@ -2,7 +2,7 @@ import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 
-/** Limits that a run must keep (`ensure`), as thresholds. */
+/** Converts Artillery's `ensure` limits to thresholds. */
 
 const STATISTICS: Readonly<Record<string, string>> = {
   median: 'p50',
@@ -36,7 +36,7 @@ export function thresholdsOf(config: Foreign, notes: ImportNotes): string[] {
   })
 }
 
-/** Conditions are joined with `and`. */
+/** Splits an expression at `and` into single limits. */
 function conditionsIn(condition: Foreign, notes: ImportNotes): { metric: string; operator: string; limit: string }[] {
   const expression = text(condition['expression']) ?? ''
   if (condition['strict'] === false) {
@@ -49,7 +49,7 @@ function conditionsIn(condition: Foreign, notes: ImportNotes): { metric: string;
   return []
 }
 
-/** Null if a task has nothing like it. */
+/** Returns null if Stampede has no equivalent threshold. */
 function thresholdOf(metric: string, operator: string, limit: string): string | null {
   const [, name, statistic = ''] =
     /^(http\.response_time|vusers\.session_length|latency)\.(min|max|mean|median|p\d+)$/.exec(metric) ?? []
@@ -57,7 +57,7 @@ function thresholdOf(metric: string, operator: string, limit: string): string | 
     const time = `${STATISTICS[statistic] ?? statistic} ${operator} ${limit}ms`
     return name === 'vusers.session_length' ? `iteration_duration: ${time}` : time
   }
-  // A test without any failure.
+  // A limit on failed users can only be converted if it allows no failures at all.
   if (metric === 'vusers.failed')
     return (operator === '<' && Number(limit) <= 1) || Number(limit) === 0 ? 'errors <= 0%' : null
   switch (metric) {

@@ -3,7 +3,7 @@ import { member, record, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { secondsOf } from './durations.ts'
 
-/** How the requests of a test script are sent. @param requests as written, with their methods. */
+/** Converts the script's connection settings. @param requests the requests as written in the script. */
 export function transportOf(config: Foreign, requests: readonly Foreign[], notes: ImportNotes): Partial<TransportSpec> {
   const tls = record(config['tls'])
   for (const name of Object.keys(tls)) if (name !== 'rejectUnauthorized') notes.skip(`tls: ${name}`, 'certificate')

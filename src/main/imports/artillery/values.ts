@@ -46,7 +46,7 @@ export class ScriptValues {
     this.#variables = { ...record(sources.config['variables']), ...sources.given }
   }
 
-  /** The data files, whose paths can contain variables. */
+  /** Sets the data files. They are created after this object, because their paths can contain variables. */
   use(data: ScriptData): void {
     this.#data = data
   }
@@ -99,7 +99,7 @@ export class ScriptValues {
     return value === undefined ? null : this.fixed(value, level)
   }
 
-  /** The number that a setting contains; null if its value is only known during the run, or it is none. */
+  /** Reads a setting as a number. Returns null if it is not a number, or is only known during the run. */
   number(value: unknown): number | null {
     const fixed = this.fixed(text(value) ?? '')?.trim() ?? ''
     return fixed === '' || !Number.isFinite(Number(fixed)) ? null : Number(fixed)
@@ -137,7 +137,7 @@ export class ScriptValues {
     return `"${jsonTextOf(this.parts(value, isKnown))}"`
   }
 
-  /** @param written with its braces. */
+  /** @param written the expression including its braces. */
   #valueOf(expression: string, written: string, isKnown: IsKnown): Value | string {
     const generated = generatedBy(expression)
     if (generated !== null) return { variable: generated, kind: 'text' }
@@ -166,7 +166,7 @@ export class ScriptValues {
     return { variable: `env.${ours}`, kind: 'text' }
   }
 
-  /** A value of `variables`. */
+  /** Looks up an expression in the script's `variables`. */
   #defined(expression: string, isKnown: IsKnown): Value | null {
     const { base, path } = splitName(expression)
     const value = member(this.#variables, base)
@@ -211,7 +211,7 @@ function environmentVariable(expression: string): RegExpExecArray | null {
   return /^\$(?:processEnvironment|env)\.([A-Za-z_]\w*)(?:\s*(?:\|\||\?\?)\s*['"]?([^'"]*)['"]?)?$/.exec(expression)
 }
 
-/** The functions of Artillery. Null for anything else. */
+/** Translates a call of an Artillery function, such as `$randomNumber(1, 9)`. Returns null for other expressions. */
 function generatedBy(expression: string): string | null {
   const [, name, written] = /^\$(\w+)\s*\(([-\d\s,]*)\)$/.exec(expression) ?? []
   if (written === undefined) return null

@@ -74,7 +74,7 @@ export function nameFrom(title: string | undefined): Pick<Around, 'name'> {
   return name ? { name } : {}
 }
 
-/** Describes a single request by its parts, and several by their number. */
+/** Notes what was imported: the method, headers and body of a single request, or else the number of requests. */
 export function noteTaken(request: RequestSpec, count: number, notes: ImportNotes): void {
   const parts = new ImportNotes()
   if (count > 1) parts.take('requests', { n: count })
@@ -144,7 +144,7 @@ function cleaned(name: string): string {
   )
 }
 
-/** The error for a file of which no request can be sent. */
+/** The error for a file that has no usable request. */
 export function nothingLeft({ skipped }: ImportNotes): Error {
   const why = skipped
     .slice(0, 3)
@@ -161,7 +161,7 @@ export function nothingLeft({ skipped }: ImportNotes): Error {
 export interface CopiedRequest extends Pick<StepSpec, 'follow'> {
   request: RequestSpec
   auth: AuthSpec | null
-  /** The later commands are not executed if this one fails. By default they are. */
+  /** True if a failure of this command stops the later ones. By default they still run. */
   stops?: boolean
 }
 

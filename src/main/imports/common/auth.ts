@@ -9,7 +9,7 @@ import { encoded, templateOf, type Part } from './template-parts.ts'
  * first, and Basic with a generated value, because `{{base64 …}}` does not accept generated values.
  */
 export class FoundAuth {
-  /** Settings for the task, next to the requests. */
+  /** The authentication to set on the task as a whole, if any. */
   readonly ofTask: { auth?: AuthSpec }
   readonly #ofRequests: readonly (AuthSpec | null)[]
   readonly #translate: (text: string) => string
@@ -17,8 +17,9 @@ export class FoundAuth {
   readonly #notes: ImportNotes
 
   /**
-   * @param translate replaces variables of the file by variables of the task. @param resolve replaces them by their
-   * values, as far as known. Both are omitted for a file without variables.
+   * @param translate replaces the file's variables with task variables.
+   * @param resolve replaces the file's variables with their values, where known. Omit both if the file has no
+   * variables.
    */
   constructor(
     auths: readonly (AuthSpec | null)[],

@@ -18,8 +18,8 @@ export class NamedFiles {
   }
 
   /**
-   * Null if files are not accessible. Throws AppError `bad-input` if the file cannot be read. @param by the flag that
-   * names it.
+   * Returns null if the user's files are not accessible. Throws AppError `bad-input` if the file cannot be read.
+   * @param by the flag that names the file.
    */
   read(path: string, by: string): Buffer | null {
     if (path === '' || path === '-' || path === '.')

@@ -15,7 +15,10 @@ export const DELIMITERS: Readonly<Record<string, NonNullable<DataSpec['delimiter
 /** Names that other variables of a task use. */
 const RESERVED = new Set(['vars', 'env', 'step', 'int', 'now', 'seq', 'uuid', 'draw'])
 
-/** A name for data, from a title or the path of a file. @param shared a name that several parts of the file may use. */
+/**
+ * Derives a unique data set name from a title or a file path.
+ * @param shared a name that may be returned even if it is already taken.
+ */
 export function dataName(written: string, sets: DataSets, shared?: string): string {
   const base = asDataName(written.replace(/^.*[\\/]/s, '').replace(/\.\w+$/, '')).slice(0, 50) || 'data'
   let name = base
@@ -23,7 +26,7 @@ export function dataName(written: string, sets: DataSets, shared?: string): stri
   return name
 }
 
-/** Names that a task accepts: without spaces and quotes, each once. */
+/** Makes column names valid for a task: unique, and without spaces, braces or quotes. */
 export function columnsOf(names: readonly string[]): string[] {
   const found: string[] = []
   for (const [i, name] of names.entries()) {
@@ -33,7 +36,7 @@ export function columnsOf(names: readonly string[]): string[] {
   return found
 }
 
-/** The values in the first row of a CSV file; an empty one if there is none. @param text its beginning. */
+/** The values in the first row of a CSV file, or `['']` if it has no rows. @param text the start of the file. */
 export function headerIn(text: string, delimiter: Delimiter): string[] {
   const [line = ''] = text.split(/\r?\n/, 1)
   return (parseCsv(line, delimiter).rows[0] ?? ['']).map((one) => one.trim())

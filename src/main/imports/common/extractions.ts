@@ -1,6 +1,6 @@
 /** Converts the extractors of other tools, which find a value in a response, to the `extract` entries of a step. */
 
-/** @param which of several matches, as in the steps of a task; empty for the first. */
+/** @param which the suffix that selects one of several matches, such as ` random`; empty for the first match. */
 export function jsonExtraction(written: string, which: string): string {
   return `${jsonPathOf(written)}${which}`
 }
@@ -25,8 +25,8 @@ export function onlyGroup(expression: string, group: number | string): string {
 }
 
 /**
- * Converts a CSS or XPath selector for an input or meta tag with a name, or for any tag without conditions. In the
- * second case, the attribute or the text is found with a regular expression.
+ * Converts a CSS or XPath selector to an extraction. Two kinds are supported: an input or meta tag selected by name,
+ * and a bare tag name, whose attribute or text is then found with a regular expression.
  */
 export function tagExtraction(selector: string, attribute: string, which: string): string | null {
   const [, any] = /^(?:\/\/)?([a-z][a-z0-9]*)(?:\/text\(\))?$/i.exec(selector.trim()) ?? []

@@ -21,7 +21,8 @@ export class FilesBeside {
 
   /**
    * The path of a data file, relative to the folder of the imported file. For a path from another computer, its last
-   * segments are tried in that folder. @param place where the file is used, for notes if it has no name.
+   * segments are tried in that folder.
+   * @param place where the file is used. Notes show this if the path is empty.
    */
   dataPath(written: string, place: string): string {
     const candidates = candidatesFor(written)
@@ -45,7 +46,7 @@ export class FilesBeside {
     return decode(bytes, encoding ?? detectEncoding(bytes, bytes.length < length) ?? 'utf-8').slice(0, max)
   }
 
-  /** The content of a file that is sent; null if it is not available, which is reported. */
+  /** Reads a file to upload. If it is not available, reports that and returns null. */
   upload(path: string, place: string): Buffer | null {
     if (this.#readFile === undefined) {
       this.#notes.skip(path, 'choose-file')

@@ -3,7 +3,7 @@ import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 
 /** Changes to the flow of an imported task. */
 
-/** Removes all other steps, and blocks that become empty. */
+/** Keeps only the named steps, and removes blocks that become empty. */
 export function onlySteps(parts: readonly FlowPart[], names: ReadonlySet<string>): FlowPart[] {
   return parts.flatMap((part): FlowPart[] => {
     if (typeof part === 'string') return names.has(part) ? [part] : []
@@ -35,7 +35,7 @@ export function withCondition(parts: readonly FlowPart[], step: string, conditio
  * Builds each step with the extracted values that it can use. If only some paths through the flow extract a value, a
  * step that uses it gets a condition.
  * @param steps the steps and what they extract.
- * @param build gets the number of a step, and whether an extracted value exists.
+ * @param build receives the step's index, and a function that tells whether an extracted value is available there.
  */
 export function withKnownValues<T>(
   steps: readonly StepSpec[],

@@ -23,7 +23,7 @@ export function text(value: unknown): string | undefined {
   return typeof value === 'number' || typeof value === 'boolean' ? String(value) : undefined
 }
 
-/** Any value as text: objects and lists as JSON, a missing one as empty. */
+/** Converts any value to text. Objects and lists become JSON; null and undefined become an empty string. */
 export function writtenOf(value: unknown): string {
   return text(value) ?? (value === undefined || value === null ? '' : JSON.stringify(value))
 }
@@ -75,10 +75,7 @@ export function moveRequest<T extends Pick<RequestSpec, 'url' | 'headers'>>(requ
   return { ...request, url: moveUrl(request.url, server), headers: Object.fromEntries(headers) }
 }
 
-/**
- * Encodes a part of a URL. Files may contain half a surrogate pair, at which `encodeURIComponent` throws; it becomes
- * U+FFFD.
- */
+/** Encodes a part of a URL. A lone surrogate, which would make `encodeURIComponent` throw, becomes U+FFFD. */
 export function percentEncoded(text: string): string {
   return encodeURIComponent(text.toWellFormed())
 }

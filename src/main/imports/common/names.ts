@@ -23,7 +23,7 @@ function cleaned(written: string): string {
 
 /** Names of steps and transactions, which identify them in results. */
 export class StepNames {
-  /** Name → the highest number that was added to it. */
+  /** Maps each name to the highest number appended to it so far. */
   readonly #names = new Map<string, number>()
 
   /** A name that no other step has. */
@@ -42,7 +42,7 @@ export class StepNames {
 export class VariableNames {
   readonly #names = new Map<string, string>()
 
-  /** The name in the task for one in the file. */
+  /** Converts a variable name from the imported file to its name in the task. */
   of(name: string): string {
     const known = this.#names.get(name)
     if (known !== undefined) return known

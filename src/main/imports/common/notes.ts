@@ -60,7 +60,7 @@ type Suffix<P extends string> = Key extends infer K ? (K extends `${P}${infer Re
 type TakenKey = Suffix<'imports.taken.'>
 type SkippedKey = Suffix<'imports.skipped.'>
 
-/** A reason whose text has no values. */
+/** The reasons for `skip` whose messages have no placeholders. */
 export type PlainReason = {
   [K in SkippedKey]: Values<(typeof imports)[`imports.skipped.${K}`]> extends [] ? K : never
 }[SkippedKey]

@@ -29,7 +29,7 @@ export function repaired(draft: Draft, notes: ImportNotes): Draft | null {
   return null
 }
 
-/** Writes a single request without steps, if nothing needs them. */
+/** Simplifies a draft: a single step becomes a plain request if possible, and a redundant flow is left out. */
 export function written({ steps, flow, ...task }: Draft): object {
   const [first, ...others] = steps
   const { name: _, request, checks, onFailure: __, ...more } = first ?? { name: '', request: undefined }

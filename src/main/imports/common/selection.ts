@@ -9,7 +9,7 @@ interface Selectable {
   /** The path as in the document, e.g. `/orders/{id}`. */
   path: string
   name: string
-  /** Names of the folders that contain it. Each selects all of its requests. */
+  /** The folders that contain the request. Selecting a folder's name selects all requests in it. */
   folders?: readonly string[]
 }
 

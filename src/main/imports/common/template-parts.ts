@@ -2,7 +2,10 @@ import { encodeUrlText, literally } from './foreign.ts'
 
 /** Texts of other tools with their variables translated. */
 
-/** Text, or a task variable without braces. `value`: its value, if fixed. `examples`: some of its values. */
+/**
+ * Literal text, or a task variable without braces. `value` is set if the variable is fixed; `examples` holds some of
+ * its possible values.
+ */
 export type Part = string | { variable: string; value?: string; examples?: string }
 
 /** Writes a text without any encoding, as in headers and bodies. */
@@ -37,7 +40,7 @@ export function jsonTextOf(parts: readonly Part[]): string {
   )
 }
 
-/** A variable that chooses one of several texts at random, without braces; null if it cannot contain one of them. */
+/** Builds `pick …` (without braces), which chooses a text at random. Returns null if the texts do not fit into it. */
 export function pickOf(texts: readonly string[]): string | null {
   const words = texts.map(wordOf)
   return words.length === 0 || words.includes(null) || words.join(' ').length > 1000 ? null : `pick ${words.join(' ')}`
@@ -52,7 +55,7 @@ export function wordOf(text: string): string | null {
 
 export type Encoding = 'base64' | 'base64url'
 
-/** Encodes a text in Base64, or writes a variable that does. */
+/** Encodes a text in Base64. If the text contains variables, returns a variable that encodes it during the run. */
 export function encoded(pieces: readonly Part[], encoding: Encoding): Part {
   if (pieces.every((piece) => typeof piece === 'string')) return Buffer.from(pieces.join(''), 'utf8').toString(encoding)
   const words = pieces.map((piece) => (typeof piece === 'string' ? quoted(piece) : piece.variable))

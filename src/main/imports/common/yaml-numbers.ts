@@ -7,8 +7,8 @@ import { parseExactly } from '../../../shared/long-numbers.ts'
  */
 
 /**
- * Other ways to write a number, such as `1e3` or `0x10`, are meant as numbers. Huge ones, such as `1234e56`, are
- * hashes.
+ * Numbers whose digits are kept. Other notations, such as `1e3` or `0x10`, stay numbers unless they are huge: `1234e56`
+ * is probably a hash.
  */
 const DIGITS = /^(?:-?\d+(?:\.\d+)?|\+\d{7,})$/
 const LONG_INTEGER = /^-?[1-9]\d{15,}$/
@@ -23,7 +23,7 @@ export function keepDigitsOfTask(document: Document, walk: typeof visit): void {
   })
 }
 
-/** Keeps long integers exact, and the given values of texts and of parameters as they are written. */
+/** Keeps long integers exact. Examples, defaults and constants of strings and parameters stay as written. */
 export function keepDigitsOfOpenApi(document: Document, walk: typeof visit): void {
   eachChanged(document, walk, (scalar, written, keys, holder) => {
     if (LONG_INTEGER.test(written)) scalar.value = parseExactly(written)
@@ -42,7 +42,7 @@ export function keepDigitsOfTaurus(document: Document, walk: typeof visit): void
   })
 }
 
-/** The map around a value. */
+/** The YAML map that contains a value. */
 interface Holder {
   get?(key: string): unknown
 }

@@ -23,13 +23,13 @@ const SILENT = new RegExp(
 )
 /** The start of another command after a pipe or a redirection. */
 const NEXT = /[;&|\n]\s*(?=(?:[^\s;&|'"]*[\\/])?curl(?:\.exe)?\s)/gi
-/** Precedes a command that is part of a comment, or is only executed after an error. */
+/** Matches the text before a command that is commented out, or that only runs after an error. */
 const NOT_EXECUTED = /(?:\|\|[\s\\]*(?:\{[^}]*|\([^)]*)?|\s#[^\n]*)$/
-/** Other commands that are common in scripts. Further lines may be parts of a curl command that lost their `\`. */
+/** Other commands that are common in scripts. Any other line may be part of a curl command that lost its `\`. */
 const OTHER_COMMAND = /^(?:echo|printf|sleep|cat|cd|rm|mkdir|date|exit|export|set|wait|jq|pause)$/
 
 export interface Command extends WordList {
-  /** If it ends with an error, the shell does not execute the next command. */
+  /** True if the shell skips the next command when this one fails. */
   stopsOnError: boolean
 }
 
@@ -63,8 +63,8 @@ function blank(text: string): string {
 }
 
 /**
- * Removes prompts such as `$ `, `ada@host:~$ ` and `PS C:\> `. `#` alone begins a comment. It is the prompt of root only
- * if all commands have it and the text is not a script.
+ * Removes prompts such as `$ `, `ada@host:~$ ` and `PS C:\> `. A lone `#` normally begins a comment. It counts as the
+ * root prompt only if every command starts with it and the text is not a script.
  */
 function withoutPrompts(text: string, isScript: boolean): string {
   const comment = isScript || /^[ \t]*(?:[^#\s][^\n]{0,200}?)?\bcurl(?:\.exe)?\s/im.test(text) ? /^#/ : /^#./

@@ -1,7 +1,7 @@
 /** A part of a multipart form, as curl's -F describes it. */
 export interface FormPart {
   name: string
-  /** `@`: the content is the name of a file to attach; `<`: of a file whose text is the value. */
+  /** With `@`, `content` names a file to attach. With `<`, it names a file whose text is the value. */
   sign: '' | '@' | '<'
   content: string
   filename?: string

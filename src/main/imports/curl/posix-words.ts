@@ -117,8 +117,8 @@ function readSubstitution(text: string, index: number, words: WordBuilder): numb
 }
 
 /**
- * The index after the matching parenthesis (one level may be nested), brace or backtick, or right after the sign if
- * there is none.
+ * Returns the index after the closing parenthesis, brace or backtick. Parentheses may nest one level deep. If the
+ * substitution is not closed, returns `index + 1`.
  */
 function substitutionEnd(text: string, index: number): number {
   if (text.charAt(index) === '`') return text.indexOf('`', index + 1) + 1 || index + 1

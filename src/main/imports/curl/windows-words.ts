@@ -39,7 +39,7 @@ interface Placed {
   at: number
 }
 
-/** The first step, up to an operator outside quotes. */
+/** Removes carets as cmd does. Stops at the first operator outside quotes. */
 function withoutCarets(text: string, from: number): { characters: Placed[]; end: number } {
   const characters: Placed[] = []
   let quoted = false

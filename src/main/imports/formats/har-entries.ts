@@ -18,7 +18,7 @@ export interface HarEntry {
   startMs: number | null
   durationMs: number
   status: number
-  /** What requested it, according to Chrome or Firefox: document, xhr, script …; empty if unknown. */
+  /** The resource type according to Chrome or Firefox: document, xhr, script …; empty if unknown. */
   resourceType: string
   /** Content type of the response, without parameters. */
   answerType: string

@@ -179,15 +179,15 @@ function bodyOf(entry: HarEntry, headers: ImportHeaders, notes: ImportNotes): Se
 }
 
 /**
- * Some recorders store a binary body as text, with one character for each byte. Such a text has non-ASCII characters, and
- * yet exactly as many characters as `Content-Length` has bytes.
+ * Some recorders store a binary body as text, with one character per byte. Such a text has non-ASCII characters, yet
+ * its length equals `Content-Length`.
  */
 function isBytes(written: string, { headers }: HarEntry): boolean {
   const length = headers.find(([name]) => name.toLowerCase() === 'content-length')?.[1]
   return Number(length) === written.length && /[\x80-\xff]/.test(written) && !/[^\0-\xff]/.test(written)
 }
 
-/** Names of the files that a multipart body has without content. Chrome records uploads in this way. */
+/** The names of files whose content is missing from a multipart body. Chrome records uploads this way. */
 function omittedFiles(body: string): string[] {
   const empty = /; filename="([^"\r\n]{1,255})"\r\n(?:[^\r\n]+\r\n){0,8}\r\n\r\n--/g
   return Array.from(body.matchAll(empty), ([, name]) => name!)

@@ -11,7 +11,7 @@ import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
 import { list, number, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 
-/** Converts the options of k6, of a script or as JSON, to the load, thresholds and connection settings of a task. */
+/** Converts k6 options, from a script or from JSON, to the load, thresholds and connection settings of a task. */
 
 const DEFAULT_ITERATIONS_DURATION = '10m'
 
@@ -149,10 +149,10 @@ export function k6Duration(value: unknown): string | undefined {
 }
 
 /**
- * Converts thresholds of k6 (`http_req_duration: ['p(95)<500']`). Metrics without an equivalent are reported, and so is
- * `abortOnFail` if only some thresholds have it, because here it applies to all or none.
- * @param ofScript false: thresholds of a single request, a group or a metric of the script are reported as well, because
- * the task lacks them.
+ * Converts k6 thresholds (`http_req_duration: ['p(95)<500']`). Metrics without an equivalent are reported. So is
+ * `abortOnFail` if only some thresholds have it, because in Stampede it applies to all or none.
+ * @param ofScript whether the task runs the script. If not, thresholds on a single request, a group or a custom metric
+ * are reported too, because the task has none of these.
  */
 export function k6Thresholds(
   thresholds: unknown,
@@ -160,7 +160,7 @@ export function k6Thresholds(
   ofScript = false,
 ): { thresholds: string[]; abortOnFail?: true } {
   const taken = new Set<string>()
-  /** Thresholds with `abortOnFail`: as in the task → as in the script. */
+  /** The thresholds with `abortOnFail`. Maps each converted threshold to its original text. */
   const aborting = new Map<string, string>()
   for (const [metric, conditions] of Object.entries(record(thresholds))) {
     for (const condition of [conditions].flat()) {
@@ -193,14 +193,14 @@ export function noteThresholds(n: number, notes: ImportNotes): void {
 }
 
 /**
- * Metrics of k6 that only scripts have, or that have another meaning in a task without one. This includes metrics
- * whose tag `name` is a URL: k6 names requests by their URL, while a task lists them by method and path.
+ * k6 metrics that only exist in scripts, or that mean something else in a task without a script. This includes metrics
+ * whose `name` tag is a URL: k6 names requests by their URL, while a task lists them by method and path.
  */
 const OF_SCRIPT = /^(http_req_failed|group_duration\{.*|(grpc|ws)_\w+|\w+\s*\{\s*name\s*:\s*https?:\/\/.*)$/
 
 /**
- * Converts a threshold for which Stampede has no figure of its own. It names the metric and tags as in k6, and that
- * metric is then measured just for the threshold. `==` becomes a lower and an upper limit.
+ * Converts a threshold, even if Stampede has no built-in metric for it. In that case the result keeps the k6 metric
+ * name and tags, and the metric is measured just for the threshold. `==` becomes a lower and an upper limit.
  */
 function scriptThresholds(written: string, expression: string): (ParsedThreshold | null)[] {
   if (!OF_SCRIPT.test(written) && isK6Metric(written.replace(/\{.*/s, '').trim())) {

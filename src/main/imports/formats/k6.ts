@@ -5,8 +5,8 @@ import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/
 import { isSet, k6Load, k6Tags, k6Thresholds, k6Transport, noteThresholds } from './k6-options.ts'
 
 /**
- * Converts the options of k6 as JSON (a file for `k6 run --config`, or the output of `k6 inspect script.js`) to load
- * and thresholds. The requests are in the script of k6, which is a program and is not read, so the URL must be given.
+ * Converts k6 options in JSON (a file for `k6 run --config`, or the output of `k6 inspect script.js`) to load and
+ * thresholds. The requests are in the k6 script, which is not read, so the user must give the URL.
  */
 
 const NOWHERE = 'http://127.0.0.1:8080/'

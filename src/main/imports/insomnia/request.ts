@@ -1,11 +1,11 @@
 import { isJson, list, percentEncoded, record, text, type Foreign } from '../common/foreign.ts'
 
-/** The parts of an Insomnia request as in a Postman collection. */
+/** Converts an Insomnia request to a Postman request. */
 
 /** Translates the templates in a text. */
 export type Translate = (written: string) => string
 
-/** @param folders around the request, the outermost first. */
+/** @param folders the folders that contain the request, outermost first. */
 export function postmanRequest(fields: Foreign, folders: readonly Foreign[], translate: Translate): object {
   const headers = [...folders, fields].flatMap((one) => pairsOf(one['headers'], translate))
   const { mimeType } = record(fields['body'])
@@ -61,7 +61,7 @@ function urlOf(fields: Foreign, translate: Translate): object {
   return { raw: `${url}${joint}${query}`, variable }
 }
 
-/** Encodes a part of the query, but not its variables and what is already encoded. */
+/** Encodes a part of the query. Variables and existing percent escapes are kept. */
 function encoded(written: string): string {
   return written
     .split(/(\{\{[^{}]*\}\}|%[0-9a-f]{2}|[,:@$+;=[\]])/i)

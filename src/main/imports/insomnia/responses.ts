@@ -8,7 +8,7 @@ import type { InsomniaItem } from './tree.ts'
  */
 export class ResponseValues {
   readonly #items: ReadonlyMap<string, InsomniaItem>
-  /** Id of the request → name of the variable → expression of a script. */
+  /** Request id → variable name → the script expression that reads the value. */
   readonly #taken = new Map<string, Map<string, string>>()
 
   constructor(items: readonly InsomniaItem[]) {
@@ -16,8 +16,8 @@ export class ResponseValues {
   }
 
   /**
-   * The name of the variable that holds the value; null if it cannot be taken. @param filter JSON path, or name of a
-   * header.
+   * Registers a value to take from a response, and returns the name of its variable. Returns null if it is unsupported.
+   * @param filter a JSON path or a header name.
    */
   take(id: string, field: string, filter: string): string | null {
     const expression = expressionOf(field, filter.trim())
@@ -33,7 +33,7 @@ export class ResponseValues {
     return name
   }
 
-  /** Lines for the script of a request. They store what other requests take from its response. */
+  /** The script lines that store the values which other requests need from this request's response. */
   scriptOf(id: string): string[] {
     return [...(this.#taken.get(id) ?? [])].map(
       ([name, expression]) => `pm.variables.set(${JSON.stringify(name)}, ${expression});`,

@@ -10,7 +10,7 @@ export function postmanScript(written = ''): string {
 
 const SENT = /(?:const|let|var)\s+(\w+)\s*=\s*await\s+insomnia\.send\(\s*\)\s*;?/
 
-/** A test of a request, which sends it and checks the response. */
+/** Converts an Insomnia unit test, which sends a request and checks the response, to a Postman test. */
 export function postmanTest({ name, code }: InsomniaFile['tests'][number]): string {
   const [, response] = SENT.exec(code) ?? []
   if (response === undefined) return postmanScript(code)

@@ -4,7 +4,7 @@ import type { ResponseValues } from './responses.ts'
 import { decodedArgument } from './tag-syntax.ts'
 import type { TagReader } from './templates.ts'
 
-/** The template tags of Insomnia, and what Postman has instead. */
+/** Translates Insomnia's template tags to their Postman equivalents. */
 
 export interface TagPlace {
   /** The request that contains the tag. */
@@ -13,7 +13,7 @@ export interface TagPlace {
   responses: ResponseValues
   /** Lines of the script that is executed before the request. */
   before: Set<string>
-  /** Adds a variable that the user has to set, or its default value. */
+  /** Declares a variable that Insomnia would prompt for, with its default value. Returns the reference to it. */
   ask: (name: string, value: string) => string
   readFile?: ReadFile | undefined
 }

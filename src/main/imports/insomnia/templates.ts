@@ -8,7 +8,7 @@ import { atomsOf, splitTag, type Atom } from './tag-syntax.ts'
 const TEMPLATE = /\{\{-?([^{}]+?)-?\}\}|\{%-?((?:'[^']*'|"[^"]*"|[^%'"]|%(?!\}))*)-?%\}|\{#[^]*?#\}/g
 const MAX_DEPTH = 10
 
-/** The result of a tag: text with variables of Postman; null if there is nothing like it. */
+/** Translates a tag to text with Postman variables. Returns null if there is no equivalent. */
 export type TagReader = (name: string, given: readonly (string | null)[]) => string | null
 
 export class Templates {
@@ -42,7 +42,7 @@ export class Templates {
     const atoms = atomsOf(written)
     const [only] = atoms ?? []
     if (atoms?.length === 1 && typeof only === 'object') return this.#variable(only.path, scope, tag, depth)
-    // `{{ name | lower }}`: only a fixed value can be changed here.
+    // Anything more than a single variable can only be evaluated if all its parts are fixed.
     return this.#fixed(written, scope, tag, depth + 1) ?? this.#left(whole)
   }
 

@@ -7,9 +7,9 @@ import { setting, type RequestSource } from './request-source.ts'
 export interface Argument {
   name: string
   value: string
-  /** False: name and value are already encoded. */
+  /** False if name and value are already encoded. */
   isPlain: boolean
-  /** Between name and value. */
+  /** The separator between name and value, usually `=`. */
   sign: string
   /** The content type, if the argument is a part of a multipart form. */
   contentType: string
@@ -27,7 +27,7 @@ export function argumentsOf({ settings }: Pick<RequestSource, 'settings'>): Argu
   )
 }
 
-/** The values are sent as the body, without names. */
+/** Whether the values are sent as the body, without names. */
 export function isRawBody(source: RequestSource): boolean {
   const given = argumentsOf(source)
   return (

@@ -9,7 +9,7 @@ import type { PlanValues } from './values.ts'
 
 /** Assertions, as checks of a step. */
 
-/** Bits of the kind of a response assertion. */
+/** The bit flags in the `test_type` of a Response Assertion. */
 const [CONTAINS, NOT, EQUALS, SUBSTRING, OR] = [2, 4, 8, 16, 32]
 const SIZE_OPERATORS = ['==', '==', '!=', '>', '<', '>=', '<=']
 
@@ -25,7 +25,7 @@ export function checksIn(scope: readonly PlanElement[], values: PlanValues, note
   return [...new Set(checks)]
 }
 
-/** Null if the element is not an assertion. A check that is null cannot be expressed. */
+/** Returns null if the element is not an assertion. A null entry stands for a check that a task cannot express. */
 function checksOf(element: PlanElement, values: PlanValues): (string | null)[] | null {
   const { type, properties } = element
   const fixed = (name: string): string | null => values.fixed(properties.text(name))
@@ -139,7 +139,7 @@ function patternOf(text: string, kind: number): string {
   return (kind & CONTAINS) !== 0 ? text : `^(?:${text})$`
 }
 
-/** A line of the head: `HTTP/1.1 200 OK`, `Content-Type: application/json`. */
+/** Converts an assertion on the status line or a header: `HTTP/1.1 200 OK`, `Content-Type: application/json`. */
 function headerCheck(text: string, kind: number): string | null {
   const [, first, last] = /^(?:HTTP\/[\d.]+ ([1-5]\d\d)\b[\w -]*|([1-5]\d\d) [a-z][\w -]*)$/i.exec(text.trim()) ?? []
   const status = first ?? last
@@ -154,7 +154,7 @@ function headerCheck(text: string, kind: number): string | null {
     : textCheck(`header ${name}`, value, kind & ~EQUALS)
 }
 
-/** Every status, so that any pattern can be written as ranges. */
+/** All status codes. A pattern is tested against each, and the matches are written as ranges. */
 const STATUSES = Array.from({ length: 500 }, (_, i) => 100 + i)
 const MAX_RANGES = 20
 
@@ -183,7 +183,7 @@ function regexOf(pattern: string): RegExp | null {
   }
 }
 
-/** `200-299,304` for these numbers, which are in order. */
+/** Groups sorted numbers into ranges, such as `200-299` and `304`. */
 function rangesOf(numbers: readonly number[]): string[] {
   const ranges: [from: number, to: number][] = []
   for (const one of numbers) {

@@ -7,10 +7,9 @@ import type { Sampler } from './flow.ts'
 const STATIC = /\.(?:js|mjs|css|png|jpe?g|gif|svg|ico|woff2?)(?:\?|$)/i
 
 /**
- * Reports cache managers that would avoid requests of the plan itself. The caching of embedded files is imported. A
- * cache has no effect if each virtual user requests a page only once before the cache is cleared.
- *
- * @param isOnce each user executes one iteration.
+ * Reports cache managers that would affect the plan's own requests, because only the caching of embedded files is
+ * imported. A cache has no effect if each virtual user requests a page only once before the cache is cleared.
+ * @param isOnce whether each user executes only one iteration.
  */
 export function noteCaches(
   samplers: readonly Sampler[],

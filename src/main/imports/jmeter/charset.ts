@@ -22,7 +22,7 @@ const ENCODINGS: Readonly<Record<string, DataEncoding>> = {
   'euc-kr': 'euc-kr',
 }
 
-/** @param name as Java writes it. Undefined if it is unknown. */
+/** Looks up a Java charset name. Returns undefined if it is unknown. */
 export function encodingNamed(name: string): DataEncoding | undefined {
   const key = name.trim().toLowerCase()
   return Object.hasOwn(ENCODINGS, key) ? ENCODINGS[key] : undefined

@@ -2,7 +2,7 @@ import type { FlowChoice, FlowPart } from '../../../shared/task/task.ts'
 
 /** Parts of a plan that only some iterations execute. */
 
-/** One of several lists; those without a weight are never executed. */
+/** Builds a flow that executes one of the choices at random. Choices with weight 0 are dropped. */
 export function chosen(choices: FlowChoice[]): FlowPart[] {
   const possible = choices.filter(({ weight = 1 }) => weight > 0)
   if (possible.length === 1) return possible[0]!.do

@@ -4,7 +4,7 @@ import type { PlanValues } from './values.ts'
 /** Conditions of If and While controllers. Only comparisons of one variable with a fixed value are supported. */
 
 export type PlanCondition =
-  /** The condition as in the flow of a task. `name` is the variable of the plan. */
+  /** `name` is the JMeter variable; `comparison` is the rest of the flow condition, such as `== 1`. */
   { name: string; comparison: string } | boolean
 
 const LANGUAGES = new Set(['jexl2', 'jexl3', 'groovy', 'javaScript', 'BeanShell'])
@@ -15,8 +15,8 @@ const COMPARISON = new RegExp(
 const EQUALS = new RegExp(String.raw`^\s*(!?)\s*(["']?)${VARIABLE}\2\.equals\(\s*["']([^"']*)["']\s*\)\s*$`)
 
 /**
- * Null if a task cannot express the condition.
- * @param isExtracted whether a request changes a variable. The plan then only gives its initial value.
+ * Returns null if a task cannot express the condition.
+ * @param isExtracted whether a request changes a variable. If so, the value in the plan is only its initial value.
  */
 export function readCondition(
   written: string,
@@ -35,11 +35,11 @@ export function readCondition(
 interface Comparison {
   name: string
   operator: string
-  /** Null: whether there is a value at all. */
+  /** Null if the comparison only tests whether the variable has a value. */
   value: string | number | boolean | null
 }
 
-/** `${id_matchNr} == 0` asks whether there is any `id`. */
+/** Turns a test of the match count, such as `${id_matchNr} == 0`, into a test of whether `id` exists. */
 function withoutCount(compared: Comparison | null): Comparison | null {
   const [, name] = /^(.+)_matchNr$/s.exec(compared?.name ?? '') ?? []
   if (compared === null || name === undefined) return compared
@@ -47,7 +47,7 @@ function withoutCount(compared: Comparison | null): Comparison | null {
   return isNone === -1 ? null : { name, operator: isNone < 3 ? '==' : '!=', value: null }
 }
 
-/** Removes the call around a condition: `${__jexl3("${a}" == "b")}`. Without one, it is JavaScript. */
+/** Unwraps a condition such as `${__jexl3("${a}" == "b")}`. A condition without such a call is JavaScript. */
 function unwrapped(text: string): { text: string; language: string } {
   const [first, ...others] = piecesOf(text)
   return typeof first === 'object' && 'call' in first && others.length === 0 && LANGUAGES.has(first.call)
@@ -64,11 +64,11 @@ function comparisonIn(text: string, isJavaScript: boolean): Comparison | null {
   const match = COMPARISON.exec(text)
   if (match === null) return null
   const [, quote, braces, get, operator = '', double, single, bare] = match
-  // JavaScript compares a text with a truth value as numbers: "0" == false.
+  // JavaScript compares a string and a boolean as numbers: "0" == false.
   if (isJavaScript && quote !== '' && operator.length === 2 && (bare === 'true' || bare === 'false'))
     return { name: (braces ?? get)!.trim(), operator, value: Number(bare === 'true') }
   const value = double ?? single ?? (bare === 'null' ? null : bare === 'true' || bare === 'false' ? bare : Number(bare))
-  // JMeter leaves a variable without a value as it is written.
+  // JMeter leaves an unset variable unexpanded, so a comparison with `${name}` tests for a missing value.
   const isMissing = value === null || value === '' || (typeof value === 'string' && /^\$\{[^{}]+\}$/.test(value))
   return { name: (braces ?? get)!.trim(), operator: operator.slice(0, 2), value: isMissing ? null : value }
 }

@@ -14,10 +14,10 @@ import type { PlanValues } from './values.ts'
 
 /** Limit for the rows of generated numbers, such as one row for each virtual user. */
 const MAX_NUMBERS = 1000
-/** Enough of a file to see what its values are like. */
+/** How much of a file is read to get example values. */
 const EXAMPLE_CHARACTERS = 10_000
 
-/** How much a thread group executes. */
+/** The number of users and iterations of a thread group. */
 export interface GroupSize {
   users: number
   /** The number of iterations of all users together; Infinity if it depends on the responses. */
@@ -117,13 +117,13 @@ export class PlanData {
     return variable
   }
 
-  /** The number of the virtual user, from 1. Iterations take the rows in turn, and so do the users. */
+  /** Returns a variable for the virtual user's number, from 1. The iterations cycle through the numbers. */
   userNumber(users: number, isOnce: boolean): string {
     if (isOnce || users > MAX_NUMBERS) return 'seq'
     return this.#numbers(`user_of_${users}`, users, (row) => row + 1)
   }
 
-  /** How many iterations the virtual user has begun. */
+  /** Returns a variable for the number of iterations that the virtual user has begun. */
   userIteration({ users, iterations }: GroupSize): string {
     if (users === 1 || iterations > MAX_NUMBERS) return 'seq'
     return this.#numbers(`iteration_of_${users}`, iterations, (row) => Math.floor(row / users) + 1)
@@ -144,7 +144,7 @@ export class PlanData {
     const setting = (name: string, otherwise: number): number =>
       this.#values.number(properties.text(`CounterConfig.${name}`), otherwise)
     const [start, step, end] = [setting('start', 0), setting('incr', 0), setting('end', Infinity)]
-    // How many iterations get the same number. With a counter per user, the users execute them in turn.
+    // How many iterations get the same number. With a counter per user, each user gets every number once.
     const repeats = properties.flag('CounterConfig.per_user') ? users : 1
     const numbers = step > 0 ? Math.floor((end - start) / step) + 1 : 1
     const rows = Math.min(iterations, numbers * repeats)
@@ -200,7 +200,7 @@ export class PlanData {
     return name
   }
 
-  /** Names for all columns of the file. JMeter ignores those without a name, and names without a column. */
+  /** Names all columns of the file. JMeter ignores unnamed columns and surplus names. */
   #columnsFor(element: PlanElement, names: readonly string[]): { columns?: string[]; header?: boolean } {
     const header = this.#headerOf(element)
     // Each column of a task needs a name.
@@ -255,7 +255,7 @@ export class PlanData {
     return `${prefix}{{int ${min < 0 ? min : String(min).padStart(zeros?.length ?? 0, '0')} ${max}}}`
   }
 
-  /** The delimiter for the task. If that of the plan is not supported, one is chosen that does not occur in the file. */
+  /** The delimiter for the task. If the plan's delimiter is unsupported, picks one that is not in the file. */
   #delimiterOf(element: PlanElement): Delimiter {
     const known = DELIMITERS[element.properties.text('delimiter') || ',']
     if (known !== undefined) return known
@@ -267,7 +267,7 @@ export class PlanData {
     return this.#values.fixed(properties.text('filename'))?.trim() ?? ''
   }
 
-  /** The values in the first row of a file; an empty one if it cannot be read. */
+  /** The values in the first row of a file, or `['']` if it cannot be read. */
   #headerOf(element: PlanElement): readonly string[] {
     const known = this.#headers.get(element)
     if (known !== undefined) return known

@@ -22,7 +22,7 @@ export function isTcp({ type }: PlanElement): boolean {
   return type === 'TCPSampler'
 }
 
-/** The elements that apply to all requests beside and below them. */
+/** Returns the child elements that apply to sibling requests and to all requests nested below them. */
 export function appliedIn({ children }: Pick<PlanElement, 'children'>): PlanElement[] {
   return children.filter(({ isEnabled, type }) => isEnabled && APPLIED.test(type))
 }

@@ -5,7 +5,7 @@ import type { PlanElement, Properties } from './plan.ts'
 import type { PlanValues } from './values.ts'
 import { setting } from './request-source.ts'
 
-/** Files that JMeter loads at the same time, if a plan does not say it. */
+/** How many files JMeter loads in parallel by default. */
 const POOL = 6
 /** The regular expressions of a task have neither look-around nor back references. */
 const UNUSABLE = /\(\?<?[=!]|\\[1-9]/
@@ -13,8 +13,8 @@ const UNUSABLE = /\(\?<?[=!]|\\[1-9]/
 const WITHOUT = [/^\^?\(\(\?!(.+)\)\.\)[*+]\$?$/s, /^\^?\(\?!\.\*(.+?)(?:\.\*)?\)(?:\.\*)?\$?$/s]
 
 /**
- * Which files a request loads with its page. Empty if it loads none.
- * @param settings of the request and its defaults, the nearest first.
+ * The step's `embedded` setting, which says which files to load with a page. Empty if the request loads none.
+ * @param settings the settings of the request and of its defaults, nearest first.
  */
 export function embeddedIn(
   settings: readonly Properties[],

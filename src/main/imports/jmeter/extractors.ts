@@ -12,7 +12,7 @@ import type { PlanValues } from './values.ts'
 export interface Extracted {
   /** The variable of the plan. */
   name: string
-  /** As in the steps of a task; null if there is nothing like it. */
+  /** The extraction in the syntax of task steps; null if Stampede has no equivalent. */
   expression: string | null
   element: PlanElement
 }
@@ -20,7 +20,7 @@ export interface Extracted {
 /** JMeter numbers several matches, and the groups of an expression: `id_1`, `id_g1`. */
 const NUMBERED = /^(.*?)_(?:g(\d+)|(\d+))$/s
 
-/** The variables that a plan uses, by the name under which an element sets them. */
+/** The variables that a plan uses, grouped by the name that the extractor sets: `id` → `id`, `id_1`, `id_g1`. */
 export type UsedNames = ReadonlyMap<string, readonly string[]>
 
 export function usedNames(names: Iterable<string>): UsedNames {
@@ -32,7 +32,7 @@ export function usedNames(names: Iterable<string>): UsedNames {
   return used
 }
 
-/** All variables that these elements set, as far as the plan uses them. */
+/** The variables that these elements set, limited to those that the plan uses. */
 export function extractedBy(scope: readonly PlanElement[], values: PlanValues, used: UsedNames): Extracted[] {
   return scope.flatMap((element) =>
     rulesOf(element, values).flatMap((rule) =>
@@ -51,8 +51,8 @@ export function extractedBy(scope: readonly PlanElement[], values: PlanValues, u
 }
 
 /**
- * If an extractor applies to several requests, most of their responses do not contain its value. Without a default value,
- * JMeter then keeps that of an earlier response.
+ * Adds `or keep` to an extractor that applies to several requests and has no default. Most of their responses do not
+ * contain the value, and JMeter then keeps the value from an earlier response.
  */
 export function keepingEarlier(extracted: Extracted, isShared: boolean): Extracted {
   const { expression } = extracted
@@ -70,7 +70,7 @@ export function noteMissing(extracted: readonly Extracted[], notes: ImportNotes)
 
 interface Rule {
   name: string
-  /** Number of the match; 0: a random one, −1: all. */
+  /** Which match to take, from 1. 0 means a random match, and −1 all matches. */
   which: number
   /** The value if nothing is found. */
   otherwise?: string

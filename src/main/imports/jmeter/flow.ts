@@ -9,8 +9,8 @@ import { aliasElement, type PlanElement } from './plan.ts'
 import type { PlanValues } from './values.ts'
 
 /**
- * Reads the controllers of a thread group: which requests an iteration sends, and in which order. Elements apply to all
- * requests beside and below them.
+ * Reads the controllers of a thread group: which requests an iteration sends, and in which order. Elements such as
+ * timers apply to sibling requests and to all requests nested below them.
  */
 
 /** A request of the plan at the place where it is executed. */
@@ -37,7 +37,7 @@ export interface PlanParts {
 }
 
 const MAX_REPETITIONS = 1000
-/** Maximum number of values of a loop over variables. */
+/** Maximum number of values that a ForEach controller loops over. */
 const MAX_VALUES = 20
 /** Maximum number of elements that are executed in a random order. */
 const MAX_SHUFFLED = 10
@@ -47,7 +47,7 @@ const MAX_WAITING = 200
 const EVERY_NTH = /^(?:\$\{__\w+\()?\s*\$\{[^{}]+\}\s*%\s*(\d+)\s*===?\s*\d+\s*(?:,?\)\})?$/
 
 export class FlowReader {
-  /** Some of them may not be in the flow, because they are never executed. */
+  /** All requests read so far. Those that are never executed are missing from the flow. */
   readonly samplers: Sampler[] = []
   readonly #parts: PlanParts
   readonly #names = new StepNames()
@@ -75,7 +75,7 @@ export class FlowReader {
     return this.#loops
   }
 
-  /** @param around elements that apply from outside, the nearest first. */
+  /** @param around the elements of enclosing scopes that apply here, nearest first. */
   read(parent: Pick<PlanElement, 'children'>, around: readonly PlanElement[]): FlowPart[] {
     const scope = [...appliedIn(parent), ...around]
     return withJoinedShares(parent.children.flatMap((child) => (child.isEnabled ? this.#part(child, scope) : [])))
@@ -185,7 +185,9 @@ export class FlowReader {
     return parts
   }
 
-  /** Repeats its parts for `id_1`, `id_2`, … if the plan defines them. Of extracted values, only the first is used. */
+  /**
+   * Unrolls a ForEach controller over the plan's `id_1`, `id_2`, …. If the values are extracted, uses only the first.
+   */
   #forEach(element: PlanElement, scope: readonly PlanElement[]): FlowPart[] {
     const { values } = this.#parts
     const setting = (name: string): string => element.properties.text(`ForeachController.${name}`).trim()
@@ -287,7 +289,7 @@ export class FlowReader {
     )
   }
 
-  /** The value is the name of a child, or its number from 0. */
+  /** Converts a Switch controller. Its value selects a child by name or by index, from 0. */
   #switch(element: PlanElement, scope: readonly PlanElement[]): FlowPart[] {
     const { values, isExtracted } = this.#parts
     const written = element.properties.text('SwitchController.value').trim()
@@ -311,7 +313,7 @@ export class FlowReader {
     }))
   }
 
-  /** A share of the iterations, or a total number of executions. */
+  /** Converts a Throughput controller. A percentage becomes a random choice; a total count is only reported. */
   #share(element: PlanElement, parts: FlowPart[]): FlowPart[] {
     const { properties } = element
     const percent = this.#parts.values.number(properties.text('ThroughputController.percentThroughput'), 100)
@@ -341,7 +343,7 @@ export class FlowReader {
     return parts
   }
 
-  /** Only single requests can be sent in parallel, not several after each other. */
+  /** Only single requests can be sent in parallel, not sequences of requests. */
   #parallel(element: PlanElement, parts: FlowPart[]): FlowPart[] {
     const names = parts.filter((part) => typeof part === 'string')
     if (names.length === parts.length) return parts.length > 1 ? [{ parallel: names }] : parts

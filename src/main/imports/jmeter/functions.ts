@@ -13,7 +13,7 @@ export interface FunctionContext {
   sampler: string
   /** The variable with the number of the virtual user, from 1. */
   userNumber: () => string
-  /** The variable with the number of its iteration, from 1. */
+  /** The variable with the number of the user's current iteration, from 1. */
   userIteration: () => string
 }
 
@@ -93,7 +93,7 @@ function stored(value: FunctionValue | null, storedAs = ''): Translated | null {
   return storedAs === '' ? { value } : { value, storedAs }
 }
 
-/** @param characters the text consists of these, or of letters and digits if there are none. */
+/** @param characters the characters to choose from; empty for letters and digits. */
 function randomText(length: number, characters: string): string {
   if (characters === '') return `string ${length}`
   if ([...characters].toSorted().join('') === '0123456789') return `digits ${length}`
@@ -135,7 +135,7 @@ function dateOf(pattern: string, shift: string): FunctionValue | null {
   return { variable: `date ${moved}${/\s/.test(format) ? `"${format}"` : format}` }
 }
 
-/** Moves a date that the plan contains. */
+/** Shifts a date that is written in the plan. */
 function fixedDate(pattern: string, date: string, shift: string): FunctionValue | null {
   const at = timeIn(date, pattern)
   const format = parseDateFormat(inUtc(pattern))
@@ -164,7 +164,7 @@ function timeIn(date: string, pattern: string): number | null {
     : null
 }
 
-/** Dates of a task are in UTC, so the fields for the time zone become text. */
+/** Task dates are always in UTC, so time zone fields in the pattern become literal text. */
 function inUtc(pattern: string): string {
   return pattern
     .split(/('[^']*')/)

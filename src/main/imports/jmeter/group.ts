@@ -60,7 +60,7 @@ export interface ReadGroup {
 
 export interface OpenGroup {
   requests: readonly Selectable[]
-  /** Null if no request is left. @param steps the selected requests. */
+  /** Returns null if no request is left. @param steps the names of the selected requests. */
   build: (steps: ReadonlySet<string>) => ReadGroup | null
 }
 
@@ -207,7 +207,7 @@ function secondsOf({ stages, duration, requests, rate }: NonNullable<Draft['load
   return requests === undefined && duration !== undefined ? parseFloat(duration) : null
 }
 
-/** For virtual users that execute a number of iterations. */
+/** Estimates the duration of a load that is given as a number of iterations. */
 function estimatedSeconds({ load = {}, steps, flow }: Draft, users: number): number {
   const secondsFor = (name: string): number => {
     const pause = parseThinkTime(steps.find((step) => step.name === name)?.thinkTime ?? '0s')
@@ -219,8 +219,8 @@ function estimatedSeconds({ load = {}, steps, flow }: Draft, users: number): num
 }
 
 /**
- * Whether a result handler ends the iteration after a failed request. In JMeter, its actions 1 to 3 end the whole thread
- * or the test, which is reported.
+ * Whether a result handler ends the iteration after a failed request. Actions 1 to 3 are reported, because in JMeter
+ * they end the whole thread or test.
  */
 function endsAfterError({ scope }: Sampler, notes: ImportNotes): boolean {
   const handler = scope.find(({ type }) => type === 'ResultAction')

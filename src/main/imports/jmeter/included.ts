@@ -17,7 +17,7 @@ interface Sources {
   canRead: boolean
 }
 
-/** Returns the document with all elements, and the texts of the included plans. */
+/** Returns the document with the included elements inserted, and the texts of the included plans. */
 export function withIncluded(document: XmlNode, sources: Sources): { document: XmlNode; texts: string[] } {
   const texts: string[] = []
   const read = (node: XmlNode): XmlNode | null => {

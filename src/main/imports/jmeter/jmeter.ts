@@ -29,7 +29,7 @@ import { readXml } from './xml.ts'
 
 const MAX_SCENARIOS = 20
 const PROPERTY_FILES = ['jmeter.properties', 'user.properties', 'test.properties']
-/** Bytes of a file with texts or properties. */
+/** Maximum number of characters read from a text or properties file. */
 const MAX_TEXT = 1_048_576
 /** Matches the variables in texts and scripts, in the XML of the plan. */
 const USED = /\$\{([^${}()]+)\}|vars\.get\w*\(\s*(?:["']|&quot;|&apos;|&#3[49];)([^"'&]+)/g
@@ -151,7 +151,10 @@ function defineByScripts(plan: PlanElement, values: PlanValues): void {
     }
 }
 
-/** The thread groups, and those that are executed once before or after them. A part of a plan that was saved without one counts as a group. */
+/**
+ * Separates the main thread groups from those that run once before or after them. A plan fragment without a thread
+ * group counts as one group.
+ */
 function groupsOf(
   plan: PlanElement,
   top: readonly PlanElement[],

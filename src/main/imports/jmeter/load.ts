@@ -8,13 +8,13 @@ import { groupStages } from './user-stages.ts'
 import type { PlanValues } from './values.ts'
 
 /**
- * The load of a thread group. JMeter counts users and loops. A task has a rate instead if each user sends its requests
- * once, or if a timer sets one.
+ * The load of a thread group. JMeter defines it by users and loops. It becomes a rate if each user runs only one
+ * iteration, or if a timer sets a rate.
  */
 
 /** The duration that is used if the load of the plan has no end. */
 const ENDLESS = '5m'
-/** The lowest rate of a task. Slower starts use virtual users. */
+/** The lowest rate of a task. A slower ramp-up is imported as virtual users instead. */
 const MIN_RATE = 0.1
 
 /** The highest rate of iterations that the timers allow. */
@@ -31,7 +31,7 @@ export interface GroupLoad extends GroupSize {
   isOnce: boolean
   /** Each user executes the thread group once, with a loop inside. */
   isOneLoop: boolean
-  /** s */
+  /** Time until the group starts, in seconds. */
   delay: number
 }
 

@@ -4,7 +4,7 @@ import { piecesOf } from './expressions.ts'
 import type { PlanElement } from './plan.ts'
 import type { PlanValues, Place } from './values.ts'
 
-/** Basic authentication, from managers of logins and from headers that compute it. */
+/** Reads Basic authentication from HTTP Authorization Managers, and from headers that compute it. */
 
 interface Request {
   element: PlanElement

@@ -43,7 +43,7 @@ export function aliasElement(variable: string, source: string): PlanElement {
   return elementWith('Alias', { variable, source })
 }
 
-/** An element that the plan does not contain itself. */
+/** Creates a synthetic element with the given settings. */
 export function elementWith(type: string, settings: Readonly<Record<string, string>>): PlanElement {
   const children = Object.entries(settings).map(([name, text]): XmlNode => ({
     tag: 'stringProp',

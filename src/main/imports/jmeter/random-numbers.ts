@@ -1,19 +1,19 @@
-/** Expressions of Java, Groovy and JavaScript that compute a random whole number. */
+/** Recognizes Java, Groovy and JavaScript expressions that compute a random integer. */
 
 export interface Range {
   min: number
   max: number
 }
 
-/** Names of the sources of random numbers, without their methods. */
+/** Matches a random number generator, such as `new Random()`, without the method call. */
 export const RANDOM = String.raw`(?:new (?:java\.util\.)?(?:Secure)?Random\(\)|(?:java\.util\.concurrent\.)?ThreadLocalRandom\.current\(\)|(?:org\.apache\.commons\.lang3?\.)?RandomUtils)`
 const BELOW = new RegExp(String.raw`^${RANDOM}\.next(?:Int|Long)\(([^,]+)\)$`)
 const BETWEEN = new RegExp(String.raw`^${RANDOM}\.next(?:Int|Long)\(([^,]+),([^,]+)\)$`)
-/** `Math.random() * 10`, in whole numbers. */
+/** Matches a conversion to an integer, as in `Math.floor(Math.random() * 10)`. */
 const FLOOR = /^(?:(?:Math\.floor|parseInt|Math\.toIntExact)\s*\(([^]*)\)|\((?:int|long|Integer)\)\s*\(([^]*)\))$/
 const SHARE = /^Math\.random\(\)\s*\*\s*([^]+)$/
 
-/** `new Random().nextInt(9) + 1`; null for anything else. */
+/** The range of an expression such as `new Random().nextInt(9) + 1`. Returns null if it is not recognized. */
 export function randomRange(code: string): Range | null {
   const written = withoutBrackets(code.trim())
   const [term, offset] = withoutOffset(written)
@@ -56,7 +56,6 @@ function withoutBrackets(code: string): string {
   return inside !== undefined && isBalanced(inside) ? withoutBrackets(inside.trim()) : code
 }
 
-/** Whether no bracket closes before it opens. */
 function isBalanced(code: string): boolean {
   let level = 0
   for (const sign of code) {
@@ -66,7 +65,7 @@ function isBalanced(code: string): boolean {
   return level === 0
 }
 
-/** The value of `(100 - 1) + 1`; null if it is no sum or product of whole numbers. */
+/** Evaluates integer arithmetic with `+`, `-` and `*`, such as `(100 - 1) + 1`. Returns null for other code. */
 export function constantOf(code: string): number | null {
   const signs = code.match(/\d+|[-+*()]/g) ?? []
   if (!/^[\d\s+*()-]+$/.test(code) || !/\d/.test(code) || signs.length > 50) return null

@@ -10,7 +10,7 @@ import type { PlanValues } from './values.ts'
 /** In these modes, all users share one schedule, so their first requests are delayed too. */
 const SHARED = /^[34]$|calcMode\.[45]|shared/i
 
-/** The lowest rate of all timers. They count requests, a task counts iterations. */
+/** The lowest rate that the throughput timers allow, converted from requests to iterations. */
 export function timedRate(
   samplers: readonly Sampler[],
   flow: readonly FlowPart[],

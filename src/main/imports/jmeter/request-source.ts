@@ -2,7 +2,7 @@ import type { ImportNotes } from '../common/notes.ts'
 import type { PlanElement, Properties } from './plan.ts'
 import type { Place, PlanValues } from './values.ts'
 
-/** What a request of a task is made of. */
+/** Everything that is needed to convert a sampler to a request. */
 export interface RequestSource {
   /** The sampler and the defaults in its scope, the nearest first. */
   settings: readonly Properties[]

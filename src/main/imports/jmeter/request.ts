@@ -63,7 +63,7 @@ export function urlOf(source: RequestSource): string {
   return `${start}${written.startsWith('{{raw ') ? '/' : slash}${written}${queryOf(source, path.includes('?'))}`
 }
 
-/** @param texts what the plan has for the host, and then for the other parts of the address. */
+/** Reports a missing host. @param texts the address fields as written in the plan, host first. */
 export function noteNoHost({ values, notes, element }: RequestSource, texts: readonly string[], server: string): void {
   const name = texts.map((one) => values.missingProperty(one)).find((one) => one !== null)
   if (name === undefined) notes.skip(texts[0] || element.place, 'no-host', { server })

@@ -1,8 +1,8 @@
 import { randomRange, type Range } from './random-numbers.ts'
 
 /**
- * Expressions of Groovy, Java, BeanShell and JavaScript that only compute a simple value, written as a text of JMeter:
- * `"user" + new Random().nextInt(100)` becomes `user${__Random(0,99)}`. Nothing is executed.
+ * Translates simple Groovy, Java, BeanShell and JavaScript expressions to JMeter's `${…}` syntax, without executing
+ * them: `"user" + new Random().nextInt(100)` becomes `user${__Random(0,99)}`.
  */
 
 /** What the script has defined before, by name. */
@@ -99,7 +99,7 @@ function withNumbers(code: string, { texts, lists }: Locals): string {
     )
 }
 
-/** `names[new Random().nextInt(names.size())]` is one of the texts at random. */
+/** Translates a list access: a fixed index, or a random one as in `names[new Random().nextInt(names.size())]`. */
 function elementOf(code: string, locals: Locals): string | undefined {
   const [, name = '', index, got] = /^(\w+)(?:\[([^]+)\]|\.get\(([^]+)\))$/.exec(code) ?? []
   const list = locals.lists.get(name)
@@ -113,7 +113,7 @@ function elementOf(code: string, locals: Locals): string | undefined {
   return isAny ? `\${__chooseRandom(${list.map((one) => one.replace(/[\\,]/g, '\\$&')).join(',')},)}` : undefined
 }
 
-/** The expression that a function of the script returns, with its arguments. */
+/** Inlines a call of one of the script's functions: returns its expression with the arguments filled in. */
 function calledFunction(code: string, { functions }: Locals): string | null {
   const [, name = '', given = ''] = /^(\w+)\(([^()"']*)\)$/.exec(code) ?? []
   const called = functions.get(name)
@@ -125,7 +125,7 @@ function calledFunction(code: string, { functions }: Locals): string | null {
   })
 }
 
-/** Texts are joined; a random number and a fixed one are added. */
+/** Translates `+`, which either joins strings or adds a constant to a random number. */
 function sumOf(terms: readonly string[], locals: Locals, level: number): string | null {
   const texts = terms.map((term) => textOfExpression(term, locals, level))
   if (texts.includes(null)) return null

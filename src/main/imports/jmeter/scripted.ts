@@ -3,9 +3,9 @@ import { plainScript } from './scripts.ts'
 import type { PlanValues } from './values.ts'
 
 /**
- * Defines the value that a script gives a variable before this request, and returns the name of that definition. Null
- * if no script sets it here, or if all scripts set the same value. The nearest script is executed last.
- *
+ * If scripts set a variable to different values, defines a separate variable for the value that this request sees, and
+ * returns its name. The nearest script runs last, so its value wins. Returns null if no script in scope sets the
+ * variable, or if all scripts set the same value.
  * @param scope the elements that apply to the request, the nearest first.
  */
 export function scriptedName(name: string, scope: readonly PlanElement[], values: PlanValues): string | null {

@@ -7,11 +7,11 @@ import { endOfQuote, textOfExpression, unquoted, type Locals } from './script-va
  * else is left out as a whole.
  */
 export interface PlainScript {
-  /** Variables that it sets to a text of JMeter. */
+  /** Variables that the script sets, with their values in JMeter's `${…}` syntax. */
   sets: { name: string; text: string }[]
   /** Variables that it takes from the response, with the JSON path. */
   extracts: { name: string; path: string }[]
-  /** As in the steps of a task. */
+  /** Its assertions, in the syntax of step checks. */
   checks: string[]
   /** Variables that it passes to other thread groups as a property, see `sharing.ts`. */
   shares: { property: string; variable: string }[]
@@ -22,7 +22,7 @@ const MAX_CHARACTERS = 5000
 const QUOTED = String.raw`(?:"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*')`
 const BODY = String.raw`(?:prev|SampleResult|ctx\.getPreviousResult\(\))\.(?:getResponseDataAsString\(\)|responseDataAsString)`
 const STATUS = String.raw`(?:prev|SampleResult|ctx\.getPreviousResult\(\))\.(?:getResponseCode\(\)|responseCode)`
-/** What has no effect on requests and results. */
+/** Statements that affect neither requests nor results. */
 const SILENT =
   /^(?:import\s[^]*|package\s[^]*|(?:log\.\w+|(?:System\.out\.|OUT\.)?print(?:ln)?)(?:\s*\([^]*\)|\s+["'\w][^]*)|AssertionResult\.setFailureMessage\([^]*\)|return)?$/
 const SETS_PROPERTY = /^\$\{__setProperty\([^()]*\)\}$/
@@ -125,7 +125,7 @@ class ScriptReader {
     return this.#bodies.has(value) || new RegExp(`^${BODY}$`).test(value)
   }
 
-  /** `json.items[0].id` as a path. */
+  /** Converts an access such as `json.items[0].id` to a JSON path. */
   #pathOf(value: string): string | null {
     const [, variable = '', path = ''] =
       /^(\w+)((?:\??\.\w+(?!\()|\[\d+\]|\['[^']+'\]|\["[^"]+"\])*)(?:\.toString\(\)| as String)?$/.exec(value) ?? []
@@ -133,7 +133,7 @@ class ScriptReader {
     return root === undefined || root + path === '$' ? null : root + path.replaceAll('?.', '.')
   }
 
-  /** `assert status == "200"`, and conditions under which the response counts as failed. */
+  /** Converts an `assert`, or an `if` that marks the response as failed, to a check. */
   #checkOf(statement: string): string | null {
     const [, asserted] = /^assert\s+([^]+)$/.exec(statement) ?? []
     const [, failure] = FAILS.exec(statement) ?? []
@@ -142,7 +142,7 @@ class ScriptReader {
       new RegExp(String.raw`^(!?)\(?${STATUS}(?:\s*(==|!=)\s*|\.equals\(\s*)["']?(\d{3})["']?\s*\)*$`).exec(
         condition,
       ) ?? []
-    // A condition of `if` describes a failure, and that of `assert` a success.
+    // An `if` condition describes a failure, whereas an `assert` describes success.
     const isSuccess = asserted !== undefined
     if (equal !== undefined) {
       const isEqual = (operator === '==') !== (code === '!')
@@ -164,7 +164,10 @@ function withoutGenerators(code: string): string {
   )
 }
 
-/** Splits at semicolons and line ends outside of quotes and brackets, without comments. Null if these are not balanced. */
+/**
+ * Splits code into statements at top-level semicolons and line ends, and drops comments. Returns null if quotes or
+ * brackets are unbalanced.
+ */
 function statementsOf(code: string): string[] | null {
   const statements: string[] = []
   let [statement, level] = ['', 0]

@@ -3,8 +3,8 @@ import { plainScript } from './scripts.ts'
 import type { PlanValues } from './values.ts'
 
 /**
- * How thread groups pass values to each other: scripts and functions store a variable as a property, and a plugin has
- * queues for it. A thread group with a single iteration that passes a value is executed before the others.
+ * Thread groups pass values to each other through properties, which scripts and functions set, or through a plugin's
+ * FIFO queues. A thread group that has a single iteration and passes a value is executed before the others.
  */
 
 interface Passed {
@@ -29,7 +29,7 @@ export function sharePassed(top: readonly PlanElement[], values: PlanValues): st
   return passed.map(({ variable }) => variable)
 }
 
-/** Whether a thread group sends its requests only once, and passes a value of them to the others. */
+/** Whether a thread group runs only once and passes a value to other groups. */
 export function preparesOthers(group: PlanElement, values: PlanValues): boolean {
   const { type, properties } = group
   const loops = properties.inner('ThreadGroup.main_controller')?.text('LoopController.loops') ?? ''

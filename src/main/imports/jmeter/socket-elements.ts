@@ -5,7 +5,7 @@ import type { PlanElement } from './plan.ts'
 const MESSAGE = /^(?:RequestResponse|SingleWrite)?WebSocketSampler$/
 const OPENING = 'OpenWebSocketSampler'
 
-/** Whether the element sends a message, or opens a connection over which no other element sends one. */
+/** Whether the element sends a message, or opens a connection in a thread group that sends no messages. */
 export function isSocketRequest(element: PlanElement): boolean {
   return MESSAGE.test(element.type) || (isOpening(element) && !around(element).some(({ type }) => MESSAGE.test(type)))
 }

@@ -71,7 +71,7 @@ export class GroupSteps {
     this.#extracted = new Set(this.#drafts.flatMap(({ extracted }) => extracted.map(({ name }) => name)))
   }
 
-  /** What each request can be selected by. */
+  /** The name, method and URL of each request, by which the user can select it. */
   selectable(): { name: string; method: string; url: string }[] {
     return this.#drafts.map((draft) => {
       const source = this.#sourceOf(draft, () => true)
@@ -81,7 +81,8 @@ export class GroupSteps {
   }
 
   /**
-   * @param flow contains only steps that were selected. @param once those that are not part of every iteration, by name.
+   * @param flow contains only the selected steps.
+   * @param once the steps that are not part of every iteration, by name.
    */
   build(
     flow: readonly FlowPart[],
@@ -122,7 +123,7 @@ export class GroupSteps {
     return { steps, flow: order, auths: drafts.map((draft) => this.#authOf(draft)) }
   }
 
-  /** The nearest elements are executed last, so their values remain. */
+  /** If several extractors set the same variable, the nearest wins, because JMeter runs it last. */
   #expressionsOf(extracted: readonly Extracted[]): Record<string, string> {
     const found = extracted.filter(({ expression }) => expression !== null)
     return Object.fromEntries(
@@ -191,7 +192,7 @@ export class GroupSteps {
   }
 }
 
-/** Converts a request and its URL, by its protocol. */
+/** Picks the functions that convert a request and its URL, depending on the protocol. */
 function converterOf(element: PlanElement): {
   url: (source: RequestSource) => string
   request: (source: RequestSource) => RequestSpec

@@ -26,7 +26,10 @@ const XPATH_CONDITIONS: readonly (readonly [RegExp, (value: string) => string])[
   ],
 ]
 
-/** An extraction as in the steps of a task. @param attribute empty for the text. Null for other selectors. */
+/**
+ * Converts a selector to a step extraction. Returns null if the selector is unsupported.
+ * @param attribute the attribute to extract; empty for the tag's text.
+ */
 export function attributeExtraction(selector: string, attribute: string, which: string): string | null {
   const [tag, conditions] = readCss(selector.trim()) ?? readXPath(selector.trim()) ?? []
   if (tag === undefined || conditions === undefined) return null
@@ -98,7 +101,7 @@ function containing(value: string): string {
   return SOME + escaped(value) + SOME
 }
 
-/** One of several words, such as a class. */
+/** A pattern that finds a word in a space-separated list, such as a class name. */
 function word(value: string): string {
   return `(?:${SOME}\\s)?${escaped(value)}(?:\\s${SOME})?`
 }

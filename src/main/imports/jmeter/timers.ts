@@ -5,7 +5,7 @@ import type { PlanElement } from './plan.ts'
 import { isScript } from './scripts.ts'
 import type { PlanValues } from './values.ts'
 
-/** Timers. All in scope pause before each request, one after the other. */
+/** Converts timers. Each timer in scope pauses before every request, so their pauses add up. */
 
 export interface Pause {
   minMs: number

@@ -8,8 +8,8 @@ import type { PlanValues } from './values.ts'
 import { setting } from './request-source.ts'
 
 /**
- * How the requests of a thread group connect. JMeter decides for each request, a task for all of them. It accepts any
- * certificate, as JMeter does.
+ * The connection settings of a thread group. JMeter has them per request, but a task has one set for all requests. As
+ * in JMeter, any certificate is accepted.
  */
 export function transportOf(
   samplers: readonly Sampler[],
@@ -46,7 +46,7 @@ export function timeChecks(sampler: Sampler, samplers: readonly Sampler[], value
   return timeout > 0 && others.some((one) => one === 0 || one > timeout) ? [`duration <= ${timeout}ms`] : []
 }
 
-/** Time to connect and to respond, ms; 0: not limited. */
+/** The time allowed for connecting and responding, in ms; 0 if there is no limit. */
 function timeoutOf(sampler: Sampler, values: PlanValues): number {
   const names = isTcp(sampler.element)
     ? ['TCPSampler.timeout', 'TCPSampler.ctimeout']

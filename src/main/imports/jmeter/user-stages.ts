@@ -55,7 +55,10 @@ const UNITS: Readonly<Record<string, number>> = {
   day: 86_400,
 }
 
-/** A schedule such as `rate(1/sec) random_arrivals(2 min) rate(3/sec) pause(10 sec)`. Between two rates, it changes evenly. */
+/**
+ * Converts a schedule such as `rate(1/sec) random_arrivals(2 min) rate(3/sec) pause(10 sec)`. The rate changes linearly
+ * from one `rate` to the next.
+ */
 function openModel(schedule: string): LoadSpec {
   const written = schedule.replace(/\/\*[^]*?\*\/|\/\/[^\n]*/g, ' ')
   const commands = [...written.matchAll(/(\w+)\(\s*([\d.]+)\s*\/?\s*([a-z]*)\s*\)/gi)].map(
@@ -75,7 +78,11 @@ function openModel(schedule: string): LoadSpec {
   return { ...ratesOver(points), ...(written.includes('random_arrivals') ? { arrivals: 'poisson' } : {}) }
 }
 
-/** Rows of a first rate, a last rate and a duration. @param unit of the duration, s. @param factor of the rates. */
+/**
+ * Converts rows of start rate, end rate and duration to stages.
+ * @param unit the unit of the durations, in seconds.
+ * @param factor multiplies the rates.
+ */
 export function rateStagesOf(rows: readonly string[][], values: PlanValues, unit = 1, factor = 1): StageSpec[] {
   const stages: StageSpec[] = []
   for (const [first = '', last = '', duration = ''] of rows) {
@@ -90,7 +97,7 @@ function rounded(value: number): number {
   return Number(value.toFixed(4))
 }
 
-/** Rises to a number in equal steps, or evenly without steps, and holds it. */
+/** Ramps up to the target in equal steps, or linearly if `steps` is 0, and then holds it. */
 function inSteps(target: number, steps: number, ramp: number, hold: number): Point[] {
   const points: Point[] = [{ at: 0, value: 0 }]
   const count = ramp === 0 ? 0 : Math.min(steps, MAX_STAGES / 2 - 2)
@@ -101,7 +108,7 @@ function inSteps(target: number, steps: number, ramp: number, hold: number): Poi
   return [...points, { at: ramp, value: target }, { at: ramp + hold, value: target }]
 }
 
-/** Rows of users, initial delay, startup, hold and shutdown, which are added up. */
+/** Adds up the rows of an Ultimate Thread Group. Each has users, initial delay, startup, hold and shutdown time. */
 function ultimateCourse(rows: readonly string[][], values: PlanValues): Point[] {
   const courses = rows.map((row): Point[] => {
     const [users = 0, delay = 0, startup = 0, hold = 0, shutdown = 0] = row.map((one) =>
@@ -157,7 +164,7 @@ function steppingCourse(number: (name: string, otherwise?: number) => number): P
   return points
 }
 
-/** The stages between the points. Constant numbers are written without stages. */
+/** Converts points to stages. A constant number of users, with or without a ramp-up, needs no stages. */
 function usersOver(points: readonly Point[]): LoadSpec {
   const stages = stagesOf(points).map(({ seconds, value }): UserStage => ({
     duration: `${seconds}s`,
@@ -210,7 +217,7 @@ function stagesOf(points: readonly Point[]): { seconds: number; value: number }[
   return stages
 }
 
-/** Whether the last stage keeps the number of the one before. */
+/** Whether the last stage has the same value as the stage before it. */
 function isFlat(stages: readonly { value: number }[]): boolean {
   return (stages.at(-2)?.value ?? 0) === stages.at(-1)?.value
 }

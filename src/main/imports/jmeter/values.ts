@@ -12,7 +12,7 @@ import { textOfExpression } from './script-values.ts'
 
 const MAX_LEVELS = 10
 
-/** What is known besides the variables. */
+/** Information from outside the plan's variable definitions. */
 export interface PlanContext {
   /** Whether anything in the plan may set a variable, even if it cannot be imported. */
   isSet: (name: string) => boolean
@@ -40,7 +40,7 @@ export class PlanValues {
   readonly draw: Record<string, string> = {}
   /** Name in the plan → text as written. */
   readonly #defined = new Map<string, string>()
-  /** Property → variable. */
+  /** Maps each property that thread groups share to the variable stored in it. */
   readonly #shared = new Map<string, string>()
   /** Variables that scripts set to several values → the place of such a script. */
   readonly #several = new Map<string, string>()
@@ -71,7 +71,7 @@ export class PlanValues {
     return this.#several.has(name)
   }
 
-  /** A thread group stores a variable as a property, which the others can read. */
+  /** Records that a thread group stores a variable in a property, which other groups can read. */
   share(property: string, variable: string): void {
     this.#shared.set(property.trim(), variable.trim())
   }

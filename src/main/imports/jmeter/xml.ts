@@ -17,7 +17,8 @@ const MAX_ELEMENTS = 2_000_000
 
 /**
  * Parses an XML document. Entities that the document defines are never expanded, and nothing is loaded. Throws AppError
- * `bad-input`. @param what the expected kind of file for messages.
+ * `bad-input`.
+ * @param what the expected kind of file, for error messages.
  */
 export function readXml(text: string, what: Text): XmlNode {
   const root: XmlNode = { tag: '', attributes: {}, children: [], text: '' }
@@ -42,7 +43,7 @@ export function readXml(text: string, what: Text): XmlNode {
     if (!/entity/i.test(message)) broken ??= `${message.split('\n')[0]} (${parser.line + 1})`
     parser.error = null
   }
-  // Line ends in a document count as `\n`; others are written as entities.
+  // XML normalizes line ends to `\n`. A real carriage return is written as an entity.
   parser.write(text.replace(/\r\n?/g, '\n')).close()
   const [top] = root.children
   if (broken === null && top !== undefined) return top

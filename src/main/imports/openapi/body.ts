@@ -15,11 +15,11 @@ const PREFERENCE = [
   /[/+]xml\b/,
 ]
 
-/** The content of a file that the server requires. */
+/** Placeholder content for a file that the operation requires. */
 const PLACEHOLDER = 'Replace this text with a real file.\n'
 
 interface Body extends Pick<RequestSpec, 'body' | 'form' | 'multipart'> {
-  /** Null if the task sets it by itself. */
+  /** Null if the task sets the content type itself. */
   contentType: string | null
 }
 

@@ -21,7 +21,7 @@ interface Joined {
 
 interface Reference {
   holder: { $ref: string }
-  /** The file that contains it, as a path from the folder of the main document. Empty for the main document. */
+  /** The file with the reference, relative to the main document's folder. Empty for the main document itself. */
   file: string
 }
 

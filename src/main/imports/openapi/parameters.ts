@@ -6,7 +6,7 @@ import type { OpenApiDocument } from './document.ts'
 import type { Sampled, Samples } from './samples.ts'
 import type { Security } from './security.ts'
 
-/** Creates the parameters of an operation in all places and styles of OpenAPI ("Parameter Object", style values). */
+/** Creates an operation's parameters, in every location and style that OpenAPI's "Parameter Object" defines. */
 
 interface Parameters {
   /** The path with its values, without the query. */

@@ -29,7 +29,7 @@ class Writer {
   #steps = 0
   /** The number of characters to add by repeating something more often than necessary. */
   #missing: number
-  /** Lookaheads mostly ask for several kinds of characters, as in passwords. The kinds are then used in turn. */
+  /** Set after a lookahead, which usually demands mixed characters, as in passwords. Cycles through `PREFERRED`. */
   #usesAllKinds = false
   readonly #flags: string
 

@@ -165,7 +165,7 @@ export class Samples {
     return items
   }
 
-  /** Corrects an example that is written with the wrong type, such as JSON in a text. */
+  /** Corrects an example that has the wrong type, such as an object written as a JSON string. */
   #fitted(written: unknown, { type }: Schema): unknown {
     const reference = text(member(written, '$ref'))
     const value = reference === undefined ? written : (this.#document.lookUp(reference) ?? written)
@@ -181,7 +181,7 @@ function emptyValue({ type, isNullable }: Schema): unknown {
   return type === 'array' ? [] : type === 'object' ? {} : 'string'
 }
 
-/** A value for a list in which no two may be equal. */
+/** Varies a value, for a list whose items must be unique. */
 function anotherValue(value: unknown, schema: Schema, index: number): unknown {
   const listed = list(schema.get('enum'))
   if (listed.length > 0) return listed[index] ?? value

@@ -92,7 +92,7 @@ export class Schema {
     return allowed.length === 0 || allowed.some((one) => text(one) === text(value))
   }
 
-  /** Whether the example describes only one of several parts with properties. */
+  /** Whether the example comes from a base schema in `allOf`, and so covers only some of the properties. */
   get hasPartialExample(): boolean {
     const last = this.#parts.findLastIndex((part) => part['example'] !== undefined || part['examples'] !== undefined)
     const isInBase = this.#parts.slice(last + 1).some((part) => list(part['allOf']).length > 0)

@@ -6,7 +6,7 @@ import type { OpenApiDocument } from './document.ts'
 /** The authentication of an operation. Secrets come from the environment, because a document contains none. */
 export interface Secured {
   auth: AuthSpec | null
-  /** Keys that are part of the request, because they are cookies or because a task has only one `auth`. */
+  /** API keys that are added to the request directly, because they are cookies or because `auth` is already taken. */
   keys: Key[]
 }
 
@@ -54,7 +54,7 @@ export class Security {
     }
   }
 
-  /** A task fetches one token for all of its requests, so it asks for the scopes of all. */
+  /** The authentication of each operation. A task fetches only one OAuth token, so the scopes are combined. */
   ofAll(operations: readonly Foreign[]): Secured[] {
     const all = operations.map((operation) => this.#of(operation))
     const scopesFor = (tokenUrl: string): string[] =>
@@ -67,7 +67,7 @@ export class Security {
     })
   }
 
-  /** Returns a variable for a secret that the document describes as a parameter. It has this value until it is set. */
+  /** Returns an environment variable for a secret that the document lists as a parameter. `value` is its default. */
   placeholder(parameter: string, value: string): string {
     const name = variableFor(parameter)
     this.env[name] ??= value

@@ -66,8 +66,8 @@ function filled(url: string, variables: Foreign): string {
 }
 
 /**
- * Finds the server by a URL, or by a part of the URL or the description of a server in the document. Throws AppError
- * `bad-input`.
+ * Resolves the server that the user asked for: a full URL, or part of the URL or description of one of the document's
+ * servers. Throws AppError `bad-input`.
  */
 function wantedServer(wanted: string | undefined, servers: readonly Server[]): string | undefined {
   if (wanted === undefined || /^https?:\/\//i.test(wanted)) return wanted

@@ -27,7 +27,7 @@ const COMPRESSED = 'gzip, deflate, br'
  */
 const BODILESS = new Set(['GET', 'HEAD', 'COPY', 'PURGE', 'UNLOCK'])
 const SUPPORTED = new Set(['disableBodyPruning', 'disabledSystemHeaders', 'followRedirects'])
-/** Settings that a task has only once. They are used if all requests have this value. */
+/** Settings that apply to a whole task. Each is imported only if every request has the value given here. */
 const OF_ALL = { strictSSL: false, disableCookies: true }
 
 interface Leaf {
@@ -146,7 +146,7 @@ interface Step extends FoundRequest {
   followsRedirects: boolean
 }
 
-/** Reads the requests in order, each between its scripts. */
+/** Converts the requests in order. For each, reads its pre-request scripts, the request, and then its test scripts. */
 function stepsOf(
   leaves: readonly Leaf[],
   variables: PostmanVariables,
@@ -283,8 +283,8 @@ function requestOf(
 }
 
 /**
- * Reads the authentication of a Postman request, folder or collection. Undefined if none is set, so that the one of the
- * folder applies; null if there must be none, or if it is not supported.
+ * Reads the authentication of a Postman request, folder or collection. Returns undefined if it is inherited from the
+ * parent, and null if it is switched off or unsupported.
  */
 function postmanAuth(value: unknown, name: string, notes: ImportNotes): AuthSpec | null | undefined {
   if (value === undefined || value === null) return undefined
@@ -342,7 +342,7 @@ function leftOut(what: string, why: PlainReason, notes: ImportNotes): null {
   return null
 }
 
-/** Since version 2.1 a list of keys and values, before that an object. */
+/** Reads authentication settings: a list of keys and values since version 2.1, and an object before that. */
 function settingsOf(value: unknown): Record<string, string> {
   const pairs = Array.isArray(value)
     ? list(value)

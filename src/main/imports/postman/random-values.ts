@@ -9,7 +9,7 @@ const FIRST = 'pick Ada Ben Carla David Emma Felix Grace Hugo Ines Jonas'
 const LAST = 'pick Smith Jones Miller Garcia Novak Rossi Silva Schmidt Martin Chen'
 
 export const DYNAMIC: Readonly<Record<string, string>> = {
-  // Not a variable of Postman, which cannot escape these characters. Insomnia exports need it.
+  // Not a real Postman variable. Insomnia imports use it for a literal `{{`, which Postman cannot escape.
   $openingBraces: literally('{{'),
   $guid: '{{uuid}}',
   $randomUUID: '{{uuid}}',

@@ -83,8 +83,8 @@ function encodedInQuery(written: unknown, separators: RegExp): string {
 }
 
 /**
- * Separates scheme and host, where a task allows no variables, and fills in their values. `base` is null if one is
- * unknown.
+ * Splits off scheme and host and resolves their variables, because a task allows none there. `base` is null if a value
+ * is unknown.
  */
 function split(written: string, variables: PostmanVariables): { base: string | null; rest: string } {
   const [address] = /^\{\{[^{}]*\}\}/.exec(written) ?? []
@@ -128,7 +128,7 @@ function withPathVariables(
   )
   const [, path = '', query = ''] = /^([^?]*)([^]*)$/.exec(rest) ?? []
   const filled = path.split('/').map((segment) => {
-    // Its name is the whole segment, or else ends at a sign such as a dot.
+    // The variable's name is the whole segment, or else ends at a character such as a dot.
     const whole = values.get(segment.slice(1))
     if (segment.startsWith(':') && whole) return whole
     const variable = /^:([\w-]+)(.*)$/s.exec(segment)

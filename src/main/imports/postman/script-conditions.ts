@@ -29,8 +29,8 @@ function condition(yes: string | null, no: string | null, about?: ScriptValue): 
 }
 
 /**
- * A check on a JSON value can pass where the script would fail. Returns the extra checks that prevent this; null if
- * there are none that do.
+ * A check on a JSON value can pass where the script would fail. Returns the extra checks that prevent this, or null if
+ * no check can.
  */
 function furtherFor(check: string | null, { path, holder, isConverted }: JsonValue): string[] | null {
   const operator = check?.slice(formatJsonPath(path).length + 1) ?? ''
@@ -50,7 +50,7 @@ function alsoOf(...conditions: readonly Condition[]): NonNullable<Condition['als
   return { yes: all('yes'), no: all('no') }
 }
 
-/** The checks of a test that expects the condition; null if none say exactly that. */
+/** The checks for a test that expects the condition to be true. Null if checks cannot express it exactly. */
 export function checksFor({ yes, also }: Condition): string[] | null {
   return yes === null || also?.yes === null ? null : [...yes, ...(also?.yes ?? [])]
 }
@@ -81,7 +81,7 @@ export function compared(left: ScriptValue, written: string, right: ScriptValue)
   return needing(condition(yes, no, left.of), isNoObject, isNoObject)
 }
 
-/** Equality with a special meaning: `typeof`, and comparisons with null or undefined. Otherwise undefined. */
+/** Handles `typeof` tests and comparisons with null or undefined. Returns undefined for any other equality. */
 function specialEquality(left: ScriptValue, value: unknown, isStrict: boolean): Condition | null | undefined {
   if (left.is === 'type') return typeOfIs(left.of, String(value))
   if (left.is === 'json' && !isStrict && (value === null || value === undefined)) {
@@ -206,7 +206,7 @@ export function containing(whole: ScriptValue, part: ScriptValue): ScriptValue |
   if (whole.is === 'json' && !whole.isConverted && part.is === 'fixed') {
     const value = JSON.stringify(part.value)
     const found = condition(`${subject} includes ${value}`, `${subject} not includes ${value}`)
-    // Anything but a text or a list is an error.
+    // The script throws if the value is neither a string nor a list.
     return needing(found, [], [`${subject} length >= 0`, `${subject} is not object`])
   }
   const quoted = JSON.stringify(written)
@@ -236,7 +236,7 @@ export function matching(value: ScriptValue, pattern: RegExp): Condition | null 
   if (subject === null) return null
   const found = condition(`${subject} matches ${quoted}`, `${subject} not matches ${quoted}`, value)
   if (value.is !== 'json' || value.isConverted) return found
-  // Checks see lists and objects as JSON, scripts as `1,2` and `[object Object]`.
+  // Checks match lists and objects as JSON text, whereas scripts see `1,2` and `[object Object]`.
   return needing(found, [`${subject} is not object`, `${subject} is not array`], [`${subject} is not array`])
 }
 
@@ -299,7 +299,7 @@ export function either(a: Condition | boolean, b: Condition | boolean): Conditio
   return opposite(both(opposite(a), opposite(b)))
 }
 
-/** One of two checks has to pass: only ranges of the status can be combined. */
+/** Combines two checks with "or". This is only possible if both are status ranges. */
 function anyStatus(a: readonly string[], b: readonly string[]): string[] | null {
   const ranges = [a, b].map((checks) =>
     checks.length === 1 ? /^status (?:==|in) ([\d,x-]+)$/.exec(checks[0]!)?.[1] : undefined,

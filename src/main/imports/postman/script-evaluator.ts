@@ -134,7 +134,7 @@ export class ScriptEvaluator {
     return memberOf(of, key)
   }
 
-  /** The name or number after a dot or in brackets; `{ fromEnd: 1 }` for the last element. */
+  /** The name or number after a dot or in brackets. A negative number counts from the end: -1 is the last element. */
   #key({ property, computed }: MemberExpression, names: Names): string | number | null {
     if (property.type === 'PrivateIdentifier') return null
     if (!computed && property.type === 'Identifier') return property.name
@@ -203,7 +203,7 @@ export class ScriptEvaluator {
     return this.#execute(node.body, inner)
   }
 
-  /** Assigns a value to a name, or its parts to several: `{ token } = json`. */
+  /** Binds a value to a name, or destructures it as in `{ token } = json`. */
   bind(pattern: Pattern, value: ScriptValue | null, names: Names): void {
     switch (pattern.type) {
       case 'Identifier':
@@ -322,7 +322,7 @@ const EXCLUDED: Readonly<Record<string, readonly string[]>> = {
   'is truthy': ['null', 'false', '0', '""'],
 }
 
-/** A check as the condition of a JSON path. */
+/** Converts a check to a JSON path filter expression. */
 function filterOf(check: string): string {
   const [, path, operator] = /^(.*) (exists|is set|is truthy)$/.exec(check) ?? []
   return path === undefined ? check : [path, ...EXCLUDED[operator!]!.map((value) => `${path} != ${value}`)].join(' && ')

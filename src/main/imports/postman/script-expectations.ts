@@ -21,7 +21,7 @@ import type { Condition, Expectation, JsonValue, ScriptValue } from './script-va
  * conditions. Each function returns null if a task cannot express the assertion.
  */
 
-/** Words that expect nothing by themselves. */
+/** Chain words that assert nothing by themselves. */
 const FILLERS =
   /^(?:to|be|been|is|that|which|and|has|have|with|at|of|same|but|does|still|also|deep|own|nested|ordered|all|any|include|contain)$/
 
@@ -82,9 +82,9 @@ export function expectedByCall(chain: Expectation, method: string, given: readon
     return found && { ...found, next: { ...chain, subject: member } }
   }
   if (method === 'key' || method === 'keys') return expected(chain, keysCondition(chain, given))
-  // With a value, `not` does not mean the opposite for a header or a member of the body.
+  // If a value is given, `not` is not a plain negation of the assertion on a header or a body member.
   if (subject.is === 'response' && chain.isNegated && given.length > 1) return null
-  // `to.contain.oneOf` looks for parts.
+  // `to.contain.oneOf` tests for containment, not equality, and is unsupported.
   if (method === 'oneOf' && hasWord(chain, 'include', 'contain')) return null
   return expected(chain, methodCondition(subject, method, given))
 }
@@ -93,7 +93,7 @@ function hasWord({ words = [] }: Expectation, ...wanted: readonly string[]): boo
   return wanted.some((word) => words.includes(word))
 }
 
-/** Whether the value is a variable that holds a value of a response. No check can examine it. */
+/** Whether the value comes from a variable that was extracted from a response. Checks cannot test variables. */
 function isExtracted(value: ScriptValue): boolean {
   return (
     value.is === 'text' &&
@@ -236,7 +236,7 @@ function typeCondition(subject: ScriptValue, type: ScriptValue): Condition | boo
   return kind === undefined ? null : kindCondition(subject, kind)
 }
 
-/** A value of the type that these subjects always have. */
+/** A sample value for each subject whose type never changes. */
 const EXAMPLES: Partial<Record<ScriptValue['is'], unknown>> = {
   status: 0,
   duration: 0,

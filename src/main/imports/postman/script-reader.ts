@@ -20,13 +20,13 @@ const ACTS =
   /\b(?:pm|postman)\s*(?:\.\s*\w+\s*)*\.\s*(?:set|unset|clear|sendRequest|setNextRequest|skipRequest|test|expect|add|upsert|remove|update|addHeader|addQueryParams|(?:set|clear)\w*Variable)\b|\bpm\.(?:request|response\.to)\b|\btests\s*\[|\b(?:expect|assert)\s*[.(]|\b(?:environment|globals)\s*(?:\.\w+|\[[^\]]*\])\s*=[^=]/
 
 export interface ReadScript {
-  /** What the response has to be like: checks of a step. */
+  /** The script's tests, as step checks. */
   checks: string[]
   /** Lines with code that was not understood. */
   lines: number[]
 }
 
-/** @param actions what the script changes. */
+/** @param actions callbacks through which the script reads and sets variables and headers. */
 export function readScript(text: string, actions: Omit<Sandbox, 'expect'>): ReadScript {
   const reader = new ScriptReader(text, actions)
   return reader.read()
@@ -37,7 +37,7 @@ class ScriptReader {
   readonly #evaluator: ScriptEvaluator
   readonly #lines = new Set<number>()
   readonly #checks: { checks: readonly string[]; under: readonly string[]; line: number }[] = []
-  /** Checks that the branch which is being read depends on. */
+  /** The conditions of the current branch, as checks. */
   #under: readonly string[] = []
   #line = 1
 
@@ -145,7 +145,7 @@ class ScriptReader {
     this.#leaveOut(statement, names)
   }
 
-  /** Evaluates an expression with its effects. Reports it if it has some that are unknown. */
+  /** Evaluates an expression, including its side effects. Reports it if they cannot be converted. */
   #expression(node: Expression, names: Names): ScriptValue | null {
     if (node.type === 'AssignmentExpression') return this.#assignment(node, names)
     if (node.type === 'SequenceExpression') return node.expressions.map((one) => this.#expression(one, names)).at(-1)!
@@ -178,7 +178,7 @@ class ScriptReader {
     // An error that is thrown fails the test.
     if (typeof condition !== 'boolean')
       for (const last of [consequent, alternate].map(lastOf)) if (last?.type === 'ThrowStatement') this.#report(last)
-    // `if (!json.token) return`: the rest depends on the opposite.
+    // After `if (!json.token) return`, the remaining code runs under the opposite condition.
     if (endsHere(consequent) && condition !== null && typeof condition !== 'boolean' && isOfSuccess(negated(condition)))
       this.#under = [...this.#under, ...(condition.no ?? [UNKNOWN])]
   }

@@ -21,12 +21,12 @@ export type VariableScope = 'local' | 'data' | 'environment' | 'collection' | 'g
 
 /** What a script can change. */
 export interface Sandbox {
-  /** @param scope null: any. */
+  /** @param scope null to search all scopes. */
   get: (scope: VariableScope | null, name: string) => ScriptValue
   /** @param fixed the value with its type, if it is known. */
   set: (scope: VariableScope, name: string, parts: readonly TextPart[], fixed?: unknown) => void
   unset: (scope: VariableScope, name: string) => void
-  /** Sets a header of the request; false if it has already been sent. */
+  /** Sets a request header. Returns false if the request has already been sent. */
   setHeader: (name: string, parts: readonly TextPart[]) => boolean
   /** Replaces the variables in a text. */
   filled: (text: string) => readonly TextPart[]
@@ -44,10 +44,10 @@ const SCOPES: Readonly<Record<string, VariableScope>> = {
   'pm.globals': 'globals',
 }
 
-/** A function for scripts that stand for a template tag of Insomnia, which inserts lists and objects as JSON. */
+/** Name of a helper in scripts generated from Insomnia's `response` tag. It inserts lists and objects as JSON. */
 export const RESPONSE_TAG = 'responseTag'
 
-/** Older names. */
+/** Maps legacy `postman.*` functions to their current names. */
 const OLD_CALLS: Readonly<Record<string, string>> = {
   'postman.setEnvironmentVariable': 'pm.environment.set',
   'postman.getEnvironmentVariable': 'pm.environment.get',
@@ -160,7 +160,7 @@ function variableCall(sandbox: Sandbox, scope: VariableScope, method: string, gi
   const [key = null, value = null] = given
   const name = key?.is === 'fixed' ? String(key.value) : null
   if (name === null) return null
-  // `pm.variables` reads those of all scopes.
+  // `pm.variables` reads from all scopes.
   const readFrom = scope === 'local' ? null : scope
   switch (method) {
     case 'get':
@@ -354,7 +354,7 @@ function timeCall(of: ScriptValue & { is: 'time' }, method: string, given: Given
   return null
 }
 
-/** Methods of text that cannot make it much longer. */
+/** Methods that are safe to call on a fixed value, because their result cannot be much longer than their input. */
 const TEXT_METHODS =
   /^(?:to(?:Lower|Upper)Case|trim|slice|substr|substring|split|startsWith|endsWith|indexOf|concat|charAt|replace|toFixed)$/
 

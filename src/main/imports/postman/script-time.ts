@@ -1,7 +1,7 @@
-/** Dates in scripts of Postman: now, moved by a fixed distance. */
+/** Dates in Postman scripts. Only the current time plus a fixed offset is supported. */
 export interface Time {
   shiftMs: number
-  /** `date`: an object, which can still be written in any format. Otherwise as in a task: `ms`, `s`, `iso`, `yyyy-MM-dd`. */
+  /** A task's date format, such as `ms`, `s`, `iso` or `yyyy-MM-dd`; or `date` for an unformatted date object. */
   format: string
 }
 
@@ -26,7 +26,7 @@ export function timeTemplate({ shiftMs, format }: Time): string {
   return `{{date ${moved}${/\s/.test(written) ? `"${written}"` : written}}}`
 }
 
-/** Length of `moment().add(2, 'days')`, ms; null for months and years, whose length differs. */
+/** The offset of a call such as `moment().add(2, 'days')`, in ms. Null for months and years, whose length varies. */
 export function distanceOf(amount: unknown, unit: unknown): number | null {
   const name = String(unit)
     .replace(/^(?!ms$)(.{2,})s$/, '$1')
@@ -49,7 +49,7 @@ export function distanceOf(amount: unknown, unit: unknown): number | null {
   return ms === undefined || !Number.isFinite(number) ? null : number * ms
 }
 
-/** The format of a task for one of moment.js; null if a field is unknown. */
+/** Converts a moment.js format to a task's date format. Returns null if a field is unknown. */
 export function momentFormat(pattern: string): string | null {
   const fields: Readonly<Record<string, string>> = {
     YYYY: 'yyyy',

@@ -14,7 +14,7 @@ export type ScriptValue =
   /** Text with parts that are only known during the run. */
   | { is: 'text'; parts: readonly TextPart[] }
   | JsonValue
-  /** A header, or the text of the body. Of the text, a pattern selects the first group. */
+  /** A header or the body text. If `pattern` is set, the value is the first group that it matches. */
   | { is: 'header'; name: string; pattern?: string }
   | { is: 'body'; pattern?: string }
   | { is: 'cookie'; name: string }
@@ -31,7 +31,7 @@ export type ScriptValue =
   /** A value of the response, or a fixed text if it is missing. */
   | { is: 'default'; of: ScriptValue; text: string }
   | { is: 'time'; time: Time }
-  /** A random number; `to` is included only if it is whole. */
+  /** A random number. The range includes `to` only if `isWhole` is set. */
   | { is: 'random'; from: number; to: number; isWhole: boolean }
   /** Random letters and digits. */
   | { is: 'letters'; length: number }
@@ -47,7 +47,7 @@ export interface JsonValue {
   path: JsonPath
   /** Path of the parent value. The script throws an error if the parent is missing or null. */
   holder?: JsonPath | undefined
-  /** The script has changed it, for example with `Number()`, so that its type is not that in the response. */
+  /** Set if the script has converted the value, as with `Number()`, so its type may differ from the response. */
   isConverted?: true
   /** How it becomes text; by default `as string`, as Postman inserts variables. */
   form?: JsonForm
@@ -75,8 +75,8 @@ export interface Expectation {
 }
 
 /**
- * A part of a text. It is literal text in Postman's syntax, a value to `extract` from the response, a value to `draw`
- * once per iteration, or a task variable that was set before.
+ * A part of a text: literal text in Postman's syntax, a value to `extract` from the response, a `template` that is
+ * drawn once per iteration, or a task variable that was set before.
  */
 export type TextPart = string | { extract: string } | { template: string } | { variable: string }
 
@@ -87,7 +87,7 @@ export function asConverted(value: ScriptValue, form: JsonForm = 'joined'): Scri
   return value.is === 'json' ? { form, ...value, isConverted: true } : value
 }
 
-/** The value as text; null if a task has nothing like it. */
+/** Converts a value to text parts. Returns null if a task cannot express it. */
 export function textPartsOf(value: ScriptValue | null): readonly TextPart[] | null {
   switch (value?.is) {
     case 'fixed':

@@ -147,7 +147,7 @@ function credentialsOf(auth: AuthSpec | null): string {
   return auth?.type === 'bearer' ? auth.token : auth?.type === 'api-key' ? auth.value : ''
 }
 
-/** The script and the lines with code in it. */
+/** Names a script and some of its lines, for a note. */
 function placeOf({ place, listen }: ScriptEvent, lines: readonly number[]) {
   const shown = lines.slice(0, MAX_LINES).join(', ')
   return msg(lines.length === 1 ? 'postman.line' : 'postman.lines', {

@@ -8,9 +8,9 @@ import type { VariableScope } from './script-sandbox.ts'
 import { NOTHING, type ScriptValue, type TextPart } from './script-values.ts'
 
 /**
- * Converts the variables of a Postman collection. One with a value becomes `vars`, or `env` if it looks like a secret.
- * One without a value comes from the environment. Scripts set variables between the requests: to values of responses
- * (`extract`) and to random ones and dates (`draw`).
+ * Converts the variables of a Postman collection. A variable with a value goes to `vars`, or to `env` if it looks like
+ * a secret. A variable without a value also goes to `env`. Variables that scripts set between requests go to `extract`
+ * (response values) or `draw` (random values and dates).
  */
 
 export const SECRET = /token|secret|passw|pwd|api[-_]?key|credential|auth/i
@@ -25,9 +25,9 @@ const BODY_SYNTAX: readonly (readonly [RegExp, RegExp])[] = [
 ]
 
 type Entry =
-  /** `typed` is what scripts read, if that is not the text. */
+  /** `typed` is the value with its original type. If it is set, scripts read it instead of the text. */
   | { value: string; secret: boolean; typed?: unknown }
-  /** Set by a script: text of Postman, and variables of the task. */
+  /** Set by a script: a mix of text in Postman's syntax and task variables. */
   | { parts: readonly (string | { variable: string })[] }
 
 export class PostmanVariables {
@@ -44,8 +44,8 @@ export class PostmanVariables {
   /** Variables whose text is being translated. */
   readonly #open = new Set<string>()
   /**
-   * What scripts did first with each variable. In Postman, one that is read first has its value from the last
-   * iteration.
+   * Whether scripts first read or first set each variable. In Postman, a variable that is read first has its value from
+   * the previous iteration.
    */
   readonly #firstUse = new Map<string, 'read' | 'set'>()
 
@@ -84,7 +84,7 @@ export class PostmanVariables {
     for (const column of columns) this.#scopes.data.set(column, { parts: [{ variable: `${data}.${column}` }] })
   }
 
-  /** The value that a script reads. @param scope null: any. */
+  /** The value that a script reads. @param scope null to search all scopes. */
   get(scope: VariableScope | null, name: string): ScriptValue {
     if (!this.#firstUse.has(name)) this.#firstUse.set(name, 'read')
     const entry = scope === null ? this.#find(name) : this.#entry(scope, name)
@@ -109,7 +109,7 @@ export class PostmanVariables {
     this.#scopes[scope].delete(name)
   }
 
-  /** Writes a text from a script for use in a request. @param name for the variable, if the text has to be drawn. */
+  /** Converts a text from a script for use in a request. @param name the variable name for values that are drawn. */
   written(name: string, parts: readonly TextPart[]): string {
     return this.#stored(name, parts)
       .map((part) => (typeof part === 'string' ? this.translated(part) : `{{${part.variable}}}`))
@@ -185,7 +185,7 @@ export class PostmanVariables {
     )
   }
 
-  /** Replaces the variables by those of the task. @param encode encodes the text between them. */
+  /** Replaces Postman variables with task variables. @param encode encodes the text between them. */
   translated(written: string, encode: (text: string) => string = (one) => one): string {
     return written
       .split(/(\{\{[^{}]{1,200}\}\})/)
@@ -259,7 +259,7 @@ export class PostmanVariables {
     return written.join('')
   }
 
-  /** Dynamic variables without an equivalent, such as `$randomFirstName`. */
+  /** Reports a dynamic variable without an equivalent, such as `$randomJobTitle`, and keeps it as text. */
   #unknown(name: string): string {
     this.#notes.skip(`{{${name}}}`, 'dynamic')
     return literally(`{{${name}}}`)
@@ -281,7 +281,7 @@ export class PostmanVariables {
   }
 }
 
-/** Such a value must stay in a variable, because reports could not mask it otherwise. */
+/** A secret must stay in a variable, because reports could not mask it otherwise. */
 function isSecret(name: string, { secret }: { secret: boolean }): boolean {
   return secret || maskNamed(name, '') === MASK
 }

@@ -17,7 +17,7 @@ export interface Criteria {
   abortOnFail?: true
 }
 
-/** The criteria of all modules that are checked where the test is executed. */
+/** The criteria of all `passfail` modules that run locally. */
 export function reportedCriteria(reporting: unknown): unknown[] {
   return listOf(reporting)
     .map(record)
@@ -25,7 +25,7 @@ export function reportedCriteria(reporting: unknown): unknown[] {
     .flatMap((one) => criteriaIn(one['criteria']))
 }
 
-/** A list, or an object whose keys are messages for the user. */
+/** Criteria are written as a list, or as an object whose keys are messages for the user. */
 export function criteriaIn(value: unknown): unknown[] {
   return Array.isArray(value) ? [...list(value)] : text(value) === undefined ? Object.values(record(value)) : [value]
 }

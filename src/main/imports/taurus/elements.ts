@@ -39,7 +39,7 @@ export function planText(name: string, settings: Settings, children: readonly st
   return `<jmeterTestPlan><hashTree>${element('TestPlan', name, settings, children)}</hashTree></jmeterTestPlan>`
 }
 
-/** Writes an element that was read. */
+/** Serializes a parsed XML node. */
 export function nodeText({ tag, attributes, children, text }: XmlNode): string {
   const names = Object.entries(attributes).map(([name, value]) => ` ${name}="${escaped(value)}"`)
   return `<${tag}${names.join('')}>${escaped(text)}${children.map(nodeText).join('')}</${tag}>`

@@ -4,9 +4,9 @@ import { millisecondsOf } from './values.ts'
 
 /** The load of an execution, as a thread group of JMeter. Taurus itself converts it in the same way. */
 export interface ExecutionLoad {
-  /** Text, because it can contain a variable. Undefined: not given. */
+  /** A string, because it can contain a variable. Undefined if it is not given. */
   users: string | undefined
-  /** s */
+  /** `ramp`, `hold` and `delay` are in seconds. */
   ramp: number
   hold: number
   delay: number
@@ -75,7 +75,7 @@ export function groupElement(name: string, load: ExecutionLoad, children: readon
   )
 }
 
-/** The highest rate of requests, which rises during the ramp-up. It only applies to a load with a duration. */
+/** Builds a timer that limits the request rate, rising during the ramp-up. Only for a load with a duration. */
 function shaperOf({ throughput, ramp, hold, steps }: ExecutionLoad, groups: number): string[] {
   if (throughput === 0 || ramp + hold === 0) return []
   const rate = throughput / groups
@@ -90,7 +90,7 @@ function shaperOf({ throughput, ramp, hold, steps }: ExecutionLoad, groups: numb
   return [element('VariableThroughputTimer', 'throughput', settings)]
 }
 
-/** A first rate, a last rate and a duration. @param to null: it does not change. */
+/** A timer row: start rate, end rate and duration. @param to null for a constant rate. */
 function rowOf(from: number, to: number | null, seconds: number): readonly string[] {
   return [from, to ?? from, seconds].map(String)
 }

@@ -7,9 +7,9 @@ import { groupElement, isGiven, type ExecutionLoad } from './load.ts'
 import { entriesOf, listOf } from './values.ts'
 
 /**
- * The thread groups of a JMeter plan that an execution refers to, with the load of the execution. Each contains the
- * settings of its plan, because other executions have other plans.
- * @param title returns a free name.
+ * Reads the thread groups of the JMeter plan that an execution refers to, and applies the execution's load. Each group
+ * gets a copy of the plan's settings, because other executions may use other plans.
+ * @param title makes a name unique.
  */
 export function planGroups(
   path: string,

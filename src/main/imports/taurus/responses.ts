@@ -61,7 +61,7 @@ function templateOf(value: unknown): string {
   return /^\d+$/.test(written) ? `$${written}$` : written
 }
 
-/** Bits of the kind of a response assertion: contains, not, substring. */
+/** The bit flags in the `test_type` of a Response Assertion. */
 const [CONTAINS, NOT, SUBSTRING] = [2, 4, 16]
 
 export function assertionsOf(request: Foreign): string[] {

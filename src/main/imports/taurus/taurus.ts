@@ -16,7 +16,7 @@ import { ScenarioReader } from './scenario.ts'
 import { flagOf, fullForm, listOf } from './values.ts'
 
 /**
- * Converts a configuration of Taurus. Taurus makes a JMeter plan of it, and so does this import: the plan then becomes a
+ * Converts a Taurus configuration. Like Taurus itself, this import first builds a JMeter plan. The plan then becomes a
  * task, with a scenario for each execution.
  */
 
@@ -51,7 +51,7 @@ export function parseTaurus(document: unknown, options: ImportOptions): Found {
   return { ...found, spec: withCriteria(found.spec, read, reportedCriteria(config['reporting']), found.notes) }
 }
 
-/** @param names of all thread groups so far. */
+/** @param names the names of all thread groups so far. This execution's names are appended. */
 function readExecution(
   execution: Foreign,
   config: Foreign,

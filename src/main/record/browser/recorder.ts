@@ -64,7 +64,7 @@ const NETWORK = {
   // Keeps bodies of pages that the user has left already.
   enableDurableMessages: true,
 }
-/** A recording ends after this number of requests. Static files are counted separately, and further ones left out. */
+/** A recording ends after this many requests. Static files have their own count, and any beyond it are left out. */
 export const MAX_REQUESTS = 5000
 /** Size limits for one body and for all bodies together. Bodies beyond a limit are left out. */
 const MAX_CHARACTERS = 4 * 2 ** 20
@@ -112,7 +112,7 @@ export class Recorder {
       const message = record(JSON.parse(payload))
       if (!this.#forms.add(message)) this.#typed.push(message)
     })
-    // Older sites ask for names in such dialogs.
+    // Record text typed into `prompt()` dialogs, in which older sites ask for names.
     on('Page.javascriptDialogClosed', ({ result, userInput }: { result: boolean; userInput: string }) => {
       if (result && userInput !== '')
         this.#typed.push({

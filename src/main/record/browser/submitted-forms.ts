@@ -8,11 +8,11 @@ import { list, number, record, text, type Foreign } from '../../imports/common/f
 interface SubmittedForm {
   /** ms since the epoch. */
   at: number
-  /** With `name`, and either `value` or `file`, `filename` and `type`. */
+  /** Each field has `name`, and either `value` or else `file`, `filename` and `type`. */
   fields: Foreign[]
 }
 
-/** Time between the event in the page and the request, ms. */
+/** Maximum time between the form's event in the page and its request, ms. */
 const SENT_WITHIN_MS = 5000
 const PARTS = ['name', 'value', 'file', 'filename', 'type']
 
@@ -29,7 +29,7 @@ export class SubmittedForms {
     return true
   }
 
-  /** The body of a request at this time; undefined if it sends no such form. */
+  /** Rebuilds the body of the request sent at `sentAt`. Returns undefined if it did not send a reported form. */
   bodyOf(sentAt: number, type: string): Buffer | undefined {
     const boundary = /^multipart\/form-data;.*boundary=([^;]+)/i.exec(type)?.[1]
     const form = this.#forms.findLast(({ at }) => at <= sentAt + 100 && at > sentAt - SENT_WITHIN_MS)
@@ -48,7 +48,7 @@ export class SubmittedForms {
   }
 }
 
-/** As browsers write names (HTML Standard, multipart/form-data). */
+/** Escapes a name as browsers do (HTML Standard, multipart/form-data). */
 function escaped(name: string): string {
   return name.replaceAll('"', '%22').replace(/\r\n|\r|\n/g, '%0D%0A')
 }

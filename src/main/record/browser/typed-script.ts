@@ -1,7 +1,7 @@
 /** Name of the function that a page calls to report what the user types and sends. */
 export const BINDING = '__stampedeTyped'
 
-/** Larger files are left out, bytes. */
+/** Maximum size of an uploaded file, in bytes. Larger files are left out. */
 const MAX_OF_FILE = 4 * 2 ** 20
 
 /** Runs in every page. Reports what a person types, but not input events from scripts. */

@@ -2,12 +2,12 @@
 const MAX_MESSAGES = 10_000
 const MAX_CHARACTERS = 10_000
 
-/** As Chrome writes it to HAR documents. */
+/** A WebSocket message in the format that Chrome uses in HAR documents. */
 interface Message {
   type: 'send'
   /** Seconds since the epoch. */
   time: number
-  /** The type of the message: 1 for text. The data of others is in Base64. */
+  /** The message type: 1 for text. For other types, `data` is in Base64. */
   opcode: number
   data: string
 }
