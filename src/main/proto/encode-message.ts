@@ -52,17 +52,16 @@ class Compiler {
     let made: WriteValue | null = null
     const write: WriteValue = (value, writer) => {
       made ??= wellKnownWriter(type, this.#schema, (other) => this.message(other)) ?? this.#fields(type)
-      if (++this.#depth > MAX_DEPTH) this.#tooDeep()
-      made(value, writer)
-      this.#depth--
+      if (this.#depth === MAX_DEPTH) throw new MessageError(msg('proto.tooDeep', { most: MAX_DEPTH }))
+      this.#depth++
+      try {
+        made(value, writer)
+      } finally {
+        this.#depth--
+      }
     }
     this.#known.set(type, write)
     return write
-  }
-
-  #tooDeep(): never {
-    this.#depth = 0
-    throw new MessageError(msg('proto.tooDeep', { most: MAX_DEPTH }))
   }
 
   #fields(type: MessageType): WriteValue {
@@ -89,11 +88,9 @@ class Compiler {
   }
 
   #within(step: string, write: () => void): void {
-    const depth = this.#depth
     try {
       write()
     } catch (error) {
-      this.#depth = depth
       throw error instanceof MessageError ? error.within(step) : error
     }
   }

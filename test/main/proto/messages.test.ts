@@ -364,6 +364,11 @@ describe('a message', () => {
     expect(() => decode(bytes)).toThrow('levels deep')
   })
 
+  it('is encoded after any number of refused ones', () => {
+    for (let i = 0; i < 300; i++) expect(() => encode({ nope: 1 })).toThrow('no field "nope"')
+    expect(encode({ parts: [{}] }).toString('hex')).toBe('9a0100')
+  })
+
   it('can have map keys such as __proto__', () => {
     const own = encode(JSON.parse('{"stock":{"__proto__":"1","constructor":"2"}}'))
     expect(JSON.stringify(decodeMessage(own, schema.message('.shop.v1.Item')!, schema))).toContain(
