@@ -1,4 +1,5 @@
 import type { User } from '../user/virtual-user.ts'
+import { NamedUrl } from './address.ts'
 import type { Response } from './response.ts'
 import { send, type Params } from './send.ts'
 
@@ -28,7 +29,7 @@ function readRequest(request: unknown): BatchRequest {
     const [method, address, body, params] = request as [unknown, unknown, unknown, Params]
     return { method: String(method), address, body, params }
   }
-  if (typeof request === 'object' && request !== null && 'url' in request && !('name' in request)) {
+  if (typeof request === 'object' && request !== null && 'url' in request && !(request instanceof NamedUrl)) {
     const { method, url, body, params } = request as Record<string, unknown>
     const name = typeof method === 'string' ? method.toUpperCase() : 'GET'
     // k6 ignores the body of a GET or HEAD only if the method is given explicitly.
