@@ -3,7 +3,7 @@ import stripJsonComments from 'strip-json-comments'
 import { mimeTypeOf } from '../../../shared/task/file-type.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { bodyOfBytes, encodeFormText, formOf, multipartForm, partsOf } from '../common/bodies.ts'
-import { encodeUrlText, isJson, list, record, text, type Foreign } from '../common/foreign.ts'
+import { encodeUrlText, isJson, list, literally, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportHeaders } from '../common/headers.ts'
 import type { ImportNotes, ReadFile } from '../common/notes.ts'
 import type { PostmanVariables } from './variables.ts'
@@ -184,7 +184,7 @@ function fileBody(path: string | undefined, parts: BodyParts): Sent {
   const bytes = path === undefined ? null : fileOf(path, parts)
   const type = mimeTypeOf(path ?? '')
   if (bytes !== null && type !== undefined) parts.headers.addDefault('Content-Type', type)
-  return bytes === null ? {} : bodyOfBytes(bytes)
+  return bytes === null ? {} : bodyOfBytes(bytes, literally)
 }
 
 /**

@@ -28,6 +28,8 @@ export function timeTemplate({ shiftMs, format }: Time): string {
 
 /** The offset of a call such as `moment().add(2, 'days')`, in ms. Null for months and years, whose length varies. */
 export function distanceOf(amount: unknown, unit: unknown): number | null {
+  // In moment.js, M is a month and m is a minute.
+  if (unit === 'M') return null
   const name = String(unit)
     .replace(/^(?!ms$)(.{2,})s$/, '$1')
     .toLowerCase()

@@ -371,6 +371,13 @@ describe('a Postman collection', () => {
     })
   })
 
+  it('sends the file of a body unchanged, even if it contains something like a variable', async () => {
+    const request = { method: 'POST', url: 'http://x.test/', body: { mode: 'file', file: { src: 'mail.txt' } } }
+    const text = JSON.stringify(collection({ name: 'a', request }))
+    const { spec } = await importText({ format: 'auto', text }, () => Buffer.from('Dear {{uuid}}'))
+    expect(compileRequest(spec).wire.toString()).toMatch(/\r\n\r\nDear \{\{uuid\}\}$/)
+  })
+
   it('with circular variables is imported', async () => {
     const { spec } = await imported({
       ...collection({ name: 'a', request: 'http://x.test/{{one}}' }),

@@ -263,6 +263,14 @@ describe('a variable that a pre-request script sets', () => {
     expect((await beforeRequest(script, '{{x}}', { environments })).result.spec.vars).toEqual({ x })
   })
 
+  it.each(['M', 'months'])('is reported if it adds 1 %s to a date, because months differ in length', async (unit) => {
+    const { result, value } = await beforeRequest(
+      `const moment = require('moment')\npm.environment.set('x', moment().add(1, '${unit}').format('YYYY-MM-DD'))`,
+    )
+    expect(value).not.toContain('{{date')
+    expect(skippedOf(result)).not.toEqual({})
+  })
+
   it('has one value in all places that use it', async () => {
     const { result, value } = await beforeRequest("pm.environment.set('x', _.random(1, 9))", '{{x}}-{{x}}')
     expect(value).toBe('{{draw.x}}-{{draw.x}}')
