@@ -10,8 +10,8 @@ const SWITCHES = [
 ] as const
 
 /**
- * The task as a `stampede run` command for a POSIX shell. Null if flags cannot express it: steps, scenarios, scripts, data, auth,
- * certificates, binary bodies and forms with files need a task file.
+ * The task as a `stampede run` command for a POSIX shell. Null if the task has a part for which there is no flag, or
+ * whose flag needs a file, such as steps, data or a certificate.
  */
 export function taskCommand(spec: TaskSpec): string | null {
   const { request, load, transport, checks, thresholds, vars, data, name } = spec
@@ -20,7 +20,9 @@ export function taskCommand(spec: TaskSpec): string | null {
     spec.scenarios,
     spec.script,
     spec.auth,
+    spec.draw,
     data,
+    transport.noProxy,
     transport.cert,
     transport.key,
     transport.pfx,
@@ -28,6 +30,8 @@ export function taskCommand(spec: TaskSpec): string | null {
     request.bodyBase64,
     request.sendBase64,
     request.message,
+    request.proto,
+    request.descriptor,
   ]
   const parts = request.multipart?.map(partText) ?? []
   const fields = fieldsOf(request.form ?? {})
@@ -66,6 +70,7 @@ export function taskCommand(spec: TaskSpec): string | null {
     ...(transport.resolve ?? []).map((rule) => ['--resolve', rule] as const),
     ...(transport.connectTo ?? []).map((rule) => ['--connect-to', rule] as const),
     ...Object.entries(vars ?? {}).map(([key, value]) => ['--var', `${key}=${value}`] as const),
+    ...Object.entries(spec.tags).map(([key, value]) => ['--tag', `${key}=${value}`] as const),
     ...checks.map((check) => ['--check', check] as const),
     ...thresholds.map((threshold) => ['--threshold', threshold] as const),
     ...(spec.abortOnFail === true ? [['--abort-on-fail'] as const] : []),

@@ -141,6 +141,7 @@ function transportFlags(transport: TransportSpec, url: string): string[] {
     !transport.keepAlive && "-H 'Connection: close'",
     transport.timeout !== DEFAULT_TIMEOUT && `-m ${(parseDuration(transport.timeout) ?? 0) / 1000}`,
     transport.proxy !== undefined && `-x ${quote(transport.proxy)}`,
+    transport.noProxy !== undefined && `--noproxy ${quote(transport.noProxy.join(','))}`,
     ...(transport.resolve ?? []).map((rule) => `--resolve ${quote(rule)}`),
     ...(transport.connectTo ?? []).map((rule) => `--connect-to ${quote(rule)}`),
   ]

@@ -16,6 +16,13 @@ describe('curl command of a task', () => {
     expect(toCurl(requireTaskSpec({ load, request, vars: { v: 'v2' } }))).toContain('https://a.example/v2/{{seq}}')
   })
 
+  it('keeps the hosts that are reached without the proxy, also when it is imported again', () => {
+    const transport = { proxy: 'http://p:3128', noProxy: ['a.example', '10.0.0.0/8'] }
+    const command = toCurl(requireTaskSpec({ load, request: { url: 'https://a.example/x' }, transport }))
+    expect(command).toContain('--noproxy a.example,10.0.0.0/8')
+    expect(parseCurl(command).spec.transport).toMatchObject(transport)
+  })
+
   it('contains a flag for each setting that differs from the defaults of curl', () => {
     const spec = requireTaskSpec({
       load,

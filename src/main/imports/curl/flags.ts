@@ -191,7 +191,7 @@ const REASONS: Partial<Record<PlainReason, string>> = {
   file: 'cert key cacert capath crlfile config pass key-type cert-type proxy-cacert proxy-capath proxy-cert proxy-key etag-compare',
   retry: 'retry retry-delay retry-max-time retry-all-errors retry-connrefused',
   network: `interface unix-socket abstract-unix-socket ipv4 ipv6 dns-servers dns-interface dns-ipv4-addr dns-ipv6-addr doh-url local-port
-    no-keepalive keepalive-time keepalive-cnt tcp-nodelay no-tcp-nodelay tcp-fastopen happy-eyeballs-timeout-ms noproxy`,
+    no-keepalive keepalive-time keepalive-cnt tcp-nodelay no-tcp-nodelay tcp-fastopen happy-eyeballs-timeout-ms`,
   socks: 'socks4 socks4a socks5 socks5-hostname preproxy',
   'connect-timeout': 'connect-timeout speed-limit speed-time expect100-timeout',
   automatic: 'basic proxy-basic globoff path-as-is max-redirs tlsv1 tlsv1.0 tlsv1.1 tlsv1.2 tlsv1.3 disable no-alpn',

@@ -19,6 +19,9 @@ const HANDLERS: Record<string, Handler> = {
   'http1.1': (_, transport, notes) => protocol('http1', transport, notes),
   'max-time': timeout,
   proxy,
+  noproxy: ({ value }, transport) => {
+    transport.noProxy = value.split(/[\s,]+/).filter((host) => host !== '')
+  },
   resolve,
   'connect-to': connectTo,
 }

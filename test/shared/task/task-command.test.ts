@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest'
+import { taskCommand } from '../../../src/shared/task/task-command.ts'
+import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+
+const task = { load: { rate: 1, duration: '1s' }, request: { url: 'http://shop.test/' } }
+
+test('the command of a task has its tags', () => {
+  expect(taskCommand(requireTaskSpec({ ...task, tags: { build: '7 a' } }))).toContain("--tag 'build=7 a'")
+})
+
+test.each([
+  { draw: { id: '{{int 1 5}}' }, request: { url: 'http://shop.test/{{draw.id}}' } },
+  { transport: { proxy: 'http://proxy.test:3128', noProxy: ['shop.test'] } },
+])('a task with %j has no command, because flags cannot express it', (part) => {
+  expect(taskCommand(requireTaskSpec({ ...task, ...part }))).toBeNull()
+})
