@@ -2,6 +2,7 @@ import { msg } from '../messages/en/expressions.ts'
 import type { Text } from '../messages/message.ts'
 import { refuse, type Problem } from '../errors.ts'
 import { formatBytes, formatTime, parseBytes, parseTime } from '../quantity.ts'
+import { needsBacktracking } from './backtracking.ts'
 import { formatJsonPath, parseJsonPath, type JsonPath } from './json-path.ts'
 import { formatJsonTest, isJsonTest, JSON_KINDS, type JsonTest } from './json-test.ts'
 import { GRPC_STATUSES, grpcStatusOf, protocolOf } from './protocol.ts'
@@ -280,7 +281,7 @@ export function expressionProblem(source: string): Extract<ParsedCheck, { ok: fa
   if (source === '') return refuse(msg('expression.empty'), msg('expression.example'))
   if (source.length > MAX_EXPRESSION)
     return refuse(msg('expression.tooLong', { most: MAX_EXPRESSION }), msg('expression.shorten'))
-  return /\(\?<?[=!]|(?<!\\)(?:\\\\)*\\[1-9]/.test(source)
+  return needsBacktracking(source)
     ? refuse(msg('expression.lookaround', { expression: show(source) }), msg('expression.withoutLookaround'))
     : null
 }

@@ -2,6 +2,7 @@ import { msg } from '../messages/en/expressions.ts'
 import { refuse } from '../errors.ts'
 import { didYouMean, show } from '../suggest.ts'
 import type { Problem } from '../errors.ts'
+import { needsBacktracking } from './backtracking.ts'
 import type { Protocol } from './protocol.ts'
 
 /**
@@ -59,11 +60,6 @@ const EXAMPLES: Record<string, string> = {
 }
 const MAX_LENGTH = 4096
 const MOST = { bytes: 16_777_216, events: 1_000_000, chunks: 1_000_000 }
-/**
- * Syntax that needs backtracking. Only expressions that match in linear time are accepted, so that no text can stall
- * the generator.
- */
-const BACKTRACKING = /\(\?<?[=!]|\\[1-9]|\\k</
 
 export function parseExpectation(written: string): ParsedExpectation {
   const text = written.trim()
@@ -126,7 +122,7 @@ function parseText(answer: 'contains' | 'until' | 'matches', rest: string): Pars
       example,
     )
   if (answer !== 'matches') return { ok: true, expectation: { answer, text } }
-  if (BACKTRACKING.test(text))
+  if (needsBacktracking(text))
     return refuse(msg('expect.lookaround', { expression: show(text) }), msg('expect.withoutLookaround'))
   try {
     new RegExp(text)
