@@ -185,7 +185,7 @@ function readPfx(value: unknown, refuse: Refuse): string | undefined {
   const hint = msg('tls.pfxEncode')
   const text = typeof value === 'string' ? value.replace(/\s/g, '') : ''
   if (text === MASK) return text
-  if (!/^[A-Za-z0-9+/]+={0,2}$/.test(text) || atob(text.slice(0, 4)).charCodeAt(0) !== SEQUENCE)
+  if (!/^[A-Za-z0-9+/]{4}[A-Za-z0-9+/]*={0,2}$/.test(text) || atob(text.slice(0, 4)).charCodeAt(0) !== SEQUENCE)
     return refuse(msg('tls.pfxInvalid'), hint)
   return text.length > MAX_PEM ? refuse(msg('tls.pfxTooLarge'), hint) : text
 }

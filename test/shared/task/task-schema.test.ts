@@ -143,6 +143,8 @@ describe('parseTaskSpec', () => {
     [{ load, request, transport: { timeout: 0 } }, 'transport.timeout', 'at least 1ms'],
     [{ load, request, transport: { cert: '-----BEGIN CERTIFICATE-----\n' } }, 'transport.key', 'both cert and key'],
     [{ load, request, transport: { pfx: 'client.p12' } }, 'transport.pfx', 'not a PKCS#12 file'],
+    [{ load, request, transport: { pfx: 'M' } }, 'transport.pfx', 'not a PKCS#12 file'],
+    [{ load, request, transport: { pfx: 'MI=' } }, 'transport.pfx', 'not a PKCS#12 file'],
     [
       {
         load,
