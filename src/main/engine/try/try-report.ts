@@ -3,8 +3,8 @@ import { msg } from '../../../shared/messages/en/engine.ts'
 import type { TryResult } from '../../../shared/contract/contract.ts'
 import { formatCheck } from '../../../shared/task/check.ts'
 import type { Check } from '../../../shared/task/check.ts'
-import { valuesAt } from '../../../shared/task/json-path.ts'
 import type { JsonPath } from '../../../shared/task/json-path.ts'
+import { JsonReader } from '../json/json-reader.ts'
 import { Checks, sizeOf } from '../measure/checks.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { headerValues } from '../transport/common/response-head.ts'
@@ -59,14 +59,15 @@ function actualOf(check: Check, exchange: Exchange): Text {
   }
 }
 
-/** The values at a path, as JSON. */
+/** The values at a path, as JSON. They are read in the same way as for the check. */
 function foundIn(body: Buffer | null, path: JsonPath): string {
-  try {
-    return valuesAt(JSON.parse(body?.toString('utf8') ?? ''), path)
-      .map((value) => JSON.stringify(value))
-      .join(', ')
-      .slice(0, SHOWN_ACTUAL)
-  } catch {
-    return 'no JSON'
-  }
+  const json = new JsonReader()
+  const place = json.add(path)
+  const values = json.values(body, place)
+  if (body === null || values === null) return 'no JSON'
+  return values
+    .slice(0, SHOWN_ACTUAL)
+    .map((value, index) => (typeof value === 'string' ? JSON.stringify(value) : json.textOf(body, place, value, index)))
+    .join(', ')
+    .slice(0, SHOWN_ACTUAL)
 }

@@ -37,6 +37,17 @@ describe('tryOnce', () => {
     expect(result.timings.totalMs).toBeGreaterThanOrEqual(result.timings.firstByteMs!)
   })
 
+  it.each([
+    ['\uFEFF{"id":1}', '$.id == 1', '1'],
+    ['{"id":9007199254740993}', '$.id == 9007199254740993', '9007199254740993'],
+    ['[{"id":"a"},{"id":null},{"id":[2]}]', '$[*].id exists', '"a", null, [2]'],
+  ])('shows the value that a check has found in %s', async (body, check, actual) => {
+    server.behave([
+      { write: Buffer.from(`HTTP/1.1 200 OK\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`) },
+    ])
+    expect((await tryOnce(spec({ checks: [check] }))).checks[0]).toMatchObject({ ok: true, actual })
+  })
+
   it('fails an error status when no check tests the status', async () => {
     server.behave([{ write: 'HTTP/1.1 500 Oops\r\nContent-Length: 0\r\n\r\n' }])
     expect(await tryOnce(spec())).toMatchObject({
