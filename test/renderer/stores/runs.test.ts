@@ -129,3 +129,14 @@ test('compares a run with the baseline, else with the run before it, else with t
   bridge.script.runs = [going, third]
   expect(await of(third)).toBeUndefined()
 })
+
+test('a new baseline removes the mark from an open run of the same task', async () => {
+  const { runs, live } = await opened()
+  const first = live.view!.run
+  const second = { ...first, id: 'r2' }
+  bridge.script.runs = [first, second]
+  await runs.setBaseline(first, true)
+  expect(live.view?.run.baseline).toBe(true)
+  await runs.setBaseline(second, true)
+  expect(live.view?.run.baseline).toBe(false)
+})

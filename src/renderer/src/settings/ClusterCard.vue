@@ -29,14 +29,16 @@ const modes = computed(() => [
   { value: 'redis' as const, label: t('cluster.redis') },
 ])
 const place = computed(() => t(`cluster.${settings.value.keptIn}`))
-/** Whether the saved mode, address or namespace differs from the one in use. */
+/** Whether the saved settings differ from those in use. */
 const differs = computed(() => {
   const now = cluster.view
   if (now === null || (settings.value.mode === 'redis' && settings.value.address === '')) return false
   return (
     now.mode !== settings.value.mode ||
     (now.mode === 'redis' &&
-      (plain(now.address ?? '') !== plain(settings.value.address) || now.namespace !== settings.value.namespace))
+      (store.hasClusterChanges ||
+        plain(now.address ?? '') !== plain(settings.value.address) ||
+        now.namespace !== settings.value.namespace))
   )
 })
 const changing = ref(false)
@@ -50,6 +52,7 @@ async function changeOver(): Promise<void> {
   changing.value = true
   await cluster
     .changeOver()
+    .then(() => (store.hasClusterChanges = false))
     .catch(notices.showError)
     .finally(() => (changing.value = false))
 }

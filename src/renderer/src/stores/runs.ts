@@ -72,16 +72,15 @@ export const useRuns = defineStore('runs', () => {
   /** Marks a run as the baseline of its task, which has at most one. */
   async function setBaseline(run: Run, on: boolean): Promise<void> {
     const changed = await bridge.invoke('run.setBaseline', { id: run.id, on })
-    runList.list.value = runList.list.value.map((other) =>
-      other.taskId === run.taskId && other.baseline === true ? { ...other, baseline: false } : other,
-    )
+    for (const other of [...runList.list.value, ...[...views.values()].map((view) => view.run)])
+      if (other.taskId === run.taskId && other.baseline === true) replace({ ...other, baseline: false })
     replace(changed)
   }
 
   function replace(run: Run): void {
     runList.list.value = runList.list.value.map((other) => (other.id === run.id ? run : other))
-    const live = open.get(run.id)
-    if (live?.view) live.view = { ...live.view, run }
+    const view = views.get(run.id)
+    if (view !== undefined) remember({ ...view, run })
   }
 
   const counterpart = (run: Run): Promise<Run | undefined> => counterpartOf(bridge, run)
