@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises'
+import { mkdtemp, rm, truncate, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
@@ -85,6 +85,10 @@ test('the menu item Open shows a file dialog and opens the chosen files', async 
   await writeFile(join(folder, 'broken.gz'), gzipSync('curl http://127.0.0.1:9/').subarray(0, 12))
   await choose([join(folder, 'broken.gz')])
   await page.getByText('broken.gz cannot be read to its end').waitFor(TIMEOUT)
+  await writeFile(join(folder, 'huge.stampede'), '')
+  await truncate(join(folder, 'huge.stampede'), 201 * 2 ** 20)
+  await choose([join(folder, 'huge.stampede')])
+  await page.getByText('huge.stampede is larger than 200 MiB').waitFor(TIMEOUT)
 })
 
 test.each(HOSTS)(

@@ -51,6 +51,7 @@ export class Opening {
     if (!/\.stampede$/i.test(name))
       this.#add({ kind: 'file', name, text: await textOfFile(await openAsBlob(path), name) })
     else if (size <= MAX_RUN_BYTES) this.#add({ kind: 'file', name, text: decodeText(await readFile(path)) })
+    else throw new AppError('bad-input', msg('file.runTooLarge', { name, most: MAX_RUN_BYTES / 2 ** 20 }))
   }
 
   /** Lets the user choose files. @param kinds label of the file types in the dialog. */

@@ -219,6 +219,7 @@ export const imports = {
   'file.over4GiB': '{name} is larger than 4 GiB.',
   'file.exportLess': 'Export a smaller part.',
   'file.recordingTooLarge': '{name} is larger than {most} MiB, even without its responses.',
+  'file.runTooLarge': '{name} is larger than {most} MiB.',
   'file.over32MiB': '{name} is larger than 32 MiB.',
   'import.noRequest': 'The file contains no request that a task could send.',
   'import.leftOut': 'Left out: {items}{more}',

@@ -201,6 +201,7 @@ export const imports: Record<keyof typeof english, string> = {
   'file.over4GiB': '{name}超过 4 GiB。',
   'file.exportLess': '请导出较小的部分。',
   'file.recordingTooLarge': '{name}去掉响应内容后仍超过 {most} MiB。',
+  'file.runTooLarge': '{name}超过 {most} MiB。',
   'file.over32MiB': '{name}超过 32 MiB。',
   'import.noRequest': '其中没有任务可发送的请求。',
   'import.leftOut': '已略去：{items}{more}',
