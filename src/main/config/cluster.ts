@@ -1,6 +1,6 @@
 import { hostname } from 'node:os'
 import type { RedisAccess, RedisLogin } from '../../shared/cluster/redis-access.ts'
-import { holdsPassword, maskRedisAddress } from '../../shared/cluster/redis-address.ts'
+import { NAMESPACE, holdsPassword, maskRedisAddress } from '../../shared/cluster/redis-address.ts'
 import { parseDuration } from '../../shared/duration.ts'
 import { AppError } from '../../shared/errors.ts'
 import { parseDecimal, parsePercent } from '../../shared/quantity.ts'
@@ -66,7 +66,6 @@ export interface StoredCluster {
 /** Strategies that the nodes know; the first is the default. */
 const STRATEGIES = ['capacity', 'cores', 'even'] as const
 const DEFAULT_NAMESPACE = 'default'
-const NAMESPACE = /^[a-z0-9-]{1,32}$/
 /** Control characters are refused, because names are printed in terminals. */
 const CONTROL = /\p{C}/u
 

@@ -8,6 +8,7 @@ import { CHANNELS, type Reply } from '../../shared/contract/desktop-channels.ts'
 import { EVENT_NAMES } from '../../shared/contract/event-names.ts'
 import { dispatch } from '../../shared/contract/rpc.ts'
 import { AppError } from '../../shared/errors.ts'
+import { CONTENT_POLICY } from '../api/content-policy.ts'
 import type { On } from '../api/events.ts'
 
 /** The build writes out/main, out/preload and out/renderer next to each other. */
@@ -26,19 +27,13 @@ export function isOurPage(url: string): boolean {
   return protocol === ours.protocol && host === ours.host && (protocol !== 'file:' || pathname === ours.pathname)
 }
 
-/**
- * The same policy as in `startHttp`. The built page also has it in a meta tag. It is not applied with the development
- * server, which needs a WebSocket.
- */
-const CONTENT_POLICY =
-  "default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; object-src 'none'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
-
 /** Denies the page every system permission except the clipboard, and allows it to load only our own files. */
 export function restrictPage(): void {
   const { defaultSession } = session
   defaultSession.setPermissionRequestHandler((_contents, permission, answer) =>
     answer(permission === 'clipboard-sanitized-write' || permission === 'clipboard-read'),
   )
+  // The development server needs a WebSocket, which the policy forbids.
   if (process.env['ELECTRON_RENDERER_URL'] !== undefined) return
   defaultSession.webRequest.onHeadersReceived(({ responseHeaders }, answer) => {
     answer({ responseHeaders: { ...responseHeaders, 'Content-Security-Policy': [CONTENT_POLICY] } })

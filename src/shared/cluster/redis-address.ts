@@ -133,3 +133,6 @@ function decoded(text: string): string {
 function wrong(message: Text): AppError {
   return new AppError('bad-input', message, { hint: HINT })
 }
+
+/** A valid name of a namespace, which separates clusters that share one Redis. */
+export const NAMESPACE: RegExp = /^[a-z0-9-]{1,32}$/

@@ -1,7 +1,7 @@
 import { msg } from '../messages/en/api.ts'
 import type { Text } from '../messages/message.ts'
 import { z } from 'zod'
-import { holdsPassword } from '../cluster/redis-address.ts'
+import { NAMESPACE, holdsPassword } from '../cluster/redis-address.ts'
 import { field, readCount, readRate, type Refuse } from '../task/task-fields.ts'
 
 /** Validates changes of the settings. */
@@ -33,7 +33,7 @@ const limits = z.strictObject({
 
 const address = field(readAddress, { type: 'string', description: 'Address of Redis, without user and password.' })
 const namespace = field(
-  readMatching(/^[a-z0-9-]{1,32}$/, (value) => msg('settings.namespaceInvalid', { value }), msg('namespace.example')),
+  readMatching(NAMESPACE, (value) => msg('settings.namespaceInvalid', { value }), msg('namespace.example')),
   { type: 'string' },
 )
 const username = z.string().max(128)

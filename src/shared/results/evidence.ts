@@ -69,7 +69,7 @@ export interface Lost {
 }
 
 /** Below this share of the target rate, a run counts as short of its target. */
-const SHORT_OF_TARGET = 0.95
+export const SHORT_OF_TARGET = 0.95
 
 /** Whether the target completed clearly less than was requested. */
 export function fallsShort({ totals, keptUp }: Evidence): boolean {

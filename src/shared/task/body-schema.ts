@@ -8,6 +8,7 @@ import type { Problem } from '../errors.ts'
 import type { Refuse } from './task-fields.ts'
 import type { PartSpec, RequestSpec } from './task.ts'
 import { defined, isRecord } from '../records.ts'
+import { writtenHeaderName } from './header-name.ts'
 
 /** Reads request bodies other than plain text: forms, multipart forms and files. */
 
@@ -63,7 +64,7 @@ export function hasBody({ body, bodyBase64, form, multipart }: Partial<RequestSp
 export function bodyConflicts(request: Record<string, unknown>, at = 'request'): Problem[] {
   const [first, second] = BODIES.filter((name) => Object.hasOwn(request, name))
   const type = Object.hasOwn(request, 'multipart')
-    ? Object.keys(Object(request['headers']) as object).find((name) => name.toLowerCase() === 'content-type')
+    ? writtenHeaderName(Object(request['headers']) as object, 'content-type')
     : undefined
   if (type !== undefined)
     return [problem(joinPath(`${at}.headers`, type), msg('multipart.contentType'), msg('header.remove'))]

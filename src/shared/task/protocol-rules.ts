@@ -8,6 +8,7 @@ import { templatesOf } from './template-problems.ts'
 import { hasVariables, variablesOf } from './template-text.ts'
 import type { Check } from './check.ts'
 import type { Problem } from '../errors.ts'
+import { writtenHeaderName } from './header-name.ts'
 import type { Protocol } from './protocol.ts'
 import type { RequestSpec, TaskSpec } from './task.ts'
 
@@ -72,7 +73,7 @@ function httpProblems(spec: TaskSpec, has: (name: string) => boolean): Problem[]
 
 /** Reports options that do not work for a streamed response, which is read while it arrives. */
 function streamProblems({ request, transport }: TaskSpec, stream: 'sse' | 'chunks'): Problem[] {
-  const encoding = Object.keys(request.headers).find((name) => name.toLowerCase() === 'accept-encoding')
+  const encoding = writtenHeaderName(request.headers, 'accept-encoding')
   const parsed = request.expect === undefined ? null : parseExpectation(request.expect)
   const unsupported: (Problem | false)[] = [
     parsed?.ok === true &&

@@ -2,6 +2,7 @@ import { parseDuration } from '../duration.ts'
 import { formText, partText } from './form-text.ts'
 import { hashesIn } from './large-texts.ts'
 import { toBase64 } from '../base64.ts'
+import { writtenHeaderName } from './header-name.ts'
 import { maskVariables } from './masking.ts'
 import type { AuthSpec, RequestSpec, TaskSpec, TransportSpec } from './task.ts'
 
@@ -91,7 +92,7 @@ function headerFlags({ headers, body, bodyBase64 }: RequestSpec): string[] {
   const lines = Object.entries(headers).flatMap(([name, value]) =>
     [value].flat().map((one) => (one === '' ? `${name};` : `${name}: ${one}`)),
   )
-  const typed = Object.keys(headers).some((name) => name.toLowerCase() === 'content-type')
+  const typed = writtenHeaderName(headers, 'content-type') !== undefined
   // By default curl sends a body with the content type of a form; "Name:" without a value removes the header.
   return [...lines, ...((body ?? bodyBase64) === undefined || typed ? [] : ['Content-Type:'])].map(
     (line) => `-H ${quote(line)}`,

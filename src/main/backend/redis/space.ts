@@ -1,13 +1,12 @@
 import { msg } from '../../../shared/messages/en/redis.ts'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
+import { NAMESPACE } from '../../../shared/cluster/redis-address.ts'
 import { AppError } from '../../../shared/errors.ts'
 import type { Guarded, LastHeartbeat } from '../cluster-state.ts'
 import type { RedisClient } from './clients.ts'
 import type { RedisLink } from './connection.ts'
 import { explainRedis } from './failures.ts'
 import type { Script } from './script.ts'
-
-const NAMESPACE = /^[a-z0-9-]{1,32}$/
 
 /**
  * The part of Redis that belongs to one cluster: all its keys begin with `{stampede:<namespace>}:`. Errors are

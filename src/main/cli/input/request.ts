@@ -6,6 +6,7 @@ import { mimeTypeOf } from '../../../shared/task/file-type.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import { isRecord } from '../../../shared/records.ts'
+import { writtenHeaderName } from '../../../shared/task/header-name.ts'
 import { readFormPart } from '../../imports/curl/form-part.ts'
 import type { RunFlags } from './run-flags.ts'
 import { reasonOf } from './named-files.ts'
@@ -94,7 +95,7 @@ function parseHeaders(lines: string[], problems: Problem[]): Record<string, stri
       continue
     }
     const [written, value] = [line.slice(0, at).trim(), line.slice(at + 1).trim()]
-    const name = Object.keys(headers).find((known) => known.toLowerCase() === written.toLowerCase()) ?? written
+    const name = writtenHeaderName(headers, written) ?? written
     const before = headers[name]
     headers[name] = before === undefined ? value : [before, value].flat()
   }

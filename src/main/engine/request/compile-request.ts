@@ -14,18 +14,12 @@ import { compilePattern } from '../transport/common/pattern.ts'
 import { connectionOf } from './destination.ts'
 import { withDrawn } from './drawn-values.ts'
 import { compileGrpc } from './grpc-call.ts'
+import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from './http-syntax.ts'
 import { bodyOf, type RequestBody } from './request-body.ts'
 import { markVariables, RequestTemplate } from './request-template.ts'
 import type { ValueSources } from './variables.ts'
 
 type Header = [name: string, value: string]
-
-/** Characters allowed in a method or a header name (RFC 9110 §5.6.2). */
-const TOKEN = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/
-/** Control characters (RFC 9110 §5.5). CR or LF in a value would allow a second request to be smuggled in. */
-const FORBIDDEN_IN_VALUE = /[\0-\x08\x0a-\x1f\x7f]/
-/** Methods that normally have a body; without one they need `Content-Length: 0` (RFC 9110 §8.6). */
-const BODY_EXPECTED = new Set(['POST', 'PUT', 'PATCH'])
 
 /**
  * Compiles the request that a run sends repeatedly. If it has variables that change between iterations, the result is a

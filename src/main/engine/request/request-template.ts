@@ -1,4 +1,5 @@
 import { authTexts } from '../../../shared/task/auth-texts.ts'
+import { writtenHeaderName } from '../../../shared/task/header-name.ts'
 import type { RequestSpec, AuthSpec } from '../../../shared/task/task.ts'
 import { templatesOf } from '../../../shared/task/template-problems.ts'
 import { hasVariables, parseTemplate } from '../../../shared/task/template-text.ts'
@@ -273,7 +274,7 @@ function withAuth(
 }
 
 function withHeader(request: RequestSpec, name: string, value: () => string): RequestSpec {
-  const has = Object.keys(request.headers).some((header) => header.toLowerCase() === name.toLowerCase())
+  const has = writtenHeaderName(request.headers, name) !== undefined
   return has ? request : { ...request, headers: { ...request.headers, [name]: value() } }
 }
 

@@ -1,16 +1,10 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import type { ScriptRequest } from '../../script/host.ts'
+import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from '../request/http-syntax.ts'
 import { binary } from '../request/variable-places.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { wireOf } from '../transport/common/compiled-request.ts'
 import type { Failure } from '../transport/common/failure.ts'
-
-/** Characters allowed in a method or a header name (RFC 9110 §5.6.2). */
-const TOKEN = /^[!#$%&'*+\-.^_`|~0-9A-Za-z]+$/
-/** Control characters (RFC 9110 §5.5). CR or LF in a value would allow a second request to be smuggled in. */
-const FORBIDDEN_IN_VALUE = /[\0-\x08\x0a-\x1f\x7f]/
-/** Methods that normally have a body; without one they need `Content-Length: 0` (RFC 9110 §8.6). */
-const BODY_EXPECTED = new Set(['POST', 'PUT', 'PATCH'])
 
 /** What all requests to a target have in common. */
 export interface RequestTarget {

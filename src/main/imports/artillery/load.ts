@@ -1,6 +1,7 @@
 import type { LoadSpec, StageSpec } from '../../../shared/task/task.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
+import { rounded } from '../common/rounding.ts'
 import { secondsOf } from './durations.ts'
 import type { ScriptValues } from './values.ts'
 
@@ -75,9 +76,4 @@ function limitsOf(config: Foreign, phases: readonly Foreign[], values: ScriptVal
     ...(pool === null || pool < 1 ? {} : { connections: Math.round(pool) }),
     ...(isRandom ? { arrivals: 'poisson' as const } : {}),
   }
-}
-
-/** Four decimals are enough for the exact number of iterations in an hour. */
-function rounded(rate: number): number {
-  return Number(rate.toFixed(4))
 }

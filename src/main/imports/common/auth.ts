@@ -1,3 +1,4 @@
+import { writtenHeaderName } from '../../../shared/task/header-name.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { encodeUrlText, percentEncoded } from './foreign.ts'
 import type { ImportNotes } from './notes.ts'
@@ -105,7 +106,7 @@ function headerOf(auth: AuthSpec): string | null {
 }
 
 export function hasHeader({ headers }: RequestSpec, name: string): boolean {
-  return Object.keys(headers).some((one) => one.toLowerCase() === name.toLowerCase())
+  return writtenHeaderName(headers, name) !== undefined
 }
 
 function withHeader(request: RequestSpec, name: string, value: string): RequestSpec {

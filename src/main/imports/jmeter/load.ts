@@ -1,5 +1,6 @@
 import type { LoadSpec, StageSpec, UserStage } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
+import { rounded } from '../common/rounding.ts'
 import type { GroupSize } from './data.ts'
 import type { Sampler } from './flow.ts'
 import type { PlanElement } from './plan.ts'
@@ -115,11 +116,6 @@ function secondsOf({ stages, duration }: LoadSpec): number {
     (sum, one) => sum + parseFloat(one),
     0,
   )
-}
-
-/** Four decimals are enough for the exact number of iterations in an hour. */
-export function rounded(rate: number): number {
-  return Number(rate.toFixed(4))
 }
 
 export function inSeconds(seconds: number): string {

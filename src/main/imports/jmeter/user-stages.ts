@@ -1,4 +1,5 @@
 import type { LoadSpec, StageSpec, UserStage } from '../../../shared/task/task.ts'
+import { rounded } from '../common/rounding.ts'
 import type { PlanElement } from './plan.ts'
 import type { PlanValues } from './values.ts'
 
@@ -91,10 +92,6 @@ export function rateStagesOf(rows: readonly string[][], values: PlanValues, unit
     stages.push({ duration: `${Math.max(0, values.number(duration)) * unit}s`, target: to })
   }
   return stages.slice(0, MAX_STAGES)
-}
-
-function rounded(value: number): number {
-  return Number(value.toFixed(4))
 }
 
 /** Ramps up to the target in equal steps, or linearly if `steps` is 0, and then holds it. */

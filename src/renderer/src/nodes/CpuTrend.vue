@@ -1,16 +1,17 @@
 <script setup lang="ts">
 import { computed } from 'vue'
+import { OVERLOAD } from '../labels/overload.ts'
 
 /** Recent CPU usage as small bars, on a scale up to 100 %. The parent shows the exact value beside it. */
 const props = defineProps<{ values: readonly number[]; stale: boolean }>()
-const [HEIGHT, STEP, COUNT, HOT] = [14, 3, 12, 90]
+const [HEIGHT, STEP, COUNT] = [14, 3, 12]
 const bars = computed(() =>
   props.values
     .slice(-COUNT)
     .map((value, i, all) => ({
       x: (COUNT - all.length + i) * STEP,
       height: Math.max(1, (Math.min(value, 100) / 100) * HEIGHT),
-      hot: value > HOT && !props.stale,
+      hot: value > OVERLOAD.cpuPercent && !props.stale,
     })),
 )
 </script>

@@ -8,6 +8,7 @@ import StateMark from '../components/StateMark.vue'
 import { isClockOff, NODE_STATES, roleKey, roleOf, versionAgainst } from '../labels/cluster-state.ts'
 import { useClusterClock } from '../composables/use-now.ts'
 import { useCopy } from '../composables/export-text.ts'
+import { OVERLOAD } from '../labels/overload.ts'
 import { useText } from '../locales/use-text.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
@@ -21,7 +22,6 @@ const [cluster, notices, settings] = [useCluster(), useNotices(), useSettings()]
 const clock = useClusterClock()
 const copy = useCopy('nodes.diagnosticsCopied')
 const { t } = useText()
-const HOT = { cpu: 90, lagMs: 20, memory: 90 }
 
 const info = computed(() => props.row.info)
 const state = computed(() => NODE_STATES[props.row.state])
@@ -109,15 +109,15 @@ const menu = computed<MenuItem[]>(() => [
       <td v-for="column in withOffset ? 6 : 5" :key="column" class="number">–</td>
     </template>
     <template v-else>
-      <td class="number" :class="{ warn: info.cpuPercent > HOT.cpu && !stale }">
+      <td class="number" :class="{ warn: info.cpuPercent > OVERLOAD.cpuPercent && !stale }">
         <CpuTrend class="trend" :values="cluster.trends.get(info.id) ?? []" :stale="stale" />{{ ' ' }}
         <span class="cpu">{{ Math.round(info.cpuPercent) }}%</span>
       </td>
-      <td class="number" :class="{ warn: info.memoryPercent > HOT.memory && !stale }">
+      <td class="number" :class="{ warn: info.memoryPercent > OVERLOAD.memoryPercent && !stale }">
         {{ bytes((info.memoryPercent / 100) * info.memoryBytes) }}
         <span class="dim total">/ {{ bytes(info.memoryBytes) }}</span>
       </td>
-      <td class="number" :class="{ warn: info.loopLagMs > HOT.lagMs && !sentinel && !stale }">
+      <td class="number" :class="{ warn: info.loopLagMs > OVERLOAD.loopLagMs && !sentinel && !stale }">
         {{ sentinel ? '–' : latency(info.loopLagMs) }}
       </td>
       <td class="number">{{ info.rttMs === 0 ? '–' : latency(info.rttMs) }}</td>

@@ -2,10 +2,12 @@
 import { computed } from 'vue'
 import { targetAt } from '../../../shared/charts/plan-line.ts'
 import { count, countShort, elapsed, latency, latencyAbout, percent, rate, rateNumber } from '../../../shared/format.ts'
+import { SHORT_OF_TARGET } from '../../../shared/results/evidence.ts'
 import { shareOfTarget } from '../../../shared/results/iterations.ts'
 import type { RunTotals, RunView } from '../../../shared/results/run.ts'
 import type { Stretch } from '../../../shared/results/stretch.ts'
 import { rateUnit } from '../../../shared/task/steps.ts'
+import { OVERLOAD } from '../labels/overload.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBaseline, type TileMetric } from './baseline.ts'
 import { plannedNow, ratePlan } from './rates/use-rate.ts'
@@ -23,10 +25,6 @@ const { changeOf, name: base } = useBaseline(
   () => props.view,
   () => props.scenario,
 )
-/** Below this share of the target, the achieved rate is highlighted. */
-const ENOUGH = 0.95
-/** A schedule lag above this is highlighted. */
-const LAG_MS = 5
 
 const unit = computed(() => rateUnit(props.view.run.spec))
 const hasPlan = computed(() => props.view.plan.length > 0)
@@ -34,7 +32,7 @@ const hasPlan = computed(() => props.view.plan.length > 0)
 const isMixed = computed(() => !hasPlan.value && ratePlan(props.view).length > 0)
 const figures = computed(() => (props.stretch === null ? ofRun(props.view) : ofStretch(props.stretch)))
 const ofTarget = computed(() => figures.value.ofTarget)
-const isShort = computed(() => ofTarget.value !== null && ofTarget.value < ENOUGH)
+const isShort = computed(() => ofTarget.value !== null && ofTarget.value < SHORT_OF_TARGET)
 /**
  * Requests per second, if an iteration can send several. While the target rate is met, this replaces the percentage of
  * the target.
@@ -69,7 +67,7 @@ function ofRun(view: RunView) {
     counts: now as Pick<RunTotals, 'completed' | 'failed' | 'dropped'>,
     inFlight: count(live ? now.inFlight : 0),
     lag: latency(now.lagP99),
-    isLate: (now.lagP99 ?? 0) > LAG_MS,
+    isLate: (now.lagP99 ?? 0) > OVERLOAD.scheduleLagMs,
   }
 }
 

@@ -2,6 +2,7 @@ import type { Band } from '../../../shared/charts/bands.ts'
 import type { NodeRow } from '../../../shared/contract/contract.ts'
 import type { RunNode, RunView } from '../../../shared/results/run.ts'
 import { MAX_NODES_PER_POINT, type Point } from '../../../shared/results/summary.ts'
+import { OVERLOAD } from '../labels/overload.ts'
 
 export type GeneratorState = 'preparing' | 'ready' | 'ok' | 'hot' | 'drained' | 'parked' | 'silent' | 'lost'
 
@@ -24,10 +25,6 @@ export interface GeneratorRow {
 type Figures = Omit<GeneratorRow, 'id' | 'name' | 'state' | 'lostAtMs' | 'share'>
 
 const SECONDS = 5
-/** Above these limits, a generator may distort the results. */
-const HOT_CPU = 90
-const HOT_LOOP_MS = 20
-const HOT_LAG_MS = 5
 const NO_FIGURES: Figures = {
   perSecond: null,
   cpuPercent: null,
@@ -96,11 +93,11 @@ function figuresOf(id: string, recent: readonly Point[]): Figures {
     loopLagMs: last.loopLagMs,
     lagP99: last.lagP99,
     hot: {
-      cpu: last.cpuPercent > HOT_CPU,
-      loop: last.loopLagMs > HOT_LOOP_MS,
+      cpu: last.cpuPercent > OVERLOAD.cpuPercent,
+      loop: last.loopLagMs > OVERLOAD.loopLagMs,
       // A slow target that keeps all connections busy also causes lag. The engine reports `schedule-lag` only if the
       // generator is the cause.
-      lag: (last.lagP99 ?? 0) > HOT_LAG_MS && problems?.includes('schedule-lag') === true,
+      lag: (last.lagP99 ?? 0) > OVERLOAD.scheduleLagMs && problems?.includes('schedule-lag') === true,
     },
   }
 }

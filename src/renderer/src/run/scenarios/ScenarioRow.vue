@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { count, elapsed, latency, percent, rateNumber } from '../../../../shared/format.ts'
+import { isShortOfTarget } from '../../../../shared/results/evidence.ts'
 import type { RunView, ScenarioView } from '../../../../shared/results/run.ts'
 import StateMark from '../../components/StateMark.vue'
 import { runState, viewState, type StateLabel } from '../../labels/run-state.ts'
@@ -13,8 +14,6 @@ import { beginsAt, hasEnded, usersOf, viewOfScenario } from './scenario-view.ts'
 /** The table row for one scenario or for the whole run: its adjustable target rate and its main results. */
 const props = defineProps<{ view: RunView; scenario?: ScenarioView; chosen: boolean }>()
 defineEmits<{ choose: [] }>()
-/** Below this share of the target, the achieved rate is highlighted. */
-const ENOUGH = 0.95
 const { t } = useText()
 
 const shown = computed(() => (props.scenario === undefined ? props.view : viewOfScenario(props.view, props.scenario)))
@@ -34,10 +33,7 @@ const note = computed(() => {
 })
 const plan = computed(() => ratePlan(shown.value))
 const highest = computed(() => Math.max(...plan.value.map(([, rate]) => rate)))
-const isSlow = computed(() => {
-  const { achievedRate, targetRate } = figures.value
-  return waitsUntil.value === null && targetRate !== null && achievedRate < ENOUGH * targetRate
-})
+const isSlow = computed(() => waitsUntil.value === null && isShortOfTarget(figures.value))
 const chips = computed(() => thresholdChips(shown.value.thresholds, t))
 /** The threshold that is shown: one that is not met, or the first. */
 const chip = computed(() => chips.value.find((each) => each.state === 'fails') ?? chips.value[0])
