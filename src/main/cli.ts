@@ -28,6 +28,9 @@ for (const stream of [process.stdout, process.stderr]) {
     process.exit(1)
   })
 }
+// This hidden command is handled first, because the demo target needs none of the other code.
+if (process.argv[2] === 'demo-target')
+  await (await import('./demo/server.ts')).serveDemoTarget(Number(process.argv[3] ?? 0))
 const { runCommandLine } = await import('./cli/program.ts')
 process.exitCode = await runCommandLine(process.argv.slice(2), {
   cli: new URL(import.meta.url),

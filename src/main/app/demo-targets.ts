@@ -1,5 +1,5 @@
 import type { TaskStore } from '../backend/task-store.ts'
-import type { DemoTarget } from '../demo.ts'
+import type { DemoTarget } from '../demo/start.ts'
 
 type Settings = Pick<TaskStore, 'setting' | 'setSetting'>
 
@@ -47,7 +47,8 @@ export class DemoTargets {
 
   #start(port: number): Promise<DemoTarget> {
     const target =
-      this.#targets.get(port) ?? import('../demo.ts').then(({ startDemoTarget }) => startDemoTarget(this.#cli, port))
+      this.#targets.get(port) ??
+      import('../demo/start.ts').then(({ startDemoTarget }) => startDemoTarget(this.#cli, port))
     this.#targets.set(port, target)
     // After a failed start, the next call tries again.
     target.catch(() => this.#targets.delete(port))

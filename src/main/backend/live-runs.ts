@@ -5,7 +5,7 @@ import type { ClusterState } from './cluster-state.ts'
 /**
  * The runs that are active or have just ended, readable on any node: the master commits a view of each run every
  * second, and every node reads these views. Older runs are in the task store. Between `task.start` and the master's
- * first step, a run is in neither place. Scenario runs are left out, because the task's combined run contains them.
+ * first step, a run is in neither place. Scenario runs are left out, because the task's parent run contains them.
  */
 export interface LiveRuns {
   /** As last committed; null: unknown run. */

@@ -57,7 +57,6 @@ const COMMANDS = new Map<string, AddCommands>([
   ['run', addRun],
   ['demo', addDemo],
   ['capacity', addCapacity],
-  ['demo-target', addDemoTarget],
   ['serve', addServe],
   ['worker', addMembers],
   ['sentinel', addMembers],
@@ -122,15 +121,6 @@ function addDemo(program: Command, entries: Entries, done: (code: number) => voi
   addRunFlags(program.command('demo').description('run a test against a built-in demo target')).action(
     async (flags: RunFlags) => done(await (await import('./commands/demo.ts')).demo(flags, entries)),
   )
-}
-
-/** The process that serves the target of `stampede demo`. */
-function addDemoTarget(program: Command, _entries: Entries, done: (code: number) => void): void {
-  program
-    .command('demo-target [port]', { hidden: true })
-    .action(async (port: string | undefined) =>
-      done(await (await import('./commands/demo.ts')).serveTarget(Number(port ?? 0))),
-    )
 }
 
 function addCapacity(program: Command, entries: Entries, done: (code: number) => void): void {

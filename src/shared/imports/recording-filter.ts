@@ -50,7 +50,7 @@ export function hasResponses(text: string): boolean {
 }
 
 const STATIC_TYPE = /^(?:image|font|audio|video)\/|css|javascript|ecmascript|wasm|octet-stream|font/i
-/** Limit for one response body, in characters. A load test searches less than that for values. */
+/** Limit for one response body, in characters. A run does not search beyond it for values either. */
 const MAX_OF_BODY = 2 ** 21
 /**
  * Limit for all response bodies together. Each body may use a part of what is left, so that later ones keep at least

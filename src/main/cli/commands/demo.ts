@@ -3,7 +3,7 @@ import { DEMO_NAME, demoSpec } from '../../../shared/task/demo-task.ts'
 import { parseTaskSpec } from '../../../shared/task/task-schema.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { rememberDemoTarget } from '../../app/demo-targets.ts'
-import { serveDemoTarget, startDemoTarget } from '../../demo.ts'
+import { startDemoTarget } from '../../demo/start.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { readTask } from '../input/task.ts'
 import type { Entries } from './open-app.ts'
@@ -40,13 +40,4 @@ function withDemoThresholds(spec: TaskSpec, thresholds: string[], flags: RunFlag
   const parsed = parseTaskSpec({ ...spec, name: flags.name ?? DEMO_NAME, thresholds: flags.threshold ?? thresholds })
   if (!parsed.ok) throw new AppError('bad-input', 'The demo task has problems:', { problems: parsed.problems })
   return parsed.value
-}
-
-/** The hidden command that runs the demo target. It ends when its stdin closes. */
-export async function serveTarget(wantedPort: number): Promise<number> {
-  const port = await serveDemoTarget(wantedPort)
-  process.stdout.write(`${port}\n`)
-  process.on('SIGINT', () => undefined)
-  await new Promise((resolve) => process.stdin.once('close', resolve).resume())
-  process.exit(0)
 }

@@ -1,48 +1,12 @@
-import { spawn } from 'node:child_process'
 import { createServer, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { createInterface } from 'node:readline'
-import { fileURLToPath } from 'node:url'
-import { AppError } from '../shared/errors.ts'
-
-export interface DemoTarget {
-  url: string
-  close(): void
-}
 
 /**
- * Starts the demo target in a separate process, so that it takes no time from the threads of the generator. The child
- * ends when its stdin closes, which also happens if this process crashes.
- * @param cli the entry file of the command line, whose hidden command `demo-target` runs the target.
- * @param wantedPort 0 takes any free port.
+ * Runs the demo target: an HTTP server on the loopback address with a known latency. Prints its port, and ends the
+ * process when stdin closes.
+ * @param port 0 takes any free port.
  */
-export async function startDemoTarget(cli: URL, wantedPort: number = 0): Promise<DemoTarget> {
-  const child = spawn(process.execPath, [fileURLToPath(cli), 'demo-target', String(wantedPort)], {
-    stdio: ['pipe', 'pipe', 'ignore'],
-    env: { ...process.env, ELECTRON_RUN_AS_NODE: '1' },
-  })
-  const port = await new Promise<string>((resolve, reject) => {
-    createInterface({ input: child.stdout }).once('line', resolve)
-    child.once('error', reject)
-    child.once('exit', (code) =>
-      reject(
-        new AppError(
-          'cannot-start',
-          `The demo target did not start: it ended with ${code === null ? 'a signal' : `exit code ${code}`}.`,
-        ),
-      ),
-    )
-  })
-  child.unref()
-  child.stdout.destroy()
-  return { url: `http://127.0.0.1:${port}/demo`, close: () => child.kill() }
-}
-
-/**
- * The built-in demo target: an HTTP server on the loopback address with a known latency. It runs in a separate process.
- * Returns its port.
- */
-export async function serveDemoTarget(port: number = 0): Promise<number> {
+export async function serveDemoTarget(port: number): Promise<never> {
   const bornAt = performance.now()
   const server = createServer((_request, response) => {
     const fails = demoFails(Math.random)
@@ -50,7 +14,10 @@ export async function serveDemoTarget(port: number = 0): Promise<number> {
   })
   server.keepAliveTimeout = 60_000
   await new Promise<void>((resolve, reject) => server.once('error', reject).listen(port, '127.0.0.1', resolve))
-  return (server.address() as AddressInfo).port
+  process.on('SIGINT', () => undefined)
+  process.stdout.write(`${(server.address() as AddressInfo).port}\n`)
+  await new Promise((resolve) => process.stdin.once('close', resolve).resume())
+  process.exit(0)
 }
 
 const OK = Buffer.from('{"ok":true,"item":"demo","price":1.25}\n')
