@@ -15,7 +15,6 @@ import {
   loadAtRate,
   stopped,
 } from '../../shared/results/capacity.ts'
-import type { RunView } from '../../shared/results/run.ts'
 import type { RunEvent, Summary } from '../../shared/results/summary.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { rateStages } from '../../shared/task/load.ts'
@@ -23,6 +22,7 @@ import { hasScenarios } from '../../shared/task/scenarios.ts'
 import { rateUnit } from '../../shared/task/steps.ts'
 import type { LoadSpec, Task, TaskSpec } from '../../shared/task/task.ts'
 import { isLive } from '../../shared/task/transition.ts'
+import { hasClearlyFailed } from './failed-hold.ts'
 import type { ApiParts } from './parts.ts'
 import { existing } from './task-commands.ts'
 
@@ -118,8 +118,6 @@ export type HoldCommands = Pick<Api, 'task.start' | 'task.stop' | 'run.summary' 
 
 /** Length of the warm-up at each rate, ms. It opens the connections and lets V8 compile the code. */
 const SETTLE_MS = 3000
-/** The run at one rate (a hold) is ended early once a threshold has failed for this long, ms. */
-const CLEARLY_FAILED_MS = 3000
 /** Interval at which a hold is checked, ms. */
 const LOOK_EVERY_MS = 200
 
@@ -279,16 +277,6 @@ function loadOf(load: LoadSpec, perSecond: number, holdMs: number): LoadSpec {
     ...loadAtRate(load, perSecond, formatDuration(holdMs)),
     warmup: formatDuration(Math.min(SETTLE_MS, holdMs / 2)),
   }
-}
-
-function hasClearlyFailed({ elapsedMs, thresholds, run }: RunView): boolean {
-  return (
-    run.status === 'running' &&
-    thresholds.some(
-      ({ failingSinceMs, withoutDelay }) =>
-        withoutDelay === undefined && failingSinceMs !== null && elapsedMs - failingSinceMs >= CLEARLY_FAILED_MS,
-    )
-  )
 }
 
 /** Whether a user has stopped the run. A run also stops by itself, if too many requests fail or its script ends it. */

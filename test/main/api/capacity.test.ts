@@ -50,8 +50,15 @@ function capacityApi(
     'run.get': async ({ id }) =>
       ({
         elapsedMs: 9000,
-        thresholds: [{ failingSinceMs: outcome(id) === null && untilThen === 'failed' ? 4000 : null }],
-        run: { status: 'running', endedAt: outcome(id) === null ? null : 1 } as Run,
+        plannedMs: 23_000,
+        thresholds: [
+          {
+            expression: 'errors<1%',
+            value: 50,
+            failingSinceMs: outcome(id) === null && untilThen === 'failed' ? 4000 : null,
+          },
+        ],
+        run: { status: 'running', spec: started[Number(id)]!.spec, endedAt: outcome(id) === null ? null : 1 } as Run,
       }) as unknown as RunView,
     'run.summary': async ({ id }) => {
       const { verdict, status, key = 'verdict.done', stopped = false } = outcome(id)!

@@ -1,0 +1,54 @@
+import { parseDuration } from '../../shared/duration.ts'
+import type { RunTotals, RunView } from '../../shared/results/run.ts'
+import type { ThresholdResult } from '../../shared/results/summary.ts'
+import { parseThreshold } from '../../shared/task/threshold-parser.ts'
+import { holds } from '../../shared/task/threshold.ts'
+
+const MIN_FAILING_MS = 3000
+
+/**
+ * Whether the run at one rate of a capacity search (a hold) can be stopped early. A threshold must have failed for some
+ * seconds, and not just because of a few bad responses that the rest of the run could outweigh.
+ */
+export function hasClearlyFailed({ run, elapsedMs, plannedMs, thresholds, totals }: RunView): boolean {
+  if (run.status !== 'running' || plannedMs === null) return false
+  const warmupMs = parseDuration(run.spec.load.warmup ?? '0s') ?? 0
+  const progress = (elapsedMs - warmupMs) / (plannedMs - warmupMs)
+  return thresholds.some(
+    (result) =>
+      result.withoutDelay === undefined &&
+      result.failingSinceMs !== null &&
+      elapsedMs - result.failingSinceMs >= MIN_FAILING_MS &&
+      !canRecover(result, totals, progress),
+  )
+}
+
+/**
+ * Whether a failing threshold could be met if all remaining responses were successful and fast. False if the live
+ * results do not show that, as for a percentile of one step.
+ * @param progress the measured part of the run so far, 0–1.
+ */
+function canRecover({ expression, value }: ThresholdResult, totals: RunTotals, progress: number): boolean {
+  const parsed = parseThreshold(expression)
+  if (!parsed.ok || value === null) return false
+  const { threshold } = parsed
+  const meets = (figure: number): boolean => holds(figure, threshold.operator, threshold.limit)
+  if (threshold.metric === 'errors') return meets(value * progress)
+  if (threshold.metric === 'checks') return meets(100 - (100 - value) * progress)
+  if (!('stat' in threshold)) return false
+  if (threshold.stat === 'mean') return meets(value * progress)
+  if (typeof threshold.stat !== 'number' || threshold.metric !== 'response' || threshold.step !== undefined)
+    return false
+  return minSlowPercent(totals, meets) * progress < 100 - threshold.stat
+}
+
+/** At least this percentage of the responses so far was too slow, according to their percentiles. */
+function minSlowPercent({ p50, p90, p95, p99 }: RunTotals, meets: (ms: number) => boolean): number {
+  const tails = [
+    { ms: p50, percent: 50 },
+    { ms: p90, percent: 10 },
+    { ms: p95, percent: 5 },
+    { ms: p99, percent: 1 },
+  ]
+  return tails.find(({ ms }) => ms !== null && !meets(ms))?.percent ?? 0
+}

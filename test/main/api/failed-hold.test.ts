@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest'
+import { hasClearlyFailed } from '../../../src/main/api/failed-hold.ts'
+import type { RunView } from '../../../src/shared/results/run.ts'
+
+/** A hold of 20 s after a warm-up of 3 s. A fifth of it is measured, and the threshold has failed all that time. */
+function holdWith(expression: string, value: number, percentiles: object = {}, failingSinceMs = 3000): RunView {
+  return {
+    run: { status: 'running', spec: { load: { warmup: '3s' } } },
+    elapsedMs: 7000,
+    plannedMs: 23_000,
+    thresholds: [{ expression, value, failingSinceMs }],
+    totals: { p50: 5, p90: 5, p95: 5, p99: 5, ...percentiles },
+  } as RunView
+}
+
+test.each([
+  ['errors<1%', 1.25, {}],
+  ['login: errors<1%', 4.9, {}],
+  ['checks>99%', 98, {}],
+  ['mean<100ms', 300, {}],
+  ['p99<200ms', 900, { p99: 900 }],
+])('a hold continues while %s at %d can still be met', (expression, value, percentiles) => {
+  expect(hasClearlyFailed(holdWith(expression, value, percentiles))).toBe(false)
+})
+
+test.each([
+  ['errors<1%', 5.1, {}],
+  ['checks>99%', 90, {}],
+  ['mean<100ms', 600, {}],
+  ['p99<200ms', 900, { p90: 300, p95: 500, p99: 900 }],
+  ['p95<200ms', 900, { p50: 300, p90: 800, p95: 900, p99: 990 }],
+  ['max<200ms', 201, {}],
+  ['rate>=95%', 60, {}],
+])('a hold is stopped when %s is at %d', (expression, value, percentiles) => {
+  expect(hasClearlyFailed(holdWith(expression, value, percentiles))).toBe(true)
+})
+
+test('a hold is not stopped in the first three seconds of a failure', () => {
+  expect(hasClearlyFailed(holdWith('errors<1%', 100, {}, 5000))).toBe(false)
+})
