@@ -114,7 +114,7 @@ test('names the requests that are not part of the task, and ids that other users
   )
   expect(imported.stderr).toMatch(/as another user \(--user NAME\):\n {2}4 GET \/api\/stock.*: warehouse_id +12\n/)
   expect(imported.stderr).toContain(
-    'Not in the task, although they can change data:\n  POST /api/orders: "coupon" was in no response this time (recorded: c0upon-8f21ad) (2 times)\n',
+    'Not in the task, although they can change data:\n  POST /api/orders: "coupon" was not in any response this time (recorded: c0upon-8f21ad) (2 times)\n',
   )
 })
 

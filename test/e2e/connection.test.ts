@@ -51,7 +51,7 @@ test('a lost server is announced, the page reconnects by itself, and a new one a
   await kill()
   const other = await mkdtemp(join(tmpdir(), 'stampede-connection-'))
   const newLink = await serve(port, other)
-  await expect.poll(() => banner.textContent(), TIMEOUT).toContain('You are signed out')
+  await expect.poll(() => banner.textContent(), TIMEOUT).toContain('You were signed out')
   await banner.getByRole('link', { name: 'Sign in' }).click()
   await page.getByLabel('Link or token').fill(newLink)
   await page.getByRole('button', { name: 'Sign in' }).click()

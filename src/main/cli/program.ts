@@ -192,13 +192,13 @@ function addImport(program: Command, _entries: Entries, done: (code: number) => 
     )
     .argument(
       '<file|->',
-      'the file to import, or its URL; before it, you can write its format: curl, har, openapi, postman, insomnia, jmeter, artillery, taurus, k6 or vegeta',
+      'the file or URL to import, optionally preceded by its format: curl, har, openapi, postman, insomnia, jmeter, artillery, taurus, k6 or vegeta',
     )
     .argument('[file|-]')
     .option('-o, --output <task.yaml>', 'output file (default: standard output)')
     .option(
       '--server <url>',
-      'send to this base URL instead of the one in the file; for OpenAPI also part of a server name',
+      'send to this base URL instead of the one in the file; for OpenAPI, part of a server name works too',
     )
     .option(
       '-e, --env <NAME=value>',
@@ -206,7 +206,7 @@ function addImport(program: Command, _entries: Entries, done: (code: number) => 
       collect,
     )
     .option('--csv <file>', 'Postman: data file (CSV or JSON) whose columns are variables', collect)
-    .option('--config <file>', 'Artillery: file with the config of the script')
+    .option('--config <file>', 'Artillery: config file for the script')
     .option('--select <request>', "import only these requests, e.g. 'GET /orders/*'; repeatable", collect)
     .option('--no-think-time', 'leave out the pauses of a recording')
     .option(
@@ -233,7 +233,7 @@ function addRecord(program: Command, _entries: Entries, done: (code: number) => 
     .description('record a visit to a site in a browser, and create a task file that many virtual users can run')
     .option('-o, --output <task.yaml>', 'output file', 'recording.yaml')
     .option('--browser <path>', 'Chromium, Chrome or Edge (default: one that is installed)')
-    .option('--headless', 'without a window: another program controls the browser')
+    .option('--headless', 'open no window; another program controls the browser')
     .option('--no-think-time', 'leave out the pauses of the visit')
     .option('--har <file>', 'also save the recording, which contains passwords')
   addReplayFlags(command).action(async (url: string, flags: RecordFlags) =>
@@ -244,9 +244,9 @@ function addRecord(program: Command, _entries: Entries, done: (code: number) => 
 /** Flags for sending recorded requests once more. */
 function addReplayFlags(command: Command): Command {
   return command
-    .option('--user <name>', 'send them as this user, which finds more dynamic values')
-    .option('--password-env <variable>', 'variable with the password of this user (default: STAMPEDE_RECORD_PASSWORD)')
-    .option('--password-file <file|->', 'file with the password of this user')
+    .option('--user <name>', 'resend the requests as this user, which finds more dynamic values')
+    .option('--password-env <variable>', "variable with this user's password (default: STAMPEDE_RECORD_PASSWORD)")
+    .option('--password-file <file|->', "file with this user's password")
     .option('-k, --insecure', 'accept any certificate')
 }
 
@@ -261,7 +261,7 @@ function addServe(program: Command, entries: Entries, done: (code: number) => vo
         .option('--open', 'open the console in the browser')
         .option('--tls-cert <file>', 'certificate for HTTPS (PEM)')
         .option('--tls-key <file>', 'its key (PEM)')
-        .option('--public-url <url>', 'address of the proxy through which others open the console')
+        .option('--public-url <url>', 'proxy address that others use to open the console')
         .addOption(logOption())
         .option('--data-dir <folder>', DATA_DIR),
     ),
@@ -310,7 +310,7 @@ function named<T extends NodeFlags>({ name, ...flags }: Named<T>): T {
   return { ...flags, ...(name === undefined ? {} : { nodeName: name }) } as unknown as T
 }
 
-const ONE_SCENARIO = 'change only this scenario; without it, all keep their proportion'
+const ONE_SCENARIO = 'change only this scenario; otherwise all change in proportion'
 
 /** A command on the task store. @param words its arguments. */
 type StoreCommand = (
@@ -341,7 +341,7 @@ function addTasks(program: Command, entries: Entries, done: (code: number) => vo
   add(task, 'create <task.yaml>', 'store a task file', (tasks, [file = ''], flags) =>
     tasks.create(file, flags, entries),
   )
-  add(task, 'start <task>', 'run a stored task; on a cluster, without waiting for its end', (tasks, [id = ''], flags) =>
+  add(task, 'start <task>', 'run a stored task; on a cluster, do not wait for it to end', (tasks, [id = ''], flags) =>
     tasks.start(id, flags, entries),
   ).option('--allow-host <host>', 'cluster: allow load on this public host, * for any; repeatable', collect)
   add(task, 'stop <task>', 'stop a task', (tasks, [id = ''], flags) => tasks.stop(id, flags))

@@ -107,7 +107,7 @@ function loginOf(sources: ValueSources, warnings: string[]): RedisLogin {
   if ((cert === null) !== (key === null))
     throw new AppError(
       'bad-input',
-      `${(cert ?? key)?.name}: the ${cert === null ? 'certificate for this key' : 'key of this certificate'} is missing.`,
+      `${(cert ?? key)?.name}: the ${cert === null ? 'certificate for this key' : 'key for this certificate'} is missing.`,
       { hint: 'Set both STAMPEDE_REDIS_CERT and STAMPEDE_REDIS_KEY.' },
     )
   return {
@@ -203,7 +203,7 @@ function nameOf(given: GivenValue): string {
   const name = given.value.trim()
   return name !== '' && name.length <= 64 && !CONTROL.test(name)
     ? name
-    : refuse(given, 'a valid name of a node', 'Use 1 to 64 visible characters.')
+    : refuse(given, 'a valid node name', 'Use 1 to 64 visible characters.')
 }
 
 function priorityOf(given: GivenValue): number {
@@ -252,7 +252,7 @@ function maxInFlightOf(given: GivenValue | null): number | null {
   const count = parseDecimal(given.value)
   return count !== null && Number.isInteger(count) && count > 0
     ? count
-    : refuse(given, 'a valid number of iterations', 'Write a whole number from 1, e.g. 5000 or 5k.')
+    : refuse(given, 'a valid number of iterations', 'Write a whole number above 0, e.g. 5000 or 5k.')
 }
 
 function stopAtErrorsOf(given: GivenValue | null): number | null {

@@ -24,7 +24,7 @@ export function homeFolder(find: () => string = homedir): string {
   try {
     return find()
   } catch (cause) {
-    throw new AppError('bad-input', 'The user of this process has no home folder.', {
+    throw new AppError('bad-input', 'The current user has no home folder.', {
       hint: 'Set STAMPEDE_DATA_DIR to the folder where Stampede should store its data.',
       cause,
     })
@@ -175,7 +175,7 @@ export async function readConfigFile(dataDir: string, env: NodeJS.ProcessEnv): P
   const values: Record<string, string | string[]> = {}
   for (const [key, value] of Object.entries(document(path, parse))) {
     if (!(CLUSTER_KEYS as string[]).includes(key))
-      problems.push(problem(key, 'There is no setting of this name.', didYouMean(key, CLUSTER_KEYS)))
+      problems.push(problem(key, 'There is no setting with this name.', didYouMean(key, CLUSTER_KEYS)))
     else if (key === 'allowHosts' && isTexts(value)) values[key] = value
     else if (key !== 'allowHosts' && (typeof value === 'string' || typeof value === 'number'))
       values[key] = String(value)

@@ -39,7 +39,7 @@ export const comparisonText = {
   'compare.cdf': { en: 'Distribution of response time', 'zh-CN': '响应时间分布' },
   'compare.cdfSub': { en: 'share of responses within this time, whole run', 'zh-CN': '在此时间内完成的响应占比，全程' },
   'compare.cdfLabel': {
-    en: 'Chart: share of responses within a time, one line per run',
+    en: 'Chart: share of responses within a given time, one line per run',
     'zh-CN': '图表：在某一时间内完成的响应占比，每次运行一条线',
   },
   'compare.share': { en: 'Share of responses', 'zh-CN': '响应占比' },

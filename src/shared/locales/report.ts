@@ -26,7 +26,7 @@ export const reportText = {
     'zh-CN': '发压端运行正常，因此这些数据反映的是被测服务。',
   },
   'report.say.doubt': {
-    en: 'The load generators were too slow for a part of the run, so these times include their own delay.',
+    en: 'The load generators were too slow for part of the run, so these times include their own delay.',
     'zh-CN': '发压端在部分时间内滞后，这些时间包含其自身的延迟。',
   },
   'report.say.lost': { en: '{lost} iterations were never sent.', 'zh-CN': '有 {lost} 次迭代从未发出。' },
@@ -58,7 +58,7 @@ export const reportText = {
 
   'report.overTime': { en: 'Over time', 'zh-CN': '随时间变化' },
   'report.joined': {
-    en: 'Each point covers {seconds} s and shows their lowest and highest values, not averages.',
+    en: 'Each point covers {seconds} s and shows the lowest and highest values, not averages.',
     'zh-CN': '每个点涵盖 {seconds} 秒，显示其中的最低与最高值，而非平均值。',
   },
   'report.noSeconds': {
@@ -77,7 +77,7 @@ export const reportText = {
   },
   'report.rateAlt': { en: 'Request rate over time', 'zh-CN': '请求速率随时间变化' },
   'report.iterationRateAlt': { en: 'Iteration rate over time', 'zh-CN': '迭代速率随时间变化' },
-  'report.latencyAlt': { en: 'Percentiles of the response time over time', 'zh-CN': '响应时间分位随时间变化' },
+  'report.latencyAlt': { en: 'Response time percentiles over time', 'zh-CN': '响应时间分位随时间变化' },
   'report.heatAlt': { en: 'Heat map of response times over time', 'zh-CN': '响应时间热力图' },
   'report.errorsAlt': { en: 'Errors per second by type', 'zh-CN': '每秒错误数，按类型' },
   'report.distributionAlt': { en: 'Distribution of response times', 'zh-CN': '响应时间分布' },
@@ -127,7 +127,7 @@ export const reportText = {
   'report.first': { en: 'First at', 'zh-CN': '首次出现' },
   'report.samples': { en: 'Samples (secrets masked)', 'zh-CN': '样本（密钥已隐去）' },
   'report.moreErrors': {
-    en: '{count} more types of errors are in the data of this report.',
+    en: '{count} more error types are in this report’s data.',
     'zh-CN': '另有 {count} 类错误，见本报告所附数据。',
   },
 
@@ -141,16 +141,16 @@ export const reportText = {
     'zh-CN': '发压端足够快：发送延迟 p99 为 {lag}，最忙的引擎线程占单核 {cpu}。结果反映的是被测服务。',
   },
   'report.distrust': {
-    en: 'The load generators were too slow for a part of the run, so the times include their own delay:',
+    en: 'The load generators were too slow for part of the run, so the times include their own delay:',
     'zh-CN': '发压端在部分时间内滞后，测得的时间包含其自身的延迟：',
   },
   'report.troubles': {
-    en: 'There were problems in some seconds, but too few to affect the result:',
+    en: 'Some seconds had problems, but too few to affect the result:',
     'zh-CN': '个别秒出现问题，但不足以影响结果：',
   },
   'report.until': { en: '{from} to {to}, {node}: {detail}', 'zh-CN': '{from} 至 {to}，{node}：{detail}' },
   'report.ledger': {
-    en: '{planned} iterations were planned: {started} started, {dropped} dropped, {lost} lost. Of the started ones, {completed} were completed ({failed} of them failed) and {cancelled} cancelled.',
+    en: '{planned} iterations were planned: {started} started, {dropped} dropped, {lost} lost. Of those started, {completed} were completed ({failed} of them failed) and {cancelled} cancelled.',
     'zh-CN':
       '计划 {planned} 次迭代：发起 {started}，丢弃 {dropped}，丢失 {lost}。已发起者中：完成 {completed}（其中失败 {failed}），取消 {cancelled}。',
   },
@@ -188,7 +188,7 @@ export const reportText = {
   'report.note': { en: 'Note', 'zh-CN': '备注' },
   'report.download': { en: 'Download data', 'zh-CN': '下载数据' },
   'report.dataNote': {
-    en: 'This file contains its data as JSON: the summary as --json prints it, and the figures of each second, without those of single nodes.',
+    en: 'This file contains its data as JSON: the summary as --json prints it, and the figures for each second, but not for individual nodes.',
     'zh-CN': '本文件内含 JSON 数据：与 --json 输出一致的汇总，以及不含各节点明细的逐秒数据。',
   },
   'report.compared': { en: 'Comparison with the baseline', 'zh-CN': '与基线比较' },

@@ -71,7 +71,7 @@ export const runText = {
 
   'tile.achieved': { en: 'Achieved rate', 'zh-CN': '实际速率' },
   'tile.vsBase': { en: '{change} vs baseline', 'zh-CN': '较基线 {change}' },
-  'tile.baseline': { en: 'Baseline: whole run of {time}', 'zh-CN': '基线：{time} 的运行（全程）' },
+  'tile.baseline': { en: 'Baseline: whole run from {time}', 'zh-CN': '基线：{time} 的运行（全程）' },
   'tile.target': { en: 'target', 'zh-CN': '目标' },
   'tile.closed': {
     en: '{n} virtual user, no target rate | {n} virtual users, no target rate',
@@ -111,7 +111,7 @@ export const runText = {
   'run.stretchErrors': { en: '{count} in this time range', 'zh-CN': '此时间范围内 {count}' },
   'run.noStretchErrors': { en: 'No errors in this time range', 'zh-CN': '此时间范围内没有错误' },
   'run.busyUsers': {
-    en: 'Up to {iterations} iterations ran at once with {users} users ({data}), so users were signed in several times. If the target does not allow that, add users or lower the rate.',
+    en: 'Up to {iterations} iterations ran at once with {users} users ({data}), so some had several sessions at a time. If the target does not allow that, add users or lower the rate.',
     'zh-CN':
       '最多有 {iterations} 次迭代同时进行，而 {data} 中只有 {users} 个用户，因此同一用户同时登录了多次。如果被测系统不允许，请增加用户或降低速率。',
   },
@@ -142,7 +142,7 @@ export const runText = {
   'node.loopLagTitle': { en: 'Event-loop delay of the engine threads, p99', 'zh-CN': '引擎线程事件循环延迟 p99' },
   'node.lag': { en: 'Lag p99', 'zh-CN': '发送延迟' },
   'node.lagTitle': {
-    en: 'Schedule lag: how much later than planned requests are sent, p99',
+    en: 'Schedule lag: how long after their planned time requests are sent, p99',
     'zh-CN': '发送延迟：请求实际发送时刻晚于计划时刻的时长，p99',
   },
   'node.master': { en: 'master', 'zh-CN': '主节点' },
@@ -163,10 +163,10 @@ export const runText = {
   'event.nodeDrained': { en: '{node} drained', 'zh-CN': '{node} 已排空' },
   'event.moved': { en: 'load redistributed', 'zh-CN': '负载已重新分配' },
   'event.movedTo': { en: 'load moved to {nodes}', 'zh-CN': '负载移至 {nodes}' },
-  'event.movedFrom': { en: 'load of {node} moved to {nodes}', 'zh-CN': '{node} 的负载移至 {nodes}' },
+  'event.movedFrom': { en: 'load moved from {node} to {nodes}', 'zh-CN': '{node} 的负载移至 {nodes}' },
   'event.master': { en: '{node} is master', 'zh-CN': '{node} 成为主节点' },
   'event.after': { en: ', after {time}', 'zh-CN': '，历时 {time}' },
-  'event.gap': { en: 'data of {node} is missing', 'zh-CN': '{node} 的数据缺失' },
+  'event.gap': { en: 'data from {node} is missing', 'zh-CN': '{node} 的数据缺失' },
   'event.deficit': { en: 'no node can take {rate}', 'zh-CN': '{rate} 无节点可承担' },
   'event.deficitOver': { en: 'nodes can take the full rate again', 'zh-CN': '全部速率已有节点承担' },
   'event.overload': { en: '{count} more iterations than planned', 'zh-CN': '比计划多 {count} 次迭代' },
@@ -183,7 +183,7 @@ export const runText = {
     'zh-CN': '{data} 有 {count} 行，每行只用一次：用完即结束',
   },
   'event.late': { en: '{node} sent requests late', 'zh-CN': '{node} 发送滞后' },
-  'event.others': { en: 'other programs use the CPU of {node}', 'zh-CN': '其他程序占用 {node} 的 CPU' },
+  'event.others': { en: 'other programs are using the CPU on {node}', 'zh-CN': '其他程序占用 {node} 的 CPU' },
   'event.generator': { en: '{node} overloaded', 'zh-CN': '{node} 过载' },
 
   'error.check': { en: 'Check failed: {check}', 'zh-CN': '检查未通过：{check}' },
@@ -194,7 +194,7 @@ export const runText = {
   'error.noSample': { en: 'No samples kept.', 'zh-CN': '没有保留样本。' },
 
   'hint.cursor': {
-    en: 'Point at a chart to see the values of a second, click to see what was different. Drag to zoom.',
+    en: 'Point at a chart for that second’s values; click to see what was different. Drag to zoom.',
     'zh-CN': '指向图表可查看某一秒的数值，点击可查看其不同之处，拖动可缩放。',
   },
   'hint.rate': { en: 'Press R during a run to change its rate', 'zh-CN': '运行中按 R 可修改速率' },
@@ -211,11 +211,11 @@ export const runText = {
     'zh-CN': '找不到该主机名。拼写是否正确？',
   },
   'silent.tls': {
-    en: 'The TLS handshake failed. Check the certificate, or turn off its verification in the task.',
+    en: 'The TLS handshake failed. Check the certificate, or turn off verification in the task.',
     'zh-CN': 'TLS 握手失败。请检查证书，或在任务中关闭证书验证。',
   },
   'silent.timeout': {
-    en: 'The target did not respond in time. Is it overloaded, or is a firewall in between?',
+    en: 'The target did not respond in time. Is it overloaded, or is a firewall in the way?',
     'zh-CN': '目标未及时响应。是否已过载，或有防火墙阻隔？',
   },
   'silent.own': {

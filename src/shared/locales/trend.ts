@@ -17,9 +17,9 @@ export const trendText = {
     en: 'No change beyond noise. Runs shorter than 6 s are not judged.',
     'zh-CN': '没有超出噪声范围的变化。短于 6 秒的运行不作判断。',
   },
-  'trend.single': { en: 'There are no two runs that can be compared yet.', 'zh-CN': '还没有两次可以比较的运行。' },
+  'trend.single': { en: 'There are no comparable runs yet.', 'zh-CN': '还没有两次可以比较的运行。' },
   'trend.other': {
-    en: 'Not compared with the newest run: another path or load, or not trustworthy.',
+    en: 'Not compared with the newest run: different path or load, or not trustworthy.',
     'zh-CN': '不与最近一次运行比较：路径或负载不同，或结果不可信。',
   },
 } as const

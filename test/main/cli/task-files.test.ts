@@ -223,7 +223,7 @@ describe('a warning tells', () => {
     [
       'that a WebSocket cannot use the proxy of the environment',
       "request: { url: 'ws://127.0.0.1:1', send: a }",
-      /The proxy of the environment applies only to HTTP requests/,
+      /The proxy from the environment applies only to HTTP requests/,
       ['--proxy', 'env', '--explain'],
     ],
     [
@@ -240,7 +240,7 @@ describe('a warning tells', () => {
     [
       'that the task overrides an environment variable',
       `${ONCE}\nenv: { SHOP: own }\nrequest: { url: 'URL/{{env.SHOP}}' }`,
-      /env\.SHOP.*The value in the task is used/,
+      /env\.SHOP.*The value in the task overrides/,
     ],
     [
       'that --rate replaces the length of the task',

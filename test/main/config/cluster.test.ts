@@ -122,7 +122,7 @@ describe('login to Redis', () => {
     )
     const pem = fileWith('-----BEGIN CERTIFICATE-----')
     expect(() => redisOf({ STAMPEDE_REDIS_CERT: pem })).toThrow(
-      'STAMPEDE_REDIS_CERT: the key of this certificate is missing.',
+      'STAMPEDE_REDIS_CERT: the key for this certificate is missing.',
     )
     expect(() => redisOf({ STAMPEDE_REDIS_CERT: pem, STAMPEDE_REDIS_KEY: pem })).toThrow(
       /^STAMPEDE_REDIS_KEY: .* does not contain a private key/,
@@ -283,7 +283,7 @@ describe('configuration file', () => {
     writeFileSync(join(folder, 'config.yaml'), 'namespcae: x\npriority: [1]\nallowHosts: api.example.com\n')
     const problems = await readConfigFile(folder, {}).catch((error: { problems: unknown }) => error.problems)
     expect(problems).toMatchObject([
-      { path: 'namespcae', message: 'There is no setting of this name.', hint: 'Did you mean "namespace"?' },
+      { path: 'namespcae', message: 'There is no setting with this name.', hint: 'Did you mean "namespace"?' },
       { path: 'priority', message: 'This must be text or a number.' },
       { path: 'allowHosts', message: 'This must be a list of hosts, e.g. [staging.example.com].' },
     ])

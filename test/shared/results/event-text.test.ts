@@ -12,7 +12,7 @@ test('events of the cluster are described in a few words', () => {
   expect(textOf('node-lost', { node: 'w4' })).toBe('w4 lost')
   expect(textOf('node-joined', { node: 'w5' })).toBe('w5 joined')
   expect(textOf('node-drained', { node: 'w2' })).toBe('w2 drained')
-  expect(textOf('shares-moved', { node: 'w4', to: 'w1, w2' })).toBe('load of w4 moved to w1, w2')
+  expect(textOf('shares-moved', { node: 'w4', to: 'w1, w2' })).toBe('load moved from w4 to w1, w2')
   expect(textOf('shares-moved', { to: 'w1, w2' })).toBe('load moved to w1, w2')
   expect(textOf('shares-moved')).toBe('load redistributed')
   expect(textOf('master-changed', { node: 'w2' })).toBe('w2 is master')
@@ -20,7 +20,7 @@ test('events of the cluster are described in a few words', () => {
   expect(textOf('deficit', { perSecond: 1840 })).toBe('no node can take 1,840/s')
   expect(textOf('error-limit', { errorRate: 0.62, limit: 0.5 })).toBe('stopped: 62% failed, the limit is 50%')
   expect(textOf('deficit', { perSecond: 0 })).toBe('nodes can take the full rate again')
-  expect(textOf('gap', { node: 'w4' })).toBe('data of w4 is missing')
+  expect(textOf('gap', { node: 'w4' })).toBe('data from w4 is missing')
   expect(textOf('overload', { count: 1200 })).toBe('1,200 more iterations than planned')
 })
 

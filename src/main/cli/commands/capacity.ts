@@ -52,7 +52,7 @@ function warnOfUnusedFlags({ out = [], ndjson, summaryExport, baseline, failOn }
   }).flatMap(([name, value]) => (value === undefined || value === false ? [] : [name]))
   if (unused.length > 0)
     process.stderr.write(
-      `capacity does not use ${unused.join(', ')}. Use --json for its result, and stampede report for the run of a rate.\n`,
+      `capacity does not use ${unused.join(', ')}. Use --json for its result, and stampede report for an individual run.\n`,
     )
 }
 

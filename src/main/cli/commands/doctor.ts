@@ -196,7 +196,7 @@ export function clockCheck({ nodes, aheadMs }: ClusterStatus): Check {
     ok: true,
     warning: apart.length > 0,
     value: parts.join('; '),
-    cure: 'Synchronize the clocks with NTP. Runs do not need it, but times in logs and results differ.',
+    cure: 'Synchronize the clocks with NTP. Runs work without it, but times in logs and results will differ.',
   }
 }
 

@@ -153,7 +153,7 @@ export async function sentinel(flags: SentinelFlags): Promise<number> {
   if (configured === 2)
     printNotice({
       level: 'warn',
-      text: 'With two sentinels, both are needed to replace the master. Start a third one, each on its own machine.',
+      text: 'With two sentinels, both are needed to replace the master. Start a third, and run each on its own machine.',
     })
   process.stdout.write(
     `${node.name} joined ${member.address} as sentinel, ${await masterLine(member.cluster).catch(() => 'no master yet')}\n`,

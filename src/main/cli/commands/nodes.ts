@@ -279,8 +279,8 @@ async function waitUntil(
     const row = (await client.api['node.list']({})).find(({ info }) => info.id === id)
     if (row === undefined) throw new AppError('not-found', 'The node has left the cluster.')
     if (row.state === 'lost')
-      throw new AppError('cannot-start', `${row.info.name} sends no more heartbeats.`, {
-        hint: 'You need not do anything: the other nodes take over its load.',
+      throw new AppError('cannot-start', `${row.info.name} has stopped sending heartbeats.`, {
+        hint: 'No action is needed: the other nodes take over its load.',
       })
     if (isDone(row)) return true
     if ((await client.cluster.master()) === null) return false
@@ -295,5 +295,5 @@ async function waitUntil(
 function remainingWork({ info }: NodeRow): string {
   const work = info.work.filter(({ phase }) => phase !== 'stop')
   const runs = new Set(work.map(({ runId }) => wholeOf(runId)?.id ?? runId)).size
-  return runs === 0 ? 'has not confirmed the command' : `still executes ${runs === 1 ? 'a run' : `${runs} runs`}`
+  return runs === 0 ? 'has not confirmed the command' : `is still executing ${runs === 1 ? 'a run' : `${runs} runs`}`
 }

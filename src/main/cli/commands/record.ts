@@ -150,7 +150,7 @@ async function otherUser({ user, passwordEnv, passwordFile }: ReplayFlags): Prom
   if (password !== undefined) return { name: user, password }
   throw new AppError(
     'bad-input',
-    `The password of ${user} is missing: the environment variable ${variable} is not set.`,
+    `The password for ${user} is missing: the environment variable ${variable} is not set.`,
     { hint: 'Set it, or name another with --password-env, or a file with --password-file.' },
   )
 }
@@ -207,8 +207,8 @@ function printReview(recorded: RecordedTask, users: string | null, output?: stri
   if (unsure.length > 0)
     print(
       other === undefined
-        ? 'Ids that are sent as recorded. If each user has others, send the requests as another user (--user NAME):'
-        : `Ids that are sent as recorded, though the responses to ${other.name} had other texts. Each user may need others:`,
+        ? 'Ids that are sent as recorded. If they differ by user, send the requests as another user (--user NAME):'
+        : `Ids that are sent as recorded, though the responses to ${other.name} had different text. Each user may need their own:`,
     )
   for (const item of unsure.slice(0, MAX_UNSURE)) print(`${pad(placesOf(item), WIDTH)}  ${item.value}`)
   if (unsure.length > MAX_UNSURE) print(`  and ${unsure.length - MAX_UNSURE} more`)
@@ -255,12 +255,12 @@ function reasonFor({ reason, value }: LeftOutRequest): string {
   switch (reason) {
     case 'lost':
       return value === undefined
-        ? 'a value was in no response this time'
-        : `"${value.name}" was in no response this time (recorded: ${value.recorded.replace(/\s+/g, ' ').slice(0, 40)})`
+        ? 'a value was not in any response this time'
+        : `"${value.name}" was not in any response this time (recorded: ${value.recorded.replace(/\s+/g, ' ').slice(0, 40)})`
     case 'gone':
       return 'it asked for something that no longer exists'
     case 'waits':
-      return 'the response took very long, probably because of long polling'
+      return 'the response was very slow, probably because of long polling'
     case 'limit':
       return `a task has at most ${MAX_STEPS} steps`
     case 'unanswered':

@@ -47,7 +47,7 @@ async function listRuns(flags: StoreFlags & { limit: string }): Promise<number> 
   const limit = Number(flags.limit)
   if (!Number.isInteger(limit) || limit < 1)
     throw new AppError('bad-input', `--limit: "${flags.limit}" is not a valid number of runs.`, {
-      hint: 'Write a whole number from 1, e.g. --limit 50.',
+      hint: 'Write a whole number above 0, e.g. --limit 50.',
     })
   const runs = (await withStore(flags, (store) => store.runs({ limit }))).map(masked)
   if (flags.json === true) process.stdout.write(`${JSON.stringify(runs)}\n`)

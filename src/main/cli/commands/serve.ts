@@ -90,7 +90,7 @@ export async function serve(flags: ServeFlags, entries: Entries): Promise<number
 }
 
 const UNENCRYPTED =
-  'The connection to other machines is not encrypted, so others in the network can read the sign-in. ' +
+  'The connection to other machines is not encrypted, so others on the network can read the sign-in. ' +
   'Use --tls-cert and --tls-key, or a proxy with HTTPS and --public-url.'
 
 /** How other machines reach the console. Throws `bad-input`. */

@@ -32,7 +32,7 @@ load:
   rate: 100/s            # iterations per second, held exactly (open model)
   duration: 30s
   # ramp: 5s             # rise linearly to the rate at the start
-  # warmup: 5s           # runs before, kept out of the result
+  # warmup: 5s           # runs first, not counted in the result
   # arrivals: poisson    # spacing of arrivals; default: uniform
   # stages:              # instead of rate and duration
   #   - { duration: 10s, target: 500 }

@@ -153,7 +153,7 @@ async function stopTask({ store, cluster, commands }: StoreAccess, task: Task, a
     if (queued)
       throw new AppError(
         'store-unavailable',
-        `${task.spec.name} could not be stopped, because Redis does not respond.`,
+        `${task.spec.name} could not be stopped, because Redis is not responding.`,
         { hint: 'Try again when Redis can be reached.' },
       )
     if (atOnce || !(await isStoppedByMaster(cluster, task)))

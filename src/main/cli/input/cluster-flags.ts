@@ -30,7 +30,7 @@ export interface NodeFlags extends ClusterFlags {
 }
 
 const CLUSTER: [flags: string, text: string][] = [
-  ['--redis <url>', 'Redis of the cluster: redis://host:6379, rediss:// for TLS (or STAMPEDE_REDIS_URL)'],
+  ['--redis <url>', "the cluster's Redis: redis://host:6379, rediss:// for TLS (or STAMPEDE_REDIS_URL)"],
   ['--namespace <name>', 'cluster name in Redis ("default")'],
   ['--secret-file <file>', 'file with the cluster secret (or STAMPEDE_SECRET)'],
   ['--redis-ca <file>', 'CA certificate for Redis (PEM)'],
@@ -40,8 +40,8 @@ const NODE: [flags: string, text: string][] = [
   ['--priority <n>', 'preference as master, from 0 (never) to 100'],
   ['--max-rate <n>', 'highest rate of this node, per second'],
   ['--max-duration <time>', 'longest run that this node accepts'],
-  ['--node-max-in-flight <n>', 'most iterations of one run that wait or are in flight on this node'],
-  ['--stop-at-errors <percent>', 'stop a run if more than this part failed within five seconds, e.g. 50%'],
+  ['--node-max-in-flight <n>', 'maximum iterations waiting or in flight on this node, per run'],
+  ['--stop-at-errors <percent>', 'stop a run if its error rate over five seconds exceeds this, e.g. 50%'],
   ['--rebalance <when>', 'as master: on-join gives new nodes a share of live runs (default: never)'],
   ['--strategy <name>', 'as master: divide the load by capacity (default), cores, or even'],
 ]
@@ -65,7 +65,7 @@ export function addNodeFlags(command: Command, nameFlag: '--name' | '--node-name
   command.option(`${nameFlag} <name>`, 'name of this node (default: host name)')
   for (const [flags, text] of NODE) command.option(flags, text)
   command.addOption(
-    new Option('--allow-scripts', 'execute scripts that other machines of the cluster have started').preset('true'),
+    new Option('--allow-scripts', 'execute scripts started by other machines in the cluster').preset('true'),
   )
   command.option('--allow-host <host>', 'allow load on this public host, * for any; repeatable', collect)
   return command

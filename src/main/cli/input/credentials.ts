@@ -179,7 +179,7 @@ async function secretOf(
   if (!isVariableName(name))
     problems.push({
       path: envFlag,
-      message: 'this is not a valid name of an environment variable.',
+      message: 'this is not a valid environment variable name.',
       hint: `Write the name of the variable that contains the secret, not the secret itself, e.g. ${envFlag} API_TOKEN.`,
     })
   else if (process.env[name] === undefined)

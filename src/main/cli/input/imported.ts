@@ -70,7 +70,7 @@ export async function importedFrom(
   })
   const imported = found.format === 'postman' && data !== undefined ? withDataFile(found, data[1]) : found
   if (config !== undefined && imported.format !== 'artillery')
-    throw new AppError('bad-input', '--config applies only to scripts of k6 and Artillery.', { hint: 'Remove it.' })
+    throw new AppError('bad-input', '--config applies only to k6 and Artillery scripts.', { hint: 'Remove it.' })
   // In formats without environments, the name must have meant a file. Reading it reports that it is missing.
   if (name !== undefined && !WITH_ENVIRONMENTS.has(imported.format)) await readSource(name)
   const given = Object.keys(imported.spec.env ?? {}).filter((name) => values.has(name))

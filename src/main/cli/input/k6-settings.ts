@@ -30,7 +30,7 @@ export function k6SettingsOf(flags: K6Flags = {}, env: NodeJS.ProcessEnv, notes:
     const texts = flags[name] ?? [env[variable]?.trim() || []].flat()
     if (texts.length === 0) continue
     const source = flags[name] === undefined ? variable : longFlag(setting.flags!)
-    if (ignored === 'warning') notes.push({ path: source, message: 'This setting of k6 has no effect here.' })
+    if (ignored === 'warning') notes.push({ path: source, message: 'This k6 setting has no effect here.' })
     if (ignored !== undefined) continue
     settings.values[name] = valueOf(setting, texts, source)
     settings.sources[name] = source
@@ -81,7 +81,7 @@ export async function combinedOptions(
 async function configuredOptions(text: string, path: string): Promise<Fields> {
   const content = await readYaml(text, path)
   if (isRecord(content)) return onlyOptions(withUsualNames(withoutNulls(content)))
-  throw new AppError('bad-input', `${path} does not contain options of k6.`, {
+  throw new AppError('bad-input', `${path} does not contain k6 options.`, {
     hint: 'Write them as JSON, e.g. { "vus": 10, "duration": "30s" }.',
   })
 }

@@ -45,7 +45,7 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
 function lostLength(duration: unknown, requests: unknown): Problem[] {
   const [flag, length] = duration === undefined ? ['--requests', requests] : ['--duration', duration]
   if ((typeof length !== 'string' && typeof length !== 'number') || length === DEFAULT_DURATION) return []
-  const message = `This also replaces the length of the task, so the run lasts ${DEFAULT_DURATION}.`
+  const message = `This also replaces the task's length, so the run lasts ${DEFAULT_DURATION}.`
   return [{ path: '--rate', message, hint: `To keep its length, add ${flag} ${length}.` }]
 }
 

@@ -256,7 +256,7 @@ async function readBody(path: string, at: string, problems: Problem[]): Promise<
     if (size <= MAX_BODY_BYTES) return await readFile(path)
     problems.push({
       path: at,
-      message: `${path} is too large: it has ${(size / 1024 / 1024).toFixed(1)} MiB, and a request body can have at most 4 MiB.`,
+      message: `${path} is too large: it is ${(size / 1024 / 1024).toFixed(1)} MiB, and a request body can be at most 4 MiB.`,
       hint: 'Use a smaller file.',
     })
   } catch (cause) {

@@ -113,7 +113,7 @@ interface FlagRow {
   choices?: string[]
 }
 
-export const LOG_TEXT = 'json: write messages as JSON, one object on each line'
+export const LOG_TEXT = 'json: write messages as JSON, one object per line'
 
 /** The flags, in the order in which `--help` lists them. */
 const ROWS: FlagRow[] = [
@@ -137,7 +137,7 @@ const ROWS: FlagRow[] = [
   { flags: '--ramp <time>', text: 'ramp up to the rate or to all virtual users in this time' },
   { flags: '--warmup <time>', text: 'warm up for this time first; not included in the result' },
   { flags: '--arrivals <spacing>', text: 'spacing of the iterations: uniform or poisson' },
-  { flags: '--max-in-flight <n>', text: 'most iterations waiting or in flight; further ones are dropped and counted' },
+  { flags: '--max-in-flight <n>', text: 'maximum iterations waiting or in flight; the rest are dropped and counted' },
   { flags: '-X, --method <verb>', text: 'request method', aliases: ['-m <verb>', '--request <verb>'] },
   { flags: '-H, --header <line>', text: 'header `Name: value` for all requests; repeatable', many: true },
   { flags: '-b, --data <text>', text: 'request body', aliases: ['--body <text>'] },
@@ -198,14 +198,14 @@ const ROWS: FlagRow[] = [
   { flags: '--credentials-in <place>', text: 'oauth2: send the credentials in the header or body' },
   {
     flags: '-e, --env <NAME=value>',
-    text: 'value of {{env.NAME}} or of a variable in a k6 script or a file of another tool, a file with a Postman environment, or the name of an Artillery environment; repeatable',
+    text: "value of {{env.NAME}} or of a variable in a k6 script or another tool's file, a Postman environment file, or the name of an Artillery environment; repeatable",
     many: true,
   },
-  { flags: '--target <url>', text: 'send the requests of the task, script or file of another tool to this server' },
-  { flags: '--server <url>', text: 'file of another tool: send to this base URL instead' },
+  { flags: '--target <url>', text: "send the requests of a task, script or another tool's file to this server" },
+  { flags: '--server <url>', text: "another tool's file: send to this base URL instead" },
   {
     flags: '--select <request>',
-    text: "file of another tool: only these requests, e.g. 'GET /orders/*'; repeatable",
+    text: "another tool's file: only these requests, e.g. 'GET /orders/*'; repeatable",
     many: true,
   },
   { flags: '--scenario <name>', text: 'execute only this scenario of a task or k6 script' },

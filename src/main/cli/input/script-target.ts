@@ -69,7 +69,7 @@ function onlyPlace(places: readonly Place[]): Place {
   const hosts = [...new Set(places.map(({ host }) => host))]
   const [place] = places
   if (place === undefined)
-    throw new AppError('bad-input', '--target: the script does not contain the address of its server.', { hint: HINT })
+    throw new AppError('bad-input', '--target: the script does not contain a server address.', { hint: HINT })
   if (hosts.length === 1) return place
   throw new AppError('bad-input', `--target: the script uses several servers: ${hosts.join(', ')}.`, { hint: HINT })
 }

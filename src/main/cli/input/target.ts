@@ -27,7 +27,7 @@ export function parseTarget(written: string): URL {
   if (!read.ok) throw new AppError('bad-input', `--target: ${english(read.message)}`, { hint: read.hint })
   const url = new URL(read.url)
   if (url.search === '') return url
-  throw new AppError('bad-input', '--target: a server has no query.', { hint: `Remove ${url.search}` })
+  throw new AppError('bad-input', '--target: a server URL cannot have a query.', { hint: `Remove ${url.search}` })
 }
 
 /** Formats a server as users write it, without a trailing slash: `https://preview-12.example`. */
@@ -105,7 +105,7 @@ function usualPlace(places: readonly Place[]): Place {
 }
 
 export function movedText(what: string, from: Place, to: URL, others: readonly string[]): string {
-  const rest = others.length === 0 ? '' : ` Requests to ${others.join(', ')} stay.`
+  const rest = others.length === 0 ? '' : ` Requests to ${others.join(', ')} are not moved.`
   const before = `${from.host}${from.port && `:${from.port}`}`
   return `Target: ${what} ${before === to.host ? 'sent' : `moved from ${before}`} to ${serverText(to)}.${rest}`
 }

@@ -89,7 +89,7 @@ export async function readTarget(target: Target, flags: RunFlags, notes: Problem
   if (typeof target === 'object') return { ...target }
   if (flags.curl !== undefined) return withOwnFlags(await fromCurl(flags.curl, target), 'this is a cURL command', flags)
   if (target === undefined)
-    throw new AppError('bad-input', 'The target of the test is missing.', {
+    throw new AppError('bad-input', 'The test target is missing.', {
       hint: 'Add a URL, a task file or --curl, e.g. stampede run http://localhost:8080/ -r 500 -d 30s',
     })
   if (isScript(target) && !(await isCopied(target)))
@@ -108,11 +108,11 @@ export async function readTarget(target: Target, flags: RunFlags, notes: Problem
 function withOwnFlags(task: RawTask, what: string, flags: RunFlags): RawTask {
   const { server, select, env } = flags
   const refusal = (flag: string, hint: string): AppError =>
-    new AppError('bad-input', `${flag} applies to files of other tools, but ${what}.`, { hint })
+    new AppError('bad-input', `${flag} applies to files from other tools, but ${what}.`, { hint })
   if (server !== undefined) throw refusal('--server', 'To send the requests to another server, use --target.')
   if (select !== undefined) throw refusal('--select', 'Remove it, and change the requests themselves.')
   if (flags.k6?.['config'] !== undefined && typeof task['script'] !== 'string')
-    throw new AppError('bad-input', `--config applies to scripts of k6 and Artillery, but ${what}.`, {
+    throw new AppError('bad-input', `--config applies to k6 and Artillery scripts, but ${what}.`, {
       hint: 'Remove it.',
     })
   // Scripts get the values as `__ENV`.
@@ -230,7 +230,7 @@ const MISTAKES: Partial<Record<Code, { message: string; hint?: string }>> = {
     message: 'The indentation of this line does not match the lines around it.',
     hint: 'Indent all fields of a group by the same number of spaces.',
   },
-  MULTIPLE_DOCS: { message: 'A second YAML document begins here.', hint: 'Write only one task into a file.' },
+  MULTIPLE_DOCS: { message: 'A second YAML document begins here.', hint: 'Write only one task per file.' },
   MISSING_CHAR: {
     message: 'A quote or bracket was opened, but not closed.',
     hint: 'Add the missing quote or bracket.',
@@ -260,7 +260,7 @@ export async function readYaml(text: string, source: string): Promise<unknown> {
     if (code === 'DUPLICATE_KEY') {
       report(
         pos[0],
-        `The field ${/^[^\s:]+/.exec(text.slice(pos[0]))?.[0] ?? ''} is there twice.`,
+        `The field ${/^[^\s:]+/.exec(text.slice(pos[0]))?.[0] ?? ''} appears twice.`,
         'Remove one of them. To set several values, write a list: [a, b].',
       )
       continue

@@ -81,7 +81,7 @@ function misplacedK6Flags({ script }: RawTask, { k6 = {} }: RunFlags): Problem[]
   return K6_SETTINGS.filter(({ name }) => typeof script !== 'string' && name in k6 && name !== 'config').map(
     ({ flags = '' }) => ({
       path: longFlag(flags),
-      message: 'This flag applies only to the file of a k6 script.',
+      message: 'This flag applies only to a k6 script file.',
       hint: 'Remove it.',
     }),
   )
@@ -103,7 +103,7 @@ function unusedFlags({ script, scenarios, request }: TaskSpec, flags: RunFlags):
   if (flags.proxy === 'env' && script === undefined && protocolOf(request.url) !== 'http')
     warnings.push({
       path: '--proxy',
-      message: 'The proxy of the environment applies only to HTTP requests, so the target is reached directly.',
+      message: 'The proxy from the environment applies only to HTTP requests, so the target is reached directly.',
       hint: 'To use a proxy, name it, e.g. --proxy http://proxy.example:3128.',
     })
   return warnings
@@ -181,7 +181,7 @@ function applyVariables(
     if (String((values as Fields)[name]) !== value && !isFlagged(name))
       notes.push({
         path: `env.${name}`,
-        message: 'The value in the task is used, not that of the environment variable.',
+        message: 'The value in the task overrides the environment variable.',
         hint: `Remove it from the task, or add --env ${name}=VALUE.`,
       })
 }

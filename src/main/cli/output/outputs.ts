@@ -108,7 +108,7 @@ function parseOutput(output: string): { format: Format; path: string } {
 function parseCollector(output: string): string {
   const address = output.slice(OTLP.length)
   if (/^https?:$/.test(URL.parse(address)?.protocol ?? '')) return address
-  throw new AppError('bad-input', `--out: "${address}" is not a valid address of an OpenTelemetry collector.`, {
+  throw new AppError('bad-input', `--out: "${address}" is not a valid OpenTelemetry collector address.`, {
     hint: 'Write for example otlp=http://collector:4318.',
   })
 }

@@ -71,7 +71,7 @@ export class ResultFile {
     const target = targetOf(path)
     const former = statsOf(target)
     if (former?.isDirectory() === true)
-      throw new AppError('bad-input', `${path} is a folder.`, { hint: 'Write the name of a file.' })
+      throw new AppError('bad-input', `${path} is a folder.`, { hint: 'Write a file name.' })
     this.#target = target
     this.#beside = isPlain(target, former) ? openBeside(target, former) : null
     // Open now, because the reader of a named pipe waits for that. Only a regular file that is written directly is
@@ -207,9 +207,7 @@ function isWritable(path: string): boolean {
 export function unwritable(path: string, error: unknown): AppError {
   const isFull = ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')
   return new AppError('bad-input', `${path} cannot be written: ${(error as Error).message}.`, {
-    hint: isFull
-      ? 'Free some space, or choose another disk.'
-      : 'Choose a folder that exists and in which you may write.',
+    hint: isFull ? 'Free some space, or choose another disk.' : 'Choose an existing folder that you can write to.',
     cause: error,
   })
 }

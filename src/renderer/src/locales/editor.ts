@@ -64,7 +64,7 @@ export const editorText = {
   },
   'editor.insecure': { en: 'Accept any certificate', 'zh-CN': '接受任意证书' },
   'editor.insecureNote': {
-    en: 'Expired, self-signed or for another host.',
+    en: 'Even if expired, self-signed or for another host.',
     'zh-CN': '包括过期、自签名或主机名不符的证书。',
   },
   'editor.insecureShort': { en: 'unverified', 'zh-CN': '不验证证书' },

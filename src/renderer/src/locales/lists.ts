@@ -28,11 +28,11 @@ export const listText = {
   'tasks.clearFilter': { en: 'Clear the filter', 'zh-CN': '清除筛选' },
   'tasks.run': { en: 'Run', 'zh-CN': '运行' },
   'tasks.hasDraft': {
-    en: '{name} was not started: it has changes that are not saved. Open the task to complete them.',
+    en: '{name} was not started: it has unsaved changes. Open the task to complete them.',
     'zh-CN': '{name} 未启动：它有尚未保存的更改。请打开任务并填写完整。',
   },
   'tasks.runSaved': { en: 'Run without the changes', 'zh-CN': '不含这些更改运行' },
-  'tasks.gone': { en: 'The task of this run is not stored here.', 'zh-CN': '此处未保存这次运行的任务。' },
+  'tasks.gone': { en: 'This run’s task is not stored here.', 'zh-CN': '此处未保存这次运行的任务。' },
   'tasks.open': { en: 'Open', 'zh-CN': '打开' },
   'tasks.lastRun': { en: 'Open the last run', 'zh-CN': '打开最近一次运行' },
   'tasks.try': { en: 'Try once', 'zh-CN': '试发一次' },
@@ -126,7 +126,7 @@ export const listText = {
   'history.tag': { en: 'Tag', 'zh-CN': '标签' },
   'history.noMatch': { en: 'No run matches these filters', 'zh-CN': '没有符合筛选条件的运行' },
   'history.clear': { en: 'Clear filters', 'zh-CN': '清除筛选' },
-  'history.select': { en: 'Select the run of {time}', 'zh-CN': '选择 {time} 的运行' },
+  'history.select': { en: 'Select the run from {time}', 'zh-CN': '选择 {time} 的运行' },
   'history.compare': { en: 'Compare {count}', 'zh-CN': '比较 {count} 次' },
   'history.compareHint': { en: 'Select two to four runs to compare them.', 'zh-CN': '选择两到四次运行进行比较。' },
   'history.deleteSelected': { en: 'Delete {count}', 'zh-CN': '删除 {count} 次' },
@@ -155,7 +155,7 @@ export const listText = {
   },
   'share.link': { en: 'As a link', 'zh-CN': '以链接分享' },
   'share.linkNote': {
-    en: 'Anyone with the link can see this result without signing in, but nothing else, and cannot change anything.',
+    en: 'Anyone with the link can see this result without signing in. They cannot see anything else or make changes.',
     'zh-CN': '任何人凭此链接无需登录即可查看此结果，但看不到其他内容，也无法进行任何更改。',
   },
   'share.create': { en: 'Create link', 'zh-CN': '创建链接' },
@@ -194,7 +194,7 @@ export const listText = {
   },
   'retention.megabytes': { en: 'Space for runs, in MB', 'zh-CN': '运行数据可用空间（MB）' },
   'retention.megabytesNote': {
-    en: 'When runs need more, the oldest are deleted. Leave empty for no limit.',
+    en: 'Above this size, the oldest runs are deleted. Leave empty for no limit.',
     'zh-CN': '超出后将删除最早的运行。留空则不限空间。',
   },
   'retention.wrong': {

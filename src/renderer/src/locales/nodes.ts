@@ -46,7 +46,7 @@ export const nodeText = {
     'zh-CN': '与集群时钟的偏差，误差不超过 {error}',
   },
   'nodes.load': { en: 'Load', 'zh-CN': '负载' },
-  'nodes.share': { en: '{share} of all requests that are sent now', 'zh-CN': '占全部节点当前发送量的 {share}' },
+  'nodes.share': { en: '{share} of all requests being sent now', 'zh-CN': '占全部节点当前发送量的 {share}' },
   'nodes.atMost': { en: 'Limited to {rate} req/s', 'zh-CN': '上限 {rate} req/s' },
   'nodes.priority': { en: 'Priority', 'zh-CN': '优先级' },
   'nodes.priorityOf': { en: 'Priority of {name}', 'zh-CN': '{name} 的优先级' },
@@ -56,7 +56,7 @@ export const nodeText = {
   },
   'nodes.version': { en: 'Version', 'zh-CN': '版本' },
   'nodes.versionRule': {
-    en: 'Not the version of this machine. An older node may be left out of tasks that use newer features, so install the same version on all nodes.',
+    en: 'Differs from this machine’s version. An older node may be left out of tasks that use newer features, so install the same version on all nodes.',
     'zh-CN': '与本机版本不同。较旧的节点可能无法参与使用新功能的任务，请统一所有节点的版本。',
   },
   'nodes.otherProtocol': {
@@ -94,7 +94,7 @@ export const nodeText = {
   'nodes.whyExample': { en: 'For the log, e.g. desk needs an update', 'zh-CN': '记入日志，例如：desk 需要升级' },
   'nodes.remove': { en: 'Remove lost node', 'zh-CN': '移除离线节点' },
   'nodes.diagnostics': { en: 'Copy diagnostics', 'zh-CN': '复制诊断信息' },
-  'nodes.diagnosticsCopied': { en: 'Diagnostics of this node copied.', 'zh-CN': '已复制该节点的诊断信息。' },
+  'nodes.diagnosticsCopied': { en: 'Diagnostics for this node copied.', 'zh-CN': '已复制该节点的诊断信息。' },
 
   'banner.masterGone': {
     en: 'Master {name} is lost. Electing a new one.',
@@ -119,7 +119,7 @@ export const nodeText = {
     'zh-CN': '同样无法连接 Redis 的工作节点已停止，Redis 恢复后将继续。',
   },
   'banner.stopQueued': {
-    en: 'Your stop is queued. It will be sent when Redis is back.',
+    en: 'Your stop request is queued. It will be sent when Redis is back.',
     'zh-CN': '停止指令已排队，Redis 恢复后将发送。',
   },
   'banner.asOf': {

@@ -18,7 +18,7 @@ export const recordText = {
 
   'record.har': { en: 'Use a recording from your own browser', 'zh-CN': '使用自己浏览器保存的录制文件' },
   'record.harHow': {
-    en: 'Open the developer tools (F12) and choose Network. Use the site, then export a HAR file and drop it here. In Chrome, first allow HAR with sensitive data in the settings of these tools, and choose that export.',
+    en: 'Open the developer tools (F12) and choose Network. Use the site, then export a HAR file and drop it here. In Chrome, first allow HAR with sensitive data in the DevTools settings, then choose that export.',
     'zh-CN':
       '打开开发者工具（F12）并选择“网络”。操作网站后，导出 HAR 文件并拖放到这里。在 Chrome 中，请先在开发者工具的设置里允许生成含敏感数据的 HAR，并选择该导出方式。',
   },
@@ -30,14 +30,14 @@ export const recordText = {
   },
   'record.own': { en: 'Record with the command line on your own machine', 'zh-CN': '在自己的电脑上用命令行录制' },
   'record.ownHow': {
-    en: 'The command opens a browser window. When you close it, drop the files that were written here.',
+    en: 'The command opens a browser window. Close it when you are done, then drop the new files here.',
     'zh-CN': '该命令会打开浏览器窗口。关闭窗口后，把生成的文件拖放到这里。',
   },
   'record.command': { en: 'Command for recording', 'zh-CN': '录制命令' },
 
   'record.visit': { en: 'Use the site in the other window', 'zh-CN': '请在另一个窗口中操作网站' },
   'record.visitHow': {
-    en: 'Do what the users of your load test will do. If they log in, log in too.',
+    en: 'Do what your virtual users should do. If they log in, log in too.',
     'zh-CN': '请完成压测用户要做的操作。如果他们需要登录，也请登录。',
   },
   'record.visitEnd': {
@@ -49,7 +49,7 @@ export const recordText = {
   'record.steps': { en: 'Steps', 'zh-CN': '步骤' },
   'record.count': { en: '{n} step | {n} steps', 'zh-CN': '{n} 个步骤' },
   'record.waiting': {
-    en: 'Each request of the site becomes a step. Images, scripts and other sites are left out.',
+    en: 'Each request to the site becomes a step. Images, scripts and other sites are left out.',
     'zh-CN': '网站的每个请求都会成为一个步骤。图片、脚本和其他网站不会录制。',
   },
   'record.full': {
@@ -63,12 +63,12 @@ export const recordText = {
     'zh-CN': '令牌、ID 等值每次访问都会变化。为了找出它们，Stampede 会把录制的请求再发送一次，并比较响应。',
   },
   'record.savedAgain': {
-    en: 'Anything that these requests save is saved a second time, for example an order.',
+    en: 'Anything these requests save, such as an order, is saved a second time.',
     'zh-CN': '这些请求写入的数据会再次写入，例如重复下单。',
   },
   'record.otherUser': { en: 'Log in as another user', 'zh-CN': '以其他用户登录' },
   'record.otherUserNote': {
-    en: 'Finds more values, such as the id of a user. You recorded as {user}.',
+    en: 'Finds more values, such as user ids. You recorded as {user}.',
     'zh-CN': '可以找到更多的值，例如用户 ID。录制时的用户是 {user}。',
   },
   'record.userMissing': { en: 'Enter the name and the password.', 'zh-CN': '请输入用户名和密码。' },
@@ -102,7 +102,7 @@ export const recordText = {
   'review.from.random': { en: 'Random id', 'zh-CN': '随机 ID' },
   'review.from.lost': { en: 'Not found this time', 'zh-CN': '这次没有找到' },
   'review.from.fixed': { en: 'Same in both visits', 'zh-CN': '两次访问相同' },
-  'review.from.own': { en: 'As recorded; other users can have their own', 'zh-CN': '与录制时相同；其他用户可能不同' },
+  'review.from.own': { en: 'As recorded; may differ for other users', 'zh-CN': '与录制时相同；其他用户可能不同' },
   'review.as.found': { en: 'New each time', 'zh-CN': '每次重新获取' },
   'review.as.fixed': { en: 'As recorded', 'zh-CN': '与录制时相同' },
   'review.as.variables': { en: 'From the variables', 'zh-CN': '取自变量' },
@@ -113,7 +113,7 @@ export const recordText = {
     'zh-CN': '显示 {n} 个不变的值',
   },
   'review.users': {
-    en: 'The load test logs in as {users}. Add more users in the editor, on the tab “Data”.',
+    en: 'The load test logs in as {users}. Add more users in the editor, on the “Data” tab.',
     'zh-CN': '压测将以 {users} 登录。可以在编辑器的“数据”选项卡中添加更多用户。',
   },
   'review.socketMessages': {
@@ -125,21 +125,21 @@ export const recordText = {
     'zh-CN': '这些请求会按录制时的内容发送整个文档（例如全部设置），因此用户会撤销其他人保存的更改。',
   },
   'review.shortened': {
-    en: 'The recording is very large. Values were searched only in the first part of long responses, such as these.',
+    en: 'The recording is very large. Only the beginning of long responses like these was searched for values.',
     'zh-CN': '录制内容非常大。对于较长的响应，只在其开头部分查找了值，例如以下响应。',
   },
   'review.different': {
-    en: 'These responses differ from those of the recording (now / recorded). Check their steps in the editor.',
+    en: 'These responses differ from the recorded ones (now / recorded). Check their steps in the editor.',
     'zh-CN': '这些响应与录制时不同（现在 / 录制时）。请在编辑器中检查对应的步骤。',
   },
   'review.leftOut': { en: 'These requests are not part of the task.', 'zh-CN': '这些请求不在任务中。' },
   'review.leftOut.lost': {
-    en: '“{name}” ({value}) was in no response this time',
+    en: '“{name}” ({value}) was not in any response this time',
     'zh-CN': '这次没有响应包含“{name}”（{value}）',
   },
   'review.leftOut.gone': { en: 'it asked for something that no longer exists', 'zh-CN': '请求的内容已不存在' },
   'review.leftOut.waits': {
-    en: 'the response took very long, probably because of long polling',
+    en: 'the response was very slow, probably because of long polling',
     'zh-CN': '服务器等待了很久，可能是在等待新消息',
   },
   'review.leftOut.limit': { en: 'a task has at most {most} steps', 'zh-CN': '一个任务最多有 {most} 个步骤' },

@@ -41,7 +41,7 @@ export const requestText = {
   'message.binaryFrame': { en: 'sent as a binary message', 'zh-CN': '以二进制消息发送' },
   'message.send': { en: 'Data sent in each iteration', 'zh-CN': '每次迭代发送的内容' },
   'message.example': {
-    en: 'Empty: each iteration only opens and closes a connection',
+    en: 'If empty, each iteration only opens and closes a connection',
     'zh-CN': '为空：每次迭代仅打开并关闭一个连接',
   },
   'message.bytes': { en: '1 byte: | {n} bytes:', 'zh-CN': '{n} 字节：' },

@@ -31,7 +31,7 @@ export const shellText = {
 
   'connection.lost': { en: 'Stampede cannot be reached.', 'zh-CN': '无法连接 Stampede。' },
   'connection.signedOut': {
-    en: 'You are signed out, because Stampede was started again.',
+    en: 'You were signed out because Stampede restarted.',
     'zh-CN': 'Stampede 已重新启动，您需要重新登录。',
   },
   'connection.asOf': { en: 'All values are from {time}.', 'zh-CN': '所有数值截至 {time}。' },
@@ -42,7 +42,7 @@ export const shellText = {
   'second.what': { en: 'Figure', 'zh-CN': '指标' },
   'second.here': { en: 'This second', 'zh-CN': '这一秒' },
   'second.usual': { en: 'Usually', 'zh-CN': '通常' },
-  'second.nothing': { en: 'Everything else was as usual.', 'zh-CN': '其他一切正常。' },
+  'second.nothing': { en: 'Everything else was normal.', 'zh-CN': '其他一切正常。' },
   'second.response': { en: 'Response time p99', 'zh-CN': '响应时间 p99' },
   'second.service': { en: 'Service time p99', 'zh-CN': '服务时间 p99' },
   'second.lag': { en: 'Schedule lag p99', 'zh-CN': '发送延迟 p99' },
@@ -156,7 +156,7 @@ export const shellText = {
   'limits.durationNote': { en: 'Longer runs are rejected.', 'zh-CN': '更长的运行会被拒绝。' },
   'limits.inFlight': { en: 'Maximum in flight', 'zh-CN': '最大在途请求数' },
   'limits.inFlightNote': {
-    en: 'Open requests per run on this machine. More requests are dropped and counted. Runs with more virtual users are rejected.',
+    en: 'Open requests per run on this machine. Extra requests are dropped and counted. Runs with more virtual users are rejected.',
     'zh-CN': '单次运行在本机同时进行的请求数。超出的请求会被丢弃并计数；虚拟用户更多的运行会被拒绝。',
   },
   'limits.inFlightWrong': {

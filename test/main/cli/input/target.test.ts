@@ -49,7 +49,7 @@ describe('--target', () => {
       'https://127.0.0.1:9000/admin',
     ])
     expect(sentence).toBe(
-      'Target: 3 requests moved from shop.example to http://127.0.0.1:8081. Requests to login.example stay.',
+      'Target: 3 requests moved from shop.example to http://127.0.0.1:8081. Requests to login.example are not moved.',
     )
     // A list of allowed hosts is checked against the new host, not the original one.
     expect(reachedHosts(spec).map(({ host }) => host)).toEqual(['login.example', '127.0.0.1'])
@@ -142,6 +142,6 @@ describe('--target of a script', () => {
     expect(() => move("http.get('https://login.example/'); http.get('https://shop.example/')")).toThrow(
       '--target: the script uses several servers: login.example, shop.example.',
     )
-    expect(() => move('http.get(`http://${host}/`)')).toThrow('does not contain the address of its server')
+    expect(() => move('http.get(`http://${host}/`)')).toThrow('does not contain a server address')
   })
 })

@@ -34,7 +34,7 @@ describe('readYaml reports errors with line and hint', () => {
     [
       'a duplicate field',
       'name: a\nload: {}\nname: b\n',
-      'line 3: The field name is there twice. Remove one of them. To set several values, write a list: [a, b].',
+      'line 3: The field name appears twice. Remove one of them. To set several values, write a list: [a, b].',
     ],
     [
       'wrong indentation',

@@ -182,12 +182,12 @@ describe('body flags and files', () => {
     const large = file('large.bin', Buffer.alloc(4 * 1024 * 1024 + 1))
     expect(await problems({ dataFile: large })).toEqual([
       expect.stringMatching(
-        /^--data-file: .*large.bin is too large: it has 4.0 MiB, and a request body can have at most 4 MiB. Use a smaller file/,
+        /^--data-file: .*large.bin is too large: it is 4.0 MiB, and a request body can be at most 4 MiB. Use a smaller file/,
       ),
     ])
     expect(await problems({ form: [`f=@${large}`, 'nothing', 'x=@/nowhere'] })).toEqual(
       expect.arrayContaining([
-        expect.stringContaining('large.bin is too large: it has 4.0 MiB'),
+        expect.stringContaining('large.bin is too large: it is 4.0 MiB'),
         expect.stringContaining('--form: cannot read /nowhere'),
         expect.stringContaining('--form: "nothing" is not a valid form field'),
       ]),
@@ -291,10 +291,10 @@ describe('flags that are also for files of other tools', () => {
     ['a k6 script', () => file('script.js', 'export default () => {}')],
   ])('--server and --select are refused for %s, because they would be ignored', async (what, target) => {
     await expect(read({ server: 'https://staging.example' }, target())).rejects.toMatchObject({
-      message: expect.stringMatching(new RegExp(`^--server applies to files of other tools, but .* is ${what}\\.$`)),
+      message: expect.stringMatching(new RegExp(`^--server applies to files from other tools, but .* is ${what}\\.$`)),
       hint: 'To send the requests to another server, use --target.',
     })
-    await expect(read({ select: ['GET /'] }, target())).rejects.toThrow('--select applies to files of other tools')
+    await expect(read({ select: ['GET /'] }, target())).rejects.toThrow('--select applies to files from other tools')
   })
 })
 

@@ -16,7 +16,7 @@ test('eventLine describes a cluster event in a few words with its time', () => {
   expect(events.map((event) => eventLine(event, 'en'))).toEqual([
     '00:01 rate 100/s → 200/s',
     '00:05 w4 lost',
-    '00:06 load of w4 moved to w1, w2',
+    '00:06 load moved from w4 to w1, w2',
     '01:02 w2 is master, after 3.40 s',
     '01:03 no node can take 50/s',
   ])
