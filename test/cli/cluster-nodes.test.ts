@@ -78,7 +78,7 @@ test.concurrent('run reports a lost worker while the run continues', async ({ cl
   )
   await run.waitForOutput(/\d+:\d+ run /)
   await worker.kill()
-  await run.waitForOutput(/w2 sent no heartbeat\. Other nodes take over the load\./)
+  await run.waitForOutput(/w2 stopped sending heartbeats\. Other nodes are taking over the load\./)
   await run.waitForOutput(/\d+:\d+ w2 lost/)
   run.child.kill('SIGINT')
   await run.ended

@@ -163,7 +163,8 @@ function populate(fleet: Fleet, random: () => number): void {
 async function isForgotten({ redis }: Fleet): Promise<boolean> {
   const tasks = await redis.tasks.tasks()
   return tasks.every(
-    ({ status, reason }) => status === 'aborted' && reason?.startsWith('The run was lost: no node executes') === true,
+    ({ status, reason }) =>
+      status === 'aborted' && reason?.startsWith('The run was lost: no node is executing') === true,
   )
 }
 

@@ -406,8 +406,16 @@ export const HTTP2_RESPONSES: Http2ResponseCase[] = [
   malformed('a name with a space', [...OK, ...literal('x a', 'b')], 'bad header name'),
   malformed('a line break in a value', [...OK, ...literal('x-a', 'b\r\nx-c: d')], 'control character'),
   malformed('a NUL in a value', [...OK, ...literal('x-a', 'b\0')], 'control character'),
-  malformed('a connection header', [...OK, ...literal('connection', 'close')], 'HTTP/1 connections'),
-  malformed('a transfer-encoding header', [...OK, ...literal('transfer-encoding', 'chunked')], 'HTTP/1 connections'),
+  malformed(
+    'a connection header',
+    [...OK, ...literal('connection', 'close')],
+    'connection-specific header from HTTP/1',
+  ),
+  malformed(
+    'a transfer-encoding header',
+    [...OK, ...literal('transfer-encoding', 'chunked')],
+    'connection-specific header from HTTP/1',
+  ),
   malformed('an invalid length', [...OK, ...literal('content-length', '0x4')], 'bad content-length'),
   malformed(
     'two different lengths',

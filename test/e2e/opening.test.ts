@@ -84,7 +84,7 @@ test('the menu item Open shows a file dialog and opens the chosen files', async 
   await expect.poll(() => page.getByTestId('url-input').inputValue(), TIMEOUT).toBe('http://127.0.0.1:9/chosen')
   await writeFile(join(folder, 'broken.gz'), gzipSync('curl http://127.0.0.1:9/').subarray(0, 12))
   await choose([join(folder, 'broken.gz')])
-  await page.getByText('broken.gz cannot be read to its end').waitFor(TIMEOUT)
+  await page.getByText('broken.gz cannot be read completely').waitFor(TIMEOUT)
   await writeFile(join(folder, 'huge.stampede'), '')
   await truncate(join(folder, 'huge.stampede'), 201 * 2 ** 20)
   await choose([join(folder, 'huge.stampede')])

@@ -164,7 +164,7 @@ export function recordScenes(withTasks: () => Script): Record<string, () => Scen
           state: 'failed',
           problem: {
             message: 'The recording contains no request that a load test can send.',
-            hint: 'Open the site and use it while it is recorded.',
+            hint: 'Open the site and use it while recording.',
           },
         },
         0,

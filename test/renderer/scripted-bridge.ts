@@ -273,7 +273,7 @@ function scriptedRecording(script: Script, send: ScriptedBridge['send']): Pick<A
     return recording
   }
   const begin = (url: string, state: RecordingView['state']): RecordingView => {
-    if (script.recording !== null) throw new AppError('conflict', 'There is another recording.')
+    if (script.recording !== null) throw new AppError('conflict', 'Another recording is already open.')
     return set({ url, state, requests: [], isFull: false, user: null, sent: 0 })
   }
   const end = (): void => {

@@ -26,7 +26,7 @@ describe('plainInput', () => {
     cycle.push(cycle)
     expect(plainInput(cycle)).toMatchObject({
       ok: false,
-      problem: { message: expect.stringContaining('The input has more than 64 nested levels.') },
+      problem: { message: expect.stringContaining('The input is nested more than 64 levels deep.') },
     })
   })
 

@@ -103,7 +103,7 @@ describe('a node that cannot join the cluster explains why, and exits unless it 
     for (const [name, certificate, message] of [
       ['expired', expired, /has expired/],
       ['other', wrongHost, /another host name/],
-      ['self-signed', selfSigned, /of an unknown authority/],
+      ['self-signed', selfSigned, /from an unknown authority/],
     ] as const) {
       await expectWaiting(
         ['--redis', await withTls(name, certificate)],
@@ -111,7 +111,7 @@ describe('a node that cannot join the cluster explains why, and exits unless it 
         message,
       )
     }
-    await expectWaiting(['--redis', await withTls('good', good)], { STAMPEDE_SECRET: 'x' }, /of an unknown authority/)
+    await expectWaiting(['--redis', await withTls('good', good)], { STAMPEDE_SECRET: 'x' }, /from an unknown authority/)
   })
 })
 

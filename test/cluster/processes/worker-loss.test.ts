@@ -100,7 +100,7 @@ test.concurrent('a worker whose messages are delayed by 30 s stops by itself, ig
     expectNeverAbove(RATE, arrivals)
     expect(arrivals).toHaveLength(summary.ledger.started)
     expect(namesIn(summary.events, 'node-lost')).toEqual(['far'])
-    expect(far.printed()).toContain('This node is connected to the cluster again and continues')
+    expect(far.printed()).toContain('This node has reconnected to the cluster and is resuming its work')
   }))
 
 test.concurrent('a worker that is cut off from Redis stops after 10 s, others send its share after 12 s, and a short run ends on time', () =>

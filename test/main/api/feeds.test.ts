@@ -61,10 +61,10 @@ test('LostNodes reports a lost worker once, and its return once', () => {
   expect(textsOf(nodes, [row('w1', 1), row('w2', 1)])).toEqual([])
   expect(textsOf(nodes, [row('w1', 2), row('w2', 2)])).toEqual([])
   expect(textsOf(nodes, [row('w1', 2, lost), row('w2', 7)])).toEqual([
-    'warn: w1 sent no heartbeat. Other nodes take over the load.',
+    'warn: w1 stopped sending heartbeats. Other nodes are taking over the load.',
   ])
   expect(textsOf(nodes, [row('w1', 2, lost), row('w2', 8)])).toEqual([])
-  expect(textsOf(nodes, [row('w1', 3), row('w2', 9)])).toEqual(['info: Heartbeats arrive again from w1.'])
+  expect(textsOf(nodes, [row('w1', 3), row('w2', 9)])).toEqual(['info: Heartbeats from w1 are arriving again.'])
 })
 
 test('LostNodes does not report sentinels, this node, or nodes that were dead from the start', () => {
@@ -91,5 +91,5 @@ test('LostNodes reports several nodes that are lost at the same time in one noti
       nodes,
       names.map((id) => row(id, 2, lost)),
     ),
-  ).toEqual(['warn: a, b, c and 2 more sent no heartbeat. Other nodes take over the load.'])
+  ).toEqual(['warn: a, b, c and 2 more stopped sending heartbeats. Other nodes are taking over the load.'])
 })

@@ -52,7 +52,7 @@ test('a node that restarts while its old connection is still open waits 12 secon
   cluster.setConnected('former', true)
   const [id, tookMs] = await timed(settle('one'))
   expect([id, Math.floor(tookMs / 1000)]).toEqual(['a', 12])
-  expect(notices).toEqual([expect.stringContaining('Waiting until the previous process')])
+  expect(notices).toEqual([expect.stringContaining('Waiting up to 12 s for this node’s previous process')])
   await vi.advanceTimersByTimeAsync(60_000)
   expect((await timed(settle('two')))[1]).toBeLessThan(2000)
 })

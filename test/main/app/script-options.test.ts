@@ -47,7 +47,7 @@ test('names wrong values and how to write them', () => {
     duration: 'duration cannot be "abc". Write a duration, e.g. \'30s\'.',
     stages: "stages cannot be a list. Write a list of stages, e.g. [{ duration: '30s', target: 10 }].",
     'constant-arrival-rat':
-      'The scenario a has the executor "constant-arrival-rat". Did you mean "constant-arrival-rate"?',
+      'The scenario a has an unsupported executor: "constant-arrival-rat". Did you mean "constant-arrival-rate"?',
     b: 'The scenario b has no rate. Add rate, which constant-arrival-rate needs.',
     rat: 'The scenario b has an unknown option rat. Did you mean "rate"?',
   })

@@ -53,7 +53,7 @@ describe('a command that cannot join the cluster exits with 3 and explains why',
     await expectCannotStart(
       ['nodes', '--redis', address],
       `Redis at ${address} refuses the connection.`,
-      'Start Redis there, or correct host and port.',
+      'Start Redis there, or correct the host and port.',
     )
   })
 
@@ -61,7 +61,7 @@ describe('a command that cannot join the cluster exits with 3 and explains why',
     await expectCannotStart(
       ['nodes', '--redis', 'redis://nowhere.invalid'],
       'Redis at redis://nowhere.invalid:6379 has an unknown host name.',
-      'Correct the host of the address.',
+      'Correct the host in the address.',
       { STAMPEDE_SECRET: SECRET },
     )
   })
@@ -106,13 +106,13 @@ describe('a command that cannot join the cluster exits with 3 and explains why',
     const args = ['worker', '--redis', redis.url, '--namespace', 'secret']
     await expectCannotStart(
       args,
-      `The namespace "secret" of Redis at ${redis.url} belongs to a cluster with another secret.`,
+      `The namespace "secret" in Redis at ${redis.url} belongs to a cluster with another secret.`,
       'Give this node the same secret, or use another namespace.',
       { STAMPEDE_SECRET: 'of somebody else' },
     )
     await expectCannotStart(
       args,
-      `The namespace "secret" of Redis at ${redis.url} belongs to a cluster with another secret.`,
+      `The namespace "secret" in Redis at ${redis.url} belongs to a cluster with another secret.`,
       'Give this node the same secret',
       {},
     )
@@ -156,7 +156,7 @@ describe('a command that cannot join the cluster exits with 3 and explains why',
     client.disconnect()
     await expectCannotStart(
       ['worker', '--redis', redis.url, '--namespace', 'newer'],
-      `The namespace "newer" of Redis at ${redis.url} is used by a newer version of Stampede.`,
+      `The namespace "newer" in Redis at ${redis.url} is used by a newer version of Stampede.`,
       'Update this one, or use another namespace.',
     )
   })
@@ -182,7 +182,7 @@ describe('a wrong cluster flag exits with 2 and names the flag', () => {
     [['worker'], 'A worker needs a cluster. Add the address of its Redis, e.g. --redis'],
     [['sentinel'], 'A sentinel needs a cluster.'],
     [['nodes'], 'stampede nodes needs a cluster.'],
-    [['worker', '--redis', 'redis//x'], 'This is not a valid address of a Redis server. Write redis://host:6379'],
+    [['worker', '--redis', 'redis//x'], 'This is not a valid Redis address. Write redis://host:6379'],
     [['worker', '--redis', 'REDIS', '--namespace', 'Team A'], '--namespace: "Team A" is not a valid namespace.'],
     [['worker', '--redis', 'REDIS', '--max-rate', 'fast'], '--max-rate: '],
     [['worker', '--redis', 'REDIS', '--max-duration', '5min'], '--max-duration: "5min" is not a valid duration.'],

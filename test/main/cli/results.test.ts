@@ -114,7 +114,7 @@ test('report refuses a file that does not contain the results of a run', async (
   writeFileSync(file('broken.json'), '{"schema":"stampede.summary/1"}')
   writeFileSync(file('not.json'), 'nothing')
   for (const [name, words] of [
-    ['broken.json', 'contains no results of a run'],
+    ['broken.json', 'does not contain run results'],
     ['not.json', 'is not a JSON document'],
   ] as const) {
     const ended = await runCommand(['report', file(name)], { dataDir })

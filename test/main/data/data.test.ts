@@ -86,10 +86,13 @@ describe('a data file', () => {
     [
       'rows of different lengths',
       'a,b\n1,2\n3\n4,5,6\n',
-      ['Row 3 has a wrong number of values: 1 instead of 2.', 'Row 4 has a wrong number of values: 3 instead of 2.'],
+      [
+        'Row 3 has the wrong number of values: 1 instead of 2.',
+        'Row 4 has the wrong number of values: 3 instead of 2.',
+      ],
     ],
     ['no content', '', ['The file is empty.']],
-    ['only a header', 'a,b\n', ['There is a header but no row.']],
+    ['only a header', 'a,b\n', ['There is a header but no rows.']],
     ['duplicate column names', 'a,a\n1,2\n', ['Two columns are called "a".']],
     ['a column without a name', 'a,\n1,2\n', ['Column 2 has no name.']],
     ['unclosed quotes', 'a,b\n1,"2\n', ['The quotes opened in row 2 are not closed.']],
@@ -242,13 +245,13 @@ describe('data of a task', () => {
   })
 
   it.each<[object, string, string]>([
-    [{ users: {} }, 'data.users', 'Write for example users: { csv: users.csv'],
+    [{ users: {} }, 'data.users', 'For example, write users: { csv: users.csv'],
     [{ users: { csv: 'a', jsonl: 'b' } }, 'data.users', 'cannot be used together'],
     [{ users: { csv: 'a', mode: 'uniqe' } }, 'data.users.mode', 'Did you mean "unique"?'],
     [{ users: { csv: 'a', delimiter: 'tabs' } }, 'data.users.delimiter', 'Did you mean "tab"?'],
     [{ users: { csvs: 'a' } }, 'data.users.csvs', 'Did you mean "csv"?'],
-    [{ env: { csv: 'a' } }, 'data.env', 'cannot be used as the name'],
-    [{ users: { csv: 'a', content: 'id,name\n1\n' } }, 'data.users', 'Row 2 has a wrong number'],
+    [{ env: { csv: 'a' } }, 'data.env', 'cannot be used as a data name'],
+    [{ users: { csv: 'a', content: 'id,name\n1\n' } }, 'data.users', 'Row 2 has the wrong number'],
     [{ users: { csv: 'a', content: 'x'.repeat(3e6) }, more: { csv: 'a', content: 'x'.repeat(3e6) } }, 'data', '4 MiB'],
   ])('is refused with the field and a hint: %#', (data, path, words) => {
     const parsed = parseTaskSpec({ ...base, request: { url: 'https://a.example/' }, data })
@@ -262,7 +265,7 @@ describe('data of a task', () => {
     expect(parsed.warnings).toMatchObject([
       {
         path: 'data.users',
-        message: 'users has only 1,000 rows, each used once; they last 2s. The run ends after the last row.',
+        message: 'users has only 1,000 rows, each used once; they will last 2s. The run ends after the last row.',
         hint: 'Add rows, or use mode: sequential.',
       },
     ])

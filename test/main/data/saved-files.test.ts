@@ -128,7 +128,10 @@ describe('a CSV file', () => {
     [
       'a single word above the header, which could be a column name',
       'text\nHello, world\nBye, all\n',
-      ['Row 2 has a wrong number of values: 2 instead of 1.', 'Row 3 has a wrong number of values: 2 instead of 1.'],
+      [
+        'Row 2 has the wrong number of values: 2 instead of 1.',
+        'Row 3 has the wrong number of values: 2 instead of 1.',
+      ],
     ],
     [
       'quotes that are closed only in a later row',
@@ -175,7 +178,7 @@ describe('column names in the task', () => {
 
   test('must be as many as the columns of the file', async () => {
     expect(await read('ada,pw1\n', { columns: ['user'] })).toMatchObject({
-      messages: ['Row 1 has a wrong number of values: 2 instead of 1.'],
+      messages: ['Row 1 has the wrong number of values: 2 instead of 1.'],
     })
   })
 })
@@ -258,7 +261,7 @@ describe('JSON lines', () => {
 
 it.skipIf(process.platform === 'win32').each([
   ['is read', 1, []],
-  ['of more than 4 MiB is refused', 800_000, ['Data from a pipe can have at most 4 MiB.']],
+  ['of more than 4 MiB is refused', 800_000, ['Data from a pipe is limited to 4 MiB.']],
 ])('a pipe %s', async (_, count, messages) => {
   const path = join(folder, `pipe-${count}`)
   execFileSync('mkfifo', [path])

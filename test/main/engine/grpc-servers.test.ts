@@ -237,7 +237,7 @@ describe.concurrent('gRPC lane with a grpc-js server', () => {
     expect(server.calls).toEqual({})
     const silent = await holdRefusingPort()
     await expect(tryOnce(task(`grpc://127.0.0.1:${silent.port}/shop.v1.Cart/Add`, {}))).rejects.toThrow(
-      /could not be asked for a description of its services: .*refused/,
+      /Could not get a description of the services from .+: .*refused/,
     )
     await silent.release()
   })

@@ -26,7 +26,7 @@ describe.concurrent('after the cluster state returned to an older copy', () => {
     await world.store.change(taskId, { type: 'started' })
     world.node('a')
     await isIn(world, taskId, 'aborted')
-    expect((await world.store.task(taskId))?.reason).toBe('The run was lost: no node executes it any more.')
+    expect((await world.store.task(taskId))?.reason).toBe('The run was lost: no node is executing it any more.')
   })
 })
 

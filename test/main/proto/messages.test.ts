@@ -324,7 +324,7 @@ describe('a message', () => {
     [{ count: 3_000_000_000 }, 'count', 'not a valid int32', '2147483647'],
     [{ packs: -1 }, 'packs', 'not a valid uint32', 'from 0'],
     [{ big: '9223372036854775808' }, 'big', 'not a valid int64', '9223372036854775807'],
-    [{ sku: 5 }, 'sku', 'not a text', 'quotes'],
+    [{ sku: 5 }, 'sku', 'not text', 'quotes'],
     [{ gift: 'yes' }, 'gift', 'neither true nor false', 'true or false'],
     [{ image: '***' }, 'image', 'not valid base64', 'base64'],
     [{ size: 'HUGE' }, 'size', 'not a valid shop.v1.Size', 'SMALL'],
@@ -357,7 +357,7 @@ describe('a message', () => {
 
   it('is refused if nested too deeply, both when encoding and when decoding', () => {
     const deep = JSON.parse('{"parts":['.repeat(200) + '{}' + ']}'.repeat(200)) as unknown
-    expect(() => encode(deep)).toThrow('has more than')
+    expect(() => encode(deep)).toThrow('is nested more than')
     expect(encode({ parts: [{}] }).toString('hex')).toBe('9a0100')
     let bytes: Uint8Array = Buffer.alloc(0)
     for (let i = 0; i < 200; i++) bytes = Buffer.from([0x9a, 1, ...varint(bytes.length), ...bytes])

@@ -80,7 +80,7 @@ test('the report translates the reason of a failed run and the kinds of errors',
   const [english, chinese] = (['en', 'zh-CN'] as const).map((language) =>
     renderReport(reportInput(failed, { language })).replace(/<script[\s\S]*?<\/script>/g, ''),
   )
-  expect(english).toContain('w1 did not get ready in time.')
+  expect(english).toContain('w1 did not become ready in time.')
   expect(chinese).toContain('w1 未能及时就绪。')
   expect(chinese).not.toContain('The node was not ready')
   expect(english).toContain('</i>connection refused<')

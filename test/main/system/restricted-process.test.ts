@@ -113,7 +113,7 @@ describe('foreign code', () => {
   })
 
   test('is not executed where its rights are not limited', () => {
-    expect(prepareForForeignCode).toThrow('This version of Node cannot limit the rights of scripts')
+    expect(prepareForForeignCode).toThrow('This version of Node cannot restrict script permissions')
     expect(fetch).toBeTypeOf('function')
   })
 })

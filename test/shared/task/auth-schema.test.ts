@@ -47,8 +47,8 @@ describe('auth settings', () => {
     expect(read({ type: 'basics' }).problems[0]).toMatch(/Did you mean "basic"/)
     expect(read({ token: 'geheim' }).problems[0]).toMatch(/^auth: auth has no type/)
     expect(read({ type: 'bearer', tokn: 'geheim' }).problems).toEqual([
-      expect.stringContaining('auth.tokn: There is no "tokn"'),
-      expect.stringContaining('auth.token: auth of the type bearer needs token.'),
+      expect.stringContaining('auth.tokn: auth of type bearer has no field "tokn"'),
+      expect.stringContaining('auth.token: auth of type bearer needs token.'),
     ])
     expect(read({ type: 'bearer', token: 'gehe\nim' }).problems).toEqual([
       expect.stringContaining('auth.token: The token has a line break'),

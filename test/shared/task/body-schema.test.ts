@@ -91,6 +91,6 @@ describe('request body', () => {
           { name: 'b', value: text },
         ],
       }).problems[0],
-    ).toMatch(/larger than 4 MiB together/)
+    ).toMatch(/add up to more than 4 MiB/)
   })
 })

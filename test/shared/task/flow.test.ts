@@ -64,7 +64,7 @@ describe('the flow of a task', () => {
       ['login', { parallel: ['browse', { repeat: 2, do: ['order'] }] }],
       {
         'flow[1].parallel[1]':
-          'an object is not the name of a step. Write only names of steps, for example parallel: [css, logo].',
+          'an object is not the name of a step. Write only step names, for example parallel: [css, logo].',
       },
     ],
     [
@@ -81,7 +81,7 @@ describe('the flow of a task', () => {
       'a text',
       'login',
       {
-        flow: '"login" is not a list of steps and blocks. Write for example flow: [login, { repeat: 3, do: [browse] }].',
+        flow: '"login" is not a list of steps and blocks. For example, write flow: [login, { repeat: 3, do: [browse] }].',
       },
     ],
     [
@@ -107,7 +107,7 @@ describe('the flow of a task', () => {
       [{ repeat: 1001, do: ['login'] }],
       {
         'flow[0].repeat':
-          '1001 is not a valid number of repetitions. Write for example 3, or 2-5 for a random number; at most 1000.',
+          '1001 is not a valid number of repetitions. For example, write 3, or 2-5 for a random number; at most 1000.',
       },
     ],
     [
@@ -115,7 +115,7 @@ describe('the flow of a task', () => {
       [{ repeat: '5-2', do: ['login'] }],
       {
         'flow[0].repeat':
-          'The range 5-2 ends before it starts. Write for example 3, or 2-5 for a random number; at most 1000.',
+          'The range 5-2 ends before it starts. For example, write 3, or 2-5 for a random number; at most 1000.',
       },
     ],
     [
@@ -128,7 +128,7 @@ describe('the flow of a task', () => {
       ['login', { choose: [{ do: [] }] }],
       {
         'flow[1].choose':
-          'None of the choices executes a step. Write for example choose: [{ weight: 3, do: [order] }, { weight: 1, do: [] }].',
+          'None of the choices executes a step. For example, write choose: [{ weight: 3, do: [order] }, { weight: 1, do: [] }].',
       },
     ],
     [
@@ -144,13 +144,16 @@ describe('the flow of a task', () => {
       [{ if: 'vars.role == 1', do: ['login'] }],
       {
         'flow[0].if':
-          '"vars.role == 1" does not start with a value that a step extracts. Write for example: step.role == "admin"',
+          'A condition must start with an extracted value (step.NAME), but this one is "vars.role == 1". For example, write: step.role == "admin"',
       },
     ],
     [
       'a transaction with the name of a step',
       [{ transaction: 'login', do: ['login', 'browse', 'order', 'pay'] }],
-      { 'flow[0].transaction': 'A step is also named "login". Give the transaction another name; the results use it.' },
+      {
+        'flow[0].transaction':
+          'There is already a step named "login". Give the transaction another name; the results use it.',
+      },
     ],
     [
       'a transaction inside itself',
@@ -173,7 +176,7 @@ describe('the flow of a task', () => {
     [
       'a transaction without a name',
       [{ transaction: '', do: ['login'] }],
-      { 'flow[0].transaction': 'The name of a transaction is empty. Write a text, or leave it out.' },
+      { 'flow[0].transaction': 'The name of a transaction is empty. Write some text, or leave it out.' },
     ],
   ])('refuses %s', (_, flow, problems) => {
     expect(problemsOf(task(flow))).toEqual(problems)
@@ -289,8 +292,8 @@ describe('a condition', () => {
   })
 
   it.each([
-    ['step.role', '"step.role" has no comparison.', 'Write for example: step.role == "admin"'],
-    ['step.count > many', '"many" is not a number to compare with.', 'Write for example: step.count > 10'],
+    ['step.role', '"step.role" has no comparison.', 'For example, write: step.role == "admin"'],
+    ['step.count > many', 'This comparison needs a number, not "many".', 'For example, write: step.count > 10'],
     [
       'step.a == null',
       'An extracted value is never null; a null in a response counts as missing.',
@@ -298,8 +301,8 @@ describe('a condition', () => {
     ],
     [
       'step.a.b == 1',
-      '"step.a.b == 1" does not start with a value that a step extracts.',
-      'Write for example: step.role == "admin"',
+      'A condition must start with an extracted value (step.NAME), but this one is "step.a.b == 1".',
+      'For example, write: step.role == "admin"',
     ],
   ])('%s is refused with an example', (text, message, hint) => {
     expect(parseCondition(text)).toMatchObject({ ok: false, problem: { message, hint } })

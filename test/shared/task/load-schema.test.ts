@@ -111,8 +111,8 @@ describe('load settings', () => {
   })
 
   it.each([
-    [{}, 'load', 'neither a rate, nor stages'],
-    [{ duration: '5s' }, 'load', 'neither a rate, nor stages'],
+    [{}, 'load', 'no rate, stages or connections'],
+    [{ duration: '5s' }, 'load', 'no rate, stages or connections'],
     [{ rate: 5 }, 'load.duration', 'has no end'],
     [{ connections: 5 }, 'load.duration', 'has no end'],
     [{ rate: 5, duration: 0 }, 'load.duration', 'at least 1ms'],
@@ -127,7 +127,7 @@ describe('load settings', () => {
     [{ stages: ['5s:0'] }, 'load.stages', 'too small for a single iteration'],
     [{ stages: ['0s:500'] }, 'load.stages', 'too small for a single iteration'],
     [{ stages: ['5s:5'], duration: '5s', ramp: 1 }, 'load.ramp', 'already a ramp'],
-    [{ stages: ['5s:5', '5s:5users'] }, 'load.stages', 'others virtual users'],
+    [{ stages: ['5s:5', '5s:5users'] }, 'load.stages', 'others have virtual users'],
     [{ stages: [{ duration: '5s' }] }, 'load.stages[0]', 'either a target rate or a number'],
     [{ stages: [{ duration: '5s', target: 5, users: 5 }] }, 'load.stages[0]', 'either a target rate or a number'],
     [{ stages: ['5s:xusers'] }, 'load.stages[0].users', 'not a valid number'],

@@ -93,8 +93,8 @@ describe('a gRPC task', () => {
     [{ url: 'grpc://0x7f.1:50051/shop.Cart/Add' }, {}, 'request.url', 'Write 127.0.0.1.'],
     [{ url, message: '{"sku":}' }, {}, 'request.message', '"{{seq}}"'],
     [{ url, message: [1] }, {}, 'request.message', '"{{seq}}"'],
-    [{ url, body: 'x' }, {}, 'request.body', 'Use message.'],
-    [{ url, send: 'x' }, {}, 'request.send', 'Use message.'],
+    [{ url, body: 'x' }, {}, 'request.body', 'Use the message field instead.'],
+    [{ url, send: 'x' }, {}, 'request.send', 'Use the message field instead.'],
     [{ url, stream: 'sse' }, {}, 'request.stream', 'the method determines'],
     [{ url, expect: 'any' }, {}, 'request.expect', 'the method determines'],
     [{ url, proto: 'cart.proto' }, {}, 'request.proto', 'command line'],
@@ -149,7 +149,7 @@ describe('a WebSocket or TCP task', () => {
   })
 
   it.each<[object, object, string, string]>([
-    [{ url: 'http://a.example', send: 'x' }, {}, 'request.send', 'Use body.'],
+    [{ url: 'http://a.example', send: 'x' }, {}, 'request.send', 'Use the body field instead.'],
     [{ url: 'https://a.example', expect: 'echo' }, {}, 'request.expect', 'Use checks.'],
     [{ url: 'ws://a.example', body: 'x' }, {}, 'request.body', 'Use send.'],
     [{ url: 'ws://a.example', bodyBase64: 'AAEC' }, {}, 'request.bodyBase64', 'Use sendBase64.'],
@@ -157,7 +157,7 @@ describe('a WebSocket or TCP task', () => {
     [{ url: 'ws://a.example', method: 'POST', send: 'x' }, {}, 'request.method', 'Remove it.'],
     [{ url: 'ws://a.example', send: 'x', expect: 'bytes 7' }, {}, 'request.expect', 'contains "id"'],
     [{ url: 'ws://a.example', send: 'x'.repeat(126), expect: 'pong' }, {}, 'request.send', 'Shorten it.'],
-    [{ url: 'ws://a.example', expect: 'echo' }, {}, 'request.expect', 'Add send.'],
+    [{ url: 'ws://a.example', expect: 'echo' }, {}, 'request.expect', 'Add a send field.'],
     [{ url: 'ws://a.example', send: 'x', expect: 'ecco' }, {}, 'request.expect', 'Did you mean "echo"?'],
     [{ url: 'ws://a.example', send: 5 }, {}, 'request.send', "send: '"],
     [{ url: 'ws://a.example', sendHex: '0' }, {}, 'request.sendHex', '0d0a'],
@@ -173,12 +173,12 @@ describe('a WebSocket or TCP task', () => {
       'scheme of the URL',
     ],
     [{ url: 'ws://a.example', send: 'x' }, { transport: { follow: true } }, 'transport.follow', 'Remove it.'],
-    [{ url: 'ws://a.example/{{seq}}', send: 'x' }, {}, 'request.url', 'Use them in send.'],
+    [{ url: 'ws://a.example/{{seq}}', send: 'x' }, {}, 'request.url', 'Use them in the send field.'],
     [
       { url: 'ws://a.example/', headers: { 'x-n': '{{seq}}' }, send: 'x' },
       {},
       'request.headers.x-n',
-      'Use them in send.',
+      'Use them in the send field.',
     ],
     [{ url: 'ws://a.example/', send: '{{sek}}' }, {}, 'request.send', 'seq'],
     [{ url: 'tcp://a.example' }, {}, 'request.url', 'tcp://a.example:6379'],

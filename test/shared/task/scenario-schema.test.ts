@@ -87,7 +87,7 @@ describe('parseTaskSpec with scenarios', () => {
     expect(requireTaskSpec(spec)).toEqual(spec)
     expect(problemsOf({ script, scenarios: { a: { load, request, script: { exec: '1' } } } })).toEqual({
       'scenarios.a.request': 'A task with a script cannot have request. Remove it.',
-      'scenarios.a.script.exec': expect.stringContaining('"1" is not a valid name of a function.'),
+      'scenarios.a.script.exec': expect.stringContaining('"1" is not a valid function name.'),
     })
   })
 
@@ -98,12 +98,12 @@ describe('parseTaskSpec with scenarios', () => {
     ['no load', { scenarios: { a: { request } } }, 'scenarios.a.load', 'load is missing.'],
     ['no request', { scenarios: { a: { load } } }, 'scenarios.a.request', 'request is missing.'],
     ['a name twice', { scenarios: { buy: plain, Buy: plain } }, 'scenarios.Buy', '"buy" and "Buy" have the same name.'],
-    ['a name with a space before it', { scenarios: { ' a': plain } }, 'scenarios[" a"]', 'not a valid name'],
+    ['a name with a space before it', { scenarios: { ' a': plain } }, 'scenarios[" a"]', 'not a valid scenario name'],
     [
       'too many',
       { scenarios: Object.fromEntries(Array.from({ length: 21 }, (_, i) => [`s${i}`, plain])) },
       'scenarios',
-      'The task has 21 scenarios; 20 are possible.',
+      'The task has 21 scenarios; at most 20 are allowed.',
     ],
     ['a load of the task', { load: { ...load, rate: 1 }, scenarios: { a: plain } }, 'load', 'Write the load in each'],
     ['an unused request', { request: { url: 'http://127.0.0.1/' }, scenarios: { a: plain } }, 'request', 'no effect'],

@@ -58,7 +58,12 @@ describe('a task with a script', () => {
   it.each([
     ['a path that was not read', 'checkout.js', 'script', 'The script "checkout.js" was not read.'],
     ['an unknown field', { ...script, modul: {} }, 'script.modul', 'script has no "modul".'],
-    ['a script that is missing in its modules', { ...script, file: 'x.js' }, 'script.file', 'modules has no "x.js".'],
+    [
+      'a script that is missing in its modules',
+      { ...script, file: 'x.js' },
+      'script.file',
+      'There is no file "x.js" in modules.',
+    ],
     [
       'a module that is not text',
       { ...script, modules: { 'checkout.js': 1 } },
@@ -66,13 +71,13 @@ describe('a task with a script', () => {
       'text',
     ],
     ['a file that is not base64', { ...script, files: { 'a.txt': 'ä' } }, 'script.files["a.txt"]', 'not valid base64'],
-    ['an invalid function name', { ...script, exec: 'a b' }, 'script.exec', '"a b" is not a valid name'],
+    ['an invalid function name', { ...script, exec: 'a b' }, 'script.exec', '"a b" is not a valid function name'],
     ['data of setup() that is not JSON', { ...script, setupData: '{' }, 'script.setupData', 'must return JSON'],
     [
       'modules that are too large',
       { ...script, modules: { 'checkout.js': 'x'.repeat(4_194_305) } },
       'script.modules',
-      'larger than 4 MiB',
+      'add up to more than 4 MiB',
     ],
     ['files that are too large', { ...script, files: { a: 'AAAA'.repeat(2_097_153) } }, 'script.files', 'than 6 MiB'],
     ['a long value', { ...script, env: { A: 'x'.repeat(65_537) } }, 'script.env.A', 'longer than 65,536 characters'],

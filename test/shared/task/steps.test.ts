@@ -163,7 +163,7 @@ describe('a task with steps', () => {
       'an invalid name of an extracted value',
       { steps: [{ ...plain, extract: { '1d': '$.id' } }] },
       'steps[0].extract.1d',
-      'not a valid name of a variable',
+      'not a valid variable name',
     ],
     ['an invalid check', { steps: [{ ...plain, checks: ['statsu == 1'] }] }, 'steps[0].checks[0]', 'status'],
     ['an invalid pause', { steps: [{ ...plain, thinkTime: 'soon' }] }, 'steps[0].thinkTime', '500ms'],
@@ -246,7 +246,7 @@ describe('a task with steps', () => {
       'a field that HTTP does not support',
       { steps: [{ name: 'a', request: { url: 'http://a.test/', send: 'x' } }] },
       'steps[0].request.send',
-      'Use body',
+      'Use the body field',
     ],
     [
       'a stream in a step',

@@ -33,7 +33,7 @@ describe('parseTaskSpec', () => {
       'request.url': '{{json}} works only in a JSON body. Remove the word "json" from the variable.',
     })
     expect(problemsOf({ load, request: { ...request, url: 'http://a.example/', body: '{{json}}' } })).toEqual({
-      'request.body': '{{json}} needs the name of one value. Write for example {{json step.id}}.',
+      'request.body': '{{json}} needs the name of one value. For example, write {{json step.id}}.',
     })
   })
 
@@ -184,7 +184,7 @@ describe('parseTaskSpec', () => {
     [
       { load, request, tags: JSON.parse('['.repeat(100) + ']'.repeat(100)) },
       `tags${'[0]'.repeat(25)}…`.slice(0, 80),
-      'more than 64 nested',
+      'nested more than 64 levels deep',
     ],
   ])('refuses an invalid %2$s (%#)', (input, path, words) => {
     const problems = problemsOf(input)

@@ -67,7 +67,7 @@ describe('parseTemplate', () => {
     ['{{raw seq}}', 'needs the name', '{{raw step.path}}'],
     ['{{raw users.idd}}', 'no column "idd"', '{{users.id}}'],
     ['{{base64}}', '{{base64}} needs the name', '{{base64 users.name ":" step.token}}'],
-    ['{{base64 hello}}', 'hello is neither the name of a value nor a text in quotes', '{{base64 users.name'],
+    ['{{base64 hello}}', 'hello is neither the name of a value nor quoted text', '{{base64 users.name'],
     ['{{base64 ":" users.idd}}', 'no column "idd"', '{{users.id}}'],
     ['{{pick}}', 'has no values', '{{pick red green'],
     ['{{pick "a b}}', 'quote at character 8', 'Close it'],
@@ -112,7 +112,7 @@ describe('parseTemplate', () => {
     ['{{seq 5}}', 'Write {{seq}}.'],
     ['{{}}', '{{seq}}'],
     ['{{a {b}}', "{{'{{'}}"],
-    ['x {{seq', 'Write for example {{seq}}'],
+    ['x {{seq', 'For example, write {{seq}}'],
   ])('refuses %s with a hint', (text, cure) => {
     const parsed = parseTemplate(text, known)
     expect(inEnglish(parsed)).toMatchObject({ ok: false, hint: expect.stringContaining(cure) })

@@ -114,7 +114,7 @@ describe('thresholds', () => {
     ['errors<101%', 'cannot exceed', '0% to 100%'],
     ['http_req_blocked:p(95)<100', 'is not supported here.', 'http_req_duration'],
     ['vus: value>5', 'is not supported here.', 'http_reqs'],
-    ['http_reqs: p(95)<100', 'is not a value of http_reqs', 'http_reqs:count<1000'],
+    ['http_reqs: p(95)<100', 'http_reqs has no statistic "p(95)"', 'http_reqs:count<1000'],
     ['http_reqs: count==5', 'cannot be compared with ==5', 'instead of =='],
     ['http_req_duration{status:200}: p(95)<100', 'cannot be limited', 'http_req_duration{name:login}'],
     ['http_req_waiting{name:login}: p(95)<100', 'applies to the whole run', 'login: p95<300ms'],
@@ -132,10 +132,10 @@ describe('thresholds', () => {
     ['login: iterations>5', 'iterations applies to the whole run', 'login: requests>1000'],
     ['login: rate>=95%', 'rate applies to the whole run', 'login: errors<1%'],
     ['"Log in": lag.p99<1ms', 'lag.p99 applies to the whole run', '"Log in": p95<300ms'],
-    ['http_req_duration:p(95)<500ms', 'is not a plain number, which k6 thresholds need.', 'p99<200ms'],
-    ['http_req_duration:count<5', 'is not a value of', 'p(95)'],
+    ['http_req_duration:p(95)<500ms', 'A k6 threshold needs a plain number, not "500ms".', 'p99<200ms'],
+    ['http_req_duration:count<5', 'has no statistic', 'p(95)'],
     ['http_req_failed:rate<5', 'from 0 to 1', 'errors<5%'],
-    ['http_req_failed:p(95)<1', 'http_req_failed needs its rate, not', 'http_req_failed:rate<1'],
+    ['http_req_failed:p(95)<1', 'http_req_failed must use rate, not', 'http_req_failed:rate<1'],
   ])('parseThreshold refuses %j with message and hint', (text, message, hint) => {
     expect(parseThreshold(text)).toMatchObject({
       ok: false,

@@ -10,7 +10,7 @@ export const compile = {
   'compile.importAtTop': "Import the module at the top of the file: import … from '…'.",
   'compile.tooComplex': '{file} is too large to analyse: Stampede cannot find the calls that wait for a response.',
   'compile.writeLoop':
-    'Do not give a library a function that sends requests. For example, write a loop instead of _.times(3, visit).',
+    'Do not pass a function that sends requests to a library. For example, write a loop instead of _.times(3, visit).',
   'compile.cannotWait': '{call} has to wait, which is not possible in {place}.',
   'place.generator': 'a generator function',
   'place.setter': 'a setter',

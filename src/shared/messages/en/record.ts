@@ -3,11 +3,11 @@ import { messagesOf } from '../message.ts'
 /** Messages about recordings of a site. */
 export const record = {
   'record.noRequests': 'The recording contains no request that a load test can send.',
-  'record.useSite': 'Open the site and use it while it is recorded.',
+  'record.useSite': 'Open the site and use it while recording.',
   'record.noResponses': 'The recording contains no responses, so their values cannot be found.',
   'record.saveWithContent': 'Export the HAR file with the content of the responses.',
   'record.noBrowser': 'No Chromium, Chrome or Edge was found on this machine.',
-  'record.nameBrowser': 'Install one, or write its path: --browser PATH.',
+  'record.nameBrowser': 'Install one, or give its path: --browser PATH.',
   'record.installBrowser': 'Install one, or save the visit as a HAR file in another browser.',
   'record.noDisplay': 'This process has no display on which it can open a browser.',
   'record.otherMachine': 'The browser would open on the machine that serves this console, not on yours.',
@@ -19,7 +19,7 @@ export const record = {
   'record.noAnswer': 'There was no response when {request} was sent again.',
   'record.loginFailed': 'The login as {user} did not work a second time. Nothing else was sent.',
   'record.otherUser': 'Check the name and the password, or use another user with --user.',
-  'record.another': 'There is another recording.',
+  'record.another': 'Another recording is already open.',
   'record.closeFirst': 'Save it as a task or discard it first.',
   'record.none': 'There is no recording.',
   'record.startFirst': 'Start one first.',
@@ -28,7 +28,7 @@ export const record = {
   'record.waitForValues': 'Wait until the requests have been sent once more.',
   'record.valueUnknown': 'The recording has no value "{id}".',
   'record.choiceInvalid': 'The value of "{name}" cannot be written in this way.',
-  'record.choicesOf': 'Possible: {choices}.',
+  'record.choicesOf': 'Use one of: {choices}.',
   'record.notHar': 'The text is not a recording (HAR).',
 } as const
 

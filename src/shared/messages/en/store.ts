@@ -3,14 +3,14 @@ import { common } from './common.ts'
 
 /** Messages about the task store and other files of Stampede. */
 export const store = {
-  'store.sessionNotStored': '{problem} Nothing of this session will be stored.',
+  'store.sessionNotStored': '{problem} Nothing from this session will be stored.',
   'run.processEnded': 'The process of this run ended before the run did.',
   'store.runsNotCopied': 'Runs of the cluster are not stored on this machine: {reason}',
   'secret.keychainFailed': 'The keychain of this system cannot store the secret.',
   'secret.unlockKeychain': 'Unlock it and try again.',
   'secret.fileFailed': 'The secret cannot be stored in {path}.',
   'secret.checkFolder': 'Check the permissions of that folder and the free space on its disk.',
-  'store.damaged': '{path} is damaged. It is moved aside at the next start.',
+  'store.damaged': '{path} is damaged. It will be moved aside at the next start.',
   'store.replaced':
     'The stored tasks and runs could not be read. The damaged file was renamed to {name}, and a new file was created.',
   'store.newerVersion':

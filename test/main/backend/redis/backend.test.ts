@@ -26,9 +26,9 @@ test('an outage is reported at its start, when its reason changes, once a minute
   outage.over()
   expect(messages).toEqual([
     'Waiting for Redis. It refuses. Correct it.',
-    'Waiting for Redis for 10s. The password is wrong. Correct it.',
-    'Waiting for Redis for 1m10s. The password is wrong. Correct it.',
-    'Waiting for Redis for 2m10s. The password is wrong. Correct it.',
+    'Still waiting for Redis after 10s. The password is wrong. Correct it.',
+    'Still waiting for Redis after 1m10s. The password is wrong. Correct it.',
+    'Still waiting for Redis after 2m10s. The password is wrong. Correct it.',
     'Redis at redis://a:1 can be reached again after 2m11s.',
   ])
 })

@@ -124,7 +124,7 @@ describe('connectRedis', () => {
       const link = await connectRedis({ address, ca })
       expect(await link.commands.ping()).toBe('PONG')
       link.close()
-      expect(await refusal(address)).toEqual(cannotStart('of an unknown authority'))
+      expect(await refusal(address)).toEqual(cannotStart('from an unknown authority'))
       expect(await refusal({ address: await withCertificate('expired', expired), ca })).toEqual(
         cannotStart('has expired'),
       )
@@ -132,7 +132,7 @@ describe('connectRedis', () => {
         cannotStart('for another host name'),
       )
       expect(await refusal({ address: await withCertificate('lonely', selfSigned), ca })).toEqual(
-        cannotStart('of an unknown authority'),
+        cannotStart('from an unknown authority'),
       )
       expect(await refusal(address.replace('rediss', 'redis'))).toEqual(
         cannotStart('closed the connection without a message'),

@@ -104,7 +104,7 @@ describe('the ACL user in docs/cluster.md', () => {
     const link = await connectRedis({ ...(await documentedUser(server)) })
     await expect(openRedisClusterState(link, { namespace: 'other', secret: 'secret' })).rejects.toMatchObject({
       code: 'cannot-start',
-      message: expect.stringContaining('does not permit this user the commands or keys that'),
+      message: expect.stringContaining('does not let this user access the commands or keys that'),
     })
     await expect(link.subscriber.subscribe('{stampede:other}:ch:work')).rejects.toThrow('NOPERM')
     for (const command of [['FLUSHALL'], ['CONFIG', 'GET', '*'], ['KEYS', '*'], ['ACL', 'LIST'], ['GET', 'foreign']]) {

@@ -103,7 +103,7 @@ describe('probeRedis', () => {
     const cluster = await openRedisClusterState(link, { namespace: 'team-a', secret: 'the secret of team a' })
     const asked = { address: server.url, password: 'right', namespace: 'team-a' }
     expect(textOf(await probe({ ...asked, secret: 'the secret of team a' }), 'secret')).toBe(
-      'matches the cluster of the namespace team-a',
+      'matches the cluster in the namespace team-a',
     )
     const steps = await probe({ ...asked, secret: 'some other secret' })
     expect(statesOf(steps)).toMatch(/policy ok, secret failed$/)
@@ -145,7 +145,7 @@ describe('probeRedis', () => {
       expect(textOf(steps, 'tls')).toMatch(/^TLSv1\.\d, the certificate expires in (29|30) days$/)
       const unknown = await probe({ address: `rediss://localhost:${port}` })
       expect(statesOf(unknown)).toMatch(/tcp ok, tls failed, auth skipped/)
-      expect(textOf(unknown, 'tls')).toContain('of an unknown authority')
+      expect(textOf(unknown, 'tls')).toContain('from an unknown authority')
       const plain = await probe({ address: `rediss://127.0.0.1:${server.port}` })
       expect(statesOf(plain)).toMatch(/tcp ok, tls failed/)
     })

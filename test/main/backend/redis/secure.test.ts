@@ -148,7 +148,7 @@ describe.concurrent('a missing database number', () => {
     await useRedis({ address: `${server.url}/3` })
     await expect(connectRedis({ address: `${server.url}/4` })).rejects.toMatchObject({
       code: 'cannot-start',
-      message: `Redis at ${server.url}/4 has no database of that number.`,
+      message: `Redis at ${server.url}/4 has no database with that number.`,
     })
     const link = await connectRedis({ address: `${server.url}/3` })
     await server.crash()

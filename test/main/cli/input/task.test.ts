@@ -94,7 +94,7 @@ describe('auth flags', () => {
     ])
     expect(JSON.stringify(await problems({ user: 'ada:geheim' }))).not.toContain('geheim')
     expect(await problems({ auth: 'bearer' })).toEqual([
-      expect.stringContaining('auth.token: auth of the type bearer needs token.'),
+      expect.stringContaining('auth.token: auth of type bearer needs token.'),
     ])
     expect(await problems({ auth: 'bearer', authSecretEnv: 'NOT_THERE' })).toEqual(
       expect.arrayContaining([
@@ -313,8 +313,8 @@ describe('--resolve and --connect-to', () => {
       (await read({ resolve: ['API.example.com:443:127.0.0.1'], connectTo: ['::localhost:8443'] })).transport,
     ).toMatchObject({ resolve: ['api.example.com:443:127.0.0.1'], connectTo: ['::localhost:8443'] })
     expect(await problems({ resolve: ['a:b'], connectTo: ['x'] })).toEqual([
-      expect.stringContaining('--resolve: "a:b" does not give a host'),
-      expect.stringContaining('--connect-to: "x" does not give'),
+      expect.stringContaining('--resolve: "a:b" does not specify a host'),
+      expect.stringContaining('--connect-to: "x" does not specify'),
     ])
   })
 })

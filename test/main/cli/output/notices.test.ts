@@ -44,13 +44,13 @@ test('reports a lost master, an unreachable Redis and each recovery once', () =>
       LED,
     ]),
   ).toEqual([
-    ['warn', 'The master w1 does not respond. The load continues while a new master is elected.'],
-    ['info', 'The cluster works again. Its master is w1.'],
+    ['warn', 'The master w1 is not responding. The load continues while a new master is elected.'],
+    ['info', 'The cluster is working again. Its master is w1.'],
     [
       'warn',
-      'redis://10.0.0.5:6379 does not respond. If the workers cannot reach it either, they will stop sending in 00:08.',
+      'redis://10.0.0.5:6379 is not responding. If the workers cannot reach it either, they will stop sending in 00:08.',
     ],
-    ['info', 'The cluster works again. Its master is w1.'],
+    ['info', 'The cluster is working again. Its master is w1.'],
   ])
 })
 

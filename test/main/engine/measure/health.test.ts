@@ -83,7 +83,7 @@ describe('problemsOf', () => {
     ]
     expect(inEnglish(problemsOf({ threads: [HEALTHY], medianResponseMs: 1, dropped: 0, errors }))).toMatchObject([
       { kind: 'ports', detail: 'no free local port' },
-      { kind: 'sockets', detail: 'limit of open files reached' },
+      { kind: 'sockets', detail: 'open file limit reached' },
     ])
   })
 

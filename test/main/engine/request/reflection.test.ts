@@ -94,7 +94,7 @@ describe('gRPC reflection', () => {
     ['that does not know the service', () => ({ message: unknown }), 'has no service shop.Cart: no such symbol'],
     ['that requires authentication', () => ({ status: '16' }), '16 UNAUTHENTICATED'],
     ['that sends invalid bytes', () => ({ message: Buffer.from('ffffffffff', 'hex') }), 'cannot be used'],
-    ['that closes the stream', () => null, 'could not be asked'],
+    ['that closes the stream', () => null, 'Could not get a description'],
     [
       'with an endless chain of imports',
       () => ({ message: files(file(`${++count}.proto`, `${count + 1}.proto`)) }),

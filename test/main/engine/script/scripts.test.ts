@@ -63,7 +63,7 @@ describe('a k6 script', () => {
     expect(requests).toEqual(['GET /address'].slice(0, allowed))
     for (const step of ['GET /name', 'WS /chat'])
       expect(aggregate.errors().map(({ message }) => message)).toContain(
-        `${step}: request to ${host}, which the option ${option} of the script blocks`,
+        `${step}: request to ${host}, blocked by the script’s ${option} option`,
       )
   })
 

@@ -64,7 +64,11 @@ describe('vegeta targets', () => {
   })
 
   it.each<[string, string, string]>([
-    ['a line that does not start a target', 'GET http://x.test/\n\nContent-Type: a', 'Line 3 does not start a target'],
+    [
+      'a line that does not start a target',
+      'GET http://x.test/\n\nContent-Type: a',
+      'Line 3 is not the start of a target',
+    ],
     ['a header without a colon', 'GET http://x.test/\nnonsense', 'Line 2 is not a valid header'],
     ['invalid JSON', '{"method":"GET","url":"http://x.test/"}\n{"method"', 'Line 2 is not a JSON'],
     ['JSON without a URL', '{"method":"GET"}', 'Line 1 has no method or no url'],

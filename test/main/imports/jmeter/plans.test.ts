@@ -274,11 +274,11 @@ describe('a JMeter plan', () => {
   })
 
   it.each([
-    ['the internal format', '<?xml version="1.0"?>\n<org.apache.jmeter.save.ScriptWrapper/>', 'internal format'],
+    ['the internal format', '<?xml version="1.0"?>\n<org.apache.jmeter.save.ScriptWrapper/>', 'internal JMeter format'],
     ['an incomplete file', plan({}, group({}, http('Home', 'GET /'))).slice(0, -40), 'its XML is not valid'],
     ['no elements', '<jmeterTestPlan><hashTree/></jmeterTestPlan>', 'contains no test plan'],
     ['no HTTP request', plan({}, group({}, element('FTPSampler', 'Files'))), 'contains no request'],
-    ['too many levels', `<jmeterTestPlan>${'<a>'.repeat(300)}`, 'more than 200 nested levels'],
+    ['too many levels', `<jmeterTestPlan>${'<a>'.repeat(300)}`, 'nested more than 200 levels deep'],
   ])('is refused with %s', async (_, text, words) => {
     await expect(importPlan(text)).rejects.toMatchObject({ code: 'bad-input', message: expect.stringContaining(words) })
   })

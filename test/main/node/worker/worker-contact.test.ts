@@ -149,7 +149,7 @@ describe('a worker without contact to the cluster', () => {
     await rig.pass(2500)
     expect([rig.engine.last.leaseUntilMs, rig.driver.info.parked]).toEqual([0, true])
     expect(rig.news).toContain(
-      'This node lost its connection to the cluster. It sends no requests until it is connected again.',
+      'This node lost its connection to the cluster. It will send no requests until it reconnects.',
     )
   })
 
@@ -170,7 +170,7 @@ describe('a worker without contact to the cluster', () => {
     expect(rig.driver.info.parked).toBe(false)
     expect(rig.engine.last.leaseUntilMs).toBeGreaterThan(rig.steady)
     expect([rig.engine.runs.length, rig.engine.last.killed]).toEqual([1, false])
-    expect(rig.news.at(-1)).toBe('This node is connected to the cluster again and continues.')
+    expect(rig.news.at(-1)).toBe('This node has reconnected to the cluster and is resuming its work.')
   })
 
   test('applies its new share before it continues, if its work was given to others meanwhile', async () => {
@@ -378,7 +378,7 @@ describe('a worker with limits', () => {
   test('refuses a run that is longer than its limit, or has no end', async () => {
     const limits = { ...NO_LIMITS, maxDurationMs: 60_000 }
     expect((await refused({ limits }))?.problem?.message).toBe(
-      'worker 7 rejects the task: The node accepts runs of 1m at most, and this one takes 10m.',
+      'worker 7 rejects the task: The node accepts runs of at most 1m, but this one takes 10m.',
     )
     const endless = assignment({
       load: { model: 'closed', connections: 1, durationMs: null, requests: 100, warmupMs: 0 },
@@ -394,7 +394,7 @@ describe('a worker with limits', () => {
       share: [{ from: 0, to: 0.5 }],
     })
     expect((await refused({ limits }, users))?.problem?.message).toBe(
-      'worker 7 rejects the task: The node accepts 10 iterations in flight at most, but its share of this run has 15 virtual users.',
+      'worker 7 rejects the task: The node accepts at most 10 iterations in flight, but its share of this run has 15 virtual users.',
     )
     expect((await refused({ limits }, { ...users, share: [{ from: 0, to: 0.3 }] }))?.problem).toBeUndefined()
     expect((await refused({ limits }))?.problem).toBeUndefined()

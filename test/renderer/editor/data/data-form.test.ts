@@ -64,7 +64,10 @@ test('shows the first rows as iterations use them', () => {
 
 test('rejects a broken file and names the row', () => {
   const read = readFileRow('u.csv', bytesOf('id,name\n1\n'), [])
-  expect(read).toMatchObject({ ok: false, problem: { message: 'Row 2 has a wrong number of values: 1 instead of 2.' } })
+  expect(read).toMatchObject({
+    ok: false,
+    problem: { message: 'Row 2 has the wrong number of values: 1 instead of 2.' },
+  })
 })
 
 test('stores the content of an attached file in the task', () => {

@@ -117,7 +117,7 @@ describe('the summary of a run with scenarios', () => {
     expect(read.summary.scenarios).toMatchObject([{ name: 'browse' }, { name: 'buy', responseTime: { p50: 20 } }])
     const damaged = { ...summary, scenarios: [{ name: 'browse' }] }
     expect(() => parseRunBundle(JSON.stringify({ schema: BUNDLE_SCHEMA, run, summary: damaged }))).toThrow(
-      'This file contains no run of Stampede.',
+      'This file does not contain a Stampede run.',
     )
   })
 
