@@ -26,7 +26,10 @@ export async function readTrend(
   return builder.result()
 }
 
-/** @param runs newest first. */
+/**
+ * Returns the two newest runs with results, and as many older ones as fit into `MAX_MS`.
+ * @param runs newest first.
+ */
 function withinLimit(runs: readonly Run[]): Run[] {
   let leftMs = MAX_MS
   return runs

@@ -88,7 +88,7 @@ function metricProblems(limited: string, known: readonly string[], lineOf: (name
   const name = limited.replace(/\{.*/s, '').trim()
   return known.includes(name)
     ? []
-    : [problem(lineOf(limited), msg('threshold.metricUnknown', { name: show(name) }), didYouMean(name, known))]
+    : [problem(lineOf(limited), msg('threshold.metricNotCreated', { name: show(name) }), didYouMean(name, known))]
 }
 
 function scenarioProblems(name: string, scenario: unknown, lineOf: (name: string) => string): Problem[] {

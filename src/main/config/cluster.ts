@@ -244,7 +244,7 @@ function maxRateOf(given: GivenValue | null): number | null {
 function maxDurationOf(given: GivenValue | null): number | null {
   if (given === null) return null
   const ms = parseDuration(given.value)
-  return ms !== null && ms > 0 ? ms : refuse(given, 'a valid duration', 'Write for example 30s, 5m or 1h30m.')
+  return ms !== null && ms > 0 ? ms : refuse(given, 'a valid duration', 'For example, write 30s, 5m or 1h30m.')
 }
 
 function maxInFlightOf(given: GivenValue | null): number | null {

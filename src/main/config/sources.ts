@@ -206,7 +206,7 @@ function document(path: string, parse: (text: string) => unknown): Record<string
   if (value === null) return {} // the file holds only comments
   if (typeof value !== 'object' || Array.isArray(value))
     throw new AppError('bad-input', `${path} does not contain any settings.`, {
-      hint: 'Write for example: redis: redis://10.0.0.5:6379',
+      hint: 'For example, write redis: redis://10.0.0.5:6379',
     })
   return value as Record<string, unknown>
 }

@@ -215,7 +215,7 @@ export class RunAggregate implements MeasuredRun {
     this.#comparison.end(this.#total.counts.planned)
   }
 
-  /** Counts iterations that virtual users failed to execute as lost. Call it after {@link end}. */
+  /** Adds the iterations that virtual users did not execute to the lost ones. Call it after {@link end}. */
   countUnexecuted(): void {
     if (this.scriptFailure?.endsRun !== true) this.#comparison.countUnexecuted(this.#total.counts.planned)
   }

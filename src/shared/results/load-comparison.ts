@@ -119,7 +119,7 @@ export class LoadComparison {
   }
 
   /**
-   * Counts iterations that virtual users failed to execute as lost. Call it after {@link end}.
+   * Adds the iterations that virtual users did not execute to the lost ones. Call it after {@link end}.
    * @param afterWarmup iterations after the warm-up that the nodes reported.
    */
   countUnexecuted(afterWarmup: number): void {

@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { AppError, inputError, problem, reasonOf } from '../../../src/shared/errors.ts'
 import { english } from '../../../src/shared/messages/en/all.ts'
@@ -25,6 +26,14 @@ describe('the texts', () => {
 
   test('use full-width punctuation in Chinese', () => {
     expect(entries.filter(([, , zh]) => /\p{Script=Han}[,;!?]|\p{Script=Han}\.$/u.test(zh))).toEqual([])
+  })
+
+  test('have keys that are used in only one file, because translations look a key up in all of them', () => {
+    const folder = new URL('../../../src/shared/messages/en/', import.meta.url)
+    const keys = readdirSync(folder).flatMap(
+      (name) => readFileSync(new URL(name, folder), 'utf8').match(/(?<=^ {2}')[^' ]+(?=':)/gm) ?? [],
+    )
+    expect(keys.sort()).toEqual(Object.keys(english).sort())
   })
 
   test('are only for messages that exist', () => {

@@ -99,7 +99,7 @@ function accessOf({ tlsCert, tlsKey, publicUrl }: ServeFlags): Pick<HttpOptions,
     throw new AppError('bad-input', 'A certificate needs its key.', { hint: 'Set both --tls-cert and --tls-key.' })
   if (publicUrl !== undefined && !/^https?:$/.test(URL.parse(publicUrl)?.protocol ?? ''))
     throw new AppError('bad-input', `--public-url: "${publicUrl}" is not a valid address.`, {
-      hint: 'Write for example --public-url https://load.example.com.',
+      hint: 'For example, write --public-url https://load.example.com.',
     })
   return {
     ...(publicUrl === undefined ? {} : { publicUrl }),

@@ -62,7 +62,7 @@ export function parseWait(value: string | undefined, flag: string): number {
   const ms = parseDuration(value)
   if (ms !== null && ms > 0) return ms
   throw new AppError('bad-input', `${flag}: "${value}" is not a valid time to wait.`, {
-    hint: 'Write for example 30s or 2m.',
+    hint: 'For example, write 30s or 2m.',
   })
 }
 

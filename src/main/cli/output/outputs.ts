@@ -109,7 +109,7 @@ function parseCollector(output: string): string {
   const address = output.slice(OTLP.length)
   if (/^https?:$/.test(URL.parse(address)?.protocol ?? '')) return address
   throw new AppError('bad-input', `--out: "${address}" is not a valid OpenTelemetry collector address.`, {
-    hint: 'Write for example otlp=http://collector:4318.',
+    hint: 'For example, write otlp=http://collector:4318.',
   })
 }
 

@@ -27,7 +27,7 @@ export const script = {
   'option.networks': "a list of networks, such as ['10.0.0.0/8']",
   'option.object': 'an object',
   'option.withExecutor': 'an object with an executor',
-  'threshold.metricUnknown': 'A threshold limits the metric {name}, which the script does not create.',
+  'threshold.metricNotCreated': 'A threshold limits the metric {name}, which the script does not create.',
   'scenario.executorUnknown': 'The scenario {name} has an unsupported executor: {executor}.',
   'scenario.fieldMissing': 'The scenario {name} has no {field}.',
   'scenario.addField': 'Add {field}, which {executor} needs.',

@@ -24,7 +24,7 @@ export const script: Record<keyof typeof english, string> = {
   'option.networks': "网段列表，例如 ['10.0.0.0/8']",
   'option.object': '对象',
   'option.withExecutor': '带有 executor 的对象',
-  'threshold.metricUnknown': '通过标准所用的指标 {name} 在脚本中没有创建。',
+  'threshold.metricNotCreated': '通过标准所用的指标 {name} 在脚本中没有创建。',
   'scenario.executorUnknown': '场景 {name} 的 executor 是 {executor}。',
   'scenario.fieldMissing': '场景 {name} 缺少 {field}。',
   'scenario.addField': '请添加 {field}，{executor} 需要它。',

@@ -58,7 +58,7 @@ function metricOf(user: User, name: string, type: ScriptMetric['type'], isTime: 
   if (known !== undefined) throw new Error(`The metric ${name} already exists with the type ${known.type}.`)
   if (user.isStarted) throw new Error(`The metric ${name} must be created outside of functions.`)
   if (!NAME.test(name)) {
-    throw new Error(`"${name}" is not a valid name of a metric: use letters, digits and _, at least two.`)
+    throw new Error(`"${name}" is not a valid metric name: use letters, digits and _, at least two.`)
   }
   const metric: ScriptMetric = { name, type, isTime }
   metrics.set(name, metric)
