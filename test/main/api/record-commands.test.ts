@@ -40,11 +40,13 @@ function commands(admit: (spec: TaskSpec) => Promise<void> = async () => undefin
     change = changed
     return visit
   }
+  // A delayed event must not end up in the list of a later test.
+  const ofThisTest = published
   return recordCommands(
     {
       recordings: { canOpen: async () => true, open, read: open },
       tasks,
-      publishRecording: (view) => published.push(view),
+      publishRecording: (view) => ofThisTest.push(view),
     },
     admit,
   )

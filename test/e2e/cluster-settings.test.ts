@@ -1,0 +1,29 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { startRedis } from '../support/redis.ts'
+import { open } from './host.ts'
+
+const TIMEOUT = { timeout: 20_000 }
+
+test('a cluster is joined from the settings, and later changes can be applied at once too', async () => {
+  const redis = await startRedis()
+  const host = await open('console')
+  onTestFinished(async () => {
+    await host.close()
+    await redis.stop()
+  })
+  const { page } = host
+  await page.getByRole('link', { name: 'Settings' }).click(TIMEOUT)
+  const card = page.getByTestId('cluster-settings')
+  const applyNow = card.getByRole('button', { name: 'Apply now' })
+  const setAndApply = async (label: string, value: string): Promise<void> => {
+    await card.getByLabel(label).fill(value)
+    await card.getByLabel(label).press('Enter')
+    await applyNow.click(TIMEOUT)
+    await applyNow.waitFor({ state: 'hidden', ...TIMEOUT })
+  }
+  await card.getByRole('radio', { name: 'Cluster' }).click()
+  await setAndApply('Redis address', redis.url)
+  await setAndApply('Node name', 'renamed')
+  await page.getByRole('link', { name: 'Nodes' }).click()
+  await expect.poll(() => page.getByRole('main').innerText(), TIMEOUT).toContain('renamed')
+})
