@@ -52,7 +52,7 @@ abstract class StreamReader implements ResponseReader {
   protected readonly expect: Expectation
   /** The expected content has arrived. */
   protected satisfied = false
-  /** The response has a 2xx status. Others are error pages, which are read to the end and judged by their status. */
+  /** Whether the response is read as a stream. Only a 2xx response is; any other is read to its end. */
   protected streaming = false
   private readonly pieceReceived: PieceReceived
   private pieces = 0
