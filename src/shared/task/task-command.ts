@@ -22,7 +22,6 @@ export function taskCommand(spec: TaskSpec): string | null {
     spec.auth,
     spec.draw,
     data,
-    transport.noProxy,
     transport.cert,
     transport.key,
     transport.pfx,
@@ -36,6 +35,7 @@ export function taskCommand(spec: TaskSpec): string | null {
   const parts = request.multipart?.map(partText) ?? []
   const fields = fieldsOf(request.form ?? {})
   const hasNoFlags =
+    (transport.proxy !== undefined && (transport.noProxy ?? []).length > 0) ||
     fields.some(([name]) => name === '' || name.includes('=')) ||
     (request.form !== undefined && fields.length === 0) ||
     [request.body, request.send].some((text) => text?.includes('\0'))

@@ -14,3 +14,10 @@ test.each([
 ])('a task with %j has no command, because flags cannot express it', (part) => {
   expect(taskCommand(requireTaskSpec({ ...task, ...part }))).toBeNull()
 })
+
+test.each([{ noProxy: ['*'] }, { proxy: 'http://proxy.test:3128', noProxy: [] }])(
+  'a task with the transport %j has a command, because noProxy changes nothing',
+  (transport) => {
+    expect(taskCommand(requireTaskSpec({ ...task, transport }))).toContain('stampede run')
+  },
+)
