@@ -1,6 +1,6 @@
-import { parseDuration } from '../../shared/duration.ts'
 import type { RunTotals, RunView } from '../../shared/results/run.ts'
 import type { ThresholdResult } from '../../shared/results/summary.ts'
+import { lengthOf } from '../../shared/task/load.ts'
 import { parseThreshold } from '../../shared/task/threshold-parser.ts'
 import { holds } from '../../shared/task/threshold.ts'
 
@@ -12,7 +12,7 @@ const MIN_FAILING_MS = 3000
  */
 export function hasClearlyFailed({ run, elapsedMs, plannedMs, thresholds, totals }: RunView): boolean {
   if (run.status !== 'running' || plannedMs === null) return false
-  const warmupMs = parseDuration(run.spec.load.warmup ?? '0s') ?? 0
+  const warmupMs = lengthOf(run.spec.load.warmup)
   const progress = (elapsedMs - warmupMs) / (plannedMs - warmupMs)
   return thresholds.some(
     (result) =>
@@ -42,7 +42,7 @@ function canRecover({ expression, value }: ThresholdResult, totals: RunTotals, p
   return minSlowPercent(totals, meets) * progress < 100 - threshold.stat
 }
 
-/** At least this percentage of the responses so far was too slow, according to their percentiles. */
+/** A lower bound for the percentage of responses that were too slow: 10 if p90 misses the limit, and so on. */
 function minSlowPercent({ p50, p90, p95, p99 }: RunTotals, meets: (ms: number) => boolean): number {
   const tails = [
     { ms: p50, percent: 50 },

@@ -5,7 +5,7 @@ import { dialog } from 'electron'
 import { parseDeepLink, type Opened } from '../../shared/contract/deep-link.ts'
 import { AppError } from '../../shared/errors.ts'
 import { textOfFile } from '../../shared/imports/file-text.ts'
-import { MAX_RUN_BYTES, OPENABLE } from '../../shared/imports/openable-files.ts'
+import { checkRunSize, OPENABLE } from '../../shared/imports/openable-files.ts'
 import { CHANNELS } from '../../shared/contract/desktop-channels.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
 import { decodeText } from '../../shared/task/encoding.ts'
@@ -46,12 +46,12 @@ export class Opening {
   }
 
   async #read(path: string): Promise<void> {
-    const { size } = await stat(path)
     const name = basename(path)
-    if (!/\.stampede$/i.test(name))
-      this.#add({ kind: 'file', name, text: await textOfFile(await openAsBlob(path), name) })
-    else if (size <= MAX_RUN_BYTES) this.#add({ kind: 'file', name, text: decodeText(await readFile(path)) })
-    else throw new AppError('bad-input', msg('file.runTooLarge', { name, most: MAX_RUN_BYTES / 2 ** 20 }))
+    const isRun = /\.stampede$/i.test(name)
+    const { size } = await stat(path)
+    if (isRun) checkRunSize(name, size)
+    const text = isRun ? decodeText(await readFile(path)) : await textOfFile(await openAsBlob(path), name)
+    this.#add({ kind: 'file', name, text })
   }
 
   /** Lets the user choose files. @param kinds label of the file types in the dialog. */

@@ -8,7 +8,7 @@ const MAX_SAMPLES = 5
 /** The catch-all group for failures that arrive after the maximum number of groups is reached. */
 export const REMAINDER = { kind: 'other', status: 0, message: 'other' } as const
 
-/** Whether this is a catch-all group: {@link REMAINDER}, or the engine's equivalent. */
+/** Whether this group collects the failures that did not get a group of their own, here or in the engine. */
 export function isRemainder({ message, messages }: Pick<ErrorTally, 'message' | 'messages'>): boolean {
   return message === REMAINDER.message || messages?.['message']?.key === 'failure.others'
 }

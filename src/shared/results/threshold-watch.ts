@@ -62,9 +62,9 @@ export class ThresholdWatch {
   }
 
   /**
-   * Results of all thresholds. A threshold without a value, or with a minimum that can still be reached, does not count
-   * as failed until the run has ended.
-   * @param without the figures as they may have been without the delay caused by the generators.
+   * Returns the result of each threshold. While the run is going on, a threshold does not fail just because it has no
+   * value yet, or has not reached its minimum yet.
+   * @param without the same figures, with the delay that the generators caused taken out.
    */
   results(figures: ThresholdFigures, without: ThresholdFigures, ended: boolean): ThresholdResult[] {
     return this.#watched.map(({ threshold, expression, failingSinceMs }) => {

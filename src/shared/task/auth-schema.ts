@@ -1,6 +1,7 @@
 import { msg } from '../messages/en/request.ts'
 import type { Text } from '../messages/message.ts'
 import { problem } from '../errors.ts'
+import { writtenHeaderName } from './header-name.ts'
 import { headerNameProblem, headerValueProblem } from './header-rules.ts'
 import { joinPath } from '../plain-input.ts'
 import { didYouMean, show } from '../suggest.ts'
@@ -104,7 +105,7 @@ export function authConflicts({ auth, request, steps }: Pick<TaskSpec, 'auth' | 
       : auth.type === 'api-key'
         ? auth.name
         : 'Authorization'
-  const own = Object.keys(request.headers).find((header) => header.toLowerCase() === name?.toLowerCase())
+  const own = name === null ? undefined : writtenHeaderName(request.headers, name)
   return own === undefined
     ? []
     : [problem(joinPath('request.headers', own), msg('auth.headerTwice', { header: own }), msg('hint.removeOne'))]

@@ -3,6 +3,6 @@
  * be matched in linear time, so a response could stall the generator.
  */
 export function needsBacktracking(source: string): boolean {
-  // Matches escaped characters too, so that `\\1` and `\(?=` are not misread.
-  return (source.match(/\\k<|\\[^]|\(\?<?[=!]/g) ?? []).some((found) => /^(?:\(|\\[1-9]|\\k<)/.test(found))
+  // Replaces other escaped characters first, so that `\\1` and `\(?=` count as plain text.
+  return /\(\?<?[=!]|\\[1-9]|\\k</.test(source.replace(/\\[^1-9k]/g, '_'))
 }

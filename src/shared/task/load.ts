@@ -385,7 +385,7 @@ function timeFor(m: number, fromRate: number, toRate: number, ms: number): numbe
 }
 
 /** Length in ms; 0 if left out. The duration has been validated with the task. */
-function lengthOf(duration: string | undefined): number {
+export function lengthOf(duration: string | undefined): number {
   return duration === undefined ? 0 : (parseDuration(duration) ?? 0)
 }
 

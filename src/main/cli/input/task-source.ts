@@ -47,7 +47,10 @@ export function assignDefined(into: Fields, values: Fields): void {
   for (const [key, value] of Object.entries(values)) if (value !== undefined) into[key] = value
 }
 
-/** Reads the `name=value` pairs of a repeatable flag. @param what how error messages call a pair, e.g. `tag`. */
+/**
+ * Reads the `name=value` pairs of a repeatable flag.
+ * @param what the word for a pair in error messages, such as `tag`.
+ */
 export function parsePairs(pairs: string[], flag: string, what: string, problems: Problem[]): Record<string, string> {
   const values: Record<string, string> = {}
   for (const pair of pairs) {

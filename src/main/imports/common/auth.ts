@@ -129,7 +129,8 @@ export function withParameter(request: RequestSpec, name: string, value: string)
 
 /** Removes the header that an authentication sets from a request, and reports that. */
 export function withoutHeaderOf(auth: AuthSpec, request: RequestSpec, notes: ImportNotes): RequestSpec {
-  const own = Object.keys(request.headers).find((name) => name.toLowerCase() === headerOf(auth))
+  const header = headerOf(auth)
+  const own = header === null ? undefined : writtenHeaderName(request.headers, header)
   if (own === undefined) return request
   notes.skip(`${request.method} ${request.url.replace(/\?.*$/s, '')}: ${own}`, 'overridden')
   return { ...request, headers: Object.fromEntries(Object.entries(request.headers).filter(([name]) => name !== own)) }

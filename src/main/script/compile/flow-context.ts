@@ -45,7 +45,7 @@ export interface ScriptValues {
 
 export interface SkippedFunction {
   value: FunctionValue
-  /** The values that the function receives: its arguments, and anything passed to the values that it returns. */
+  /** The arguments of all calls to this function, and of calls to anything that it returns. */
   given: ValueSet[]
   followBody: () => void
 }

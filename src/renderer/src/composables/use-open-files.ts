@@ -3,7 +3,7 @@ import { toBase64 } from '../../../shared/base64.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { isRowsName } from '../../../shared/imports/data-files.ts'
 import { isScriptName } from '../../../shared/imports/k6-script.ts'
-import { MAX_RUN_BYTES } from '../../../shared/imports/openable-files.ts'
+import { checkRunSize } from '../../../shared/imports/openable-files.ts'
 import { isPostmanEnvironmentText } from '../../../shared/imports/postman-environment.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
@@ -86,8 +86,7 @@ export function useOpenFiles(): {
       for (const dropped of list)
         await reportErrors(progress.signal, async () => {
           const { name } = dropped
-          if (STORED_RUN.test(name) && dropped.size > MAX_RUN_BYTES)
-            return void notices.show({ level: 'bad', text: t('drop.tooLarge', { name }) })
+          if (STORED_RUN.test(name)) checkRunSize(name, dropped.size)
           read.push(
             STORED_RUN.test(name)
               ? { name, text: await dropped.text() }

@@ -79,7 +79,6 @@ export const shellText = {
     en: 'Variables imported. Now open the collection that uses them.',
     'zh-CN': '变量已导入。请打开使用它们的集合。',
   },
-  'drop.tooLarge': { en: '{name} is larger than 200 MiB.', 'zh-CN': '{name} 超过 200 MiB。' },
   'offer.lead': {
     en: 'A link asks you to join the cluster at {address}.',
     'zh-CN': '有链接请你加入 {address} 的集群。',

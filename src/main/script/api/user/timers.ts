@@ -44,8 +44,8 @@ export class Timers {
   }
 
   /**
-   * Runs a callback and waits for its blocking calls, including `ws.connect()`. It does not wait for other promises
-   * that the callback awaits, because they must not delay an interval.
+   * Runs a timer's callback and waits until its blocking calls, including `ws.connect()`, have returned. Other promises
+   * are not awaited, so that they cannot delay the next call of `setInterval`.
    */
   async #execute(callback: () => unknown): Promise<void> {
     const done = new Promise((resolve) => resolve(callback())).catch((error: unknown) => this.#user.fail(error))
