@@ -44,7 +44,7 @@ import type { TaskSpec } from '../task/task.ts'
 import { foundParts, measuredParts, NO_STEP, type MeasuredPart } from './measured-parts.ts'
 import { TallyTotal, TIMES, type SavedTotal, type TimeName } from './tally-total.ts'
 import type { ThresholdFigures } from '../task/threshold.ts'
-import { isStoppedBy } from './threshold-stop.ts'
+import { stoppingThreshold } from './threshold-stop.ts'
 import { figuresOf, ThresholdWatch } from './threshold-watch.ts'
 import {
   timedChecks,
@@ -391,9 +391,9 @@ export class RunAggregate implements MeasuredRun {
     )
   }
 
-  /** Whether a failing threshold should stop the run if `abortOnFail` is set. */
-  get isFailing(): boolean {
-    return this.#watch.isFailing && isStoppedBy(this.thresholds(), this.atMs - this.load.warmupMs)
+  /** The failing threshold that stops the run if `abortOnFail` is set, or null. */
+  get failingThreshold(): string | null {
+    return this.#watch.isFailing ? stoppingThreshold(this.thresholds(), this.atMs - this.load.warmupMs) : null
   }
 
   /** How much of the response times may be delay caused by the generators. */

@@ -24,6 +24,8 @@ export interface Run {
     durationMs: number
   } | null
   tags: Record<string, string>
+  /** The threshold whose failure made the master stop the run (`abortOnFail`). It may be met again at the end. */
+  stoppedBy?: string
   /** A note written by a user. */
   note?: string
   /** Exempt from the automatic deletion of old runs. */

@@ -19,7 +19,6 @@ import type { Evidence, JudgedThreshold } from './evidence.ts'
 import type { MeasuredRun } from './measured-run.ts'
 import { remarksOn } from './remarks.ts'
 import type { RunView } from './run.ts'
-import { failingAtStop } from './threshold-stop.ts'
 import { liveVerdict, verdictOf, type Judged, type Tone } from './verdict.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
@@ -28,7 +27,7 @@ const TOLERANCE_MS = 1e-6
 /** Data about the run that the aggregate does not contain. */
 export interface SummaryMeta {
   version: string
-  run: Pick<Run, 'id' | 'taskId' | 'taskName' | 'spec' | 'startedAt'>
+  run: Pick<Run, 'id' | 'taskId' | 'taskName' | 'spec' | 'startedAt' | 'stoppedBy'>
   lane: string
   /** `failed`: the run could not be executed, see `failure`. `aborted`: it ended early. */
   status: Summary['status']
@@ -173,10 +172,7 @@ function judge(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence): J
     })
   const allowSaturated = meta.allowSaturated === true
   const stopped = meta.status === 'aborted' || aggregate.stoppedAtMs !== null
-  const stoppedBy =
-    meta.run.spec.abortOnFail === true && aggregate.stoppedAtMs !== null
-      ? failingAtStop(meta.events, aggregate.stoppedAtMs, aggregate.load.warmupMs)
-      : null
+  const stoppedBy = aggregate.stoppedAtMs === null ? null : (meta.run.stoppedBy ?? null)
   return verdictOf({ ...evidence, remarks }, { allowSaturated, stopped, stoppedBy })
 }
 

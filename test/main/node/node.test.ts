@@ -170,6 +170,21 @@ describe('a single node', () => {
       expect(world.states.at(-1)).toBe('running')
     })
 
+    test('stops and fails a run whose threshold recovers before the stop can be stored', async () => {
+      const { taskId, runId, run } = await running({ thresholds: ['errors<10%'], abortOnFail: true })
+      world.storeFailure = new Error('the disk is full')
+      run.measure(100, failing(15))
+      await until(async () => (await world.live.points(runId, 0))?.points.length === 1)
+      world.storeFailure = null
+      run.measure(100)
+      await isIn(taskId, 'finished')
+      expect(await world.store.summary(runId)).toMatchObject({
+        verdict: 'failed',
+        sentence: { key: 'verdict.threshold-stop', params: { expression: 'errors<10%' } },
+        thresholds: [{ ok: true }],
+      })
+    })
+
     test('does not stop a run that is exactly at the limit, or had its failures earlier', async () => {
       const { runId, run } = await running()
       for (const failed of [100, 0, 50, 50, 50, 100, 0]) run.measure(100, failing(failed))

@@ -130,6 +130,28 @@ describe.concurrent('a task with several scenarios', () => {
     })
   })
 
+  test.for([
+    ['the whole', { thresholds: ['errors<10%'], abortOnFail: true }],
+    [
+      'one scenario',
+      { scenarios: { ...SCENARIOS, browse: { ...SCENARIOS.browse, thresholds: ['errors<10%'], abortOnFail: true } } },
+    ],
+  ])('fails when a threshold of %s stops it, even if that threshold recovers', async ([, task], { world }) => {
+    const { taskId, runId, browse, buy } = await underway(world, task)
+    world.storeFailure = new Error('the disk is full')
+    browse.measure(100, { tally: { ...tallyOf(100), failed: 15 } })
+    buy.measure(10)
+    await until(async () => (await world.live.points(runId, 0))?.points.length === 1)
+    world.storeFailure = null
+    browse.measure(100)
+    buy.measure(10)
+    await isIn(world, taskId, 'finished')
+    expect(await world.store.summary(runId)).toMatchObject({
+      verdict: 'failed',
+      reason: expect.stringMatching(/Stopped.*errors<10%/),
+    })
+  })
+
   test('is stopped by a record that nodes follow without a master', async ({ world }) => {
     const { taskId, browse, buy } = await underway(world)
     const { revision } = (await world.store.task(taskId))!

@@ -200,8 +200,8 @@ test('errors that the generator may have caused make the result not trustworthy,
 test('a threshold in doubt does not end the run, also after saving and restoring', () => {
   const counts: Counts = { response: times(100, 60_000), service: times(100, 20_000), late: times(100, 40_000) }
   const run = runOf(['p95<50ms'], (s) => [sample(s, counts)])
-  expect(run.isFailing).toBe(false)
-  expect(runOf(['p95<15ms'], (s) => [sample(s, counts)]).isFailing).toBe(true)
+  expect(run.failingThreshold).toBeNull()
+  expect(runOf(['p95<15ms'], (s) => [sample(s, counts)]).failingThreshold).not.toBeNull()
   const again = RunAggregate.restore(spec(LOAD, ['p95<50ms']), compileLoad(LOAD), run.serialize())
   expect(summaryFor(again).verdict).toBe('not-trustworthy')
 })

@@ -51,7 +51,7 @@ describe('thresholds of a step or transaction', () => {
       { value: 1, ok: true },
       { value: 20, unit: '%', ok: false, failingSinceMs: 1000 },
     ])
-    expect(run.isFailing).toBe(true)
+    expect(run.failingThreshold).not.toBeNull()
     for (const at of [1, 2]) {
       run.add('a', second(at, stepTally(1000), stepTally(1000)))
       run.closeSecond(at)
@@ -76,11 +76,11 @@ describe('thresholds of a step or transaction', () => {
       { unit: '/s', ok: true },
     ])
     expect(run.thresholds()[2]).not.toHaveProperty('pending')
-    expect(run.isFailing).toBe(false)
+    expect(run.failingThreshold).toBeNull()
     run.add('a', second(1, { ...stepTally(1000), requests: 2 }, stepTally(1000)))
     run.closeSecond(1)
     expect(run.thresholds()).toMatchObject([{ pending: true }, { value: 20, ok: false, failingSinceMs: 2000 }, {}])
-    expect(run.isFailing).toBe(true)
+    expect(run.failingThreshold).not.toBeNull()
     run.end(10_000)
     expect(run.thresholds()[0]).toEqual({
       expression: 'login: requests>15',
@@ -94,7 +94,7 @@ describe('thresholds of a step or transaction', () => {
   it('fail without a value only when the run has ended', () => {
     const run = new RunAggregate(specOf('pay: p99<5ms'), compileLoad(load))
     run.closeSecond(0)
-    expect(run.isFailing).toBe(false)
+    expect(run.failingThreshold).toBeNull()
     run.end(10_000)
     expect(run.thresholds()).toMatchObject([{ value: null, ok: false }])
   })
@@ -107,7 +107,7 @@ describe('thresholds of a step or transaction', () => {
     expect(login).toMatchObject({ ok: false, withoutDelay: expect.closeTo(1, 1) })
     expect(pay).toMatchObject({ ok: false })
     expect(pay).not.toHaveProperty('withoutDelay')
-    expect(run.isFailing).toBe(true)
+    expect(run.failingThreshold).not.toBeNull()
   })
 })
 

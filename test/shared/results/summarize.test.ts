@@ -57,9 +57,9 @@ const good = (): Counts => ({ response: times(100, 4210) })
 
 describe('summarize', () => {
   it.each([
-    [true, 'failed'],
-    [false, 'passed'],
-  ])('with abortOnFail %s, a stopped run whose threshold recovers has %s', (abortOnFail, verdict) => {
+    ['that threshold', 'failed', 'errors<1%'],
+    ['a user', 'passed', undefined],
+  ])('a run whose threshold has recovered, and that was stopped by %s, has %s', (_, verdict, stoppedBy) => {
     const task = { load: { rate: 100, duration: '10s' }, thresholds: ['errors<1%'] }
     const run = new RunAggregate(spec(task.load, task.thresholds), compileLoad(task.load))
     run.stop(2000)
@@ -71,7 +71,8 @@ describe('summarize', () => {
     const given = meta(task, [], {
       events: [{ atMs: 1000, kind: 'threshold-crossed', detail: { expression: 'errors<1%' } }],
     })
-    given.run.spec.abortOnFail = abortOnFail
+    given.run.spec.abortOnFail = true
+    given.run.stoppedBy = stoppedBy
     expect(summarize(run, given)).toMatchObject({ verdict, thresholds: [{ ok: true }] })
   })
 

@@ -378,6 +378,12 @@ export class ActiveRun {
     this.#changed()
   }
 
+  /** Records the threshold that stops the run, so that the run fails even if its last responses meet the threshold. */
+  failThreshold(expression: string): void {
+    this.#state.run = { ...this.#state.run, stoppedBy: expression }
+    this.#changed()
+  }
+
   /** Adds the event that a node's samples for these seconds will never arrive. */
   reportGap(participant: Participant, fromMs: number, toMs: number): void {
     this.#report(fromMs, 'gap', { node: participant.name, fromMs, toMs })

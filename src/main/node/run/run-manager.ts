@@ -213,13 +213,25 @@ export class RunManager implements ScenarioRun {
    * - the error rate exceeds the limit of this node, or of the command that started the run.
    */
   mustStop(): boolean {
-    const { phase, run } = this.run.state
-    if (phase !== 'run') return false
+    if (this.run.state.phase !== 'run') return false
+    return this.#checkErrorLimit() || this.aggregate.scriptFailure?.endsRun === true || this.#checkThresholds()
+  }
+
+  /** Whether a threshold stops the run. If so, it is recorded. */
+  #checkThresholds(): boolean {
+    const { spec, stoppedBy } = this.run.state.run
+    if (stoppedBy !== undefined) return true
+    const failing = spec.abortOnFail === true ? this.aggregate.failingThreshold : null
+    if (failing !== null) this.run.failThreshold(failing)
+    return failing !== null
+  }
+
+  /** Whether the error limit stops the run. If so, an event is added. */
+  #checkErrorLimit(): boolean {
     const { aggregate } = this.#results
     const limit = Math.min(this.#deps.limits.stopAtErrors ?? Infinity, this.task?.stopAtErrors ?? Infinity)
     const errorRate = limit === Infinity ? null : aggregate.recentErrorRate()
-    if (errorRate === null || errorRate <= limit)
-      return aggregate.scriptFailure?.endsRun === true || (run.spec.abortOnFail === true && aggregate.isFailing)
+    if (errorRate === null || errorRate <= limit) return false
     if (!this.#hasEvent('error-limit')) this.run.reportErrorLimit(aggregate.atMs, errorRate, limit)
     return true
   }

@@ -146,10 +146,11 @@ export class WholeRun {
   mustStop(): boolean {
     const active = this.#scenarios.filter(({ summary }) => summary === null)
     if (active.every(({ run }) => run?.state.phase === 'stop')) return false
-    return (
-      this.#scenarios.some(({ summary }) => summary?.status === 'failed') ||
-      (this.#run.spec.abortOnFail === true && this.#results.isFailing)
-    )
+    const { spec, stoppedBy } = this.#run
+    if (stoppedBy !== undefined || this.#scenarios.some(({ summary }) => summary?.status === 'failed')) return true
+    const failing = spec.abortOnFail === true ? this.#results.failingThreshold : null
+    if (failing !== null) this.#run = { ...this.#run, stoppedBy: failing }
+    return failing !== null
   }
 
   /** Whether all scenario runs have ended. */

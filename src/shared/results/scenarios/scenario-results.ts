@@ -38,7 +38,7 @@ import { mergeHealth, mergeNodes } from './merged-nodes.ts'
 import { mergeSeconds } from './merged-second.ts'
 import { mergeTotals, type MergedTotal } from './merged-total.ts'
 import { wholeLoad } from '../../task/whole-load.ts'
-import { isStoppedBy } from '../threshold-stop.ts'
+import { stoppingThreshold } from '../threshold-stop.ts'
 
 /**
  * How the master computes the results of the whole run from the scenario runs:
@@ -296,9 +296,9 @@ export class ScenarioResults implements MeasuredRun {
     return this.#watch.results(this.#figures(measured), this.#figuresWithoutDelay(measured), this.ended)
   }
 
-  /** Whether a failing threshold on the whole run should stop the run if `abortOnFail` is set. */
-  get isFailing(): boolean {
-    return this.#watch.isFailing && isStoppedBy(this.thresholds(), this.atMs - this.load.warmupMs)
+  /** The failing threshold on the whole run that stops the run if `abortOnFail` is set, or null. */
+  get failingThreshold(): string | null {
+    return this.#watch.isFailing ? stoppingThreshold(this.thresholds(), this.atMs - this.load.warmupMs) : null
   }
 
   get isScript(): boolean {
