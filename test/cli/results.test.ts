@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
-import { temporaryFolder } from '../support/cli.ts'
+import { runCli, summaryOf, temporaryFolder } from '../support/cli.ts'
 import { runCommand } from '../support/command.ts'
 
 const folder = temporaryFolder()
@@ -39,4 +39,19 @@ test('a run writes every result format, and --baseline last compares it with the
 test('a missing baseline is reported before the run starts', async () => {
   const ended = await runCommand(['demo', '-r', '10', '-d', '1s', '-Q', '--baseline', 'nobody'], { dataDir })
   expect([ended.code, ended.stderr]).toEqual([2, expect.stringContaining('There is no run "nobody"')])
+})
+
+test('the result files of long runs are compared with little memory, and each of their points is checked', async () => {
+  const short = summaryOf(await runCommand(['demo', '-r', '10', '-d', '1s', '--json'], { dataDir }))
+  const points = Array.from({ length: 15_000 }, (_, i) => ({ ...short.points[0], atMs: (i + 1) * 1000 }))
+  const args = ['compare', file('long.json'), file('long.json')]
+  writeFileSync(file('long.json'), JSON.stringify({ ...short, points }))
+  const compared = await runCli(args, { dataDir, env: { NODE_OPTIONS: '--max-old-space-size=80' } })
+  expect(compared).toMatchObject({ code: 0, stderr: '' })
+
+  writeFileSync(file('long.json'), JSON.stringify({ ...short, points: [points[0], { ...points[1], failed: -1 }] }))
+  expect(await runCommand(args, { dataDir })).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('points.1.failed'),
+  })
 })

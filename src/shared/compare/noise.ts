@@ -25,7 +25,7 @@ interface Block {
 
 /** The seconds of a run, and their sum. */
 export interface Seconds {
-  each: Block[]
+  each: Point[]
   whole: Block
 }
 
@@ -61,9 +61,9 @@ export function widerFor(comparisons: number): number {
   return Math.sqrt(1 + (2 * Math.log(comparisons)) / Z ** 2)
 }
 
-/** Converts the points of a run to one-second blocks. Leaves out the warm-up, as the results do. */
+/** Selects the seconds in which there was load. Leaves out the warm-up, as the results do. */
 export function secondsOf(points: readonly Point[]): Seconds {
-  const each = points.filter(({ warmup, completed, planned }) => !warmup && (completed > 0 || planned > 0)).map(blockOf)
+  const each = points.filter(({ warmup, completed, planned }) => !warmup && (completed > 0 || planned > 0))
   return { each, whole: sum(each) }
 }
 
@@ -224,24 +224,16 @@ function lengthFor(seconds: number): number {
   return seconds < 300 ? 2 : Math.max(5, Math.ceil(seconds / 240))
 }
 
-function blockOf({ heat, completed, failed, planned }: Point): Block {
-  const bins = new Float64Array(BINS)
-  let responses = 0
-  for (let i = 0; i + 1 < heat.length; i += 2) {
-    bins[heat[i] ?? 0] = heat[i + 1] ?? 0
-    responses += heat[i + 1] ?? 0
-  }
-  return { bins, responses, completed, failed, due: planned }
-}
-
-function sum(blocks: readonly Block[]): Block {
+function sum(points: readonly Point[]): Block {
   const total: Block = { bins: new Float64Array(BINS), responses: 0, completed: 0, failed: 0, due: 0 }
-  for (const block of blocks) {
-    for (let bin = 0; bin < BINS; bin++) total.bins[bin] = (total.bins[bin] ?? 0) + (block.bins[bin] ?? 0)
-    total.responses += block.responses
-    total.completed += block.completed
-    total.failed += block.failed
-    total.due += block.due
+  for (const { heat, completed, failed, planned } of points) {
+    for (let i = 0; i + 1 < heat.length; i += 2) {
+      total.bins[heat[i]!]! += heat[i + 1]!
+      total.responses += heat[i + 1]!
+    }
+    total.completed += completed
+    total.failed += failed
+    total.due += planned
   }
   return total
 }

@@ -213,7 +213,7 @@ const summary = z.looseObject({
       lostAtMs: number.nullable(),
     }),
   ),
-  points: z.array(point),
+  points: z.array(z.unknown()),
   scenarios: z.array(z.looseObject({ name: text, ...results })).optional(),
 })
 
@@ -223,10 +223,18 @@ const summary = z.looseObject({
  */
 export function parseSummary(json: string, name: string): Summary {
   const read = summary.safeParse(parsed(json, name))
-  if (read.success) return read.data as unknown as Summary
-  const [issue] = read.error.issues
-  const path = issue?.path.map(String).join('.') ?? ''
-  throw new AppError(
+  if (!read.success) throw invalid(name, read.error)
+  // Zod copies what it checks. The copies of the points are dropped at once, because those of a week need gigabytes.
+  for (const [index, each] of read.data.points.entries()) {
+    const { error } = point.safeParse(each)
+    if (error !== undefined) throw invalid(name, error, ['points', index])
+  }
+  return read.data as unknown as Summary
+}
+
+function invalid(name: string, { issues: [issue] }: z.ZodError, parent: PropertyKey[] = []): AppError {
+  const path = [...parent, ...(issue?.path ?? [])].map(String).join('.')
+  return new AppError(
     'bad-input',
     msg('summary.invalid', {
       name,
