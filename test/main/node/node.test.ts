@@ -205,6 +205,21 @@ describe('a single node', () => {
     })
   })
 
+  test('does not store a deleted run again when another node becomes master', async () => {
+    const { taskId, runId, run } = await running()
+    run.measure(100)
+    await world.command(taskId, { type: 'stop' })
+    await isIn(taskId, 'finished')
+    await until(() => world.live.summary(runId))
+    await world.store.deleteRun(runId)
+    await world.leave('a')
+    engine = world.node('b')
+    const next = await running()
+    next.run.measure(100)
+    await until(async () => (await world.live.points(next.runId, 0))?.points.length === 1)
+    expect(await world.store.run(runId)).toBeNull()
+  })
+
   test('sends nothing when a task is stopped before it has begun', async () => {
     const gate = Promise.withResolvers<void>()
     engine.ready = gate.promise

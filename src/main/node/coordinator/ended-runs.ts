@@ -60,8 +60,9 @@ export class EndedRuns {
       points,
     } = live
     const [stored, task] = [await tasks.run(runId), await tasks.task(run.taskId)]
-    if (stored !== null && stored.endedAt !== null && (task?.runId !== runId || !isLive(task.status)))
-      return this.#stored()
+    // A task ends only after its run is stored. If the run is missing then, it was deleted and must not come back.
+    const hasTaskEnded = task?.runId !== runId || !isLive(task.status)
+    if (hasTaskEnded && (stored === null || stored.endedAt !== null)) return this.#stored()
     const archive = new RunArchive(run, tasks, onNotice)
     const events = live.events.slice((await tasks.events(runId)).length)
     const isStored = (await archive.append(points, events)) && (await archive.close(summary, endReportOf(summary)))
