@@ -121,13 +121,13 @@ export class Presence {
   }
 
   /**
-   * Call this after a heartbeat. `wasSent`: whether it announced the subscription. If Redis has lost its data, it must
-   * be announced again.
+   * Call this after a heartbeat. The subscription must be announced again if Redis has lost its data, or if the node
+   * had been removed as lost.
    */
-  noted(node: Boot, wasSent: boolean, incarnation: string): void {
+  afterHeartbeat(node: Boot, heartbeat: { hasAnnounced: boolean; wasRemoved: boolean; incarnation: string }): void {
     const channel = this.#channelOf(node)
-    if (wasSent) this.#noted.set(channel, incarnation)
-    else if (this.#noted.get(channel) !== incarnation) this.#noted.delete(channel)
+    if (heartbeat.hasAnnounced) this.#noted.set(channel, heartbeat.incarnation)
+    else if (heartbeat.wasRemoved || this.#noted.get(channel) !== heartbeat.incarnation) this.#noted.delete(channel)
   }
 
   leave(id: string, boot: string): void {

@@ -321,6 +321,7 @@ for i = 7, manifests - 1, 3 do
 end
 for i = 7, manifests - 1, 3 do
   redis.call('HDEL', P .. 'nodes', ARGV[i])
+  redis.call('HDEL', P .. 'listen', ARGV[i])
   redis.call('HDEL', P .. 'heard', ARGV[i])
 end
 

@@ -167,7 +167,11 @@ export class RedisClusterState implements ClusterState {
     ])
     const [now, incarnation, master, epoch, renews, manifest, stops, accepted, election, sentinels, lastEpoch, before] =
       listOf(reply)
-    this.#presence.noted(info, listens, textOf(incarnation))
+    this.#presence.afterHeartbeat(info, {
+      hasAnnounced: listens,
+      wasRemoved: textOf(before) === '',
+      incarnation: textOf(incarnation),
+    })
     return {
       now: Number(now),
       incarnation: textOf(incarnation),
@@ -359,7 +363,8 @@ export class RedisClusterState implements ClusterState {
 
   /**
    * Whether the node's boot, settings or work have changed since the last heartbeat. If not, the other nodes need no
-   * notification, because the master polls anyway.
+   * notification, because the master polls anyway. During a run, each heartbeat has a new elapsed time, so the master
+   * reads it at once. `RunClock` needs that to recognise heartbeats that the network has delayed.
    */
   #hasChanged({ boot, drained, priority, work }: NodeInfo): boolean {
     // `startAt` is measured again with each heartbeat, so a change of it is ignored.

@@ -67,6 +67,26 @@ test('after Redis lost its data, the connection is unknown until the node sends 
   master!.link.close()
 })
 
+test('a node that is removed as lost leaves no record, and announces its connection again if it returns', async () => {
+  const [master, worker] = await processes(2)
+  const connected = async () => (await master.cluster.members())[0]?.connected
+  await beatUntil(worker.cluster, connected)
+  const records = () => master.link.commands.keys(`*presence-${spaces}*listen`)
+  expect(await records()).toHaveLength(1)
+  const { lease } = await master.cluster.acquire('m', 0, 'token')
+  const { id: nodeId, boot, beat } = nodeOf('w')
+  await master.cluster.commit(lease, {
+    expectRevision: 0,
+    revision: 1,
+    manifests: [],
+    removed: [{ nodeId, boot, beat }],
+  })
+  expect(await records()).toEqual([])
+  await beatUntil(worker.cluster, connected)
+  worker.link.close()
+  master.link.close()
+})
+
 test('the connection is unknown for a node that has not subscribed yet', async () => {
   const [master, worker] = await processes(2)
   await worker!.cluster.heartbeat(nodeOf('w'), { epoch: 0, revision: 0 })
