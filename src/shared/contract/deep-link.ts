@@ -1,3 +1,4 @@
+import { NAMESPACE } from '../cluster/redis-address.ts'
 import type { WireError } from '../errors.ts'
 import { readTaskUrl } from '../task/target-url.ts'
 
@@ -65,10 +66,7 @@ function taskLink(query: URLSearchParams): DeepLink | null {
 function joinLink(query: URLSearchParams): DeepLink | null {
   const address = query.get('address') ?? ''
   const namespace = query.get('namespace') ?? 'default'
-  if (
-    !/^rediss?:\/\/(\[[\da-f:]+\]|[\w.-]+)(:\d{1,5})?(\/\d{1,3})?$/i.test(address) ||
-    !/^[\w.-]{1,64}$/.test(namespace)
-  )
+  if (!/^rediss?:\/\/(\[[\da-f:]+\]|[\w.-]+)(:\d{1,5})?(\/\d{1,3})?$/i.test(address) || !NAMESPACE.test(namespace))
     return null
   return { to: 'join', address, namespace }
 }

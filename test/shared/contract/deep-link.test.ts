@@ -23,6 +23,10 @@ describe('parseDeepLink', () => {
     })
   })
 
+  test.each(['Perf', 'a.b', 'a_b', 'a'.repeat(33)])('refuses the namespace %s, as the settings do', (namespace) => {
+    expect(parseDeepLink(`stampede://join?address=redis://10.0.0.5:6379&namespace=${namespace}`)).toBeNull()
+  })
+
   test('returns the address and namespace of a cluster', () => {
     expect(parseDeepLink('stampede://join?address=redis://10.0.0.5:6379&namespace=perf')).toEqual({
       to: 'join',
