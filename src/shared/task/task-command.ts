@@ -9,29 +9,21 @@ const SWITCHES = [
   ['follow', '--follow'],
 ] as const
 
+/** The fields that a command can express. A task with any other field gets no command, so that nothing is lost. */
+const SUPPORTED = {
+  // The command reads `env` from its environment. `cookies` and `stepOrder` have no effect without steps.
+  task: 'schema name request load transport checks thresholds abortOnFail tags vars env cookies stepOrder',
+  request: 'method url headers body form multipart send sendHex stream expect',
+  load: 'rate stages connections duration requests ramp warmup arrivals maxInFlight',
+  transport: 'protocol timeout keepAlive connectionAge insecure follow proxy noProxy sni resolve connectTo',
+}
+
 /**
  * The task as a `stampede run` command for a POSIX shell. Null if the task has a part for which there is no flag, or
  * whose flag needs a file, such as steps, data or a certificate.
  */
 export function taskCommand(spec: TaskSpec): string | null {
-  const { request, load, transport, checks, thresholds, vars, data, name } = spec
-  const inFiles = [
-    spec.steps,
-    spec.scenarios,
-    spec.script,
-    spec.auth,
-    spec.draw,
-    data,
-    transport.cert,
-    transport.key,
-    transport.pfx,
-    transport.cacert,
-    request.bodyBase64,
-    request.sendBase64,
-    request.message,
-    request.proto,
-    request.descriptor,
-  ]
+  const { request, load, transport, checks, thresholds, vars, name } = spec
   const parts = request.multipart?.map(partText) ?? []
   const fields = fieldsOf(request.form ?? {})
   const hasNoFlags =
@@ -39,7 +31,7 @@ export function taskCommand(spec: TaskSpec): string | null {
     fields.some(([name]) => name === '' || name.includes('=')) ||
     (request.form !== undefined && fields.length === 0) ||
     [request.body, request.send].some((text) => text?.includes('\0'))
-  if (inFiles.some((part) => part !== undefined) || parts.includes(null) || hasNoFlags) return null
+  if (hasOtherFields(spec) || parts.includes(null) || hasNoFlags) return null
   const flags: (readonly [flag: string, value?: string])[] = [
     ...(request.method === 'GET' ? [] : [['-X', request.method] as const]),
     ...headerFlags(request),
@@ -80,6 +72,14 @@ export function taskCommand(spec: TaskSpec): string | null {
     `stampede run ${quote(request.url)}`,
     ...flags.map(([flag, value]) => (value === undefined ? flag : `${flag} ${quote(value)}`)),
   ].join(' \\\n  ')
+}
+
+function hasOtherFields(spec: TaskSpec): boolean {
+  return (['task', 'request', 'load', 'transport'] as const).some((part) =>
+    Object.entries(part === 'task' ? spec : spec[part]).some(
+      ([name, value]) => value !== undefined && !SUPPORTED[part].split(' ').includes(name),
+    ),
+  )
 }
 
 function headerFlags({ headers }: RequestSpec): (readonly [string, string])[] {

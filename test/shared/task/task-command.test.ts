@@ -21,3 +21,8 @@ test.each([{ noProxy: ['*'] }, { proxy: 'http://proxy.test:3128', noProxy: [] }]
     expect(taskCommand(requireTaskSpec({ ...task, transport }))).toContain('stampede run')
   },
 )
+
+test('a task with a field that the command does not know has no command', () => {
+  const spec = requireTaskSpec(task)
+  expect(taskCommand({ ...spec, transport: { ...spec.transport, newField: 1 } })).toBeNull()
+})
