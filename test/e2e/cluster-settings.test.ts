@@ -18,6 +18,8 @@ test('a cluster is joined from the settings, and later changes can be applied at
   const setAndApply = async (label: string, value: string): Promise<void> => {
     await card.getByLabel(label).fill(value)
     await card.getByLabel(label).press('Enter')
+    await applyNow.waitFor(TIMEOUT)
+    await page.reload()
     await applyNow.click(TIMEOUT)
     await applyNow.waitFor({ state: 'hidden', ...TIMEOUT })
   }

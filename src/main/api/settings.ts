@@ -14,7 +14,7 @@ import type { LocalTaskStore } from '../backend/task-store.ts'
 import type { ApiParts } from './parts.ts'
 
 const KEY = 'settings'
-type StoredCluster = Omit<ClusterSettings, 'hasPassword' | 'hasSecret' | 'keptIn'>
+type StoredCluster = Omit<ClusterSettings, 'hasPassword' | 'hasSecret' | 'keptIn' | 'hasChanges'>
 type Stored = Omit<Settings, 'cluster'> & { cluster: StoredCluster }
 
 const { hasPassword: _password, hasSecret: _secret, keptIn: _keptIn, ...CLUSTER } = DEFAULT_SETTINGS.cluster
@@ -26,9 +26,20 @@ type Parts = Pick<ApiParts, 'settings' | 'secrets' | 'testRedis'>
 export function settingsCommands(parts: Parts): Pick<Api, 'settings.get' | 'settings.set' | 'settings.testRedis'> {
   // Each change waits for the previous one, because it rewrites all settings.
   const changes = new SerialQueue()
+  // Applying the cluster settings creates these commands again, which resets this flag.
+  let hasClusterChanges = false
+  const read = async (): Promise<Settings> => {
+    const settings = await readSettings(parts)
+    return hasClusterChanges ? { ...settings, cluster: { ...settings.cluster, hasChanges: true } } : settings
+  }
   return {
-    'settings.get': () => readSettings(parts),
-    'settings.set': (change) => changes.run(() => save(parts, change)),
+    'settings.get': read,
+    'settings.set': (change) =>
+      changes.run(async () => {
+        await save(parts, change)
+        hasClusterChanges ||= change.cluster !== undefined
+        return read()
+      }),
     'settings.testRedis': async (asked) => parts.testRedis(await connectionOf(parts, asked)),
   }
 }
@@ -36,7 +47,7 @@ export function settingsCommands(parts: Parts): Pick<Api, 'settings.get' | 'sett
 async function save(
   parts: Parts,
   { cluster, limits, retention, ...wanted }: Parameters<Api['settings.set']>[0],
-): Promise<Settings> {
+): Promise<void> {
   const stored = await readStored(parts)
   const { password, secret, ...plain } = cluster ?? {}
   await keep(parts, { password, secret })
@@ -50,7 +61,6 @@ async function save(
       cluster: { ...stored.cluster, ...plain },
     } satisfies Stored),
   )
-  return readSettings(parts)
 }
 
 export async function readSettings(parts: Pick<Parts, 'settings' | 'secrets'>): Promise<Settings> {

@@ -523,13 +523,14 @@ export interface ClusterSettings {
   priority: number
   /** The CA certificate (PEM) for verifying Redis. If empty, the CAs that the system trusts are used. */
   ca: string
+  /** Set if these settings were changed after the app last applied them. */
+  hasChanges?: true
 }
 
 /** `password` and `secret`: null deletes the stored value. */
-export type ClusterSettingsChange = Partial<Omit<ClusterSettings, 'hasPassword' | 'hasSecret' | 'keptIn'>> & {
-  password?: string | null
-  secret?: string | null
-}
+export type ClusterSettingsChange = Partial<
+  Omit<ClusterSettings, 'hasPassword' | 'hasSecret' | 'keptIn' | 'hasChanges'>
+> & { password?: string | null; secret?: string | null }
 export type SettingsChange = Partial<Omit<Settings, 'cluster' | 'limits' | 'retention'>> & {
   cluster?: ClusterSettingsChange
   limits?: Partial<Settings['limits']>

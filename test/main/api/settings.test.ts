@@ -40,6 +40,12 @@ describe('cluster settings', () => {
     })
   })
 
+  test('are marked as changed, but not by a change of other settings', async () => {
+    expect((await commands['settings.set']({ theme: 'dark' })).cluster.hasChanges).toBeUndefined()
+    await commands['settings.set']({ cluster: { password: 'long enough' } })
+    expect((await commands['settings.get']({})).cluster.hasChanges).toBe(true)
+  })
+
   test('default to a single machine', async () => {
     expect((await commands['settings.get']({})).cluster).toEqual({
       mode: 'local',

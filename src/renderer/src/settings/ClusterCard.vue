@@ -36,7 +36,7 @@ const differs = computed(() => {
   return (
     now.mode !== settings.value.mode ||
     (now.mode === 'redis' &&
-      (store.hasClusterChanges ||
+      (settings.value.hasChanges === true ||
         plain(now.address ?? '') !== plain(settings.value.address) ||
         now.namespace !== settings.value.namespace))
   )
@@ -52,7 +52,7 @@ async function changeOver(): Promise<void> {
   changing.value = true
   await cluster
     .changeOver()
-    .then(() => (store.hasClusterChanges = false))
+    .then(() => store.load())
     .catch(notices.showError)
     .finally(() => (changing.value = false))
 }

@@ -15,8 +15,6 @@ export const useSettings = defineStore('settings', () => {
   const capabilities = ref<Capabilities | null>(null)
   /** A cluster that a link asks to join. Nothing changes until the user agrees. */
   const offer = ref<{ address: string; namespace: string } | null>(null)
-  /** Whether cluster settings were saved in this window and are not in use yet. */
-  const hasClusterChanges = ref(false)
   const systemDark = ref(true)
   const systemLanguage = ref('en')
 
@@ -47,7 +45,6 @@ export const useSettings = defineStore('settings', () => {
     }
     try {
       saved = await bridge.invoke('settings.set', wanted)
-      if (wanted.cluster !== undefined) hasClusterChanges.value = true
     } finally {
       settings.value = saved
     }
@@ -70,7 +67,6 @@ export const useSettings = defineStore('settings', () => {
   return {
     settings,
     offer,
-    hasClusterChanges,
     capabilities,
     theme,
     language,
