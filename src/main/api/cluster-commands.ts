@@ -12,7 +12,10 @@ import type { Stops } from './stops.ts'
 /** How many recent runs are searched for the highest rate of this machine. */
 const LOOK_BACK_RUNS = 50
 
-type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'capabilities' | 'recordings' | 'data' | 'changeOver' | 'newId'>
+type Parts = Pick<
+  ApiParts,
+  'tasks' | 'cluster' | 'capabilities' | 'recordings' | 'data' | 'changeOver' | 'newId' | 'thisNode'
+>
 type NodeCommand = Extract<keyof Api, `node.${string}`>
 type ClusterCommand = Extract<keyof Api, 'app.capabilities' | `cluster.${string}`>
 
@@ -128,8 +131,11 @@ function inNames(
  * Returns the highest rate that recent runs reached on this machine (`measuredRate`), and the highest rate of a run
  * that was limited by the CPU (`mostRate`).
  */
-async function measuredRates({ tasks }: Parts): Promise<Pick<Capabilities, 'measuredRate' | 'mostRate'>> {
-  const runs = await tasks.runs({ limit: LOOK_BACK_RUNS })
+async function measuredRates({ tasks, thisNode }: Parts): Promise<Pick<Capabilities, 'measuredRate' | 'mostRate'>> {
+  // Without a cluster, the runs of the command line count too, although it may have another node id than the app.
+  const ranOnlyHere = ({ onlyNodeId }: Run): boolean =>
+    thisNode.mode === 'local' ? onlyNodeId !== null : onlyNodeId === thisNode.id
+  const runs = (await tasks.runs({ limit: LOOK_BACK_RUNS })).filter(ranOnlyHere)
   const highest = (which: (run: Run) => boolean): number | null =>
     runs.reduce<number | null>(
       (max, run) => (run.headline === null || !which(run) ? max : Math.max(max ?? 0, run.headline.achievedRate)),

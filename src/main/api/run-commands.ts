@@ -74,7 +74,8 @@ async function summaryOf(parts: Parts, id: string): ReturnType<Api['run.summary'
 }
 
 async function bundleOf(parts: Parts, id: string): Promise<RunBundle> {
-  const run = (await parts.tasks.run(id)) ?? unknown(id)
+  // `onlyNodeId` is not part of the file format. An import takes it from the summary.
+  const { onlyNodeId: _, ...run } = (await parts.tasks.run(id)) ?? unknown(id)
   const summary = (await parts.tasks.summary(id)) ?? (await noSummary(parts, id))
   return { schema: BUNDLE_SCHEMA, run: masked(run), summary }
 }

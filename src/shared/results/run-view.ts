@@ -34,7 +34,7 @@ export function newRun({ id: taskId, spec }: Pick<Task, 'id' | 'spec'>, id: stri
 }
 
 /** Updates the record of a run with its final results. */
-export function endedRun(run: Run, summary: SummaryWithoutPoints): Run {
+export function endedRun({ stoppedBy: _, ...run }: Run, summary: SummaryWithoutPoints): Run {
   return {
     ...run,
     status: summary.status,
@@ -43,6 +43,7 @@ export function endedRun(run: Run, summary: SummaryWithoutPoints): Run {
     startedAt: Date.parse(summary.run.startedAt),
     endedAt: Date.parse(summary.run.endedAt),
     headline: headlineOf(summary),
+    onlyNodeId: summary.nodes.length === 1 ? summary.nodes[0]!.id : null,
   }
 }
 

@@ -24,7 +24,9 @@ export interface Run {
     durationMs: number
   } | null
   tags: Record<string, string>
-  /** The threshold whose failure made the master stop the run (`abortOnFail`). It may be met again at the end. */
+  /** The node that sent all the load; null if several did. Missing until the end, and in runs of older releases. */
+  onlyNodeId?: string | null
+  /** The failed threshold that is stopping the run (`abortOnFail`). Removed at the end, when the run has its verdict. */
   stoppedBy?: string
   /** A note written by a user. */
   note?: string

@@ -10,7 +10,7 @@ import { nodeOf } from '../../contract/fixtures.ts'
 
 let cluster: MemoryClusterState
 let commands: ReturnType<typeof clusterCommands>
-let runs: Pick<Run, 'verdict' | 'sentence' | 'headline'>[]
+let runs: Pick<Run, 'verdict' | 'sentence' | 'headline' | 'onlyNodeId'>[]
 
 beforeEach(async () => {
   cluster = new MemoryClusterState()
@@ -27,6 +27,7 @@ beforeEach(async () => {
     cluster,
     newId: () => 'id',
     tasks: { runs: async () => runs },
+    thisNode: { id: 'desk', mode: 'redis' },
     data: () => null,
     recordings: { canOpen: async () => false },
   } as unknown as ApiParts
@@ -108,6 +109,7 @@ test('cluster.elections lists elections, newest first, with node names and reaso
 
 test('app.capabilities reports the highest rate only from runs that were limited by the CPU of this machine', async () => {
   const runWith = (achievedRate: number, targetRate: number, key: string | null): (typeof runs)[number] => ({
+    onlyNodeId: 'desk',
     verdict: key === null ? 'passed' : 'not-trustworthy',
     sentence: { key: key ?? 'verdict.passed', params: {} },
     headline: { targetRate, achievedRate, p99: 1, errorRate: 0, durationMs: 10_000 },
@@ -127,5 +129,7 @@ test('app.capabilities reports the highest rate only from runs that were limited
   runs = [...runs, runWith(30_000, 90_000, 'verdict.generator.cpu')]
   expect(await reportedRates()).toEqual([50, 30_000])
   runs = [...runs, runWith(40_000, 40_000, null)]
+  expect(await reportedRates()).toEqual([40_000, null])
+  runs = [...runs, ...['w1', null, undefined].map((onlyNodeId) => ({ ...runWith(80_000, 80_000, null), onlyNodeId }))]
   expect(await reportedRates()).toEqual([40_000, null])
 })

@@ -28,7 +28,7 @@ test('describes a single machine by its highest rate, or how to measure it', () 
 
 test('describes a cluster with its master, lease and sentinels', () => {
   expect(summaryText(4, LED, 46_000)).toBe(
-    '4 nodes. Highest sustained rate so far: 46,000 req/s. desk is master (epoch 7, lease renewed 0.8 s ago). 3 sentinels, quorum 2.',
+    '4 nodes. This machine alone has sustained 46,000 req/s. desk is master (epoch 7, lease renewed 0.8 s ago). 3 sentinels, quorum 2.',
   )
   expect(summaryText(1, { ...LED, sentinels: { alive: 2, registered: 3, quorum: 2 } })).toContain(
     '2 of 3 sentinels are online, quorum 2.',

@@ -102,8 +102,8 @@ export const editorText = {
   'editor.total': { en: '{count} requests in total.', 'zh-CN': '共 {count} 个请求。' },
   'editor.totalIterations': { en: '{count} iterations in total.', 'zh-CN': '共 {count} 次迭代。' },
   'editor.measured': {
-    en: 'The fastest recent run averaged {rate} req/s.',
-    'zh-CN': '最近最快的一次运行平均为 {rate} req/s。',
+    en: 'The fastest recent run on this machine averaged {rate} req/s.',
+    'zh-CN': '本机最近最快的一次运行平均为 {rate} req/s。',
   },
   'editor.beyondMeasured': {
     en: 'This machine has never sent more than {rate} req/s. It may not reach the target.',

@@ -10,7 +10,7 @@ export const nodeText = {
     en: 'It has sustained up to {rate}. Add workers to go higher.',
     'zh-CN': '目前最高可持续 {rate}，如需更高请添加工作节点。',
   },
-  'nodes.measured': { en: 'Highest sustained rate so far: {rate}.', 'zh-CN': '目前最高可持续 {rate}。' },
+  'nodes.measured': { en: 'This machine alone has sustained {rate}.', 'zh-CN': '本机单独运行时最高可持续 {rate}。' },
   'nodes.many': {
     en: 'No working nodes. | 1 node. | {n} nodes.',
     'zh-CN': '没有可用节点。 | 1 个节点。 | {n} 个节点。',
