@@ -346,15 +346,6 @@ export interface ElectionRecord extends Translatable {
   reason?: string
 }
 
-/** The durations that the comments on `SentinelState` mention, ms. */
-export const SENTINEL_TIMES = {
-  opinion: 3000,
-  candidacy: 1500,
-  deputyStep: 2000,
-  election: 8000,
-  alive: 5000,
-  registered: 600_000,
-} as const
 /** An election record explains the ranking of at most this many nodes. With a thousand it would be too big. */
 export const KEPT_CONSIDERED = 50
 /** How many elections are kept. */

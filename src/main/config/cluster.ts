@@ -5,6 +5,7 @@ import { parseDuration } from '../../shared/duration.ts'
 import { AppError } from '../../shared/errors.ts'
 import { parseDecimal, parsePercent } from '../../shared/quantity.ts'
 import { parseRate } from '../../shared/task/load-schema.ts'
+import { withoutBrackets } from '../../shared/task/url-host.ts'
 import { passwordFile, readKey, readPem, readSecret } from './secret.ts'
 import {
   CLUSTER_KEYS,
@@ -222,7 +223,7 @@ function hostsOf(given: GivenValue<string[]> | null): string[] {
       'Write only the host name, e.g. api.example.com or *.example.com, or * for any host.',
     )
   }
-  return (given?.value ?? []).map((host) => host.replace(/^\[|\]$/g, '').toLowerCase())
+  return (given?.value ?? []).map((host) => withoutBrackets(host).toLowerCase())
 }
 
 function scriptsOf(given: GivenValue | null): boolean {

@@ -1,3 +1,4 @@
+import { findHeader } from '../../shared/task/header-name.ts'
 import { list, member, number, record, text } from '../imports/common/foreign.ts'
 import { fieldsOf } from '../imports/common/bodies.ts'
 import { basicLogin } from './credentials.ts'
@@ -104,7 +105,7 @@ function credentialsIn(requests: readonly RecordedRequest[]): TypedValues {
 /** The credentials of the first header `Authorization: Basic …`. */
 function basicIn(requests: readonly RecordedRequest[]): Pick<TypedValues, 'user' | 'password'> {
   for (const { at, headers } of requests) {
-    const login = basicLogin(headers.find(([name]) => /^authorization$/i.test(name))?.[1] ?? '')
+    const login = basicLogin(findHeader(headers, 'authorization') ?? '')
     if (login === null) continue
     return {
       user: { at, name: '', isPassword: false, value: login.name },

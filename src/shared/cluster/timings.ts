@@ -82,6 +82,22 @@ export const SHOWN_AS_LOST_MS = 5000
 /** After this long a lost node is removed from all lists, ms. */
 export const FORGOTTEN_MS = 600_000
 
+/** The time limits of an election by the sentinels, ms. */
+export const SENTINEL_TIMES = {
+  /** How long a sentinel's report that the master is down counts. */
+  opinion: 3000,
+  /** How long a sentinel has to collect the votes of the others. */
+  candidacy: 1500,
+  /** How long each elected node has to become master before the next one may try. */
+  deputyStep: 2000,
+  /** How long the result of an election is valid. */
+  election: 8000,
+  /** How long a silent sentinel counts as alive. */
+  alive: 5000,
+  /** How long a silent sentinel counts towards the size of a majority. */
+  registered: 600_000,
+} as const
+
 /**
  * Applies changes to the default times. Throws AppError `bad-input` if the times do not fit together: the cluster is
  * safe only if some are longer than others.

@@ -1,4 +1,5 @@
 import type { TransportSpec } from './task.ts'
+import { withoutBrackets } from './url-host.ts'
 
 /** Decides which hosts may receive load without confirmation. The caller passes the function that looks up names. */
 
@@ -115,7 +116,7 @@ export function isExempt(entries: readonly string[], host: string, port: number)
   return entries.some((written) => {
     const [, entry = '', only] = /^(\[[^\]]*\]|[^:]*|.*:.*:.*?)(?::(\d+))?$/.exec(written.trim().toLowerCase()) ?? []
     if (entry === '' || (only !== undefined && Number(only) !== port)) return false
-    const bare = entry.replace(/^\[|\]$/g, '').replace(/^\*?\./, '')
+    const bare = withoutBrackets(entry).replace(/^\*?\./, '')
     return bare === '*' || bare === name || name.endsWith(`.${bare}`) || isWithin(name, bare)
   })
 }

@@ -3,3 +3,11 @@ export function writtenHeaderName(headers: object, name: string): string | undef
   const wanted = name.toLowerCase()
   return Object.keys(headers).find((written) => written.toLowerCase() === wanted)
 }
+
+/**
+ * Returns the value of the first header with this name, ignoring case.
+ * @param name in lower case.
+ */
+export function findHeader<T>(headers: readonly (readonly [name: string, value: T])[], name: string): T | undefined {
+  return headers.find(([written]) => written.toLowerCase() === name)?.[1]
+}

@@ -3,6 +3,7 @@ import { english, type Text } from '../messages/message.ts'
 import { joinPath } from '../plain-input.ts'
 import { hasScenarios, scenarioTasks } from './scenarios.ts'
 import type { TransportSpec, TaskSpec } from './task.ts'
+import { withoutBrackets } from './url-host.ts'
 
 /**
  * Rules that redirect connections, in the syntax of curl's `--resolve` and `--connect-to`. Each is one line of text.
@@ -43,12 +44,12 @@ const CONNECT = new RegExp(String.raw`^(${HOST}):(\d{0,5}):(${HOST}):(\d{0,5})$`
 export function parseResolve(text: string): Parsed<ResolveRule> {
   const hint = msg('resolve.example')
   const [, host = '', port = '', list = ''] = RESOLVE.exec(text.trim()) ?? []
-  const addresses = list.split(',').map((address) => bare(address.trim()))
+  const addresses = list.split(',').map((address) => withoutBrackets(address.trim()))
   if (host === '' || !isPort(Number(port)))
     return { ok: false, message: msg('resolve.invalid', { value: JSON.stringify(text.slice(0, 80)) }), hint }
   const wrong = addresses.find((address) => !isAddress(address))
   return wrong === undefined
-    ? { ok: true, rule: { host: bare(host).toLowerCase(), port: Number(port), addresses } }
+    ? { ok: true, rule: { host: withoutBrackets(host).toLowerCase(), port: Number(port), addresses } }
     : { ok: false, message: msg('resolve.addressInvalid', { address: JSON.stringify(wrong.slice(0, 80)) }), hint }
 }
 
@@ -62,9 +63,9 @@ export function parseConnectTo(text: string): Parsed<ConnectRule> {
   return {
     ok: true,
     rule: {
-      host: bare(host).toLowerCase(),
+      host: withoutBrackets(host).toLowerCase(),
       port: Number(port),
-      toHost: bare(toHost).toLowerCase(),
+      toHost: withoutBrackets(toHost).toLowerCase(),
       toPort: Number(toPort),
     },
   }
@@ -116,10 +117,6 @@ function isPort(port: number): boolean {
 function isAddress(text: string): boolean {
   if (text.includes(':')) return /^[0-9a-f:.]+$/i.test(text) && URL.canParse(`http://[${text}]/`)
   return /^\d{1,3}(\.\d{1,3}){3}$/.test(text) && text.split('.').every((part) => Number(part) <= 255)
-}
-
-function bare(host: string): string {
-  return host.replace(/^\[|\]$/g, '')
 }
 
 function bracketed(host: string): string {
@@ -174,5 +171,5 @@ function connectedHosts(url: string, path: string, transport: TaskSpec['transpor
 }
 
 function hostOf(url: string): string {
-  return new URL(url).hostname.replace(/^\[|\]$/g, '').toLowerCase()
+  return withoutBrackets(new URL(url).hostname).toLowerCase()
 }

@@ -41,9 +41,10 @@ export function readTaskUrl(written: string): TargetUrl {
 
 /**
  * Whether a host is this machine, in a private network, or a name without a dot. Such hosts rarely use TLS.
+ * This only chooses the scheme. `allowed-hosts.ts` decides which hosts may receive load.
  * @param host without brackets.
  */
-function isPrivateHost(host: string): boolean {
+function defaultsToHttp(host: string): boolean {
   const name = host.toLowerCase()
   if (name.includes(':')) return name === '::1' || /^f[cd]|^fe[89ab]/.test(name)
   if (/^\d+\.\d+\.\d+\.\d+$/.test(name)) return /^(0|10|127|169\.254|192\.168|172\.(1[6-9]|2\d|3[01]))\./.test(name)
@@ -94,7 +95,7 @@ function withScheme(text: string, schemes: readonly string[]): string | TargetUr
       msg('url.useSchemeExample', { schemes: listOf(schemes), example: EXAMPLE }),
     )
   const bare = text.startsWith('//') ? text.slice(2) : text
-  return `${isPrivateHost(hostOf(bare)) ? 'http' : 'https'}://${bare}`
+  return `${defaultsToHttp(hostOf(bare)) ? 'http' : 'https'}://${bare}`
 }
 
 function authorityProblem(authority: string, url: string): TargetUrl | null {

@@ -4,6 +4,7 @@ import { problem, type Problem } from '../errors.ts'
 import { hasBody } from './body-schema.ts'
 import { stepsIn } from './flow.ts'
 import { formatDuration } from '../duration.ts'
+import { findHeader } from './header-name.ts'
 import { profileDuration, type LoadPlan } from './load.ts'
 import { protocolOf } from './protocol.ts'
 import { likelyMethod } from './request-schema.ts'
@@ -117,7 +118,7 @@ function endOf(spec: TaskSpec): { load: LoadPlan | null; endsWith: LimitingData 
 
 /** Warns about JSON without a content type, and about a body that is declared as JSON but does not parse. */
 function jsonWarning(request: RequestSpec): Problem | false {
-  const type = Object.entries(request.headers).find(([name]) => name.toLowerCase() === 'content-type')?.[1]
+  const type = findHeader(Object.entries(request.headers), 'content-type')
   if (type === undefined && protocolOf(request.url) === 'http' && /^\s*(?:\[\s*)?\{\s*"/.test(request.body ?? ''))
     return problem('request.headers', msg('warning.noContentType'), msg('warning.addContentType'))
   if (request.body === undefined || request.body === '' || !/\bjson\b/i.test(String(type))) return false

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url'
 import type { Api } from '../../../shared/contract/contract.ts'
 import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
 import { dispatch } from '../../../shared/contract/rpc.ts'
+import { withoutBrackets } from '../../../shared/task/url-host.ts'
 import type { EventStream } from './event-stream.ts'
 import { readBounded, readJson } from './json-body.ts'
 import { METRICS_TYPE } from './metrics-text.ts'
@@ -166,7 +167,7 @@ export class HttpExchange {
     // When the server listens on a network, any IP address is accepted as host, because DNS rebinding needs a name.
     const { host, publicUrl } = this.#server
     if (publicUrl !== undefined && name === new URL(publicUrl).hostname) return true
-    return host !== '127.0.0.1' && host !== 'localhost' && host !== '::1' && isIP(name.replace(/^\[|\]$/g, '')) !== 0
+    return host !== '127.0.0.1' && host !== 'localhost' && host !== '::1' && isIP(withoutBrackets(name)) !== 0
   }
 
   #methodIs(...allowed: string[]): boolean {

@@ -1,9 +1,9 @@
+import { SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
 import { type Text, texts } from '../../../shared/messages/message.ts'
 import type { Lease, NodeInfo } from '../../../shared/cluster/cluster.ts'
 import {
   KEPT_CONSIDERED,
   KEPT_ELECTIONS,
-  SENTINEL_TIMES,
   type Considered,
   type Election,
   type ElectionRecord,

@@ -1,26 +1,26 @@
+import { SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
 import { msg } from '../../../shared/messages/en/redis.ts'
 import { randomUUID } from 'node:crypto'
 import type { Intent, Lease, Manifest, NodeInfo, ReportBatch } from '../../../shared/cluster/cluster.ts'
 import { AppError, reasonOf } from '../../../shared/errors.ts'
 import type { RunView } from '../../../shared/results/run.ts'
-import {
-  SENTINEL_TIMES,
-  type Acquired,
-  type AggregateCommit,
-  type Applied,
-  type ClusterState,
-  type Commit,
-  type Guarded,
-  type HeartbeatReply,
-  type LiveRun,
-  type Member,
-  type NotAcquired,
-  type Notify,
-  type Occupant,
-  type Poll,
-  type StaleLease,
-  type StopRecord,
-  type Topic,
+import type {
+  Acquired,
+  AggregateCommit,
+  Applied,
+  ClusterState,
+  Commit,
+  Guarded,
+  HeartbeatReply,
+  LiveRun,
+  Member,
+  NotAcquired,
+  Notify,
+  Occupant,
+  Poll,
+  StaleLease,
+  StopRecord,
+  Topic,
 } from '../cluster-state.ts'
 import { NotificationChannel, Presence } from './channels.ts'
 import {

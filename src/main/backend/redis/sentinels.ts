@@ -1,9 +1,9 @@
+import { SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
 import { texts, type Text } from '../../../shared/messages/message.ts'
 import type { Lease } from '../../../shared/cluster/cluster.ts'
 import {
   KEPT_CONSIDERED,
   KEPT_ELECTIONS,
-  SENTINEL_TIMES,
   type Considered,
   type Election,
   type ElectionRecord,

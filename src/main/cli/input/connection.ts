@@ -3,6 +3,7 @@ import { isExempt } from '../../../shared/task/allowed-hosts.ts'
 import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios.ts'
 import type { TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
 import { isRecord } from '../../../shared/records.ts'
+import { endpointOf } from '../../../shared/task/url-host.ts'
 import { certificatesOf } from './credentials.ts'
 import type { RunFlags } from './run-flags.ts'
 import { assignDefined, type Fields, type RawTask } from './task-source.ts'
@@ -85,14 +86,12 @@ function proxiesFor(spec: TaskSpec, env: NodeJS.ProcessEnv): Found[] {
   if (script !== undefined) return []
   const exempt = exemptIn(env)
   return (steps?.map((step) => step.request) ?? [request]).flatMap(({ url }) => {
-    const { protocol, hostname, port } = new URL(url)
+    const { protocol } = new URL(url)
     if (!/^https?:$/.test(protocol)) return []
     const scheme = protocol.slice(0, -1)
     const found = variable(env, `${scheme}_proxy`) ?? variable(env, 'all_proxy')
-    return found === null ||
-      isExempt(exempt, hostname.replace(/^\[|\]$/g, ''), Number(port) || (scheme === 'https' ? 443 : 80))
-      ? []
-      : [found]
+    const { host, port } = endpointOf(new URL(url))
+    return found === null || isExempt(exempt, host, port) ? [] : [found]
   })
 }
 

@@ -1,5 +1,6 @@
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { checksOf } from '../../../shared/task/check.ts'
+import { findHeader } from '../../../shared/task/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { lastingValues, parseThinkTime, stepTasks } from '../../../shared/task/steps.ts'
 import type { EmbeddedSpec, TaskSpec, StepSpec } from '../../../shared/task/task.ts'
@@ -247,7 +248,7 @@ export function inSequence(steps: readonly number[]): Order {
 }
 
 function hostHeaderOf(task: TaskSpec): string | undefined {
-  const written = Object.entries(task.request.headers).find(([name]) => name.toLowerCase() === 'host')?.[1]
+  const written = findHeader(Object.entries(task.request.headers), 'host')
   return written === undefined ? undefined : constantText(String(written), task)?.replace(/:\d+$/, '').toLowerCase()
 }
 

@@ -3,13 +3,8 @@ import { AppError, problem, inputError, type Problem } from '../../../shared/err
 import { parseExpectation } from '../../../shared/task/expect.ts'
 import { protocolOf, isSecureUrl } from '../../../shared/task/protocol.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
-import {
-  wireOf,
-  basicOf,
-  hostOf,
-  type CompiledRequest,
-  type CompiledMessage,
-} from '../transport/common/compiled-request.ts'
+import { hostOf } from '../../../shared/task/url-host.ts'
+import { wireOf, basicOf, type CompiledRequest, type CompiledMessage } from '../transport/common/compiled-request.ts'
 import { compilePattern } from '../transport/common/pattern.ts'
 import { connectionOf } from './destination.ts'
 import { withDrawn } from './drawn-values.ts'

@@ -1,5 +1,5 @@
 import { authTexts } from '../../../shared/task/auth-texts.ts'
-import { writtenHeaderName } from '../../../shared/task/header-name.ts'
+import { findHeader, writtenHeaderName } from '../../../shared/task/header-name.ts'
 import type { RequestSpec, AuthSpec } from '../../../shared/task/task.ts'
 import { templatesOf } from '../../../shared/task/template-problems.ts'
 import { hasVariables, parseTemplate } from '../../../shared/task/template-text.ts'
@@ -128,7 +128,7 @@ export class RequestTemplate implements RequestSource {
   constructor(fixed: CompiledRequest, marked: MarkedRequest, sources: ValueSources) {
     const read = (text: string, place: (before: string) => Place, into = new TemplateText()): TemplateText =>
       fill(into, text, marked, sources, place)
-    const writtenType = fixed.headers.find(([name]) => name.toLowerCase() === 'content-type')?.[1] ?? ''
+    const writtenType = findHeader(fixed.headers, 'content-type') ?? ''
     const type = read(writtenType, () => binary)
     const contentType = type.isFixed ? type.render(1) : writtenType
     this.#fixed = fixed

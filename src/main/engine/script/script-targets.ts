@@ -1,6 +1,7 @@
 import { isIP } from 'node:net'
 import { reasonOf } from '../../../shared/errors.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
+import { withoutBrackets } from '../../../shared/task/url-host.ts'
 import { compileRequest } from '../request/compile-request.ts'
 import { decideLane } from '../transport/choose-lane.ts'
 import type { CompiledRequest, RequestSource } from '../transport/common/compiled-request.ts'
@@ -109,7 +110,7 @@ export class ScriptTargets {
 
   #add({ origin, targets }: KnownUrl, timeoutMs: number): ScriptTarget {
     const { host, hostname, port, protocol } = new URL(origin)
-    const address = hostname.replace(/^\[|\]$/g, '')
+    const address = withoutBrackets(hostname)
     const target: ScriptTarget = {
       origin,
       timeoutMs,

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import type { SentRequest } from '../../../shared/contract/contract.ts'
+import { findHeader } from '../../../shared/task/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { partsOf } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest, Origin, RequestParts, RequestSource } from '../transport/common/compiled-request.ts'
@@ -52,7 +53,7 @@ export function urlOf({ secure, host, port }: Origin, path: string): string {
 function headersOf(request: CompiledRequest, lane: LaneName): CompiledRequest['headers'] {
   if (lane === 'http1') return [...request.headers, ...(forwardingOf(request)?.headers ?? [])]
   const { headers } = request
-  const host = headers.find(([name]) => name.toLowerCase() === 'host')?.[1] ?? request.host
+  const host = findHeader(headers, 'host') ?? request.host
   const own = headers.filter(([name]) => !NOT_IN_HTTP2.has(name.toLowerCase()))
   return [[':authority', host], ...own.map(([name, value]): [string, string] => [name.toLowerCase(), value])]
 }

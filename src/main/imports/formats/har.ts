@@ -1,5 +1,6 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import { formatDuration } from '../../../shared/duration.ts'
+import { findHeader } from '../../../shared/task/header-name.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { urlPattern } from '../../../shared/task/url-pattern.ts'
 import { assemble, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
@@ -183,7 +184,7 @@ function bodyOf(entry: HarEntry, headers: ImportHeaders, notes: ImportNotes): Se
  * its length equals `Content-Length`.
  */
 function isBytes(written: string, { headers }: HarEntry): boolean {
-  const length = headers.find(([name]) => name.toLowerCase() === 'content-length')?.[1]
+  const length = findHeader(headers, 'content-length')
   return Number(length) === written.length && /[\x80-\xff]/.test(written) && !/[^\0-\xff]/.test(written)
 }
 

@@ -1,3 +1,4 @@
+import { findHeader } from '../../../shared/task/header-name.ts'
 import type { EmbeddedSpec, StepSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Sampler } from './flow.ts'
@@ -65,8 +66,7 @@ function mayBePage({
   checks = [],
 }: Pick<StepSpec, 'request' | 'extract' | 'checks'>): boolean {
   if ([...Object.values(extract), ...checks].some((one) => one.startsWith('$'))) return false
-  const header = (name: string): string =>
-    String(Object.entries(headers).find(([key]) => key.toLowerCase() === name)?.[1] ?? '')
+  const header = (name: string): string => String(findHeader(Object.entries(headers), name) ?? '')
   const accepted = header('accept')
   const isOther = accepted !== '' && !/html|\*\/\*/i.test(accepted)
   return !isOther && !/json/i.test(header('content-type')) && !OTHER_PATH.test(url)

@@ -1,7 +1,7 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { seenNodes, sightingsOf, type SeenNode } from '../../../shared/cluster/membership.ts'
-import { DOWN_MS, OWN_PAUSE_MS } from '../../../shared/cluster/timings.ts'
+import { DOWN_MS, OWN_PAUSE_MS, SENTINEL_TIMES } from '../../../shared/cluster/timings.ts'
 import type { Proposal, SentinelView } from '../../backend/cluster-state.ts'
 import { succession, type Succession } from './succession.ts'
 
@@ -59,8 +59,6 @@ export interface Decision {
 
 /** Random delay before becoming a candidate, so that not all sentinels do so at once, ms. */
 const JITTER_MS = 300
-/** A candidate that has not won within this time is ignored, ms. */
-const CANDIDACY_MS = 1500
 /** Pause between two polls while votes are collected, ms. */
 const VOTE_POLL_MS = 100
 
@@ -148,7 +146,7 @@ function afterOpinions(
   if (view === null || reportedDown !== view.epoch || isStale(memory, at)) return withoutEffects(memory)
   if (down < majorityOf(config.configured, view.registered) || view.election !== null)
     return withoutEffects({ ...memory, runForElectionAt: null })
-  if (candidacy !== null && at - candidacy.since < CANDIDACY_MS)
+  if (candidacy !== null && at - candidacy.since < SENTINEL_TIMES.candidacy)
     return voteFor({ ...memory, runForElectionAt: null }, candidacy)
   return becomeCandidate(memory, at, random)
 }

@@ -1,3 +1,5 @@
+import { withoutBrackets } from '../../../shared/task/url-host.ts'
+
 /**
  * Returns the host in a typed text, or null if there is none: `https://Api.Example.com/x` and `api.example.com:8080`
  * both give `api.example.com`.
@@ -6,6 +8,6 @@ export function hostOf(text: string): string | null {
   const typed = text.trim()
   const url = /^[a-z][a-z0-9+.-]*:\/\//i.test(typed) ? typed : `http://${typed}`
   if (typed === '' || /\s/.test(typed) || !URL.canParse(url)) return null
-  const host = new URL(url).hostname.replace(/^\[|\]$/g, '')
+  const host = withoutBrackets(new URL(url).hostname)
   return host === '' ? null : host
 }

@@ -127,16 +127,6 @@ export function isRepeatableMessage(message: string): boolean {
   )
 }
 
-/** Host name or address of a URL, without brackets. */
-export function hostOf(url: URL): string {
-  return url.hostname.replace(/^\[|\]$/g, '')
-}
-
-/** Host and port of an http or https URL. */
-export function endpointOf(url: URL): { host: string; port: number } {
-  return { host: hostOf(url), port: url.port === '' ? (url.protocol === 'https:' ? 443 : 80) : Number(url.port) }
-}
-
 /** `user:password@` of a URL, as `Authorization: Basic` (RFC 7617). */
 export function basicOf(url: URL): string {
   return `Basic ${Buffer.from(`${decodeURIComponent(url.username)}:${decodeURIComponent(url.password)}`).toString('base64')}`

@@ -1,4 +1,5 @@
 import type { CookieSite } from '../../../../shared/cookies.ts'
+import { withoutBrackets } from '../../../../shared/task/url-host.ts'
 import { INVALID_URL, OTHER_ERROR, RequestError } from './failures.ts'
 
 /** What http.url`…` returns: a URL, and the name under which all requests from the same template are counted. */
@@ -46,7 +47,7 @@ export function parseAddress(address: unknown): Address {
 /** The parts of a URL that decide which cookies apply. */
 export function siteOf(url: string): CookieSite {
   const { protocol, hostname, pathname } = new URL(url)
-  return { secure: protocol === 'https:', host: hostname.replace(/^\[|\]$/g, ''), path: pathname }
+  return { secure: protocol === 'https:', host: withoutBrackets(hostname), path: pathname }
 }
 
 /** Returns `user:password` without percent encoding. */

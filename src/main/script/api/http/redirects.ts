@@ -1,3 +1,4 @@
+import { findHeader } from '../../../../shared/task/header-name.ts'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
 
 /** Headers that describe the body. They are removed when a redirect drops the body. */
@@ -13,7 +14,7 @@ const OF_HOST = new Set(['authorization', 'www-authenticate', 'proxy-authorizati
 export function redirectedRequest(from: ScriptRequest, reply: ScriptReply, first: ScriptRequest): ScriptRequest | null {
   const { status } = reply
   const isRedirect = (status >= 301 && status <= 303) || status === 307 || status === 308
-  const location = isRedirect ? reply.headers.find(([name]) => name.toLowerCase() === 'location')?.[1] : undefined
+  const location = isRedirect ? findHeader(reply.headers, 'location') : undefined
   if (location === undefined || location === '') return null
   const source = new URL(from.url)
   const target = URL.parse(location, source)

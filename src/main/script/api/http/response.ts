@@ -1,3 +1,4 @@
+import { findHeader } from '../../../../shared/task/header-name.ts'
 import type { HtmlSelection, HttpResponse, UserContext } from '../../user-context.ts'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
 import { allowAssignments, LazyFields, MAKE_FIELDS_OWN } from '../../lazy-fields.ts'
@@ -107,7 +108,7 @@ export class Response extends LazyFields implements HttpResponse {
   /** The original request, before any redirects. */
   get request(): object {
     const { method, url, headers, body } = this.#request
-    const cookie = headers.find(([name]) => name.toLowerCase() === 'cookie')?.[1] ?? ''
+    const cookie = findHeader(headers, 'cookie') ?? ''
     const pairs = cookie === '' ? [] : cookie.split('; ').map((pair) => pair.split(/=(.*)/s))
     return {
       method,

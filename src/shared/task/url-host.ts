@@ -1,0 +1,14 @@
+/** Removes the brackets in which URLs write an IPv6 address. */
+export function withoutBrackets(host: string): string {
+  return host.replace(/^\[|\]$/g, '')
+}
+
+/** Host name or address of a URL, without brackets. */
+export function hostOf(url: URL): string {
+  return withoutBrackets(url.hostname)
+}
+
+/** Host and port of an http or https URL. */
+export function endpointOf(url: URL): { host: string; port: number } {
+  return { host: hostOf(url), port: url.port === '' ? (url.protocol === 'https:' ? 443 : 80) : Number(url.port) }
+}
