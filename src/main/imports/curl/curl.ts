@@ -10,7 +10,7 @@ import { ImportNotes, refusal, shorten, type Found, type ImportOptions } from '.
 import { bodyOf, defaultContentType, sentAs, urlEncoded, type CurlBody } from './body.ts'
 import { commandsOf, EXAMPLE, type Command } from './commands.ts'
 import { readCurlLine, skipReason, type CurlFlag, type CurlLine } from './flags.ts'
-import { readTransportFlag, withoutRules, withProxyUser } from './transport.ts'
+import { readTransportFlag, chooseRoute, withProxyUser } from './transport.ts'
 import type { WordList } from './word-list.ts'
 
 /** The encodings that curl requests with --compressed. */
@@ -92,13 +92,13 @@ function requestOf(
     )
       notes.skip(flag.written, skipReason(flag))
   for (const { value } of flags.filter(({ name }) => name === 'proxy-user')) withProxyUser(transport, value)
-  withoutRules(transport, notes)
   const { url: target, auth } = authorized(
     urlOf([...urls.map((word) => word.text), ...valuesOf(flags, 'url')], flags, notes),
     flags,
     headers,
     notes,
   )
+  chooseRoute(transport, target, notes)
   const body = bodyOf(flags, headers, files)
   const inQuery = body.kind === 'data' && flags.some(({ name }) => name === 'get')
   if (body.kind === 'data' && !inQuery) headers.addDefault('Content-Type', defaultContentType(flags))

@@ -1,5 +1,7 @@
+import { proxyTo } from '../../../shared/task/allowed-hosts.ts'
 import { formatConnectTo, formatResolve, parseConnectTo, parseResolve } from '../../../shared/task/route.ts'
 import type { TransportSpec } from '../../../shared/task/task.ts'
+import { endpointOf } from '../../../shared/task/url-host.ts'
 import { percentEncoded } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { CurlFlag } from './flags.ts'
@@ -41,9 +43,18 @@ export function withProxyUser(transport: Partial<TransportSpec>, user: string): 
   transport.proxy = transport.proxy.replace(/^(https?:\/\/)(?:[^@/]*@)?/i, `$1${credentials.replaceAll('$', '$$$$')}`)
 }
 
-/** Removes `--resolve` and `--connect-to` if there is a proxy, because then the proxy connects to the target. */
-export function withoutRules(transport: Partial<TransportSpec>, notes: ImportNotes): void {
-  if (transport.proxy === undefined) return
+/**
+ * A task cannot have both a proxy and `--resolve` or `--connect-to`. This keeps what curl uses for the URL: the proxy,
+ * unless `--noproxy` names the host.
+ */
+export function chooseRoute(transport: Partial<TransportSpec>, url: string, notes: ImportNotes): void {
+  if (transport.proxy === undefined || (transport.resolve ?? transport.connectTo) === undefined) return
+  const target = URL.canParse(url) ? endpointOf(new URL(url)) : null
+  if (target !== null && proxyTo(transport, target.host, target.port) === null) {
+    notes.skip('--proxy', 'not-proxied')
+    delete transport.proxy
+    return
+  }
   if (transport.resolve !== undefined) notes.skip('--resolve', 'proxied')
   if (transport.connectTo !== undefined) notes.skip('--connect-to', 'proxied')
   delete transport.resolve

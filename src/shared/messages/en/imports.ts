@@ -63,6 +63,7 @@ export const imports = {
   'imports.skipped.removed': 'It removes a header that is not sent anyway.',
   'imports.skipped.no-header': 'It has no colon, so it is not a header.',
   'imports.skipped.output': 'It only affects what curl prints or stores.',
+  'imports.skipped.not-proxied': 'The proxy is not used, because --noproxy names this host.',
   'imports.skipped.proxied': 'With a proxy, the proxy opens the connections.',
   'imports.skipped.compressed': 'Only the response can be compressed; use --compressed for that.',
   'imports.skipped.auth': 'Only Basic authorization and tokens in headers are supported.',

@@ -61,6 +61,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.removed': '用于让 curl 去掉请求头，此处本不发送。',
   'imports.skipped.no-header': '缺少冒号，不是请求头。',
   'imports.skipped.output': '只影响 curl 的输出或存储。',
+  'imports.skipped.not-proxied': '--noproxy 包含此主机，因此不使用代理。',
   'imports.skipped.proxied': '使用代理时由代理建立连接。',
   'imports.skipped.compressed': '仅响应可以压缩；请使用 --compressed。',
   'imports.skipped.auth': '仅支持 Basic 认证与请求头中的令牌。',

@@ -137,6 +137,14 @@ describe('a cURL command', () => {
     expect(JSON.stringify([imported.taken, imported.skipped])).not.toContain('s3cret')
   })
 
+  it('keeps --resolve instead of the proxy for a host in --noproxy', () => {
+    const command = 'curl https://x/ -x http://p:1 --resolve x:443:10.0.0.1 --noproxy'
+    const { proxy, resolve } = parseCurl(`${command} x`).spec.transport
+    expect([proxy, resolve]).toEqual([undefined, ['x:443:10.0.0.1']])
+    expect(skippedOf(`${command} x`)).toEqual({ '--proxy': 'not-proxied' })
+    expect(skippedOf(`${command} y`)).toEqual({ '--resolve': 'proxied' })
+  })
+
   it('imports --resolve and --connect-to, unless a proxy is used', () => {
     const { spec, taken } = parseCurl(
       'curl https://x/ --resolve x:443:10.0.0.1,10.0.0.2 --resolve "*:80:[::1]" --connect-to ::stage:8443',
