@@ -17,7 +17,7 @@ export interface Joined {
   tasks: TaskStore
 }
 
-/** Joins this many nodes like the product does. Each has its own adapters, but they share two connections. */
+/** Adds `nodes` nodes to the cluster as the product does. Each has its own adapters; all share two connections. */
 export async function joinFleet(address: string, nodes = 1): Promise<Joined[]> {
   const link = await connectRedis({ address })
   link.subscriber.setMaxListeners(0)

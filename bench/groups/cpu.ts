@@ -9,9 +9,9 @@ import { interleave, type Rounds } from '../rounds.ts'
 import { rowOf, type Row } from '../row.ts'
 
 /**
- * Client CPU per request that the target has answered, over HTTP/1.1 with 50 kept connections and one engine thread. It
- * is measured twice: for the whole process including its start-up, which is the stricter comparison because wrk has
- * almost none; and for a period after the start-up, which shows the cost of a longer run.
+ * Client CPU per request that the target has answered, over HTTP/1.1 with 50 keep-alive connections and one engine
+ * thread. It is measured twice: for the whole process including its start-up, which is the stricter comparison because
+ * wrk has almost none; and for a period after the start-up, which shows the cost of a longer run.
  */
 export async function cpu(bench: Bench): Promise<Row[]> {
   const peer = haveAutocannon(bench.say)

@@ -23,8 +23,8 @@ const USERS = String(CONNECTIONS)
 const SECONDS = 2
 const WARM_UP_SECONDS = 2
 /**
- * Limit for a request of a task with steps. It costs more, because it is built each time, and the headers of its response are kept
- * for the cookies.
+ * Limit for a request of a task with steps. Such a request costs more, because it is built each time, and the headers
+ * of its response are kept for the cookies.
  */
 const STEPS_GOAL = 2
 /** A message of 100 bytes. */

@@ -5,7 +5,7 @@ import { CONNECTIONS, inRepository, type Bench } from '../bench-context.ts'
 import { ourCommand } from '../our-cli.ts'
 import { findProgram } from './programs.ts'
 
-/** What all contestants of a table do: send as many requests as possible over 50 kept connections. */
+/** What all contestants of a table do: send as many requests as possible over 50 keep-alive connections. */
 export interface ClosedLoop {
   url: string
   seconds: number

@@ -1,8 +1,8 @@
 /**
  * Recorded CPU time per request of other tools, used as a multiple of wrk's for tools that are not installed, and
  * marked as recorded in the table. Measured once on an idle machine: 2 vCPU AMD EPYC (Zen 4, KVM, kernel 6.18), Debian
- * 12, November 2026, with the same method (100-byte response, 50 kept connections, nginx on the other core), medians of
- * 3 to 6 runs of 3 s.
+ * 12, November 2026, with the same method (100-byte response, 50 keep-alive connections, nginx on the other core),
+ * medians of 3 to 6 runs of 3 s.
  */
 const WRK_US = 9.4
 

@@ -94,7 +94,7 @@ async function measure(folder: string, longRunId: string): Promise<FullStore> {
   const server = startOn(0, [process.execPath, CLI, 'serve', '--port', '0', '--data-dir', folder], {
     stdio: ['ignore', 'pipe', 'inherit'],
   })
-  // The browser inherits this. It often runs on another machine, so it must not compete with the load.
+  // The browser inherits this CPU affinity, so it does not compete with the load. In real use it is often remote.
   execFileSync('taskset', ['--all-tasks', '--cpu-list', '--pid', '1', String(process.pid)], { stdio: 'ignore' })
   const browser = await chromium.launch({ executablePath: chromiumPath(), args: ['--no-sandbox'] })
   try {

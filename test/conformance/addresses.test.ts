@@ -35,7 +35,7 @@ describe('a target with several addresses', () => {
     expect(await new LaneDriver('http1', targetAt('http', port)).send()).toMatchObject({ result: 200 })
   })
 
-  it('is asked for its protocols at the address that works', async () => {
+  it('negotiates its protocol at the address that works', async () => {
     const spec = specOf(targetAt('https', await portOf(secureServer()), '127.0.0.2,127.0.0.1'))
     expect(await decideLane(spec, compileRequest(spec))).toMatchObject({ lane: 'http2' })
   })

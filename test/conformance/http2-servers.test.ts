@@ -212,7 +212,7 @@ describe.each(WAYS)('TLS handshake of the HTTP/2 lane, connected %s', (way) => {
 })
 
 describe.each(WAYS)('request of the HTTP/2 lane, connected %s', (way) => {
-  it('has its headers in lower case, without those of connections', async () => {
+  it('has pseudo-headers, lower-case header names and no Host header', async () => {
     const seen: http2.IncomingHttpHeaders[] = []
     const bodies: string[] = []
     const { port } = await http2Server((stream, headers) => {

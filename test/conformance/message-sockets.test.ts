@@ -32,7 +32,7 @@ async function serve(lane: 'tcp' | 'websocket', accept: (peer: Peer) => void): P
 const replying = (text: string) => (peer: Peer) => peer.onMessage(() => peer.send(text))
 
 describe.each(['tcp', 'websocket'] as const)('the %s lane', (lane) => {
-  it('does not take the greeting on a new connection for the reply', async () => {
+  it('does not mistake the greeting on a new connection for the reply', async () => {
     let greetings = 0
     const url = await serve(lane, (peer) => {
       const greeted = sleep(20).then(() => peer.send(`welcome ${++greetings}`))
@@ -48,7 +48,7 @@ describe.each(['tcp', 'websocket'] as const)('the %s lane', (lane) => {
     expect(outcomes.map(({ body }) => body)).toEqual(Array(8).fill('reply'))
   })
 
-  it('stops waiting for greetings that were only a broadcast', async () => {
+  it('stops waiting for a greeting on new connections if it turns out to be a broadcast', async () => {
     const events: string[] = []
     const url = await serve(lane, (peer) => {
       const tick = setTimeout(() => peer.send(`tick ${events.push('tick')}`), 300)

@@ -79,7 +79,7 @@ describe.each(['http', 'https'] as const)('%s proxy', (scheme) => {
     expect(driver.pieces).toHaveLength(2)
   })
 
-  it('is not asked for a host that a redirect may not lead to', async () => {
+  it('receives no request for a redirect to a host that is not allowed', async () => {
     const server = http.createServer((_, response) =>
       response.writeHead(302, { location: 'https://far.invalid/' }).end(),
     )
@@ -91,7 +91,7 @@ describe.each(['http', 'https'] as const)('%s proxy', (scheme) => {
     expect(proxy.seen.map(({ line }) => line)).toEqual([`GET ${url}`, `GET ${url}`])
   })
 
-  it('that refuses the tunnel is named with its status', async () => {
+  it('that refuses the tunnel causes an error with its status code', async () => {
     proxy.refusal = 403
     expect(await through(proxy.url, 'http1', 'https://shop.invalid/').send()).toMatchObject({
       result: 'other',

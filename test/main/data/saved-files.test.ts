@@ -230,7 +230,7 @@ describe('a file that is too large for the task', () => {
     ])
   })
 
-  test('gives its notes once on the node that reads it', async () => {
+  test('reports its warnings only once on the node that reads it', async () => {
     const { spec } = await read(
       Buffer.concat([Buffer.from(`id,name\n${many((i) => `${i},${FILLER}`)}\n1,Jörg\n2,Jos`), latin1('é\n')]),
     )
@@ -247,7 +247,7 @@ describe('a file that is too large for the task', () => {
 })
 
 describe('JSON lines', () => {
-  it.each([1, 60_000])('have the keys of all their rows, after %i others', async (count) => {
+  it.each([1, 60_000])('include a key that first appears after %i rows', async (count) => {
     const text = `${`{"id":"${'1'.repeat(80)}"}\n`.repeat(count)}{"id":2,"name":"Bob","not {valid}":1}\n`
     const { spec, rows } = await read(text, {}, 'd.jsonl')
     expect([spec.content === undefined, rows[0].name, rows.at(-1)]).toEqual([count > 1, '', BOB])

@@ -84,7 +84,7 @@ describe('a run in a restricted process', () => {
     expect(await arrived(plan)).toBe(100)
   })
 
-  test('keeps to instants of the clock of its node', async () => {
+  test('interprets start and lease times by the clock of its node', async () => {
     const now = performance.now.bind(performance)
     vi.spyOn(performance, 'now').mockImplementation(() => now() + 3_600_000)
     const plan = planOf({ rate: 100, duration: '2s' })

@@ -66,7 +66,7 @@ describe.each([
     })
   })
 
-  test('variables are missing unless they are given', async () => {
+  test('environment variables are unset unless they are passed explicitly', async () => {
     const secret = { what: 'variable', with: 'STAMPEDE_TEST_SECRET' }
     expect(await attempt(secret)).toEqual({ result: 'unset' })
     expect(await attempt(secret, { env: { STAMPEDE_TEST_SECRET: 'given' } })).toEqual({ result: 'given' })
@@ -84,18 +84,18 @@ test('a restricted process reads a folder that it is given', async () => {
   expect(await start({ readable: [folder] }).attempt({ what: 'read', with: file })).toEqual({ result: 'private' })
 })
 
-test('a thread cannot start threads, and a process only if it may', async () => {
+test('a thread cannot start threads, nor can a process without that permission', async () => {
   const action = { what: 'thread', with: '0' }
   expect(await start().attempt({ ...action, inThread: true })).toEqual({ refused: 'ERR_ACCESS_DENIED' })
   expect(await start({ threads: false }).attempt(action)).toEqual({ refused: 'ERR_ACCESS_DENIED' })
 })
 
-test('in the packaged app, the program is the folder with its archive', () => {
+test('in the packaged app, the program folder is the one that contains app.asar', () => {
   const archive = join(folder, 'resources', 'app.asar')
   expect(programFolder(pathToFileURL(join(archive, 'out', 'main', 'engine.js')))).toBe(join(folder, 'resources'))
 })
 
-describe('foreign code', () => {
+describe('untrusted code', () => {
   test.each([
     ['Function("return process")().kill'],
     ['Function("return process")().getBuiltinModule'],
@@ -112,21 +112,21 @@ describe('foreign code', () => {
     })
   })
 
-  test('is not executed where its rights are not limited', () => {
+  test('is refused in a process whose permissions are not restricted', () => {
     expect(prepareForForeignCode).toThrow('This version of Node cannot restrict script permissions')
     expect(fetch).toBeTypeOf('function')
   })
 })
 
-describe('the end of a restricted process', () => {
-  test('names the signal that ended it', async () => {
+describe('a restricted process', () => {
+  test('reports the signal that killed it', async () => {
     const one = start()
     await one.attempt({ what: 'variable', with: 'TZ' })
     process.kill(one.pid, 'SIGKILL')
     expect(await one.ended).toBe('was ended by the signal SIGKILL')
   })
 
-  test('does not follow from signals that a terminal sends to all its processes', async () => {
+  test('ignores the signals that a terminal sends to all its processes', async () => {
     const one = start()
     const variable = { what: 'variable', with: 'TEST', inThread: false }
     await one.attempt(variable)
@@ -134,13 +134,13 @@ describe('the end of a restricted process', () => {
     expect(await one.attempt(variable)).toEqual({ result: 'unset' })
   })
 
-  test('names an error that was not caught', async () => {
+  test('reports the uncaught error that ended it', async () => {
     const one = start()
     await one.attempt({ what: 'throw', with: 'no such field' })
     expect(await one.ended).toBe('ended with exit code 1: TypeError: no such field')
   })
 
-  test('follows when it needs more memory than allowed', async () => {
+  test('ends when it exceeds its memory limit', async () => {
     const one = start({ threads: false, heapMb: 32 })
     void one.attempt({ what: 'exhaust memory', with: '' })
     expect(await one.ended).toBe('needed too much memory')

@@ -43,7 +43,7 @@ async function shop() {
 const load = { rate: 800, duration: '500ms' }
 
 describe('a flow', () => {
-  it('gives repeated steps new random values, but the same drawn ones', async () => {
+  it('gives repeated steps new random values, but keeps the values of "draw" for the whole iteration', async () => {
     const { ways, step } = await shop()
     const { aggregate } = await runFlow({
       load: { connections: 2, requests: 10 },

@@ -36,7 +36,7 @@ describe('htmlValues', () => {
     expect(htmlValues('<input name=a value=1><input name=a value=2>', 'input', 'a', 1)).toEqual(['1'])
   })
 
-  it('ends for any text', () => {
+  it('terminates on any input', () => {
     const piece = fc.constantFrom(
       '<',
       '>',

@@ -187,7 +187,7 @@ describe('parallel iterations of several steps', () => {
     )
   })
 
-  it('do not use values of a failed iteration after taking over its place', () => {
+  it('do not inherit the values of an earlier iteration that failed', () => {
     const bad = (how: 'refused' | 'broken'): Act[] => [
       { kind: 'begin' },
       { kind: 'begin' },

@@ -90,7 +90,7 @@ describe('a step with embedded files', () => {
     expect(aggregate.sent().bytesReceived).toBeGreaterThan(6 * 8 * 25)
   })
 
-  it('requests as many at the same time as it should, and only those that match', async () => {
+  it('respects "parallel", "match" and "exclude" when it loads files', async () => {
     const { seen, step } = await site()
     await runFlow({
       load: { connections: 1, requests: 1 },
@@ -155,7 +155,7 @@ describe('a step with embedded files', () => {
     expect(aggregate.statusCodes()['304'] ?? 0).toBe(2 * unchanged)
   })
 
-  it('cancels them with the iteration, which is counted once', async () => {
+  it('cancels file requests with their iteration, which is counted once', async () => {
     const { step } = await site()
     const { aggregate } = await runFlow(
       { load: { rate: 20, duration: '5s' }, steps: [step('page')] },

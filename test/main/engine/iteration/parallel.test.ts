@@ -59,7 +59,7 @@ describe('parallel steps', () => {
   it.each([
     ['a target rate', { rate: 20, duration: '500ms' }],
     ['virtual users', { connections: 2, requests: 10 }],
-  ])('are sent at once and measured each; the iteration continues when all are done, with %s', async (_, load) => {
+  ])('are sent together and timed separately; the iteration waits for all of them, with %s', async (_, load) => {
     const { seen, steps } = await page()
     const all = steps('page', 'css', 'logo', 'last')
     const { aggregate } = await runFlow({
@@ -112,7 +112,7 @@ describe('parallel steps', () => {
     expect(seen.requests).toBe(10)
   })
 
-  it('count in a transaction as long as the slowest of them', async () => {
+  it('add the time of the slowest step to a transaction, not the sum', async () => {
     const { steps } = await page({ delayMs: 100 })
     const { aggregate } = await runFlow({
       load: { connections: 1, requests: 3 },

@@ -82,7 +82,7 @@ describe.each([
     expect(sample!.head).toContain('/cb?a=1&token=•••#id_token=•••')
   })
 
-  it('error samples mask the secret column of a late row', async () => {
+  it('error samples mask a secret column in a row far down the data file', async () => {
     const server = createServer(
       ({ url }, response) => void response.writeHead(url === '/pw-120-x' ? 400 : 200).end(`${url}.`),
     )

@@ -22,7 +22,7 @@ test.each([
 })
 
 test.each(['Müller & "Son" = 5 <b>', 'müller & "sons" = 5 <b>', 'Müller + "Sons" = 5 <b>', ''])(
-  'does not take %j for the text',
+  'does not match the different text %j',
   (other) => expect(placeOfText('Müller &amp; &quot;Sons&quot; = 5 &lt;b&gt;', other)).toBeNull(),
 )
 

@@ -97,7 +97,7 @@ describe('cookies', () => {
   it.each([
     ['of the virtual user, with "user"', 'user', 1],
     ['of the iteration, with true', true, 10],
-  ])('are those %s', async (_, cookies, visitors) => {
+  ])('have the scope %s', async (_, cookies, visitors) => {
     const sent: string[] = []
     const server = createServer(({ headers: { cookie = '' } }, response) => {
       sent.push(cookie)

@@ -28,7 +28,7 @@ describe('generated values', () => {
   const bodyOf = (body: string, n: number, seed = 1): string =>
     read(sourceOf({ method: 'POST', body }, {}, seed).textFor(n)).body.toString()
 
-  it('depend on the number of the iteration, the place and the run', () => {
+  it('depend on the iteration number, the position in the template and the run', () => {
     const text =
       '{{string 12}} {{string 12}} {{digits 9}} {{pick a b c d e f g h i j}} {{string 20 A-Fäöü}} {{int 0001 9}}'
     const [one, other, digits, pick, chosen, padded] = bodyOf(text, 7).split(' ')
@@ -131,7 +131,7 @@ describe('texts in Base64', () => {
     expect(line).toContain('%2F')
   })
 
-  it('contain valid JSON, and no signs that a URL would encode', () => {
+  it('contain valid JSON, and no characters that need URL encoding', () => {
     const url = `http://shop.example/{{base64url '{"at":"' vars.v '"}'}}`
     const [, path = ''] = read(sourceOf({ url }, { vars: { v: 'say "hi" ü??>' } }).textFor(1)).line.split(/[ /]+/)
     expect(path).toMatch(/^[\w-]+$/)
@@ -323,7 +323,7 @@ describe('a request with variables', () => {
     expect(cookie('x=1; {{vars.v}}', 'a=1; b=2')).toBe('x=1; a=1; b=2')
   })
 
-  it('draws random numbers that depend only on the run, the iteration and the place', () => {
+  it('draws random numbers that depend only on the run, the iteration and the position in the template', () => {
     const body = '{{int 1 1000000}},{{int 1 1000000}}'
     const at = (seed: number, n: number): string =>
       read(sourceOf({ method: 'POST', body }, {}, seed).textFor(n)).body.toString()

@@ -28,7 +28,7 @@ describe('OpenFeed', () => {
     expect([feed.ended(1999), feed.ended(2000)]).toEqual([false, true])
   })
 
-  it.each(['uniform', 'poisson'] as const)('only counts most %s arrivals that cannot be started', (arrivals) => {
+  it.each(['uniform', 'poisson'] as const)('drops %s arrivals in bulk when they cannot be started', (arrivals) => {
     let single = 0
     const counted = { warmup: 0, run: 0 }
     const schedule = new Schedule({ profile: constant(1e7, 2000), share: [{ from: 0, to: 1 }], arrivals, seed: 1 })

@@ -46,8 +46,8 @@ describe('Schedule', () => {
     )
   })
 
-  it('agrees with the master on the second of each arrival, also on a border, before a pause and at the end', () => {
-    // Whole seconds and odd rates put many arrivals exactly on a border.
+  it('agrees with the master on the second of each arrival, also on a boundary, before a pause and at the end', () => {
+    // Whole seconds and odd rates put many arrivals exactly on the boundary between two seconds.
     const target = fc.oneof(fc.constantFrom(0, 0.3, 0.5, 2.5), fc.integer({ min: 0, max: 301 }))
     const piece = fc.record({ durationMs: fc.constantFrom(0, 1000, 1000, 2000, 3000, 5000), target })
     const stages = fc.record({ startRate: target, pieces: fc.array(piece, { minLength: 1, maxLength: 6 }) })
@@ -71,7 +71,7 @@ describe('Schedule', () => {
     }
   })
 
-  it('continues in the same way, whether it has marked arrivals together or one by one', () => {
+  it('returns the same later arrivals whether earlier ones were marked as started in bulk or one by one', () => {
     const share = fc
       .tuple(fc.integer({ min: 1, max: 4 }), fc.nat(3))
       .map(([parts, i]) => subdivide(WHOLE, parts)[i % parts]!)

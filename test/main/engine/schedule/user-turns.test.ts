@@ -88,7 +88,7 @@ describe('UserTurns', () => {
     expect([...before, ...take(kept)]).toEqual([3, 4, 7, 8, 11, 12])
   })
 
-  it('never repeats a number when users without a number of iterations move', () => {
+  it('never repeats a number when users move between threads in a run without an iteration limit', () => {
     const endless = load(10, null)
     const shares = subdivide(WHOLE, 2)
     const threads = shares.map((share) => counting(endless, share))

@@ -265,7 +265,7 @@ describe('grpc.Stream', () => {
       `${CONNECT}
       const open = (name, method, message, params) => {
         const stream = new Stream(client, method, params)
-        // Who notices the deadline first, client or server, decides about the message.
+        // The message depends on whether the client or the server notices the deadline first.
         stream.on('error', (error) => show(name, error.code === 4 ? 4 : error))
         stream.on('end', () => note('end of ' + name))
         stream.write(message)

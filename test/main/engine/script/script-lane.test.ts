@@ -124,7 +124,7 @@ describe('a script', () => {
     expect(aggregate.ledger()).toMatchObject({ planned: 12, completed: 12, failed: 0, dropped: 0 })
   })
 
-  it('leaves the users of a share to the node that gets it', async () => {
+  it('stops running the users that leave its share', async () => {
     const users = []
     let run
     await runScript(
@@ -148,7 +148,7 @@ describe('a script', () => {
     expect(sockets.size).toBe(1)
   })
 
-  it('counts the time of a request whose connection is lost, but of none that cannot be sent', async () => {
+  it('records the time of a request whose connection is lost, but not of one that cannot be sent', async () => {
     const { url } = await startServer((request) => setTimeout(() => request.socket.destroy(), 100))
     const refusing = `http://127.0.0.1:${await freePort()}/`
     const thresholds = ['min>50ms', '"http_req_waiting{status:0}": min>50ms']
@@ -287,7 +287,7 @@ describe('a script', () => {
     expect(requests).toEqual([])
   })
 
-  it('leaves the first second of waiting for the first connection to a server out of the response time', async () => {
+  it('excludes up to 1 s of the wait for the first connection to a server from the response time', async () => {
     const { url } = await startServer()
     const { aggregate } = await runScript(users(1, 1), async (host) => void (await host.send(get(url))), {
       mayReach: () => delay(1200, true),

@@ -146,7 +146,7 @@ describe('ws.connect()', () => {
     expect(aggregate.ledger()).toMatchObject({ completed: 1, failed: 1 })
   })
 
-  it('ends the iteration with what a handler throws, and closes the socket', async () => {
+  it('fails the iteration with the error that a handler throws, and closes the socket', async () => {
     const { base, seen } = await startServer()
     const { aggregate } = await run(
       base,

@@ -206,7 +206,7 @@ describe('a k6 script', () => {
     expect(requests).toEqual(['GET /1/of/300'])
   })
 
-  it('does not start if its init code throws, with the line', async () => {
+  it('does not start if its init code throws, and reports the line', async () => {
     const code = 'import http from "k6/http"\nthrow new Error("no users")\nexport default function () {}'
     await expect(runFlow(taskOf(code, { rate: 1, requests: 1 }))).rejects.toMatchObject({
       code: 'script-failed',
@@ -214,7 +214,7 @@ describe('a k6 script', () => {
     })
   })
 
-  it('is ended with its line if it is in an endless loop when the run is stopped', async () => {
+  it('is terminated if it is in an endless loop when the run is stopped, and the error names the line', async () => {
     const code = 'export default function () {\n  for (;;) {}\n}'
     await expect(
       runFlow(taskOf(code, { rate: 10, duration: '1m' }), { stop: { atMs: 500, graceMs: 100 } }),

@@ -3,7 +3,7 @@ import { extendLease, leaseMemory, SharedLease } from '../../../../src/main/engi
 
 const HOUR_MS = 3_600_000
 
-it('ends a lease at once, and extends it when the thread has received the extension', () => {
+it('a lease ends immediately, but an extension applies only once the thread has received it', () => {
   const now = performance.now()
   const at = performance.timeOrigin + now
   const memory = leaseMemory()

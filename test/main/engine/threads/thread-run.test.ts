@@ -476,13 +476,13 @@ describe('a run with virtual users', () => {
     rig.expectBalance(2)
   })
 
-  it('reports no active users while it may not send, and no number when it has finished', () => {
+  it('reports 0 active users while its lease is expired, and omits the count when it has finished', () => {
     const rig = new Rig(closed({ durationMs: 5500 }), { connections: 5 }).leaseUntil(1500).begin().to(3500)
     rig.leaseUntil(60_000).to(60_000)
     expect(rig.seconds.map(({ activeUsers }) => activeUsers)).toEqual([5, 0, 0, 5, 5, undefined])
   })
 
-  it('reports no active users after it has given them all up', () => {
+  it('reports 0 active users after its share becomes empty', () => {
     const rig = new Rig(closed({ requests: 10_000 }), { connections: 5 }).begin().to(500)
     rig.run.setShare([], 1500, rig.bounds)
     rig.run.stop(1501, 100)
@@ -552,7 +552,7 @@ describe('the end of the load of a script', () => {
     new Rig(load, { serviceMs: 400 }, share, { gracefulStopMs }).begin()
   const counts = (rig: Rig) => (['planned', 'completed', 'cancelled', 'dropped'] as const).map((one) => rig.sum(one))
 
-  it('drops the iterations that its duration cuts off, unlike that of other tasks', () => {
+  it('counts iterations that the duration cuts off as dropped, unlike in tasks without a script', () => {
     expect(counts(rigOf(30_000).to(5000))).toEqual([30, 12, 0, 18])
     expect(counts(rigOf().to(5000))).toEqual([12, 12, 0, 0])
   })

@@ -10,7 +10,7 @@ import { Http2RequestEncoder, Http2Stream } from '../../../../src/main/engine/tr
 it.each([
   { server: 'accepted other requests', lastStream: 1, resent: 1, failed: 0 },
   { server: 'accepted none', lastStream: 0, resent: 0, failed: 1 },
-])('a request that gets its second GOAWAY from a server that $server', ({ lastStream, resent, failed }) => {
+])('resends after a second GOAWAY only if the server made progress: $server', ({ lastStream, resent, failed }) => {
   const owner = { returned: vi.fn(), failed: vi.fn(), closing: vi.fn(), changed: vi.fn(), notOpened: vi.fn() }
   const dial = () => ({ socket: new PassThrough(), destroy: () => {} })
   const connection = new Http2Connection(owner as unknown as Http2Owner, dial, {} as Address, { firstStream: 3 }, 0)

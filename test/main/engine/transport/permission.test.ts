@@ -30,7 +30,7 @@ it.each(['Shop.test', 'localhost', '127.0.0.7'])('there is no address for %s if 
   expect(refused.error.message).toContain(`request to ${host}, a public host that is not allowed`)
 })
 
-it('a private name whose lookup fails later is not called a public host', async () => {
+it('a failed repeat lookup of a private host is reported as a DNS error, not as a public host', async () => {
   const failure = Object.assign(new Error('down'), { code: 'EAI_AGAIN' })
   const errors = []
   const resolver = new Resolver(TARGET.host, (error) => errors.push(error), {

@@ -16,7 +16,7 @@ test('http.batch() accepts all forms of requests', async () => {
   ])
 })
 
-test('http.batch() does not take a request with a field "name" for the result of http.url', async () => {
+test('http.batch() does not mistake a request with a field "name" for the result of http.url', async () => {
   const { host } = await execute(
     "await http.batch([{ method: 'POST', url: 'http://a.test/1', name: 'own' }, http.url`http://a.test/${2}`])",
   )

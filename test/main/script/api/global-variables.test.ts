@@ -70,7 +70,7 @@ test.each(['tokn', 'tokn = 1', 'tokn++', 'tokn()'])('the misspelled name in `%s`
   expect(error).toBe('a.js:2: ReferenceError: tokn is not defined')
 })
 
-test('a script that may replace a name of Node cannot read its value', async () => {
+test('a script that assigns to a Node global cannot read the original value', async () => {
   const [types] = await valuesOf('if (!__VU) globalThis.process = 1', '[typeof process, typeof (process ??= 1)]')
   expect(types).toBe('undefined,number')
 })

@@ -14,7 +14,7 @@ async function bodyOf(value: string) {
 }
 
 describe('a request', () => {
-  test('has our name as its User-Agent, unless the options or the script set another', async () => {
+  test('has the User-Agent "stampede", unless the options or the script set another', async () => {
     expect((await requestOf(`await http.get('http://a.test/')`)).headers).toEqual([['User-Agent', 'stampede']])
     const own = await requestOf(`await http.get('http://a.test/')`, { userAgent: 'shop/1' })
     expect(own.headers).toEqual([['User-Agent', 'shop/1']])
@@ -39,7 +39,7 @@ describe('a request', () => {
     expect(await requestOf(`await ${call.replace("'u'", "'http://a.test/'")}`)).toMatchObject({ method, body })
   })
 
-  test('uses the credentials of its address', async () => {
+  test('uses the credentials in its URL', async () => {
     const request = await requestOf(`await http.get('http://ada:p%40ss@a.test/x')`)
     expect(request.url).toBe('http://a.test/x')
     expect(request.headers).toContainEqual(['Authorization', `Basic ${Buffer.from('ada:p@ss').toString('base64')}`])
@@ -48,7 +48,7 @@ describe('a request', () => {
     expect(value).toBe('http://ada:p%40ss@a.test/x')
   })
 
-  test('is counted under its tag, or the template of its address', async () => {
+  test('is named after its "name" tag, or else its http.url template', async () => {
     const url = 'http.url`http://a.test/orders/${7}`'
     expect(await requestOf(`await http.get(${url})`)).toMatchObject({
       url: 'http://a.test/orders/7',
@@ -66,7 +66,7 @@ describe('a request', () => {
     expect((await requestOf(`await http.get('http://a.test/', { timeout: ${timeout} })`)).timeoutMs).toBe(timeoutMs)
   })
 
-  test('expects the statuses that the script expects', async () => {
+  test('takes its expected statuses from the response callback, by default 200 to 399', async () => {
     const code = `http.setResponseCallback(http.expectedStatuses(404, { min: 200, max: 204 }))
       await http.get('http://a.test/')
       await http.get('http://a.test/', { responseCallback: null })`
@@ -119,7 +119,7 @@ describe('the body of a request', () => {
     ])
   })
 
-  test('is compressed on demand', async () => {
+  test('is compressed if "compression" is set', async () => {
     const request = await requestOf(`await http.post('http://a.test/', 'aaaa', { compression: 'gzip' })`)
     expect(request.headers).toContainEqual(['Content-Encoding', 'gzip'])
     expect(Buffer.from(request.body as Uint8Array).subarray(0, 2)).toEqual(Buffer.from([0x1f, 0x8b]))

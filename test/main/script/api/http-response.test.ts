@@ -77,12 +77,12 @@ describe('a response', () => {
     expect(await read('[r.error_code, r.error]', reply)).toEqual([code, text])
   })
 
-  test('throws instead if the script asks for it', async () => {
+  test('with a network error throws if "throw" is set', async () => {
     const reply: Reply = { status: 0, body: null, error: { kind: 'refused', message: 'x' } }
     await expect(read('r', reply, '{ throw: true }')).rejects.toThrow('tests/shop.js:1: dial: connection refused')
   })
 
-  test('has bytes or no body on demand', async () => {
+  test('has a binary body or none, depending on responseType and discardResponseBodies', async () => {
     expect(await read('r.body', {}, `{ responseType: 'binary' }`)).toEqual(new Uint8Array(Buffer.from('hello')).buffer)
     expect(await read('r.body', {}, `{ responseType: 'none' }`)).toBeNull()
     const { host } = await execute(`await http.get('http://a.test/')`, new ScriptedHost(), {

@@ -5,12 +5,12 @@ import { execute, programOf, ScriptedHost } from './scripted-host.ts'
 const URL = `'http://a.test/'`
 
 describe('an iteration', () => {
-  test('lets one call wait at a time', async () => {
+  test('runs blocking calls one at a time', async () => {
     const { host } = await execute(`await Promise.all([sleep(1), http.get(${URL}), sleep(2)])`)
     expect(host.events).toEqual(['pause 1000', 'end of pause', 'GET http://a.test/', 'pause 2000', 'end of pause'])
   })
 
-  test('waits for an async function that its own async function does not await', async () => {
+  test('waits for an async function that the default function calls without await', async () => {
     const code = `const later = async () => { for (let i = 0; i < 20; i++) await null; await http.get(${URL}) }
       exports.default = async () => { later() }`
     const host = new ScriptedHost()

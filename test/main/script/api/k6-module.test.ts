@@ -19,7 +19,7 @@ describe('check()', () => {
     expect(host.events).toEqual(['check a: true', 'GET http://a.test/', 'check b: false', 'check c: true'])
   })
 
-  test.each(['(r) => r.x.y', 'async (r) => r.x.y'])('that throws has failed: %s', async (throwing) => {
+  test.each(['(r) => r.x.y', 'async (r) => r.x.y'])('fails if its condition throws: %s', async (throwing) => {
     const { end, host } = await execute(`await check({}, {\n a: ${throwing}, b: true })`)
     expect(end.error).toMatch(/^tests\/shop\.js:2: TypeError: /)
     expect(host.events).toEqual(['check a: false'])
@@ -27,7 +27,7 @@ describe('check()', () => {
 })
 
 describe('group()', () => {
-  test('contains what its function does, also if it waits or throws', async () => {
+  test('wraps its callback, even one that is async or throws', async () => {
     const { value, host } = await execute(`
       const inner = group('a', () => group('b', () => 7))
       await group('c', async () => { await http.get(${URL}) })

@@ -32,7 +32,7 @@ describe('a program', () => {
     ])
   })
 
-  test('shows in the exported options what flags have changed', async () => {
+  test('applies overrides from flags to the exported options', async () => {
     const code =
       'const options = (exports.options = { vus: 1 }); exports.default = () => console.log(options.vus, options.duration)'
     expect((await iterate(code, { options: { vus: 5, duration: '1m' } }))[0]).toMatch(/5 1m$/)
@@ -70,7 +70,7 @@ describe('a program', () => {
     ])
   })
 
-  test('executes another function on demand', async () => {
+  test('executes the function that "exec" names', async () => {
     const code = `exports.browse = () => { console.log(__ENV.NAME) }`
     expect(await iterate(code, { exec: 'browse', env: { NAME: 'x' } })).toEqual(['info: x', 'info: x'])
     await expect(iterate(code)).rejects.toMatchObject({
@@ -132,7 +132,7 @@ test('a SharedArray is created once and cannot be changed', async () => {
   expect(await iterate(code, {}, 2)).toEqual(['info: load', line, line, line, line])
 })
 
-test('metrics count numbers and true, and name other values', async () => {
+test('metrics accept numbers and booleans, and warn about non-numeric values', async () => {
   const code = `const { Counter, Trend, Rate, Gauge } = require('k6/metrics')
     const [orders, wait, ok, stock] = [new Counter('orders'), new Trend('wait', true), new Rate('ok'), new Gauge('stock')]
     exports.default = () => { orders.add(1, { tag: 'a' }); wait.add('1.5'); ok.add(true); ok.add(false); stock.add('many') }`
@@ -151,7 +151,7 @@ test('metrics count numbers and true, and name other values', async () => {
   })
 })
 
-test('k6/execution tells the script about the run', async () => {
+test('k6/execution exposes information about the run', async () => {
   const code = `const exec = require('k6/execution').default
     exports.default = () => { const { vu, scenario, instance, test } = exec
       console.log([vu.idInTest, vu.iterationInScenario, vu.tags], [scenario.name, scenario.executor,
@@ -209,13 +209,13 @@ test('a script can change the fields of a response', async () => {
   expect(value).toMatchObject({ status: 599, error: 'sold out', parsed: [1], timings: { duration: 7 } })
 })
 
-test('a script does not see the names of Node', async () => {
+test('a script cannot see Node globals', async () => {
   const names = ['process', 'Buffer', 'fetch', 'WebSocket', 'setImmediate']
   const { value } = await execute(`return [${names.map((name) => `typeof ${name}, typeof globalThis.${name}`).join()}]`)
   expect(new Set(value as string[])).toEqual(new Set(['undefined']))
 })
 
-test('names of options are read in any case, as in k6', async () => {
+test('option names are case-insensitive, as in k6', async () => {
   const program = await programOf(`exports.options = {
     discardresponsebodies: true, Tags: { Team: 'a' }, VUS: 1, vus: 2, stages: [{ Duration: '1s', TARGET: 3 }],
     scenarios: { Buy: { Executor: 'ramping-vus', startvus: 0, stages: [{ duration: '1s', Target: 3 }] } },

@@ -60,7 +60,7 @@ describe('modules', () => {
     expect(await logOf(files)).toEqual(['200 200', '"done"'])
   })
 
-  test('leave a library alone that only has the names of functions that wait', () => {
+  test('are not made async just because their methods share a name with a blocking function', () => {
     const files = {
       '/script.js': `import http from 'k6/http'; import { Store } from './store.js'
         export default function () { http.get('http://a'); new Store().get('x') }`,
@@ -69,7 +69,7 @@ describe('modules', () => {
     expect(compileScript('/script.js', sourceOf(files)).modules[0].code).not.toContain('async')
   })
 
-  test('pass functions that wait from library to library', async () => {
+  test('pass blocking functions from library to library', async () => {
     const files = {
       '/script.js': `import http from 'k6/http'; import { retry } from './retry.js'; import './other.js'
         export default function () { console.log(retry(() => http.get('http://a').status)) }`,
@@ -114,7 +114,7 @@ describe('modules', () => {
     expect(await logOf(script)).toEqual(['200 2'])
   })
 
-  test('can wait outside of functions', async () => {
+  test('can use top-level await', async () => {
     const files = {
       '/script.js': `import { value } from './value.js'; const twice = await Promise.resolve(value * 2)
         export default function () { console.log(twice) }`,
@@ -123,13 +123,13 @@ describe('modules', () => {
     expect(await logOf(files)).toEqual(['8'])
   })
 
-  test('know where they are', async () => {
+  test('support import.meta.resolve()', async () => {
     expect(await logOf(`console.log(import.meta.resolve('./data.json'))`)).toEqual(['"file:///data.json"'])
   })
 })
 
 describe('TypeScript', () => {
-  test('loses its types, and imports of types', async () => {
+  test('has its types and type imports stripped', async () => {
     const files = {
       '/script.ts': `import http, { type Response } from 'k6/http'; import { Options } from './missing-types'
         export const options: Options = { vus: 1 }
@@ -139,7 +139,7 @@ describe('TypeScript', () => {
     expect(await logOf(files, { entry: '/script.ts' })).toEqual(['200'])
   })
 
-  test.runIf(canTransformTypes())('keeps its lines when enums and parameter properties become code', async () => {
+  test.runIf(canTransformTypes())('keeps its line numbers with enums and parameter properties', async () => {
     const files = {
       '/script.js': `export { default } from './api.ts'`,
       '/api.ts': `import http from 'k6/http'

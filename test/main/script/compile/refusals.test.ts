@@ -79,7 +79,7 @@ describe('a request that cannot be waited for is refused with its line:', () => 
     ])
   })
 
-  test('all of them at once, in the order of the script', () => {
+  test('several requests are reported together, in source order', () => {
     const script = `${IMPORTS}\nconst a = { toString() { return get('a').body } }\nfunction* b() { get('b') }`
     expect(problemsOf(script).map(({ path }) => path)).toEqual(['script.js:3', 'script.js:4'])
   })
@@ -93,17 +93,17 @@ describe('a request that cannot be waited for is refused with its line:', () => 
   })
 })
 
-describe('a function that only has the name of one that waits', () => {
+describe('a method with the same name as a blocking function', () => {
   const script = `import http from 'k6/http'
     const api = { find: (path) => http.get('http://a/' + path) }
     function* names(list) { yield list.find((x) => x > 1) }
     export default function () { api.find('x'); console.log([...names(JSON.parse('[1, 2]'))]) }`
 
-  test('is called in a generator', async () => {
+  test('can be called in a generator', async () => {
     expect(await runCompiled(script)).toEqual(await runAsWritten(script))
   })
 
-  test('causes an error if it waits after all', async () => {
+  test('throws at run time if it turns out to block', async () => {
     const waits = script.replace(`JSON.parse('[1, 2]')`, 'same(api)')
     expect(await runCompiled(waits, { iterations: 1 })).toContainEqual([
       'threw',
@@ -113,7 +113,7 @@ describe('a function that only has the name of one that waits', () => {
   })
 })
 
-test('a callback of replace that is not named in the call causes an error if it waits', async () => {
+test('a blocking callback that is passed to replace() indirectly throws at run time', async () => {
   const script = `${IMPORTS}\nconst table = { a: (x) => get(x).body }\nexport default () => 'a'.replace('a', table.a)`
   expect(await runCompiled(script, { iterations: 1 })).toContainEqual([
     'threw',
@@ -137,7 +137,7 @@ describe('a script with a mistake', () => {
   })
 })
 
-test('functions that call each other in too many ways are not followed to the end', () => {
+test('the data flow analysis throws TooComplexError when it exceeds maxSteps', () => {
   const modules = loadModules('/script.js', sourceOf(filesOf(`${IMPORTS}; get(get(get))`)))
   expect(() => followValues(modules, new Set(), { maxSteps: 1000 })).not.toThrow()
   expect(() => followValues(modules, new Set(), { maxSteps: 10 })).toThrow(TooComplexError)

@@ -65,12 +65,12 @@ describe('an awaiting method', () => {
     expect(visited).toEqual(['element 0', 'element 1'])
   })
 
-  test('calls an own method of an object, which waits by itself', async () => {
+  test('delegates to a custom method of an object that awaits the callback itself', async () => {
     const pages = { map: async (visit) => [await visit(1), await visit(2)] }
     expect(await awaiting(pages).map(async (i) => i * 2)).toEqual([2, 4])
   })
 
-  test('refuses a callback that waits if the method does not', async () => {
+  test('refuses an async callback if the custom method is synchronous', async () => {
     const library = { times: (count, visit) => Array.from({ length: count }, (_, i) => visit(i)) }
     expect(await awaiting(library).times(2, (i) => i)).toEqual([0, 1])
     await expect(awaiting(library).times(2, async (i) => i)).rejects.toThrow('times() cannot wait')

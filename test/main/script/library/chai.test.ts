@@ -10,7 +10,7 @@ async function chai(specifier = K6_CHAI) {
   return { ...(await load(specifier, user)), events }
 }
 
-test('assertions that a plugin adds are checks of the user that has added them', async () => {
+test('plugin assertions count as checks of the virtual user that registered them', async () => {
   const users = [await chai(), await chai()]
   for (const [number, { default: library }] of users.entries())
     library.use(({ Assertion }, util) => {
@@ -89,7 +89,7 @@ describe('expect of k6chaijs', () => {
     expect(events).toEqual(['passed: status: expected 200 to equal 200'])
   })
 
-  test('hides a value', async () => {
+  test('anonymize() hides the value in the name of the check', async () => {
     const { default: main, expect: is, events } = await chai()
     main.config.aggregateChecks = false
     const secret = is('secret')

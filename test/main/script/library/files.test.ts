@@ -58,7 +58,7 @@ describe('k6/experimental/csv', () => {
     expect(await parser.next()).toEqual({ done: false, value: expected[0] })
   })
 
-  test('shares the rows among users, and protects them', async () => {
+  test('shares the rows among users, read-only', async () => {
     const [{ open }, csv] = [await load('k6/experimental/fs', user), await load('k6/experimental/csv', user)]
     const [first, second] = [
       await csv.parse(await open('data/users.csv')),

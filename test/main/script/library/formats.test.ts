@@ -33,7 +33,7 @@ describe('papaparse and url', () => {
     expect(papaparse.unparse(rows)).toBe('name,text\r\na,"x,y"\r\nb,')
   })
 
-  test('has the classes for addresses', async () => {
+  test('exports URL and URLSearchParams', async () => {
     const { URL, URLSearchParams } = await load('https://jslib.k6.io/url/1.0.0/index.js')
     const url = new URL('http://shop.test/a?b=1')
     url.searchParams.append('c', 'd e')
@@ -43,7 +43,7 @@ describe('papaparse and url', () => {
 })
 
 describe('form-urlencoded', () => {
-  test('writes inner objects and lists', async () => {
+  test('encodes nested objects and arrays', async () => {
     const { default: encode } = await load('https://jslib.k6.io/form-urlencoded/3.0.0/index.js')
     const data = { b: { c: 1, d: [true, "it's"] }, a: 'x y&z', none: null, no: undefined, empty: [] }
     expect(encode(data)).toBe('b%5Bc%5D=1&b%5Bd%5D%5B0%5D=true&b%5Bd%5D%5B1%5D=it%27s&a=x+y%26z&none=null&empty%5B%5D')

@@ -7,7 +7,7 @@ async function httpx(respond) {
 }
 
 describe('Httpx', () => {
-  test('adds the address, headers and tags of the session', async () => {
+  test('adds the base URL, headers and tags of the session', async () => {
     const { Httpx, events } = await httpx()
     const session = new Httpx({ baseURL: 'http://shop.test', headers: { A: '1' }, tags: { x: 'y' }, timeout: 2000 })
     session.addHeader('B', '2')
@@ -34,7 +34,7 @@ describe('Httpx', () => {
     expect(seen).toEqual([200])
   })
 
-  test('sends to addresses with a name', async () => {
+  test('accepts a named URL, and sets the "name" tag', async () => {
     const { Httpx, events } = await httpx()
     await new Httpx({ baseURL: 'http://shop.test' }).delete({ url: '/orders/7', name: '/orders/${}' })
     expect(events).toEqual([

@@ -65,7 +65,7 @@ test('functions for the elements of a page can send requests', async () => {
   ])
 })
 
-test('reads files and secrets before the functions', async () => {
+test('a script reads files and secrets, but can open files only in init code', async () => {
   const { events, error } = await run(`
     import { open } from 'k6/experimental/fs'
     import csv from 'k6/experimental/csv'

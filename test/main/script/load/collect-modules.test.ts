@@ -89,7 +89,7 @@ export default function () { return b + c + d.e }`,
 })
 
 describe('the files of a script', () => {
-  test('are named from the current folder, or from that of the script if it is elsewhere', () => {
+  test('have paths relative to the current folder, or to the folder of a script outside it', () => {
     const folder = folderWith({ 'shop/load/a.js': '', 'shop/users.csv': 'x', 'other/b.csv': '' })
     const inside = foldersOf('load/a.js', join(folder, 'shop'))
     expect(inside.file).toBe('load/a.js')

@@ -11,7 +11,7 @@ async function generate(values) {
   return { found: await generatedArrays(task, (_, text) => warnings.push(text)), warnings }
 }
 
-test('finds the arrays that depend on chance or on the time, and generates them with the real clock', async () => {
+test('finds the arrays that depend on random numbers or the time, and generates them with the real clock', async () => {
   const RealDate = Date
   const { found } = await generate({
     fixed: 'new Date(0)',

@@ -105,13 +105,13 @@ const CASES = [
 describe('elements', () => {
   test.each(CASES)('%s', (read, value) => expect(read(page, first)).toEqual(value))
 
-  test('know whether they are the same or inside of another', () => {
+  test('support contains(), isSameNode() and isEqualNode()', () => {
     const [list, item] = [first('ul'), first('li')]
     expect([list.contains(item), list.contains(list), item.isSameNode(first('li'))]).toEqual([true, false, true])
     expect([item.isSameNode(first('li.x')), item.isEqualNode(first('li'))]).toEqual([false, true])
   })
 
-  test('complete links with the address of the page', () => {
+  test('resolve links against the URL of the page', () => {
     const onShop = parseHTML(PAGE, 'https://shop.test/a/b')
     const link = onShop.find('a').get(0)
     expect([link.href(), link.host(), link.protocol()]).toEqual([

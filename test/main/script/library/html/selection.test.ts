@@ -194,7 +194,7 @@ const CASES = [
 describe('selections', () => {
   test.each(CASES)('%s', (read, value) => expect(read(page)).toEqual(value))
 
-  test('each() calls a function with each element, and waits for those that wait', async () => {
+  test('each() calls the callback for each element, and awaits an async callback', async () => {
     const items = page.find('li')
     const seen = []
     expect(items.each((i, element) => void seen.push(i + element.innerHTML()))).toBe(items)
@@ -206,7 +206,7 @@ describe('selections', () => {
     expect(() => items.each('x')).toThrow('must be a function')
   })
 
-  test('map() and filter() wait for functions that wait', async () => {
+  test('map() and filter() await async callbacks', async () => {
     const items = page.find('li')
     expect(await items.map(async (i, item) => item.text())).toEqual(['one', 'two', 'three', 'four'])
     expect((await items.filter(async (i, item) => item.is('.x'))).text()).toBe('twofour')
@@ -231,7 +231,7 @@ describe('selections', () => {
     expect(whole.find('head').html() + whole.find('body').html()).toBe(html)
   })
 
-  test('refuses values that choose nothing', () => {
+  test('find() refuses an argument that is not a selector, a selection or an element', () => {
     expect(() => page.find(5)).toThrow('A selector, a selection or an element is expected, not number.')
   })
 })
