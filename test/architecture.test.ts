@@ -181,11 +181,11 @@ describe('source code', () => {
     expect(cyclesIn(imports.filter(({ local }) => local))).toEqual([])
   })
 
-  test('contain the modules that the build joins for a fast start', () => {
+  test('contains the modules that the build bundles for a fast start', () => {
     expect(startChunks).not.toThrow()
   })
 
-  test('declare the types of the library, as the build needs them', async () => {
+  test('compiles to the type declarations of the library', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'stampede-types-'))
     try {
       expect(await writeKitTypes(folder)).toBe(true)

@@ -2,13 +2,13 @@ import { describe, expect, test } from 'vitest'
 import { GROUPS, isComplete, parseOptions, roundCount, shownCommand } from '../../bench/options.ts'
 
 describe('parseOptions', () => {
-  test('without arguments, measures all groups and writes the page of the docs', () => {
+  test('without arguments, measures all groups and writes the docs page', () => {
     const options = parseOptions([])
     expect(options.groups).toEqual([...GROUPS])
     expect(isComplete(options)).toBe(true)
   })
 
-  test('keeps the order of the groups, and does not write the page for a part or with --quick', () => {
+  test('keeps the order of the groups, and does not write the page for a subset of them or with --quick', () => {
     expect(parseOptions(['pace', 'cpu']).groups).toEqual(['cpu', 'pace'])
     expect(isComplete(parseOptions(['pace', 'cpu']))).toBe(false)
     expect(isComplete(parseOptions(['--quick']))).toBe(false)

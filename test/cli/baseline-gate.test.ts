@@ -61,7 +61,7 @@ test('a run with another load passes, and a message says why it was not compared
   expect([ended.code, ended.stderr]).toEqual([0, expect.stringMatching(/cannot be compared[^]*100 req\/s/)])
 })
 
-test('--fail-on without a baseline, with another verdict or with a broken file is refused before anything is sent', async () => {
+test('--fail-on without a baseline, with an invalid value or a broken file is refused and sends nothing', async () => {
   const before = received
   writeFileSync(join(folder.path, 'broken.json'), '{')
   for (const flags of [

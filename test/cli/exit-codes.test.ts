@@ -154,7 +154,7 @@ describe.concurrent('exit code of run', () => {
     expect(ended.code).toBe(3)
   })
 
-  test('0 with the limit of the node as the reason, if it made the node drop iterations', async () => {
+  test('0 when --node-max-in-flight drops iterations, and the reason names that limit', async () => {
     const target = await startTarget('slow')
     try {
       const limited = ['--node-max-in-flight', '2', '--allow-saturated', '--json']

@@ -26,7 +26,7 @@ async function loadedBy(args: string[]): Promise<string[]> {
     env: {
       LOADED: list,
       NODE_OPTIONS: `--import=${pathToFileURL(recorder).href}`,
-      // Files that are loaded with the cache do not pass the hook.
+      // Files that are loaded from the compile cache bypass the hook.
       NODE_DISABLE_COMPILE_CACHE: '1',
       STAMPEDE_REDIS_URL: '',
     },

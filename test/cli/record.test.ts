@@ -82,7 +82,7 @@ test('files are sent as they are, by a form and by a script', async () => {
   expect(files).toEqual(Array(3).fill(['My cat', 'PUT /raw']).flat())
 })
 
-test('names the requests that are not part of the task, and ids that other users can have differently', async () => {
+test('names the requests that are not part of the task, and ids that may differ for other users', async () => {
   const folder = temporaryFolder()
   onTestFinished(folder.remove)
   const coupons = ['c0upon-8f21ad']

@@ -127,7 +127,7 @@ test('a result file that cannot be written is reported before the run starts', a
   expect([ended.code, ended.stdout, ended.stderr]).toEqual([2, '', expect.stringContaining('r.json cannot be written')])
 })
 
-test('Ctrl-C just after the end of a run does not cost its result', async () => {
+test('Ctrl-C just after the end of a run does not lose its result', async () => {
   const script = `
     export default function () {}
     export function handleSummary() {

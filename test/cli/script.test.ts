@@ -83,7 +83,7 @@ describe('stampede run script.js', () => {
     expect([verdict, ended.code]).toEqual(['passed', 0])
   })
 
-  test('flags of k6 and our own change the load', async () => {
+  test('both k6 flags and Stampede flags change the load', async () => {
     const { counts, run } = await given(SHOP)
     expect(summaryOf(await run('load/shop.js', '-u', '3', '-i', '6', '--json')).ledger).toMatchObject({ completed: 6 })
     expect(counts['GET /orders/ada']).toBe(6)

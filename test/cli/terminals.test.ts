@@ -78,7 +78,7 @@ test.concurrent('a full disk is reported in one sentence', async () => {
   })
 })
 
-test.concurrent('a report that does not fit on the disk is no internal error', async () => {
+test.concurrent('a report that does not fit on the disk is not an internal error', async () => {
   const result = join(folder.path, 'full-disk.json')
   const { stdout, stderr } = await shell(
     `stampede run $TARGET -c 1 -n 1 -Q -o json=${result} >/dev/null 2>&1; stampede report ${result} -o /dev/full`,
@@ -143,7 +143,7 @@ test.concurrent('the log of a script and the lines of --ndjson stay on the scree
   expect(screen).not.toContain('SCRIPT logs.js')
 })
 
-test.concurrent('a deleted current folder is no internal error', async () => {
+test.concurrent('a deleted working directory is not an internal error', async () => {
   const gone = join(folder.path, 'gone')
   expect(await shell(`mkdir ${gone}; cd ${gone}; rmdir ${gone}; stampede run $TARGET -n 1`)).toEqual({
     stdout: 'exits: 3\n',

@@ -11,7 +11,7 @@ import { runCommand } from '../support/command.ts'
 const folder = temporaryFolder()
 afterAll(() => folder.remove())
 
-/** Responds to nobody until `count` requests wait at the same time, then to everybody. */
+/** Holds all responses until `count` requests are waiting at the same time. */
 async function startGatheringServer(count: number) {
   const waiting = new Set<ServerResponse>()
   const seen = { most: 0, requests: 0 }

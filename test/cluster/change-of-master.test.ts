@@ -27,7 +27,7 @@ async function loseMasterAndTime(fleet: Fleet, byMs: number): Promise<SimulatedN
   return b
 }
 
-describe('a new master that does not execute the run, after the clock of Redis was set', () => {
+describe('a new master that does not execute the run, after the Redis clock was changed', () => {
   test.each(JUMPS_MS)('repeats nothing because of a heartbeat that arrives late: %i ms', async (byMs) => {
     const twice: number[] = []
     for (const seed of SEEDS) {
@@ -96,7 +96,7 @@ describe('a new master that does not execute the run, after the clock of Redis w
   })
 })
 
-test.each(JUMPS_MS)('the change of master has the right time if the clock of Redis was set before: %i ms', (byMs) =>
+test.each(JUMPS_MS)('the master-changed event has the right time after the Redis clock jumps by %i ms', (byMs) =>
   simulate({ seed: 1, rate: 20 }, async (fleet, user) => {
     await fleet.pass(3000)
     const killedAtMs = (await fleet.redis.cluster.node('a'))!.work[0]!.elapsedMs!
@@ -136,7 +136,7 @@ test('a node that was lost before it received a lower rate is not assumed to hav
   expect(missing).toEqual(SEEDS.map(() => ''))
 })
 
-test('a new master gives the load of all lost nodes to others, also of those that its predecessor had given up', async () => {
+test('a new master reassigns the load of all lost nodes, including those lost under the previous master', async () => {
   const missing: string[] = []
   for (const seed of SEEDS)
     await simulate(

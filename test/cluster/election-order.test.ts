@@ -18,7 +18,7 @@ async function successorWith(seed: number): Promise<string | undefined> {
   })
 }
 
-test('without sentinels, the node with the highest priority follows a dead master', async () => {
+test('without sentinels, the node with the highest priority replaces a dead master', async () => {
   const successors = []
   for (const seed of SEEDS) successors.push(await successorWith(seed))
   expect(successors).toEqual(SEEDS.map(() => 'best'))

@@ -40,7 +40,7 @@ export interface InjectedFault {
   lastsMs: number
 }
 
-/** Redis is away for less than 8 s, so that the load continues (guarantee 7 in docs/cluster.md). */
+/** Redis is down for less than 8 s, so that the load continues (guarantee 7 in docs/cluster.md). */
 const OUTAGE_MS = 7000
 /**
  * A run ends if no node executes it for a while, so the last node that can execute it restarts within this time, ms.
@@ -247,7 +247,7 @@ export class FaultInjector {
   #drain(victim: Member): number {
     const { redis, random } = this.#fleet
     if (!('engine' in victim) || !this.#mayMiss(victim)) return 0
-    // Fails while Redis is away.
+    // Fails while Redis is down.
     redis.cluster.request({ id: `drain-${random()}`, op: 'drain', nodeId: victim.id }).catch(() => undefined)
     return 0
   }

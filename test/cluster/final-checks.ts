@@ -139,7 +139,7 @@ function checkTwice({ traffic, invariants }: Fleet, { unreachable }: FaultInject
   )
 }
 
-/** Returns true if only Redis was away, for less than the lease: no node had a reason to stop. */
+/** Returns true if only Redis was down, for less than the lease: no node had a reason to stop. */
 function isUninterrupted({ injected }: FaultInjector): boolean {
   const outageMs = injected.filter(({ fault }) => OUTAGES.has(fault)).reduce((sum, { lastsMs }) => sum + lastsMs, 0)
   const borneMs = OUTAGE_BORNE_MS - (injected.some(({ fault }) => fault === 'slow') ? SLOWER_MS : 0)

@@ -3,7 +3,7 @@ import { VARIANTS, optionsOf, type VariantName } from './simpler-designs.ts'
 import { play, type PlayOptions } from './schedule.ts'
 import { playSchedules } from './schedules.ts'
 
-/** `npm run test:chaos` runs 100,000, and with `--scenarios 2` as many for a task with scenarios. */
+/** `npm run test:chaos` runs 100,000 schedules. Add `--scenarios 2` for a task with scenarios. */
 const SCHEDULES = 60
 const SCENARIO_SCHEDULES = 20
 const LOAD_SCHEDULES = 8
@@ -24,7 +24,7 @@ describe('simulated cluster', () => {
     expect(sum(({ sent }) => sent)).toBeGreaterThan(300 * SCHEDULES)
   }, 300_000)
 
-  test(`keeps them for a task with several scenarios, in ${SCENARIO_SCHEDULES} schedules`, async () => {
+  test(`keeps its guarantees for a task with several scenarios, in ${SCENARIO_SCHEDULES} schedules`, async () => {
     const outcomes = await playSchedules({ from: 1, count: SCENARIO_SCHEDULES, scenarios: 2 })
     const failed = outcomes.filter(({ broken, missed }) => broken.length + missed.length > 0)
     expect(failed.map(({ seed, broken, missed }) => ({ seed, broken, missed }))).toEqual([])
@@ -34,10 +34,10 @@ describe('simulated cluster', () => {
   test.each([
     // A node draws its random arrivals again after a change of rate and a sleep.
     ['poisson', 5567],
-    // A node wakes up after it was given up, and sends its last sample.
+    // A node wakes up after it was declared lost, and sends its last sample.
     ['users', 4294],
     ['iterations', 1],
-  ] as const)(`keeps them with the load %s, in ${LOAD_SCHEDULES} schedules`, async (load, from) => {
+  ] as const)(`keeps its guarantees with the load %s, in ${LOAD_SCHEDULES} schedules`, async (load, from) => {
     for (let seed = from; seed < from + LOAD_SCHEDULES; seed++) {
       const { broken, missed, sent } = await play(seed, { load })
       expect([...broken, ...missed], `seed ${seed}`).toEqual([])

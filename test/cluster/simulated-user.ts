@@ -139,7 +139,7 @@ export class SimulatedUser implements User {
       if (event !== null) await this.#order(event)
       else if (task !== null && !task.status.startsWith('pending')) this.#noteCarriedOut()
     } catch {
-      // Redis is away, or the task is not ready: the next check tries again
+      // Redis is down, or the task is not ready: the next check tries again
     }
   }
 

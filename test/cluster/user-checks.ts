@@ -27,7 +27,7 @@ export async function checkUsers(
   if (user.load === 'iterations' && stop !== undefined && fleet.redis.rolledBack) return
   const sent = user.executed(runId).flatMap((id) => [...traffic.of(id).values()])
   const rate = user.commands[0]!.rate
-  // Nodes can follow the record of a stop up to a second before the master notices it.
+  // Nodes can act on a stop record up to a second before the master notices it.
   const stopMs = (stop?.atMs ?? 0) - 1000
   const planned = rate * (user.load === 'iterations' ? COUNTED_SECONDS : stopMs / 1000)
   const what = `${sent.length} of ${Math.round(planned)} iterations were executed`

@@ -32,7 +32,7 @@ afterEach(async () => {
   await rm(dataDir, { recursive: true, force: true })
 })
 
-test('a lost server is announced, the page reconnects by itself, and a new one asks to sign in', async () => {
+test('the page reports a lost server, reconnects by itself, and asks to sign in to a different server', async () => {
   const link = await serve('0')
   const { port } = new URL(link)
   const { page, context } = await openPage(link)

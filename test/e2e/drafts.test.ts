@@ -22,7 +22,7 @@ beforeEach(async () => {
 const url = (page = host.page) => page.getByTestId('url-input')
 const goTo = (name: string) => host.page.getByRole('link', { name }).first().click()
 
-test('the value of a new secret is typed into its own field, and stays while the draft is left', async () => {
+test('the value of a new secret is typed into its own field, and is kept after navigating away', async () => {
   const { page } = host
   await page.goto(`${origin}/#/tasks/new`)
   await url().fill('http://127.0.0.1:1/{{users.id}}')

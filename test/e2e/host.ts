@@ -32,7 +32,7 @@ export interface Host {
   app: ElectronApplication | null
   /** Quits the product. Keeps the data folder if it was given. */
   close(): Promise<void>
-  /** Kills the process that makes the load with SIGKILL. */
+  /** Kills the process that generates the load with SIGKILL. */
   kill(): Promise<void>
 }
 

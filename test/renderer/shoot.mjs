@@ -1,5 +1,5 @@
-// Takes screenshots of gallery scenes: node test/renderer/shoot.mjs live,tasks dark,light en,zh-CN  →
-// .artifacts/gallery/ The variable WAIT sets the pause before each screenshot, ms.
+// Takes screenshots of gallery scenes: node test/renderer/shoot.mjs live,tasks dark,light en,zh-CN
+// Saves them in .artifacts/gallery/. The variable WAIT sets the pause before each screenshot, ms.
 import { mkdirSync } from 'node:fs'
 import { chromium } from 'playwright-core'
 import { createServer } from 'vite'

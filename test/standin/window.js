@@ -194,7 +194,7 @@ export class BrowserWindow extends EventEmitter {
       this.refuseWindow(params.targetInfo)
   }
 
-  /** As in Electron, the app knows the new window before its page sends a request. */
+  /** As in Electron, the app is notified of the new window before its page sends a request. */
   async openWindow({ targetInfo: { targetId, url }, sessionId }) {
     const { action, overrideBrowserWindowOptions = {} } = this.webContents.openHandler?.({ url }) ?? { action: 'allow' }
     if (action === 'deny') {
@@ -402,7 +402,7 @@ export class BrowserWindow extends EventEmitter {
 
 let pausing
 
-/** Pages that a foreign page opens wait until the app knows them. All others continue at once. */
+/** Pop-ups of a foreign page stay paused until the app is notified of them. Other pages resume at once. */
 function pauseNewTargets(chromium) {
   const isOpened = ({ openerId }) =>
     openerId !== undefined &&

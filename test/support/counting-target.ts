@@ -13,7 +13,7 @@ export interface CountingTarget {
 export async function startCountingTarget(): Promise<CountingTarget> {
   const child = fork(new URL('./counting-target-process.ts', import.meta.url), { execArgv: [] })
   const [{ port }] = (await once(child, 'message')) as [{ port: number }]
-  /** The process answers in the order of the questions. */
+  /** The process replies to queries in the order they were sent. */
   const waiting: ((count: number) => void)[] = []
   child.on('message', (count: number) => waiting.shift()?.(count))
   return {

@@ -99,7 +99,7 @@ test('corrupt() flips single bits, and throttle() limits the speed', async () =>
   await expect.poll(() => received).toBe('aaa`aaa`')
 })
 
-test('halfClose() ends the connection of the server, which stays open for writing', async () => {
+test('halfClose() sends FIN to the client, whose socket stays open', async () => {
   const ended = once(client, 'end')
   proxy.halfClose()
   await ended

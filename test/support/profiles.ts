@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import type { LoadProfile } from '../../src/shared/task/load.ts'
 
-/** Load profiles with up to 6 pieces, including jumps and pauses, and at most some thousand arrivals. */
+/** Load profiles with up to 6 pieces, including jumps and pauses, and at most a few thousand arrivals. */
 export const profiles: fc.Arbitrary<LoadProfile> = fc.record({
   startRate: rate(),
   pieces: fc.array(

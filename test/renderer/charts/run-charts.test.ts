@@ -104,7 +104,7 @@ test('redraws the charts of a long run once per pixel, and at once after a zoom 
   expect(charts.toMs.value).toBe(121_000)
 })
 
-test('show the length of an ended run while its points are still being loaded', () => {
+test('shows the length of an ended run while its points are still being loaded', () => {
   const ended = runView(0)
   const view = ref({ ...ended, elapsedMs: 7_200_500, run: { ...ended.run, endedAt: 1 } })
   expect(createRunCharts(shallowRef(points(60)), view).toMs.value).toBe(7_200_000)

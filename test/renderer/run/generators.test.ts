@@ -83,7 +83,7 @@ describe('row of a generator', () => {
     expect(rowOf('w1', { recent: [] })?.state).toBe('ok')
   })
 
-  test('is known from its points when the run has no summary', () => {
+  test('is built from the points when the run has no summary', () => {
     const rows = generatorRows({ ...view, nodes: [] }, seconds, [], IDS)
     expect(rows.map(({ id }) => id)).toEqual(['desk', 'w1', 'w2', 'w3'])
     expect(rows.reduce((sum, { share }) => sum + share, 0)).toBeCloseTo(1, 9)

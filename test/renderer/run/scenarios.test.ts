@@ -42,7 +42,7 @@ test('shows when a scenario that starts later begins', () => {
   expect([browse, support].map((scenario) => beginsAt(scenario!))).toEqual([null, null])
 })
 
-test('the charts of a scenario have its own target rate and its own totals of a zoom', () => {
+test('the charts of a scenario have its own target rate and its own totals for the zoomed range', () => {
   const charts = createRunCharts(shallowRef(withScenarioPoints(points(192))), ref(view))
   charts.step.value = 1
   charts.zoom.value = { fromMs: 50_000, toMs: 60_000 }

@@ -102,7 +102,7 @@ describe('connection', () => {
     expect([seen, streams.length]).toEqual([['lost', 'open'], 1])
   })
 
-  test('asks to sign in when the server refuses, and loads everything once it does not', async () => {
+  test('asks to sign in after a 401, and reloads everything once the server accepts the session', async () => {
     let status: number | null = 401
     const { streams, seen } = connect(() => status)
     streams[0]!.readyState = 2

@@ -61,7 +61,7 @@ test('follows changes of the master', async () => {
   expect(cluster.view?.formerMaster).toBe('w1')
 })
 
-test('detects another cluster, but no other change', () => {
+test('detects a switch to another cluster, and ignores changes of connection state or master', () => {
   let changes = 0
   const update = detectClusterChange(() => changes++)
   const other = { ...ALONE, mode: 'redis', address: 'redis://10.0.0.5:6379', namespace: 'default' } as const

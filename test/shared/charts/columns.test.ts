@@ -15,7 +15,7 @@ test('a run of one second is drawn as a line', () => {
   expect(rateColumns(seconds.slice(0, 1)).x).toEqual([0, 500, 1000])
 })
 
-test('the dots of a slow run belong to the same pools of seconds as its lines', () => {
+test('at a low rate, dots group the seconds in the same way as lines', () => {
   const slow = [50, 4, 4].map((max, i) => ({ ...seconds[0], atMs: (i + 1) * 1000, completed: 10, max }))
   expect(latencyDots(slow).map(({ x, max }) => [x, max])).toEqual([
     [1000, 50],

@@ -32,7 +32,7 @@ describe('the silence of a node', () => {
     expect(members.silentMs('a')).toBe(0)
   })
 
-  test('can be known from before the first reading', () => {
+  test('can include time before the first reading', () => {
     const members = new Membership()
     members.startReading(0)
     members.see(nodeOf('a'), 4000)
@@ -42,7 +42,7 @@ describe('the silence of a node', () => {
   })
 })
 
-test('listening finds the nodes that send a heartbeat meanwhile', async () => {
+test('checkHeartbeats finds the nodes that send a heartbeat while it waits', async () => {
   const lists = [
     [nodeOf('dead'), nodeOf('alive')],
     [nodeOf('dead'), nodeOf('alive', { beat: 2 }), nodeOf('new')],
@@ -51,7 +51,7 @@ test('listening finds the nodes that send a heartbeat meanwhile', async () => {
   expect([alive, silent].map((nodes) => nodes.map(({ id }) => id))).toEqual([['alive', 'new'], ['dead']])
 })
 
-test('listening ends with its signal', async () => {
+test('checkHeartbeats stops waiting when its signal is aborted', async () => {
   const { silent } = await checkHeartbeats(async () => [nodeOf('a')], 600_000, AbortSignal.abort())
   expect(silent).toHaveLength(1)
 })

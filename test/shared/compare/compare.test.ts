@@ -44,7 +44,7 @@ test('runs are comparable if only the query differs or the rate is 3 % lower', (
   ).toBe(true)
 })
 
-test('runs of the same request on different servers are comparable, also below a path', () => {
+test('runs of the same request on different servers are comparable, even with a path prefix', () => {
   const { target } = run.run
   const on = (url: string): boolean => against({ run: { ...run.run, target: url } }).comparable
   expect(on(target.replace(/^https:..[^/]+/, 'http://127.0.0.1:8081'))).toBe(true)
@@ -93,7 +93,7 @@ test('different settings are listed by their path', () => {
   ])
 })
 
-test('a secret is no difference from a run that was stored without it', () => {
+test('a secret that was removed from an archived run is not listed as a difference', () => {
   const spec = specOf({
     request: { method: 'GET', url: 'http://h?token=abc', headers: { Authorization: 'Bearer abc' } },
   })

@@ -35,7 +35,7 @@ test('a trend needs two runs with the same load to say anything', () => {
   expect(hasComparableRuns(trendOf([{}, {}]))).toBe(true)
 })
 
-test('the first run with a new level is found, and named with its release', () => {
+test('the first run of a lasting change is found, and named with its release', () => {
   const trend = trendOf([...times(4, { release: '1.4.1' }), ...times(3, { release: '1.4.2', medianMs: 30 })])
   const change = trend.changes.find(({ metric }) => metric === 'p95')
   expect(change).toMatchObject({ verdict: 'worse', since: 'r5', before: 'r1' })
@@ -45,12 +45,12 @@ test('the first run with a new level is found, and named with its release', () =
   expect(changes(trend, 'rate')).toEqual([])
 })
 
-test('a single slow run is no new level, unless it is the newest', () => {
+test('a single slow run is not reported as a change, unless it is the newest', () => {
   expect(changes(trendOf([...times(3, {}), { medianMs: 40 }, ...times(3, {})]))).toEqual([])
   expect(changes(trendOf([...times(3, {}), { medianMs: 40 }]))).toEqual(['worse r4'])
 })
 
-test('each new level is found, also after a recovery and in small steps', () => {
+test('each lasting change is found, also after a recovery and in small steps', () => {
   const levels = [20, 20, 30, 45, 45, 20, 20].map((medianMs) => ({ medianMs }))
   expect(changes(trendOf(levels))).toEqual(['worse r3', 'worse r4', 'better r6'])
   const slowly = Array.from({ length: 12 }, (_, i) => ({ medianMs: 20 * 1.03 ** i }))

@@ -16,7 +16,7 @@ const entries = Object.entries(english).map(([key, text]): [key: string, english
 const values = (text: string): string[] => [...new Set(text.match(/(?<!\{)\{\w+\}/g) ?? [])].sort()
 
 describe('the texts', () => {
-  test('have the same values in both languages', () => {
+  test('have the same placeholders in both languages', () => {
     expect(entries.filter(([, en, zh]) => values(en).join() !== values(zh).join())).toEqual([])
   })
 
@@ -73,7 +73,7 @@ describe('a message', () => {
     expect(translate('en', { key: 'constructor', params: {} })).toBe('constructor')
   })
 
-  test('is stored without its text, which stands beside it', () => {
+  test('is stored as key and parameters, with its English text in a separate field', () => {
     const stored = JSON.parse(JSON.stringify(texts({ reason: msg('duration.invalid', { value: 5 }), hint: undefined })))
     expect(stored).toEqual({
       reason: '5 is not a valid duration.',
@@ -87,7 +87,7 @@ describe('a message', () => {
     expect(translateField('zh-CN', { reason: 'The node is drained.' }, 'reason')).toBe('The node is drained.')
   })
 
-  test('brings its texts along for a document', () => {
+  test('has its translations collected by textsFor, including those of nested messages', () => {
     const message = msg('field.notText', { name: 'body', value: msg('value.list') })
     expect(textsFor([message])['zh-CN']).toEqual({
       'field.notText': chinese['field.notText'],

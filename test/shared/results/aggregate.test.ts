@@ -302,7 +302,7 @@ describe('RunAggregate', () => {
     })
   })
 
-  it('counts iterations as started only if completed when samples of a node are missing', () => {
+  it('counts only completed iterations as started when samples of a node are missing', () => {
     const run = aggregateOf({ rate: 10, duration: '3s' })
     run.add('a', sample(0, { started: 10, response: times(8, 1000) }))
     run.markGap('a')

@@ -309,7 +309,7 @@ test('the times of transactions and iterations without the generator delay are n
   )
 })
 
-test('iterations that the end of a load cuts off are no delay of a saturated generator', () => {
+test('iterations cut off by the end of the load do not count as generator delay, even under saturation', () => {
   const delay = new GeneratorDelay({ timeoutMs: 1000, runMs: Infinity, reads: 1 })
   const more: Partial<Sample> = { users: { progress: [], shareFromMs: 0 }, problems: [{ kind: 'cpu', detail: '' }] }
   delay.add(sample(0, { planned: 1010, started: 10, completed: 10, dropped: 1000 }, more))

@@ -63,7 +63,7 @@ describe('results with names that are only known during the run', () => {
     expect(run.closeSecond(1).steps.map(({ completed }) => completed)).toEqual([0, 7])
   })
 
-  it('keep their places on another master, in the totals and in open seconds', () => {
+  it('keep their order after a change of master, in the totals and in open seconds', () => {
     const first = new RunAggregate(script(), compileLoad(load))
     first.add('a', at(0, found({ login: step(1), pay: step(2) }, { ok: 1 })))
     const second = RunAggregate.restore(script(), compileLoad(load), first.serialize())
@@ -76,7 +76,7 @@ describe('results with names that are only known during the run', () => {
     expect(second.closeSecond(0).steps.map(({ completed }) => completed)).toEqual([21, 12])
   })
 
-  it('tell a group from requests with its name, and compare a threshold with the requests', () => {
+  it('keep a group separate from requests of the same name, and apply a threshold to the requests', () => {
     const task = script(['login: p50<5ms', 'checkout: p50<5ms'])
     const run = new RunAggregate(task, compileLoad(load))
     run.add('a', at(0, found({ '[login]': step(1, 9000), login: step(1, 1000), '[checkout]': step(1, 9000) })))

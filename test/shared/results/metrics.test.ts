@@ -60,7 +60,7 @@ it.each([
   [undefined, 'passed', /is met/],
   [{ reason: 'no stock', endsRun: false }, 'failed', /^The script marked the run as failed: no stock$/],
   [{ reason: 'no stock', endsRun: true }, 'failed', /^The script ended the run: no stock$/],
-])('a run with the failure %j of its script has %s, also on another master', (failure, verdict, reason) => {
+])('the script failure %j gives the verdict %s, even after a change of master', (failure, verdict, reason) => {
   const spec = { ...specOf('p99<1s'), load: { rate: 10, duration: '1s' } }
   const first = new RunAggregate(spec, compileLoad(spec.load))
   first.add('a', { ...second(0), ...(failure === undefined ? {} : { failure }) })

@@ -30,7 +30,7 @@ describe('MissingUsers', () => {
     expect(missing.fraction).toBe(0.25)
   })
 
-  it('does not miss users that have finished, even if their last sample arrives late', () => {
+  it('does not count finished users as missing, even if their last sample arrives late', () => {
     expect(after([[5, 5], [5, undefined], [5], [5]]).fraction).toBe(0)
     const missing = after([[5, 5], [5], [5]])
     missing.add({ second: 1 })

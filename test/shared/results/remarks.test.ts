@@ -28,7 +28,7 @@ test.each([
   [['p95<500ms'], 50, false],
   [['p95<500ms', 'errors<50%'], 100, false],
   [[], 1000, false],
-])('the verdict with the thresholds %j and %i errors points them out: %s', (thresholds, count, isNamed) => {
+])('with thresholds %j and %i errors, the verdict mentions the error rate: %s', (thresholds, count, isNamed) => {
   const errors = [{ kind: 'check' as const, status: 401, message: '401 Unauthorized', count }]
   const { reason, verdict } = summaryOf(spec(LOAD, thresholds), { failed: count, errors })
   expect(verdict).toBe(thresholds.length > 0 ? 'passed' : 'no-thresholds')
@@ -40,7 +40,7 @@ test.each([
   ['sse', 0, ' No response contained an event. To count this as an error, set expect to "events 1".'],
   ['chunks', 0, ' No response contained a chunk. To count this as an error, set expect to "chunks 1".'],
   ['sse', 1000, ''],
-] as const)('the verdict on a stream (%s) with %i pieces', (stream, chunks, remark) => {
+] as const)('the verdict on a stream (%s) with %i chunks', (stream, chunks, remark) => {
   const task = { ...spec(LOAD, ['errors<1%']), request: { ...request, stream } }
   expect(summaryOf(task, { stream: { chunks, firstChunk: NO_TIMES, gap: NO_TIMES } }).reason).toBe(
     `The threshold errors<1% is met.${remark}`,
@@ -54,7 +54,7 @@ describe('a step with onFailure: continue', () => {
     return summaryOf(task, { steps: [step], errors: [{ kind: 'check', status: 500, message: '500', count: failed }] })
   }
 
-  test('is named with a threshold that fails the run', () => {
+  test('is named in the verdict, which suggests a threshold that would fail the run', () => {
     const { verdict, reason } = judged(50, ['errors<1%'])
     expect([verdict, reason]).toEqual(['passed', expect.stringMatching(/\(50\).* threshold “"Log in": errors<1%”/)])
     expect(judged(50, ['"Log in": errors<1%']).verdict).toBe('failed')

@@ -65,7 +65,7 @@ describe('thresholds of a step or transaction', () => {
     ])
   })
 
-  it('wait for a lower limit of requests until the end, but not for an upper one', () => {
+  it('stay pending until the end below a minimum request count, but fail at once above a maximum', () => {
     const expressions = ['login: requests>15', 'requests<15', 'iterations>=5/s']
     const run = new RunAggregate(specOf(...expressions), compileLoad(load))
     run.add('a', second(0, stepTally(1000), stepTally(1000)))
@@ -99,7 +99,7 @@ describe('thresholds of a step or transaction', () => {
     expect(run.thresholds()).toMatchObject([{ value: null, ok: false }])
   })
 
-  it('are in doubt if the generator may have caused the delay, but not if it was too short', () => {
+  it('are in doubt only if the generator delay is long enough to explain the failure', () => {
     const run = new RunAggregate(specOf('login: p50<5ms', 'pay: p50<5ms'), compileLoad(load))
     run.add('a', second(0, stepTally(9000), stepTally(50_000), times(10, 8000)))
     run.closeSecond(0)

@@ -59,7 +59,7 @@ describe('summarize', () => {
   it.each([
     ['that threshold', 'failed', 'errors<1%'],
     ['a user', 'passed', undefined],
-  ])('a run whose threshold has recovered, and that was stopped by %s, has %s', (_, verdict, stoppedBy) => {
+  ])('a run with a recovered threshold that was stopped by %s has the verdict %s', (_, verdict, stoppedBy) => {
     const task = { load: { rate: 100, duration: '10s' }, thresholds: ['errors<1%'] }
     const run = new RunAggregate(spec(task.load, task.thresholds), compileLoad(task.load))
     run.stop(2000)
@@ -76,7 +76,7 @@ describe('summarize', () => {
     expect(summarize(run, given)).toMatchObject({ verdict, thresholds: [{ ok: true }] })
   })
 
-  it('does not need the source of a script, which the run of a large one lacks', () => {
+  it('works without the source of a large script, which is stored separately', () => {
     const script = { file: 'a.js', exec: 'default', modules: { 'a.js': ' '.repeat(70_000) }, files: {} }
     const light = lightSpec({ ...spec({ rate: 100, duration: '10s' }), script }, () => 'hash')
     const run = { id: 'R1', taskId: 'T1', taskName: 'shop', spec: light, startedAt: 1_700_000_000_000 }
@@ -193,7 +193,7 @@ describe('summarize', () => {
     })
   })
 
-  it('is not trustworthy if a generator without CPU may have affected the result, but passes if the problem had no effect', () => {
+  it('is not trustworthy if a CPU-starved generator may have affected the result, and passes otherwise', () => {
     const reason = 'Not trustworthy: desk ran out of CPU for 3 s of 10 s; the generator was the limit, not the target.'
     const short = (s: number): Counts => (s >= 3 && s <= 5 ? { response: times(60, 4210), dropped: 40 } : good())
     expect(summaryOf({ thresholds: ['p99<200ms'], each: short, bad: [3, 4, 5] })).toMatchObject({
@@ -454,7 +454,7 @@ describe('virtual users whose machine sent nothing for a while', () => {
     })
   })
 
-  it('still count if a node that was given up wakes up and sends its last sample', () => {
+  it('still count if a node that was declared lost wakes up and sends its last sample', () => {
     const load = { connections: 10, duration: '40s' }
     const run = new RunAggregate(spec(load), compileLoad(load))
     for (let second = 0; second < 20; second++) {

@@ -62,7 +62,7 @@ describe('request body', () => {
     expect(read({ multipart: [{ name: 'a', path: 'x' }] }).problems[0]).toMatch(/A part cannot have "path"/)
   })
 
-  it('cannot refer to files in a task from outside', () => {
+  it('cannot refer to files unless the task is loaded from a task file', () => {
     expect(read({ bodyFile: '/etc/passwd' }).problems).toEqual([
       expect.stringMatching(
         /^request.bodyFile: Files are read only when a task file is loaded, not here. Send the bytes/,

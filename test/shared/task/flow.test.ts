@@ -267,7 +267,7 @@ describe('extracted values in a flow', () => {
 })
 
 describe('the longest iteration', () => {
-  it('takes the longest way through the flow', () => {
+  it('takes the longest path through the flow', () => {
     const parsed = parseTaskSpec(
       task(['login', { repeat: '2-5', do: ['browse'] }, { choose: [{ do: ['order', 'pay'] }, { do: ['login'] }] }], {
         transport: { timeout: '3s' },

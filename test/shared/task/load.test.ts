@@ -181,7 +181,7 @@ describe('withRate', () => {
     expect(rateAt(withRate(course, 0, 5), 0)).toBe(5)
   })
 
-  it('does not start a load earlier that begins later', () => {
+  it('does not start a load before its startAfter', () => {
     const { profile: later } = open({ rate: 50, duration: '10s', startAfter: '1m' })
     const changed = withRate(withRate(later, 5000, 80), 30_000, 20)
     expect([0, 59_999, 60_000, 69_999].map((ms) => rateAt(changed, ms))).toEqual([0, 0, 20, 20])
@@ -272,7 +272,7 @@ describe('compileLoad', () => {
     [5, 500, 10],
     [47.5, 1000, 201],
     [33.3, 1500, 7],
-  ])('has exactly its requests after the warm-up, at %d/s for %i ms', (rate, warmupMs, requests) => {
+  ])('plans exactly the given number of requests after the warm-up, at %d/s for %i ms', (rate, warmupMs, requests) => {
     const { profile } = open({ rate, requests, warmup: `${warmupMs}ms` })
     const { first, end } = arrivalsBetween(profile, warmupMs, Infinity)
     expect(end - first).toBe(requests)
@@ -331,7 +331,7 @@ describe('compileLoad', () => {
     expect(closed({ connections: 10, duration: '1m', ramp: '0s' })).toEqual(closed({ connections: 10, duration: '1m' }))
   })
 
-  it('begins later with the same arrivals, whatever determines their number', () => {
+  it('delays the same arrivals by startAfter, whatever determines their number', () => {
     const loads: LoadSpec[] = [
       { rate: 50, duration: '10s' },
       { rate: 50, duration: '10s', ramp: '4s', warmup: '2s' },
@@ -357,7 +357,7 @@ describe('compileLoad', () => {
     expect(compileLoad({ rate: 50, duration: '10s', startAfter: '0s' })).toEqual(open({ rate: 50, duration: '10s' }))
   })
 
-  it('begins later with the same virtual users, also for a number of iterations', () => {
+  it('delays the same virtual users by startAfter, also with a fixed number of iterations', () => {
     const later = closed({ connections: 50, duration: '10s', warmup: '1s', startAfter: '1m' })
     expect(later).toMatchObject({ durationMs: 71_000, warmupMs: 61_000, requests: null })
     expect([0, 59_999, 60_000, 70_999].map((ms) => usersAt(later, ms))).toEqual([0, 0, 50, 50])

@@ -63,7 +63,7 @@ it.each([
   expect(maskHeader(name, 'a')).toBe(shown)
 })
 
-it('masks passwords with spaces or only digits, and tokens in a Referer, but no keywords', () => {
+it('masks passwords with spaces or only digits, and tokens in a Referer, but not a field named keyword', () => {
   expect(maskBody('keyword=a b&password=correct horse&author=c')).toBe('keyword=a b&password=•••&author=c')
   expect(maskBody('{"password":87654321}')).toBe('{"password":"•••"}')
   expect(maskHeader('Referer', 'http://a.test/?token=abc&n=1')).toBe('http://a.test/?token=•••&n=1')
@@ -91,7 +91,7 @@ describe('secrets in GraphQL and in lists', () => {
     expect(maskResponseBody(body)).toBe(body)
   })
 
-  it('are searched without backtracking in a text that never ends', () => {
+  it('are searched without backtracking in an unterminated string', () => {
     const body = `(password: \\"${'\\\\'.repeat(5000)}`
     expect(maskBody(body)).toBe(body)
   })

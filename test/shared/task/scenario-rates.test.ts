@@ -68,7 +68,7 @@ describe('a change of rate of a task with scenarios', () => {
     expect(rateChangeOf(silent, { rate: 400, elapsedMs: 6000 }).rates).toEqual({ browse: 300, buy: 100 })
   })
 
-  it('is carried out only when the latest rate of every scenario is reported', () => {
+  it('is complete only when the latest rate of every scenario is reported', () => {
     const task = runningTask(shop)
     const once = transition(task, rateChangeOf(task, { rate: 50, scenario: 'buy', elapsedMs: 5000 }), 8)
     const twice = transition(once, { type: 'change-rate', rate: 350, rates: { buy: 60, browse: 290 } }, 9)

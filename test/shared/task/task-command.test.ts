@@ -22,7 +22,7 @@ test.each([{ noProxy: ['*'] }, { proxy: 'http://proxy.test:3128', noProxy: [] }]
   },
 )
 
-test('a task with a field that the command does not know has no command', () => {
+test('a task with a field unknown to taskCommand has no command', () => {
   const spec = requireTaskSpec(task)
   expect(taskCommand({ ...spec, transport: { ...spec.transport, newField: 1 } })).toBeNull()
 })

@@ -14,7 +14,7 @@ function warningsOf(input: unknown): Record<string, string> {
 }
 
 describe('parseTaskSpec', () => {
-  it('names the mistake of a variable in a URL', () => {
+  it('reports the syntax error of a variable in a URL', () => {
     expect(problemsOf({ load, request: { url: 'http://a.example/{{pick "a b}}' } })).toEqual({
       'request.url': expect.stringContaining('The quote at character 25 is not closed.'),
     })

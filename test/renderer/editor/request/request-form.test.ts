@@ -50,7 +50,7 @@ describe('URL of a gRPC call', () => {
   )
 })
 
-test('keeps unchanged what ends an iteration', () => {
+test('converts an expectation to form fields and back unchanged, and offers only valid defaults', () => {
   for (const text of [
     'any',
     'none',
@@ -84,7 +84,7 @@ test('keeps unchanged what ends an iteration', () => {
     }
 })
 
-test('a form is not sent with the content type of the JSON text before it', () => {
+test('a form is not sent with the content type of the JSON body that it replaced', () => {
   const form = requestForm({
     method: 'POST',
     url: 'http://h/',

@@ -54,7 +54,7 @@ test('keeps a task with scenarios unchanged when it is opened and saved', () => 
   expect(requireTaskSpec(specInput(taskForm(SHOP)))).toEqual(SHOP)
 })
 
-test('makes an ordinary task the first scenario, and an ordinary task of the last scenario that is left', () => {
+test('turns an ordinary task into the first scenario, and back when only one scenario is left', () => {
   const form = taskForm(ORDINARY)
   expect(addScenario(form)).toBe(1)
   const added = requireTaskSpec(specInput(form))
@@ -146,7 +146,7 @@ test('a proxy that is removed from a scenario stays only for the others', () => 
   ])
 })
 
-test('a scenario without authentication shows that of the task, which it sends', () => {
+test('a scenario without its own authentication shows the settings inherited from the task', () => {
   const form = taskForm(
     requireTaskSpec({ auth: ORDINARY.auth, scenarios: { a: workload({ auth: { type: 'bearer', token: 'own' } }) } }),
   )
@@ -154,7 +154,7 @@ test('a scenario without authentication shows that of the task, which it sends',
   expect(createSelection(form).auth.value).toBe(form.auth)
 })
 
-test('an import into a scenario brings its transport, and keeps the secrets of the others', () => {
+test('an import into a scenario sets the transport of that scenario only, and keeps existing secrets', () => {
   const form = taskForm(
     requireTaskSpec({ env: { OLD: 'o' }, transport: { timeout: '3s' }, scenarios: { a: workload(), b: workload() } }),
   )

@@ -6,7 +6,7 @@ import { scriptVariables } from '../../../../src/renderer/src/editor/script/scri
 const coloured = (text: string) =>
   colourScript(text).flatMap(({ text: part, kind }) => (kind === 'plain' ? [] : [`${kind} ${part}`]))
 
-test('colours the words, texts, numbers and comments of a script', () => {
+test('colours the keywords, strings, numbers and comments of a script', () => {
   expect(coloured("import http from 'k6/http' // requests\nconst n = a / 2 / 3\nhttp.get(`${__ENV.HOST}/x`)")).toEqual([
     'keyword import',
     'keyword from',

@@ -70,7 +70,7 @@ test('keeps the request when the only step of a task is removed', () => {
   expect(form).toMatchObject({ stepwise: false, steps: [{ name: 'a' }] })
 })
 
-test('offers a step the values that earlier steps extract, and none at random', () => {
+test('offers a step the values that earlier steps extract, but none if the step order is weighted', () => {
   const form = flow('login', 'list')
   form.steps[0]!.extract.push(token)
   expect([extractedBefore(form, 0), extractedBefore(form, 1)]).toEqual([[], ['token']])
@@ -133,7 +133,7 @@ test('does not merge two steps in the flow while their names are the same', () =
   expect(JSON.parse(form.flow)).toEqual(['a', 'ab'])
 })
 
-test('steps that are executed once are no part of the flow', () => {
+test('steps that are executed once are not part of the flow', () => {
   const form = flow('create', 'order', 'delete')
   setOnce(form, form.steps[0]!, 'setup')
   setStepOrder(form, 'flow')
@@ -145,7 +145,7 @@ test('steps that are executed once are no part of the flow', () => {
 })
 
 test.each([{ thinkTime: '1s' }, { rest: { embedded: true } }])(
-  'a step with %j stays a step until it is removed itself',
+  'a step with %j does not become a single request when it is the only step left',
   (settings) => {
     const form = flow('page', 'other')
     Object.assign(form.steps[0]!, settings)

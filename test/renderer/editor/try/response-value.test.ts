@@ -30,7 +30,7 @@ test('marked text becomes an expression that finds the new value in the next res
   expect(extracted(order, PAGE)).toBe('12')
 })
 
-test('text that other values follow too is found by its number', () => {
+test('marked text whose prefix occurs several times is extracted by its match number', () => {
   const body = 'id=1\nid=2\nid=3'
   const { extract } = markedText(body, 'id=', '1')
   expect(extracted({ extract }, body)).toBe('1')

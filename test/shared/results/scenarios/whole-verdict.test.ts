@@ -37,7 +37,7 @@ test('a scenario whose load was not sent makes the result not trustworthy, whate
   })
 })
 
-test('a slow scenario without thresholds does not deny the thresholds of the run', () => {
+test('the verdict says that the thresholds of the run are met, even if a slow scenario has none', () => {
   const sentence = msg('verdict.done.bound', { achieved: '5 req/s', target: '9 req/s' })
   const slow = { ...finished, name: 'browse', thresholds: [], sentence, tone: 'warn' as const }
   expect(judgeWhole({ ...passed, thresholds: [met] }, [slow]).sentence.text).toMatch(
