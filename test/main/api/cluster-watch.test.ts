@@ -103,7 +103,7 @@ describe('nodes', () => {
     expect(scene.state('w2')).toBeUndefined()
   })
 
-  test('disappear at once when they leave in order, but their names stay known', async () => {
+  test('disappear at once when they leave gracefully, but their names stay known', async () => {
     scene.living.delete('w2')
     scene.listed.delete('w2')
     await scene.pass(1)
@@ -130,7 +130,7 @@ describe('nodes', () => {
     expect(scene.state('w2')).toBe('ok')
   })
 
-  test('are not lost because the state was not read or could not be reached', async () => {
+  test('are not marked as lost just because the state was not read or could not be reached', async () => {
     await scene.pass(60, false)
     scene.listed.set('w2', { ...scene.listed.get('w2')!, beat: 5 }) // an old value: the next heartbeat changes it
     await scene.watch.refresh()

@@ -32,7 +32,7 @@ async function get(url: string, headers: Record<string, string> = {}): Promise<I
   return response
 }
 
-test('with a certificate, the console uses HTTPS, and browsers keep the sign-in for HTTPS', async () => {
+test('with a certificate, the console uses HTTPS, and the session cookie is Secure', async () => {
   const { url } = await start({ tls: certificates().good })
   expect(url).toMatch(/^https:\/\/127\.0\.0\.1:/)
   const { statusCode, headers } = await get(url)

@@ -140,7 +140,7 @@ test('a link to a result shows only this result, without signing in, and allows 
   expect((await ask('GET', '/shared/one', { host: 'evil.test' })).status).toBe(421)
 })
 
-test('screens learn that links work, and whether only on this machine', async () => {
+test('app.capabilities reports that results can be shared, but only on this machine', async () => {
   expect(JSON.parse((await command('app.capabilities', {})).text)).toMatchObject({ sharing: { address: null } })
 })
 
@@ -165,7 +165,7 @@ describe('authentication', () => {
     expect((await ask('GET', '/', { authorization: 'Bearer wrong' })).status).toBe(401)
   })
 
-  test('a browser gets a page to sign in, which takes the printed link again and again', async () => {
+  test('a browser gets a sign-in page, which accepts the printed link or its token more than once', async () => {
     const browser = { accept: 'text/html,*/*', 'accept-language': 'zh-CN,zh;q=0.9' }
     const page = await ask('GET', '/', { accept: 'text/html,*/*' })
     expect([page.status, page.headers['content-type']]).toEqual([401, 'text/html; charset=utf-8'])
@@ -183,7 +183,7 @@ describe('authentication', () => {
     }
   })
 
-  test('a kept session stays valid after a restart for a week', async () => {
+  test('a stored session survives restarts for a week', async () => {
     const stored = new Map<string, string | null>()
     const secrets: SecretStore = {
       place: 'file',

@@ -104,7 +104,7 @@ describe('run export and import', () => {
   })
 })
 
-describe('points of a long run that is going on', () => {
+describe('points of a long run in progress', () => {
   /** The cluster keeps the seconds from 101 on, the store has the first 150. */
   const points = (from: number, to: number) =>
     Array.from({ length: to - from + 1 }, (_, index) => pointOf((from + index) * 1000))
@@ -128,7 +128,7 @@ describe('points of a long run that is going on', () => {
     ['old', 20_000, [21, 22, 23]],
     ['new', 197_000, [198, 199, 200]],
     ['both old and new', 99_000, [100, 101, 102]],
-  ])('are read in pages, and no more than the page: %s seconds', async (_, afterMs, seconds) => {
+  ])('are read in pages, without reading beyond the page: %s seconds', async (_, afterMs, seconds) => {
     read.length = 0
     const page = await api['run.points']({ id: 'run', afterMs, limit: 3 })
     expect(page.points.map(({ atMs }) => atMs / 1000)).toEqual(seconds)
@@ -136,7 +136,7 @@ describe('points of a long run that is going on', () => {
   })
 })
 
-test('a run that was stopped before any node had begun with it has ended', async () => {
+test('a run that was stopped before any node started it is shown as aborted', async () => {
   const task = { id: 't', spec: specOf(), status: 'aborted', runId: 'r', reason: 'It was stopped.', updatedAt: 5000 }
   const none = async (): Promise<null> => null
   const parts = {

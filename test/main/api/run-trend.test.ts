@@ -21,11 +21,11 @@ async function readOf(...hours: number[]): Promise<string[]> {
 }
 
 describe('the trend of a task', () => {
-  test('reads all runs of a day in total, the oldest first', async () => {
+  test('reads the newest two runs and older ones of up to 24 hours in total, the oldest first', async () => {
     expect(await readOf(1, 1, 8, 16)).toEqual(['3', '2', '1', '0'])
   })
 
-  test('leaves out only the long runs when the total is longer', async () => {
+  test('skips the runs that would exceed the total of 24 hours', async () => {
     expect(await readOf(1, 1, 20, 20, 1, 3, 1)).toEqual(['5', '4', '2', '1', '0'])
   })
 

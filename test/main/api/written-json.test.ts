@@ -3,7 +3,7 @@ import { jsonOf, withWritten } from '../../../src/main/api/written-json.ts'
 
 const plain = { events: [{ atMs: 1, detail: { node: '"a"' } }], known: true, points: [{ atMs: 1000, p99: null }, 2] }
 
-test('a result with a written field is the same in this process, in another one, and as JSON', () => {
+test('a result with a pre-serialized field is the same when read directly, cloned or sent as JSON', () => {
   const { points, ...rest } = plain
   const result = withWritten('points', JSON.stringify(points), rest)
   expect(JSON.parse(jsonOf(result))).toEqual(plain)
@@ -11,7 +11,7 @@ test('a result with a written field is the same in this process, in another one,
   expect(result).toEqual(plain)
 })
 
-test('sends a written field without parsing it', () => {
+test('sends a pre-serialized field without parsing it', () => {
   expect(jsonOf(withWritten('points', '[ 1 ]', {}))).toBe('{"points":[ 1 ]}')
 })
 

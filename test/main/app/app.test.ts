@@ -117,7 +117,7 @@ describe('a run', () => {
     expect(await (await open()).api['run.get']({ id: runId })).toEqual(last)
   })
 
-  test('is stopped in order and stored when the app is closed', async () => {
+  test('is stopped gracefully and stored when the app is closed', async () => {
     const app = await open()
     const task = await app.api['task.create']({ spec: spec({ rate: 50, duration: '60s' }) })
     const running = firstView(app, ({ elapsedMs }) => elapsedMs >= 1000)
@@ -150,7 +150,7 @@ describe('closing the app', () => {
     expect(await (await open()).api['run.list']({})).toHaveLength(1)
   })
 
-  test('waits until the result of a search for capacity is stored', async () => {
+  test('waits until the result of a capacity search is stored', async () => {
     const app = await open()
     const { id } = await app.api['task.create']({ spec: spec({ rate: 10, duration: '60s' }) })
     const holding = firstView(app, ({ run }) => run.status === 'running')

@@ -3,7 +3,7 @@ import { importScript } from '../../../src/main/app/import-script.ts'
 
 const entry = new URL('../../../src/main/engine/engine-process.ts', import.meta.url)
 
-test('a script from a screen is read with all of its scenarios, or with the one that was chosen before', async () => {
+test('a script from the UI is read with all of its scenarios, or with the one that was chosen before', async () => {
   const text = `import http from 'k6/http'
 const executor = 'constant-vus', duration = '1s'
 export const options = { scenarios: { read: { executor, duration, vus: 2 }, write: { executor, duration, exec: 'write' } } }

@@ -294,7 +294,7 @@ describe.concurrent('cluster settings', () => {
     expect(await app.api['node.list']({})).toHaveLength(1)
   })
 
-  test('stay without effect when the cluster cannot be joined or a run is in progress', async ({ place }) => {
+  test('have no effect when the cluster cannot be joined or a run is in progress', async ({ place }) => {
     const app = await place.openChangeable(await place.newFolder())
     await app.api['settings.set'](place.settings(`redis://127.0.0.1:${place.silent.port}`))
     await expect(app.api['cluster.changeOver']({})).rejects.toMatchObject({ code: 'cannot-start' })

@@ -113,7 +113,7 @@ test('a chosen scenario becomes an ordinary task with its thresholds', () => {
   expect(skipped).toEqual(['scenarios.buy.startTime'])
 })
 
-test('the only scenario of a script needs no choice, and a load in its place calls the default function', () => {
+test('a single scenario is selected automatically, and an explicit load runs the default function instead', () => {
   const only = { scenarios: { buy: { ...scenarios.buy, startTime: undefined } } }
   expect(taskOf(only).spec.script).toMatchObject({ exec: 'buy', env: { N: '2' } })
   expect(taskOf(only).spec.script.scenario).toBeUndefined()
@@ -131,7 +131,7 @@ test('options that have no effect are reported, unless they only concern the out
   expect(taskOf(options).skipped).toEqual(['dns', 'tlsVersion'])
 })
 
-test('a threshold for a group limits the metric of k6, which includes pauses', () => {
+test('a threshold for a group applies to the k6 metric group_duration, which includes pauses', () => {
   const { spec } = taskOf({ thresholds: { 'group_duration{group:::pay}': ['avg<900'] } })
   expect(spec.thresholds).toEqual([expect.stringMatching(/^"group_duration\{group:::pay\}": mean<900/)])
 })

@@ -120,7 +120,7 @@ test.each([
   expect(await api['task.get']({ id })).toMatchObject({ status: 'draft', spec: { name } })
 })
 
-test('a search for capacity that is stopped during a setup has not failed', async () => {
+test('a capacity search that is stopped during a setup ends as stopped, not as failed', async () => {
   const { api, url, setup } = await openApp()
   const steps = [
     { name: 'setup', once: 'setup', request: { url: `${url}/setup` } },

@@ -36,7 +36,7 @@ const stages = (setup, teardown = {}, ofScenario = []) => ({
 const late = (passed, failed) => stages({ checks: [{ expression: 'setup: works', passed, failed }] })
 
 describe('checks of setup() and teardown()', () => {
-  it('make a run fail whose threshold is not met with them', () => {
+  it('count towards thresholds, and can make a run fail', () => {
     const { checks, thresholds, verdict, reason } = withStageResults(summary({ passed: 9, failed: 0 }), late(0, 3))
     expect(checks.map(({ expression }) => expression)).toEqual(['is one', 'setup: works'])
     expect(thresholds).toMatchObject([
@@ -46,7 +46,7 @@ describe('checks of setup() and teardown()', () => {
     expect([verdict, reason]).toEqual(['failed', expect.stringContaining('75%')])
   })
 
-  it('make a run pass whose threshold is only met with them', () => {
+  it('count towards thresholds, and can make a run pass', () => {
     const failed = {
       verdict: 'failed',
       ok: false,
@@ -57,7 +57,7 @@ describe('checks of setup() and teardown()', () => {
     expect(verdict).toBe('passed')
   })
 
-  it('do not change a verdict with another reason', () => {
+  it('do not change the verdict of a run that failed for another reason', () => {
     const ended = { verdict: 'failed', sentence: msg('verdict.script-ended', { reason: 'enough' }) }
     const before = summary({ passed: 9, failed: 0, ...ended })
     const { verdict, reason } = withStageResults(before, late(0, 3))

@@ -39,7 +39,7 @@ test.each([
   expect(withK6Arguments(['run', ...given.split(' ')], {}).join(' ')).toBe(`run ${read}`)
 })
 
-test('flags replace variables, these the options of the script, and those the configuration file', async () => {
+test('the order of precedence is flags, environment variables, script options, configuration file', async () => {
   const path = written({
     'a.js': `export const options = { iterations: 2, batch: 2, batchPerHost: 2, userAgent: 'script', throw: true }
       export default () => {}`,

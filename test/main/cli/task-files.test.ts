@@ -102,7 +102,7 @@ scenarios: { a: { ${LOAD}, request: { url: 'URL/{{vars.v}}' }, ${own} } }`
     expect([ended.received, summaryOf(ended).ledger.failed]).toEqual([['/flag Bearer flag'], 0])
   })
 
-  test('a setup that fails is followed by the teardown of those before, with the same drawn values', async () => {
+  test('a failed setup is followed by the teardown of earlier scenarios, with the same drawn values', async () => {
     const steps = (setup: string) => `steps:
       - { name: create, once: setup, request: { url: 'URL/${setup}/{{draw.name}}' } }
       - { name: use, request: { url: URL/use } }
@@ -124,7 +124,7 @@ scenarios:
   })
 })
 
-test('a teardown does not repeat the random values of its setup that are not drawn', async () => {
+test('random values outside of draw differ between setup and teardown', async () => {
   const request = "request: { url: 'URL/{{string 16}}' }"
   const { received } = await run(`${ONCE}
 steps: [{ name: a, once: setup, ${request} }, { name: b, request: { url: URL/ } }, { name: c, once: teardown, ${request} }]`)
@@ -195,7 +195,7 @@ steps: [{ name: a, request: { url: URL/refuse }, onFailure: continue }, { name: 
   })
 })
 
-describe('a warning tells', () => {
+describe('the command warns', () => {
   const request = 'request: { url: URL/ }'
 
   test.each<[string, string, RegExp, string[]?]>([

@@ -158,7 +158,7 @@ test('an error of teardown() rejects the promise', async () => {
   )
 })
 
-test('reports fail with an error of teardown()', async () => {
+test('reports show a run as failed after an error in teardown()', async () => {
   const source = {
     summary: await run({ url, connections: 1, requests: 1 }),
     spec: null,
@@ -179,7 +179,7 @@ test('an aborted signal ends setup(), and no load is sent', async () => {
   expect(paths).toEqual(['/first'])
 })
 
-test('single fields and groups can be mixed in any order', async () => {
+test('a top-level rate can be combined with a load object', async () => {
   expect((await run({ url, rate: 10, load: { duration: '0.5s' } })).ledger.planned).toBe(5)
 })
 

@@ -307,7 +307,7 @@ describe.concurrent('during a run', () => {
     expect(await event(world, runId, 'node-joined')).toMatchObject({ detail: { node: 'z-name', share: 0.5 } })
   })
 
-  test('the share of a node shrinks at the same time when a new rate exceeds its limit', async ({ world }) => {
+  test('the share of a node shrinks at the moment when a new rate exceeds its limit', async ({ world }) => {
     const [, b] = await fleet(world, {}, capped(100))
     const { taskId } = await running(world)
     await world.command(taskId, { type: 'change-rate', rate: 400 })
@@ -328,7 +328,7 @@ describe.concurrent('during a run', () => {
     expect((await world.store.task(taskId))?.status).toBe('running')
   })
 
-  test('a restarted node counts as another one and executes nothing of the run', async ({ world }) => {
+  test('a restarted node counts as a new participant and executes nothing of the run', async ({ world }) => {
     const [a] = await fleet(world, {}, {})
     const { runId } = await running(world)
     world.cut('b')

@@ -16,7 +16,7 @@ afterEach(() => world.close())
 const ended = (runId: string) => until(() => world.live.view(runId)?.run.endedAt)
 const isIn = (taskId: string, status: string) => until(async () => (await world.store.task(taskId))?.status === status)
 
-test('a task that is stopped before any node has begun with it says so', async () => {
+test('a task that is stopped before any node has started it is aborted with that reason', async () => {
   const { taskId } = await world.start()
   await world.command(taskId, { type: 'stop' })
   world.node('a')

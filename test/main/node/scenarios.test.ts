@@ -119,7 +119,7 @@ describe.concurrent('a task with several scenarios', () => {
     expect([browse.stops.length, buy.stops.length]).toEqual([1, 1])
   })
 
-  test('is stopped when a threshold of the whole fails and the task asks for it', async ({ world }) => {
+  test('is stopped when a threshold of the whole run fails and the task asks for it', async ({ world }) => {
     const { taskId, runId, browse, buy } = await underway(world, { thresholds: ['errors<1%'], abortOnFail: true })
     browse.measure(100, { tally: { ...tallyOf(100), failed: 50 } })
     buy.measure(10)
@@ -152,7 +152,7 @@ describe.concurrent('a task with several scenarios', () => {
     })
   })
 
-  test('is stopped by a record that nodes follow without a master', async ({ world }) => {
+  test('is stopped by stop records, which nodes follow without a master', async ({ world }) => {
     const { taskId, browse, buy } = await underway(world)
     const { revision } = (await world.store.task(taskId))!
     for (const part of [1, 2]) await world.cluster.stop({ taskId: `${taskId}.${part}`, orderNo: revision + 1 })
@@ -232,7 +232,7 @@ describe.concurrent('a task with several scenarios', () => {
     expect(engine.runs).toHaveLength(2)
   })
 
-  test('leaves a node within its limit, also if one scenario follows the other', async ({ world }) => {
+  test('keeps a node within its limit, also if one scenario follows the other', async ({ world }) => {
     const engine = world.node('a', { limits: { ...NO_LIMITS, maxRate: 120 } })
     const later = { ...SCENARIOS['buy']!, load: { stages: stages([10, 0], [0, 100], [10, 100]) } }
     const { taskId, runId } = await world.start({ scenarios: { ...SCENARIOS, later } })
@@ -241,7 +241,7 @@ describe.concurrent('a task with several scenarios', () => {
     expect(world.view(runId).deficitPerSecond).toBe(0)
   })
 
-  test('gives each scenario its large texts, which are stored apart', async ({ world }) => {
+  test('gives each scenario its large texts, which are stored separately', async ({ world }) => {
     const request = (text: string) => ({ ...specOf().request, method: 'POST', body: text.repeat(100_000) })
     const { browse, buy } = await underway(world, {
       scenarios: {

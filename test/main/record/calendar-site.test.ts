@@ -3,7 +3,7 @@ import { playAsBob } from '../../support/played-visit.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'
 
-test('a login in the address, ids that the page makes, and texts in XML', async () => {
+test('credentials in the URL, ids that the page generates, and texts in XML', async () => {
   const calendars: { user: string; id: string; text: string }[] = []
   const site = await startSite(({ asked, headers, text }) => {
     if (asked === 'GET /') return { html: '<input><input type="password">' }

@@ -38,7 +38,7 @@ async function startShop() {
   return { url: `http://127.0.0.1:${port}`, products, tickets, close: () => server.close() }
 }
 
-test('a request that is refused with status 200 is noticed, and gets what it lacked', async () => {
+test('a request that is refused with status 200 is detected and corrected', async () => {
   const shop = closing(await startShop())
   const visitor = new Visitor()
   const query = (variables: object) =>

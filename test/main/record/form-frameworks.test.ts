@@ -224,7 +224,7 @@ test.each(others)('Perl and older sites: semicolons in addresses, and ids with a
   )
 })
 
-test.each(others)('a list in which only its text tells the new thing (%s)', async (other) => {
+test.each(others)('a list in which the new item can only be identified by its text (%s)', async (other) => {
   const groups: { id: string; user: string; name: string; isChanged?: boolean }[] = [
     { id: '20', user: 'eve', name: 'Zebras' },
   ]

@@ -5,7 +5,7 @@ import { Visitor } from '../../support/visitor.ts'
 
 /** JSON-RPC sites: all calls go to one URL, with positional parameters. */
 
-test('knows the name of the user in any field of the login, but not that of another thing', async () => {
+test('replaces the user name in any field of the login calls, but not in unrelated calls', async () => {
   const sent: unknown[] = []
   const site = await startSite(({ asked, text, cookies }) => {
     if (asked === 'GET /') return { html: '<div id="app">' }
@@ -38,7 +38,7 @@ test('knows the name of the user in any field of the login, but not that of anot
   ])
 })
 
-test('sends the numbers of the calls as recorded, also in lists of calls', async () => {
+test('sends JSON-RPC request ids as recorded, also in batches', async () => {
   const menus = [28, 29].map((id) => ({ id, name: `Menu ${id}` }))
   const site = await startSite(({ asked }) => (asked === 'GET /' ? { html: '<p>Menus' } : { json: { menus } }))
   const visitor = new Visitor()
@@ -53,7 +53,7 @@ test('sends the numbers of the calls as recorded, also in lists of calls', async
   expect(review.map(({ name }) => name)).toEqual(['method'])
 })
 
-test('finds the ids of new things by what the calls are about, also with one digit', async () => {
+test('finds the ids of new objects by the method names, even single-digit ids', async () => {
   const parties: { owner: string; address: number; city?: string }[] = []
   const site = await startSite(({ asked, text, cookies }) => {
     if (asked === 'GET /') return { html: '<div id="app">' }
@@ -86,7 +86,7 @@ test('finds the ids of new things by what the calls are about, also with one dig
   expect(JSON.parse(spec.steps!.at(-1)!.request.body!).params).toEqual([2])
 })
 
-test('finds the id of a new thing within a text and within the name of a field', async () => {
+test('finds the id of a new object inside a string and inside a field name', async () => {
   const notes: { text?: string }[] = [{}]
   const site = await startSite(({ asked, text }) => {
     if (asked === 'GET /') return { html: '<div id="app">' }
@@ -108,7 +108,7 @@ test('finds the id of a new thing within a text and within the name of a field',
   expect(review.find(({ value }) => value === '2')!.places).toHaveLength(2)
 })
 
-test('does not take a number of things for an id', async () => {
+test('does not mistake a count for an id', async () => {
   let messages = 1
   const site = await startSite(({ asked, text }) => {
     if (asked === 'GET /') return { html: '<div id="app">' }

@@ -93,7 +93,7 @@ test('leaves out files that scripts load, and reads that no later request needs 
   expect(leftOutRequests).toEqual(Array(13).fill({ request: 'GET /api/list-{id}', reason: 'limit' }))
 })
 
-test('asks only for the first elements of a list, and for nothing that is gone', async () => {
+test('requests only the first items of a list, and none that no longer exist', async () => {
   const names = ['mill', 'pond', 'town', 'hill', 'wood']
   const site = await startSite(({ asked }) => {
     if (asked === 'GET /') return { html: '<p>' }

@@ -78,7 +78,7 @@ test('a page that sends the profile back does not give each user the name of the
   expect(posts.slice(1).map(({ status }) => status)).toEqual(['published', 'published'])
 })
 
-test('takes the project of the user from the page for it, and the sender from a list with one address', async () => {
+test('extracts the personal project from its endpoint, and the sender from a select with one option', async () => {
   const projects: Record<string, string> = { ada: 'p-7e1a', cy: 'p-9c4f' }
   const notes: (string | null)[][] = []
   const site = await startSite(({ asked, cookies, form, query }) => {

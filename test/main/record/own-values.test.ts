@@ -41,7 +41,7 @@ test('uses the name and the ids of each user, new names and new random ids', asy
   expect(new Set(app.devices).size).toBe(3)
 })
 
-test('takes the id of a thing from the list of these things, not from another thing that refers to it', async () => {
+test('takes the id of a feed from the list of feeds, not from an article that refers to it', async () => {
   const feeds = [
     { id: 11, user: 'ada', name: 'Town news' },
     { id: 12, user: 'ada', name: 'Sport' },
@@ -123,7 +123,7 @@ test('takes the id from the only link of its kind, and the time within a longer 
   expect(times[2]! - times[0]!).toBeGreaterThan(40_000)
 })
 
-test('finds a value after the name of any user', async () => {
+test('finds a value that follows the user name in a link, for every user', async () => {
   const keys = new Map<string, string>()
   const site = await startSite(({ asked, form, cookies }) => {
     const user = cookies['user']
@@ -164,7 +164,7 @@ test('writes the name of each user in the texts that they save', async () => {
   )
 })
 
-test('finds the new texts that a page joins, and those in a search', async () => {
+test('finds typed texts that the page concatenates, or that are part of a search', async () => {
   const people: string[] = []
   const site = await startSite(({ asked, form, query }) => {
     if (asked === 'GET /') return { html: '<form method="post">' }
@@ -188,7 +188,7 @@ test('finds the new texts that a page joins, and those in a search', async () =>
   expect(new Set(people).size).toBe(3)
 })
 
-test('makes new ids where the page does, also from letters of the site', async () => {
+test('generates new ids where the page does, even if it derives them from a response', async () => {
   const folders = new Map<string, string>()
   const seen = new Set<string>()
   const letters = () => Array.from({ length: 10 }, () => String.fromCharCode(65 + Math.random() * 26)).join('')
@@ -285,7 +285,7 @@ test('takes an id from the settings of a script if the page has no other one of 
   expect(searched.at(-1)).toEqual(['3', '2'])
 })
 
-test('finds a chosen option by its text, also if a new thing has the same id by chance', async () => {
+test('finds a chosen option by its text, even if a new object has the same id by chance', async () => {
   const ids: Record<string, number> = { ada: 5, bob: 6 }
   const issues = ['Old']
   const changes: unknown[] = []

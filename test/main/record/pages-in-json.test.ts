@@ -77,7 +77,7 @@ test.each(others)('finds a number within a longer value, in a page in JSON (%s)'
   ])
 })
 
-test.each(others)('takes a new number from the response to what was saved, not from a list (%s)', async (other) => {
+test.each(others)('takes a new id from the response to the save request, not from a list (%s)', async (other) => {
   const { site, rows } = await startTable(4, (id, name) => `<p>Saved with the id ${id}</p><p>${name}</p>`)
   await playAsBob(await visitTable(site), other)
   expect(rows.slice(2).map(({ note }) => note?.slice(0, 12))).toEqual(Array(3).fill('by the water'))

@@ -37,7 +37,7 @@ test('a mail goes to the person it was written to', async () => {
   expect(sent.slice(1)).toEqual(Array(2).fill(expect.stringMatching(/^ben@example\.test: Roses on Friday \d+$/)))
 })
 
-test('a text is sent as typed if the site refuses a new one with status 200', async () => {
+test('a text is sent as typed if the site refuses a generated one with status 200', async () => {
   const { site, sent } = await startMail((address) => address === 'ben@example.test')
   const visitor = new Visitor()
   await visitor.send('GET', site)
@@ -113,7 +113,7 @@ async function startReports() {
   return { site, reports }
 }
 
-test('loads the pages of a program again that scripts have loaded, with their tokens', async () => {
+test('replays dynamic pages that scripts have loaded, and extracts their tokens', async () => {
   const { site, reports } = await startReports()
   const visitor = new Visitor()
   await visitor.send('GET', site)

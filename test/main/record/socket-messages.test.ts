@@ -66,7 +66,7 @@ test('names what Socket.IO has sent in requests', async () => {
   expect(readRecording(visitor.har).socketMessages).toEqual(['42["topics.post",{"title":"Mill"}]'])
 })
 
-test('names nothing if nothing was entered; a recording of another program does not show it', async () => {
+test('lists no messages if nothing was typed, except for a HAR file that does not record typing', async () => {
   const site = await startSite(() => ({ json: {} }))
   const visitor = new Visitor()
   await visitor.send('GET', site)

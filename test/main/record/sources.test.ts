@@ -32,7 +32,7 @@ test.each([
   )
 })
 
-test('takes a field from a text area and from a list with single quotes', () => {
+test('takes a field from a text area and from a select with single-quoted attributes', () => {
   const page = answerOf(
     200,
     [],
@@ -49,7 +49,7 @@ test('takes a field from a text area and from a list with single quotes', () => 
   expect(valueOf('tree_id', '5')).toBeUndefined()
 })
 
-test('takes the id of a typed text from the same record in a script, if the request only calls it an id', () => {
+test('takes the id of a typed text from the same record in a script, if the parameter has a generic name', () => {
   const script = String.raw`{"exec":"row(7,{\"subject\":\"Late ships\",\"html\":\"<b></b>\"});row(8,{\"subject\":\"A garden\"})"}`
   const page = answerOf(200, [], script)
   const sourceOf = (name: string) => {
@@ -61,7 +61,7 @@ test('takes the id of a typed text from the same record in a script, if the requ
   expect(sourceOf('folder_id')).toEqual([])
 })
 
-test('takes such an id from a script in JSON that repeats the text, also if a letter stands for the thing', () => {
+test('takes the id of a typed text from a script in JSON that repeats the text, for a name like _cid', () => {
   const script = String.raw`{"exec":"clear();row(\"1\",{\"name\":\"Greta L.\"},{\"label\":\"Greta L.\"});"}`
   const place = { where: 'query', name: '_cid', value: '1', before: '_cid=', raw: '1' } as const
   const searched = { text: '1', path: '/', isToken: false, entered: ['Greta'], isEntered: () => false }
@@ -69,7 +69,7 @@ test('takes such an id from a script in JSON that repeats the text, also if a le
   expect(sources.map(({ expression }) => expression)).toEqual([String.raw`body "row\\(\\\\\"([\\w-]+)" before "Greta"`])
 })
 
-test('takes the id of the user from the script of a page, where the name stands beside it', () => {
+test('takes the id of the user from the script of a page, where it is next to the user name', () => {
   const page = answerOf(
     200,
     [],

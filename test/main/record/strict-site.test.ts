@@ -41,7 +41,7 @@ async function startStrictSite() {
   return { url: `http://127.0.0.1:${port}`, posts, close: () => server.close() }
 }
 
-test('names the page, sends repeated fields, and knows fields without a name', async () => {
+test('sends Origin, Referer and repeated fields, and recognises text typed into unnamed inputs', async () => {
   const site = closing(await startStrictSite())
   const visitor = new Visitor()
   const headers = { origin: site.url, referer: `${site.url}/login?next=secret` }
@@ -69,7 +69,7 @@ test('names the page, sends repeated fields, and knows fields without a name', a
   })
 })
 
-test('names the browser and its language, because a site can have other pages for others', async () => {
+test('sends the recorded User-Agent and Accept-Language, because pages can depend on them', async () => {
   const saved: string[] = []
   const site = await startSite(({ asked, headers, form }) => {
     if (asked === 'POST /') {

@@ -5,7 +5,7 @@ import { Visitor } from '../../support/visitor.ts'
 
 const friends: Record<string, string> = { ada: 'Mia', bob: 'Ines', cy: 'Tom' }
 
-test.each([undefined, 'cy'])('answers each user with the text that their page had (found as %s)', async (other) => {
+test.each([undefined, 'cy'])('sends the text that was prefilled for each user (correlated as %s)', async (other) => {
   const sent: Record<string, string | null>[] = []
   const site = await startSite(({ asked, form, cookies }) => {
     const friend = friends[cookies['user'] ?? '']

@@ -13,6 +13,6 @@ test.each(['published', 'separate', 'isArchived', 'in-progress'])('%s is a word'
   expect(isWord(value)).toBe(true),
 )
 
-test.each(['xkqzvbnmtr', 'AbCdEfGh', 'a1b2c3d4', 'JFAFEqLweYyf', 'qwrtpsdfghjklzxc'])('%s is none', (value) =>
+test.each(['xkqzvbnmtr', 'AbCdEfGh', 'a1b2c3d4', 'JFAFEqLweYyf', 'qwrtpsdfghjklzxc'])('%s is not a word', (value) =>
   expect(isWord(value)).toBe(false),
 )

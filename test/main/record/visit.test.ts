@@ -45,7 +45,7 @@ test('shows the recorded requests, and then their values', async () => {
   expect(JSON.stringify(visit.view)).not.toMatch(/lovelace|builder/)
 })
 
-test('writes values as chosen, without sending anything again', async () => {
+test('applies the chosen source of each value, without sending anything again', async () => {
   const { app, visit } = await recordedVisit()
   const { result } = await correlated(visit)
   const sent = app.notes().length

@@ -103,7 +103,7 @@ describe('several nodes on one Redis', () => {
     expect(epochs).toEqual([...new Set(epochs)].sort((one, other) => one - other))
   })
 
-  test('elect one successor when several sentinels stand at once', async () => {
+  test('elect one successor when several sentinels become candidates at once', async () => {
     const nodes = await Promise.all(['a', 'b', 'c'].map(() => join()))
     const lease = await lead(nodes[0] as ClusterState, 'a')
     const terms = await Promise.all(nodes.map(({ sentinels }, index) => sentinels.stand(`s${index}`, 0, lease.epoch)))

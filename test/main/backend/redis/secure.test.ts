@@ -86,7 +86,7 @@ describe.concurrent('Redis Sentinels with TLS and their own users', () => {
     expectNoReadablePassword(primary, false)
   })
 
-  test('that refuse the user are distinguished from a server that does', async () => {
+  test('that refuse the user cause a different error than a Redis server that refuses the user', async () => {
     const primary = await secure.server({ requirepass: PASSWORD })
     const sentinel = await secure.sentinel('mine', primary, lines)
     const address = `rediss+sentinel://:${PASSWORD}@localhost:${sentinel.port}/mine`

@@ -55,7 +55,7 @@ describeLargeTexts('RedisTaskStore', async () => {
   }
 })
 
-test('tasks are stored with their full text while a node of the released version is in the cluster', async () => {
+test('tasks are stored with their full text while a node of the first release is in the cluster', async () => {
   const namespace = `texts-${++spaces}`
   const cluster = await openRedisClusterState(link, { namespace, secret: 'secret' })
   const store = openRedisTaskStore(link, { namespace, secret: 'secret' })

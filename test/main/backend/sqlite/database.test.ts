@@ -23,7 +23,7 @@ describe('SqliteDatabase', () => {
     expect(keys()).toEqual(['b'])
   })
 
-  test('reads a column that was added after the last time', () => {
+  test('reads a column that was added since the same query last ran', () => {
     put('a', '1')
     const read = (): unknown[] => database.all('SELECT * FROM settings')
     expect(read()).toEqual([{ key: 'a', value: '1' }])

@@ -67,7 +67,7 @@ test('short commands say that they have replaced a damaged store', async () => {
   expect((await runCli(['history'], { dataDir: folder.path })).stderr).toContain('The damaged file was renamed')
 })
 
-test('a store that another program has locked is reported with advice that fits', async () => {
+test('a store that another program has locked is reported with a hint to close that program', async () => {
   const store = openSqliteTaskStore(path)
   const other = new DatabaseSync(path)
   other.exec('BEGIN IMMEDIATE')

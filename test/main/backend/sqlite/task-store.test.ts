@@ -178,7 +178,7 @@ describe('a SQLite file with tasks and runs', () => {
       await next.close()
     })
 
-    test('closes its runs if it exited in order', async () => {
+    test('closes its runs if it exited normally', async () => {
       const left = openSqliteTaskStore(path)
       await left.openRun(openRunOf('run', 'task'))
       await left.close()

@@ -30,13 +30,13 @@ function follow(
   return { ended }
 }
 
-test('a command does not wait longer than five minutes for a Redis that stays away', async () => {
+test('a command waits at most five minutes for an unreachable Redis', async () => {
   const { ended } = follow(async () => Promise.reject(gone))
   await vi.advanceTimersByTimeAsync(5.2 * 60_000)
   expect(await ended).toBe(gone.message)
 })
 
-test('a command waits for the end of a run although Redis is away again and again', async () => {
+test('a command waits for the end of a run despite repeated Redis outages', async () => {
   const { ended } = follow(async (minutes) => {
     if (minutes > 20) return {}
     throw minutes % 5 < 4 ? gone : running

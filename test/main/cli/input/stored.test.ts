@@ -47,7 +47,7 @@ test('readBaseline finds a run by its task name', async () => {
   await expect(readBaseline('nobody', 'new', api)).rejects.toMatchObject({ code: 'not-found' })
 })
 
-test('an empty id matches nothing, and a name comes before the end of an id', () => {
+test('an empty id matches nothing, and a name takes precedence over an id suffix', () => {
   const [first, second] = [
     { id: '01B', name: 'a' },
     { id: '01C', name: 'b' },

@@ -37,7 +37,7 @@ describe('--target', () => {
     expect((await moved([SHOP], target)).urls).toEqual([url])
   })
 
-  it('moves the requests to the host of the task, and says which others stay', async () => {
+  it('moves the requests for the main host of the task, and reports which hosts are not moved', async () => {
     const { urls, sentence, spec } = await moved(
       ['https://login.example/token', SHOP, 'https://SHOP.example:443/pay', 'https://shop.example:9000/admin'],
       'http://127.0.0.1:8081',
@@ -83,7 +83,7 @@ describe('--target', () => {
     expect(spec.auth).toMatchObject({ tokenUrl: 'http://127.0.0.1:81/pr/token' })
   })
 
-  it('is refused if it is no server, or if it is not clear which requests are meant', async () => {
+  it('is refused if it is not a server URL, or if it is not clear which requests to move', async () => {
     for (const target of ['ftp://x.example', 'http://a:b@x.example', 'http://x.example/?a=1', ''])
       await expect(moved([SHOP], target)).rejects.toMatchObject({ code: 'bad-input', message: /^--target: / })
     await expect(moved([SHOP, 'https://login.example/'], 'http://127.0.0.1:81')).rejects.toMatchObject({

@@ -102,6 +102,6 @@ test('the keys also work in a repeated run', async () => {
   expect(second.rates).toEqual([5])
 })
 
-test('empty locale variables do not hide the language', () => {
+test('empty locale variables are skipped when the language is detected', () => {
   expect(languageOf(undefined, { LC_ALL: '', LANG: 'zh_CN.UTF-8' })).toBe('zh-CN')
 })

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { writeScriptSummary } from '../../../../src/main/cli/output/script-summary.ts'
 
-test('a script writes results to the current folder, and nothing else', async () => {
+test('a script can write only result files, and only below the current folder', async () => {
   const place = mkdtempSync(join(tmpdir(), 'stampede-summary-'))
   const folder = join(place, 'current')
   const printed = vi.spyOn(process.stderr, 'write').mockReturnValue(true)

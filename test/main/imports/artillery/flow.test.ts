@@ -96,7 +96,7 @@ describe('the flow of an Artillery scenario', () => {
     expect(spec.flow).toEqual(['login', { if: 'step.role == "admin"', do: ['a'] }])
   })
 
-  it('writes out loops whose requests differ', async () => {
+  it('unrolls loops whose requests differ', async () => {
     const imported = await importFlow([
       {
         loop: [
@@ -136,14 +136,14 @@ describe('the flow of an Artillery scenario', () => {
     expect(spec.flow).toBeUndefined()
   })
 
-  it('draws the elements at random if the lists of a loop are too long to write out', async () => {
+  it('draws the elements at random if the lists of a loop are too long to unroll', async () => {
     const ids = Array.from({ length: 500 }, (_, index) => [index, index + 500])
     const imported = await importFlow([{ loop: [{ get: '/{{ $loopElement }}' }], over: 'ids' }], { variables: { ids } })
     expect(imported.spec.flow).toEqual([{ repeat: 2, do: [imported.spec.steps![0]!.name] }])
     expect(skippedOf(imported)).toEqual({ 'scenario 1: loop': 'at-random' })
   })
 
-  it('names loops that it cannot repeat exactly', async () => {
+  it('reports loops that it cannot repeat exactly', async () => {
     const imported = await importFlow([
       login,
       { loop: [{ get: '/orders/{{ $loopElement.id }}' }], over: 'ids' },
@@ -183,7 +183,7 @@ describe('the flow of an Artillery scenario', () => {
     expect(skippedOf(await importFlow([{ think: 1 }, loop, { think: 2 }]))).toEqual({})
   })
 
-  it('names all code, and imports the rest', async () => {
+  it('reports all custom code, and imports the rest', async () => {
     const imported = await importScript({
       config: { processor: './code.js', plugins: { expect: {}, fuzzer: {} } },
       scenarios: [

@@ -164,7 +164,7 @@ describe('a failed expect of an Artillery script', () => {
     expect(skippedOf(imported)).toEqual({ 'scenario 1: GET /a: expect': 'expect-ignored' })
   })
 
-  it('is ignored before the test', async () => {
+  it('is ignored in the "before" section', async () => {
     const config = { plugins: { expect: {} } }
     const { spec } = await importScript({ config, before: { flow: requests }, scenarios: [{ flow }] })
     expect([spec.thresholds, spec.steps?.[0]?.checks]).toEqual([[], ['status < 600']])

@@ -64,7 +64,7 @@ describe('a request of an Artillery script', () => {
     expect(spec.transport).toMatchObject({ timeout: '3s', insecure: true, follow: false })
   })
 
-  it('follows redirects only in the requests that do', async () => {
+  it('follows redirects unless it sets followRedirect to false', async () => {
     const { spec, skipped } = await importFlow([{ get: { url: '/a' } }, { get: { url: '/b', followRedirect: false } }])
     expect([spec.transport.follow, spec.steps!.map(({ follow }) => follow)]).toEqual([true, [undefined, false]])
     expect(skipped).toEqual([])
@@ -85,7 +85,7 @@ describe('a request of an Artillery script', () => {
     expect(skippedOf(imported)).toEqual({ 'scenario 1: login: Authorization': 'later-value' })
   })
 
-  it('needs a server if the script only knows it during the run', async () => {
+  it('needs the server option if the target is only known at run time', async () => {
     const script = { config: { target: '{{ $processEnvironment.HOST }}' }, scenarios: [{ flow: [{ get: '/a' }] }] }
     const without = await importScript(script)
     expect(without.spec.request.url).toBe('http://127.0.0.1:8080/a')

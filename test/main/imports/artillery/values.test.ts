@@ -45,7 +45,7 @@ describe('the variables of an Artillery script', () => {
     expect(skipped).toEqual([])
   })
 
-  it('draw one of several objects for all places', async () => {
+  it('take all fields from the same randomly chosen object', async () => {
     const { spec, body } = await bodyOf({ name: '{{ people.name }}', age: '{{ people.age }}' }, { variables })
     expect(body).toBe('{"name":{{json people.name}},"age":{{json people.age}}}')
     expect(spec.data).toMatchObject({ people: { mode: 'random', content: 'name,age\nAda,36\nBen,40\n' } })
@@ -133,7 +133,7 @@ describe('the captures of an Artillery request', () => {
     expect(spec.steps![0]!.extract).toEqual({ id_json: '$.id as json', tag: 'header etag' })
   })
 
-  it('are taken in both forms if they are used in JSON and in a text', async () => {
+  it('are extracted both as JSON and as text if they are used in both ways', async () => {
     const { spec } = await importFlow([
       { get: { url: '/a', capture: { json: '$.id', as: 'id', strict: false } } },
       { post: { url: '/b/{{ id }}', json: ['{{ id }}'] } },

@@ -31,7 +31,7 @@ test('thresholds of a script limit its requests, groups, iterations and own metr
   expect(notes.skipped.map(({ what }) => what)).toEqual(['basket: avg<40 abortOnFail'])
 })
 
-test('thresholds of a script limit the values with certain tags, and metrics that are only measured for them', () => {
+test('thresholds of a script can filter by tags, and use metrics that are only measured for thresholds', () => {
   const notes = new ImportNotes()
   const { thresholds, abortOnFail } = k6Thresholds(
     {

@@ -31,7 +31,7 @@ describe('k6 options', () => {
     expect(takenOf(result)).toMatchObject({ 'load.stages': { n: 3 }, thresholds: { n: 5 } })
   })
 
-  it('keep all thresholds with a meaning here, and name the others', async () => {
+  it('keep all thresholds that have an equivalent, and report the others', async () => {
     const thresholds = {
       http_reqs: ['count>1000', 'rate>50'],
       iterations: 'count>=500',

@@ -50,7 +50,7 @@ it('does not copy a file that only has quotes in its header or inside values', a
   expect(data?.['rows']?.content).toBeUndefined()
 })
 
-it('does not take the beginning of a large file for all of it', async () => {
+it('does not mistake the beginning of a large file for the whole file', async () => {
   const { data } = await imported(`${'名'.repeat(1000)},a\n`.repeat(400), { variableNames: 'id,name' })
   expect(data?.['rows']?.content).toBeUndefined()
 })

@@ -98,7 +98,7 @@ describe('controllers of a JMeter plan', () => {
     },
   )
 
-  it('a condition that is known beforehand is decided, any other one is named', async () => {
+  it('a constant condition is evaluated during the import, and an unsupported one is reported', async () => {
     const when = (name: string, condition: string, ...inside: string[]): string =>
       element('IfController', name, { 'IfController.condition': condition }, ...inside)
     const text = plan(
@@ -139,7 +139,7 @@ describe('controllers of a JMeter plan', () => {
     expect(any.spec.flow).toMatchObject([{ do: [{ if: 'step.state not exists' }] }, 'a'])
   })
 
-  it('what comes before an endless loop, or in a controller for it, is executed once per user', async () => {
+  it('requests before an endless loop or in a Once Only Controller are sent once per user', async () => {
     const forever = element('LoopController', 'Forever', { 'LoopController.loops': -1 }, a)
     const { spec } = await importPlan(plan({}, group({ users: 5, seconds: 60 }, login, forever)))
     expect(spec).toMatchObject({

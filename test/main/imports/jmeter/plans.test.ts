@@ -164,7 +164,7 @@ describe('a JMeter plan', () => {
     expect(result.spec.steps).toMatchObject([{ embedded: cache }])
   })
 
-  it('names unknown elements with their place, and imports the rest', async () => {
+  it('reports unknown elements with their location, and imports the rest', async () => {
     const result = await importGroup(
       element('org.example.FooConfig', 'Foo'),
       http(
@@ -359,7 +359,7 @@ describe('an HTTP sampler', () => {
     expect(spec.request.url).toBe('https://other.test/s')
   })
 
-  it('names a cache that would save requests', async () => {
+  it('reports a Cache Manager that would prevent requests', async () => {
     const cache = (isCleared: boolean, useExpires = true): string =>
       element('CacheManager', 'Cache', { clearEachIteration: isCleared, useExpires })
     const page = http('Page', 'GET /')
@@ -398,7 +398,7 @@ describe('an HTTP sampler', () => {
     })
   })
 
-  it('pauses before it as the timers in its scope say', async () => {
+  it('is delayed by the timers in its scope', async () => {
     const timer = (type: string, settings: object): string => element(type, type, settings as never)
     const { spec } = await importGroup(
       timer('ConstantTimer', { 'ConstantTimer.delay': '1000' }),

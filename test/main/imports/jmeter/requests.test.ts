@@ -22,7 +22,7 @@ const fields = (values: Record<string, string>, encoded = true) => ({
 })
 
 describe('a request of a JMeter plan is the same as in JMeter', () => {
-  it('with a folder in the field for the host', async () => {
+  it('with a path prefix in the host field', async () => {
     const host = {
       'HTTPSampler.domain': 'clinic.test/records/',
       'HTTPSampler.port': '',
@@ -32,7 +32,7 @@ describe('a request of a JMeter plan is the same as in JMeter', () => {
     expect((await importPlan(text)).spec.request.url).toBe('https://clinic.test/records/session')
   })
 
-  it('with a folder that can be empty', async () => {
+  it('with a path prefix that can be empty', async () => {
     const paths = ['${none}/orders', '${none}${folder}/orders', '${folder}/orders', '/${none}/orders']
     const text = plan({ none: '', folder: '/api' }, group({}, ...paths.map((path) => http(path, `GET ${path}`))))
     expect(Object.values(requestsOf(await importPlan(text))).map(({ url }) => url.slice(SHOP.length))).toEqual([
@@ -72,7 +72,7 @@ describe('a request of a JMeter plan is the same as in JMeter', () => {
     expect((await importGroup(parameter('='))).spec.request.url).toBe(`${SHOP}/ping?ipv4=`)
   })
 
-  it('with the parameters where the method sends them', async () => {
+  it('with the parameters in the query or the body, depending on the method', async () => {
     const result = await importGroup(
       ...['DELETE', 'OPTIONS', 'HEAD', 'PATCH'].map((method) => http(method, `${method} /s`, fields({ id: '1' }))),
     )
@@ -100,7 +100,7 @@ describe('a request of a JMeter plan is the same as in JMeter', () => {
     expect((await importGroup(http('A', 'GET /', limits('', '5000'), limit))).spec.transport.timeout).toBe('700ms')
   })
 
-  it('with a text that is encoded or not', async () => {
+  it('with a URL-encoded or a raw body', async () => {
     const result = await importGroup(
       http('Encoded', 'POST /s', fields({ '': 'a b&c' })),
       http('Written', 'POST /s', rawBody('a b&c')),
@@ -122,7 +122,7 @@ describe('a request of a JMeter plan is the same as in JMeter', () => {
     })
   })
 
-  it('with the line ends of the text, not those of the plan', async () => {
+  it('with the line endings of the body, not those of the plan file', async () => {
     const text = plan({}, group({}, http('Save', 'POST /s', rawBody('a\nb&#13;\nc')))).replaceAll('\n', '\r\n')
     expect((await importPlan(text.replaceAll('&amp;#13;', '&#13;'))).spec.request.body).toBe('a\nb\r\nc')
   })
@@ -165,7 +165,7 @@ describe('a TCP sampler of a JMeter plan', () => {
     expect(skipped).toEqual([])
   })
 
-  it('is imported without an assertion on its status, which is named', async () => {
+  it('is imported without its status assertion, which is reported', async () => {
     const assertion = element('ResponseAssertion', 'Code', {
       'Asserion.test_strings': ['500'],
       'Assertion.test_field': 'Assertion.response_code',
@@ -183,7 +183,7 @@ describe('a TCP sampler of a JMeter plan', () => {
     expect(await request('LengthPrefixedBinaryTCPClientImpl')).toBe('00020a0b')
   })
 
-  it('cannot be part of several steps, and has to end without a sign', async () => {
+  it('is reported if it is one of several steps, or if its response has no end marker', async () => {
     const result = await importGroup(tcp({ ...server, request: 'PING' }), http('Home', 'GET /'))
     expect(result.spec.request.url).toBe(`${SHOP}/`)
     expect(skippedOf(result)).toEqual({ Ping: 'refused', 'Users / Ping': 'first-bytes' })
@@ -213,7 +213,7 @@ describe('a WebSocket sampler of a JMeter plan', () => {
     expect(skipped).toEqual([])
   })
 
-  it('names the values that its address needs', async () => {
+  it('reports the values in its URL that cannot be resolved', async () => {
     const settings = { server: '${__P(host)}', path: '/room/${__P(room)}/${__UUID()}' }
     const text = plan({}, group({}, sampler('OpenWebSocketSampler', settings)))
     const { spec, skipped } = await importPlan(text)

@@ -63,7 +63,7 @@ describe('a script in a JMeter plan', () => {
     'if (vars.get("y") == null) { vars.put("x", "1") }',
     'vars.put("x", vars.get("x") + "1")',
     'vars.put("x", "1',
-  ])('that does anything else is left out and named: %s', async (code) => {
+  ])('that does anything else is left out and reported: %s', async (code) => {
     const result = await importGroup(http('Send', 'POST /', rawBody('${x}'), script('JSR223PreProcessor', code)))
     expect(Object.values(requestsOf(result))[0]!.body).toBe('${x}')
     expect(skippedOf(result)).toEqual({ 'Send / Script': 'script', '${x}': 'dynamic' })

@@ -97,7 +97,7 @@ describe('texts of a JMeter plan', () => {
     expect(skippedOf(other)).toEqual({ 'url.url': 'several-servers' })
   })
 
-  it('finds data in the folders of another computer', async () => {
+  it('finds a data file whose absolute path is from another computer', async () => {
     const data = element('CSVDataSet', 'Users', { filename: '/root/shop/data/users.csv', variableNames: 'name' })
     const text = plan({}, group({}, data, http('Send', 'GET /${name}')))
     const result = await importPlan(text, {}, readerOf({ 'data/users.csv': 'Ada\n' }))
@@ -124,7 +124,7 @@ describe('texts of a JMeter plan', () => {
     expect(body).toMatch(/^\{\{date -[34]d \+(?:9|10)d yyyy-MM-dd\}\}$/)
   })
 
-  it('files beside the plan contain properties and texts', async () => {
+  it('properties and texts are read from files beside the plan', async () => {
     const body = rawBody('${__P(key,1)} ${__P(other,2)} ${__eval(${__FileToString(data/order.txt,,)})}')
     const files = { 'user.properties': '# for tests\nkey = A7\n', 'data/order.txt': 'id ${__Random(1,9)}' }
     const result = await importPlan(plan({}, group({}, http('Send', 'POST /', body))), {}, readerOf(files))
@@ -138,13 +138,13 @@ describe('texts of a JMeter plan', () => {
     expect(result.spec.data).toMatchObject({ user_of_3: { rows: 3, content: 'number\n1\n2\n3\n' } })
   })
 
-  it('the iterations of a user are counted by themselves', async () => {
+  it('iterations are counted separately for each user', async () => {
     const result = await bodyOf('${__counter(TRUE,)} ${__iterationNum}')
     expect(result.body).toBe('{{iteration_of_3.number}} {{iteration_of_3.number}}')
     expect(result.spec.data).toMatchObject({ iteration_of_3: { content: 'number\n1\n1\n1\n2\n2\n2\n' } })
   })
 
-  it('a counter in an inner loop is named', async () => {
+  it('a counter in an inner loop is reported', async () => {
     const counter = element('CounterConfig', 'Month', { 'CounterConfig.name': 'm', 'CounterConfig.incr': '1' })
     const loop = element('LoopController', 'L', { 'LoopController.loops': '12' }, counter, http('A', 'GET /${m}'))
     const result = await importGroup(loop, http('B', 'GET /b'))
@@ -209,7 +209,7 @@ describe('texts of a JMeter plan', () => {
     [{ end: '6' }, 'seq', undefined],
     [{ start: '10', incr: '5', format: 'user-000' }, 'Counter.number', /^number\nuser-010\nuser-015\n.*\nuser-035\n$/s],
     [{ per_user: true }, 'Counter.number', 'number\n1\n1\n1\n2\n2\n2\n'],
-  ])('a counter with %o counts on', async (settings, variable, content) => {
+  ])('a counter with %o becomes a sequence', async (settings, variable, content) => {
     const all = { name: 'n', start: '1', incr: '1', end: '', ...settings }
     const counter = element(
       'CounterConfig',
@@ -334,7 +334,7 @@ describe('extractors of a JMeter plan', () => {
     expect(skipped).toEqual([])
   })
 
-  it('without a use is left out, and one that cannot be expressed is named', async () => {
+  it('are left out if unused, and reported if they cannot be converted', async () => {
     const result = await importGroup(
       http(
         'A',
@@ -359,7 +359,7 @@ describe('extractors of a JMeter plan', () => {
     expect(spec.steps!.map(({ extract }) => extract)).toEqual([{ v: '$.token or keep' }, { v: '$.other' }])
   })
 
-  it('find links, which lead to the server of the request before', async () => {
+  it('can extract links, which are relative to the server of the previous request', async () => {
     const text = plan(
       {},
       group({}, http('A', 'GET /a', { 'HTTPSampler.domain': 'a.test' }, json('$.next')), http('B', 'GET ${v}')),
@@ -369,7 +369,7 @@ describe('extractors of a JMeter plan', () => {
     expect(skipped).toEqual([])
   })
 
-  it('numbers several matches', async () => {
+  it('provide several matches as numbered variables', async () => {
     const { spec } = await importGroup(http('A', 'GET /a', {}, json('$.ids[*]', '-1')), http('B', 'GET /b/${v_2}'))
     expect(spec.steps![0]!.extract).toEqual({ v_2: '$.ids[*] 2' })
   })
@@ -485,7 +485,7 @@ describe('logins of a JMeter plan', () => {
     expect(skippedOf(result)).toEqual({ '${__P(id)}': 'no-property', '${__P(secret)}': 'no-property' })
   })
 
-  it('become Basic authentication where their URL fits', async () => {
+  it('become Basic authentication where their URL matches', async () => {
     const manager = element('AuthManager', 'Logins', {
       'AuthManager.auth_list': [
         {

@@ -235,7 +235,7 @@ describe('an OpenAPI document', () => {
     expect(skippedOf(result)).toEqual({ tls: 'auth-kind' })
   })
 
-  it.each(['default: 01234', 'enum: [01234]'])('keeps the digits of a text with %s', async (value) => {
+  it.each(['default: 01234', 'enum: [01234]'])('keeps the leading zero of a string with %s', async (value) => {
     const parameter = `{ name: zip, in: query, required: true, schema: { type: string, ${value} } }`
     const { spec } = await imported(`openapi: 3.0.0\npaths:\n  /a:\n    get:\n      parameters: [${parameter}]`)
     expect(spec.request.url).toContain('zip=01234')

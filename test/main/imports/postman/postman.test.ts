@@ -407,7 +407,7 @@ describe('a Postman collection', () => {
   })
 })
 
-it('a token that a later script replaces is sent as it was before', async () => {
+it('a token keeps its initial value until a script replaces it', async () => {
   const auth = { type: 'bearer', bearer: { token: '{{token}}' } }
   const exec = ["pm.environment.set('token', pm.response.json().token)"]
   const document = {

@@ -313,7 +313,7 @@ describe('other code', () => {
     ["pm.test('t', () => {\n  pm.expect(pm.response.json().id).to.eql(pm.response.json().other)\n})", 'line 2'],
     ['if (pm.response.code === 200) pm.expect(pm.response.json().id).to.exist', 'line 1'],
     ["pm.environment.set('x', )(", 'line 1'],
-  ])('is named with its place and line: %s', async (script, lines) => {
+  ])('is reported with its location and line: %s', async (script, lines) => {
     const { result, first, second } = await afterTest(script)
     expect(skippedOf(result)).toMatchObject({ [`first: test, ${lines}`]: 'code', '{{x}}': 'no-value' })
     expect(first).toEqual({ name: 'first', request: first.request, onFailure: 'continue' })

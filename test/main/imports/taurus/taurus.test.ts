@@ -137,7 +137,7 @@ describe('a Taurus scenario', () => {
     ])
   })
 
-  it('executes blocks', async () => {
+  it('keeps its includes, transactions, loops and conditions', async () => {
     const result = await imported({
       execution: { scenario: 'shop', concurrency: 2, 'hold-for': '1m' },
       scenarios: {
@@ -207,7 +207,7 @@ describe('the scripts of a Taurus execution', () => {
     expect(result).toMatchObject({ skipped: [], spec: { load: { connections: 3, requests: 15 } } })
   })
 
-  it('are named if they cannot be imported, and the others still are', async () => {
+  it('are reported if they cannot be imported, and the rest are imported', async () => {
     const execution = [
       { scenario: 'missing.jmx' },
       { scenario: { script: 'load.py' } },
@@ -252,7 +252,7 @@ describe('the criteria of a Taurus test', () => {
     expect(takenOf(result)).toMatchObject({ thresholds: { n: 5 } })
   })
 
-  it('end the run if all of them do, and are named if there is nothing like them', async () => {
+  it('set abortOnFail if all of them say "stop", and are reported if they have no equivalent', async () => {
     expect((await judged('avg-rt>1s for 10s, stop as failed')).spec).toMatchObject({ abortOnFail: true })
     const result = await judged('rc5??>10%', 'avg-rt of nowhere>1s', 'avg-rt>1s for 10s, stop as failed')
     expect(result.spec.thresholds).toEqual(['mean<=1s'])

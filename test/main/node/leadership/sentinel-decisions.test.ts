@@ -48,7 +48,7 @@ class Sentinel {
     return this.takes({ type: 'seen', poll: { view: whole, askedAt, at: this.at, progress } })
   }
 
-  /** Looks every 500 ms for the given time. */
+  /** Polls every 500 ms for the given time. */
   seesFor(ms: number, view: Partial<SentinelView> = {}): Effect[] {
     return Array.from({ length: ms / 500 }, () => this.sees(view)).at(-1) ?? []
   }

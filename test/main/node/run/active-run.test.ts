@@ -100,7 +100,7 @@ test.each([
   [{}, { maxInFlight: 8000, maxConnections: 4000 }],
   [{ connections: 20 }, { maxInFlight: 8000, maxConnections: 20 }],
   [{ maxInFlight: 50 }, { maxInFlight: 50, maxConnections: 4000 }],
-])('with the limits %o, a higher rate raises only the default, and a lower one keeps it', (limits, expected) => {
+])('with the limits %o, only default limits rise with the rate, and none falls with it', (limits, expected) => {
   const run = begun(runningTask({ spec: specOf({ load: { rate: 10, duration: '60s', ...limits } }) }))
   run.changeRate(800, 4, 2000, 300)
   run.changeRate(5, 5, 4000, 300)
@@ -164,7 +164,7 @@ describe('a node that receives a lower rate late', () => {
     expect(aheadUntil(run.state, part, 3000)).toBe(3000)
   })
 
-  test('has sent nothing for longer than its lease after its last heartbeat', () => {
+  test('may have sent only until its lease expired after its last heartbeat', () => {
     const { run, part } = slowedDown()
     run.receiveReport(part, { ...reportOf(2), elapsedMs: 3000 }, 4000)
     run.giveUp(part, 40_000)

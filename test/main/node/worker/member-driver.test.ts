@@ -244,7 +244,7 @@ describe('a worker', () => {
     expect(driver.info.work[0]?.elapsedMs).toBeUndefined()
   })
 
-  test('does not repeat after a sleep what it had executed ahead of a lower rate', async () => {
+  test('after a sleep, does not repeat arrivals that it executed before it received a lower rate', async () => {
     const fast = compileLoad({ rate: 100, duration: '60s' })
     const slow = compileLoad({ rate: 50, duration: '60s' })
     const startAt = steadyNow() - 10_000

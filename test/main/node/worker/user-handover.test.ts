@@ -39,7 +39,7 @@ describe('a node that gives up virtual users', () => {
 })
 
 describe('a node that gets virtual users', () => {
-  test('continues them where the master says, without waiting', () => {
+  test('continues them from the progress that the master sends, without waiting', () => {
     const handover = begun(LEFT)
     expect(handover.change({ load, share: WHOLE, shareFromMs: 2000, users: progress(7) }, stamp(2))).toEqual(
       progress(7),
@@ -47,14 +47,14 @@ describe('a node that gets virtual users', () => {
     expect(handover.stamp).toBeNull()
   })
 
-  test('skips numbers of the new users only, if a master of an older release does not say', () => {
+  test('skips iteration numbers only for the new users, if an older master sends no progress', () => {
     expect(begun(LEFT).change({ load, share: WHOLE, shareFromMs: 2000 }, stamp(2))).toEqual([
       { first: 2, end: 4, round: 128_000, left: 400 },
     ])
   })
 })
 
-test('an engine that replaces a killed one skips numbers, also of users that have left since', () => {
+test('an engine that replaces a killed one skips iteration numbers, even for users that have moved away', () => {
   const handover = begun(WHOLE)
   handover.addSample(sample(10, 0))
   handover.loseEngine()
