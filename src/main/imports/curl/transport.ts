@@ -48,13 +48,15 @@ export function withProxyUser(transport: Partial<TransportSpec>, user: string): 
  * unless `--noproxy` names the host.
  */
 export function chooseRoute(transport: Partial<TransportSpec>, url: string, notes: ImportNotes): void {
-  if (transport.proxy === undefined || (transport.resolve ?? transport.connectTo) === undefined) return
+  if (transport.proxy === undefined) return
+  const hasRules = transport.resolve !== undefined || transport.connectTo !== undefined
   const target = URL.canParse(url) ? endpointOf(new URL(url)) : null
-  if (target !== null && proxyTo(transport, target.host, target.port) === null) {
+  if (hasRules && target !== null && proxyTo(transport, target.host, target.port) === null) {
     notes.skip('--proxy', 'not-proxied')
     delete transport.proxy
     return
   }
+  notes.take('proxy')
   if (transport.resolve !== undefined) notes.skip('--resolve', 'proxied')
   if (transport.connectTo !== undefined) notes.skip('--connect-to', 'proxied')
   delete transport.resolve
@@ -85,7 +87,6 @@ function proxy(flag: CurlFlag, transport: Partial<TransportSpec>, notes: ImportN
   if (flag.value === '' || !URL.canParse(url))
     return notes.skip(flag.written, 'value', { value: flag.value.slice(0, 40) })
   transport.proxy = /:\d+\/?$/.test(url) ? url : `${url.replace(/\/$/, '')}:1080`
-  notes.take('proxy')
 }
 
 /**
