@@ -1,6 +1,7 @@
 import { app, dialog, powerMonitor, shell } from 'electron'
 import { join } from 'node:path'
 import type { Language } from '../shared/messages/message.ts'
+import type { App } from './app/app.ts'
 import { createChangeableApp } from './app/changeable.ts'
 import { dataDirOf, readConfigFile } from './config/sources.ts'
 import { Closing } from './desktop/closing.ts'
@@ -26,26 +27,7 @@ const argumentsOfUser = ([, ...args]: readonly string[]): string[] =>
 const PRIORITY = 5
 
 async function start(): Promise<void> {
-  const entries = {
-    cli: entry('./cli.js'),
-    thread: entry('./engine.js'),
-    ticker: entry('./ticker.js'),
-    process: entry('./engine-process.js'),
-    importer: entry('./importer.js'),
-  }
-  const cipher = keychain()
-  const sources = { flags: {}, env: process.env, file: await readConfigFile(dataDir, process.env) }
-  const product = await createChangeableApp({
-    host: 'desktop',
-    stays: true,
-    dataDir,
-    entries,
-    sources,
-    mayStartAlone: true,
-    priority: PRIORITY,
-    openRecordedWindow,
-    ...(cipher === null ? {} : { cipher }),
-  })
+  const product = await openProduct()
   let settings = await product.api['settings.get']({})
   const language = (): Language => languageOf(settings)
   const system = {
@@ -87,6 +69,29 @@ async function start(): Promise<void> {
   showRunsInSystem(runs, () => settings)
   open()
   app.on('activate', () => showFirstWindow() || open())
+}
+
+async function openProduct(): Promise<App> {
+  const entries = {
+    cli: entry('./cli.js'),
+    thread: entry('./engine.js'),
+    ticker: entry('./ticker.js'),
+    process: entry('./engine-process.js'),
+    importer: entry('./importer.js'),
+  }
+  const cipher = keychain()
+  const sources = { flags: {}, env: process.env, file: await readConfigFile(dataDir, process.env) }
+  return createChangeableApp({
+    host: 'desktop',
+    stays: true,
+    dataDir,
+    entries,
+    sources,
+    mayStartAlone: true,
+    priority: PRIORITY,
+    openRecordedWindow,
+    ...(cipher === null ? {} : { cipher }),
+  })
 }
 
 /** Shows why the app could not start, and exits. */

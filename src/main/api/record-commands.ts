@@ -21,33 +21,7 @@ export function recordCommands(
   { recordings, tasks, publishRecording }: Pick<ApiParts, 'recordings' | 'tasks' | 'publishRecording'>,
   admit: (spec: TaskSpec) => Promise<void>,
 ): Pick<Api, RecordCommand> {
-  let current: Visit | null = null
-  /** Pending while a new recording is being opened, so that no second one can start meanwhile. */
-  let opening: Promise<Visit> | null = null
-  const changed = atIntervals(() => {
-    if (opening === null) publishRecording(current?.view ?? null)
-  })
-
-  const begin = async (open: () => Promise<Visit>): Promise<RecordingView> => {
-    if (opening !== null || current !== null)
-      throw new AppError('conflict', msg('record.another'), { hint: msg('record.closeFirst') })
-    opening = open().finally(() => (opening = null))
-    current = await opening
-    changed()
-    return current.view
-  }
-  const discard = async (): Promise<void> => {
-    await opening?.catch(() => undefined)
-    const visit = current
-    current = null
-    changed()
-    await visit?.close()
-  }
-  const existing = (): Visit => {
-    if (current === null) throw new AppError('not-found', msg('record.none'), { hint: msg('record.startFirst') })
-    return current
-  }
-
+  const { begin, discard, existing, changed, view } = currentRecording(publishRecording)
   return {
     'record.start': async ({ url, insecure = false }) => {
       const target = readTargetUrl(url)
@@ -58,7 +32,7 @@ export function recordCommands(
       })
     },
     'record.read': ({ text, insecure = false }) => begin(() => recordings.read(text, { insecure, changed })),
-    'record.get': async () => current?.view ?? null,
+    'record.get': async () => view(),
     'record.stop': async () => {
       const visit = existing()
       await visit.stop()
@@ -85,6 +59,39 @@ export function recordCommands(
       return {}
     },
   }
+}
+
+/** Holds the one recording of this node, and publishes its changes. */
+function currentRecording(publish: ApiParts['publishRecording']) {
+  let current: Visit | null = null
+  /** Pending while a new recording is being opened, so that no second one can start meanwhile. */
+  let opening: Promise<Visit> | null = null
+  const view = (): RecordingView | null => current?.view ?? null
+  const changed = atIntervals(() => {
+    if (opening === null) publish(view())
+  })
+
+  const begin = async (open: () => Promise<Visit>): Promise<RecordingView> => {
+    if (opening !== null || current !== null)
+      throw new AppError('conflict', msg('record.another'), { hint: msg('record.closeFirst') })
+    opening = open().finally(() => (opening = null))
+    current = await opening
+    changed()
+    return current.view
+  }
+  const discard = async (): Promise<void> => {
+    await opening?.catch(() => undefined)
+    const visit = current
+    current = null
+    changed()
+    await visit?.close()
+  }
+  const existing = (): Visit => {
+    if (current === null) throw new AppError('not-found', msg('record.none'), { hint: msg('record.startFirst') })
+    return current
+  }
+
+  return { begin, discard, existing, changed, view }
 }
 
 /** Builds a dummy task with these URLs, so that `admit` can check whether their hosts are allowed. */

@@ -47,18 +47,7 @@ export function taskCommands(
     'task.create': async ({ spec }) => masked(await tasks.create(parsed(spec))),
     'task.update': async ({ id, spec }) =>
       masked(await tasks.update(id, parsed(spec, (await existing(tasks, id)).spec))),
-    'task.clone': async ({ id }) => {
-      const { spec } = await existing(tasks, id)
-      return masked(
-        await tasks.create({
-          ...spec,
-          name: nextName(
-            spec.name,
-            (await tasks.tasks()).map((task) => task.spec.name),
-          ),
-        }),
-      )
-    },
+    'task.clone': async ({ id }) => masked(await clone(tasks, id)),
     'task.delete': async ({ id }) => {
       await tasks.delete(id)
       return {}
@@ -95,6 +84,12 @@ export function taskCommands(
       return tryOnce(tried)
     },
   }
+}
+
+async function clone(tasks: TaskStore, id: string): Promise<Task> {
+  const { spec } = await existing(tasks, id)
+  const names = (await tasks.tasks()).map((task) => task.spec.name)
+  return tasks.create({ ...spec, name: nextName(spec.name, names) })
 }
 
 /** Throws AppError `conflict` if the task is stopped or changed during its setup. Its teardown is still executed. */

@@ -64,19 +64,7 @@ export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
   return {
     schema: 'stampede.summary/1',
     version: meta.version,
-    run: {
-      id: run.id,
-      taskId: run.taskId,
-      name: run.taskName,
-      target: withoutSecrets(run.spec.request.url),
-      method: run.spec.request.method,
-      startedAt: iso(run.startedAt),
-      endedAt: iso(run.startedAt + aggregate.atMs),
-      durationMs: Math.round(aggregate.atMs),
-      lane: meta.lane,
-      model: aggregate.load.model,
-      ...(aggregate.load.model === 'closed' ? { users: aggregate.load.connections } : {}),
-    },
+    run: describeRun(aggregate, meta),
     status: meta.status,
     verdict: judged.verdict,
     reason: judged.sentence.text,
@@ -96,12 +84,7 @@ export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
     serviceTime: distributionOf(aggregate.time('service')),
     scheduleLag: distributionOf(aggregate.time('lag')),
     generatorDelay: aggregate.ownDelay(),
-    phases: {
-      dns: distributionOf(aggregate.time('dns')),
-      connect: distributionOf(aggregate.time('connect')),
-      tls: distributionOf(aggregate.time('tls')),
-      firstByte: distributionOf(aggregate.time('firstByte')),
-    },
+    phases: phasesOf(aggregate),
     bytes: { sent: bytesSent, received: bytesReceived },
     statusCodes: aggregate.statusCodes(),
     errors: aggregate.errors(),
@@ -124,6 +107,31 @@ export function summarize(aggregate: MeasuredRun, meta: SummaryMeta): Summary {
     health: { ok: wereGeneratorsHealthy(evidence), problems: [...evidence.health] },
     events: [...meta.events],
     points: [...meta.points],
+  }
+}
+
+function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summary['run'] {
+  return {
+    id: run.id,
+    taskId: run.taskId,
+    name: run.taskName,
+    target: withoutSecrets(run.spec.request.url),
+    method: run.spec.request.method,
+    startedAt: iso(run.startedAt),
+    endedAt: iso(run.startedAt + aggregate.atMs),
+    durationMs: Math.round(aggregate.atMs),
+    lane,
+    model: aggregate.load.model,
+    ...(aggregate.load.model === 'closed' ? { users: aggregate.load.connections } : {}),
+  }
+}
+
+function phasesOf(aggregate: MeasuredRun): Summary['phases'] {
+  return {
+    dns: distributionOf(aggregate.time('dns')),
+    connect: distributionOf(aggregate.time('connect')),
+    tls: distributionOf(aggregate.time('tls')),
+    firstByte: distributionOf(aggregate.time('firstByte')),
   }
 }
 

@@ -40,30 +40,7 @@ export function renderSummary(
     headline(summary, language, paint),
     '',
     ` ${paint('bold', summary.run.name)}  ${subject(summary, word)}  ${elapsed(summary.run.durationMs)}  ${paint('dim', `run ${summary.run.id}`)}`,
-    row(
-      'requests',
-      pad(count(summary.requests.sent), 14),
-      `${word('mean', { rate: rate(requestRateOf(summary)) })}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}`,
-    ),
-    ...(summary.requests.resent === undefined
-      ? []
-      : [row('', pad(count(summary.requests.resent), 14), word('resent'))]),
-    row('iterations', ledger(summary, word)),
-    ...(rateUnitOf(summary) === 'req/s'
-      ? []
-      : [
-          row(
-            '',
-            pad('', 14),
-            `${word('mean', { rate: rate(summary.rate.achieved, 'iter/s') })}${againstTarget(summary, word)}`,
-          ),
-        ]),
-    row(
-      'received',
-      pad(bytes(summary.bytes.received), 14),
-      bytesPerSecond((summary.bytes.received * 1000) / measuredMs(summary)),
-    ),
-    row('errors', pad(count(summary.requests.failed), 14), percent(errorRatio(summary))),
+    ...countRows(summary, row, word),
     ...(summary.responseTime.max === null
       ? []
       : [
@@ -90,6 +67,36 @@ export function renderSummary(
     '',
   ]
   return `${lines.join('\n')}\n`
+}
+
+/** The numbers of requests, iterations, bytes and errors. */
+function countRows(summary: Summary, row: Row, word: Words<Word>): string[] {
+  return [
+    row(
+      'requests',
+      pad(count(summary.requests.sent), 14),
+      `${word('mean', { rate: rate(requestRateOf(summary)) })}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}`,
+    ),
+    ...(summary.requests.resent === undefined
+      ? []
+      : [row('', pad(count(summary.requests.resent), 14), word('resent'))]),
+    row('iterations', ledger(summary, word)),
+    ...(rateUnitOf(summary) === 'req/s'
+      ? []
+      : [
+          row(
+            '',
+            pad('', 14),
+            `${word('mean', { rate: rate(summary.rate.achieved, 'iter/s') })}${againstTarget(summary, word)}`,
+          ),
+        ]),
+    row(
+      'received',
+      pad(bytes(summary.bytes.received), 14),
+      bytesPerSecond((summary.bytes.received * 1000) / measuredMs(summary)),
+    ),
+    row('errors', pad(count(summary.requests.failed), 14), percent(errorRatio(summary))),
+  ]
 }
 
 /** The method and URL of the run, or its number of scenarios. */

@@ -104,7 +104,7 @@ export interface StepSources extends Partial<Pick<ValueSources, 'seed' | 'data' 
  */
 export function compileSteps(
   spec: TaskSpec & { steps: StepSpec[] },
-  { seed = 0, data: opened = new Map(), startedAt, ...others }: StepSources,
+  sources: StepSources,
   present: (place: number) => string,
 ): CompiledSteps {
   const { setupValues = {} } = spec
@@ -112,6 +112,38 @@ export function compileSteps(
     ...new Set([...Object.keys(setupValues), ...spec.steps.flatMap(({ extract }) => Object.keys(extract ?? {}))]),
   ]
   const placeOf = (name: string): number => names.indexOf(name)
+  const steps = compileEachStep(spec, sources, placeOf, present)
+  const cookies = spec.cookies !== false
+  const ofUser = spec.steps.flatMap(({ once }, i) => (once === 'user' ? [i] : []))
+  const keepsCookies = (spec.cookies ?? (ofUser.length > 0 ? 'user' : true)) === 'user'
+  const lasting = lastingValues(spec.steps)
+  const readsBodies = steps.some(
+    ({ extracts, embedded }) => embedded !== null || extracts.some(({ extractor }) => extractor.readsBody),
+  )
+  return {
+    steps,
+    names,
+    cookies,
+    cachesFiles: steps.some(({ embedded }) => embedded?.cache !== undefined),
+    kept: {
+      cookies: keepsCookies,
+      files: steps.some(({ embedded }) => embedded?.cache === 'user'),
+      values: names.map((name) => lasting.includes(name)),
+    },
+    initial: names.map((name) => setupValues[name] ?? null),
+    follow: spec.transport.follow,
+    maxBodyBytes: Math.max(readsBodies ? SEARCHED_BODY_BYTES : 0, ...steps.map(({ checks }) => checks.maxBodyBytes)),
+    ...afterFirst(ofUser, keepsCookies, orderOf(spec, sources.seed ?? 0, placeOf)),
+  }
+}
+
+/** @param placeOf returns the index at which an iteration stores the extracted value with this name. */
+function compileEachStep(
+  spec: TaskSpec & { steps: StepSpec[] },
+  { seed = 0, data: opened = new Map(), startedAt, ...others }: StepSources,
+  placeOf: (name: string) => number,
+  present: (place: number) => string,
+): CompiledStep[] {
   const secrets = [...secretStepValues(spec)].map(placeOf)
   const withAuth = stepsWithAuth(spec)
   const tasks = stepTasks(spec)
@@ -125,7 +157,7 @@ export function compileSteps(
     ...(startedAt === undefined ? {} : { now: startedAt }),
   })
   const sources = { ...others, data: drawn.data }
-  const steps = spec.steps.map((step, i): CompiledStep => {
+  return spec.steps.map((step, i): CompiledStep => {
     const { auth: _auth, ...anonymous } = tasks[i]!
     const task = withAuth[i] === 'never' ? anonymous : tasks[i]!
     const own = seed ^ Math.imul(i, 0x85ebca6b)
@@ -164,28 +196,6 @@ export function compileSteps(
       thinkMs: pauseOf(step, own ^ 0x7f4a7c15),
     }
   })
-  const cookies = spec.cookies !== false
-  const ofUser = spec.steps.flatMap(({ once }, i) => (once === 'user' ? [i] : []))
-  const keepsCookies = (spec.cookies ?? (ofUser.length > 0 ? 'user' : true)) === 'user'
-  const lasting = lastingValues(spec.steps)
-  const readsBodies = steps.some(
-    ({ extracts, embedded }) => embedded !== null || extracts.some(({ extractor }) => extractor.readsBody),
-  )
-  return {
-    steps,
-    names,
-    cookies,
-    cachesFiles: steps.some(({ embedded }) => embedded?.cache !== undefined),
-    kept: {
-      cookies: keepsCookies,
-      files: steps.some(({ embedded }) => embedded?.cache === 'user'),
-      values: names.map((name) => lasting.includes(name)),
-    },
-    initial: names.map((name) => setupValues[name] ?? null),
-    follow: spec.transport.follow,
-    maxBodyBytes: Math.max(readsBodies ? SEARCHED_BODY_BYTES : 0, ...steps.map(({ checks }) => checks.maxBodyBytes)),
-    ...afterFirst(ofUser, keepsCookies, orderOf(spec, seed, placeOf)),
-  }
 }
 
 type Order = Pick<CompiledSteps, 'first' | 'next' | 'mayContinue' | 'program'>

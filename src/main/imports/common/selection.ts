@@ -2,7 +2,7 @@ import { msg } from '../../../shared/messages/en/imports.ts'
 import { refusal, shorten, type ImportNotes } from './notes.ts'
 
 /** Selects requests by patterns: `GET /orders`, `/orders/*`, `POST https://auth.example.com/*`, `listOrders`. */
-interface Selectable {
+export interface Selectable {
   method: string
   /** Without query. */
   url: string

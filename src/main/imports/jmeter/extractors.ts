@@ -81,12 +81,27 @@ function whichSuffix(which: number): string {
   return which === 0 ? ' random' : which > 1 ? ` ${which}` : ''
 }
 
+/** Reads the properties of an extractor. */
+interface Fields {
+  text: (name: string) => string
+  /** @param isEmpty the property that says that the default value is an empty text. */
+  defaultOf: (name: string, isEmpty?: string) => Pick<Rule, 'otherwise'>
+  which: (name: string, otherwise: number) => number
+}
+
 function rulesOf(element: PlanElement, values: PlanValues): Rule[] {
   const { type, properties } = element
   const text = (name: string): string => values.fixed(properties.text(name)) ?? properties.text(name)
-  const defaultOf = (name: string, isEmpty = ''): Pick<Rule, 'otherwise'> =>
-    text(name) !== '' || properties.flag(isEmpty) ? { otherwise: text(name) } : {}
-  const which = (name: string, otherwise: number): number => values.number(properties.text(name), otherwise)
+  const fields: Fields = {
+    text,
+    defaultOf: (name, isEmpty = '') => (text(name) !== '' || properties.flag(isEmpty) ? { otherwise: text(name) } : {}),
+    which: (name, otherwise) => values.number(properties.text(name), otherwise),
+  }
+  return jsonRules(type, fields) ?? textRules(type, fields) ?? scriptRules(element)
+}
+
+/** Null if the extractor is not one for JSON. */
+function jsonRules(type: string, { text, defaultOf, which }: Fields): Rule[] | null {
   switch (type) {
     case 'JSONPostProcessor': {
       const paths = text('JSONPostProcessor.jsonPathExprs').split(';')
@@ -120,6 +135,13 @@ function rulesOf(element: PlanElement, values: PlanValues): Rule[] {
           write: () => (text('SUBJECT') === 'VAR' ? null : jsonExtraction(text('JSONPATH'), '')),
         },
       ]
+  }
+  return null
+}
+
+/** Null if the extractor is not one for text, HTML or XML. */
+function textRules(type: string, { text, defaultOf, which }: Fields): Rule[] | null {
+  switch (type) {
     case 'RegexExtractor':
       return [
         {
@@ -162,6 +184,10 @@ function rulesOf(element: PlanElement, values: PlanValues): Rule[] {
       ]
     }
   }
+  return null
+}
+
+function scriptRules(element: PlanElement): Rule[] {
   return (plainScript(element)?.extracts ?? []).map(({ name, path }) => ({
     name,
     which: 1,

@@ -7,7 +7,7 @@ import type { DataSets } from '../common/data-sets.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions, type PlainReason } from '../common/notes.ts'
-import { Selection } from '../common/selection.ts'
+import { Selection, type Selectable } from '../common/selection.ts'
 import { readEnvironments } from './environments.ts'
 import { declareData } from './iteration-data.ts'
 import { enabled, postmanBody, postmanUrl } from './request.ts'
@@ -72,24 +72,9 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
   for (const { values } of globals) variables.declare('globals', values)
   const data = declareData(options.dataFiles?.[0], variables)
   const leaves = leavesOf(collection, variables, notes)
-  const selection = new Selection(options.select)
-  // Select the requests with a copy of the variables, because only scripts of selected requests may change them.
-  const unsaid = new ImportNotes()
-  const first = variables.copy(unsaid)
-  const read = leaves.map((leaf) => ({ leaf, selectable: headOf(leaf, first, options, unsaid).selectable }))
-  const kept = read.filter(({ selectable, leaf }) => {
-    const isKept = selection.takes(selectable)
-    if (!isKept) notes.skip(leaf.name, 'not-selected')
-    return isKept
-  })
-  selection.requireMatches(read.map(({ selectable }) => selectable))
-  const limited = withinLimit(kept, ({ leaf }) => leaf.name, notes)
-  const steps = stepsOf(
-    limited.map(({ leaf }) => leaf),
-    variables,
-    { ...options, ...data },
-    notes,
-  )
+  const { read, kept } = selectRequests(leaves, variables, options, notes)
+  const limited = withinLimit(kept, ({ leaf }) => leaf.name, notes).map(({ leaf }) => leaf)
+  const steps = stepsOf(limited, variables, { ...options, ...data }, notes)
   const auths = new FoundAuth(
     steps.map(({ auth }) => auth),
     notes,
@@ -103,10 +88,7 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
     request: auths.authorized(step.request, index),
     ...(steps.length === 1 ? {} : { onFailure: 'continue' as const }),
   }))
-  const shared = sharedSettings(
-    limited.map(({ leaf }) => leaf),
-    notes,
-  )
+  const shared = sharedSettings(limited, notes)
   if (shared.has('strictSSL')) notes.take('insecure')
   const { vars, env } = variables
   const { requests, draw } = withUsedValues(found, variables.draw)
@@ -126,6 +108,27 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
   )
   noteValues(vars, env, notes)
   return { spec, notes, requests: read.map(labelOf), chosen: kept.map(labelOf) }
+}
+
+/** Applies `--select`. `read` has all requests, and `kept` the selected ones. */
+function selectRequests(
+  leaves: readonly Leaf[],
+  variables: PostmanVariables,
+  options: ImportOptions,
+  notes: ImportNotes,
+): Record<'read' | 'kept', { leaf: Leaf; selectable: Selectable }[]> {
+  const selection = new Selection(options.select)
+  // Select the requests with a copy of the variables, because only scripts of selected requests may change them.
+  const ignoredNotes = new ImportNotes()
+  const first = variables.copy(ignoredNotes)
+  const read = leaves.map((leaf) => ({ leaf, selectable: headOf(leaf, first, options, ignoredNotes).selectable }))
+  const kept = read.filter(({ selectable, leaf }) => {
+    const isKept = selection.takes(selectable)
+    if (!isKept) notes.skip(leaf.name, 'not-selected')
+    return isKept
+  })
+  selection.requireMatches(read.map(({ selectable }) => selectable))
+  return { read, kept }
 }
 
 /** The settings of {@link OF_ALL} that all requests have. Those that only some have are reported. */

@@ -101,6 +101,16 @@ export function sandboxCall(sandbox: Sandbox, written: string, given: Given): Sc
       return first && headerCall(sandbox, memberOf(first, 'key'), memberOf(first, 'value'))
     case 'pm.cookies.get':
       return named(first, (cookie) => ({ is: 'cookie', name: cookie }))
+    case RESPONSE_TAG:
+      return first?.is === 'json' ? { is: 'text', parts: [{ extract: formatJsonPath(first.path) }] } : null
+  }
+  return libraryCall(name, given)
+}
+
+/** Calls a function of JavaScript, or of a library that Postman provides. */
+function libraryCall(name: string, given: Given): ScriptValue | null {
+  const [first = null, second = null] = given
+  switch (name) {
     case 'JSON.parse':
       if (first?.is === 'fixed') return parsedText(String(first.value))
       return first?.is === 'body' && first.pattern === undefined ? { is: 'json', path: { steps: [] } } : null
@@ -110,8 +120,6 @@ export function sandboxCall(sandbox: Sandbox, written: string, given: Given): Sc
         : first?.is === 'json'
           ? asConverted(first, 'as json')
           : null
-    case RESPONSE_TAG:
-      return first?.is === 'json' ? { is: 'text', parts: [{ extract: formatJsonPath(first.path) }] } : null
     case 'String':
     case 'parseInt':
     case 'parseFloat':

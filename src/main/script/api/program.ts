@@ -66,7 +66,6 @@ export interface ProgramInput {
 
 /** Prepares a script for the users of this thread. */
 export async function createProgram(script: CompiledScript, input: ProgramInput): Promise<ScriptProgram> {
-  const { exec = 'default' } = input
   const files = script.modules.map(({ file }) => file)
   const file = files.at(-1) ?? ''
   const globals = globalNames(input)
@@ -93,12 +92,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
       return [user, exports]
     } catch (error) {
       user.stop()
-      const { place, message } = describeError(error, files)
-      const reason = error instanceof TranslatableError ? reasonOf(error) : message
-      const problems = [problem(place, reason)]
-      throw error instanceof RunAborted
-        ? new AppError('script-aborted', msg('script.abortsAtStart', { file }), { problems })
-        : new AppError('script-failed', msg('script.throwsAtStart', { file }), { problems })
+      throw initFailure(error, file, files)
     }
   }
 
@@ -120,7 +114,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
     },
     async createUser(id, host) {
       const [user, exports] = await load(id, host)
-      user.main = functionOf(exports, exec, file)
+      user.main = functionOf(exports, input.exec ?? 'default', file)
       if (input.setupData !== undefined) user.setupData = JSON.parse(input.setupData)
       shared.counts.users++
       return user
@@ -133,6 +127,16 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
       return end
     },
   }
+}
+
+/** The error for a script whose init code has thrown or has aborted the run. */
+function initFailure(error: unknown, file: string, files: string[]): AppError {
+  const { place, message } = describeError(error, files)
+  const reason = error instanceof TranslatableError ? reasonOf(error) : message
+  const problems = [problem(place, reason)]
+  return error instanceof RunAborted
+    ? new AppError('script-aborted', msg('script.abortsAtStart', { file }), { problems })
+    : new AppError('script-failed', msg('script.throwsAtStart', { file }), { problems })
 }
 
 /** Users need their own `Math` and `JSON` only if the script changes them. */

@@ -116,20 +116,13 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
     () => {
       const before = points.value
       points.value =
-        step.value === null ? seconds.shown.value : secondsOfStep(seconds.shown.value, step.value).map(withTarget)
+        step.value === null
+          ? seconds.shown.value
+          : secondsOfStep(seconds.shown.value, step.value).map((point) => withTarget(point, scenario.value))
       if (points.value === before) triggerRef(points) // The array is the same, with more points in it.
     },
     { flush: 'sync' },
   )
-  /** Adds the selected scenario's target rate to a point. A step has no target rate, so its points stay unchanged. */
-  function withTarget(point: ChartPoint): ChartPoint {
-    if (scenario.value === null) return point
-    return { ...point, target: targetAt(scenario.value.plan, point.atMs - HALF_SECOND_MS) ?? 0 }
-  }
-  /** Events of other scenarios are left out. */
-  function isOfSelection({ event: { detail } }: Flag): boolean {
-    return scenario.value === null || detail.scenario === undefined || detail.scenario === scenario.value.name
-  }
   const nowMs = computed(() => points.value.at(-1)?.atMs ?? 0)
   const range = computed(() => visibleRange(view.value, nowMs.value, span.value, zoom.value))
   const [fromMs, toMs] = [computed(() => range.value.fromMs), computed(() => range.value.toMs)]
@@ -157,15 +150,28 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
     cursorMs,
     fromMs,
     toMs,
-    flags: computed(() => flagsOf(events.value).filter(isOfSelection)),
+    flags: computed(() => flagsOf(events.value).filter((flag) => concerns(flag, scenario.value))),
     bands: computed(() => bandsOf(points.value)),
     seconds: all,
     second: ref(null),
     cursorPoint: computed(() => {
       const second = cursorMs.value === null ? null : pointAt(all.value, cursorMs.value)
-      return second === null || step.value === null ? second : withTarget(secondOfStep(second, step.value))
+      return second === null || step.value === null
+        ? second
+        : withTarget(secondOfStep(second, step.value), scenario.value)
     }),
   }
+}
+
+/** Adds the selected scenario's target rate to a point. A step has no target rate, so its points stay unchanged. */
+function withTarget(point: ChartPoint, scenario: ScenarioView | null): ChartPoint {
+  if (scenario === null) return point
+  return { ...point, target: targetAt(scenario.plan, point.atMs - HALF_SECOND_MS) ?? 0 }
+}
+
+/** False for the events of other scenarios than the selected one. */
+function concerns({ event: { detail } }: Flag, scenario: ScenarioView | null): boolean {
+  return scenario === null || detail.scenario === undefined || detail.scenario === scenario.name
 }
 
 /**

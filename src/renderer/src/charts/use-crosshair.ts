@@ -48,13 +48,7 @@ export function useCrosshair(
   }
 
   function release(): void {
-    if (!zoom.endDrag()) explain()
-  }
-
-  /** Selects the second under the crosshair, or deselects it if it is already selected. */
-  function explain(): void {
-    const at = charts.cursorPoint.value?.atMs ?? null
-    charts.second.value = at === charts.second.value ? null : at
+    if (!zoom.endDrag()) toggleSecond(charts)
   }
 
   function step(seconds: number): void {
@@ -68,7 +62,7 @@ export function useCrosshair(
     if (event.key === 'ArrowLeft' || event.key === '[') step(event.shiftKey ? -10 : -1)
     else if (event.key === 'ArrowRight' || event.key === ']') step(event.shiftKey ? 10 : 1)
     else if (event.key === 'Enter' && charts.cursorMs.value !== null && !event.ctrlKey && !event.metaKey) zoom.mark()
-    else if (event.key === ' ') explain()
+    else if (event.key === ' ') toggleSecond(charts)
     else if (event.key === 'Escape') {
       if (charts.second.value === null) charts.zoom.value = null
       charts.second.value = null
@@ -78,6 +72,12 @@ export function useCrosshair(
   }
 
   return { here, band: zoom.band, move, leave, press, release, key }
+}
+
+/** Selects the second under the crosshair, or deselects it if it is already selected. */
+function toggleSecond(charts: RunCharts): void {
+  const at = charts.cursorPoint.value?.atMs ?? null
+  charts.second.value = at === charts.second.value ? null : at
 }
 
 /** Selects the time range to zoom into. */

@@ -36,28 +36,8 @@ export function useOpenFiles(): {
   /** Opens files that have already been read. */
   openTexts: (read: readonly ReadFile[]) => Promise<void>
 } {
-  const [notices, tasks, router, bridge] = [useNotices(), useTasks(), useRouter(), useBridge()]
-  const opening = useOpening()
+  const [notices, tasks, opening, openOne] = [useNotices(), useTasks(), useOpening(), useOpenOne()]
   const { openText, openScript } = usePaste()
-  const { t } = useText()
-
-  /** @param beside the data files that were opened together with this file. */
-  async function openOne(
-    { name, text, file }: ReadFile,
-    beside: readonly ReadFile[],
-    signal: AbortSignal,
-  ): Promise<void> {
-    if (STORED_RUN.test(name)) await openRun(text, signal)
-    else if (!(await openText(text, { beside, file, signal })))
-      notices.show({ level: 'info', text: t(isRowsName(name) ? 'drop.dataFile' : 'drop.unknown', { name }) }, 6000)
-  }
-
-  async function openRun(text: string, signal: AbortSignal): Promise<void> {
-    const { id, known } = await bridge.invoke('run.import', { text })
-    if (signal.aborted && !known) await bridge.invoke('run.delete', { id })
-    signal.throwIfAborted()
-    await router.push({ name: 'run', params: { id } })
-  }
 
   /** Postman environments are kept, so that they apply to a collection opened with, before or after them. */
   async function openRead(read: readonly ReadFile[], { signal, converting }: Progress): Promise<void> {
@@ -84,29 +64,14 @@ export function useOpenFiles(): {
       if (list.some(({ name }) => isScriptName(name)) && (await openWithScript(list, progress))) return
       const read: ReadFile[] = []
       for (const dropped of list)
-        await reportErrors(progress.signal, async () => {
-          const { name } = dropped
-          if (STORED_RUN.test(name)) checkRunSize(name, dropped.size)
-          read.push(
-            STORED_RUN.test(name)
-              ? { name, text: await dropped.text() }
-              : { name, text: await textOfFile(progress.reading(dropped), name), file: dropped },
-          )
-        })
+        await reportErrors(progress.signal, async () => void read.push(await readFile(dropped, progress)))
       await openRead(read, progress)
     })
   }
 
   /** Opens a script together with the files that it reads. Returns false if none of the files is a script. */
   async function openWithScript(list: readonly File[], { signal }: Progress): Promise<boolean> {
-    const read = await Promise.all(
-      list.map(async (file): Promise<ScriptFile> => {
-        const { name } = file
-        return isScriptName(name)
-          ? { name, text: (await file.text()).replace(/^\uFEFF/, '') }
-          : { name, base64: toBase64(new Uint8Array(await file.arrayBuffer())) }
-      }),
-    )
+    const read = await Promise.all(list.map(readForScript))
     if (!read.some(isScript)) return false
     await reportErrors(signal, () => openScript(scriptOf(read, isScript), signal))
     return true
@@ -122,6 +87,48 @@ export function useOpenFiles(): {
   }
 
   return { openFiles, openTexts }
+}
+
+/** Returns a function that opens one file, as a run or as a task. */
+function useOpenOne() {
+  const [notices, router, bridge] = [useNotices(), useRouter(), useBridge()]
+  const { openText } = usePaste()
+  const { t } = useText()
+
+  /** @param beside the data files that were opened together with this file. */
+  async function openOne(
+    { name, text, file }: ReadFile,
+    beside: readonly ReadFile[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (STORED_RUN.test(name)) await openRun(text, signal)
+    else if (!(await openText(text, { beside, file, signal })))
+      notices.show({ level: 'info', text: t(isRowsName(name) ? 'drop.dataFile' : 'drop.unknown', { name }) }, 6000)
+  }
+
+  async function openRun(text: string, signal: AbortSignal): Promise<void> {
+    const { id, known } = await bridge.invoke('run.import', { text })
+    if (signal.aborted && !known) await bridge.invoke('run.delete', { id })
+    signal.throwIfAborted()
+    await router.push({ name: 'run', params: { id } })
+  }
+
+  return openOne
+}
+
+async function readFile(file: File, progress: Progress): Promise<ReadFile> {
+  const { name } = file
+  if (!STORED_RUN.test(name)) return { name, text: await textOfFile(progress.reading(file), name), file }
+  checkRunSize(name, file.size)
+  return { name, text: await file.text() }
+}
+
+/** Reads a module of a script as text, and any other file as bytes. */
+async function readForScript(file: File): Promise<ScriptFile> {
+  const { name } = file
+  return isScriptName(name)
+    ? { name, text: (await file.text()).replace(/^\uFEFF/, '') }
+    : { name, base64: toBase64(new Uint8Array(await file.arrayBuffer())) }
 }
 
 function namesOf(files: readonly { name: string }[]): string {

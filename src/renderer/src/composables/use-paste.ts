@@ -67,42 +67,9 @@ export function usePaste(): {
   openScript: (script: ScriptInput['script'], signal?: AbortSignal) => Promise<void>
   parseText: (text: string) => Promise<Pasted | null>
 } {
-  const [tasks, notices, router, bridge] = [useTasks(), useNotices(), useRouter(), useBridge()]
+  const [tasks, notices, router] = [useTasks(), useNotices(), useRouter()]
+  const { parseText, readScript } = useParsing()
   const { t } = useText()
-
-  /** Returns null if there is nothing to open in the text. Throws AppError `bad-input` if its content is invalid. */
-  async function parseText(text: string, beside: readonly FileBeside[] = []): Promise<Pasted | null> {
-    if (text.trim() === '') return null
-    const read = /\s/.test(text.trim()) || /^[{[]/.test(text.trim()) ? null : readTaskUrl(text.trim())
-    if (read?.ok === true) return { spec: defaultTaskSpec(read.url), taken: [], skipped: [] }
-    if (isPostmanEnvironmentText(text)) return withEnvironment(text)
-    if (isK6Script(text)) return readScript({ file: 'script.js', modules: { 'script.js': text } })
-    const known = tasks.environments.length === 0 ? {} : { environments: tasks.environments }
-    const imported = await bridge
-      .invoke('import.parse', { format: 'auto', text, ...known, ...withStartsOf(beside) })
-      .catch(nullIfUnknownFormat)
-    if (imported?.format === 'postman') tasks.collection = text
-    return imported !== null && hasChoice(imported) ? { ...imported, text, ...known } : imported
-  }
-
-  /** Keeps a Postman environment for later collections, and imports the last collection again with it. */
-  async function withEnvironment(text: string): Promise<Pasted | null> {
-    tasks.keepEnvironments([text])
-    if (tasks.collection !== null) return parseText(tasks.collection)
-    notices.show({ level: 'info', text: t('drop.environment') }, 8000)
-    return null
-  }
-
-  /** A script with errors is opened too, because the editor shows the errors next to its source. */
-  async function readScript(script: ScriptInput['script']): Promise<Pasted> {
-    try {
-      return await bridge.invoke('import.script', { script })
-    } catch (error) {
-      if (!(error instanceof AppError) || error.problems.length === 0) throw error
-      const spec = requireTaskSpec({ name: script.file, load: ONE_ITERATION, script })
-      return { spec, whole: true, taken: [], skipped: [] }
-    }
-  }
 
   async function openScript(script: ScriptInput['script'], signal?: AbortSignal): Promise<void> {
     const parsed = await readScript(script)
@@ -139,4 +106,46 @@ export function usePaste(): {
   }
 
   return { fromClipboard, openText, openScript, parseText }
+}
+
+/** Converts texts and scripts to tasks, without opening them. */
+function useParsing() {
+  const [tasks, notices, bridge] = [useTasks(), useNotices(), useBridge()]
+  const { t } = useText()
+
+  /** Returns null if there is nothing to open in the text. Throws AppError `bad-input` if its content is invalid. */
+  async function parseText(text: string, beside: readonly FileBeside[] = []): Promise<Pasted | null> {
+    if (text.trim() === '') return null
+    const read = /\s/.test(text.trim()) || /^[{[]/.test(text.trim()) ? null : readTaskUrl(text.trim())
+    if (read?.ok === true) return { spec: defaultTaskSpec(read.url), taken: [], skipped: [] }
+    if (isPostmanEnvironmentText(text)) return withEnvironment(text)
+    if (isK6Script(text)) return readScript({ file: 'script.js', modules: { 'script.js': text } })
+    const known = tasks.environments.length === 0 ? {} : { environments: tasks.environments }
+    const imported = await bridge
+      .invoke('import.parse', { format: 'auto', text, ...known, ...withStartsOf(beside) })
+      .catch(nullIfUnknownFormat)
+    if (imported?.format === 'postman') tasks.collection = text
+    return imported !== null && hasChoice(imported) ? { ...imported, text, ...known } : imported
+  }
+
+  /** Keeps a Postman environment for later collections, and imports the last collection again with it. */
+  async function withEnvironment(text: string): Promise<Pasted | null> {
+    tasks.keepEnvironments([text])
+    if (tasks.collection !== null) return parseText(tasks.collection)
+    notices.show({ level: 'info', text: t('drop.environment') }, 8000)
+    return null
+  }
+
+  /** A script with errors is opened too, because the editor shows the errors next to its source. */
+  async function readScript(script: ScriptInput['script']): Promise<Pasted> {
+    try {
+      return await bridge.invoke('import.script', { script })
+    } catch (error) {
+      if (!(error instanceof AppError) || error.problems.length === 0) throw error
+      const spec = requireTaskSpec({ name: script.file, load: ONE_ITERATION, script })
+      return { spec, whole: true, taken: [], skipped: [] }
+    }
+  }
+
+  return { parseText, readScript }
 }

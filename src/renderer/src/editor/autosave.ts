@@ -17,14 +17,8 @@ const SAVE_AFTER_MS = 600
  */
 export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>, onOpen: () => void) {
   const tasks = useTasks()
-  const id = ref<string | null>(null)
-  const state = ref<'new' | 'edited' | 'saving' | 'saved'>('new')
-  const saveError = ref<AppError | null>(null)
-  const saving = new SerialQueue()
-  let timer: ReturnType<typeof setTimeout> | undefined
+  const { id, state, saveError, known, saveSoon, cancelSave, flush } = createSaving(form, spec)
   let isOpening = false
-  /** The task as it was opened or last saved here, as JSON. */
-  let known = ''
   /** The form shows an earlier draft of a stored task, and the user has not changed it since. */
   let isOldDraft = false
 
@@ -33,8 +27,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
     isOldDraft = false
     state.value = 'edited'
     storeDraft(id.value, form)
-    clearTimeout(timer)
-    timer = setTimeout(() => void save().catch(() => undefined), SAVE_AFTER_MS)
+    saveSoon()
   })
 
   // Show changes from another window, because a run uses the stored task and not this form.
@@ -44,11 +37,11 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
   )
 
   async function showOtherChanges(): Promise<void> {
-    const [taskId, before] = [id.value, known]
+    const [taskId, before] = [id.value, known.value]
     if (taskId === null || state.value !== 'saved') return
     const task = await tasks.get(taskId)
-    const isUntouched = id.value === taskId && known === before && state.value === 'saved'
-    if (isUntouched && JSON.stringify(task.spec) !== known) show(task, null)
+    const isUntouched = id.value === taskId && known.value === before && state.value === 'saved'
+    if (isUntouched && JSON.stringify(task.spec) !== known.value) show(task, null)
   }
 
   /**
@@ -57,7 +50,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
    */
   async function open(taskId: string | null, isForImport = false): Promise<void> {
     if (state.value === 'edited' || state.value === 'saving') await leave()
-    clearTimeout(timer)
+    cancelSave()
     if (taskId === null && isForImport) {
       setDraftAside()
       return show(null, null)
@@ -68,7 +61,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
 
   function show(task: Task | null, draft: TaskForm | null): void {
     id.value = task?.id ?? null
-    known = JSON.stringify(task?.spec ?? null)
+    known.value = JSON.stringify(task?.spec ?? null)
     saveError.value = null
     isOpening = true
     isOldDraft = task !== null && draft !== null
@@ -84,6 +77,25 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
    */
   async function leave(): Promise<void> {
     if (!isOldDraft) await flush().catch(() => null)
+  }
+
+  return { id, state, saveError, open, leave, flush, keepDraft: () => storeDraft(id.value, form) }
+}
+
+/** Saves the form as a task, one request at a time. */
+function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>) {
+  const tasks = useTasks()
+  const id = ref<string | null>(null)
+  const state = ref<'new' | 'edited' | 'saving' | 'saved'>('new')
+  const saveError = ref<AppError | null>(null)
+  const saving = new SerialQueue()
+  let timer: ReturnType<typeof setTimeout> | undefined
+  /** The task as it was opened or last saved here, as JSON. */
+  const known = ref('')
+
+  function saveSoon(): void {
+    clearTimeout(timer)
+    timer = setTimeout(() => void save().catch(() => undefined), SAVE_AFTER_MS)
   }
 
   /** Makes sure that all changes are saved. Returns the id of the task, or null if the form is incomplete. */
@@ -108,7 +120,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
       const task = former === null ? await tasks.create(complete) : await tasks.update(former, complete)
       removeDraft(former)
       id.value = task.id
-      known = JSON.stringify(task.spec)
+      known.value = JSON.stringify(task.spec)
       saveError.value = null
       if (state.value === 'saving') state.value = 'saved'
       else storeDraft(task.id, form) // the user has typed in the meantime
@@ -120,5 +132,5 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
     }
   }
 
-  return { id, state, saveError, open, leave, flush, keepDraft: () => storeDraft(id.value, form) }
+  return { id, state, saveError, known, saveSoon, cancelSave: () => clearTimeout(timer), flush }
 }

@@ -84,6 +84,11 @@ const OF_SCENARIO = /^(load|request|steps|stepOrder|flow|cookies|checks|threshol
 
 /** Manages the selected scenario and step, and the open page and tab of the editor. */
 export function createSelection(form: TaskForm) {
+  const selection = selectionIn(form)
+  return { ...selection, ...fieldPaths(form, selection) }
+}
+
+function selectionIn(form: TaskForm) {
   /** Index of the selected scenario. */
   const place = ref(0)
   const scenario = computed(() => form.scenarios[place.value] ?? form.scenarios[0])
@@ -115,6 +120,28 @@ export function createSelection(form: TaskForm) {
     selected.value = 0
     tab.value = firstTab(protocol.value, request.value.bodyKind !== 'text' || request.value.body !== '')
   }
+
+  return {
+    place,
+    scenario,
+    workload,
+    ownAuth,
+    auth,
+    transport,
+    selected,
+    step,
+    request,
+    protocol,
+    page,
+    tab,
+    showFirst,
+    selectScenario,
+  }
+}
+
+/** Converts between the paths of form fields and those of the task, which depend on the selection. */
+function fieldPaths(form: TaskForm, selection: ReturnType<typeof selectionIn>) {
+  const { place, scenario, workload, ownAuth, selected, protocol, page, tab, selectScenario } = selection
 
   /**
    * Returns where a form field is stored in the task. For example, `request.url` becomes `steps[2].request.url` while
@@ -159,21 +186,5 @@ export function createSelection(form: TaskForm) {
     return path.slice(pathOf(found.name).length + 1) || 'scenario.name'
   }
 
-  return {
-    place,
-    scenario,
-    workload,
-    auth,
-    transport,
-    selected,
-    step,
-    request,
-    protocol,
-    page,
-    tab,
-    showFirst,
-    selectScenario,
-    taskPath,
-    reveal,
-  }
+  return { taskPath, reveal }
 }

@@ -83,6 +83,10 @@ export function useScript(draft: Draft) {
     known = settings
   }
 
+  return reactive({ problems, restart, settled, ...scriptFiles(draft) })
+}
+
+function scriptFiles(draft: Draft) {
   /** Whether the script imports or opens files with these names. */
   function names(files: readonly File[]): boolean {
     const texts = Object.values(draft.form.script?.modules ?? {})
@@ -101,7 +105,7 @@ export function useScript(draft: Draft) {
     script.files = { ...script.files, ...files }
   }
 
-  return reactive({ problems, restart, settled, names, addFiles })
+  return { names, addFiles }
 }
 
 /** Serialises everything that the script's options depend on, so that changes can be detected. */

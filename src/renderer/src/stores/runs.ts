@@ -129,29 +129,12 @@ function createOpenRuns(bridge: ScreenBridge) {
   function loadPoints({ id, series }: LiveRun): Promise<void> {
     const known = loading.get(id)
     if (known !== undefined) return known
-    const loaded = loadPages(id, series).finally(() => {
+    const loaded = loadPages(bridge, id, series).finally(() => {
       loading.delete(id)
       series.isLoading.value = false
     })
     loading.set(id, loaded)
     return loaded
-  }
-
-  /** Requests page by page, so that a long run does not block the server. */
-  async function loadPages(id: string, series: PointSeries): Promise<void> {
-    let fresh: Point[] = []
-    let limit = series.lastMs === 0 ? FIRST_PAGE : PAGE
-    for (let isMore = true; isMore; limit = PAGE) {
-      const afterMs = fresh.at(-1)?.atMs ?? series.lastMs
-      const { points } = await bridge.invoke('run.points', { id, afterMs, limit })
-      isMore = points.length === limit
-      fresh.push(...points)
-      series.isLoading.value = isMore
-      // Each addition redraws all charts, so pages are added in batches. The first page is shown at once.
-      if (isMore && series.lastMs > 0 && fresh.length < DRAWN_AT_ONCE) continue
-      series.add(fresh)
-      fresh = []
-    }
   }
 
   function remember(update: RunView): void {
@@ -169,4 +152,21 @@ function createOpenRuns(bridge: ScreenBridge) {
   }
 
   return { open, views, watchRun, refresh, remember, addPoint }
+}
+
+/** Requests page by page, so that a long run does not block the server. */
+async function loadPages(bridge: ScreenBridge, id: string, series: PointSeries): Promise<void> {
+  let fresh: Point[] = []
+  let limit = series.lastMs === 0 ? FIRST_PAGE : PAGE
+  for (let isMore = true; isMore; limit = PAGE) {
+    const afterMs = fresh.at(-1)?.atMs ?? series.lastMs
+    const { points } = await bridge.invoke('run.points', { id, afterMs, limit })
+    isMore = points.length === limit
+    fresh.push(...points)
+    series.isLoading.value = isMore
+    // Each addition redraws all charts, so pages are added in batches. The first page is shown at once.
+    if (isMore && series.lastMs > 0 && fresh.length < DRAWN_AT_ONCE) continue
+    series.add(fresh)
+    fresh = []
+  }
 }
