@@ -13,5 +13,5 @@ $key = [Microsoft.Win32.Registry]::CurrentUser.OpenSubKey('Environment', $true)
 $path = [string]$key.GetValue('Path', '', 'DoNotExpandEnvironmentNames')
 $key.SetValue('Path', (Get-ChangedPath $path $folder $action), 'ExpandString')
 $key.Close()
-# Tells open programs that the environment has changed.
+# Notifies open programs that the environment has changed.
 [Environment]::SetEnvironmentVariable('STAMPEDE_INSTALLER', $null, 'User')

@@ -402,6 +402,6 @@ export type PieceOutcome = { ok: true; value: unknown } | ({ ok: false; why: str
 /** Lets a long-running process wait for its Redis, without limit unless `until` is aborted. */
 export interface Patience {
   until: AbortSignal
-  /** Is told why the process waits, and when the wait is over. */
+  /** Receives a message with the reason for the wait, and another when it is over. */
   notify: Notify
 }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs'
 import { uptime } from 'node:os'
 
 /**
- * Identifies the process that executes a run, so that other processes using the same store can tell whether the run is
+ * Identifies the process that executes a run, so that other processes using the same store can see whether the run is
  * still active. The process id alone is not enough, because ids are reused. On Linux, the start time of the process is
  * compared as well. On other systems, the owner counts as alive if a process with its id exists and the machine has not
  * restarted since.

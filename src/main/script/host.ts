@@ -206,7 +206,7 @@ export interface GrpcEnd {
 export interface GrpcCall {
   /** @param message must include the gRPC message prefix. */
   send(message: Buffer): void
-  /** Tells the server that no more messages follow. */
+  /** Notifies the server that no more messages follow. */
   end(): void
   /** Ends the call with a status that does not come from the server. */
   fail(code: number, message: string): void

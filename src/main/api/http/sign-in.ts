@@ -21,7 +21,7 @@ export class SignIn {
   /**
    * @param port becomes part of the cookie's name. Browsers send a cookie to all ports of a host, so two servers on one
    * machine need different names.
-   * @param isSecure tells whether the browser uses HTTPS. If so, the cookie is marked `Secure`.
+   * @param isSecure returns whether the browser uses HTTPS. If so, the cookie is marked `Secure`.
    */
   constructor(
     port: number,

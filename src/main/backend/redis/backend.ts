@@ -112,7 +112,7 @@ const UNSEEN_MS = 1000
 const OUTAGE_NOTICE = 'redis-outage'
 
 /**
- * Tells the user that Redis is not available, and why. The message is repeated once a minute and whenever the reason
+ * Reports that Redis is not available, and why. The message is repeated once a minute and whenever the reason
  * changes. Also reports when Redis is back.
  */
 export class Outage {

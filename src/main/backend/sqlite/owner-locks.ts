@@ -8,7 +8,7 @@ import { isLockError } from './database.ts'
 const MIN_AGE_MS = 60_000
 
 /**
- * Tells whether the process that owns a run is alive. Process ids are not enough when containers share a data folder,
+ * Shows whether the process that owns a run is alive. Process ids are not enough when containers share a data folder,
  * because each container has its own ids. So each owner locks an empty file, and the system unlocks it when the process
  * ends. SQLite does the locking, because Node has no function for it.
  */

@@ -13,8 +13,8 @@ import { displayWidth, pad } from '../output/terminal.ts'
 import { LOOK_EVERY_MS, parseWait, waitForWorkers } from './workers.ts'
 
 /**
- * How long to listen for heartbeats, ms. Nodes send one every second, so this is enough to tell live nodes from dead
- * ones that are still registered.
+ * How long to listen for heartbeats, ms. Nodes send one every second, so this is enough to recognise dead nodes
+ * that are still registered.
  */
 const LISTEN_MS = 2200
 const HOT_CPU_PERCENT = 90

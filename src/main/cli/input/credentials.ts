@@ -80,8 +80,8 @@ function fieldsOf(
 /** Used when no flag names a source for the passphrase. */
 const PASSPHRASE_VARIABLE = 'STAMPEDE_KEY_PASSPHRASE'
 /**
- * DER tags that tell PKCS#12 files from certificates. Both start with a sequence. Its first element is an integer (the
- * version) in PKCS#12, and another sequence in a certificate.
+ * DER tags that distinguish PKCS#12 files from certificates. Both start with a sequence. Its first element is an
+ * integer (the version) in PKCS#12, and another sequence in a certificate.
  */
 const SEQUENCE = 0x30
 const INTEGER = 0x02

@@ -18,7 +18,7 @@ interface MovedScript {
   script: ScriptSpec
   /** Changes the addresses in other settings of the script, such as the `env` of its scenarios. */
   movedValues: <T>(values: T) => T
-  /** A sentence that tells the user which server was replaced. */
+  /** A sentence for the user that says which server was replaced. */
   moved: string
 }
 

@@ -38,7 +38,7 @@ function stateText(state: ClusterState, { address, workersStopInMs, master, form
   return master === null ? msg('notice.reconnected') : msg('notice.recovered', { name: master.name })
 }
 
-/** If a start takes longer than this, the user is told which nodes it is waiting for, ms. */
+/** If a start takes longer than this, a message names the nodes that it is waiting for, ms. */
 const SLOW_START_MS = 3000
 const MAX_NAMED = 5
 

@@ -35,7 +35,7 @@ export function withCondition(parts: readonly FlowPart[], step: string, conditio
  * Builds each step with the extracted values that it can use. If only some paths through the flow extract a value, a
  * step that uses it gets a condition.
  * @param steps the steps and what they extract.
- * @param build receives the step's index, and a function that tells whether an extracted value is available there.
+ * @param build receives the step's index, and a function that says whether an extracted value is available there.
  */
 export function withKnownValues<T>(
   steps: readonly StepSpec[],

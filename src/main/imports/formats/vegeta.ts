@@ -35,7 +35,7 @@ export function isVegetaTargets(content: string): boolean {
   return first !== undefined && METHOD_LINE.test(first)
 }
 
-/** vegeta writes one object per line. Other single-line JSON documents are told apart by their keys. */
+/** vegeta writes one object per line. Other single-line JSON documents have different keys. */
 function isJsonTarget(content: string): boolean {
   try {
     const { method, url } = record(JSON.parse(/^[^\n]{2,1048576}(?=\n|$)/.exec(content)?.[0] ?? ''))

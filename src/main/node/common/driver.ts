@@ -118,7 +118,7 @@ export interface Carried {
   obey(manifest: Manifest, order: Applied): void
   obeyStops(stops: HeartbeatReply['stops']): void
   /**
-   * Tells the work which of its results the cluster state has accepted.
+   * Acknowledges the results that the cluster state has accepted.
    * @param sentAt when the heartbeat was sent, monotonic ms.
    */
   hearAccepted(accepted: HeartbeatReply['accepted'], sentAt: number): void

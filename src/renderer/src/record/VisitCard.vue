@@ -7,7 +7,7 @@ import { useText } from '../locales/use-text.ts'
 import { useRecording } from '../stores/recording.ts'
 import { useRecordingCommands } from './use-recording-commands.ts'
 
-/** Tells the user what to do while the recording browser is open. */
+/** Explains what to do while the recording browser is open. */
 const recording = useRecording()
 const { attempt } = useRecordingCommands()
 const { t } = useText()

@@ -105,7 +105,7 @@ export class GrpcStream {
     if (!this.#method.streamsRequests) this.end()
   }
 
-  /** Tells the server that no more messages follow. */
+  /** Notifies the server that no more messages follow. */
   end(): void {
     this.#isWritable = false
     this.#call.end()
