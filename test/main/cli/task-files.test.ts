@@ -215,7 +215,7 @@ describe('the command warns', () => {
       /request\.form.*\{\{seq\}\} is used as text/,
     ],
     [
-      'of a variable in expect, and of a line break that is none',
+      'of a variable in expect, and of a line break that is sent as a backslash and a letter',
       `request: { url: 'tcp://127.0.0.1:1', send: 'PING\\r\\n', expect: 'until "{{seq}}"' }`,
       /not with a line break[^]*request\.expect.*\{\{seq\}\} is used as text/,
       ['--explain'],

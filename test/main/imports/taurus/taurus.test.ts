@@ -254,6 +254,8 @@ describe('the criteria of a Taurus test', () => {
 
   it('set abortOnFail if all of them say "stop", and are reported if they have no equivalent', async () => {
     expect((await judged('avg-rt>1s for 10s, stop as failed')).spec).toMatchObject({ abortOnFail: true })
+    const mixed = await judged('avg-rt>1s for 10s, stop as failed', 'fail>1% for 10s, continue as failed')
+    expect(mixed.spec.abortOnFail).toBeUndefined()
     const result = await judged('rc5??>10%', 'avg-rt of nowhere>1s', 'avg-rt>1s for 10s, stop as failed')
     expect(result.spec.thresholds).toEqual(['mean<=1s'])
     expect(skippedOf(result)).toEqual({
