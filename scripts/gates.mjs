@@ -1,4 +1,5 @@
-// The checks behind `npm test`: format, lint, both type checks, then the tests. The last line is `N passed, N failed`.
+// The checks behind `npm test` and `npm run check`: format, lint, both type checks, then the tests. The last line is
+// `N passed, N failed`.
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { constants, getPriority, setPriority } from 'node:os'
 import { delimiter, join } from 'node:path'
@@ -37,25 +38,32 @@ const MISSING_TOOLS = { name: 'Installation of the programs that the tests need'
 
 /**
  * Runs every check, even after one has failed, so that the log shows all problems. Resolves with the exit code.
- *
- * The cluster tests mostly wait and the package tests use one core, so both run in parallel with the rest. The cluster
- * tests check time limits, so everything else gets a lower priority.
+ * @param complete whether to test clusters of real processes and the packages too.
  */
-export async function testEverything() {
+export async function runChecks({ complete }) {
   if (!haveTestTools()) return conclude({ passed: 0, failures: [...(await staticGates()), MISSING_TOOLS] })
   process.once('SIGTERM', () => process.exit(143))
-  const clusters = vitest(['--project=cluster'], 'cluster', quietChild)
-  setPriority(Math.min(constants.priority.PRIORITY_LOW, getPriority() + constants.priority.PRIORITY_BELOW_NORMAL))
-  const packages = vitest(['--project=package'], 'package', quietChild)
+  const inBackground = complete ? startClustersAndPackages() : []
   const failedGates = await staticGates()
   const others = await vitest(['--project=!cluster', '--project=!package'], 'others', child)
-  const results = [others, await clusters, await packages]
+  const results = [others, ...(await Promise.all(inBackground))]
+  if (!complete) say('To test clusters of real processes and the packages too, use: npm run check')
   for (const { output } of results) process.stdout.write(output)
   return conclude({
     passed: results.reduce((total, { passed }) => total + passed, 0),
     failures: [...failedGates, ...results.flatMap(({ failures }) => failures)],
     retried: results.flatMap(({ retried }) => retried),
   })
+}
+
+/**
+ * The cluster tests mostly wait and the package tests use one core, so both run in parallel with the rest. The cluster
+ * tests check time limits, so everything that starts after them gets a lower priority.
+ */
+function startClustersAndPackages() {
+  const clusters = vitest(['--project=cluster'], 'cluster', quietChild)
+  setPriority(Math.min(constants.priority.PRIORITY_LOW, getPriority() + constants.priority.PRIORITY_BELOW_NORMAL))
+  return [clusters, vitest(['--project=package'], 'package', quietChild)]
 }
 
 /** Runs only the tests selected by the arguments of vitest, without the other checks. */

@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { findDesktop } from './desktop.mjs'
-import { conclude, testEverything, testSome } from './gates.mjs'
+import { conclude, runChecks, testSome } from './gates.mjs'
 import { nodeCommand } from './node-snapshot.mjs'
 import { isModern, modernNode } from './node.mjs'
 import { child, root, say } from './process.mjs'
@@ -19,7 +19,7 @@ const modes = {
   dev: () => desktop('dev'),
   build: () => 0,
   prepare: () => 0,
-  test: () => (args.length > 0 ? testSome(args) : testEverything()),
+  test: () => (args.length > 0 ? testSome(args) : runChecks({ complete: false })),
   /**
    * Runs several hundred thousand random sequences of faults, with --processes on real processes; see
    * test/cluster/chaos.ts for the flags.
@@ -29,7 +29,7 @@ const modes = {
       join(root, 'test', 'cluster', ...(args.includes('--processes') ? ['processes', 'chaos'] : []), 'chaos.ts'),
       ...args,
     ]),
-  check: () => testEverything(),
+  check: () => runChecks({ complete: true }),
   /** Builds packages for this system, or as the flags of electron-builder say. */
   dist: () => child(modernNode(), [join(root, 'node_modules', 'electron-builder', 'cli.js'), ...args], { cwd: root }),
   screenshots: () => child(modernNode(), [join(root, 'scripts', 'screenshots.mjs')]),

@@ -14,7 +14,7 @@ jobs:
         with: { node-version: 24, cache: npm }
       - run: npm ci && npx install-electron
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq redis-server nginx-light chromium-browser wrk jq nghttp2-server xvfb
-      - run: xvfb-run -a npm test
+      - run: xvfb-run -a npm run check
   # The oldest version that package.json allows, and the newest.
   other-nodes:
     strategy: { fail-fast: false, matrix: { node: ['22.19.0', latest] } }
