@@ -7,7 +7,7 @@ import { escaped } from '../common/extractions.ts'
 
 interface Condition {
   attribute: string
-  /** Regular expression of its value. */
+  /** A regular expression that the value of the attribute must match. */
   value: string
 }
 

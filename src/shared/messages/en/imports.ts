@@ -264,7 +264,7 @@ export const imports = {
   'import.formatUnknown': 'This format cannot be imported.',
   'import.anyFormat': 'a file that can be imported',
   'import.notDocument': 'This format cannot be imported from parsed JSON or YAML.',
-  'import.giveText': 'Give it as text.',
+  'import.giveText': 'Pass the content of the file as text instead.',
   'import.tooSlow': 'Reading the file takes longer than {most} s.',
   'import.tooMuchMemory': 'Reading the file takes more than {most} MiB of memory.',
   'import.noStandardInput': '{by} reads standard input, which is no longer available.',

@@ -195,7 +195,7 @@ export class Selection {
         if (result instanceof Promise) return result.then((value) => results.push(value), ignore)
         results.push(result)
       } catch {
-        // Left out.
+        // k6 ignores the error, and continues with the next element.
       }
       return undefined
     })
