@@ -10,7 +10,7 @@ import { ImportNotes, refusal, shorten, type Found, type ImportOptions } from '.
 import { bodyOf, defaultContentType, sentAs, urlEncoded, type CurlBody } from './body.ts'
 import { commandsOf, EXAMPLE, type Command } from './commands.ts'
 import { readCurlLine, skipReason, type CurlFlag, type CurlLine } from './flags.ts'
-import { readTransportFlag, chooseRoute, withProxyUser } from './transport.ts'
+import { chooseRoute, readTransportFlag, withProxyUser } from './transport.ts'
 import type { WordList } from './word-list.ts'
 
 /** The encodings that curl requests with --compressed. */
@@ -33,9 +33,12 @@ export function readCurl(text: string, options: ImportOptions): Found {
     const parts = readCurlLine(command.words)
     return parts.map((one) => ({ ...requestOf(one, command, files, notes), stops: stopsAfter(one, parts, command) }))
   })
+  const transport = Object.assign({}, ...requests.map((one) => one.transport)) as Partial<TransportSpec>
+  const urls = requests.map(({ request }) => request.url)
+  chooseRoute(transport, urls, notes)
   const [first, ...more] = requests
   if (first !== undefined && more.length === 0) {
-    const { request, auth, transport, taken } = first
+    const { request, auth, taken } = first
     notes.taken.unshift(...taken)
     return {
       spec: requireTaskSpec({
@@ -47,7 +50,6 @@ export function readCurl(text: string, options: ImportOptions): Found {
       notes,
     }
   }
-  const transport = Object.assign({}, ...requests.map((one) => one.transport)) as Partial<TransportSpec>
   return taskOfCopied(
     requests.map((one) =>
       transport.follow === true && one.transport.follow !== true ? { ...one, follow: false } : one,
@@ -98,7 +100,6 @@ function requestOf(
     headers,
     notes,
   )
-  chooseRoute(transport, target, notes)
   const body = bodyOf(flags, headers, files)
   const inQuery = body.kind === 'data' && flags.some(({ name }) => name === 'get')
   if (body.kind === 'data' && !inQuery) headers.addDefault('Content-Type', defaultContentType(flags))

@@ -44,14 +44,14 @@ export function withProxyUser(transport: Partial<TransportSpec>, user: string): 
 }
 
 /**
- * A task cannot have both a proxy and `--resolve` or `--connect-to`. This keeps what curl uses for the URL: the proxy,
- * unless `--noproxy` names the host.
+ * A task cannot have both a proxy and `--resolve` or `--connect-to`. The proxy is kept, unless `--noproxy` names the
+ * hosts of all URLs.
  */
-export function chooseRoute(transport: Partial<TransportSpec>, url: string, notes: ImportNotes): void {
+export function chooseRoute(transport: Partial<TransportSpec>, urls: readonly string[], notes: ImportNotes): void {
   if (transport.proxy === undefined) return
   const hasRules = transport.resolve !== undefined || transport.connectTo !== undefined
-  const target = URL.canParse(url) ? endpointOf(new URL(url)) : null
-  if (hasRules && target !== null && proxyTo(transport, target.host, target.port) === null) {
+  const endpoints = urls.flatMap((url) => URL.parse(url) ?? []).map(endpointOf)
+  if (hasRules && endpoints.every(({ host, port }) => proxyTo(transport, host, port) === null)) {
     notes.skip('--proxy', 'not-proxied')
     delete transport.proxy
     return

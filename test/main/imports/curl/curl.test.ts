@@ -142,6 +142,7 @@ describe('a cURL command', () => {
     const { proxy, resolve } = parseCurl(`${command} x`).spec.transport
     expect([proxy, resolve]).toEqual([undefined, ['x:443:10.0.0.1']])
     expect(skippedOf(`${command} x`)).toEqual({ '--proxy': 'not-proxied' })
+    expect(skippedOf(`${command} x\ncurl https://y/ -x http://p:1`)).toMatchObject({ '--resolve': 'proxied' })
     expect(skippedOf(`${command} y`)).toEqual({ '--resolve': 'proxied' })
   })
 
