@@ -43,11 +43,7 @@ const MISSING_TOOLS = { name: 'Installation of the programs that the tests need'
 export async function runChecks({ complete }) {
   if (!haveTestTools()) return conclude({ passed: 0, failures: [...(await staticGates()), MISSING_TOOLS] })
   process.once('SIGTERM', () => process.exit(143))
-  const inBackground = complete ? startClustersAndPackages() : []
-  const failedGates = await staticGates()
-  const others = await vitest(['--project=!cluster', '--project=!package'], 'others', child)
-  const results = [others, ...(await Promise.all(inBackground))]
-  if (!complete) say('To test clusters of real processes and the packages too, use: npm run check')
+  const { failedGates, results } = await (complete ? allChecks() : fasterChecks())
   for (const { output } of results) process.stdout.write(output)
   return conclude({
     passed: results.reduce((total, { passed }) => total + passed, 0),
@@ -60,10 +56,29 @@ export async function runChecks({ complete }) {
  * The cluster tests mostly wait and the package tests use one core, so both run in parallel with the rest. The cluster
  * tests check time limits, so everything that starts after them gets a lower priority.
  */
-function startClustersAndPackages() {
+async function allChecks() {
   const clusters = vitest(['--project=cluster'], 'cluster', quietChild)
+  lowerPriority()
+  const packages = vitest(['--project=package'], 'package', quietChild)
+  const failedGates = await staticGates()
+  return { failedGates, results: [await otherTests(), await clusters, await packages] }
+}
+
+/** Lint and type checks get a lower priority, so that they use the CPU while tests wait. */
+async function fasterChecks() {
+  say('To test clusters of real processes and the packages too, use: npm run check')
+  const others = otherTests()
+  lowerPriority()
+  return { failedGates: await staticGates(), results: [await others] }
+}
+
+function otherTests() {
+  return vitest(['--project=!cluster', '--project=!package'], 'others', child)
+}
+
+/** Programs that are started afterwards inherit the lower priority. */
+function lowerPriority() {
   setPriority(Math.min(constants.priority.PRIORITY_LOW, getPriority() + constants.priority.PRIORITY_BELOW_NORMAL))
-  return [clusters, vitest(['--project=package'], 'package', quietChild)]
 }
 
 /** Runs only the tests selected by the arguments of vitest, without the other checks. */
