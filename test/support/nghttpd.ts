@@ -9,7 +9,7 @@ import { freePort } from './ports.ts'
 
 export interface Nghttpd {
   url: string
-  /** Returns the number of received requests according to its log. */
+  /** Returns the number of received requests according to its log, which can arrive after the responses. */
   requests(): number
   stop(): Promise<void>
 }
