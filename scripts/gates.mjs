@@ -1,4 +1,4 @@
-// The checks behind `npm test` and `npm run check`: format, lint, both type checks, then the tests. The last line is
+// The checks behind `npm test` and `npm run check`: format, lint, both type checks and the tests. The last line is
 // `N passed, N failed`.
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { constants, getPriority, setPriority } from 'node:os'

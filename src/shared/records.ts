@@ -7,3 +7,8 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
 export function defined<T extends object>(fields: { [K in keyof T]?: T[K] | undefined }): T {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as T
 }
+
+/** Returns the name of the first field that is set but is not one of the known ones. */
+export function otherField(object: object, known: ReadonlySet<string>): string | undefined {
+  return Object.entries(object).find(([name, value]) => value !== undefined && !known.has(name))?.[0]
+}

@@ -132,7 +132,7 @@ function inNames(
  * that was limited by the CPU (`mostRate`).
  */
 async function measuredRates({ tasks, thisNode }: Parts): Promise<Pick<Capabilities, 'measuredRate' | 'mostRate'>> {
-  // Without a cluster, the runs of the command line count too, although it may have another node id than the app.
+  // Without a cluster, ids are not compared, because the app and the command line can have different ones.
   const ranOnlyHere = ({ onlyNodeId }: Run): boolean =>
     thisNode.mode === 'local' ? onlyNodeId !== null : onlyNodeId === thisNode.id
   const runs = (await tasks.runs({ limit: LOOK_BACK_RUNS })).filter(ranOnlyHere)

@@ -61,7 +61,7 @@ export function recordCommands(
   }
 }
 
-/** Holds the one recording of this node, and publishes its changes. */
+/** Holds the current recording, and notifies the screens when it changes. */
 function currentRecording(publish: ApiParts['publishRecording']) {
   let current: Visit | null = null
   /** Pending while a new recording is being opened, so that no second one can start meanwhile. */

@@ -84,11 +84,11 @@ export const FORGOTTEN_MS = 600_000
 
 /** The time limits of an election by the sentinels, ms. */
 export const SENTINEL_TIMES = {
-  /** How long a sentinel's report that the master is down counts. */
+  /** How long a "master is down" report stays valid. */
   opinion: 3000,
-  /** How long a sentinel has to collect the votes of the others. */
+  /** Time limit for a sentinel to collect the votes of the others. */
   candidacy: 1500,
-  /** How long each elected node has to become master before the next one may try. */
+  /** If an elected node has not become master within this time, the next one may try. */
   deputyStep: 2000,
   /** How long the result of an election is valid. */
   election: 8000,

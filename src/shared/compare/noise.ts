@@ -1,4 +1,4 @@
-import { BINS, binLowMs } from '../results/heat.ts'
+import { addHeat, BINS, binLowMs } from '../results/heat.ts'
 import type { Point } from '../results/summary.ts'
 
 /**
@@ -227,14 +227,12 @@ function lengthFor(seconds: number): number {
 function sum(points: readonly Point[]): Block {
   const total: Block = { bins: new Float64Array(BINS), responses: 0, completed: 0, failed: 0, due: 0 }
   for (const { heat, completed, failed, planned } of points) {
-    for (let i = 0; i + 1 < heat.length; i += 2) {
-      total.bins[heat[i]!]! += heat[i + 1]!
-      total.responses += heat[i + 1]!
-    }
+    addHeat(heat, total.bins)
     total.completed += completed
     total.failed += failed
     total.due += planned
   }
+  total.responses = total.bins.reduce((all, count) => all + count, 0)
   return total
 }
 

@@ -224,7 +224,7 @@ const summary = z.looseObject({
 export function parseSummary(json: string, name: string): Summary {
   const read = summary.safeParse(parsed(json, name))
   if (!read.success) throw invalid(name, read.error)
-  // Zod copies what it checks. The copies of the points are dropped at once, because those of a week need gigabytes.
+  // Points are checked one by one, because Zod would copy the whole list. For a long run, that takes gigabytes.
   for (const [index, each] of read.data.points.entries()) {
     const { error } = point.safeParse(each)
     if (error !== undefined) throw invalid(name, error, ['points', index])

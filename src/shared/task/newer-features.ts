@@ -1,3 +1,4 @@
+import { otherField } from '../records.ts'
 import { authTexts } from './auth-texts.ts'
 import { parseCheck } from './check.ts'
 import { parseExtraction } from './extraction.ts'
@@ -113,10 +114,6 @@ function newerKindOf(part: TemplatePart): string | undefined {
   if (!VARIABLES.has(part.kind)) return part.kind
   if (part.kind === 'int' && part.digits !== undefined) return 'int 001'
   return 'raw' in part ? 'raw' : 'json' in part ? 'json' : undefined
-}
-
-function otherField(object: object, known: ReadonlySet<string>): string | undefined {
-  return Object.entries(object).find(([name, value]) => value !== undefined && !known.has(name))?.[0]
 }
 
 function firstOf<T>(items: readonly T[], find: (item: T) => string | undefined): string | undefined {

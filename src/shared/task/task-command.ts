@@ -1,3 +1,4 @@
+import { otherField } from '../records.ts'
 import { fieldsOf, partText } from './form-text.ts'
 import { rateStages, userStages } from './load.ts'
 import type { RequestSpec, TaskSpec } from './task.ts'
@@ -12,10 +13,14 @@ const SWITCHES = [
 /** The fields that a command can express. A task with any other field gets no command, so that nothing is lost. */
 const SUPPORTED = {
   // The command reads `env` from its environment. `cookies` and `stepOrder` have no effect without steps.
-  task: 'schema name request load transport checks thresholds abortOnFail tags vars env cookies stepOrder',
-  request: 'method url headers body form multipart send sendHex stream expect',
-  load: 'rate stages connections duration requests ramp warmup arrivals maxInFlight',
-  transport: 'protocol timeout keepAlive connectionAge insecure follow proxy noProxy sni resolve connectTo',
+  task: new Set(
+    'schema name request load transport checks thresholds abortOnFail tags vars env cookies stepOrder'.split(' '),
+  ),
+  request: new Set('method url headers body form multipart send sendHex stream expect'.split(' ')),
+  load: new Set('rate stages connections duration requests ramp warmup arrivals maxInFlight'.split(' ')),
+  transport: new Set(
+    'protocol timeout keepAlive connectionAge insecure follow proxy noProxy sni resolve connectTo'.split(' '),
+  ),
 }
 
 /**
@@ -75,11 +80,12 @@ export function taskCommand(spec: TaskSpec): string | null {
 }
 
 function hasOtherFields(spec: TaskSpec): boolean {
-  return (['task', 'request', 'load', 'transport'] as const).some((part) =>
-    Object.entries(part === 'task' ? spec : spec[part]).some(
-      ([name, value]) => value !== undefined && !SUPPORTED[part].split(' ').includes(name),
-    ),
-  )
+  const other =
+    otherField(spec, SUPPORTED.task) ??
+    otherField(spec.request, SUPPORTED.request) ??
+    otherField(spec.load, SUPPORTED.load) ??
+    otherField(spec.transport, SUPPORTED.transport)
+  return other !== undefined
 }
 
 function headerFlags({ headers }: RequestSpec): (readonly [string, string])[] {

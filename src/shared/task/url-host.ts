@@ -1,4 +1,4 @@
-/** Removes the brackets in which URLs write an IPv6 address. */
+/** Removes the brackets around an IPv6 address: `[::1]` becomes `::1`. */
 export function withoutBrackets(host: string): string {
   return host.replace(/^\[|\]$/g, '')
 }

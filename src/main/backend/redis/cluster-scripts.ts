@@ -104,9 +104,7 @@ export const leave = script(
   `
 local info = nodeInfo(redis.call('HGET', P .. 'nodes', ARGV[1]))
 if info and info.boot == ARGV[2] then
-  redis.call('HDEL', P .. 'nodes', ARGV[1])
-  redis.call('HDEL', P .. 'listen', ARGV[1])
-  redis.call('HDEL', P .. 'heard', ARGV[1])
+  removeNode(ARGV[1])
 end
 notify('nodes')
 return 'done'
@@ -125,9 +123,7 @@ export const removeSilent = script(
 for i = 1, #ARGV, 2 do
   local raw = redis.call('HGET', P .. 'nodes', ARGV[i])
   if raw and redis.sha1hex(raw) == ARGV[i + 1] then
-    redis.call('HDEL', P .. 'nodes', ARGV[i])
-    redis.call('HDEL', P .. 'listen', ARGV[i])
-    redis.call('HDEL', P .. 'heard', ARGV[i])
+    removeNode(ARGV[i])
   end
 end
 return 'done'
@@ -320,9 +316,7 @@ for i = 7, manifests - 1, 3 do
   if info and (info.boot ~= ARGV[i + 1] or info.beat ~= tonumber(ARGV[i + 2])) then return { 'ok', 'alive', ARGV[i] } end
 end
 for i = 7, manifests - 1, 3 do
-  redis.call('HDEL', P .. 'nodes', ARGV[i])
-  redis.call('HDEL', P .. 'listen', ARGV[i])
-  redis.call('HDEL', P .. 'heard', ARGV[i])
+  removeNode(ARGV[i])
 end
 
 local tasks = manifests + 2 * ARGV[6]

@@ -123,6 +123,15 @@ local function nodeInfo(raw)
 end
 `,
 
+  removeNode: `
+-- Deletes all records of a node.
+local function removeNode(id)
+  redis.call('HDEL', P .. 'nodes', id)
+  redis.call('HDEL', P .. 'listen', id)
+  redis.call('HDEL', P .. 'heard', id)
+end
+`,
+
   addPoint: `
 -- Adds a point of a run, with its time as id. An id that exists or is too low was written by an earlier attempt.
 local function addPoint(key, kept, atMs, point)

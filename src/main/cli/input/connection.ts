@@ -86,11 +86,11 @@ function proxiesFor(spec: TaskSpec, env: NodeJS.ProcessEnv): Found[] {
   if (script !== undefined) return []
   const exempt = exemptIn(env)
   return (steps?.map((step) => step.request) ?? [request]).flatMap(({ url }) => {
-    const { protocol } = new URL(url)
-    if (!/^https?:$/.test(protocol)) return []
-    const scheme = protocol.slice(0, -1)
+    const target = new URL(url)
+    if (!/^https?:$/.test(target.protocol)) return []
+    const scheme = target.protocol.slice(0, -1)
     const found = variable(env, `${scheme}_proxy`) ?? variable(env, 'all_proxy')
-    const { host, port } = endpointOf(new URL(url))
+    const { host, port } = endpointOf(target)
     return found === null || isExempt(exempt, host, port) ? [] : [found]
   })
 }

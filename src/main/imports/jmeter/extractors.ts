@@ -84,7 +84,7 @@ function whichSuffix(which: number): string {
 /** Reads the properties of an extractor. */
 interface Fields {
   text: (name: string) => string
-  /** @param isEmpty the property that says that the default value is an empty text. */
+  /** @param isEmpty name of the checkbox property that makes the default an empty string. */
   defaultOf: (name: string, isEmpty?: string) => Pick<Rule, 'otherwise'>
   which: (name: string, otherwise: number) => number
 }
@@ -100,7 +100,7 @@ function rulesOf(element: PlanElement, values: PlanValues): Rule[] {
   return jsonRules(type, fields) ?? textRules(type, fields) ?? scriptRules(element)
 }
 
-/** Null if the extractor is not one for JSON. */
+/** The rules of a JSON extractor; null for other types. */
 function jsonRules(type: string, { text, defaultOf, which }: Fields): Rule[] | null {
   switch (type) {
     case 'JSONPostProcessor': {
@@ -139,7 +139,7 @@ function jsonRules(type: string, { text, defaultOf, which }: Fields): Rule[] | n
   return null
 }
 
-/** Null if the extractor is not one for text, HTML or XML. */
+/** The rules of a text, HTML or XML extractor; null for other types. */
 function textRules(type: string, { text, defaultOf, which }: Fields): Rule[] | null {
   switch (type) {
     case 'RegexExtractor':

@@ -169,7 +169,7 @@ function withTarget(point: ChartPoint, scenario: ScenarioView | null): ChartPoin
   return { ...point, target: targetAt(scenario.plan, point.atMs - HALF_SECOND_MS) ?? 0 }
 }
 
-/** False for the events of other scenarios than the selected one. */
+/** Whether to show an event. While a scenario is selected, the events of other scenarios are hidden. */
 function concerns({ event: { detail } }: Flag, scenario: ScenarioView | null): boolean {
   return scenario === null || detail.scenario === undefined || detail.scenario === scenario.name
 }

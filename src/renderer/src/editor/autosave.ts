@@ -82,7 +82,7 @@ export function createAutosave(form: TaskForm, spec: Readonly<Ref<TaskSpec | nul
   return { id, state, saveError, open, leave, flush, keepDraft: () => storeDraft(id.value, form) }
 }
 
-/** Saves the form as a task, one request at a time. */
+/** Saves the form as a task. Each save waits until the previous one has finished. */
 function createSaving(form: TaskForm, spec: Readonly<Ref<TaskSpec | null>>) {
   const tasks = useTasks()
   const id = ref<string | null>(null)

@@ -139,7 +139,7 @@ function selectionIn(form: TaskForm) {
   }
 }
 
-/** Converts between the paths of form fields and those of the task, which depend on the selection. */
+/** Maps a form field to its path in the task, and back. The path depends on the selected scenario and step. */
 function fieldPaths(form: TaskForm, selection: ReturnType<typeof selectionIn>) {
   const { place, scenario, workload, ownAuth, selected, protocol, page, tab, selectScenario } = selection
 
