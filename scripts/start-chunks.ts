@@ -16,7 +16,7 @@ const FILES: Record<string, string[]> = {
     'engine/engine-process.ts',
     '../shared/messages/en/compile.ts',
     '../shared/messages/en/script.ts',
-    '../shared/task/threshold-parser.ts',
+    '../shared/task/thresholds/threshold-parser.ts',
   ],
   'command-parts': ['cli/program.ts', 'cli/commands/run.ts', 'ahead.ts'],
   'app-parts': ['app/app.ts', 'cli/output/progress.ts'],

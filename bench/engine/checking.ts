@@ -4,7 +4,7 @@
  * bodies have 1 KB, like typical API responses.
  */
 import { Checks } from '../../src/main/engine/measure/checks.ts'
-import { checksOf } from '../../src/shared/task/check.ts'
+import { checksOf } from '../../src/shared/task/expressions/check.ts'
 import { median } from '../statistics.ts'
 
 const BODIES = 64

@@ -13,7 +13,7 @@ import { chooseLane } from '../../src/main/engine/transport/choose-lane.ts'
 import { loadLane } from '../../src/main/engine/transport/load-lane.ts'
 import type { Lane, LaneSink } from '../../src/main/engine/transport/common/lane.ts'
 import { compileRequest } from '../../src/main/engine/request/compile-request.ts'
-import { parseTaskSpec } from '../../src/shared/task/task-schema.ts'
+import { parseTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 
 const [url = 'http://127.0.0.1:18080/', wanted = '5000'] = process.argv.slice(2)
 const connections = Number(wanted)

@@ -9,8 +9,8 @@
  */
 import { createIterationLane, prepareSteps } from '../../src/main/engine/iteration/create-iteration-lane.ts'
 import type { IterationSink } from '../../src/main/engine/iteration/iteration.ts'
-import { hasSteps } from '../../src/shared/task/steps.ts'
-import { requireTaskSpec } from '../../src/shared/task/task-schema.ts'
+import { hasSteps } from '../../src/shared/task/workload/steps.ts'
+import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 
 const TICK_MS = 25
 const [url = 'http://127.0.0.1:18080/', given = '50', seconds = '2', warmUp = '1'] = process.argv.slice(2)

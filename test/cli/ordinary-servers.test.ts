@@ -8,8 +8,8 @@ import type { RawServer } from '../support/raw-server.ts'
 import { runCli, summaryOf, temporaryFolder, WITHOUT_NAME_SERVER } from '../support/cli.ts'
 import { runCommand } from '../support/command.ts'
 import { compileRequest } from '../../src/main/engine/request/compile-request.ts'
-import { taskCommand } from '../../src/shared/task/task-command.ts'
-import { requireTaskSpec } from '../../src/shared/task/task-schema.ts'
+import { taskCommand } from '../../src/shared/task/commands/task-command.ts'
+import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import type { Summary } from '../../src/shared/results/summary.ts'
 
 /** Runs the real command line against responses and redirects as common servers send them. */

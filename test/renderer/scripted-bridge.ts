@@ -6,7 +6,7 @@ import type { Api, CommandName, Events, EventName, Input, Output, TaskRow } from
 import type { Run, RunView } from '../../src/shared/results/run.ts'
 import type { RecordingView } from '../../src/shared/contract/recording.ts'
 import { dispatch, type Bridge } from '../../src/shared/contract/rpc.ts'
-import { requireTaskSpec } from '../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import type { Point } from '../../src/shared/results/summary.ts'
 import type { Task, TaskSpec } from '../../src/shared/task/task.ts'
 

@@ -2,7 +2,7 @@ import type { Engine, EnginePlan, EngineRun } from '../../src/main/engine/plan.t
 import { steadyNow } from '../../src/shared/clock.ts'
 import type { Share } from '../../src/shared/cluster/cluster.ts'
 import { Histogram } from '../../src/shared/results/histogram.ts'
-import { profileDuration, type LoadProfile } from '../../src/shared/task/load.ts'
+import { profileDuration, type LoadProfile } from '../../src/shared/task/load/load.ts'
 import type { Sample, Tally } from '../../src/shared/results/sample.ts'
 import type { ArrivalCounts } from './arrival-counts.ts'
 

@@ -3,8 +3,8 @@ import type { LaneChoice } from '../../src/main/engine/transport/common/lane-cho
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
 import { steadyNow } from '../../src/shared/clock.ts'
 import type { Sample } from '../../src/shared/results/sample.ts'
-import { requireTaskSpec } from '../../src/shared/task/task-schema.ts'
-import { taskLoad } from '../../src/shared/task/task-load.ts'
+import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
+import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { certificates } from './certificates.ts'
 import { entries, PATIENT } from './entries.ts'
 

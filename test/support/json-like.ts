@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util'
 import fc from 'fast-check'
 import { JsonReader } from '../../src/main/engine/json/json-reader.ts'
-import { ALL, valuesAt } from '../../src/shared/task/json-path.ts'
-import type { JsonPath } from '../../src/shared/task/json-path.ts'
+import { ALL, valuesAt } from '../../src/shared/task/expressions/json-path.ts'
+import type { JsonPath } from '../../src/shared/task/expressions/json-path.ts'
 
 /** Each character stands for one byte. Unusual values are rare, so that most documents are valid JSON. */
 const é = '\xc3\xa9'

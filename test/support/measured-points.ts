@@ -1,7 +1,7 @@
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
 import { Histogram } from '../../src/shared/results/histogram.ts'
 import type { Point } from '../../src/shared/results/summary.ts'
-import { taskLoad } from '../../src/shared/task/task-load.ts'
+import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { sampleOf, specOf, tallyOf } from '../contract/fixtures.ts'
 import { randomOf } from '../main/node/virtual-time.ts'
 

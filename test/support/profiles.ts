@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import type { LoadProfile } from '../../src/shared/task/load.ts'
+import type { LoadProfile } from '../../src/shared/task/load/load.ts'
 
 /** Load profiles with up to 6 pieces, including jumps and pauses, and at most a few thousand arrivals. */
 export const profiles: fc.Arbitrary<LoadProfile> = fc.record({

@@ -5,8 +5,8 @@ import { ThreadRun } from '../../src/main/engine/threads/thread-run.ts'
 import type { IterationEnd, IterationNumbers, ScriptHost, ScriptRequest } from '../../src/main/script/host.ts'
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
 import type { Sample } from '../../src/shared/results/sample.ts'
-import { taskLoad } from '../../src/shared/task/task-load.ts'
-import { requireTaskSpec } from '../../src/shared/task/task-schema.ts'
+import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
+import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import { PATIENT } from './entries.ts'
 
 /** What a script does in one iteration. Takes the place of a compiled script and its modules. */

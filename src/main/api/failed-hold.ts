@@ -1,8 +1,8 @@
 import type { RunTotals, RunView } from '../../shared/results/run.ts'
 import type { ThresholdResult } from '../../shared/results/summary.ts'
-import { lengthOf } from '../../shared/task/load.ts'
-import { parseThreshold } from '../../shared/task/threshold-parser.ts'
-import { holds } from '../../shared/task/threshold.ts'
+import { lengthOf } from '../../shared/task/load/load.ts'
+import { parseThreshold } from '../../shared/task/thresholds/threshold-parser.ts'
+import { holds } from '../../shared/task/thresholds/threshold.ts'
 
 const MIN_FAILING_MS = 3000
 /** For how long a low rate is put down to slow responses at most, ms. */

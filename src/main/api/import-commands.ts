@@ -1,5 +1,5 @@
 import type { Api } from '../../shared/contract/contract.ts'
-import { maskStored, unmasked } from '../../shared/task/mask-spec.ts'
+import { maskStored, unmasked } from '../../shared/task/secrets/mask-spec.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { ApiParts } from './parts.ts'
 import { existing } from './task-commands.ts'

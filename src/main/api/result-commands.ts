@@ -3,7 +3,7 @@ import { compareRuns, type ComparableRun } from '../../shared/compare/compare.ts
 import type { Api, ExportFormat, RunReport } from '../../shared/contract/contract.ts'
 import type { Run } from '../../shared/results/run.ts'
 import { AppError } from '../../shared/errors.ts'
-import { masked } from '../../shared/task/mask-spec.ts'
+import { masked } from '../../shared/task/secrets/mask-spec.ts'
 import type { ApiParts } from './parts.ts'
 import { readTrend } from './run-trend.ts'
 import { fileNameOf } from '../../shared/file-name.ts'

@@ -1,7 +1,7 @@
 import { msg } from '../../shared/messages/en/api.ts'
 import { AppError, problem } from '../../shared/errors.ts'
-import { isAllowed, isPrivateTarget, type Resolve } from '../../shared/task/allowed-hosts.ts'
-import { reachedHosts, type ReachedHost } from '../../shared/task/route.ts'
+import { isAllowed, isPrivateTarget, type Resolve } from '../../shared/task/request/allowed-hosts.ts'
+import { reachedHosts, type ReachedHost } from '../../shared/task/running/route.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 
 /**

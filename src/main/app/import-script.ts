@@ -1,6 +1,6 @@
 import type { Imported } from '../../shared/contract/contract.ts'
-import { hasScenarios } from '../../shared/task/scenarios.ts'
-import { requireTaskSpec } from '../../shared/task/task-schema.ts'
+import { hasScenarios } from '../../shared/task/scenarios/scenarios.ts'
+import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import type { ScriptSpec } from '../../shared/task/script.ts'
 import { inScriptProcess } from './script-process.ts'
 import { checkOptions, taskOfScript } from './script-task.ts'

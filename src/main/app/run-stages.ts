@@ -1,5 +1,5 @@
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
-import { isLive } from '../../shared/task/transition.ts'
+import { isLive } from '../../shared/task/running/transition.ts'
 import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { ScriptStages } from './script-stages.ts'

@@ -1,7 +1,7 @@
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
 import { didYouMean } from '../../shared/suggest.ts'
-import { withMaskedTags } from '../../shared/task/mask-script.ts'
+import { withMaskedTags } from '../../shared/task/secrets/mask-script.ts'
 import { scenarioName, type ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { scrubberOfScript } from '../engine/request/scrubber.ts'

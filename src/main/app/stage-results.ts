@@ -1,8 +1,14 @@
 import { fromBase64 } from '../../shared/base64.ts'
 import { exact } from '../../shared/quantity.ts'
-import { FAILED_REQUESTS } from '../../shared/task/k6-metrics.ts'
-import { formatThreshold, holds, judgeMetric, type Judgement, type Threshold } from '../../shared/task/threshold.ts'
-import { parseThreshold } from '../../shared/task/threshold-parser.ts'
+import { FAILED_REQUESTS } from '../../shared/task/thresholds/k6-metrics.ts'
+import {
+  formatThreshold,
+  holds,
+  judgeMetric,
+  type Judgement,
+  type Threshold,
+} from '../../shared/task/thresholds/threshold.ts'
+import { parseThreshold } from '../../shared/task/thresholds/threshold-parser.ts'
 import { roundedFigure } from '../../shared/results/counting/figures.ts'
 import { metricFigures, metricResult } from '../../shared/results/counting/metric-results.ts'
 import { MetricTotals } from '../../shared/results/counting/metric-totals.ts'

@@ -1,6 +1,6 @@
 import type { Problem } from '../../shared/errors.ts'
 import { protocolOf } from '../../shared/task/protocol.ts'
-import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios.ts'
+import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 
 /** Mistakes in a task that its schema cannot find: gRPC calls that do not fit their service. */

@@ -3,9 +3,9 @@ import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/task.ts'
 import { english, textOf, type Text } from '../../shared/messages/message.ts'
 import type { TryStep } from '../../shared/contract/contract.ts'
-import { parseExtraction } from '../../shared/task/extraction.ts'
-import { scenarioTasks } from '../../shared/task/scenarios.ts'
-import { hasSteps, setupValues } from '../../shared/task/steps.ts'
+import { parseExtraction } from '../../shared/task/expressions/extraction.ts'
+import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
+import { hasSteps, setupValues } from '../../shared/task/workload/steps.ts'
 import type { StepSpec, TaskSpec } from '../../shared/task/task.ts'
 
 type StepTask = TaskSpec & { steps: StepSpec[] }

@@ -6,7 +6,7 @@ import { matchesFilter, needsFullScan, type RunFilter } from '../../shared/resul
 import type { Run } from '../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../shared/results/summary.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
-import { isLive } from '../../shared/task/transition.ts'
+import { isLive } from '../../shared/task/running/transition.ts'
 
 /**
  * Stores tasks and runs permanently. The master polls {@link pending}; users change tasks through {@link change}. Every

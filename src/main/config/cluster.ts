@@ -4,8 +4,8 @@ import { NAMESPACE, holdsPassword, maskRedisAddress } from '../../shared/cluster
 import { parseDuration } from '../../shared/duration.ts'
 import { AppError } from '../../shared/errors.ts'
 import { parseDecimal, parsePercent } from '../../shared/quantity.ts'
-import { parseRate } from '../../shared/task/load-schema.ts'
-import { withoutBrackets } from '../../shared/task/url-host.ts'
+import { parseRate } from '../../shared/task/schema/load-schema.ts'
+import { withoutBrackets } from '../../shared/task/request/url-host.ts'
 import { passwordFile, readKey, readPem, readSecret } from './secret.ts'
 import {
   CLUSTER_KEYS,

@@ -1,6 +1,6 @@
 import { readFileSync, statSync } from 'node:fs'
 import { AppError } from '../../shared/errors.ts'
-import { decodeText, markLength } from '../../shared/task/encoding.ts'
+import { decodeText, markLength } from '../../shared/task/data/encoding.ts'
 import { givenValue, type GivenValue, type ValueSources } from './sources.ts'
 
 /**

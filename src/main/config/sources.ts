@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { AppError, type Problem, problem } from '../../shared/errors.ts'
-import { decodeText } from '../../shared/task/encoding.ts'
+import { decodeText } from '../../shared/task/data/encoding.ts'
 
 /** What the default data folder depends on. */
 interface Machine {

@@ -1,7 +1,7 @@
 import { msg } from '../../shared/messages/en/data.ts'
 import { type Text, english } from '../../shared/messages/message.ts'
 import { AppError, type Problem, problem } from '../../shared/errors.ts'
-import { dataPath } from '../../shared/task/data-text.ts'
+import { dataPath } from '../../shared/task/data/data-text.ts'
 import type { DataSpec, TaskSpec } from '../../shared/task/task.ts'
 import { RowScanner } from './row-scanner.ts'
 import { RowIndex, type SharedRows } from './row-table.ts'

@@ -1,7 +1,7 @@
 import { openSync, readSync } from 'node:fs'
 import { parseCsv, type Delimiter } from '../../shared/csv.ts'
-import { objectOf, textOfValue } from '../../shared/task/data-text.ts'
-import { decode } from '../../shared/task/encoding.ts'
+import { objectOf, textOfValue } from '../../shared/task/data/data-text.ts'
+import { decode } from '../../shared/task/data/encoding.ts'
 import type { DataEncoding, DataSpec } from '../../shared/task/task.ts'
 
 /** Rows that every thread can read; the memory is shared, not copied. */

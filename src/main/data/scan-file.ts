@@ -28,8 +28,8 @@ import {
   unclosedProblem,
   unknownEncodingProblem,
   unreadableNotes,
-} from '../../shared/task/data-text.ts'
-import { decode, detectEncoding, markLength, unreadableIn } from '../../shared/task/encoding.ts'
+} from '../../shared/task/data/data-text.ts'
+import { decode, detectEncoding, markLength, unreadableIn } from '../../shared/task/data/encoding.ts'
 import type { DataEncoding, DataSpec } from '../../shared/task/task.ts'
 import { RowScanner, type FoundRow } from './row-scanner.ts'
 import { RowIndex } from './row-table.ts'

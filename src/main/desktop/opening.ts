@@ -9,7 +9,7 @@ import { textOfFile } from '../../shared/imports/file-text.ts'
 import { checkRunSize, OPENABLE } from '../../shared/imports/openable-files.ts'
 import { CHANNELS } from '../../shared/contract/desktop-channels.ts'
 import { msg } from '../../shared/messages/en/imports.ts'
-import { decodeText } from '../../shared/task/encoding.ts'
+import { decodeText } from '../../shared/task/data/encoding.ts'
 import { ownWindows } from './window.ts'
 
 const KNOWN = new RegExp(`\\.(${OPENABLE.join('|')})$`, 'i')

@@ -1,7 +1,7 @@
 import type { Share } from '../../shared/cluster/cluster.ts'
 import type { Problem } from '../../shared/errors.ts'
 import type { Sample, UserProgress } from '../../shared/results/sample.ts'
-import type { LoadPlan, LoadProfile } from '../../shared/task/load.ts'
+import type { LoadPlan, LoadProfile } from '../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { LaneChoice } from './transport/common/lane-choice.ts'
 

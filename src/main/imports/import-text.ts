@@ -1,8 +1,8 @@
 import { msg } from '../../shared/messages/en/imports.ts'
 import type { Imported, ImportFormat, ImportInput } from '../../shared/contract/contract.ts'
 import type { FileBeside } from '../../shared/imports/data-files.ts'
-import { readTargetUrl } from '../../shared/task/target-url.ts'
-import { requireTaskSpec } from '../../shared/task/task-schema.ts'
+import { readTargetUrl } from '../../shared/task/request/target-url.ts'
+import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import { refusal, type Found, type ImportOptions, type ReadFile } from './common/notes.ts'
 import { readDocument } from './common/read-document.ts'
 

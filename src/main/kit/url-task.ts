@@ -1,8 +1,8 @@
 import { nearest } from '../../shared/suggest.ts'
-import { loadShape } from '../../shared/task/load-schema.ts'
-import { requestObject } from '../../shared/task/request-schema.ts'
-import { taskSchema } from '../../shared/task/task-schema.ts'
-import { transportObject } from '../../shared/task/transport-schema.ts'
+import { loadShape } from '../../shared/task/schema/load-schema.ts'
+import { requestObject } from '../../shared/task/schema/request-schema.ts'
+import { taskSchema } from '../../shared/task/schema/task-schema.ts'
+import { transportObject } from '../../shared/task/schema/transport-schema.ts'
 
 /** Tasks with one request, written without the groups of a task file: `{ url, rate, timeout }`. */
 

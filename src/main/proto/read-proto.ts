@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { resolve, basename, dirname } from 'node:path'
 import type protobuf from 'protobufjs'
 import type { Problem } from '../../shared/errors.ts'
-import { decodeText } from '../../shared/task/encoding.ts'
+import { decodeText } from '../../shared/task/data/encoding.ts'
 import { KIND } from './schema.ts'
 import { WireWriter, VARINT, BYTES } from './wire.ts'
 

@@ -1,4 +1,4 @@
-import { formatJsonPath } from '../../shared/task/json-path.ts'
+import { formatJsonPath } from '../../shared/task/expressions/json-path.ts'
 import type { JsonKey, Leaf } from './json-leaves.ts'
 import type { Answer } from './recorded-request.ts'
 

@@ -1,4 +1,4 @@
-import type { JsonPath } from '../../shared/task/json-path.ts'
+import type { JsonPath } from '../../shared/task/expressions/json-path.ts'
 import { keyOf, type JsonKey, type JsonValues, type Leaf } from './json-leaves.ts'
 import type { Place } from './request-places.ts'
 import { source, type Searched, type Source } from './source.ts'

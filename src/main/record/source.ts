@@ -1,4 +1,4 @@
-import { formatExtraction, type Extraction } from '../../shared/task/extraction.ts'
+import { formatExtraction, type Extraction } from '../../shared/task/expressions/extraction.ts'
 import type { JsonKey } from './json-leaves.ts'
 
 /** Where a value of a request can come from: an expression that extracts it from an earlier response. */

@@ -1,5 +1,5 @@
 import { decodeHTMLAttribute } from 'entities'
-import { formatExtraction } from '../../shared/task/extraction.ts'
+import { formatExtraction } from '../../shared/task/expressions/extraction.ts'
 import { escaped } from '../imports/common/extractions.ts'
 import { literally } from '../imports/common/foreign.ts'
 import { encodedPattern, placeOfText } from '../engine/iteration/text-place.ts'

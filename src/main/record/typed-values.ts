@@ -1,4 +1,4 @@
-import { findHeader } from '../../shared/task/header-name.ts'
+import { findHeader } from '../../shared/task/request/header-name.ts'
 import { list, member, number, record, text } from '../imports/common/foreign.ts'
 import { fieldsOf } from '../imports/common/bodies.ts'
 import { basicLogin } from './credentials.ts'

@@ -3,7 +3,7 @@ import type { RecordingView, ValueChoice } from '../../shared/contract/recording
 import { AppError, reasonOf } from '../../shared/errors.ts'
 import { withDataFiles } from '../../shared/imports/data-files.ts'
 import { msg } from '../../shared/messages/en/record.ts'
-import { MAX_STEPS } from '../../shared/task/steps.ts'
+import { MAX_STEPS } from '../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { Recorder } from './browser/recorder.ts'
 import type { Credentials } from './credentials.ts'

@@ -1,5 +1,5 @@
 import type { Distribution, StepResult } from '../../shared/results/summary.ts'
-import { matchesStatus } from '../../shared/task/status-filter.ts'
+import { matchesStatus } from '../../shared/task/thresholds/status-filter.ts'
 
 /** The results of a run, a scenario or a step. */
 type Results = Pick<StepResult, 'statusCodes' | 'responseTimeByStatus' | 'responseTime'>

@@ -1,5 +1,5 @@
 import { compareRuns, type ComparableRun, type Comparison } from '../../shared/compare/compare.ts'
-import { shareableSpec } from '../../shared/task/mask-spec.ts'
+import { shareableSpec } from '../../shared/task/secrets/mask-spec.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 
 /** Compares runs for a document. Secrets are masked first, because warnings and differences quote URLs and headers. */

@@ -1,6 +1,6 @@
 import type { Translatable } from '../messages/message.ts'
 import type { WireError } from '../errors.ts'
-import type { LoadPlan } from '../task/load.ts'
+import type { LoadPlan } from '../task/load/load.ts'
 import type { AssignmentPhase } from '../results/run.ts'
 import type { Sample, UserProgress } from '../results/sample.ts'
 import type { TaskSpec } from '../task/task.ts'

@@ -1,5 +1,5 @@
 import type { UserProgress } from '../results/sample.ts'
-import type { ClosedLoad, LoadPlan } from '../task/load.ts'
+import type { ClosedLoad, LoadPlan } from '../task/load/load.ts'
 import type { Share } from './cluster.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { archivedSpec } from '../task/mask-spec.ts'
+import { archivedSpec } from '../task/secrets/mask-spec.ts'
 import type { TaskSpec } from '../task/task.ts'
 
 /** A field that differs between the tasks of compared runs. */

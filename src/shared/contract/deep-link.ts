@@ -1,6 +1,6 @@
 import { NAMESPACE } from '../cluster/redis-address.ts'
 import type { WireError } from '../errors.ts'
-import { readTaskUrl } from '../task/target-url.ts'
+import { readTaskUrl } from '../task/request/target-url.ts'
 
 /**
  * `stampede://` links, which open a prefilled form and do nothing else. A link never starts a run, changes a setting or

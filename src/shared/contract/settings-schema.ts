@@ -2,7 +2,7 @@ import { msg } from '../messages/en/api.ts'
 import type { Text } from '../messages/message.ts'
 import { z } from 'zod'
 import { NAMESPACE, holdsPassword } from '../cluster/redis-address.ts'
-import { field, readCount, readRate, type Refuse } from '../task/task-fields.ts'
+import { field, readCount, readRate, type Refuse } from '../task/schema/task-fields.ts'
 
 /** Validates changes of the settings. */
 

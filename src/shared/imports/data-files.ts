@@ -1,4 +1,4 @@
-import { requireTaskSpec } from '../task/task-schema.ts'
+import { requireTaskSpec } from '../task/schema/task-schema.ts'
 import type { DataSpec, TaskSpec } from '../task/task.ts'
 
 /** A file that was opened together with a plan. */

@@ -1,10 +1,10 @@
 import { significant, rate, type RateUnit } from '../format.ts'
 import type { MessageData, Message, Text } from '../messages/message.ts'
 import { msg } from '../messages/en/results.ts'
-import { isClosed } from '../task/load.ts'
+import { isClosed } from '../task/load/load.ts'
 import type { LoadSpec } from '../task/task.ts'
-import { failsOnlyAtEnd, formatThreshold } from '../task/threshold.ts'
-import { parseThreshold } from '../task/threshold-parser.ts'
+import { failsOnlyAtEnd, formatThreshold } from '../task/thresholds/threshold.ts'
+import { parseThreshold } from '../task/thresholds/threshold-parser.ts'
 
 /**
  * Capacity: the highest target rate at which all thresholds of a task are met. The search first increases the rate

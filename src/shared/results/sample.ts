@@ -1,6 +1,6 @@
 import type { Translatable } from '../messages/message.ts'
 import type { ErrorKind } from '../errors.ts'
-import type { DurationSums } from '../task/duration-trend.ts'
+import type { DurationSums } from '../task/load/duration-trend.ts'
 
 /**
  * A sample: the measurements of one node in one second of a run. Plain data that can be merged in any order without

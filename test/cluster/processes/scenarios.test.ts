@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { RunEvent } from '../../../src/shared/results/summary.ts'
-import { plannedTotal, withRate, type LoadProfile } from '../../../src/shared/task/load.ts'
+import { plannedTotal, withRate, type LoadProfile } from '../../../src/shared/task/load/load.ts'
 import { resultOf, startRun, untilRunIs } from '../../support/cluster-runs.ts'
 import { startCountingTarget } from '../../support/counting-target.ts'
 import { expectBalanced, namesIn } from '../../support/run-expectations.ts'

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { createClientApi } from '../../../src/main/api/api.ts'
 import { MemoryClusterState } from '../../../src/main/backend/memory/cluster-state.ts'
 import { AppError } from '../../../src/shared/errors.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { specOf } from '../../contract/fixtures.ts'
 import { MemoryTaskStore } from '../../cluster/memory-task-store.ts'
 

@@ -7,7 +7,7 @@ import { capacityThresholds, type CapacityView } from '../../../src/shared/resul
 import type { Run, RunView } from '../../../src/shared/results/run.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
-import { defaultTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { defaultTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 
 /** Returns the result of a hold, or null if the hold keeps running until it is stopped. */

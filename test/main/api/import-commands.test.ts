@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { importCommands } from '../../../src/main/api/import-commands.ts'
 import type { ScriptSpec } from '../../../src/shared/task/script.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { MemoryTaskStore } from '../../cluster/memory-task-store.ts'
 
 const script = { file: 'a.js', modules: { 'a.js': 'export default () => {}' } }

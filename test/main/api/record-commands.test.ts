@@ -3,7 +3,7 @@ import { recordCommands } from '../../../src/main/api/record-commands.ts'
 import type { Visit } from '../../../src/main/api/parts.ts'
 import type { RecordingView } from '../../../src/shared/contract/recording.ts'
 import { AppError } from '../../../src/shared/errors.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 import { MemoryTaskStore } from '../../cluster/memory-task-store.ts'
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { taskOfScript } from '../../../src/main/app/script-task.ts'
-import { routeTo } from '../../../src/shared/task/route.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { routeTo } from '../../../src/shared/task/running/route.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const functions = ['default', 'browse', 'buy']
 const executor = 'constant-arrival-rate'

@@ -10,7 +10,7 @@ import { RunStages } from '../../../src/main/app/run-stages.ts'
 import { ScriptStages } from '../../../src/main/app/script-stages.ts'
 import { StepStages } from '../../../src/main/app/step-stages.ts'
 import { tryOnce } from '../../../src/main/engine/try/try-once.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { MemoryTaskStore } from '../../cluster/memory-task-store.ts'
 import { entries } from '../../support/entries.ts'
 

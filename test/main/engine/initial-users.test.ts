@@ -3,8 +3,8 @@ import { createScriptLane } from '../../../src/main/engine/script/create-script-
 import { createInitialUsers } from '../../../src/main/engine/initial-users.ts'
 import { threadPlans } from '../../../src/main/engine/thread-plans.ts'
 import { english } from '../../../src/shared/messages/message.ts'
-import { taskLoad } from '../../../src/shared/task/task-load.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { taskLoad } from '../../../src/shared/task/workload/task-load.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 afterEach(() => vi.restoreAllMocks())
 

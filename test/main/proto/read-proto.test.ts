@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { compileRequest } from '../../../src/main/engine/request/compile-request.ts'
 import { readProtoTexts } from '../../../src/main/proto/read-proto.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 test('a .proto file can define options', async () => {
   const text = `syntax = "proto3"; package shop;

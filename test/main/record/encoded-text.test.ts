@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { encoded } from '../../../src/main/imports/common/template-parts.ts'
-import { parseTemplate } from '../../../src/shared/task/template-text.ts'
+import { parseTemplate } from '../../../src/shared/task/expressions/template-text.ts'
 import { playAsBob } from '../../support/played-visit.ts'
 import { startSite } from '../../support/site.ts'
 import { Visitor } from '../../support/visitor.ts'

@@ -3,7 +3,7 @@ import { exportRun } from '../../../src/main/report/exports.ts'
 import { toBase64 } from '../../../src/shared/base64.ts'
 import { Histogram } from '../../../src/shared/results/histogram.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { specOf } from '../../contract/fixtures.ts'
 import { syntheticSummary } from './report-run.ts'
 

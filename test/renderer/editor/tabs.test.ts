@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { reactive } from 'vue'
 import { createSelection, pageOf, pagesOf, tabOf, tabsOf } from '../../../src/renderer/src/editor/tabs.ts'
 import { taskForm } from '../../../src/renderer/src/editor/task-form.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const flow = () =>
   reactive(

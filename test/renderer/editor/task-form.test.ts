@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { authForm, withAuthSecrets, withoutAuthSecrets } from '../../../src/renderer/src/editor/connection/auth-form.ts'
 import { withSecrets, withoutSecrets } from '../../../src/renderer/src/editor/draft-storage.ts'
 import { emptyForm, importInto, specInput, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { SPEC } from '../synthetic-run.ts'
 
 test('keeps a task unchanged when it is opened and saved', () => {

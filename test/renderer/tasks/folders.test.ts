@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { entriesOf, folderNames, folderOf, tagsIn } from '../../../src/renderer/src/tasks/folders.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const row = (id, folder) => ({
   task: {

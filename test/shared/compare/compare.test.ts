@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { compareRuns } from '../../../src/shared/compare/compare.ts'
 import type { Summary } from '../../../src/shared/results/summary.ts'
-import { archivedSpec } from '../../../src/shared/task/mask-spec.ts'
+import { archivedSpec } from '../../../src/shared/task/secrets/mask-spec.ts'
 import { specOf } from '../../contract/fixtures.ts'
 import { syntheticSummary } from '../../main/report/report-run.ts'
 

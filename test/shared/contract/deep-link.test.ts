@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseDeepLink } from '../../../src/shared/contract/deep-link.ts'
-import { parseTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 describe('parseDeepLink', () => {
   test('returns a task', () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { withDataFiles } from '../../../src/shared/imports/data-files.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 test('adds the contents of files that were opened with a plan, whatever their folder was', () => {
   const spec = requireTaskSpec({

@@ -6,7 +6,7 @@ import { messagesOf, textOf, texts } from '../../../src/shared/messages/message.
 import { textsFor, translate, translateField } from '../../../src/shared/locales/translate.ts'
 import { chinese } from '../../../src/shared/messages/zh-CN/all.ts'
 import '../../../src/shared/locales/load-chinese.ts'
-import { parseTaskSpec, requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { parseTaskSpec, requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const entries = Object.entries(english).map(([key, text]): [key: string, english: string, chinese: string] => [
   key,

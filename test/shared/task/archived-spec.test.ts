@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { archivedSpec } from '../../../src/shared/task/mask-spec.ts'
-import { parseTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { archivedSpec } from '../../../src/shared/task/secrets/mask-spec.ts'
+import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 
 const load = { rate: 1, duration: '1s' }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { parseCheck } from '../../../src/shared/task/check.ts'
-import { parseExpectation } from '../../../src/shared/task/expect.ts'
+import { parseCheck } from '../../../src/shared/task/expressions/check.ts'
+import { parseExpectation } from '../../../src/shared/task/expressions/expect.ts'
 
 test.each([
   ['a(?=b)', false],

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { RequestSpec } from '../../../src/shared/task/task.ts'
 
 const load = { rate: 500, duration: '30s' }

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_STATUS_CHECK, checksOf, formatCheck, parseCheck } from '../../../src/shared/task/check.ts'
-import type { Check } from '../../../src/shared/task/check.ts'
+import { DEFAULT_STATUS_CHECK, checksOf, formatCheck, parseCheck } from '../../../src/shared/task/expressions/check.ts'
+import type { Check } from '../../../src/shared/task/expressions/check.ts'
 
 const accepted: [text: string, canonical: string, check: Check][] = [
   ['status == 200', 'status == 200', { subject: 'status', operator: '==', value: 200 }],

@@ -5,8 +5,8 @@ import {
   formatExpectation,
   supportsExpectation,
   parseExpectation,
-} from '../../../src/shared/task/expect.ts'
-import type { Expectation } from '../../../src/shared/task/expect.ts'
+} from '../../../src/shared/task/expressions/expect.ts'
+import type { Expectation } from '../../../src/shared/task/expressions/expect.ts'
 
 describe('parseExpectation', () => {
   it.each<[string, Expectation, string]>([

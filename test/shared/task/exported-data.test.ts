@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib'
 import { expect, it } from 'vitest'
-import { readDataBytes } from '../../../src/shared/task/data-text.ts'
+import { readDataBytes } from '../../../src/shared/task/data/data-text.ts'
 
 it.each([
   ['Windows PowerShell', '#TYPE Selected.System.String\r\n"name"\r\n"Ada"\r\n', 'name\nAda\n'],

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { formatExtraction, parseExtraction } from '../../../src/shared/task/extraction.ts'
+import { formatExtraction, parseExtraction } from '../../../src/shared/task/expressions/extraction.ts'
 
 function canonical(text: string): string {
   const parsed = parseExtraction(text)

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { parseCondition, formatCondition } from '../../../src/shared/task/condition.ts'
-import { longestIterationMs, longestThinkMs } from '../../../src/shared/task/steps.ts'
-import { parseTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { parseCondition, formatCondition } from '../../../src/shared/task/expressions/condition.ts'
+import { longestIterationMs, longestThinkMs } from '../../../src/shared/task/workload/steps.ts'
+import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const request = { url: 'http://shop.test/' }
 const steps = [

@@ -1,6 +1,6 @@
 import { inEnglish } from '../in-english.ts'
 import { describe, expect, it } from 'vitest'
-import { headerNameProblem, headerValueProblem } from '../../../src/shared/task/header-rules.ts'
+import { headerNameProblem, headerValueProblem } from '../../../src/shared/task/request/header-rules.ts'
 
 describe('header names', () => {
   it.each(['accept', 'X-Request-ID', 'host', 'x_y', 'a.b', '$x'])('can be %s', (name) => {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { hashesIn, lightSpec, wholeSpec } from '../../../src/shared/task/large-texts.ts'
-import { scenarioTasks } from '../../../src/shared/task/scenarios.ts'
-import { taskLoad } from '../../../src/shared/task/task-load.ts'
+import { hashesIn, lightSpec, wholeSpec } from '../../../src/shared/task/workload/large-texts.ts'
+import { scenarioTasks } from '../../../src/shared/task/scenarios/scenarios.ts'
+import { taskLoad } from '../../../src/shared/task/workload/task-load.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 import { specOf } from '../../contract/fixtures.ts'
 

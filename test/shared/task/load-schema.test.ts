@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { parseRate } from '../../../src/shared/task/load-schema.ts'
-import { parseTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { parseRate } from '../../../src/shared/task/schema/load-schema.ts'
+import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 function loadOf(load: unknown): unknown {
   const parsed = parseTaskSpec({ load, request: { url: 'https://a.example' } })

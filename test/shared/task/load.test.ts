@@ -11,8 +11,8 @@ import {
   rateAt,
   usersAt,
   withRate,
-} from '../../../src/shared/task/load.ts'
-import type { ClosedLoad, LoadProfile, OpenLoad } from '../../../src/shared/task/load.ts'
+} from '../../../src/shared/task/load/load.ts'
+import type { ClosedLoad, LoadProfile, OpenLoad } from '../../../src/shared/task/load/load.ts'
 import type { LoadSpec } from '../../../src/shared/task/task.ts'
 
 const rate = fc.oneof(

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { MASK, maskProblems, maskSpec, maskStored, unmasked } from '../../../src/shared/task/mask-spec.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { MASK, maskProblems, maskSpec, maskStored, unmasked } from '../../../src/shared/task/secrets/mask-spec.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const KEY = btoa('-----BEGIN EC PRIVATE KEY-----\nsesame\n-----END EC PRIVATE KEY-----')
 const load = { connections: 1, requests: 1 }

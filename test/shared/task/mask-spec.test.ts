@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { MASK, maskProblems, maskSpec, shareableSpec, unmasked } from '../../../src/shared/task/mask-spec.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { MASK, maskProblems, maskSpec, shareableSpec, unmasked } from '../../../src/shared/task/secrets/mask-spec.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 
 const KEY = '-----BEGIN PRIVATE KEY-----\ngeheim\n-----END PRIVATE KEY-----'

@@ -1,7 +1,13 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { cumulative, instantOf, profileDuration, withRate, type LoadProfile } from '../../../src/shared/task/load.ts'
-import { ascending, withOldPiecesMerged } from '../../../src/shared/task/merged-profile.ts'
+import {
+  cumulative,
+  instantOf,
+  profileDuration,
+  withRate,
+  type LoadProfile,
+} from '../../../src/shared/task/load/load.ts'
+import { ascending, withOldPiecesMerged } from '../../../src/shared/task/load/merged-profile.ts'
 import { constant, profiles } from '../../support/profiles.ts'
 
 const HOUR = 3_600_000

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { newerFeatureOf, newerThresholdOf } from '../../../src/shared/task/newer-features.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { newerFeatureOf, newerThresholdOf } from '../../../src/shared/task/running/newer-features.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const url = 'http://shop.test/'
 const load = { rate: 10, duration: '1s' }

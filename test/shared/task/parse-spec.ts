@@ -1,5 +1,5 @@
 import { expect } from 'vitest'
-import { parseTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../src/shared/task/task.ts'
 
 export function accepted(input: unknown): TaskSpec {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { checksOf } from '../../../src/shared/task/check.ts'
+import { checksOf } from '../../../src/shared/task/expressions/check.ts'
 import { protocolOf } from '../../../src/shared/task/protocol.ts'
-import { parseTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const LOAD = { rate: 10, duration: '1s' }
 

@@ -6,8 +6,8 @@ import {
   parseConnectTo,
   parseResolve,
   routeTo,
-} from '../../../src/shared/task/route.ts'
-import { parseTaskSpec } from '../../../src/shared/task/task-schema.ts'
+} from '../../../src/shared/task/running/route.ts'
+import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const load = { rate: 500, duration: '30s' }
 const request = { url: 'https://api.example.com/orders' }

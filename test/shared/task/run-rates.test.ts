@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { compileLoad } from '../../../src/shared/task/load.ts'
+import { compileLoad } from '../../../src/shared/task/load/load.ts'
 import {
   achievedRate,
   plannedRate,
   sendingEndMs,
   targetRate,
   type RateBasis,
-} from '../../../src/shared/task/run-rates.ts'
+} from '../../../src/shared/task/load/run-rates.ts'
 
 const load = compileLoad({ rate: 1000, duration: '10s' })
 const basis = (more: Partial<RateBasis>): RateBasis => ({

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { scenarioTasks } from '../../../src/shared/task/scenarios.ts'
-import { parseTaskSpec, requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { scenarioTasks } from '../../../src/shared/task/scenarios/scenarios.ts'
+import { parseTaskSpec, requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const load = { rate: 200, duration: '5m' }
 const request = { url: 'http://127.0.0.1/products' }

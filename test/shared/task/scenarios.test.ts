@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { defaultTaskSpec } from '../../../src/shared/task/task-schema.ts'
-import { hasScenarios, scenarioTasks } from '../../../src/shared/task/scenarios.ts'
+import { defaultTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
+import { hasScenarios, scenarioTasks } from '../../../src/shared/task/scenarios/scenarios.ts'
 
 const plain = { ...defaultTaskSpec('http://127.0.0.1/products'), name: 'shop' }
 const browse = { load: { rate: 200, duration: '5m' }, request: plain.request }

@@ -1,8 +1,8 @@
 import { describe, expect, it, test } from 'vitest'
-import { lightSpec, wholeSpec } from '../../../src/shared/task/large-texts.ts'
-import { MASK, maskProblems, maskSpec, shareableSpec, unmasked } from '../../../src/shared/task/mask-spec.ts'
-import { reachedHosts } from '../../../src/shared/task/route.ts'
-import { parseTaskSpec, requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { lightSpec, wholeSpec } from '../../../src/shared/task/workload/large-texts.ts'
+import { MASK, maskProblems, maskSpec, shareableSpec, unmasked } from '../../../src/shared/task/secrets/mask-spec.ts'
+import { reachedHosts } from '../../../src/shared/task/running/route.ts'
+import { parseTaskSpec, requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const load = { connections: 1, duration: '1s' }
 const script = {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
-import { parseThreshold } from '../../../src/shared/task/threshold-parser.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
+import { parseThreshold } from '../../../src/shared/task/thresholds/threshold-parser.ts'
 
 const taskWith = (threshold: unknown) =>
   requireTaskSpec({

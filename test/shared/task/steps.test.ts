@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { checkLabels, longestIterationMs, longestThinkMs, stepTasks } from '../../../src/shared/task/steps.ts'
-import { parseTaskSpec } from '../../../src/shared/task/task-schema.ts'
-import { taskLoad } from '../../../src/shared/task/task-load.ts'
+import { checkLabels, longestIterationMs, longestThinkMs, stepTasks } from '../../../src/shared/task/workload/steps.ts'
+import { parseTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
+import { taskLoad } from '../../../src/shared/task/workload/task-load.ts'
 import { accepted, problemsOf } from './parse-spec.ts'
 
 const load = { rate: 10, duration: '10s' }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { MASK, maskSpec, unmasked } from '../../../src/shared/task/mask-spec.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { MASK, maskSpec, unmasked } from '../../../src/shared/task/secrets/mask-spec.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const bearer = (token) => ({ type: 'bearer', token })
 const scenario = (path, token) => ({

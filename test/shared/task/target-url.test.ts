@@ -1,7 +1,7 @@
 import { inEnglish } from '../in-english.ts'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { readTargetUrl } from '../../../src/shared/task/target-url.ts'
+import { readTargetUrl } from '../../../src/shared/task/request/target-url.ts'
 
 describe('readTargetUrl', () => {
   it.each([

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { taskCommand } from '../../../src/shared/task/task-command.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { taskCommand } from '../../../src/shared/task/commands/task-command.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const task = { load: { rate: 1, duration: '1s' }, request: { url: 'http://shop.test/' } }
 

@@ -1,6 +1,11 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { defaultTaskSpec, parseTaskSpec, requireTaskSpec, taskSchema } from '../../../src/shared/task/task-schema.ts'
+import {
+  defaultTaskSpec,
+  parseTaskSpec,
+  requireTaskSpec,
+  taskSchema,
+} from '../../../src/shared/task/schema/task-schema.ts'
 import { AppError } from '../../../src/shared/errors.ts'
 import { accepted, problemsOf } from './parse-spec.ts'
 

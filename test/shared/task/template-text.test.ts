@@ -2,7 +2,7 @@ import { inEnglish } from '../in-english.ts'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { maskVariables } from '../../../src/shared/task/masking.ts'
-import { parseTemplate, type KnownNames } from '../../../src/shared/task/template-text.ts'
+import { parseTemplate, type KnownNames } from '../../../src/shared/task/expressions/template-text.ts'
 
 const known: KnownNames = { vars: ['region'], env: ['TOKEN'], data: { users: ['id', 'name'], later: null } }
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { formatThreshold, judge } from '../../../src/shared/task/threshold.ts'
-import { parseThreshold } from '../../../src/shared/task/threshold-parser.ts'
-import type { Threshold, ThresholdFigures } from '../../../src/shared/task/threshold.ts'
+import { formatThreshold, judge } from '../../../src/shared/task/thresholds/threshold.ts'
+import { parseThreshold } from '../../../src/shared/task/thresholds/threshold-parser.ts'
+import type { Threshold, ThresholdFigures } from '../../../src/shared/task/thresholds/threshold.ts'
 
 const figures: ThresholdFigures = {
   responseMs: (stat) => (stat === 99 ? 200 : stat === 'mean' ? 12.5 : 1),

@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { parseCurl } from '../../../src/main/imports/curl/curl.ts'
 import { quotePosix as quote } from '../../../src/shared/shell-command.ts'
-import { isForCurl, toCurl } from '../../../src/shared/task/to-curl.ts'
-import { requireTaskSpec } from '../../../src/shared/task/task-schema.ts'
+import { isForCurl, toCurl } from '../../../src/shared/task/commands/to-curl.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const load = { rate: 1, duration: '1s' }
 

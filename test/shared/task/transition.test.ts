@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { AppError } from '../../../src/shared/errors.ts'
-import { defaultTaskSpec } from '../../../src/shared/task/task-schema.ts'
-import { isLive, transition } from '../../../src/shared/task/transition.ts'
+import { defaultTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
+import { isLive, transition } from '../../../src/shared/task/running/transition.ts'
 import type { Task, TaskEvent, TaskReport } from '../../../src/shared/task/task.ts'
 
 const draft: Task = {

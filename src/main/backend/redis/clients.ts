@@ -13,7 +13,7 @@ import {
 import type { RedisLogin } from '../../../shared/cluster/redis-access.ts'
 import type { RedisAddress } from '../../../shared/cluster/redis-address.ts'
 import { AppError } from '../../../shared/errors.ts'
-import { decodeText } from '../../../shared/task/encoding.ts'
+import { decodeText } from '../../../shared/task/data/encoding.ts'
 import { trustSystemAuthorities } from '../../system/tls.ts'
 import { tolerateMissingInfo } from './ready-check.ts'
 

@@ -1,5 +1,5 @@
 import { z } from 'zod'
-import { hashesIn, lightSpec, wholeSpec } from '../../../shared/task/large-texts.ts'
+import { hashesIn, lightSpec, wholeSpec } from '../../../shared/task/workload/large-texts.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { hashOf, RecentTexts } from '../large-texts.ts'
 import type { Vault } from './envelopes.ts'

@@ -1,6 +1,6 @@
 import { AppError } from '../../../shared/errors.ts'
 import { DEMO_NAME, demoSpec } from '../../../shared/task/demo-task.ts'
-import { parseTaskSpec } from '../../../shared/task/task-schema.ts'
+import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { rememberDemoTarget } from '../../app/demo-targets.ts'
 import { startDemoTarget } from '../../demo/start.ts'

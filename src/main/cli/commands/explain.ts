@@ -1,6 +1,6 @@
 import type { Command } from 'commander'
-import { MASK, maskProxy, maskSpec } from '../../../shared/task/mask-spec.ts'
-import { hasScenarios, withoutRepeatedScenario } from '../../../shared/task/scenarios.ts'
+import { MASK, maskProxy, maskSpec } from '../../../shared/task/secrets/mask-spec.ts'
+import { hasScenarios, withoutRepeatedScenario } from '../../../shared/task/scenarios/scenarios.ts'
 import type { ScenarioSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { clusterSources } from '../../config/cluster.ts'
 import { CLUSTER_KEYS } from '../../config/sources.ts'

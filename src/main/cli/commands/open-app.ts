@@ -1,6 +1,6 @@
 import { AppError } from '../../../shared/errors.ts'
-import { reachedHosts } from '../../../shared/task/route.ts'
-import { hasScript } from '../../../shared/task/steps.ts'
+import { reachedHosts } from '../../../shared/task/running/route.ts'
+import { hasScript } from '../../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { App, AppOptions } from '../../app/app.ts'
 import { configuresNode, GIVE_REDIS, mayHaveCluster } from '../input/cluster-flags.ts'

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import type { Problem } from '../../../shared/errors.ts'
-import { isVariableName } from '../../../shared/task/names-schema.ts'
+import { isVariableName } from '../../../shared/task/schema/names-schema.ts'
 import type { RunFlags } from './run-flags.ts'
 import { readBytes, readSecretFile, reasonOf } from './named-files.ts'
 import type { Fields } from './task-source.ts'

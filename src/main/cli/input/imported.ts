@@ -4,7 +4,7 @@ import type { Imported, ImportInput } from '../../../shared/contract/contract.ts
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import type { FileBeside } from '../../../shared/imports/data-files.ts'
 import { notesByReason } from '../../../shared/imports/notes-by-reason.ts'
-import { readTargetUrl } from '../../../shared/task/target-url.ts'
+import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import type { DataSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { resolveWritten } from '../../data/written-path.ts'
 import type { ReadFile } from '../../imports/common/notes.ts'

@@ -1,6 +1,6 @@
 import { parseDuration } from '../../../shared/duration.ts'
 import type { Problem } from '../../../shared/errors.ts'
-import { shortStage, withoutShortForm } from '../../../shared/task/load-schema.ts'
+import { shortStage, withoutShortForm } from '../../../shared/task/schema/load-schema.ts'
 import { isRecord } from '../../../shared/records.ts'
 import type { RunFlags } from './run-flags.ts'
 import { assignDefined, type Fields, type RawTask } from './task-source.ts'

@@ -1,8 +1,8 @@
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { english } from '../../../shared/messages/message.ts'
 import { protocolOf, SCHEMES } from '../../../shared/task/protocol.ts'
-import { isStage } from '../../../shared/task/steps.ts'
-import { readTargetUrl } from '../../../shared/task/target-url.ts'
+import { isStage } from '../../../shared/task/workload/steps.ts'
+import { readTargetUrl } from '../../../shared/task/request/target-url.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { mapParts, type Fields, type RawTask } from './task-source.ts'
 

@@ -9,14 +9,14 @@ import { isPacked } from '../../../shared/file-signatures.ts'
 import { textOfFile } from '../../../shared/imports/file-text.ts'
 import { isForeignPlan } from '../../../shared/imports/foreign-plan.ts'
 import { isK6Script, isScriptName } from '../../../shared/imports/k6-script.ts'
-import { encodingNotes, unknownEncodingProblem, unreadableNotes } from '../../../shared/task/data-text.ts'
-import { decode, detectEncoding, unreadableIn } from '../../../shared/task/encoding.ts'
+import { encodingNotes, unknownEncodingProblem, unreadableNotes } from '../../../shared/task/data/data-text.ts'
+import { decode, detectEncoding, unreadableIn } from '../../../shared/task/data/encoding.ts'
 import { TASK_SCHEMA } from '../../../shared/task/task.ts'
 import { keepDigitsOfTask } from '../../imports/common/yaml-numbers.ts'
 import { MAX_OF_RECORDING, readBytes, readNamed } from './named-files.ts'
 import type { RunFlags } from './run-flags.ts'
 import { isRecord } from '../../../shared/records.ts'
-import { decodeText } from '../../../shared/task/encoding.ts'
+import { decodeText } from '../../../shared/task/data/encoding.ts'
 
 /** Part of a task before it is validated. */
 export type Fields = Record<string, unknown>

@@ -1,6 +1,6 @@
 import { textOf, texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
-import { stepTasks } from '../../../shared/task/steps.ts'
+import { stepTasks } from '../../../shared/task/workload/steps.ts'
 import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { decideLane } from '../transport/choose-lane.ts'
 import { keyOf } from '../transport/common/compiled-request.ts'

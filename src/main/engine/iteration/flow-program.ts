@@ -1,5 +1,5 @@
-import { parseCondition, holdsWithoutValue, type Condition } from '../../../shared/task/condition.ts'
-import { repetitionsOf, transactionsIn } from '../../../shared/task/flow.ts'
+import { parseCondition, holdsWithoutValue, type Condition } from '../../../shared/task/expressions/condition.ts'
+import { repetitionsOf, transactionsIn } from '../../../shared/task/workload/flow.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { valueFits } from '../measure/checks.ts'
 import { numberInTurn, seededRandom } from '../request/random-values.ts'

@@ -1,6 +1,6 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
-import type { LoadPlan } from '../../../shared/task/load.ts'
+import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { Checks } from '../measure/checks.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'

@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/lanes.ts'
-import { proxyTo } from '../../../shared/task/allowed-hosts.ts'
-import { endpointOf } from '../../../shared/task/url-host.ts'
+import { proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
+import { endpointOf } from '../../../shared/task/request/url-host.ts'
 import { serverNameOf } from '../request/destination.ts'
 import { keyOf, wireOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
 import { LaneFailure } from '../transport/common/failure.ts'

@@ -1,5 +1,5 @@
 import { encodeHTML } from 'entities'
-import { hexPattern } from '../../../shared/task/secret-spellings.ts'
+import { hexPattern } from '../../../shared/task/secrets/secret-spellings.ts'
 
 /** Finds texts in HTML, scripts, JSON and URLs, where special characters can be encoded in several ways at once. */
 

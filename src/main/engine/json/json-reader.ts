@@ -1,6 +1,6 @@
 import { hasLongNumber, parseExactly } from '../../../shared/long-numbers.ts'
-import { valuesAt } from '../../../shared/task/json-path.ts'
-import type { JsonPath } from '../../../shared/task/json-path.ts'
+import { valuesAt } from '../../../shared/task/expressions/json-path.ts'
+import type { JsonPath } from '../../../shared/task/expressions/json-path.ts'
 import { NOT_JSON, QUOTE, OPEN_OBJECT, OPEN_ARRAY, TRUE, FALSE, NULL, BACKSLASH } from './json-skip.ts'
 import { JsonWalker, isWalkable, startOfJson, UNDECIDED } from './json-walker.ts'
 

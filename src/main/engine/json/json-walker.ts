@@ -1,5 +1,5 @@
-import { ALL } from '../../../shared/task/json-path.ts'
-import type { JsonPath } from '../../../shared/task/json-path.ts'
+import { ALL } from '../../../shared/task/expressions/json-path.ts'
+import type { JsonPath } from '../../../shared/task/expressions/json-path.ts'
 import {
   skipSpace,
   NOT_JSON,

@@ -1,7 +1,13 @@
 import type { Text } from '../../../shared/messages/message.ts'
-import { formatCheck } from '../../../shared/task/check.ts'
-import type { Check, TextComparison, StatusRange, Comparison, ValueComparison } from '../../../shared/task/check.ts'
-import { includes, isJsonTest, isOfKind, lengthOf, type JsonTest } from '../../../shared/task/json-test.ts'
+import { formatCheck } from '../../../shared/task/expressions/check.ts'
+import type {
+  Check,
+  TextComparison,
+  StatusRange,
+  Comparison,
+  ValueComparison,
+} from '../../../shared/task/expressions/check.ts'
+import { includes, isJsonTest, isOfKind, lengthOf, type JsonTest } from '../../../shared/task/expressions/json-test.ts'
 import { JsonReader, textOfValue } from '../json/json-reader.ts'
 import { compilePattern } from '../transport/common/pattern.ts'
 import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'

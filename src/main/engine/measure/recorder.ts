@@ -15,7 +15,7 @@ import { SAMPLE_BODY_BYTES } from './checks.ts'
 import type { Checks, Exchange, CheckFailure } from './checks.ts'
 import { ContentDecoder } from './content-decoder.ts'
 import { LiveTally, SampleQuota } from './tally.ts'
-import { recordDuration } from '../../../shared/task/duration-trend.ts'
+import { recordDuration } from '../../../shared/task/load/duration-trend.ts'
 import { isTimeout } from '../transport/common/failure.ts'
 
 const SAMPLE_HEAD_CHARACTERS = 2048

@@ -8,7 +8,7 @@ import { ResponseTimes } from '../../../shared/results/counting/response-times.t
 import { errorKey } from '../../../shared/results/counting/error-groups.ts'
 import type { Tally, StepTally, ErrorTally } from '../../../shared/results/sample.ts'
 import { ScriptTally } from './script-tally.ts'
-import { noDurations, type DurationSums } from '../../../shared/task/duration-trend.ts'
+import { noDurations, type DurationSums } from '../../../shared/task/load/duration-trend.ts'
 
 const STATUSES = 1000
 

@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import type { Text } from '../../../shared/messages/message.ts'
-import type { Check } from '../../../shared/task/check.ts'
+import type { Check } from '../../../shared/task/expressions/check.ts'
 import { dependsOnEnd } from '../transport/common/pattern.ts'
 
 const MIB = 1_048_576

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net'
-import { isAllowed, isPrivateTarget, proxyTo } from '../../../shared/task/allowed-hosts.ts'
-import { reachedHosts } from '../../../shared/task/route.ts'
+import { isAllowed, isPrivateTarget, proxyTo } from '../../../shared/task/request/allowed-hosts.ts'
+import { reachedHosts } from '../../../shared/task/running/route.ts'
 import type { TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { secureContextOf } from '../transport/common/tls-context.ts'

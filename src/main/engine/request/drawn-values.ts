@@ -1,6 +1,6 @@
 import { seedOf } from '../../../shared/seed.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { DRAWN, parseTemplate, variablesOf } from '../../../shared/task/template-text.ts'
+import { DRAWN, parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { randomUuid, type VariableValue } from './random-values.ts'
 import { valueOf, type Rows, type ValueSources } from './variables.ts'
 

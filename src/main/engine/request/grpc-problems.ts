@@ -1,7 +1,7 @@
 import { AppError, problem, type Problem } from '../../../shared/errors.ts'
 import { mapText, textOf } from '../../../shared/messages/message.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { variablesOf } from '../../../shared/task/template-text.ts'
+import { variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { openData } from '../../data/open-data.ts'
 import { compileRequest } from './compile-request.ts'
 import { withDescriptor } from './reflection.ts'

@@ -1,5 +1,5 @@
-import { parseDateFormat } from '../../../shared/task/date-format.ts'
-import type { Generated } from '../../../shared/task/generated-values.ts'
+import { parseDateFormat } from '../../../shared/task/expressions/date-format.ts'
+import type { Generated } from '../../../shared/task/expressions/generated-values.ts'
 
 /**
  * Random values depend only on the seed of their variable and the number of the iteration, so every node makes the same

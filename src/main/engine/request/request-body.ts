@@ -1,4 +1,4 @@
-import { formText } from '../../../shared/task/form-text.ts'
+import { formText } from '../../../shared/task/request/form-text.ts'
 import type { RequestSpec, PartSpec } from '../../../shared/task/task.ts'
 
 /** The body of a request. `contentType` is null when the kind of body does not imply one. */

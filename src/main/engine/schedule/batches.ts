@@ -1,4 +1,4 @@
-import type { OpenLoad } from '../../../shared/task/load.ts'
+import type { OpenLoad } from '../../../shared/task/load/load.ts'
 import type { Feed } from './feed.ts'
 import type { Timers } from './pacer.ts'
 

@@ -1,7 +1,7 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { initialProgress, mergeProgress, progressOf, usersIn } from '../../../shared/cluster/user-progress.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
-import type { ClosedLoad } from '../../../shared/task/load.ts'
+import type { ClosedLoad } from '../../../shared/task/load/load.ts'
 
 /**
  * Numbers the iterations of the virtual users of one thread, and counts how many are left. The users take turns, so a

@@ -1,7 +1,7 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { owns, positionOf } from '../../../shared/cluster/split.ts'
 import { userCount, usersIn, type UserRange } from '../../../shared/cluster/user-progress.ts'
-import { usersAt, type ClosedLoad, type LoadPlan } from '../../../shared/task/load.ts'
+import { usersAt, type ClosedLoad, type LoadPlan } from '../../../shared/task/load/load.ts'
 
 /** Divides the virtual users of a closed load among threads and nodes. */
 

@@ -1,6 +1,6 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
 import { FoundNames, namedInThresholds } from '../../../shared/results/counting/found-names.ts'
-import type { LoadPlan } from '../../../shared/task/load.ts'
+import type { LoadPlan } from '../../../shared/task/load/load.ts'
 import { scenarioOptions } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { millisecondsOf } from '../../script/api/user/milliseconds.ts'

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net'
 import { reasonOf } from '../../../shared/errors.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { withoutBrackets } from '../../../shared/task/url-host.ts'
+import { withoutBrackets } from '../../../shared/task/request/url-host.ts'
 import { compileRequest } from '../request/compile-request.ts'
 import { decideLane } from '../transport/choose-lane.ts'
 import type { CompiledRequest, RequestSource } from '../transport/common/compiled-request.ts'

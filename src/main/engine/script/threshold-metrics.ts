@@ -1,10 +1,10 @@
-import { FAILED_REQUESTS, isK6Metric, ITERATION_DURATION } from '../../../shared/task/k6-metrics.ts'
-import { ofEach } from '../../../shared/task/masked-values.ts'
+import { FAILED_REQUESTS, isK6Metric, ITERATION_DURATION } from '../../../shared/task/thresholds/k6-metrics.ts'
+import { ofEach } from '../../../shared/task/secrets/masked-values.ts'
 import { MASK } from '../../../shared/task/masking.ts'
 import { scenarioName, scenarioOptions } from '../../../shared/task/script.ts'
-import { parseTaggedMetric, type TaggedMetric } from '../../../shared/task/tagged-metric.ts'
+import { parseTaggedMetric, type TaggedMetric } from '../../../shared/task/thresholds/tagged-metric.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
+import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import type { ScriptMetric, ScriptTags } from '../../script/host.ts'
 
 /** Metrics of k6 that are rates. Those that match `COUNTER` are counters, and all others are trends of times. */

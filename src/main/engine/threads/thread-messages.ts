@@ -9,7 +9,7 @@ import type {
   UsersSample,
   UserProgress,
 } from '../../../shared/results/sample.ts'
-import type { LoadPlan, LoadProfile } from '../../../shared/task/load.ts'
+import type { LoadPlan, LoadProfile } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { SharedRows } from '../../data/row-table.ts'
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'

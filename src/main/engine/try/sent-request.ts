@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
 import type { SentRequest } from '../../../shared/contract/contract.ts'
-import { findHeader } from '../../../shared/task/header-name.ts'
+import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { partsOf } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest, Origin, RequestParts, RequestSource } from '../transport/common/compiled-request.ts'

@@ -1,4 +1,4 @@
-import { parseExtraction } from '../../../shared/task/extraction.ts'
+import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
 import { jsonExtraction, onlyGroup, tagExtraction } from '../common/extractions.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
 import { splitName } from './expressions.ts'

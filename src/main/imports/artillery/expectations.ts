@@ -1,4 +1,4 @@
-import { parseCheck } from '../../../shared/task/check.ts'
+import { parseCheck } from '../../../shared/task/expressions/check.ts'
 import { escaped, jsonPathOf } from '../common/extractions.ts'
 import { member, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'

@@ -1,5 +1,5 @@
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
-import { stepsIn } from '../../../shared/task/flow.ts'
+import { stepsIn } from '../../../shared/task/workload/flow.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { StepNames } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'

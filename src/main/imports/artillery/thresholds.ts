@@ -1,4 +1,4 @@
-import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
+import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 

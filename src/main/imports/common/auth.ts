@@ -1,4 +1,4 @@
-import { writtenHeaderName } from '../../../shared/task/header-name.ts'
+import { writtenHeaderName } from '../../../shared/task/request/header-name.ts'
 import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { encodeUrlText, percentEncoded } from './foreign.ts'
 import type { ImportNotes } from './notes.ts'

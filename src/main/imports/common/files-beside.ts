@@ -1,5 +1,5 @@
 import { fileNamed, type FileBeside } from '../../../shared/imports/data-files.ts'
-import { decode, detectEncoding } from '../../../shared/task/encoding.ts'
+import { decode, detectEncoding } from '../../../shared/task/data/encoding.ts'
 import type { DataEncoding } from '../../../shared/task/task.ts'
 import type { ImportNotes, ImportOptions, ReadFile } from './notes.ts'
 

@@ -1,4 +1,4 @@
-import { valuesInFlow } from '../../../shared/task/flow-problems.ts'
+import { valuesInFlow } from '../../../shared/task/workload/flow-problems.ts'
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 
 /** Changes to the flow of an imported task. */

@@ -1,4 +1,4 @@
-import { headerNameProblem, headerValueProblem, isSetByTransport } from '../../../shared/task/header-rules.ts'
+import { headerNameProblem, headerValueProblem, isSetByTransport } from '../../../shared/task/request/header-rules.ts'
 import type { ImportNotes } from './notes.ts'
 
 /**

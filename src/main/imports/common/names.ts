@@ -1,4 +1,4 @@
-import { isVariableName } from '../../../shared/task/names-schema.ts'
+import { isVariableName } from '../../../shared/task/schema/names-schema.ts'
 
 /**
  * Returns a unique name for a scenario or step, ignoring case.

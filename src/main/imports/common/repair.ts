@@ -1,5 +1,5 @@
-import { stepsIn } from '../../../shared/task/flow.ts'
-import { parseTaskSpec } from '../../../shared/task/task-schema.ts'
+import { stepsIn } from '../../../shared/task/workload/flow.ts'
+import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { Problem } from '../../../shared/errors.ts'
 import type { FlowPart, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { onlySteps } from './flow-parts.ts'

@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
 import type { Imported } from '../../../shared/contract/contract.ts'
-import { defaultTaskSpec, requireTaskSpec } from '../../../shared/task/task-schema.ts'
+import { defaultTaskSpec, requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { AuthSpec, RequestSpec, TransportSpec } from '../../../shared/task/task.ts'
 import { taskOfCopied, type CopiedRequest } from '../common/assemble.ts'
 import { NamedFiles } from '../common/bodies.ts'

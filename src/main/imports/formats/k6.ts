@@ -1,5 +1,5 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
-import { defaultTaskSpec, requireTaskSpec } from '../../../shared/task/task-schema.ts'
+import { defaultTaskSpec, requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import { list, number, record, text, type Foreign } from '../common/foreign.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
 import { isSet, k6Load, k6Tags, k6Thresholds, k6Transport, noteThresholds } from './k6-options.ts'

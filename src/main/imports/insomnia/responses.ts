@@ -1,4 +1,4 @@
-import { parseJsonPath } from '../../../shared/task/json-path.ts'
+import { parseJsonPath } from '../../../shared/task/expressions/json-path.ts'
 import { RESPONSE_TAG } from '../postman/script-sandbox.ts'
 import type { InsomniaItem } from './tree.ts'
 

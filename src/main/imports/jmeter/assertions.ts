@@ -1,5 +1,5 @@
 import { STATUS_CODES } from 'node:http'
-import { formatCheck, parseCheck } from '../../../shared/task/check.ts'
+import { formatCheck, parseCheck } from '../../../shared/task/expressions/check.ts'
 import { isJson } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { escaped, jsonPathOf } from '../common/extractions.ts'

@@ -1,4 +1,4 @@
-import { mimeTypeOf } from '../../../shared/task/file-type.ts'
+import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { bodyOfBytes, decoded, formOf, partsOf, type Form, type TextPart } from '../common/bodies.ts'
 import { literally } from '../common/foreign.ts'

@@ -1,4 +1,4 @@
-import { sumOfFlow } from '../../../shared/task/flow.ts'
+import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Sampler } from './flow.ts'

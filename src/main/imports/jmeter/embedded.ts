@@ -1,4 +1,4 @@
-import { findHeader } from '../../../shared/task/header-name.ts'
+import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { EmbeddedSpec, StepSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Sampler } from './flow.ts'

@@ -1,4 +1,4 @@
-import { parseExtraction } from '../../../shared/task/extraction.ts'
+import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
 import { escaped, jsonExtraction, onlyGroup, tagExtraction } from '../common/extractions.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { PlanElement } from './plan.ts'

@@ -1,4 +1,4 @@
-import { stepsIn, sumOfFlow } from '../../../shared/task/flow.ts'
+import { stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes, PlainReason } from '../common/notes.ts'
 import { StepNames } from '../common/names.ts'

@@ -1,4 +1,4 @@
-import { parseDateFormat } from '../../../shared/task/date-format.ts'
+import { parseDateFormat } from '../../../shared/task/expressions/date-format.ts'
 import { wordOf } from '../common/template-parts.ts'
 
 /** Translates JMeter functions, such as `${__Random(1,10)}`, to task variables. */

@@ -1,5 +1,5 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
-import { requireTaskSpec } from '../../../shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { LoadSpec } from '../../../shared/task/task.ts'
 import { nameFrom, noteTaken, nothingLeft } from '../common/assemble.ts'
 import { escaped } from '../common/extractions.ts'

@@ -1,4 +1,4 @@
-import { sumOfFlow } from '../../../shared/task/flow.ts'
+import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
 import type { Sampler } from './flow.ts'
 import type { TimedRate } from './load.ts'

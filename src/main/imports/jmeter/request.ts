@@ -1,4 +1,4 @@
-import { isSetByTransport } from '../../../shared/task/header-rules.ts'
+import { isSetByTransport } from '../../../shared/task/request/header-rules.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { encodeUrlText, literally, moveUrl } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'

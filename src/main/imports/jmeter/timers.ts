@@ -1,4 +1,4 @@
-import { formatThinkTime, MAX_THINK_MS } from '../../../shared/task/steps.ts'
+import { formatThinkTime, MAX_THINK_MS } from '../../../shared/task/workload/steps.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import type { Sampler } from './flow.ts'
 import type { PlanElement } from './plan.ts'

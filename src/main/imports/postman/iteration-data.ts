@@ -1,7 +1,7 @@
 import { AppError } from '../../../shared/errors.ts'
 import { MAX_OF_DATA_FILE, rowsFormatOf, type FileBeside } from '../../../shared/imports/data-files.ts'
 import { msg } from '../../../shared/messages/en/imports.ts'
-import { readDataText } from '../../../shared/task/data-text.ts'
+import { readDataText } from '../../../shared/task/data/data-text.ts'
 import { dataName, type DataSets } from '../common/data-sets.ts'
 import { SECRET, type PostmanVariables } from './variables.ts'
 

@@ -1,5 +1,5 @@
 import type { ArrowFunctionExpression, CallExpression, Expression, MemberExpression, Pattern, Super } from 'acorn'
-import { formatJsonPath, parseJsonPath } from '../../../shared/task/json-path.ts'
+import { formatJsonPath, parseJsonPath } from '../../../shared/task/expressions/json-path.ts'
 import { both, compared, either, negated, truth } from './script-conditions.ts'
 import { expectedBy, expectedByCall, type Expected } from './script-expectations.ts'
 import { calledOn, memberOf, propertyOf, sandboxCall, type Sandbox } from './script-sandbox.ts'

@@ -1,5 +1,5 @@
-import { formatJsonPath, parseJsonPath } from '../../../shared/task/json-path.ts'
-import { isOfKind, JSON_KINDS, type JsonKind } from '../../../shared/task/json-test.ts'
+import { formatJsonPath, parseJsonPath } from '../../../shared/task/expressions/json-path.ts'
+import { isOfKind, JSON_KINDS, type JsonKind } from '../../../shared/task/expressions/json-test.ts'
 import {
   isOneOf,
   both,

@@ -1,5 +1,5 @@
 import { javaScriptText } from '../../../shared/javascript-text.ts'
-import { formatJsonPath } from '../../../shared/task/json-path.ts'
+import { formatJsonPath } from '../../../shared/task/expressions/json-path.ts'
 import { containing, matching, ofKind, presence, truth } from './script-conditions.ts'
 import { rounded } from './script-numbers.ts'
 import { distanceOf, momentFormat, partOfIso } from './script-time.ts'

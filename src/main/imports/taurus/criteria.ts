@@ -1,6 +1,6 @@
 import { formatDuration } from '../../../shared/duration.ts'
-import { formatStepName } from '../../../shared/task/threshold.ts'
-import { parseThreshold } from '../../../shared/task/threshold-parser.ts'
+import { formatStepName } from '../../../shared/task/thresholds/threshold.ts'
+import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import { OPPOSITE, type Comparison } from '../common/comparisons.ts'
 import { list, record, text, writtenOf, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'

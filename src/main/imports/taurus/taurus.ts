@@ -1,5 +1,5 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
-import { requireTaskSpec } from '../../../shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { StepSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { FilesBeside } from '../common/files-beside.ts'
 import { member, record, text, type Foreign } from '../common/foreign.ts'

@@ -9,7 +9,7 @@ import { newRun } from '../../../shared/results/views/run-view.ts'
 import { texts, type Text, type Translatable } from '../../../shared/messages/message.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
 import { seedOf } from '../../../shared/seed.ts'
-import { positionAfterChange } from '../../../shared/task/profile-arrivals.ts'
+import { positionAfterChange } from '../../../shared/task/load/profile-arrivals.ts'
 import {
   cumulative,
   instantOf,
@@ -17,8 +17,8 @@ import {
   rateAt,
   type LoadPlan,
   type LoadProfile,
-} from '../../../shared/task/load.ts'
-import { taskLoad } from '../../../shared/task/task-load.ts'
+} from '../../../shared/task/load/load.ts'
+import { taskLoad } from '../../../shared/task/workload/task-load.ts'
 import type { RequiredWorkers, Task } from '../../../shared/task/task.ts'
 import {
   firstAssignment,

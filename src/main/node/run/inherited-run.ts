@@ -2,7 +2,7 @@ import type { Assignment, Manifest } from '../../../shared/cluster/cluster.ts'
 import { isSame } from '../../../shared/cluster/share.ts'
 import { isCounted, mergeProgress, unknownProgress } from '../../../shared/cluster/user-progress.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
-import { profileDuration, rateAt } from '../../../shared/task/load.ts'
+import { profileDuration, rateAt } from '../../../shared/task/load/load.ts'
 import { bootKey, type Boot } from '../common/process.ts'
 import { firstAssignment, fromManifest, isBefore, mayExecute, type Stamp } from '../shares/assignments.ts'
 import {

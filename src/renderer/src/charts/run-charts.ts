@@ -18,7 +18,7 @@ import { MAX_STEPS_PER_POINT, type ChartPoint } from '../../../shared/results/su
 import { secondOfStep, secondsOfStep } from '../../../shared/results/views/step-seconds.ts'
 import { stretchOf, type Stretch } from '../../../shared/results/views/stretch.ts'
 import type { RunView, ScenarioView } from '../../../shared/results/run.ts'
-import { rateUnit } from '../../../shared/task/steps.ts'
+import { rateUnit } from '../../../shared/task/workload/steps.ts'
 
 export interface TimeRange {
   fromMs: number

@@ -1,5 +1,5 @@
-import { maskScript, unmaskedScript } from '../../../shared/task/mask-script.ts'
-import { maskProxy } from '../../../shared/task/mask-spec.ts'
+import { maskScript, unmaskedScript } from '../../../shared/task/secrets/mask-script.ts'
+import { maskProxy } from '../../../shared/task/secrets/mask-spec.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TransportSpec } from '../../../shared/task/task.ts'
 import { draftKey as keyOf } from '../stores/draft-key.ts'

@@ -1,7 +1,7 @@
 import { MASK } from '../../../shared/task/masking.ts'
 import type { Imported } from '../../../shared/contract/contract.ts'
 import { protocolOf, type Protocol } from '../../../shared/task/protocol.ts'
-import { defaultTaskSpec } from '../../../shared/task/task-schema.ts'
+import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { TASK_SCHEMA, type ScenarioSpec, type TaskSpec, type TransportSpec } from '../../../shared/task/task.ts'
 import { checkRow, checkText } from './checks/check-form.ts'

@@ -1,11 +1,11 @@
 import { formatDuration } from '../../../shared/duration.ts'
 import { rate as rateText } from '../../../shared/format.ts'
-import { peakRate, profileDuration, type LoadPlan } from '../../../shared/task/load.ts'
-import { scenarioTasks } from '../../../shared/task/scenarios.ts'
-import { rateUnit } from '../../../shared/task/steps.ts'
-import { taskLoad } from '../../../shared/task/task-load.ts'
+import { peakRate, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
+import { scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
+import { rateUnit } from '../../../shared/task/workload/steps.ts'
+import { taskLoad } from '../../../shared/task/workload/task-load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
-import { sumOfProfiles, wholeLoad } from '../../../shared/task/whole-load.ts'
+import { sumOfProfiles, wholeLoad } from '../../../shared/task/load/whole-load.ts'
 import type { Text } from '../locales/use-text.ts'
 
 /** The load of all scenarios together. */

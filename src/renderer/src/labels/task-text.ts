@@ -1,9 +1,9 @@
 import { formatDuration, parseDuration } from '../../../shared/duration.ts'
 import { count, rate } from '../../../shared/format.ts'
 import type { Run } from '../../../shared/results/run.ts'
-import { compileLoad, isClosed, profileDuration, rateStages, userStages } from '../../../shared/task/load.ts'
+import { compileLoad, isClosed, profileDuration, rateStages, userStages } from '../../../shared/task/load/load.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
-import { rateUnit } from '../../../shared/task/steps.ts'
+import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import type { LoadSpec, RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
 import type { Text } from '../locales/use-text.ts'
 

@@ -5,7 +5,7 @@ import { count, countShort, elapsed, latency, latencyAbout, percent, rate, rateN
 import { shareOfTarget, SHORT_OF_TARGET } from '../../../shared/results/counting/iterations.ts'
 import type { RunTotals, RunView } from '../../../shared/results/run.ts'
 import type { Stretch } from '../../../shared/results/views/stretch.ts'
-import { rateUnit } from '../../../shared/task/steps.ts'
+import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import { OVERLOAD } from '../labels/overload.ts'
 import { useText } from '../locales/use-text.ts'
 import { useBaseline, type TileMetric } from './baseline.ts'

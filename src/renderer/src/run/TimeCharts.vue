@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import type { LatencyScale } from '../../../shared/charts/latency-scale.ts'
 import { count } from '../../../shared/format.ts'
-import { rateUnit } from '../../../shared/task/steps.ts'
+import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import HeatMap from '../charts/HeatMap.vue'
 import LatencyChart from '../charts/LatencyChart.vue'
 import RateChart from '../charts/RateChart.vue'

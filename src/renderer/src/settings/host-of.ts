@@ -1,4 +1,4 @@
-import { withoutBrackets } from '../../../shared/task/url-host.ts'
+import { withoutBrackets } from '../../../shared/task/request/url-host.ts'
 
 /**
  * Returns the host in a typed text, or null if there is none: `https://Api.Example.com/x` and `api.example.com:8080`

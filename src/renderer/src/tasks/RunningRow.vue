@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { elapsed, rate, rateNumber } from '../../../shared/format.ts'
 import type { TaskRow } from '../../../shared/contract/contract.ts'
-import { rateUnit } from '../../../shared/task/steps.ts'
+import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import StateMark from '../components/StateMark.vue'
 import { taskState } from '../labels/run-state.ts'
 import { taskText } from '../labels/task-text.ts'

@@ -12,7 +12,7 @@ import { GeneratorDelay, type SavedDelay } from './generator-delay.ts'
 import { healthEvent, HealthRanges, type HealthRange } from '../health-ranges.ts'
 import { readCells, type Histogram } from '../histogram.ts'
 import { isShortOfTarget, ITERATION_DURATION, requestsPerSecond } from './iterations.ts'
-import { profileDuration, type LoadPlan } from '../../task/load.ts'
+import { profileDuration, type LoadPlan } from '../../task/load/load.ts'
 import { LoadComparison, type SavedComparison } from './load-comparison.ts'
 import type { MeasuredRun } from './measured-run.ts'
 import { addSample, ledgerOf, newNodeTotal, type NodeTotal } from './node-total.ts'
@@ -28,7 +28,7 @@ import {
   sendingMsOf,
   targetRate,
   type RateBasis,
-} from '../../task/run-rates.ts'
+} from '../../task/load/run-rates.ts'
 import type { Sample, ScriptFailure } from '../sample.ts'
 import { ReachedLimits, type HoldingLimits, type SavedLimits } from './reached-limits.ts'
 import { metricResult } from './metric-results.ts'
@@ -42,11 +42,11 @@ import type {
   Summary,
   ThresholdResult,
 } from '../summary.ts'
-import { checkLabels, hasScript, iterationSpec, maxRequests } from '../../task/steps.ts'
+import { checkLabels, hasScript, iterationSpec, maxRequests } from '../../task/workload/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { foundParts, measuredParts, NO_STEP, type MeasuredPart } from './measured-parts.ts'
 import { TallyTotal, TIMES, type SavedTotal, type TimeName } from './tally-total.ts'
-import type { ThresholdFigures } from '../../task/threshold.ts'
+import type { ThresholdFigures } from '../../task/thresholds/threshold.ts'
 import { stoppingThreshold } from './threshold-stop.ts'
 import { figuresOf, ThresholdWatch } from './threshold-watch.ts'
 import {
@@ -56,7 +56,7 @@ import {
   type TimedCheck,
   type PercentileDelays,
 } from './without-delay.ts'
-import { durationTrend } from '../../task/duration-trend.ts'
+import { durationTrend } from '../../task/load/duration-trend.ts'
 import { answeredIn } from './answers.ts'
 
 const RECENT_SECONDS = 5

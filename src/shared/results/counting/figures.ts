@@ -1,7 +1,7 @@
 import { significant } from '../../format.ts'
 import type { Histogram } from '../histogram.ts'
 import type { Distribution, ThresholdResult } from '../summary.ts'
-import type { Stat } from '../../task/threshold.ts'
+import type { Stat } from '../../task/thresholds/threshold.ts'
 
 /** A statistic of a histogram in ms, unrounded, for thresholds. */
 export function statMs(histogram: Histogram, stat: Stat): number | null {

@@ -1,5 +1,5 @@
 import type { TaskSpec } from '../../task/task.ts'
-import { parseThreshold } from '../../task/threshold-parser.ts'
+import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import type { FoundStep, Tally } from '../sample.ts'
 
 /** Limit for the distinct names of each kind. Those that a threshold names do not count. */

@@ -1,5 +1,5 @@
 import type { RateUnit } from '../../format.ts'
-import { ITERATION_DURATION as NAME } from '../../task/k6-metrics.ts'
+import { ITERATION_DURATION as NAME } from '../../task/thresholds/k6-metrics.ts'
 import type { MetricKind } from './metric-totals.ts'
 import type { RunTotals } from '../run.ts'
 import type { Summary } from '../summary.ts'

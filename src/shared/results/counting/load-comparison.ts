@@ -5,9 +5,9 @@ import {
   plannedTotal,
   type LoadPlan,
   type OpenLoad,
-} from '../../task/load.ts'
-import { sendingEndMs } from '../../task/run-rates.ts'
-import { limitingData, taskLoad } from '../../task/task-load.ts'
+} from '../../task/load/load.ts'
+import { sendingEndMs } from '../../task/load/run-rates.ts'
+import { limitingData, taskLoad } from '../../task/workload/task-load.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { MissingUsers, type SavedMissingUsers } from './missing-users.ts'
 import type { Sample } from '../sample.ts'

@@ -1,5 +1,5 @@
-import { maxRequestsOf, transactionsIn } from '../../task/flow.ts'
-import { fileParts } from '../../task/steps.ts'
+import { maxRequestsOf, transactionsIn } from '../../task/workload/flow.ts'
+import { fileParts } from '../../task/workload/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { newStepTotal, type StepTotal } from './step-total.ts'
 import type { TallyTotal } from './tally-total.ts'

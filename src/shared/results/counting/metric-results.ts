@@ -1,5 +1,5 @@
 import { significant } from '../../format.ts'
-import type { MetricFigures, Stat } from '../../task/threshold.ts'
+import type { MetricFigures, Stat } from '../../task/thresholds/threshold.ts'
 import type { MetricTotal } from './metric-totals.ts'
 import type { MetricResult } from '../summary.ts'
 import type { ValueHistogram } from '../value-histogram.ts'

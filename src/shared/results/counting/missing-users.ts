@@ -1,4 +1,4 @@
-import { usersAt, type ClosedLoad } from '../../task/load.ts'
+import { usersAt, type ClosedLoad } from '../../task/load/load.ts'
 import type { Sample } from '../sample.ts'
 
 export interface SavedMissingUsers {

@@ -1,4 +1,4 @@
-import type { LoadPlan } from '../../task/load.ts'
+import type { LoadPlan } from '../../task/load/load.ts'
 import type { Sample } from '../sample.ts'
 import type { Point } from '../summary.ts'
 

@@ -1,5 +1,5 @@
-import { matchesStatus } from '../../task/status-filter.ts'
-import type { StatusFigures } from '../../task/threshold.ts'
+import { matchesStatus } from '../../task/thresholds/status-filter.ts'
+import type { StatusFigures } from '../../task/thresholds/threshold.ts'
 import { Histogram } from '../histogram.ts'
 import type { Distribution } from '../summary.ts'
 import { distributionOf, statMs } from './figures.ts'

@@ -5,7 +5,7 @@ import type { StatusTimes, StepTally, StreamTally, Tally } from '../sample.ts'
 import { addSteps, encodedSteps, readSteps, type StepTotal } from './step-total.ts'
 import { readStatuses, ResponseTimes } from './response-times.ts'
 import { unreportedIn, type Unreported } from './unreported.ts'
-import { addDurations, noDurations, type DurationSums } from '../../task/duration-trend.ts'
+import { addDurations, noDurations, type DurationSums } from '../../task/load/duration-trend.ts'
 import { answeredIn } from './answers.ts'
 
 /** Names of the histograms in a {@link Tally}. */

@@ -1,4 +1,4 @@
-import { parseThreshold } from '../../task/threshold-parser.ts'
+import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import type { ThresholdResult } from '../summary.ts'
 
 /** Decides when a failing threshold stops a run that has `abortOnFail` set. */

@@ -11,9 +11,9 @@ import {
   type Threshold,
   type MetricFigures,
   type ThresholdFigures,
-} from '../../task/threshold.ts'
-import { FAILED_REQUESTS } from '../../task/k6-metrics.ts'
-import { parseThreshold } from '../../task/threshold-parser.ts'
+} from '../../task/thresholds/threshold.ts'
+import { FAILED_REQUESTS } from '../../task/thresholds/k6-metrics.ts'
+import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { ITERATION_DURATION } from './iterations.ts'
 import { metricFigures } from './metric-results.ts'
 import { NO_STEP, placeOfPart, type MeasuredPart } from './measured-parts.ts'

@@ -1,5 +1,5 @@
-import { FAILED_REQUESTS } from '../../task/k6-metrics.ts'
-import type { Threshold, ThresholdFigures } from '../../task/threshold.ts'
+import { FAILED_REQUESTS } from '../../task/thresholds/k6-metrics.ts'
+import type { Threshold, ThresholdFigures } from '../../task/thresholds/threshold.ts'
 import type { Tally } from '../sample.ts'
 import { OTHER_NAMES } from './found-names.ts'
 

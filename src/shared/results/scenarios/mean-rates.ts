@@ -1,4 +1,4 @@
-import { achievedRate, dueRate, isRateUnknown, sendingEndMs, targetRate } from '../../task/run-rates.ts'
+import { achievedRate, dueRate, isRateUnknown, sendingEndMs, targetRate } from '../../task/load/run-rates.ts'
 import type { Measured } from '../counting/aggregate.ts'
 
 /** The period in which a scenario was planned to send, from the end of its warm-up, ms. */

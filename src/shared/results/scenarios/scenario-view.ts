@@ -1,5 +1,5 @@
 import { msg } from '../../messages/en/results.ts'
-import { rateAt } from '../../task/load.ts'
+import { rateAt } from '../../task/load/load.ts'
 import type { AssignmentPhase, Run, RunNode, RunView, ScenarioView } from '../run.ts'
 import { planOf } from '../views/run-view.ts'
 import { judgeLive, resultsSoFar } from '../verdict/summarize.ts'

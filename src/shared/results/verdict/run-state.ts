@@ -3,7 +3,7 @@ import { msg } from '../../messages/en/results.ts'
 import { RunAggregate } from '../counting/aggregate.ts'
 import type { Run } from '../run.ts'
 import { AppError } from '../../errors.ts'
-import type { LoadPlan } from '../../task/load.ts'
+import type { LoadPlan } from '../../task/load/load.ts'
 import { summarize, type SummaryMeta } from './summarize.ts'
 import type { Point, RunEvent, Summary } from '../summary.ts'
 

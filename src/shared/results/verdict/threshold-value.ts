@@ -1,8 +1,8 @@
 import { latency, percent, plainNumber, roundedRate } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
 import type { Text } from '../../messages/message.ts'
-import { formatMetric, formatStepName, type Threshold } from '../../task/threshold.ts'
-import { parseThreshold } from '../../task/threshold-parser.ts'
+import { formatMetric, formatStepName, type Threshold } from '../../task/thresholds/threshold.ts'
+import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import type { JudgedThreshold } from './evidence.ts'
 import type { ThresholdResult } from '../summary.ts'
 

@@ -4,8 +4,8 @@ import type { ThresholdResult, RunEvent, ErrorGroup } from '../summary.ts'
 import { shownValue } from '../verdict/threshold-value.ts'
 import type { RunTextKey } from '../../locales/run.ts'
 import type { Words } from '../../locales/words.ts'
-import { formatStepName, type Threshold } from '../../task/threshold.ts'
-import { parseThreshold } from '../../task/threshold-parser.ts'
+import { formatStepName, type Threshold } from '../../task/thresholds/threshold.ts'
+import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { pauseLength } from '../pauses.ts'
 
 const PLAIN_LIMIT = /\)[<>]=?[\d.]+$|\b(?:avg|min|max)[<>]=?[\d.]+$/

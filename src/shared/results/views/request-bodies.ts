@@ -1,5 +1,5 @@
-import { shareableSpec } from '../../task/mask-spec.ts'
-import { hasScenarios, scenarioTasks } from '../../task/scenarios.ts'
+import { shareableSpec } from '../../task/secrets/mask-spec.ts'
+import { hasScenarios, scenarioTasks } from '../../task/scenarios/scenarios.ts'
 import type { RequestSpec, TaskSpec } from '../../task/task.ts'
 import type { RequestBody } from './sample-request.ts'
 import type { Summary } from '../summary.ts'

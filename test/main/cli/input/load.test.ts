@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { readTask } from '../../../../src/main/cli/input/task.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 const request = { url: 'http://127.0.0.1/' }
 const load = { connections: 5, duration: '1m' }

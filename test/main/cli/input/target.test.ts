@@ -5,7 +5,7 @@ import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
 import type { RunFlags } from '../../../../src/main/cli/input/run-flags.ts'
 import { moveScript } from '../../../../src/main/cli/input/script-target.ts'
 import { readTask } from '../../../../src/main/cli/input/task.ts'
-import { reachedHosts } from '../../../../src/shared/task/route.ts'
+import { reachedHosts } from '../../../../src/shared/task/running/route.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'stampede-target-'))
 afterAll(() => rmSync(folder, { recursive: true }))

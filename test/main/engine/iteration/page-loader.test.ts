@@ -5,8 +5,8 @@ import { gzipSync } from 'node:zlib'
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { createIterationLane, prepareSteps } from '../../../../src/main/engine/iteration/create-iteration-lane.ts'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
-import { hasSteps } from '../../../../src/shared/task/steps.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { hasSteps } from '../../../../src/shared/task/workload/steps.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 
 const PAGE = `<link rel=stylesheet href=/main.css><script src=/app.js></script>${'1234567'.replace(/./g, '<img src=/img/$&.png>')}`

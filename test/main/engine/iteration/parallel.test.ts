@@ -3,7 +3,7 @@ import { createServer as createHttp2Server } from 'node:http2'
 import type { AddressInfo } from 'node:net'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 
 /**

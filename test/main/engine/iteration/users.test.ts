@@ -2,7 +2,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 
 /** A shop whose pages need the cookie and the token of a login. Some logins can be refused. */

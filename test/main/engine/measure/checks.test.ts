@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import type { Exchange, CheckFailure } from '../../../../src/main/engine/measure/checks.ts'
 import { Checks } from '../../../../src/main/engine/measure/checks.ts'
-import { checksOf } from '../../../../src/shared/task/check.ts'
+import { checksOf } from '../../../../src/shared/task/expressions/check.ts'
 
 const HEAD = 'HTTP/1.1 200 OK\r\nContent-Type: application/json\r\nX-Two: a\r\nx-two: b\r\n\r\n'
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { Checks } from '../../../../src/main/engine/measure/checks.ts'
-import { checksOf } from '../../../../src/shared/task/check.ts'
+import { checksOf } from '../../../../src/shared/task/expressions/check.ts'
 import type { AppError } from '../../../../src/shared/errors.ts'
 
 const BODY =

@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { messageMatcher } from '../../../../src/main/engine/transport/websocket/message-matcher.ts'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 
 const MIB = 2 ** 20

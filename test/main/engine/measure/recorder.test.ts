@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { Checks } from '../../../../src/main/engine/measure/checks.ts'
 import { Recorder } from '../../../../src/main/engine/measure/recorder.ts'
-import { checksOf } from '../../../../src/shared/task/check.ts'
+import { checksOf } from '../../../../src/shared/task/expressions/check.ts'
 import { Histogram } from '../../../../src/shared/results/histogram.ts'
 import type { Tally } from '../../../../src/shared/results/sample.ts'
 

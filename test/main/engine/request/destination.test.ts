@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { mayLoadFor, mayReachFor } from '../../../../src/main/engine/request/destination.ts'
-import { defaultTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { defaultTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 const reaches = (url: string, host: string, allowed: string[] = []): Promise<boolean> =>
   Promise.resolve(mayReachFor(defaultTaskSpec(url), allowed)(host, async () => ['203.0.113.7']))

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { withDescriptor } from '../../../../src/main/engine/request/reflection.ts'
 import { BYTES, VARINT, WireWriter } from '../../../../src/main/proto/wire.ts'
 import { AppError } from '../../../../src/shared/errors.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { closing, portOf } from '../../../support/closing.ts'
 
 /** Covers servers with incomplete or broken reflection: the task is refused with a clear reason. */

@@ -1,7 +1,7 @@
 import { describe, it, expect } from 'vitest'
 import { OpenFeed, ClosedFeed } from '../../../../src/main/engine/schedule/feed.ts'
 import { Schedule } from '../../../../src/main/engine/schedule/schedule.ts'
-import type { ClosedLoad } from '../../../../src/shared/task/load.ts'
+import type { ClosedLoad } from '../../../../src/shared/task/load/load.ts'
 import { constant } from '../../../support/profiles.ts'
 
 const load = (connections: number, requests: number | null): ClosedLoad => ({

@@ -9,10 +9,10 @@ import {
   plannedTotal,
   profileDuration,
   withRate,
-} from '../../../../src/shared/task/load.ts'
-import type { LoadProfile } from '../../../../src/shared/task/load.ts'
-import { positionAfterChange } from '../../../../src/shared/task/profile-arrivals.ts'
-import { withEarlierTotal, withOldPiecesMerged } from '../../../../src/shared/task/merged-profile.ts'
+} from '../../../../src/shared/task/load/load.ts'
+import type { LoadProfile } from '../../../../src/shared/task/load/load.ts'
+import { positionAfterChange } from '../../../../src/shared/task/load/profile-arrivals.ts'
+import { withEarlierTotal, withOldPiecesMerged } from '../../../../src/shared/task/load/merged-profile.ts'
 import { intervals, subdivide } from '../../../../src/shared/cluster/split.ts'
 import { constant, profiles, rate } from '../../../support/profiles.ts'
 

@@ -3,7 +3,7 @@ import { describe, it, expect } from 'vitest'
 import { ActiveUsers, UserIds } from '../../../../src/main/engine/schedule/virtual-users.ts'
 import { userCount } from '../../../../src/shared/cluster/user-progress.ts'
 import { intervals, measure, subdivide } from '../../../../src/shared/cluster/split.ts'
-import { usersAt, type ClosedLoad } from '../../../../src/shared/task/load.ts'
+import { usersAt, type ClosedLoad } from '../../../../src/shared/task/load/load.ts'
 
 const load = (connections: number, requests: number | null): ClosedLoad => ({
   model: 'closed',

@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { keepingUsers, threadPlans, threadsFor, warmConnections } from '../../../../src/main/engine/thread-plans.ts'
 import type { EnginePlan } from '../../../../src/main/engine/plan.ts'
-import { compileLoad } from '../../../../src/shared/task/load.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { measure } from '../../../../src/shared/cluster/split.ts'
 import type { LoadSpec, TaskSpec } from '../../../../src/shared/task/task.ts'
 

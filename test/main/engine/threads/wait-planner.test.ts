@@ -5,7 +5,7 @@ import type { Ticker, Timers } from '../../../../src/main/engine/schedule/pacer.
 import type { ThreadSecond } from '../../../../src/main/engine/threads/thread-messages.ts'
 import { ThreadRun } from '../../../../src/main/engine/threads/thread-run.ts'
 import { measureClock, WaitPlanner } from '../../../../src/main/engine/threads/ticker-clock.ts'
-import { checksOf } from '../../../../src/shared/task/check.ts'
+import { checksOf } from '../../../../src/shared/task/expressions/check.ts'
 import type { Histogram } from '../../../../src/shared/results/histogram.ts'
 import { FakeTimers } from '../../../support/fake-timers.ts'
 import { constant } from '../../../support/profiles.ts'

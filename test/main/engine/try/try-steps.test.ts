@@ -1,6 +1,6 @@
 import { onTestFinished, describe, it, expect } from 'vitest'
 import { tryOnce } from '../../../../src/main/engine/try/try-once.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { holdRefusingPort } from '../../../support/refusing-port.ts'
 import { startShop } from '../../../support/shop.ts'
 

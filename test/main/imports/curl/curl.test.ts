@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { parseCurl } from '../../../../src/main/imports/curl/curl.ts'
 import { AppError } from '../../../../src/shared/errors.ts'
 import { imports } from '../../../../src/shared/messages/en/imports.ts'
-import { parseTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 type Request = {
   method?: string

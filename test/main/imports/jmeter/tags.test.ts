@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseExtraction } from '../../../../src/shared/task/extraction.ts'
+import { parseExtraction } from '../../../../src/shared/task/expressions/extraction.ts'
 import { compileFinder } from '../../../../src/main/engine/transport/common/pattern.ts'
 import { skippedOf } from '../imported.ts'
 import { element, http, importGroup } from './plan-text.ts'

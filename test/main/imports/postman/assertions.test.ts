@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { Checks } from '../../../../src/main/engine/measure/checks.ts'
-import { checksOf } from '../../../../src/shared/task/check.ts'
+import { checksOf } from '../../../../src/shared/task/expressions/check.ts'
 import { imported, skippedOf } from '../imported.ts'
 
 function withTest(script: string) {

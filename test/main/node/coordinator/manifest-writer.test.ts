@@ -8,7 +8,7 @@ import { NodeSettings } from '../../../../src/main/node/master/node-commands.ts'
 import { ActiveRun } from '../../../../src/main/node/run/active-run.ts'
 import { TIMINGS } from '../../../../src/shared/cluster/timings.ts'
 import { WHOLE } from '../../../../src/shared/cluster/share.ts'
-import { rateAt } from '../../../../src/shared/task/load.ts'
+import { rateAt } from '../../../../src/shared/task/load/load.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 import { runOf } from '../run/run-fixtures.ts'
 

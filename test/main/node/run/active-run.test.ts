@@ -1,5 +1,5 @@
 import { texts } from '../../../../src/shared/messages/message.ts'
-import { plannedTotal, profileDuration } from '../../../../src/shared/task/load.ts'
+import { plannedTotal, profileDuration } from '../../../../src/shared/task/load/load.ts'
 import { msg } from '../../../../src/shared/messages/en/cluster.ts'
 import { describe, expect, test, vi } from 'vitest'
 import { aheadUntil, type ActiveRunState, type Participant } from '../../../../src/main/node/run/active-run-state.ts'

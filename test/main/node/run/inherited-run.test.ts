@@ -9,7 +9,7 @@ import { inheritRun } from '../../../../src/main/node/run/inherited-run.ts'
 import { mayExecute } from '../../../../src/main/node/shares/assignments.ts'
 import type { Manifest, Share } from '../../../../src/shared/cluster/cluster.ts'
 import { WHOLE } from '../../../../src/shared/cluster/share.ts'
-import { rateAt } from '../../../../src/shared/task/load.ts'
+import { rateAt } from '../../../../src/shared/task/load/load.ts'
 import { runOf } from './run-fixtures.ts'
 
 const FIRST_HALF: Share = [{ from: 0, to: 0.5 }]

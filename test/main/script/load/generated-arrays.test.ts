@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { generatedArrays } from '../../../../src/main/script/load/generated-arrays.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 /** @param values for each shared array, the code of its only value. */
 async function generate(values) {

@@ -8,7 +8,7 @@ import {
   readFileRow,
   type DataRow,
 } from '../../../../src/renderer/src/editor/data/data-form.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text)
 /** 中文 in GBK: the column 名 with the value 张. */

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { parseJsonPath, valuesAt } from '../../../../src/shared/task/json-path.ts'
+import { parseJsonPath, valuesAt } from '../../../../src/shared/task/expressions/json-path.ts'
 import {
   formatJson,
   jsonFault,

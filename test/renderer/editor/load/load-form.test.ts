@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { fieldPath, loadForm, loadInput } from '../../../../src/renderer/src/editor/load/load-form.ts'
 import { formatDuration } from '../../../../src/shared/duration.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import type { LoadSpec } from '../../../../src/shared/task/task.ts'
 
 const specOf = (load: unknown) => requireTaskSpec({ load, request: { url: 'http://localhost/' } })

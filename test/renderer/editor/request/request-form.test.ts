@@ -13,7 +13,7 @@ import {
   withMethod,
   withProtocol,
 } from '../../../../src/renderer/src/editor/request/request-form.ts'
-import { parseTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { parseTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 test('keeps CRLF line endings, which a text area cannot hold', () => {
   const both = requestForm({ method: 'GET', url: 'tcp://h:1', headers: {}, send: 'a\r\nb\r\n' })

@@ -8,8 +8,8 @@ import {
 } from '../../../../src/renderer/src/editor/scenarios/scenario-form.ts'
 import { createSelection } from '../../../../src/renderer/src/editor/tabs.ts'
 import { importInto, specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
-import { scenarioTasks } from '../../../../src/shared/task/scenarios.ts'
-import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { scenarioTasks } from '../../../../src/shared/task/scenarios/scenarios.ts'
+import { parseTaskSpec, requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 
 const ORDINARY = requireTaskSpec({
   name: 'shop',

@@ -7,8 +7,8 @@ import {
   jsonValue,
   markedText,
 } from '../../../../src/renderer/src/editor/try/response-value.ts'
-import { parseCheck } from '../../../../src/shared/task/check.ts'
-import { parseExtraction } from '../../../../src/shared/task/extraction.ts'
+import { parseCheck } from '../../../../src/shared/task/expressions/check.ts'
+import { parseExtraction } from '../../../../src/shared/task/expressions/extraction.ts'
 
 const PAGE = `<form action="/pay">
   <input type="hidden" name="csrf" value="a1b2+c3">

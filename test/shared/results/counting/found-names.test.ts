@@ -3,7 +3,7 @@ import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.
 import { MAX_NAMES } from '../../../../src/shared/results/counting/found-names.ts'
 import { Histogram } from '../../../../src/shared/results/histogram.ts'
 import { TallyTotal } from '../../../../src/shared/results/counting/tally-total.ts'
-import { compileLoad } from '../../../../src/shared/task/load.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { sample, spec, tally, times } from '../../samples.ts'
 
 const load = { rate: 10, duration: '10s' }

@@ -3,7 +3,7 @@ import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.
 import { ITERATION_DURATION } from '../../../../src/shared/results/counting/iterations.ts'
 import { MetricTotals } from '../../../../src/shared/results/counting/metric-totals.ts'
 import { judgeLive, summarize } from '../../../../src/shared/results/verdict/summarize.ts'
-import { compileLoad, profileDuration } from '../../../../src/shared/task/load.ts'
+import { compileLoad, profileDuration } from '../../../../src/shared/task/load/load.ts'
 import { sample, spec, tally, times } from '../../samples.ts'
 import { endingText } from '../ending-text.ts'
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { LoadComparison } from '../../../../src/shared/results/counting/load-comparison.ts'
-import { compileLoad, withRate } from '../../../../src/shared/task/load.ts'
+import { compileLoad, withRate } from '../../../../src/shared/task/load/load.ts'
 import { sample, spec } from '../../samples.ts'
 
 const LOAD = { rate: 100, duration: '10s', arrivals: 'poisson' }

@@ -6,8 +6,8 @@ import { MetricTotals } from '../../../../src/shared/results/counting/metric-tot
 import { metricText } from '../../../../src/shared/results/views/metric-text.ts'
 import { summarize } from '../../../../src/shared/results/verdict/summarize.ts'
 import { parseSummary } from '../../../../src/shared/results/summary-schema.ts'
-import { compileLoad } from '../../../../src/shared/task/load.ts'
-import { requireTaskSpec } from '../../../../src/shared/task/task-schema.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 import { sample, tally, times } from '../../samples.ts'
 
 const load = { rate: 10, duration: '10s' }

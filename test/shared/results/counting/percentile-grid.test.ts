@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
-import { compileLoad } from '../../../../src/shared/task/load.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { histogramOf, sample, spec, tally } from '../../samples.ts'
 
 test('a run that has ended has p5, p10, … p95 of each step', () => {

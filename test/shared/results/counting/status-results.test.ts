@@ -3,7 +3,7 @@ import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.
 import { statusTimesOf } from '../../../../src/shared/results/counting/status-results.ts'
 import type { Sample } from '../../../../src/shared/results/sample.ts'
 import { ScenarioResults } from '../../../../src/shared/results/scenarios/scenario-results.ts'
-import { compileLoad } from '../../../../src/shared/task/load.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { sample, spec, times } from '../../samples.ts'
 
 const load = { rate: 100, duration: '1s' }

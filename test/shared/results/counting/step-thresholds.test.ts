@@ -4,7 +4,7 @@ import { Histogram } from '../../../../src/shared/results/histogram.ts'
 import { ITERATION_DURATION } from '../../../../src/shared/results/counting/iterations.ts'
 import { MetricTotals } from '../../../../src/shared/results/counting/metric-totals.ts'
 import type { Sample, StepTally, Tally } from '../../../../src/shared/results/sample.ts'
-import { compileLoad } from '../../../../src/shared/task/load.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import type { TaskSpec } from '../../../../src/shared/task/task.ts'
 import { sample, spec, tally, times } from '../../samples.ts'
 

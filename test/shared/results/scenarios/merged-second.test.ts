@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { RunAggregate } from '../../../../src/shared/results/counting/aggregate.ts'
 import { ScenarioResults } from '../../../../src/shared/results/scenarios/scenario-results.ts'
-import { compileLoad } from '../../../../src/shared/task/load.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { sample, spec, times } from '../../samples.ts'
 
 test('only the time before the first measured scenario is warm-up, not a pause between scenarios', () => {

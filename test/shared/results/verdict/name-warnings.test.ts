@@ -4,7 +4,7 @@ import type { Tally } from '../../../../src/shared/results/sample.ts'
 import type { Summary } from '../../../../src/shared/results/summary.ts'
 import { summarize } from '../../../../src/shared/results/verdict/summarize.ts'
 import { newRun } from '../../../../src/shared/results/views/run-view.ts'
-import { compileLoad } from '../../../../src/shared/task/load.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { sample, spec, times } from '../../samples.ts'
 
 function summaryOf(more: Partial<Tally>): Summary {

@@ -4,7 +4,7 @@ import { pauseProblem } from '../../../../src/shared/results/pause-problem.ts'
 import { isPauseEvent } from '../../../../src/shared/results/pauses.ts'
 import type { Summary } from '../../../../src/shared/results/summary.ts'
 import { summarize } from '../../../../src/shared/results/verdict/summarize.ts'
-import { compileLoad } from '../../../../src/shared/task/load.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import { sample, spec, times } from '../../samples.ts'
 
 /** A run of 200 s at 10/s that is paused from its tenth second on. Other programs use the CPU all the time. */

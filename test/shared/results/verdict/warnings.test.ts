@@ -4,12 +4,12 @@ import { Histogram } from '../../../../src/shared/results/histogram.ts'
 import type { Tally } from '../../../../src/shared/results/sample.ts'
 import { summarize } from '../../../../src/shared/results/verdict/summarize.ts'
 import type { Summary } from '../../../../src/shared/results/summary.ts'
-import { compileLoad } from '../../../../src/shared/task/load.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
 import type { TaskSpec } from '../../../../src/shared/task/task.ts'
 import { sample, spec, times } from '../../samples.ts'
 import { endingText } from '../ending-text.ts'
 import { judgesErrors } from '../../../../src/shared/results/verdict/warnings.ts'
-import { hasTeardown, lightSpec } from '../../../../src/shared/task/large-texts.ts'
+import { hasTeardown, lightSpec } from '../../../../src/shared/task/workload/large-texts.ts'
 
 const LOAD = { rate: 1000, duration: '1s' }
 const NO_TIMES = new Histogram().encode()

@@ -1,4 +1,4 @@
-import type { Expectation } from '../../../../shared/task/expect.ts'
+import type { Expectation } from '../../../../shared/task/expressions/expect.ts'
 import type { TransportSpec } from '../../../../shared/task/task.ts'
 
 /** A request prepared once, so that sending it costs one write. Made by `compile-request.ts`, used by every lane. */

@@ -1,5 +1,5 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
-import { routeTo } from '../../../../shared/task/route.ts'
+import { routeTo } from '../../../../shared/task/running/route.ts'
 import type { CompiledRequest } from './compiled-request.ts'
 import { LaneFailure } from './failure.ts'
 import type { LaneOptions } from './lane.ts'

@@ -1,5 +1,5 @@
 import { msg } from '../../../../shared/messages/en/lanes.ts'
-import type { Expectation } from '../../../../shared/task/expect.ts'
+import type { Expectation } from '../../../../shared/task/expressions/expect.ts'
 import type { StreamPlan } from './compiled-request.ts'
 import type { Failure } from './failure.ts'
 import { DelimiterFinder, INCOMPLETE, compilePattern } from './pattern.ts'

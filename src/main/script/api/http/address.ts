@@ -1,5 +1,5 @@
 import type { CookieSite } from '../../../../shared/cookies.ts'
-import { withoutBrackets } from '../../../../shared/task/url-host.ts'
+import { withoutBrackets } from '../../../../shared/task/request/url-host.ts'
 import { INVALID_URL, OTHER_ERROR, RequestError } from './failures.ts'
 
 /** What http.url`…` returns: a URL, and the name under which all requests from the same template are counted. */

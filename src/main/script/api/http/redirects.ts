@@ -1,4 +1,4 @@
-import { findHeader } from '../../../../shared/task/header-name.ts'
+import { findHeader } from '../../../../shared/task/request/header-name.ts'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
 
 /** Headers that describe the body. They are removed when a redirect drops the body. */

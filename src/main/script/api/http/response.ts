@@ -1,4 +1,4 @@
-import { findHeader } from '../../../../shared/task/header-name.ts'
+import { findHeader } from '../../../../shared/task/request/header-name.ts'
 import type { HtmlSelection, HttpResponse, UserContext } from '../../user-context.ts'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
 import { allowAssignments, LazyFields, MAKE_FIELDS_OWN } from '../../lazy-fields.ts'

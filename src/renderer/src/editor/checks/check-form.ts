@@ -1,7 +1,7 @@
-import { parseCheck, type Check } from '../../../../shared/task/check.ts'
+import { parseCheck, type Check } from '../../../../shared/task/expressions/check.ts'
 import { GRPC_STATUSES } from '../../../../shared/task/protocol.ts'
-import { formatJsonPath } from '../../../../shared/task/json-path.ts'
-import { isJsonTest } from '../../../../shared/task/json-test.ts'
+import { formatJsonPath } from '../../../../shared/task/expressions/json-path.ts'
+import { isJsonTest } from '../../../../shared/task/expressions/json-test.ts'
 import { formatBytes, formatTime } from '../../../../shared/quantity.ts'
 
 /** A check as form fields. `name` is the header or JSON path. The subject `text` is an expression typed by hand. */

@@ -1,7 +1,7 @@
 import { formatTime } from '../../../../shared/quantity.ts'
-import { formatStatusFilter } from '../../../../shared/task/status-filter.ts'
-import { formatMetric, formatStepName, type Threshold } from '../../../../shared/task/threshold.ts'
-import { parseThreshold } from '../../../../shared/task/threshold-parser.ts'
+import { formatStatusFilter } from '../../../../shared/task/thresholds/status-filter.ts'
+import { formatMetric, formatStepName, type Threshold } from '../../../../shared/task/thresholds/threshold.ts'
+import { parseThreshold } from '../../../../shared/task/thresholds/threshold-parser.ts'
 
 /** A threshold as metric, comparison and value. The metric of a step begins with its name: `login: p95`. */
 export interface ThresholdRow {

@@ -1,6 +1,6 @@
 import { MASK } from '../../../../shared/task/masking.ts'
-import { AUTH_TYPES } from '../../../../shared/task/auth-schema.ts'
-import { SECRET_FIELDS } from '../../../../shared/task/auth-texts.ts'
+import { AUTH_TYPES } from '../../../../shared/task/schema/auth-schema.ts'
+import { SECRET_FIELDS } from '../../../../shared/task/request/auth-texts.ts'
 import type { AuthSpec } from '../../../../shared/task/task.ts'
 
 /**

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, nextTick, ref, useTemplateRef } from 'vue'
-import { variablesOf } from '../../../../shared/task/template-text.ts'
+import { variablesOf } from '../../../../shared/task/expressions/template-text.ts'
 import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'
 import type { Pair } from '../fields/pairs.ts'

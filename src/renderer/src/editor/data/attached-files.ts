@@ -1,7 +1,7 @@
 import { toRaw } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
 import { fileNamed } from '../../../../shared/imports/data-files.ts'
-import { MAX_CONTENT_CHARACTERS } from '../../../../shared/task/data-schema.ts'
+import { MAX_CONTENT_CHARACTERS } from '../../../../shared/task/schema/data-schema.ts'
 import type { Text } from '../../locales/use-text.ts'
 import { readFileRow, type Chosen, type DataRow } from './data-form.ts'
 

@@ -1,7 +1,7 @@
 import { parseCsv, type Delimiter, type CsvOptions } from '../../../../shared/csv.ts'
-import { decode, decodeText } from '../../../../shared/task/encoding.ts'
-import { objectOf, readDataBytes, textOfValue } from '../../../../shared/task/data-text.ts'
-import { MASK } from '../../../../shared/task/mask-spec.ts'
+import { decode, decodeText } from '../../../../shared/task/data/encoding.ts'
+import { objectOf, readDataBytes, textOfValue } from '../../../../shared/task/data/data-text.ts'
+import { MASK } from '../../../../shared/task/secrets/mask-spec.ts'
 import type { Problem } from '../../../../shared/errors.ts'
 import type { DataEncoding, DataSpec } from '../../../../shared/task/task.ts'
 

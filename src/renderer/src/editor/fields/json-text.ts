@@ -1,4 +1,4 @@
-import { formatJsonPath } from '../../../../shared/task/json-path.ts'
+import { formatJsonPath } from '../../../../shared/task/expressions/json-path.ts'
 
 /** A syntax error in a JSON text. */
 export interface JsonFault {

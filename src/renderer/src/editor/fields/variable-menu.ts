@@ -1,6 +1,6 @@
-import { knownNames } from '../../../../shared/task/template-problems.ts'
+import { knownNames } from '../../../../shared/task/workload/template-problems.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
-import { DRAWN } from '../../../../shared/task/template-text.ts'
+import { DRAWN } from '../../../../shared/task/expressions/template-text.ts'
 
 /** An unfinished variable, such as `{{na`, before the caret. */
 export interface OpenBraces {

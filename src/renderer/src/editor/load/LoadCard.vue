@@ -2,7 +2,7 @@
 import { computed } from 'vue'
 import { parseDuration } from '../../../../shared/duration.ts'
 import { count, type RateUnit } from '../../../../shared/format.ts'
-import { compileLoad } from '../../../../shared/task/load.ts'
+import { compileLoad } from '../../../../shared/task/load/load.ts'
 import type { LoadSpec } from '../../../../shared/task/task.ts'
 import CardBox from '../../components/CardBox.vue'
 import SegmentedControl from '../../components/SegmentedControl.vue'

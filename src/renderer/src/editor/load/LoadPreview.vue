@@ -1,7 +1,13 @@
 <script setup lang="ts">
 import { computed, useTemplateRef } from 'vue'
 import { count, elapsed, rateShort, shortTick, type RateUnit } from '../../../../shared/format.ts'
-import { peakRate, planBorders, plannedTotal, profileDuration, type LoadPlan } from '../../../../shared/task/load.ts'
+import {
+  peakRate,
+  planBorders,
+  plannedTotal,
+  profileDuration,
+  type LoadPlan,
+} from '../../../../shared/task/load/load.ts'
 import { useElementSize } from '../../composables/use-drawing.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useSettings } from '../../stores/settings.ts'

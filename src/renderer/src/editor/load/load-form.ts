@@ -1,4 +1,4 @@
-import { isClosed, rateStages, userStages } from '../../../../shared/task/load.ts'
+import { isClosed, rateStages, userStages } from '../../../../shared/task/load/load.ts'
 import type { LoadSpec, StageSpec } from '../../../../shared/task/task.ts'
 import { parseDuration } from '../../../../shared/duration.ts'
 import { filled } from '../fields/filled.ts'

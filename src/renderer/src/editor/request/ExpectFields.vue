@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
-import type { ResponseSource } from '../../../../shared/task/expect.ts'
+import type { ResponseSource } from '../../../../shared/task/expressions/expect.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import LabelledControl from '../../components/LabelledControl.vue'
 import type { TextKey } from '../../locales/index.ts'

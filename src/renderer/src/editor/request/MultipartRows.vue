@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ref, useTemplateRef } from 'vue'
 import { bytes } from '../../../../shared/format.ts'
-import { MAX_BODY_BYTES } from '../../../../shared/task/body-schema.ts'
+import { MAX_BODY_BYTES } from '../../../../shared/task/schema/body-schema.ts'
 import FilePicker from '../../components/FilePicker.vue'
 import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'

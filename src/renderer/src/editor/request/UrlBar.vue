@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed, nextTick } from 'vue'
 import { protocolOf, type Protocol } from '../../../../shared/task/protocol.ts'
-import { METHODS } from '../../../../shared/task/request-schema.ts'
-import { readTaskUrl } from '../../../../shared/task/target-url.ts'
+import { METHODS } from '../../../../shared/task/schema/request-schema.ts'
+import { readTaskUrl } from '../../../../shared/task/request/target-url.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import { isImportable } from '../../composables/use-paste.ts'
 import { useText } from '../../locales/use-text.ts'

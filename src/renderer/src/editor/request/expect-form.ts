@@ -3,7 +3,7 @@ import {
   parseExpectation,
   type Expectation,
   type ResponseSource,
-} from '../../../../shared/task/expect.ts'
+} from '../../../../shared/task/expressions/expect.ts'
 
 /** The kind of condition that ends an iteration. `auto` is the default. */
 export type Answer = Expectation['answer'] | 'auto'

@@ -1,5 +1,5 @@
-import { parseExtraction, formatExtraction } from '../../../../shared/task/extraction.ts'
-import { formatJsonPath } from '../../../../shared/task/json-path.ts'
+import { parseExtraction, formatExtraction } from '../../../../shared/task/expressions/extraction.ts'
+import { formatJsonPath } from '../../../../shared/task/expressions/json-path.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { checkRow, checkText, type CheckRow } from '../checks/check-form.ts'
 import { renameInThresholds, type ThresholdRow } from '../checks/threshold-form.ts'

@@ -1,5 +1,5 @@
 import { MASK } from '../../../../shared/task/masking.ts'
-import { formatExtraction } from '../../../../shared/task/extraction.ts'
+import { formatExtraction } from '../../../../shared/task/expressions/extraction.ts'
 import { jsonCheck, type CheckRow } from '../checks/check-form.ts'
 import type { ExtractRow } from '../steps/step-form.ts'
 

@@ -2,7 +2,7 @@
 import { computed, ref, useTemplateRef } from 'vue'
 import { rateNumber } from '../../../../shared/format.ts'
 import type { RunView } from '../../../../shared/results/run.ts'
-import { rateUnit } from '../../../../shared/task/steps.ts'
+import { rateUnit } from '../../../../shared/task/workload/steps.ts'
 import { useShortcuts } from '../../composables/use-keys.ts'
 import { useText } from '../../locales/use-text.ts'
 import RateField from './RateField.vue'

@@ -1,8 +1,8 @@
 import { computed, ref, watch, type ComputedRef } from 'vue'
 import { targetAt } from '../../../../shared/charts/plan-line.ts'
 import type { RunView, ScenarioView } from '../../../../shared/results/run.ts'
-import { planBorders, type LoadProfile } from '../../../../shared/task/load.ts'
-import { sumOfProfiles } from '../../../../shared/task/whole-load.ts'
+import { planBorders, type LoadProfile } from '../../../../shared/task/load/load.ts'
+import { sumOfProfiles } from '../../../../shared/task/load/whole-load.ts'
 import { useNotices } from '../../stores/notices.ts'
 import { useTasks } from '../../stores/tasks.ts'
 

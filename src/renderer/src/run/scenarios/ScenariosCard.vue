@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import type { RunView } from '../../../../shared/results/run.ts'
 import { useStepFilter } from '../../charts/run-charts.ts'
-import { rateUnit } from '../../../../shared/task/steps.ts'
+import { rateUnit } from '../../../../shared/task/workload/steps.ts'
 import ScrolledTable from '../../components/ScrolledTable.vue'
 import { useText } from '../../locales/use-text.ts'
 import ScenarioRow from './ScenarioRow.vue'

@@ -1,0 +1,96 @@
+import { otherField } from '../../records.ts'
+import { shellCommand, type Shell } from '../../shell-command.ts'
+import { fieldsOf, partText } from '../request/form-text.ts'
+import { rateStages, userStages } from '../load/load.ts'
+import type { RequestSpec, TaskSpec } from '../task.ts'
+
+/** Boolean transport fields and their command line flags. */
+const SWITCHES = [
+  ['insecure', '-k'],
+  ['follow', '--follow'],
+] as const
+
+/** The fields that a command can express. A task with any other field gets no command, so that nothing is lost. */
+const SUPPORTED = {
+  // The command reads `env` from its environment. `cookies` and `stepOrder` have no effect without steps.
+  task: new Set(
+    'schema name request load transport checks thresholds abortOnFail tags vars env cookies stepOrder'.split(' '),
+  ),
+  request: new Set('method url headers body form multipart send sendHex stream expect'.split(' ')),
+  load: new Set('rate stages connections duration requests ramp warmup arrivals maxInFlight'.split(' ')),
+  transport: new Set(
+    'protocol timeout keepAlive connectionAge insecure follow proxy noProxy sni resolve connectTo'.split(' '),
+  ),
+}
+
+/**
+ * The task as a `stampede run` command for a shell. Null if the task has a part for which there is no flag, or
+ * whose flag needs a file, such as steps, data or a certificate, or a value that the shell cannot pass.
+ */
+export function taskCommand(spec: TaskSpec, shell: Shell = 'posix'): string | null {
+  const { request, load, transport, checks, thresholds, vars, name } = spec
+  const parts = request.multipart?.map(partText) ?? []
+  const fields = fieldsOf(request.form ?? {})
+  const hasNoFlags =
+    (transport.proxy !== undefined && (transport.noProxy ?? []).length > 0) ||
+    fields.some(([name]) => name === '' || name.includes('=')) ||
+    (request.form !== undefined && fields.length === 0) ||
+    [request.body, request.send].some((text) => text?.includes('\0'))
+  if (hasOtherFields(spec) || parts.includes(null) || hasNoFlags) return null
+  const flags: (readonly string[])[] = [
+    ...(request.method === 'GET' ? [] : [['-X', request.method] as const]),
+    ...headerFlags(request),
+    ...valued('-b', request.body),
+    ...fields.map(([name, value]) => ['--data-urlencode', `${name}=${value}`] as const),
+    ...parts.map((part) => ['-F', part!] as const),
+    ...valued('--send', request.send),
+    ...valued('--send-hex', request.sendHex),
+    ...valued('--stream', request.stream),
+    ...valued('--expect', request.expect),
+    ...valued('-r', load.rate),
+    ...valued('-c', load.connections),
+    ...valued('-d', load.duration),
+    ...valued('-n', load.requests),
+    ...rateStages(load).map(({ duration, target }) => ['-s', `${duration}:${target}`] as const),
+    ...userStages(load).map(({ duration, users }) => ['-s', `${duration}:${users}users`] as const),
+    ...valued('--ramp', load.ramp),
+    ...valued('--warmup', load.warmup),
+    ...valued('--arrivals', load.arrivals),
+    ...valued('--max-in-flight', load.maxInFlight),
+    ...(transport.protocol === 'auto' ? [] : [[`--${transport.protocol}`] as const]),
+    ...(transport.timeout === '10s' ? [] : [['--timeout', transport.timeout] as const]),
+    ...SWITCHES.flatMap(([field, flag]) => (transport[field] ? [[flag] as const] : [])),
+    ...(transport.keepAlive ? [] : [['--no-keepalive'] as const]),
+    ...valued('--connection-age', transport.connectionAge),
+    ...valued('--proxy', transport.proxy),
+    ...valued('--sni', transport.sni),
+    ...(transport.resolve ?? []).map((rule) => ['--resolve', rule] as const),
+    ...(transport.connectTo ?? []).map((rule) => ['--connect-to', rule] as const),
+    ...Object.entries(vars ?? {}).map(([key, value]) => ['--var', `${key}=${value}`] as const),
+    ...Object.entries(spec.tags).map(([key, value]) => ['--tag', `${key}=${value}`] as const),
+    ...checks.map((check) => ['--check', check] as const),
+    ...thresholds.map((threshold) => ['--threshold', threshold] as const),
+    ...(spec.abortOnFail === true ? [['--abort-on-fail'] as const] : []),
+    ['--name', name],
+  ]
+  return shellCommand([['stampede', 'run', request.url], ...flags], shell)
+}
+
+function hasOtherFields(spec: TaskSpec): boolean {
+  const other =
+    otherField(spec, SUPPORTED.task) ??
+    otherField(spec.request, SUPPORTED.request) ??
+    otherField(spec.load, SUPPORTED.load) ??
+    otherField(spec.transport, SUPPORTED.transport)
+  return other !== undefined
+}
+
+function headerFlags({ headers }: RequestSpec): (readonly [string, string])[] {
+  return Object.entries(headers).flatMap(([name, value]) =>
+    [value].flat().map((one) => ['-H', `${name}: ${one}`] as const),
+  )
+}
+
+function valued(flag: string, value: string | number | undefined): (readonly [string, string])[] {
+  return value === undefined ? [] : [[flag, String(value)]]
+}

@@ -1,0 +1,146 @@
+import { parseDuration } from '../../duration.ts'
+import { quotePosix as quote } from '../../shell-command.ts'
+import { formText, partText } from '../request/form-text.ts'
+import { hashesIn } from '../workload/large-texts.ts'
+import { toBase64 } from '../../base64.ts'
+import { writtenHeaderName } from '../request/header-name.ts'
+import { maskVariables } from '../masking.ts'
+import type { AuthSpec, RequestSpec, TaskSpec, TransportSpec } from '../task.ts'
+
+/**
+ * Whether curl can send the same request. It cannot if the task:
+ * - has several steps, or a protocol other than HTTP,
+ * - needs a token to be fetched first,
+ * - contains certificates or binary form parts, which curl reads only from files,
+ * - or was loaded without its large parts.
+ */
+export function isForCurl({
+  request,
+  steps,
+  scenarios,
+  auth,
+  transport,
+  data,
+}: Pick<TaskSpec, 'request' | 'steps' | 'scenarios' | 'auth' | 'transport' | 'data'>): boolean {
+  const inFiles = [transport.cert, transport.key, transport.pfx, transport.cacert, transport.sni].some(
+    (text) => text !== undefined,
+  )
+  return (
+    steps === undefined &&
+    scenarios === undefined &&
+    hashesIn({ data }).length === 0 &&
+    auth?.type !== 'oauth2' &&
+    /^https?:/.test(request.url) &&
+    !inFiles &&
+    (request.multipart ?? []).every((part) => partText(part) !== null)
+  )
+}
+
+/** Writes the request of a task as a curl command for a POSIX shell. Importing that command gives the same request. */
+export function toCurl(spec: Pick<TaskSpec, 'request' | 'transport' | 'auth' | 'vars'>): string {
+  const { transport, auth } = spec
+  const request = withVars(withoutNul(spec.request), spec.vars)
+  const binary = request.bodyBase64 === undefined ? '' : `printf %s ${quote(request.bodyBase64)} | base64 -d | `
+  // Percent-encoded as Stampede sends it; curl would send {, } and ' unencoded.
+  const { text, restore } = maskVariables(withKey(request.url, auth))
+  const url = restore(new URL(text).href)
+  const head = `${binary}curl${methodFlag(request)} ${quote(url)}`
+  return [
+    head,
+    ...(GLOB.test(url) ? ['-g'] : []),
+    ...headerFlags(request),
+    ...authFlags(auth),
+    ...bodyFlags(request),
+    ...transportFlags(transport, url),
+  ].join(' \\\n  ')
+}
+
+/** Fills in the `vars` that need no escaping. Other variables stay as they are written. */
+function withVars(request: RequestSpec, vars: TaskSpec['vars'] = {}): RequestSpec {
+  const filled = JSON.stringify(request).replace(/\{\{ *vars\.([\w-]+) *\}\}/g, (whole, name: string) =>
+    /^[\w.~-]+$/.test(vars[name] ?? '') ? vars[name]! : whole,
+  )
+  return JSON.parse(filled) as RequestSpec
+}
+
+/** Characters that curl would interpret as a pattern for several URLs. */
+const GLOB = /[{}[\]]/
+const DEFAULT_TIMEOUT = '10s'
+
+/** A shell argument cannot contain NUL, so such a body is passed as base64. */
+function withoutNul(request: RequestSpec): RequestSpec {
+  const { body, ...rest } = request
+  return body?.includes('\0') === true ? { ...rest, bodyBase64: toBase64(new TextEncoder().encode(body)) } : request
+}
+
+/**
+ * Sets the method only if curl would choose another one. HEAD needs -I: with -X HEAD, curl would wait for a response
+ * body.
+ */
+function methodFlag({ method, body, bodyBase64, form, multipart }: RequestSpec): string {
+  const bare = (body ?? bodyBase64 ?? form ?? multipart) === undefined
+  if (method === 'HEAD' && bare) return ' -I'
+  const natural = bare ? 'GET' : 'POST'
+  return method === natural ? '' : ` -X ${method}`
+}
+
+function headerFlags({ headers, body, bodyBase64 }: RequestSpec): string[] {
+  const lines = Object.entries(headers).flatMap(([name, value]) =>
+    [value].flat().map((one) => (one === '' ? `${name};` : `${name}: ${one}`)),
+  )
+  const typed = writtenHeaderName(headers, 'content-type') !== undefined
+  // By default curl sends a body with the content type of a form; "Name:" without a value removes the header.
+  return [...lines, ...((body ?? bodyBase64) === undefined || typed ? [] : ['Content-Type:'])].map(
+    (line) => `-H ${quote(line)}`,
+  )
+}
+
+function authFlags(auth: AuthSpec | undefined): string[] {
+  switch (auth?.type) {
+    case 'basic':
+      return [`-u ${quote(`${auth.username}:${auth.password}`)}`]
+    case 'bearer':
+      return [`-H ${quote(`Authorization: Bearer ${auth.token}`)}`]
+    case 'api-key':
+      return auth.in === 'header' ? [`-H ${quote(`${auth.name}: ${auth.value}`)}`] : []
+    case 'oauth2':
+    case undefined:
+      return []
+  }
+}
+
+function withKey(url: string, auth: AuthSpec | undefined): string {
+  if (auth?.type !== 'api-key' || auth.in !== 'query') return url
+  const [, base = '', fragment = ''] = /^([^#]*)([^]*)$/.exec(url) ?? []
+  return `${base}${base.includes('?') ? '&' : '?'}${encodeURIComponent(auth.name.toWellFormed())}=${encodeURIComponent(auth.value.toWellFormed())}${fragment}`
+}
+
+function bodyFlags({ body, bodyBase64, form, multipart }: RequestSpec): string[] {
+  // Encoded here, because versions of curl encode spaces differently.
+  if (form !== undefined) return [`--data-raw ${quote(formText(form))}`]
+  if (multipart !== undefined)
+    return multipart.map((part) =>
+      part.filename === undefined && part.contentType === undefined
+        ? `--form-string ${quote(`${part.name}=${part.value ?? ''}`)}`
+        : `-F ${quote(partText(part) ?? '')}`,
+    )
+  if (body !== undefined) return [`--data-raw ${quote(body)}`]
+  return bodyBase64 === undefined ? [] : ['--data-binary @-']
+}
+
+function transportFlags(transport: TransportSpec, url: string): string[] {
+  const flags: (string | false)[] = [
+    transport.protocol === 'http2' && (url.startsWith('http:') ? '--http2-prior-knowledge' : '--http2'),
+    transport.protocol === 'http1' && '--http1.1',
+    transport.insecure && '-k',
+    // Enables cookies with an empty jar, so that cookies set by a redirect are sent with the next request.
+    transport.follow && "-L -b ''",
+    !transport.keepAlive && "-H 'Connection: close'",
+    transport.timeout !== DEFAULT_TIMEOUT && `-m ${(parseDuration(transport.timeout) ?? 0) / 1000}`,
+    transport.proxy !== undefined && `-x ${quote(transport.proxy)}`,
+    transport.noProxy !== undefined && `--noproxy ${quote(transport.noProxy.join(','))}`,
+    ...(transport.resolve ?? []).map((rule) => `--resolve ${quote(rule)}`),
+    ...(transport.connectTo ?? []).map((rule) => `--connect-to ${quote(rule)}`),
+  ]
+  return flags.filter((flag) => flag !== false)
+}

@@ -1,0 +1,274 @@
+import { parseExactly } from '../../long-numbers.ts'
+import { msg } from '../../messages/en/data.ts'
+import type { Text } from '../../messages/message.ts'
+import { problem, type Problem } from '../../errors.ts'
+import { isWorkbookOrArchive } from '../../file-signatures.ts'
+import {
+  filledWidth,
+  lineAt,
+  writeCsv,
+  detectDelimiter,
+  readHeader,
+  type Delimiter,
+  type CsvHeader,
+  type CsvOptions,
+} from '../../csv.ts'
+import { joinPath } from '../../plain-input.ts'
+import { asOneColumn, parseTable, rowsOfValues } from './csv-repairs.ts'
+import { decode, detectEncoding, unreadableIn } from './encoding.ts'
+import type { DataEncoding } from '../task.ts'
+
+/** The parsed text of a data file, or the problems found in it. */
+export type DataText = DataRows | { ok: false; problems: Problem[] }
+
+export interface DataRows {
+  ok: true
+  columns: string[]
+  rows: number
+  delimiter: Delimiter | null
+  /** The same rows in normalized form: the header and the values, without a title above them. */
+  content: string
+  /** Decisions made while reading that the author may not expect. */
+  notes: Problem[]
+}
+
+const MAX_COLUMNS = 1000
+/** At most this many rows are named in problems. */
+export const MAX_NAMED = 5
+
+/**
+ * Reads a data file from its bytes and detects its encoding. All code that reads a data file as a whole uses this
+ * function.
+ */
+export function readDataBytes(
+  format: 'csv' | 'jsonl',
+  bytes: Uint8Array,
+  path: string,
+  options: CsvOptions & { encoding?: DataEncoding | undefined } = {},
+): DataText & { encoding: DataEncoding } {
+  if (isWorkbookOrArchive(bytes)) return { ok: false, problems: [notTextProblem(path)], encoding: 'utf-8' }
+  const encoding = options.encoding ?? detectEncoding(bytes, true)
+  if (encoding === null) return { ok: false, problems: [unknownEncodingProblem(path)], encoding: 'utf-8' }
+  const read = readDataText(format, decode(bytes, encoding), path, options)
+  return read.ok && options.encoding === undefined
+    ? { ...read, notes: [...encodingNotes(encoding, path), ...read.notes], encoding }
+    : { ...read, encoding }
+}
+
+export function readDataText(format: 'csv' | 'jsonl', text: string, path: string, options: CsvOptions = {}): DataText {
+  // The Windows command `copy` appends Ctrl-Z when it joins files.
+  const content = text.slice(text.startsWith('\ufeff') ? 1 : 0, text.endsWith('\x1a') ? -1 : undefined)
+  const read = format === 'csv' ? readCsvText(content, path, options) : readLinesText(content, path)
+  return read.ok
+    ? {
+        ...read,
+        notes: [
+          ...read.notes,
+          ...unreadableNotes(
+            unreadableIn(content).map((place) => lineAt(content, place)),
+            path,
+          ),
+        ],
+      }
+    : read
+}
+
+/** Checks the column names: not too many, none empty or repeated, each usable in a template variable. */
+export function columnProblems(columns: readonly string[], path: string): Problem[] {
+  const refused = (message: Text, hint: Text): Problem[] => [problem(path, message, hint)]
+  if (columns.length > MAX_COLUMNS)
+    return refused(msg('data.tooManyColumns', { most: MAX_COLUMNS.toLocaleString('en') }), msg('data.checkDelimiter'))
+  const blank = columns.findIndex((name) => name.trim() === '')
+  if (blank >= 0) return refused(msg('data.columnUnnamed', { column: blank + 1 }), msg('data.columnsFromHeader'))
+  const twin = columns.find((name, i) => columns.indexOf(name) !== i)
+  if (twin !== undefined) return refused(msg('data.columnTwice', { column: twin }), msg('data.renameColumn'))
+  const odd = columns.find((name) => !isColumnName(name))
+  return odd === undefined
+    ? []
+    : refused(msg('data.columnInvalid', { column: JSON.stringify(odd) }), msg('data.columnExample'))
+}
+
+function isColumnName(name: string): boolean {
+  return /^[^\s{}'"]+$/.test(name) && !['__proto__', 'constructor', 'prototype'].includes(name)
+}
+
+/** Adds the keys of a later JSON line to the columns. Keys that no variable can name are left out. */
+export function addColumns(columns: Set<string>, object: Record<string, unknown>): void {
+  for (const key in object) if (!columns.has(key) && columns.size < MAX_COLUMNS && isColumnName(key)) columns.add(key)
+}
+
+/** Reports the first rows that have more or fewer values than there are columns. `line` is the line in the file. */
+export function raggedProblems(
+  ragged: readonly { line: number; cells: number }[],
+  { columns }: Pick<CsvHeader, 'columns'>,
+  path: string,
+): Problem[] {
+  return ragged
+    .slice(0, MAX_NAMED)
+    .map(({ line, cells }) =>
+      problem(
+        path,
+        msg('data.rowLength', { row: line.toLocaleString('en'), cells, columns: columns.length }),
+        msg('data.checkRow'),
+      ),
+    )
+}
+
+/** Whether a row has the wrong number of values. Empty cells after the last column are ignored. */
+export function isRagged(cells: number, filled: number, columns: number): boolean {
+  return cells < columns || filled > columns
+}
+
+/**
+ * Converts a value of a JSON line to text: strings unchanged, null and missing values as empty text, everything else as
+ * JSON.
+ */
+export function textOfValue(value: unknown): string {
+  if (value === undefined || value === null) return ''
+  return typeof value === 'string' ? value : JSON.stringify(value)
+}
+
+/** Parses a JSON line; null if it is not an object. */
+export function objectOf(line: string): Record<string, unknown> | null {
+  const value = valueOf(line)
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+    ? (value as Record<string, unknown>)
+    : null
+}
+
+export function emptyProblem(path: string, what: 'file' | 'rows'): Problem {
+  return what === 'file'
+    ? problem(path, msg('data.empty'), msg('data.rowsExpected'))
+    : problem(path, msg('data.noRows'), msg('data.addRows'))
+}
+
+export function lineProblem(path: string, line: number): Problem {
+  return problem(path, msg('data.rowNotObject', { row: line.toLocaleString('en') }), msg('data.rowExample'))
+}
+
+export function unclosedProblem(path: string, line: number): Problem {
+  return problem(path, msg('data.quotesOpen', { row: line.toLocaleString('en') }), msg('data.closeQuotes'))
+}
+
+export function notTextProblem(path: string): Problem {
+  return problem(path, msg('data.notText'), msg('data.saveAsCsv'))
+}
+
+export function unknownEncodingProblem(path: string): Problem {
+  return problem(path, msg('data.encodingUnknown'), msg('data.giveEncoding'))
+}
+
+/** Says which encoding was guessed, since the same bytes can be read in other encodings too. */
+export function encodingNotes(encoding: DataEncoding, path: string): Problem[] {
+  return encoding.startsWith('utf')
+    ? []
+    : [problem(path, msg('data.encodingGuessed', { encoding }), msg('data.saveAsUtf8'))]
+}
+
+/** @param lines the line numbers of the unreadable characters, in ascending order. */
+export function unreadableNotes(lines: readonly number[], path: string): Problem[] {
+  return [...new Set(lines)]
+    .slice(0, MAX_NAMED)
+    .map((line) =>
+      problem(path, msg('data.bytesInvalid', { line: line.toLocaleString('en') }), msg('data.saveAllAsUtf8')),
+    )
+}
+
+/** @param lineOf converts a row index (from 0) to its line number in the file. */
+export function titleNotes({ left, lead }: CsvHeader, lineOf: (row: number) => number, path: string): Problem[] {
+  const [first, last] = [left[0], left.at(-1)]
+  if (first === undefined || last === undefined) return []
+  const hint = msg('data.columnsInRow', { row: lineOf(lead - 1).toLocaleString('en') })
+  const [from, to] = [lineOf(first).toLocaleString('en'), lineOf(last).toLocaleString('en')]
+  return [problem(path, from === to ? msg('data.titleRow', { row: from }) : msg('data.titleRows', { from, to }), hint)]
+}
+
+export function dataPath(name: string): string {
+  return joinPath('data', name)
+}
+
+function readCsvText(text: string, path: string, options: CsvOptions): DataText {
+  const delimiter = options.delimiter ?? detectDelimiter(text)
+  const read = readTable(text, delimiter, path, options)
+  const mayGuess = !read.ok && options.delimiter === undefined && options.columns === undefined
+  const single = mayGuess ? asOneColumn(text, delimiter, path) : null
+  if (single === null) return read
+  const again = readTable(text, single.delimiter, path, options)
+  return again.ok ? { ...again, notes: [single.note, ...again.notes] } : read
+}
+
+function readTable(written: string, delimiter: Delimiter, path: string, options: CsvOptions): DataText {
+  const { text, rows, starts, unclosed, notes } = parseTable(written, delimiter, path)
+  const lineOf = (row: number): number => lineAt(text, starts[row] ?? 0)
+  if (rows.length === 0) return { ok: false, problems: [emptyProblem(path, 'file')] }
+  if (unclosed >= 0) return { ok: false, problems: [unclosedProblem(path, lineAt(text, unclosed))] }
+  const header = readHeader(rows, options)
+  const { columns } = header
+  const values = rowsOfValues(rows, header, (row) => lineOf(row).toLocaleString('en'), path)
+  if (values.numbers.length === 0) return { ok: false, problems: [emptyProblem(path, 'rows')] }
+  const ragged = values.numbers
+    .filter((row) => isRagged(rows[row]!.length, filledWidth(rows[row]!), columns.length))
+    .slice(0, MAX_NAMED)
+    .map((row) => ({ line: lineOf(row), cells: rows[row]!.length }))
+  const problems = [...columnProblems(columns, path), ...raggedProblems(ragged, header, path)]
+  if (problems.length > 0) return { ok: false, problems }
+  return {
+    ok: true,
+    columns,
+    rows: values.numbers.length,
+    delimiter,
+    content: writeCsv([columns, ...values.numbers.map((row) => rows[row]!.slice(0, columns.length))], delimiter),
+    notes: [...notes, ...titleNotes(header, lineOf, path), ...values.notes],
+  }
+}
+
+function readLinesText(text: string, path: string): DataText {
+  const content = linesOf(text)
+  const lines = content.split(/\r\n?|\n/)
+  const objects = lines.flatMap((line, i) => (line.trim() === '' ? [] : [{ line: i + 1, object: objectOf(line) }]))
+  if (objects.length === 0) return { ok: false, problems: [emptyProblem(path, 'file')] }
+  const problems = objects.flatMap(({ line, object }) => (object === null ? [lineProblem(path, line)] : []))
+  if (problems.length > 0) return { ok: false, problems: problems.slice(0, MAX_NAMED) }
+  const written = objects.map(({ object }) => object!)
+  const hasSpaces = written.some((object) => Object.keys(object).some((key) => key.includes(' ')))
+  const rows = hasSpaces ? written.map(withoutSpacesInKeys) : written
+  const first = Object.keys(rows[0]!)
+  const unusable = columnProblems(first, path)
+  if (unusable.length > 0) return { ok: false, problems: unusable }
+  const columns = new Set(first)
+  for (const row of rows) addColumns(columns, row)
+  return {
+    ok: true,
+    columns: [...columns],
+    rows: rows.length,
+    delimiter: null,
+    content: hasSpaces ? textOfLines(rows) : content,
+    notes: [],
+  }
+}
+
+/** As in CSV files, `First Name` becomes `First_Name`, unless the object has this key too. */
+function withoutSpacesInKeys(object: Record<string, unknown>): Record<string, unknown> {
+  const renamed = Object.entries(object).map(([key, value]) => [key.trim().replace(/ +/g, '_'), key, value] as const)
+  return Object.fromEntries(
+    renamed.flatMap(([name, key, value]) => (name !== key && Object.hasOwn(object, name) ? [] : [[name, value]])),
+  )
+}
+
+function textOfLines(values: readonly unknown[]): string {
+  return values.map((value) => `${JSON.stringify(value)}\n`).join('')
+}
+
+/** Converts a JSON array of objects, a common export format, to one object per line. */
+function linesOf(text: string): string {
+  const value = text.trimStart().startsWith('[') ? valueOf(text) : undefined
+  return Array.isArray(value) ? textOfLines(value) : text
+}
+
+function valueOf(text: string): unknown {
+  try {
+    return parseExactly(text)
+  } catch {
+    return undefined
+  }
+}

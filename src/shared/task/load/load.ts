@@ -1,0 +1,394 @@
+import { msg } from '../../messages/en/task.ts'
+import { parseDuration } from '../../duration.ts'
+import { AppError } from '../../errors.ts'
+import type { LoadSpec, StageSpec, UserStage } from '../task.ts'
+
+/**
+ * A load profile: how many iterations are due by a given time.
+ *
+ * A profile is a piecewise-linear target rate over time. `cumulative(t)` is its exact integral N(t), and `instantOf(n)`
+ * the inverse. Arrival k (1, 2, …) is due when N(t) = k − ½. So every whole second of a constant rate contains exactly
+ * that many arrivals, no arrival falls on the border between two seconds, and N(end), rounded, is the planned total. A
+ * change of rate keeps N continuous, so it causes neither a burst nor lost arrivals.
+ */
+export interface LoadProfile {
+  /** Target rate at the start, in iterations per second. */
+  startRate: number
+  /**
+   * Linear pieces in order; `target` is the rate at the end of the piece. A piece of length 0 is a jump. After the last
+   * piece the rate is 0.
+   */
+  pieces: { durationMs: number; target: number }[]
+  /** The load begins at this instant (ms): the rate before it is 0, and cannot be changed. Default: 0. */
+  waitMs?: number
+  /**
+   * The profile before this instant (ms) has been merged into one piece (`merged-profile.ts`). For instants before it,
+   * `cumulative` is only approximate.
+   */
+  foldedMs?: number
+  /**
+   * The planned number of arrivals before each change of rate, oldest first. It is set only for random arrivals, whose
+   * times depend on these numbers. A node that joins later needs the list to compute the same times as the other nodes.
+   */
+  earlierTotals?: EarlierTotal[]
+}
+
+export interface EarlierTotal {
+  total: number
+  /** The number of arrivals that were planned up to the change. */
+  until: number
+}
+
+/** A LoadSpec compiled for execution. */
+export type LoadPlan = OpenLoad | ClosedLoad
+
+/** Open model: iterations start at their planned instants, whether or not earlier ones have ended. */
+export interface OpenLoad {
+  model: 'open'
+  /** Includes the time before the load begins, and the warm-up. */
+  profile: LoadProfile
+  /** Arrivals due before this instant (ms) are excluded from the result. Rates are measured from here on. */
+  warmupMs: number
+  arrivals: 'uniform' | 'poisson'
+  /** Limit of open connections, for the whole cluster. */
+  maxConnections: number
+  /** Limit of iterations that are waiting or in progress; arrivals beyond it are dropped. */
+  maxInFlight: number
+}
+
+/** Closed model: each virtual user starts its next iteration when the previous one has ended. */
+export interface ClosedLoad {
+  model: 'closed'
+  /** Number of virtual users; if it changes, the highest. */
+  connections: number
+  /**
+   * The number of virtual users over time: a profile whose "rates" are numbers of users. Its last value stays in effect
+   * after its end. Missing if the number never changes.
+   */
+  users?: LoadProfile
+  /** Length of the run in ms, including the time before the load begins and the warm-up. Null: the run ends after `requests`. */
+  durationMs: number | null
+  /** Number of iterations. Null: the run ends after `durationMs`. */
+  requests: number | null
+  /** Iterations started before this instant (ms) are excluded from the result. */
+  warmupMs: number
+}
+
+/** Whether a load has virtual users (closed model) instead of a rate. */
+export function isClosed(load: LoadSpec): boolean {
+  return load.rate === undefined && rateStages(load).length === 0
+}
+
+/** The stages that set a rate; empty if the load has no such stages. */
+export function rateStages({ stages = [] }: Pick<LoadSpec, 'stages'>): StageSpec[] {
+  return stages.filter((stage): stage is StageSpec => 'target' in stage)
+}
+
+/** The stages that set a number of virtual users; empty if the load has no such stages. */
+export function userStages({ stages = [] }: Pick<LoadSpec, 'stages'>): UserStage[] {
+  return stages.filter((stage): stage is UserStage => 'users' in stage)
+}
+
+const DEFAULT_CONNECTIONS = 10
+const DEFAULT_TIMEOUT_MS = 10_000
+
+/**
+ * Target rate at an instant, in iterations per second. At a jump, the rate after it; before the start and after the
+ * end, 0.
+ */
+export function rateAt(profile: LoadProfile, ms: number): number {
+  if (ms < 0) return 0
+  let start = 0
+  let from = profile.startRate
+  for (const { durationMs, target } of profile.pieces) {
+    if (ms < start + durationMs) return from + ((target - from) * (ms - start)) / durationMs
+    start += durationMs
+    from = target
+  }
+  return 0
+}
+
+/**
+ * Number of virtual users at an instant, over all nodes: user i (1, 2, …) is active while the profile `users` is at
+ * least i − ½.
+ */
+export function usersAt({ connections, users }: Pick<ClosedLoad, 'connections' | 'users'>, ms: number): number {
+  if (users === undefined) return connections
+  return Math.round(ms < profileDuration(users) ? rateAt(users, ms) : (users.pieces.at(-1)?.target ?? 0))
+}
+
+/** Highest target rate between two instants, in iterations per second. */
+export function peakRate(profile: LoadProfile, fromMs = 0, toMs: number = Infinity): number {
+  let peak = rateAt(profile, fromMs)
+  let end = 0
+  for (const { durationMs, target } of profile.pieces) {
+    if (end >= toMs) break
+    end += durationMs
+    if (end > fromMs) peak = Math.max(peak, end <= toMs ? target : rateAt(profile, toMs))
+  }
+  return fromMs > 0 ? peak : Math.max(peak, profile.startRate)
+}
+
+/** N(t): iterations due by an instant, as a fraction. */
+export function cumulative(profile: LoadProfile, ms: number): number {
+  let due = 0
+  let left = Math.max(0, ms)
+  let from = profile.startRate
+  for (const { durationMs, target } of profile.pieces) {
+    if (left < durationMs) return due + area(from, from + ((target - from) * left) / durationMs, left)
+    due += area(from, target, durationMs)
+    left -= durationMs
+    from = target
+  }
+  return due
+}
+
+/**
+ * Inverse of N: the first instant (ms) by which `n` iterations are due; Infinity if the profile has fewer. Arrival k is
+ * due at `instantOf(profile, k - 0.5)`.
+ */
+export function instantOf(profile: LoadProfile, n: number): number {
+  if (n <= 0) return 0
+  let due = 0
+  let start = 0
+  let from = profile.startRate
+  for (const { durationMs, target } of profile.pieces) {
+    const within = area(from, target, durationMs)
+    if (n === due + within) return start + durationMs
+    if (n < due + within) return start + Math.min(durationMs, timeFor(n - due, from, target, durationMs))
+    due += within
+    start += durationMs
+    from = target
+  }
+  return Infinity
+}
+
+export function profileDuration(profile: LoadProfile): number {
+  return profile.pieces.reduce((sum, { durationMs }) => sum + durationMs, 0)
+}
+
+/** Number of arrivals in the whole profile. */
+export function plannedTotal(profile: LoadProfile): number {
+  return Math.round(cumulative(profile, Infinity))
+}
+
+/** Numbers of the arrivals due in [fromMs, toMs): from `first` up to, but not including, `end`. */
+export function arrivalsBetween(profile: LoadProfile, fromMs: number, toMs: number): { first: number; end: number } {
+  return {
+    first: 1 + dueBefore(profile, fromMs),
+    end: 1 + Math.max(dueBefore(profile, fromMs), dueBefore(profile, toMs)),
+  }
+}
+
+/**
+ * Keeps the profile before `atMs`, then jumps to `rate` and holds it until `endMs`. N stays continuous. A load that
+ * has not begun begins with the new rate. After the end of the profile nothing changes.
+ */
+export function withRate(
+  profile: LoadProfile,
+  atMs: number,
+  rate: number,
+  endMs: number = profileDuration(profile),
+): LoadProfile {
+  const fromMs = Math.max(atMs, profile.waitMs ?? 0)
+  if (fromMs >= profileDuration(profile)) return profile
+  const rest = endMs - fromMs
+  const before = until(profile, fromMs)
+  if (before.pieces.length === 0) return { startRate: rate, pieces: [{ durationMs: rest, target: rate }] }
+  return { ...before, pieces: [...before.pieces, { durationMs: 0, target: rate }, { durationMs: rest, target: rate }] }
+}
+
+/** Whether the rate jumps at or after `fromMs` and before `toMs`, as it does at each {@link withRate}. */
+export function jumpsBetween({ pieces }: LoadProfile, fromMs: number, toMs: number): boolean {
+  let ms = 0
+  return pieces.some(({ durationMs }) => (ms += durationMs) >= fromMs && ms < toMs && durationMs === 0)
+}
+
+/** The profile up to the instant by which `n` iterations are due. */
+export function endAfter(profile: LoadProfile, n: number): LoadProfile {
+  return until(profile, instantOf(profile, n))
+}
+
+/** The profile itself, or its beginning if it has more than `n` arrivals. */
+export function withAtMost(profile: LoadProfile, n: number): LoadProfile {
+  return plannedTotal(profile) > n ? endAfter(profile, n) : profile
+}
+
+/** Corner points of the profile, `[ms, rate]` in order, for charts. A jump gives two points at the same instant. */
+export function planBorders(profile: LoadProfile): [ms: number, rate: number][] {
+  let ms = 0
+  return [
+    [0, profile.startRate],
+    ...profile.pieces.map(({ durationMs, target }): [number, number] => [(ms += durationMs), target]),
+  ]
+}
+
+/** Default limit per server. Not derived from `maxInFlight`, because one iteration can use several connections. */
+const DEFAULT_MAX_CONNECTIONS = 4000
+
+/**
+ * Compiles a parsed load. `timeoutMs` is the limit for one request, `thinkMs` the most time that one iteration spends
+ * in pauses. Throws AppError `bad-input` for a load that would never end.
+ */
+export function compileLoad(spec: LoadSpec, timeoutMs: number = DEFAULT_TIMEOUT_MS, thinkMs = 0): LoadPlan {
+  const waitMs = lengthOf(spec.startAfter)
+  const warmupMs = lengthOf(spec.warmup)
+  if (isClosed(spec)) return closedAfter(closed(spec, warmupMs), waitMs)
+  const whole = after(warmedUp(spec.stages === undefined ? steady(spec) : staged(rateStages(spec)), warmupMs), waitMs)
+  // An arrival that is due exactly at the end of the warm-up counts towards `requests`.
+  const profile = withAtMost(whole, dueBefore(whole, waitMs + warmupMs) + (spec.requests ?? Infinity))
+  return {
+    model: 'open',
+    profile,
+    warmupMs: waitMs + warmupMs,
+    arrivals: spec.arrivals ?? 'uniform',
+    maxConnections: spec.connections ?? DEFAULT_MAX_CONNECTIONS,
+    maxInFlight: spec.maxInFlight ?? defaultMaxInFlight(profile, timeoutMs, thinkMs),
+  }
+}
+
+function closed(spec: LoadSpec, warmupMs: number): ClosedLoad {
+  if (spec.stages !== undefined) return closedInStages(userStages(spec), warmupMs)
+  if (spec.duration === undefined && spec.requests === undefined) throw endless()
+  const connections = spec.connections ?? DEFAULT_CONNECTIONS
+  const rampMs = lengthOf(spec.ramp)
+  const rise = staged([{ duration: spec.ramp ?? '0s', target: connections }])
+  return {
+    model: 'closed',
+    connections,
+    ...(rampMs === 0 ? {} : { users: warmedUp(rise, warmupMs) }),
+    durationMs: spec.duration === undefined ? null : lengthOf(spec.duration) + warmupMs,
+    requests: spec.requests ?? null,
+    warmupMs,
+  }
+}
+
+function closedInStages(stages: readonly UserStage[], warmupMs: number): ClosedLoad {
+  const users = warmedUp(staged(stages.map(({ duration, users: target }) => ({ duration, target }))), warmupMs)
+  return {
+    model: 'closed',
+    connections: peakRate(users),
+    users,
+    durationMs: profileDuration(users),
+    requests: null,
+    warmupMs,
+  }
+}
+
+function staged(stages: readonly StageSpec[]): LoadProfile {
+  return { startRate: 0, pieces: stages.map(({ duration, target }) => ({ durationMs: lengthOf(duration), target })) }
+}
+
+/** A constant rate, with a linear ramp-up if requested, that ends with the duration or the number of requests. */
+function steady(spec: LoadSpec): LoadProfile {
+  const { rate = 0, requests } = spec
+  if (spec.duration === undefined && (requests === undefined || rate <= 0)) throw endless()
+  const rampMs = lengthOf(spec.ramp)
+  const wantedMs = spec.duration === undefined ? null : lengthOf(spec.duration)
+  const hold = { durationMs: wantedMs ?? ((requests ?? 0) / rate) * 1000, target: rate }
+  const open: LoadProfile =
+    rampMs > 0
+      ? { startRate: 0, pieces: [{ durationMs: rampMs, target: rate }, hold] }
+      : { startRate: rate, pieces: [hold] }
+  return until(open, wantedMs ?? instantOf(open, requests ?? 0))
+}
+
+/** Puts the warm-up in front of the profile. The warm-up runs at the profile's first rate above 0. */
+function warmedUp(profile: LoadProfile, warmupMs: number): LoadProfile {
+  const rate = profile.startRate > 0 ? profile.startRate : profile.pieces.find(({ target }) => target > 0)?.target
+  if (warmupMs === 0 || rate === undefined) return profile
+  return {
+    startRate: rate,
+    pieces: [{ durationMs: warmupMs, target: rate }, { durationMs: 0, target: profile.startRate }, ...profile.pieces],
+  }
+}
+
+/** Delays the profile: the rate is 0 for the first `waitMs`. */
+function after(profile: LoadProfile, waitMs: number): LoadProfile {
+  if (waitMs === 0) return profile
+  const { startRate, pieces } = profile
+  return {
+    startRate: 0,
+    pieces: [
+      { durationMs: waitMs, target: 0 },
+      ...(startRate === 0 ? [] : [{ durationMs: 0, target: startRate }]),
+      ...pieces,
+    ],
+    waitMs,
+  }
+}
+
+/** Delays a closed load: there are no virtual users for the first `waitMs`. */
+function closedAfter(load: ClosedLoad, waitMs: number): ClosedLoad {
+  if (waitMs === 0) return load
+  return {
+    ...load,
+    users: after(load.users ?? { startRate: load.connections, pieces: [] }, waitMs),
+    durationMs: load.durationMs === null ? null : waitMs + load.durationMs,
+    warmupMs: waitMs + load.warmupMs,
+  }
+}
+
+/** Cuts the profile off at `ms`. A jump exactly at `ms` is left out. */
+function until(profile: LoadProfile, ms: number): LoadProfile {
+  const pieces: LoadProfile['pieces'] = []
+  let left = ms
+  let from = profile.startRate
+  for (const { durationMs, target } of profile.pieces) {
+    if (left <= 0) break
+    pieces.push(
+      left < durationMs
+        ? { durationMs: left, target: from + ((target - from) * left) / durationMs }
+        : { durationMs, target },
+    )
+    left -= durationMs
+    from = target
+  }
+  return { ...profile, pieces }
+}
+
+/** Number of arrivals due before an instant. One that is due exactly at the end of the profile counts as before it. */
+export function dueBefore(profile: LoadProfile, ms: number): number {
+  if (ms >= profileDuration(profile)) return plannedTotal(profile)
+  const last = Math.round(cumulative(profile, ms))
+  return last > 0 && roundedInstant(instantOf(profile, last - 0.5)) >= ms ? last - 1 : last
+}
+
+/**
+ * Rounds an instant to nanoseconds. Otherwise, floating-point errors could put an arrival on the border between two
+ * seconds into either one, and the nodes and the master could disagree.
+ */
+export function roundedInstant(ms: number): number {
+  return Math.round(ms * 1e6) / 1e6
+}
+
+/** Default limit of iterations in flight: enough for one full iteration at the peak rate, between 1,000 and 100,000. */
+export function defaultMaxInFlight(profile: LoadProfile, timeoutMs: number = DEFAULT_TIMEOUT_MS, thinkMs = 0): number {
+  const iterationMs = Math.min(timeoutMs, DEFAULT_TIMEOUT_MS) + thinkMs
+  const waiting = Math.ceil((peakRate(profile) * iterationMs) / 1000)
+  return Math.min(100_000, Math.max(1000, waiting))
+}
+
+/** Number of iterations in a linear piece: the area of a trapezoid. */
+function area(fromRate: number, toRate: number, ms: number): number {
+  return ((fromRate + toRate) * ms) / 2000
+}
+
+/**
+ * Time into a linear piece (ms) after which `m` of its iterations are due. It is the root of r₀·t + a·t²/2 = m, written
+ * as 2m / (r₀ + √(r₀² + 2am)), which stays precise when the slope a is small.
+ */
+function timeFor(m: number, fromRate: number, toRate: number, ms: number): number {
+  if (fromRate === toRate) return (m / fromRate) * 1000
+  const slope = ((toRate - fromRate) / ms) * 1000
+  return (2000 * m) / (fromRate + Math.sqrt(Math.max(0, fromRate * fromRate + 2 * slope * m)))
+}
+
+/** Length in ms; 0 if left out. The duration has been validated with the task. */
+export function lengthOf(duration: string | undefined): number {
+  return duration === undefined ? 0 : (parseDuration(duration) ?? 0)
+}
+
+function endless(): AppError {
+  return new AppError('bad-input', msg('load.endless'), { hint: msg('load.giveEnd') })
+}

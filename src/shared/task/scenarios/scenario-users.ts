@@ -1,0 +1,41 @@
+import { parseDuration } from '../../duration.ts'
+import { compileLoad, profileDuration } from '../load/load.ts'
+import type { LoadSpec } from '../task.ts'
+
+/**
+ * Numbers the virtual users of the scenarios of a script. Scripts choose an account by `__VU`, so scenarios that run at
+ * the same time must have different numbers. As in k6, a scenario can reuse the numbers of one that has ended.
+ */
+
+interface Users {
+  count: number
+  /** In ms of the run. */
+  fromMs: number
+  toMs: number
+  /**
+   * True in the open model. `count` is then an upper limit, often large, so these scenarios get the highest numbers.
+   */
+  isLimit: boolean
+}
+
+/** Returns the offset of each scenario. With the offset 10, its first user has the number 11. */
+export function userOffsets(loads: readonly LoadSpec[]): number[] {
+  const all = loads.map(usersOf)
+  const offsets = new Map<Users, number>()
+  for (const users of [...all].sort((a, b) => Number(a.isLimit) - Number(b.isLimit) || a.fromMs - b.fromMs)) {
+    const taken = [...offsets].filter(([other]) => other.fromMs < users.toMs && users.fromMs < other.toMs)
+    let offset = 0
+    for (const [other, first] of taken.sort(([, a], [, b]) => a - b))
+      if (first < offset + users.count) offset = Math.max(offset, first + other.count)
+    offsets.set(users, offset)
+  }
+  return all.map((users) => offsets.get(users)!)
+}
+
+function usersOf(spec: LoadSpec): Users {
+  const load = compileLoad(spec)
+  const fromMs = parseDuration(spec.startAfter ?? '') ?? 0
+  return load.model === 'closed'
+    ? { count: load.connections, fromMs, toMs: load.durationMs ?? Infinity, isLimit: false }
+    : { count: load.maxInFlight, fromMs, toMs: profileDuration(load.profile), isLimit: true }
+}

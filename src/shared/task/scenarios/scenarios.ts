@@ -1,0 +1,62 @@
+import { dataForScenario } from '../workload/large-texts.ts'
+import type { ScenarioSpec, TaskSpec } from '../task.ts'
+
+/** Longest name of a task. */
+const NAME_CHARACTERS = 200
+
+/** Whether a task consists of several workloads that run at the same time. */
+export function hasScenarios(spec: TaskSpec): spec is TaskSpec & { scenarios: Record<string, ScenarioSpec> } {
+  return spec.scenarios !== undefined
+}
+
+/**
+ * Converts each scenario to an ordinary task, including the fields that it inherits. Unlike ordinary tasks, these can
+ * have `load.startAfter`. Returns an empty list for a task without scenarios.
+ */
+export function scenarioTasks({ scenarios = {}, data, ...task }: TaskSpec): { name: string; spec: TaskSpec }[] {
+  return Object.entries(scenarios).map(([name, scenario], i) => {
+    const rows = dataForScenario(data, i)
+    return { name, spec: { ...scenarioTask(task, name, scenario), ...(rows === undefined ? {} : { data: rows }) } }
+  })
+}
+
+function scenarioTask(task: TaskSpec, name: string, { script, ...own }: ScenarioSpec): TaskSpec {
+  return {
+    ...task,
+    ...own,
+    name: `${task.name}: ${name}`.slice(0, NAME_CHARACTERS).trimEnd().toWellFormed(),
+    checks: [...(own.checks ?? []), ...task.checks],
+    thresholds: own.thresholds ?? [],
+    tags: { ...task.tags, ...own.tags },
+    ...merged('vars', task.vars, own.vars),
+    ...merged('draw', task.draw, own.draw),
+    ...(task.script === undefined
+      ? {}
+      : {
+          script: {
+            ...task.script,
+            scenario: name,
+            ...script,
+            wholeThresholds: task.thresholds,
+            ...merged('env', task.script.env, script?.env),
+          },
+        }),
+  }
+}
+
+/** Values of the task and of the scenario; those of the scenario replace others of the same name. */
+function merged<K extends string>(
+  key: K,
+  shared: Record<string, string> | undefined,
+  own: Record<string, string> | undefined,
+): Partial<Record<K, Record<string, string>>> {
+  return shared === undefined && own === undefined
+    ? {}
+    : ({ [key]: { ...shared, ...own } } as Record<K, Record<string, string>>)
+}
+
+/** The task as a user would write it: without the `load` and `request` that only repeat its first scenario. */
+export function withoutRepeatedScenario(spec: TaskSpec): Omit<TaskSpec, 'load' | 'request'> {
+  const { load: _, request: __, ...written } = spec
+  return hasScenarios(spec) ? written : spec
+}

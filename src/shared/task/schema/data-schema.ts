@@ -1,0 +1,167 @@
+import { msg } from '../../messages/en/data.ts'
+import { problem } from '../../errors.ts'
+import { z } from 'zod'
+import { DELIMITERS } from '../../csv.ts'
+import { dataPath, readDataText } from '../data/data-text.ts'
+import { ENCODINGS } from '../data/encoding.ts'
+import { isVariableName } from './names-schema.ts'
+import { didYouMean, show } from '../../suggest.ts'
+import { field } from './task-fields.ts'
+import type { Problem } from '../../errors.ts'
+import type { Refuse } from './task-fields.ts'
+import type { DataSpec } from '../task.ts'
+import { defined } from '../../records.ts'
+
+/** Reads the `data` of a task: files of rows, of which each iteration uses one. */
+
+const DATA_MODES = ['sequential', 'random', 'unique'] as const
+/** Limit for the total size of the data that is stored inline in a task. */
+export const MAX_CONTENT_CHARACTERS = 4 * 1024 * 1024
+const DELIMITER_NAMES: Record<string, (typeof DELIMITERS)[number]> = {
+  comma: ',',
+  semicolon: ';',
+  tab: '\t',
+  '\\t': '\t',
+  bar: '|',
+  pipe: '|',
+}
+/** Names that other template variables use. */
+const RESERVED = new Set(['vars', 'env', 'step', 'int', 'now', 'seq', 'uuid'])
+const MAX_DATA = 20
+const KNOWN = { description: 'Set automatically when the file is read.' }
+
+const path = (description: string, example: string) =>
+  field(readPath, { type: 'string', minLength: 1, maxLength: 4096, description, examples: [example] }).optional()
+
+export const dataObject = z
+  .strictObject({
+    csv: path('A CSV file; relative to the task file. Its first row names the columns, or columns does.', 'users.csv'),
+    jsonl: path('A file with one JSON object per line.', 'users.jsonl'),
+    mode: z
+      .enum(DATA_MODES)
+      .meta({
+        description:
+          'Which row an iteration uses: one after the other and again from the first (the default), drawn, or each at most once.',
+      })
+      .optional(),
+    delimiter: field(readDelimiter, {
+      type: 'string',
+      enum: [...DELIMITERS, ...Object.keys(DELIMITER_NAMES)],
+      description: 'Character between the columns. Default: detected.',
+    }).optional(),
+    encoding: z.enum(ENCODINGS).meta({ description: 'Encoding of the file. Default: detected.' }).optional(),
+    columns: z
+      .array(z.string())
+      .max(1000)
+      .meta({ description: 'Names of the columns, for a CSV file without a header.', examples: [['user', 'password']] })
+      .optional(),
+    header: z
+      .boolean()
+      .meta({
+        description:
+          'Only with columns: true if the first row of the file is a header with other names, which is skipped.',
+      })
+      .optional(),
+    secret: z
+      .array(z.string())
+      .max(1000)
+      .meta({
+        description: 'Columns that are masked on screens and in exports, such as passwords.',
+        examples: [['password']],
+      })
+      .optional(),
+    rows: z.int().min(1).meta(KNOWN).optional(),
+    bytes: z.int().min(0).meta(KNOWN).optional(),
+    hash: z
+      .string()
+      .regex(/^[0-9a-f]{64}$/)
+      .meta(KNOWN)
+      .optional(),
+    content: z.string().max(MAX_CONTENT_CHARACTERS).meta({ description: 'Instead of a file: its content.' }).optional(),
+  })
+  .meta({ oneOf: [{ required: ['csv'] }, { required: ['jsonl'] }] })
+
+export const dataRecord = z
+  .record(z.string(), dataObject)
+  .meta({
+    propertyNames: { pattern: String.raw`^[A-Za-z_][\w-]{0,63}$` },
+    description: 'Data files. Each iteration uses one of their rows: {{users.name}}.',
+    examples: [{ users: { csv: 'users.csv', mode: 'unique' } }],
+  })
+
+/** Adds the defaults, and the columns and row count of inline data. Does not open any files. */
+export function canonicalData(data: z.output<typeof dataRecord> | undefined): {
+  data: Record<string, DataSpec> | undefined
+  problems: Problem[]
+  notes: Problem[]
+} {
+  const entries = Object.entries(data ?? {})
+  const notes: Problem[] = []
+  const problems: Problem[] = entries.flatMap(([name, written]) => nameProblems(name, written))
+  if (entries.length > MAX_DATA)
+    problems.push(problem('data', msg('data.tooMany', { most: MAX_DATA }), msg('data.joinFiles')))
+  const size = entries.reduce((sum, [, { content }]) => sum + (content?.length ?? 0), 0)
+  if (size > MAX_CONTENT_CHARACTERS)
+    problems.push(problem('data', msg('data.contentsTooLarge'), msg('data.giveByPath')))
+  const read =
+    problems.length > 0
+      ? []
+      : entries.map(([name, written]) => [name, complete(name, written, problems, notes)] as const)
+  return { data: entries.length === 0 ? undefined : Object.fromEntries(read), problems, notes }
+}
+
+function complete(name: string, written: z.output<typeof dataObject>, problems: Problem[], notes: Problem[]): DataSpec {
+  const { mode = 'sequential', content, columns, rows, header } = written
+  const spec = defined<DataSpec>({ ...written, mode })
+  if (content === undefined || (columns !== undefined && rows !== undefined)) return spec
+  const read = readDataText(written.jsonl === undefined ? 'csv' : 'jsonl', content, dataPath(name), {
+    delimiter: spec.delimiter,
+    columns,
+    header,
+  })
+  if (!read.ok) {
+    problems.push(...read.problems)
+    return spec
+  }
+  notes.push(...read.notes)
+  const { header: _, ...known } = spec
+  return {
+    ...known,
+    columns: read.columns,
+    rows: read.rows,
+    content: read.content,
+    ...(read.delimiter === null ? {} : { delimiter: read.delimiter }),
+  }
+}
+
+function nameProblems(name: string, { csv, jsonl, columns, header }: z.output<typeof dataObject>): Problem[] {
+  const at = dataPath(name)
+  if (!isVariableName(name) || RESERVED.has(name))
+    return [problem(at, msg('data.nameInvalid', { name: show(name) }), msg('data.nameExample'))]
+  if ((csv === undefined) === (jsonl === undefined))
+    return [problem(at, csv === undefined ? msg('data.fileMissing') : msg('data.csvOrJsonl'), msg('data.example'))]
+  if (header !== undefined && columns === undefined)
+    return [problem(`${at}.header`, msg('data.headerWithoutColumns'), msg('data.headerOrColumns'))]
+  return []
+}
+
+function readPath(value: unknown, refuse: Refuse): string | undefined {
+  if (typeof value !== 'string' || value.trim() === '')
+    return refuse(msg('data.fileNotText', { value: show(value) }), msg('data.fileExample'))
+  return /[\u0000-\u001f]/.test(value) || value.length > 4096
+    ? refuse(msg('data.pathInvalid'), msg('data.fileExample'))
+    : value
+}
+
+function readDelimiter(value: unknown, refuse: Refuse): (typeof DELIMITERS)[number] | undefined {
+  const known =
+    DELIMITERS.find((delimiter) => delimiter === value) ??
+    (typeof value === 'string' && Object.hasOwn(DELIMITER_NAMES, value) ? DELIMITER_NAMES[value] : undefined)
+  return (
+    known ??
+    refuse(
+      msg('data.delimiterInvalid', { value: show(value) }),
+      didYouMean(String(value), ['comma', 'semicolon', 'tab', 'bar']),
+    )
+  )
+}

@@ -1,0 +1,215 @@
+import { msg } from '../../messages/en/task.ts'
+import type { Text } from '../../messages/message.ts'
+import { formatCondition, parseCondition } from '../expressions/condition.ts'
+import { stepsIn, transactionsIn } from '../workload/flow.ts'
+import { didYouMean, show } from '../../suggest.ts'
+import { readWeight } from './step-schema.ts'
+import { field, readLine, refuseAs, type Refuse } from './task-fields.ts'
+import type { FlowBlock, FlowChoice, FlowPart } from '../task.ts'
+import { isRecord } from '../../records.ts'
+
+/**
+ * Reads the flow of a task. It consists of step names and of `repeat`, `choose`, `if`, `transaction` and `parallel`
+ * blocks. `flow-problems.ts` checks it against the steps.
+ */
+
+const MAX_LEVELS = 10
+/** Limit for the steps in a flow. A step that is named twice counts twice. */
+const MAX_STEPS = 1000
+const MAX_CHOICES = 100
+const MAX_TRANSACTIONS = 100
+const MAX_REPETITIONS = 1000
+
+/** The fields of each kind of block. The first one determines the kind. */
+const BLOCKS = {
+  repeat: ['repeat', 'do'],
+  if: ['if', 'do', 'else'],
+  choose: ['choose'],
+  transaction: ['transaction', 'do'],
+  parallel: ['parallel'],
+} as const
+const KINDS = Object.keys(BLOCKS) as (keyof typeof BLOCKS)[]
+
+const readName = readLine(msg('flow.nameOfTransaction'), 100)
+
+type Path = (string | number)[]
+
+export const flowField = field(readFlow, {
+  type: 'array',
+  minItems: 1,
+  items: partSchema(1),
+  description: 'The order of the steps, by name, with blocks that repeat, choose or depend on a condition.',
+  examples: [['login', { repeat: 3, do: ['browse'] }, { if: 'step.role == "admin"', do: ['admin'] }]],
+})
+
+function readFlow(value: unknown, refuse: Refuse): FlowPart[] | undefined {
+  const flow = readParts(value, [], refuse)
+  if (flow === undefined) return undefined
+  if (stepsIn(flow).length > MAX_STEPS)
+    return refuse(msg('flow.tooManySteps', { most: MAX_STEPS }), msg('flow.useRepeat'))
+  return transactionsIn(flow).length > MAX_TRANSACTIONS
+    ? refuse(msg('flow.tooManyTransactions', { most: MAX_TRANSACTIONS }), msg('flow.sameName'))
+    : flow
+}
+
+/** @param mayBeEmpty the list may have no parts. */
+function readParts(value: unknown, path: Path, refuse: Refuse, mayBeEmpty = false): FlowPart[] | undefined {
+  if (!Array.isArray(value))
+    return refuse(
+      msg('flow.notList', { value: show(value) }),
+      path.length === 0 ? msg('flow.example') : msg('flow.writeList'),
+      path,
+    )
+  if (value.length === 0 && !mayBeEmpty) return refuse(msg('flow.emptyList'), msg('flow.addStep'), path)
+  return value.flatMap((part: unknown, i) => readPart(part, [...path, i], refuse) ?? [])
+}
+
+function readPart(part: unknown, path: Path, refuse: Refuse): FlowPart | undefined {
+  if (typeof part === 'string') return part.trim()
+  if (typeof part === 'number') return String(part)
+  if (!isRecord(part)) return refuse(msg('flow.notPart', { value: show(part) }), msg('flow.example'), path)
+  const level = path.filter((key) => key === 'do' || key === 'else').length + 1
+  if (level > MAX_LEVELS) return refuse(msg('flow.tooDeep', { most: MAX_LEVELS }), msg('flow.nestLess'), path)
+  return readBlock(part, path, refuse)
+}
+
+function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): FlowBlock | undefined {
+  const keys = Object.keys(block)
+  const [kind, other] = KINDS.filter((name) => keys.includes(name))
+  if (kind === undefined) {
+    const word = keys.find((key) => key !== 'do') ?? ''
+    return refuse(msg('flow.blockUnknown', { value: show(word === '' ? block : word) }), didYouMean(word, KINDS), path)
+  }
+  if (other !== undefined) return refuse(msg('flow.twoBlocks', { one: kind, other }), msg('flow.nest'), path)
+  refuseUnknown(block, BLOCKS[kind], kind, path, refuse)
+  const parts = (key: 'do' | 'else'): FlowPart[] => readParts(block[key], [...path, key], refuse) ?? []
+  switch (kind) {
+    case 'repeat':
+      return { repeat: readRepeat(block['repeat'], [...path, 'repeat'], refuse) ?? 1, do: parts('do') }
+    case 'if':
+      return {
+        if: readCondition(block['if'], [...path, 'if'], refuse) ?? '',
+        do: parts('do'),
+        ...(block['else'] === undefined ? {} : { else: parts('else') }),
+      }
+    case 'choose':
+      return { choose: readChoices(block['choose'], [...path, 'choose'], refuse) ?? [] }
+    case 'transaction':
+      return {
+        transaction:
+          readName(block['transaction'], (message, hint) => refuse(message, hint, [...path, 'transaction'])) ?? '',
+        do: parts('do'),
+      }
+    case 'parallel':
+      return { parallel: readNames(block['parallel'], [...path, 'parallel'], refuse) ?? [] }
+  }
+}
+
+/** Reads a list of steps without blocks. */
+function readNames(value: unknown, path: Path, refuse: Refuse): string[] | undefined {
+  const parts = readParts(value, path, refuse) ?? []
+  const block = parts.findIndex((part) => typeof part !== 'string')
+  return block < 0
+    ? (parts as string[])
+    : refuse(msg('flow.notStep', { value: show(parts[block]) }), msg('flow.parallelExample'), [...path, block])
+}
+
+function refuseUnknown(
+  object: Record<string, unknown>,
+  known: readonly string[],
+  place: Text,
+  path: Path,
+  refuse: Refuse,
+): void {
+  for (const key of Object.keys(object))
+    if (!known.includes(key)) refuse(msg('field.unknown', { key, place }), didYouMean(key, known), [...path, key])
+}
+
+/** Returns a number, or a range such as `2-5`. */
+function readRepeat(value: unknown, path: Path, refuse: Refuse): number | string | undefined {
+  const example = msg('flow.repeatExample', { most: MAX_REPETITIONS })
+  const match =
+    typeof value === 'string' || typeof value === 'number'
+      ? /^(\d+)(?:\s*-\s*(\d+))?$/.exec(String(value).trim())
+      : null
+  const min = Number(match?.[1])
+  const max = Number(match?.[2] ?? min)
+  if (match === null || max > MAX_REPETITIONS || Math.max(min, max) === 0)
+    return refuse(msg('flow.repeatInvalid', { value: show(value) }), example, path)
+  if (min > max) return refuse(msg('flow.repeatReversed', { range: `${min}-${max}` }), example, path)
+  return min === max ? min : `${min}-${max}`
+}
+
+function readCondition(value: unknown, path: Path, refuse: Refuse): string | undefined {
+  if (typeof value !== 'string') return refuse(msg('flow.notText'), msg('flow.conditionExample'), path)
+  const parsed = parseCondition(value)
+  return parsed.ok ? formatCondition(parsed.condition) : refuseAs(refuse, parsed.problem, path)
+}
+
+function readChoices(value: unknown, path: Path, refuse: Refuse): FlowChoice[] | undefined {
+  if (!Array.isArray(value) || value.length === 0)
+    return refuse(msg('flow.notList', { value: show(value) }), msg('flow.chooseExample'), path)
+  if (value.length > MAX_CHOICES)
+    return refuse(msg('flow.tooManyChoices', { most: MAX_CHOICES }), msg('flow.fewerChoices'), path)
+  const choices = value.flatMap((choice: unknown, i) => readChoice(choice, [...path, i], refuse) ?? [])
+  return choices.every((choice) => choice.do.length === 0) && choices.length === value.length
+    ? refuse(msg('flow.choiceEmpty'), msg('flow.chooseExample'), path)
+    : choices
+}
+
+function readChoice(choice: unknown, path: Path, refuse: Refuse): FlowChoice | undefined {
+  if (!isRecord(choice))
+    return refuse(msg('flow.choiceInvalid', { value: show(choice) }), msg('flow.chooseExample'), path)
+  refuseUnknown(choice, ['weight', 'do'], 'choose', path, refuse)
+  const weight =
+    choice['weight'] === undefined
+      ? undefined
+      : readWeight(choice['weight'], (message, hint) => refuse(message, hint, [...path, 'weight']))
+  return {
+    ...(weight === undefined ? {} : { weight }),
+    do: readParts(choice['do'], [...path, 'do'], refuse, true) ?? [],
+  }
+}
+
+/** The JSON Schema of a part. Blocks below `levels` are not described, because the schema cannot refer to itself. */
+function partSchema(levels: number): Record<string, unknown> {
+  const name = { type: 'string', description: 'Name of a step.' }
+  if (levels === 0) return { type: ['string', 'object'] }
+  const parts = { type: 'array', items: partSchema(levels - 1) }
+  const weight = { type: ['number', 'string'], exclusiveMinimum: 0, description: 'Relative probability. Default 1.' }
+  const block = (description: string, required: string[], properties: Record<string, unknown>): object => ({
+    type: 'object',
+    description,
+    required,
+    properties,
+    additionalProperties: false,
+  })
+  return {
+    anyOf: [
+      name,
+      block('Executes its parts several times.', ['repeat', 'do'], {
+        repeat: {
+          type: ['integer', 'string'],
+          pattern: String.raw`^\s*\d+(\s*-\s*\d+)?\s*$`,
+          description: 'How often: a number, or a range such as 2-5 for a random one.',
+        },
+        do: parts,
+      }),
+      block('Executes its parts if an extracted value fulfils the condition.', ['if', 'do'], {
+        if: { type: 'string', description: 'For example: step.role == "admin"' },
+        do: parts,
+        else: parts,
+      }),
+      block('Executes its parts once, and measures them as one, without pauses.', ['transaction', 'do'], {
+        transaction: { type: 'string', maxLength: 100, description: 'Its name in the results.' },
+        do: parts,
+      }),
+      block('Sends the requests of several steps at once, and continues when all are done.', ['parallel'], {
+        parallel: { type: 'array', minItems: 1, items: name },
+      }),
+      block('Executes one of several lists, chosen by weight.', ['choose'], {
+        choose: { type: 'array', minItems: 1, items: block('One choice.', ['do'], { weight, do: parts }) },
+      }),
+    ],
+  }
+}

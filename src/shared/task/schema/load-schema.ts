@@ -1,0 +1,279 @@
+import { msg } from '../../messages/en/task.ts'
+import { problem, type Problem } from '../../errors.ts'
+import { z } from 'zod'
+import { parseDuration } from '../../duration.ts'
+import {
+  countMeta,
+  durationMeta,
+  rateMeta,
+  field,
+  readCount,
+  readDuration,
+  readRate,
+  type Refuse,
+} from './task-fields.ts'
+import { show } from '../../suggest.ts'
+import { isClosed, rateStages, userStages } from '../load/load.ts'
+import type { LoadSpec, StageSpec, UserStage } from '../task.ts'
+
+/**
+ * Reads the `load` of a task: its fields, which of them exclude each other, and whether any iteration would be due at
+ * all.
+ */
+
+const MAX_STAGES = 1000
+const MAX_USERS = 1_000_000
+
+const stageObject = z
+  .strictObject({
+    duration: field(readDuration(0), durationMeta('Length of the stage. 0s changes the load at once.', ['30s', '0s'])),
+    target: field(
+      (value, refuse) => readRate(value, refuse, 0),
+      rateMeta(
+        'Iterations per second at the end of the stage. The rate changes evenly from the previous stage; the first stage starts at 0.',
+        0,
+      ),
+    ).optional(),
+    users: field(readCount(0, MAX_USERS), {
+      ...countMeta(
+        'Instead of target: number of virtual users at the end of the stage. It changes evenly.',
+        MAX_USERS,
+        [50],
+      ),
+      minimum: 0,
+    }).optional(),
+  })
+  .meta({ oneOf: [{ required: ['target'] }, { required: ['users'] }] })
+
+/** Accepts a stage in the short form of the command line too: `30s:500`, `30s:50users`. */
+const stage = z.preprocess(withoutShortForm, stageObject)
+
+/** Converts a stage that is written as `duration:amount`. Returns other values as they are. */
+export function withoutShortForm(value: unknown): unknown {
+  const short = typeof value === 'string' ? /^([^:]*):([^:]*)$/.exec(value) : null
+  return short === null ? value : shortStage(short[1]!, short[2]!)
+}
+
+/** The stage that `duration:amount` stands for. The amount is a rate, or virtual users: `50users`. */
+export function shortStage(
+  duration: string,
+  amount: string,
+): { duration: string; target: string } | { duration: string; users: string } {
+  const users = /^(.*?)\s*users?\s*$/i.exec(amount)?.[1]
+  return users === undefined ? { duration, target: amount } : { duration, users }
+}
+
+export const loadShape = {
+  rate: field(
+    (value, refuse) => readRate(value, refuse),
+    rateMeta('Iterations per second of all nodes together (open model).', 0.1),
+  ).optional(),
+  stages: z
+    .array(stage)
+    .min(1)
+    .max(MAX_STAGES)
+    .meta({ description: 'Instead of rate and duration: stages with different rates or numbers of virtual users.' })
+    .transform((stages) => stages as StageSpec[] | UserStage[])
+    .optional(),
+  connections: field(
+    readCount(1, MAX_USERS),
+    countMeta(
+      'Without a rate: number of virtual users, each with one iteration at a time (closed model). With a rate: highest number of open connections.',
+      MAX_USERS,
+      [10],
+    ),
+  ).optional(),
+  duration: field(readDuration(1), durationMeta('Length of the run.', ['30s', '5m', '1h30m'])).optional(),
+  requests: field(
+    readCount(1, 1e12),
+    countMeta('Number of iterations. With a rate, use it instead of duration.', 1e12, [1000]),
+  ).optional(),
+  ramp: field(
+    readDuration(0),
+    durationMeta(
+      'Start at 0, and reach the rate or all virtual users after this time, which is part of the duration.',
+      ['5s'],
+    ),
+  ).optional(),
+  warmup: field(
+    readDuration(0),
+    durationMeta('Send load for this time before the measurement starts.', ['10s']),
+  ).optional(),
+  arrivals: z
+    .enum(['uniform', 'poisson'])
+    .meta({ description: 'Start iterations at equal intervals (uniform, the default) or at random times (poisson).' })
+    .optional(),
+  maxInFlight: field(
+    readCount(1, 10_000_000),
+    countMeta('Most iterations that wait or are in flight. Further ones are dropped and counted.', 10_000_000, [1000]),
+  ).optional(),
+}
+
+/** The JSON Schema says which fields go together; {@link loadConflicts} reports violations with advice. */
+const LOAD_META = {
+  description: 'How much to send: a rate, stages, or a number of virtual users (connections).',
+  examples: [
+    { rate: '500/s', duration: '30s' },
+    { connections: 50, requests: 10_000 },
+  ],
+  oneOf: [
+    {
+      title: 'A rate',
+      required: ['rate'],
+      not: { anyOf: [{ required: ['stages'] }, { required: ['duration', 'requests'] }] },
+      anyOf: [{ required: ['duration'] }, { required: ['requests'] }],
+    },
+    {
+      title: 'Stages',
+      required: ['stages'],
+      not: { anyOf: ['rate', 'duration', 'requests', 'ramp'].map((key) => ({ required: [key] })) },
+    },
+    {
+      title: 'Connections alone',
+      required: ['connections'],
+      not: { anyOf: ['rate', 'stages', 'arrivals', 'maxInFlight'].map((key) => ({ required: [key] })) },
+      anyOf: [{ required: ['duration'] }, { required: ['requests'] }],
+    },
+  ],
+}
+
+export const loadObject = z.strictObject(loadShape).meta(LOAD_META)
+
+/** The load of a scenario. */
+export const scenarioLoadObject = z
+  .strictObject({
+    ...loadShape,
+    startAfter: field(
+      readDuration(0),
+      durationMeta('Time from the start of the run until this load begins.', ['1m']),
+    ).optional(),
+  })
+  .meta(LOAD_META)
+export const stageKeys = Object.keys(stageObject.shape)
+
+/**
+ * Reports fields that exclude or require each other. Tests only which fields are present, so that it also works if
+ * their values are wrong.
+ */
+export function loadConflicts(load: Record<string, unknown>): Problem[] {
+  const has = (key: keyof LoadSpec): boolean => Object.hasOwn(load, key)
+  const found: (Problem | false)[] = has('stages')
+    ? stageConflicts(has, load['stages'])
+    : has('rate')
+      ? rateConflicts(has)
+      : closedConflicts(has)
+  return found.filter((problem) => problem !== false)
+}
+
+function stageConflicts(has: (key: keyof LoadSpec) => boolean, stages: unknown): (Problem | false)[] {
+  const kinds = (Array.isArray(stages) ? stages : []).map(kindOf)
+  const unclear = kinds.indexOf('unclear')
+  const isMixed = kinds.includes('target') && kinds.includes('users')
+  const withoutRate = (key: keyof LoadSpec): Problem | false =>
+    !isMixed && kinds.includes('users') && has(key) && needsRate(key)
+  return [
+    unclear >= 0 && problem(`load.stages[${unclear}]`, msg('load.stageUnclear'), msg('load.targetOrUsers')),
+    isMixed && problem('load.stages', msg('load.stagesMixed'), msg('load.keepTargetOrUsers')),
+    !isMixed &&
+      kinds.includes('users') &&
+      has('connections') &&
+      problem('load.connections', msg('load.stagesGiveUsers'), msg('hint.remove')),
+    withoutRate('arrivals'),
+    withoutRate('maxInFlight'),
+    has('rate') && problem('load.rate', msg('load.rateOrStages'), msg('load.keepRateOrStages')),
+    has('duration') && problem('load.duration', msg('load.stagesHaveDurations'), msg('hint.remove')),
+    has('requests') && problem('load.requests', msg('load.stagesGiveCount'), msg('hint.remove')),
+    has('ramp') && problem('load.ramp', msg('load.stagesAreRamps'), msg('load.addStage')),
+  ]
+}
+
+/** What a stage sets, as the user wrote it: a rate, or virtual users. Null: it is not a stage at all. */
+function kindOf(written: unknown): 'target' | 'users' | 'unclear' | null {
+  const stage = withoutShortForm(written)
+  if (typeof stage !== 'object' || stage === null) return null
+  const [target, users] = [Object.hasOwn(stage, 'target'), Object.hasOwn(stage, 'users')]
+  return target === users ? 'unclear' : target ? 'target' : 'users'
+}
+
+function needsRate(key: keyof LoadSpec): Problem {
+  return problem(`load.${key}`, msg('load.needsRate', { field: key }), msg('load.addRate', { field: key }))
+}
+
+function rateConflicts(has: (key: keyof LoadSpec) => boolean): (Problem | false)[] {
+  return [
+    !has('duration') && !has('requests') && problem('load.duration', msg('load.endMissing'), msg('load.endExample')),
+    has('duration') &&
+      has('requests') &&
+      problem('load.requests', msg('load.countGiven'), msg('load.requestsOrDuration')),
+    has('ramp') &&
+      !has('duration') &&
+      has('requests') &&
+      problem('load.ramp', msg('load.rampNeedsDuration'), msg('load.durationInstead')),
+  ]
+}
+
+function closedConflicts(has: (key: keyof LoadSpec) => boolean): (Problem | false)[] {
+  if (!has('connections')) return [problem('load', msg('load.empty'), msg('load.exampleOrStages'))]
+  return [
+    !has('duration') && !has('requests') && problem('load.duration', msg('load.endMissing'), msg('load.endExample')),
+    has('arrivals') && needsRate('arrivals'),
+    has('maxInFlight') && needsRate('maxInFlight'),
+  ]
+}
+
+/** Reports values that are valid on their own but not together. */
+export function loadInconsistencies(load: LoadSpec): Problem[] {
+  const length = load.duration === undefined ? Infinity : ms(load.duration)
+  if (load.ramp !== undefined && ms(load.ramp) > length)
+    return [
+      problem(
+        'load.ramp',
+        msg('load.rampTooLong', { ramp: load.ramp, duration: load.duration ?? '' }),
+        msg('load.shortenRamp'),
+      ),
+    ]
+  if (isClosed(load))
+    return load.stages === undefined || hasUsers(userStages(load))
+      ? []
+      : [problem('load.stages', msg('load.noUser'), msg('load.userStageExample'))]
+  const planned =
+    load.stages !== undefined ? dueInStages(rateStages(load)) : ((load.rate ?? 0) * (length - ms(load.ramp) / 2)) / 1000
+  if (planned >= 0.5) return []
+  const path = load.stages === undefined ? 'load.duration' : 'load.stages'
+  return [
+    problem(
+      path,
+      msg('load.noIteration'),
+      load.stages === undefined
+        ? msg('load.lengthen', { rate: load.rate ?? 0, seconds: 1 / (load.rate ?? 1) })
+        : msg('load.stageExample'),
+    ),
+  ]
+}
+
+/** Whether any virtual user is ever active. */
+function hasUsers(stages: readonly UserStage[]): boolean {
+  return stages.some(({ duration, users }, i) => ms(duration) > 0 && Math.max(users, stages[i - 1]?.users ?? 0) > 0)
+}
+
+function dueInStages(stages: readonly StageSpec[]): number {
+  let from = 0
+  let due = 0
+  for (const { duration, target } of stages) {
+    due += ((from + target) / 2) * (ms(duration) / 1000)
+    from = target
+  }
+  return due
+}
+
+function ms(duration: string | undefined): number {
+  return duration === undefined ? 0 : (parseDuration(duration) ?? 0)
+}
+
+/** Parses a rate that a screen, the command line or a script passes as a number or text. `problem.path` is empty. */
+export function parseRate(value: unknown): { ok: true; rate: number } | { ok: false; problem: Problem } {
+  let found: Problem = problem('', msg('load.rateInvalid', { value: show(value) }), msg('load.rateExample'))
+  const refuse: Refuse = (message, hint) => void (found = problem('', message, hint))
+  const rate = readRate(value, refuse)
+  return rate === undefined ? { ok: false, problem: found } : { ok: true, rate }
+}

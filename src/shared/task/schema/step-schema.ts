@@ -1,0 +1,188 @@
+import { msg } from '../../messages/en/task.ts'
+import { problem, type Problem } from '../../errors.ts'
+import { z } from 'zod'
+import { checkList } from './expressions-schema.ts'
+import { formatExtraction, parseExtraction } from '../expressions/extraction.ts'
+import { isClosed } from '../load/load.ts'
+import { isVariableName } from './names-schema.ts'
+import { protocolOf } from '../protocol.ts'
+import { canonicalRequest, requestObject } from './request-schema.ts'
+import { MAX_STEPS, MAX_THINK_MS, formatThinkTime, parseThinkTime } from '../workload/steps.ts'
+import { show } from '../../suggest.ts'
+import { field, readCount, readLine, refuseAs, type Refuse } from './task-fields.ts'
+import type { StepSpec, TaskSpec } from '../task.ts'
+import { defined, isRecord } from '../../records.ts'
+
+/** Reads the steps of a task: several requests that make up one iteration. */
+
+const MAX_EXTRACTS = 50
+const MAX_WEIGHT = 1_000_000
+const MAX_FILES_AT_ONCE = 100
+const THINK_EXAMPLE = msg('step.pauseExample')
+const EXTRACT_EXAMPLE = msg('step.extractExample')
+
+export const embeddedObject = z.strictObject({
+  match: z.string().meta({ description: 'Only files whose whole URL matches this regular expression.' }).optional(),
+  exclude: z.string().meta({ description: 'Not the files whose whole URL matches.' }).optional(),
+  parallel: field(readCount(1, MAX_FILES_AT_ONCE), {
+    type: 'integer',
+    minimum: 1,
+    maximum: MAX_FILES_AT_ONCE,
+    description: 'How many files are requested at the same time. Default: 6.',
+  }).optional(),
+  onFailure: z
+    .literal('ignore')
+    .meta({ description: 'A file that cannot be loaded does not make the step fail.' })
+    .optional(),
+  cache: z
+    .enum(['iteration', 'user'])
+    .meta({ description: 'How long files are cached, as in browsers. By default, each page loads all of its files.' })
+    .optional(),
+  revalidate: z
+    .literal(true)
+    .meta({ description: 'Ask for each cached file whether it has changed, even if it is fresh.' })
+    .optional(),
+})
+
+/** `true` stands for the defaults, and `false` for no files. */
+const embeddedFiles = z
+  .preprocess((written) => (written === true ? {} : written === false ? undefined : written), embeddedObject.optional())
+  .transform((files) => (files !== undefined && Object.keys(files).length === 0 ? (true as const) : files))
+  .meta({
+    type: ['boolean', 'object'],
+    description: 'Also load the images, scripts, style sheets, icons and frames of the page, as a browser does.',
+  })
+
+export const stepObject = z.strictObject({
+  name: field(readLine(msg('step.nameOfStep'), 100), {
+    type: 'string',
+    description: 'Name of the step, unique in the task.',
+  }).optional(),
+  request: requestObject,
+  extract: field(readExtract, {
+    type: 'object',
+    additionalProperties: { type: 'string' },
+    description:
+      'Values of the response that later steps use as {{step.NAME}}: $.path, body "regex", header NAME ["regex"], input NAME, meta NAME, cookie NAME or status. A number, last or random after it selects another match than the first.',
+  }).optional(),
+  checks: checkList,
+  thinkTime: field(readThinkTime, {
+    type: ['string', 'number'],
+    minimum: 0,
+    description: 'Pause before the next step.',
+    examples: ['500ms', '1s-3s'],
+  }).optional(),
+  weight: field(readWeight, {
+    type: ['number', 'string'],
+    exclusiveMinimum: 0,
+    description: 'With stepOrder: weighted, how often this step is chosen compared with the others. Default: 1.',
+  }).optional(),
+  onFailure: z.enum(['stop', 'continue', 'fail-at-end']).optional(),
+  once: z
+    .enum(['user', 'setup', 'teardown'])
+    .meta({
+      description:
+        'user: only in the first iteration of each virtual user, before all other steps. setup, teardown: once before and once after the run. Values that it extracts last for all iterations.',
+    })
+    .optional(),
+  follow: z
+    .literal(false)
+    .meta({ description: 'Do not follow redirects of this step, although transport.follow is set.' })
+    .optional(),
+  embedded: embeddedFiles.optional(),
+  values: z
+    .record(z.string(), z.string())
+    .meta({ description: 'What a step of the setup has extracted. Set when the run starts.' })
+    .optional(),
+})
+
+export const stepList = z.array(stepObject).min(1).max(MAX_STEPS)
+
+/** Gives every step a name and puts the keys in a fixed order. */
+export function canonicalSteps(steps: z.output<typeof stepList>): StepSpec[] {
+  return steps.map(({ name, request, ...rest }, i) => ({
+    name: name ?? `step ${i + 1}`,
+    request: canonicalRequest(request),
+    ...defined<object>(rest),
+  }))
+}
+
+/**
+ * Reports problems that concern several fields or steps.
+ * @param spec canonical.
+ */
+export function stepProblems({ steps, stepOrder, flow, cookies, load }: TaskSpec): Problem[] {
+  if (steps === undefined) {
+    return [
+      ...(stepOrder === undefined ? [] : [problem('stepOrder', msg('step.orderWithoutSteps'), msg('step.addSteps'))]),
+      ...(cookies === undefined
+        ? []
+        : [problem('cookies', msg('step.cookiesWithoutSteps'), msg('step.addStepsOrHeader'))]),
+    ]
+  }
+  const needsUsers = (path: string): Problem => problem(path, msg('step.onceNeedsUsers'), msg('step.useUsers'))
+  const ofTask = [
+    ...(cookies === 'user' && !isClosed(load) ? [needsUsers('cookies')] : []),
+    ...(steps.every(({ once }) => once !== undefined)
+      ? [problem('steps', msg('step.onlyOnce'), msg('step.addRepeated'))]
+      : []),
+  ]
+  const ofSteps = steps.flatMap((step, i) => {
+    const at = `steps[${i}]`
+    const twin = steps.findIndex(({ name }) => name === step.name)
+    const problems: (Problem | false)[] = [
+      twin < i && problem(`${at}.name`, msg('step.nameTwice', { name: show(step.name) }), msg('step.uniqueNames')),
+      protocolOf(step.request.url) !== 'http' &&
+        problem(`${at}.request.url`, msg('step.httpOnly'), msg('step.useHttp')),
+      step.request.stream !== undefined &&
+        problem(`${at}.request.stream`, msg('step.noStream'), msg('step.streamTask')),
+      step.weight !== undefined &&
+        stepOrder !== 'weighted' &&
+        (flow === undefined
+          ? problem(`${at}.weight`, msg('step.weightInSequence'), msg('step.weightedOrder'))
+          : problem(`${at}.weight`, msg('step.weightInFlow'), msg('step.weightInChoose'))),
+      step.once === 'user' && !isClosed(load) && needsUsers(`${at}.once`),
+      typeof step.embedded === 'object' &&
+        step.embedded.cache === 'user' &&
+        !isClosed(load) &&
+        needsUsers(`${at}.embedded.cache`),
+    ]
+    return problems.filter((problem) => problem !== false)
+  })
+  return [...ofTask, ...ofSteps]
+}
+
+function readExtract(value: unknown, refuse: Refuse): Record<string, string> | undefined {
+  if (!isRecord(value)) return refuse(msg('extract.notObject', { value: show(value) }), EXTRACT_EXAMPLE)
+  const entries = Object.entries(value)
+  if (entries.length > MAX_EXTRACTS)
+    return refuse(msg('extract.tooMany', { most: MAX_EXTRACTS }), msg('extract.onlyUsed'))
+  return Object.fromEntries(entries.map(([name, expression]) => [name, readExtraction(name, expression, refuse) ?? '']))
+}
+
+function readExtraction(name: string, expression: unknown, refuse: Refuse): string | undefined {
+  if (!isVariableName(name))
+    return refuse(msg('variable.nameInvalid', { name: show(name) }), msg('extract.nameExample'), [name])
+  if (typeof expression !== 'string') return refuse(msg('extract.notText'), EXTRACT_EXAMPLE, [name])
+  const parsed = parseExtraction(expression)
+  return parsed.ok ? formatExtraction(parsed.extraction) : refuseAs(refuse, parsed.problem, [name])
+}
+
+function readThinkTime(value: unknown, refuse: Refuse): string | undefined {
+  const parsed = typeof value === 'string' || typeof value === 'number' ? parseThinkTime(String(value)) : null
+  if (parsed === null) return refuse(msg('step.pauseInvalid', { value: show(value) }), THINK_EXAMPLE)
+  if (parsed.minMs > parsed.maxMs)
+    return refuse(
+      msg('step.pauseReversed'),
+      msg('hint.writePlain', { text: formatThinkTime({ minMs: parsed.maxMs, maxMs: parsed.minMs }) }),
+    )
+  return parsed.maxMs > MAX_THINK_MS ? refuse(msg('step.pauseTooLong'), THINK_EXAMPLE) : formatThinkTime(parsed)
+}
+
+export function readWeight(value: unknown, refuse: Refuse): number | undefined {
+  const weight = typeof value === 'string' && value.trim() !== '' ? Number(value) : value
+  const good = typeof weight === 'number' && weight > 0 && weight <= MAX_WEIGHT
+  return good
+    ? weight
+    : refuse(msg('step.weightInvalid', { value: show(value) }), msg('step.weightExample', { most: MAX_WEIGHT }))
+}

@@ -1,0 +1,377 @@
+import { msg } from '../../messages/en/task.ts'
+import { textOf, type Text } from '../../messages/message.ts'
+import { z } from 'zod'
+import { authConflicts } from './auth-schema.ts'
+import { bodyConflicts } from './body-schema.ts'
+import { AppError, problem } from '../../errors.ts'
+import { loadConflicts, loadInconsistencies, loadShape, stageKeys } from './load-schema.ts'
+import { canonicalData, dataObject, dataRecord } from './data-schema.ts'
+import { namedValues } from './names-schema.ts'
+import { flowProblems } from '../workload/flow-problems.ts'
+import { isSame, plainInput } from '../../plain-input.ts'
+import { protocolOf } from '../protocol.ts'
+import { protocolProblems } from './protocol-rules.ts'
+import { canonicalRequest, requestObject } from './request-schema.ts'
+import { uniqueDataProblems } from '../scenarios/scenario-data.ts'
+import {
+  placedInScenario,
+  scenarioIssue,
+  scenarioListProblems,
+  scenarioObject,
+  scenarioRecord,
+  scenariosIn,
+  withoutFirstScenario,
+  withSharedFields,
+} from './scenario-schema.ts'
+import { hasScenarios, scenarioTasks } from '../scenarios/scenarios.ts'
+import { canonicalSteps, embeddedObject, stepObject, stepProblems } from './step-schema.ts'
+import { scriptConflicts, scriptField, scriptPartObject, scriptRequest, withoutScriptRequest } from './script-schema.ts'
+import { stepTasks } from '../workload/steps.ts'
+import { thresholdProblems } from './threshold-problems.ts'
+import { TASK_SCHEMA } from '../task.ts'
+import { field, readLine } from './task-fields.ts'
+import { toProblems } from './task-problems.ts'
+import { warningsOf } from './task-warnings.ts'
+import { columnsAsUsed, templateProblems } from '../workload/template-problems.ts'
+import { transportObject, transportConflicts, withSeparateKey } from './transport-schema.ts'
+import { workloadShape } from './workload-schema.ts'
+import type { Problem } from '../../errors.ts'
+import type { KnownKeys } from './task-problems.ts'
+import type { LoadSpec, ParseResult, ScenarioSpec, TaskSpec } from '../task.ts'
+import { defined } from '../../records.ts'
+
+/**
+ * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
+ * problems, each with its path and advice. Parsing a TaskSpec again returns it unchanged.
+ */
+
+/** The accepted input. Also the source of the OpenAPI document and of the JSON Schema for editors. */
+export const taskSchema = z
+  .strictObject({
+    $schema: z.string().meta({ description: 'JSON Schema of this file, for editors. Stampede ignores it.' }).optional(),
+    schema: z.literal(TASK_SCHEMA).meta({ description: 'Format of this file.' }).optional(),
+    name: field(readLine(msg('task.name'), 200), {
+      type: 'string',
+      minLength: 1,
+      maxLength: 200,
+      description: 'Name of the task. Default: its target.',
+    }).optional(),
+    ...workloadShape,
+    scenarios: scenarioRecord.optional(),
+    script: scriptField.optional(),
+    env: namedValues('env').optional(),
+    data: dataRecord.optional(),
+  })
+  .meta({
+    anyOf: [
+      ...['request', 'steps', 'script'].map((sends) => ({ required: ['load', sends] })),
+      { required: ['scenarios'] },
+    ],
+  })
+
+const commonKeys: KnownKeys = {
+  'load.stages': stageKeys,
+  request: Object.keys(requestObject.shape),
+  steps: Object.keys(stepObject.shape),
+  'steps.embedded': Object.keys(embeddedObject.shape),
+  'steps.request': Object.keys(requestObject.shape),
+  transport: Object.keys(transportObject.shape),
+}
+const keys: KnownKeys = {
+  '': Object.keys(taskSchema.shape),
+  load: Object.keys(loadShape),
+  ...commonKeys,
+  'data.*': Object.keys(dataObject.shape),
+  'scenarios.NAME.load': ['startAfter'],
+}
+const scenarioKeys: KnownKeys = {
+  '': Object.keys(scenarioObject.shape),
+  load: Object.keys(scenarioObject.shape.load.shape),
+  ...commonKeys,
+  script: Object.keys(scriptPartObject.shape),
+}
+
+type Parsed = z.output<typeof taskSchema>
+
+/** Never throws; problems are part of the result. */
+export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
+  const plain = plainInput(input)
+  if (!plain.ok) return { ok: false, problems: [plain.problem], warnings: [] }
+  const written = withoutFirstScenario(withoutScriptRequest(plain.value))
+  const parsed = taskSchema.safeParse(written, { reportInput: true })
+  const workloads = workloadsOf(written)
+  const conflicts = [
+    ...loadMissing(written),
+    ...scenarioListProblems(asObject(written)),
+    ...problemsOfAll(workloads, (workload) => conflictsOf(workload.written)),
+  ]
+  if (!parsed.success) {
+    const issues = parsed.error.issues.flatMap((issue) => scenarioIssue(issue, scenarioKeys) ?? toProblems(issue, keys))
+    return { ok: false, problems: [...issues, ...conflicts], warnings: [] }
+  }
+  const { data, problems: dataProblems, notes } = canonicalData(parsed.data.data)
+  // A task with conflicts and no top-level load may have no canonical form, so stop here.
+  if (conflicts.length > 0 && parsed.data.load === undefined)
+    return { ok: false, problems: [...conflicts, ...dataProblems], warnings: notes }
+  const spec = columnsAsUsed({ ...canonical(parsed.data), ...filled('data', data) })
+  const problems = [
+    ...conflicts,
+    ...dataProblems,
+    ...inconsistencies(spec, parsed.data, workloads, {
+      load: conflicts.length === 0,
+      templates: dataProblems.length === 0,
+    }),
+  ]
+  const warnings = [
+    ...notes,
+    ...problemsOfAll(workloads, (workload, i) => warningsOf(executed(spec)[i]!, writtenUrls(workload.written))),
+  ]
+  return problems.length > 0 ? { ok: false, problems, warnings } : { ok: true, value: spec, warnings }
+}
+
+/** Reports fields that do not fit together. @param check which of the optional checks to run. */
+function inconsistencies(
+  spec: TaskSpec,
+  parsed: Parsed,
+  workloads: readonly Workload[],
+  check: { load: boolean; templates: boolean },
+): Problem[] {
+  const specs = executed(spec)
+  const requests = parsedWorkloads(parsed).map(({ request }) => request)
+  return [
+    ...problemsOfAll(workloads, ({ written }, i) => [
+      ...(check.load ? loadInconsistencies(specs[i]!.load) : []),
+      ...thresholdProblems(specs[i]!),
+      ...authConflicts(specs[i]!),
+      ...otherRequest(specs[i]!, requests[i]),
+      ...stepProblems(specs[i]!),
+      ...flowProblems(specs[i]!),
+      ...(check.templates ? templateProblems(specs[i]!) : []),
+      ...protocolsOf(specs[i]!, written),
+    ]),
+    ...(hasScenarios(spec) ? [...thresholdProblems(spec), ...uniqueDataProblems(spec)] : []),
+  ]
+}
+
+/** What an iteration executes: the task itself, or one of its scenarios with the fields that it inherits. */
+interface Workload {
+  written: unknown
+  /** Moves a problem to the place where the field was written. */
+  place: (found: Problem) => Problem
+}
+
+function workloadsOf(written: unknown): Workload[] {
+  const task = asObject(written)
+  const scenarios = scenariosIn(written)
+  if (scenarios === null) return task['scenarios'] === undefined ? [{ written, place: (found) => found }] : []
+  return scenarios.map(([name, scenario]) => ({
+    written: withSharedFields(task, scenario),
+    place: (found) => placedInScenario(found, name, task, scenario),
+  }))
+}
+
+/** Like `workloadsOf`, for a task that the schema has parsed. */
+function parsedWorkloads({ scenarios, ...task }: Parsed): Parsed[] {
+  return scenarios === undefined
+    ? [task]
+    : Object.values(scenarios).map((scenario) => withSharedFields(task, scenario) as Parsed)
+}
+
+/** Like `workloadsOf`, for a canonical task. */
+function executed(spec: TaskSpec): TaskSpec[] {
+  return hasScenarios(spec) ? scenarioTasks(spec).map((scenario) => scenario.spec) : [spec]
+}
+
+/** The problems of all workloads. A problem in a shared field is reported only once. */
+function problemsOfAll(
+  workloads: readonly Workload[],
+  problemsOf: (workload: Workload, index: number) => Problem[],
+): Problem[] {
+  const found = workloads.flatMap((workload, i) => problemsOf(workload, i).map(workload.place))
+  const isFirst = ({ path, message }: Problem, i: number): boolean =>
+    found.findIndex((one) => one.path === path && one.message === message) === i
+  return workloads.length < 2 ? found : found.filter(isFirst)
+}
+
+/** Like {@link parseTaskSpec}, but throws AppError `bad-input` with all problems. */
+export function requireTaskSpec(input: unknown): TaskSpec {
+  const parsed = parseTaskSpec(input)
+  if (parsed.ok) return parsed.value
+  const hint = parsed.problems[0] === undefined ? undefined : textOf(parsed.problems[0], 'hint')
+  throw new AppError('bad-input', summaryOf(parsed.problems), {
+    problems: parsed.problems,
+    ...(hint === undefined ? {} : { hint }),
+  })
+}
+
+/** The first problem with its place, and how many more there are. */
+function summaryOf([first, ...others]: readonly Problem[]): Text {
+  if (first === undefined) return ''
+  const message = textOf(first, 'message')
+  const problem = first.path === '' ? message : msg('text.placed', { place: first.path, problem: message })
+  return others.length === 0 ? problem : msg('problems.more', { problem, count: others.length })
+}
+
+/** A task with a modest load for a URL: 100 iterations per second for 30 s. The URL is not validated. */
+export function defaultTaskSpec(url: string): TaskSpec {
+  return {
+    schema: TASK_SCHEMA,
+    name: nameOf(url),
+    load: { rate: 100, duration: '30s' },
+    request: { method: protocolOf(url) === 'grpc' ? 'POST' : 'GET', url, headers: {} },
+    checks: [],
+    thresholds: [],
+    transport: { protocol: 'auto', timeout: '10s', keepAlive: true, insecure: false, follow: false },
+    tags: {},
+  }
+}
+
+/** Adds the defaults and puts the keys in a fixed order. */
+function canonical(task: Parsed): TaskSpec {
+  const { scenarios, ...shared } = task
+  if (scenarios === undefined) return canonicalWorkload(task)
+  const names = Object.keys(scenarios)
+  const specs = parsedWorkloads(task).map(canonicalWorkload)
+  const {
+    steps: _,
+    stepOrder: __,
+    flow: ___,
+    cookies: ____,
+    ...spec
+  } = canonicalWorkload({ ...shared, load: specs[0]!.load, request: specs[0]!.request })
+  return {
+    ...spec,
+    scenarios: Object.fromEntries(names.map((name, i) => [name, canonicalScenario(specs[i]!, scenarios[name]!)])),
+  }
+}
+
+/** @param own the fields that the scenario itself contains. */
+function canonicalScenario(spec: TaskSpec, own: z.output<typeof scenarioObject>): ScenarioSpec {
+  const { load, request, steps, stepOrder, flow, cookies, auth, transport } = spec
+  return {
+    load,
+    ...(spec.script === undefined
+      ? { request, ...defined<Partial<ScenarioSpec>>({ steps, stepOrder, flow, cookies }) }
+      : own.script === undefined
+        ? {}
+        : { script: defined<NonNullable<ScenarioSpec['script']>>(own.script) }),
+    ...(own.auth === undefined || auth === undefined ? {} : { auth }),
+    ...(own.transport === undefined ? {} : { transport }),
+    ...(own.checks === undefined || own.checks.length === 0 ? {} : { checks: own.checks }),
+    ...(own.thresholds === undefined || own.thresholds.length === 0 ? {} : { thresholds: own.thresholds }),
+    ...(own.abortOnFail === undefined ? {} : { abortOnFail: own.abortOnFail }),
+    ...filled('tags', own.tags),
+    ...filled('vars', own.vars),
+    ...filled('draw', own.draw),
+  }
+}
+
+function canonicalWorkload(task: Parsed): TaskSpec {
+  const steps = task.steps === undefined ? undefined : canonicalSteps(task.steps)
+  const request =
+    task.script === undefined
+      ? (steps?.[0]?.request ?? canonicalRequest(task.request ?? { url: '' }))
+      : scriptRequest(task.script)
+  const defaults = defaultTaskSpec(request.url)
+  return {
+    schema: TASK_SCHEMA,
+    name: task.name ?? defaults.name,
+    load: defined<LoadSpec>(task.load ?? {}),
+    request,
+    ...(task.script === undefined ? {} : { script: task.script }),
+    ...(steps === undefined ? {} : { steps }),
+    ...defined<Pick<TaskSpec, 'stepOrder' | 'flow' | 'cookies'>>({
+      stepOrder: task.stepOrder,
+      flow: task.flow,
+      cookies: task.cookies,
+    }),
+    ...(task.auth === undefined ? {} : { auth: task.auth }),
+    checks: task.checks ?? [],
+    thresholds: task.thresholds ?? [],
+    ...(task.abortOnFail === true ? { abortOnFail: true } : {}),
+    transport: {
+      ...defaults.transport,
+      ...defined<Partial<TaskSpec['transport']>>(withSeparateKey(task.transport ?? {})),
+    },
+    tags: task.tags ?? {},
+    ...filled('vars', task.vars),
+    ...filled('env', task.env),
+    ...filled('draw', task.draw),
+  }
+}
+
+function loadMissing(task: unknown): Problem[] {
+  const { load, scenarios } = asObject(task)
+  return load !== undefined || scenarios !== undefined || typeof task !== 'object'
+    ? []
+    : [problem('load', msg('field.missing', { name: 'load' }), msg('load.example'))]
+}
+
+function conflictsOf(input: unknown): Problem[] {
+  const { load, request, steps, script, transport } = asObject(input)
+  return [
+    ...scriptConflicts(asObject(input)),
+    ...([request, steps, script].every((sends) => sends === undefined)
+      ? [problem('request', msg('request.missing'), msg('request.example'))]
+      : []),
+    ...(typeof load === 'object' && load !== null && !Array.isArray(load) ? loadConflicts(asObject(load)) : []),
+    ...writtenRequests(input).flatMap(({ path, request: written }) => bodyConflicts(written, path)),
+    ...transportConflicts(asObject(transport)),
+  ]
+}
+
+/** A task with steps may also contain `request`, but only if it equals the request of the first step. */
+function otherRequest({ steps }: TaskSpec, request: Parsed['request']): Problem[] {
+  if (steps === undefined || request === undefined || isSame(canonicalRequest(request), steps[0]!.request)) return []
+  return [problem('request', msg('request.differs'), msg('request.omit'))]
+}
+
+/**
+ * Reports fields that have no meaning for the protocol of their request. With steps, only problems of the steps' own
+ * requests are reported, each at the path of its step.
+ */
+function protocolsOf(spec: TaskSpec, input: unknown): Problem[] {
+  if (spec.script !== undefined) return []
+  const transport = asObject(asObject(input)['transport'])
+  const written = writtenRequests(input)
+  if (spec.steps === undefined) return protocolProblems(spec, { request: written[0]?.request ?? {}, transport })
+  return stepTasks(spec).flatMap((task, i) =>
+    protocolProblems(task, { request: written[i]?.request ?? {}, transport: {} }).flatMap((problem) =>
+      problem.path.startsWith('request.') ? [{ ...problem, path: `steps[${i}].${problem.path}` }] : [],
+    ),
+  )
+}
+
+/** Default name of a task, for example `api.example.com/orders`. */
+function nameOf(url: string): string {
+  const name = url
+    .replace(/^[a-z]+:\/\//i, '')
+    .replace(/[?#].*$/, '')
+    .replace(/\/$/, '')
+  return name.slice(0, 100).toWellFormed() || 'task'
+}
+
+/** Returns `{ [name]: values }`, or an empty object if there are no values. */
+function filled<K extends string, T>(
+  name: K,
+  values: Record<string, T> | undefined,
+): Partial<Record<K, Record<string, T>>> {
+  return values === undefined || Object.keys(values).length === 0
+    ? {}
+    : ({ [name]: values } as Record<K, Record<string, T>>)
+}
+
+function asObject(value: unknown): Record<string, unknown> {
+  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {}
+}
+
+/** The requests of a task as the user wrote them: those of the steps if it has any. */
+function writtenRequests(input: unknown): { path: string; request: Record<string, unknown> }[] {
+  const { request, steps } = asObject(input)
+  if (!Array.isArray(steps)) return [{ path: 'request', request: asObject(request) }]
+  return steps.map((step, i) => ({ path: `steps[${i}].request`, request: asObject(asObject(step)['request']) }))
+}
+
+function writtenUrls(input: unknown): string[] {
+  return writtenRequests(input).map(({ request: { url } }) => (typeof url === 'string' ? url : ''))
+}

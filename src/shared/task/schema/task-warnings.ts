@@ -1,0 +1,145 @@
+import { msg } from '../../messages/en/task.ts'
+import type { Text } from '../../messages/message.ts'
+import { problem, type Problem } from '../../errors.ts'
+import { hasBody } from './body-schema.ts'
+import { stepsIn } from '../workload/flow.ts'
+import { formatDuration } from '../../duration.ts'
+import { findHeader } from '../request/header-name.ts'
+import { profileDuration, type LoadPlan } from '../load/load.ts'
+import { protocolOf } from '../protocol.ts'
+import { likelyMethod } from './request-schema.ts'
+import { readTaskUrl } from '../request/target-url.ts'
+import { taskLoad, type LimitingData } from '../workload/task-load.ts'
+import { maskVariables } from '../masking.ts'
+import type { RequestSpec, TaskSpec } from '../task.ts'
+
+/** Warnings about settings that are allowed but probably not intended. */
+export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Problem[] {
+  if (spec.script !== undefined) return []
+  const requests = spec.steps?.map(({ request }) => request) ?? [spec.request]
+  const ofRequests = requests.flatMap((request, i) => {
+    const warnings = requestWarnings(request, writtenUrls[i] ?? '')
+    return spec.steps === undefined
+      ? warnings
+      : warnings.map((warning) => ({ ...warning, path: `steps[${i}].${warning.path}` }))
+  })
+  const rows = rowsWarning(spec)
+  return [...ofRequests, ...(rows === false ? [] : [rows]), ...repeatedOnceWarnings(spec), ...variableWarnings(spec)]
+}
+
+/** Warns of steps with `once: user` that the flow executes again. */
+function repeatedOnceWarnings({ steps = [], flow = [] }: TaskSpec): Problem[] {
+  const inFlow = new Set(stepsIn(flow))
+  return steps
+    .filter(({ name, once }) => once === 'user' && inFlow.has(name))
+    .map(({ name }) => problem('flow', msg('warning.onceInFlow', { name }), msg('warning.removeFromFlow')))
+}
+
+const VARIABLE = /\{\{\s*(?:(?:vars|env|step|draw)\.[\w-]+|seq|uuid)\s*\}\}/
+
+/** Warns of variables in places where they are not replaced. */
+function variableWarnings({ request, checks, steps = [], vars = {} }: TaskSpec): Problem[] {
+  const texts = [
+    ['request.expect', request.expect ?? ''] as const,
+    ...(steps.length === 0
+      ? fieldNames(request, 'request')
+      : steps.flatMap((step, s) => fieldNames(step.request, `steps[${s}].request`))),
+    ...checks.map((text, i) => [`checks[${i}]`, text] as const),
+    ...steps.flatMap((step, s) => (step.checks ?? []).map((text, i) => [`steps[${s}].checks[${i}]`, text] as const)),
+    ...Object.entries(vars).map(([name, text]) => [`vars.${name}`, text] as const),
+  ]
+  return texts.flatMap(([path, text]) => {
+    const [variable] = VARIABLE.exec(text) ?? []
+    const hint = path.startsWith('vars.') ? msg('warning.useDraw') : msg('warning.writeValue')
+    return variable === undefined ? [] : [problem(path, msg('warning.notReplaced', { variable }), hint)]
+  })
+}
+
+/** The names of the form fields, parts and files of a request, each with its path. */
+function fieldNames({ form = {}, multipart = [] }: RequestSpec, path: string): (readonly [string, string])[] {
+  return [
+    ...Object.keys(form).map((name) => [`${path}.form`, name] as const),
+    ...multipart.map(({ name, filename = '' }, i) => [`${path}.multipart[${i}]`, `${name} ${filename}`] as const),
+  ]
+}
+
+function requestWarnings(request: RequestSpec, writtenUrl: string): Problem[] {
+  const url = readTaskUrl(maskVariables(writtenUrl).text)
+  const rare = likelyMethod(request.method)
+  const warnings: (Problem | false)[] = [
+    rare !== null &&
+      problem(
+        'request.method',
+        msg('warning.method', { method: request.method }),
+        msg('hint.didYouMean', { name: rare }),
+      ),
+    url.ok &&
+      url.fragment !== '' &&
+      problem(
+        'request.url',
+        msg('warning.fragment', { fragment: url.fragment.slice(0, 60) }),
+        msg('warning.fragmentRemoved'),
+      ),
+    hasBody(request) &&
+      (request.body ?? request.bodyBase64) !== '' &&
+      ['GET', 'HEAD'].includes(request.method) &&
+      problem('request.body', msg('warning.bodyUnusual', { method: request.method }), msg('warning.post')),
+    protocolOf(request.url) === 'tcp' &&
+      /\\[rn]$/.test(request.send ?? '') &&
+      problem('request.send', msg('warning.backslash'), msg('warning.writeLineBreak')),
+    jsonWarning(request),
+  ]
+  return warnings.filter((warning) => warning !== false)
+}
+
+/** Warns if data in `unique` mode runs out before the planned end of the load. */
+function rowsWarning(spec: TaskSpec): Problem | false {
+  const { endsWith, load } = endOf(spec)
+  if (endsWith === null) return false
+  const rows = msg('data.rowsUsedOnce', { count: endsWith.rows.toLocaleString('en') })
+  const lasts =
+    load?.model === 'open'
+      ? msg('data.last', { duration: formatDuration(Math.round(profileDuration(load.profile))) })
+      : msg(spec.load.requests === undefined ? 'data.mayRunOut' : 'data.tooFew')
+  return problem(
+    `data.${endsWith.name}`,
+    msg('data.runEnds', { name: endsWith.name, rows, lasts }),
+    msg('data.addRowsOrRepeat'),
+  )
+}
+
+function endOf(spec: TaskSpec): { load: LoadPlan | null; endsWith: LimitingData | null } {
+  try {
+    return taskLoad(spec)
+  } catch {
+    return { load: null, endsWith: null } // A load that never ends is reported as a problem elsewhere.
+  }
+}
+
+/** Warns about JSON without a content type, and about a body that is declared as JSON but does not parse. */
+function jsonWarning(request: RequestSpec): Problem | false {
+  const type = findHeader(Object.entries(request.headers), 'content-type')
+  if (type === undefined && protocolOf(request.url) === 'http' && /^\s*(?:\[\s*)?\{\s*"/.test(request.body ?? ''))
+    return problem('request.headers', msg('warning.noContentType'), msg('warning.addContentType'))
+  if (request.body === undefined || request.body === '' || !/\bjson\b/i.test(String(type))) return false
+  try {
+    JSON.parse(request.body.replace(/\{\{[^{}]*\}\}/g, '0'))
+    return false
+  } catch (error) {
+    return problem(
+      'request.body',
+      describe(request.body, error instanceof Error ? error.message : ''),
+      msg('warning.jsonAsWritten'),
+    )
+  }
+}
+
+function describe(body: string, message: string): Text {
+  const position = /position (\d+)/.exec(message)?.[1]
+  const before = body.slice(0, position === undefined ? body.length : Number(position))
+  const line = before.split('\n').length
+  const bracket = body.charAt(before.length)
+  if (/,\s*$/.test(before.slice(-200)) && (bracket === '}' || bracket === ']'))
+    return msg('warning.jsonComma', { line: before.trimEnd().split('\n').length, bracket })
+  return msg('warning.jsonInvalid', { line })
+}

@@ -1,0 +1,56 @@
+import { msg as expressionMsg } from '../../messages/en/expressions.ts'
+import { msg } from '../../messages/en/task.ts'
+import { problem, type Problem } from '../../errors.ts'
+import { transactionsIn } from '../workload/flow.ts'
+import { ITERATION_DURATION, K6_METRICS } from '../thresholds/k6-metrics.ts'
+import { isClosed } from '../load/load.ts'
+import { fileParts } from '../workload/steps.ts'
+import { didYouMean, nearest, show } from '../../suggest.ts'
+import type { TaskSpec } from '../task.ts'
+import { parseThreshold } from '../thresholds/threshold-parser.ts'
+
+/** Checks the thresholds of a task against its steps or scenarios, and its load. */
+export function thresholdProblems(spec: TaskSpec): Problem[] {
+  const scenarios = Object.entries(spec.scenarios ?? {})
+  const names = [
+    ...scenarios.map(([name]) => name),
+    ...(spec.steps ?? []).map(({ name }) => name),
+    ...transactionsIn(spec.flow ?? []),
+    ...fileParts(spec.steps ?? []),
+  ]
+  const isAllClosed = scenarios.length === 0 ? isClosed(spec.load) : scenarios.every(([, { load }]) => isClosed(load))
+  return spec.thresholds.flatMap((expression, index) => {
+    const parsed = parseThreshold(expression)
+    if (!parsed.ok) return []
+    const { metric, status } = parsed.threshold
+    const step = parsed.threshold.step === ITERATION_DURATION ? undefined : parsed.threshold.step
+    const path = `thresholds[${index}]`
+    // The requests and groups of a script are only known while it runs.
+    if (step !== undefined && spec.script === undefined && !names.includes(step))
+      return [unknownStep(path, step, names, scenarios.length > 0)]
+    if (status !== undefined && step !== undefined && transactionsIn(spec.flow ?? []).includes(step))
+      return [
+        problem(
+          path,
+          expressionMsg('threshold.transactionStatus', { name: show(step) }),
+          expressionMsg('threshold.nameStep'),
+        ),
+      ]
+    // In the closed model there is no target rate to compare with.
+    return metric === 'rate' && isAllClosed
+      ? [problem(path, msg('threshold.needsRate', { threshold: expression }), msg('threshold.addRate'))]
+      : []
+  })
+}
+
+/** Reports an unknown step or scenario. The hint also considers k6 metrics, in case the name is a mistyped one. */
+function unknownStep(path: string, name: string, names: readonly string[], areScenarios: boolean): Problem {
+  const known = nearest(name, K6_METRICS) === null ? names : [...names, ...K6_METRICS]
+  return problem(
+    path,
+    areScenarios
+      ? msg('threshold.scenarioUnknown', { name: show(name) })
+      : msg('threshold.stepUnknown', { name: show(name) }),
+    known.length === 0 ? msg('threshold.withoutSteps') : didYouMean(name, known),
+  )
+}

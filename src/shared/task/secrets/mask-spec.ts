@@ -1,0 +1,325 @@
+import { msg } from '../../messages/en/task.ts'
+import { problem, type Problem } from '../../errors.ts'
+import { joinPath } from '../../plain-input.ts'
+import { SECRET_FIELDS } from '../request/auth-texts.ts'
+import { dataPath } from '../data/data-text.ts'
+import { parseTemplate } from '../expressions/template-text.ts'
+import type { AuthSpec, DataSpec, TaskSpec, RequestSpec, ScenarioSpec, TransportSpec } from '../task.ts'
+import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
+import { maskAllValues, masksIn, objectOf, ofEach, unmaskedValues, type Plain } from './masked-values.ts'
+import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl, type IsVisible } from '../masking.ts'
+import { hasMasks, maskColumns, unmaskColumns } from './secret-columns.ts'
+import { secretsOfScenario, secretsOfTask, type Secrets } from './stored-scenario.ts'
+
+/**
+ * Masks the secrets of a task before it is displayed or exported: values from the environment, secrets of its auth, its
+ * private key, the password of its proxy, the secret columns of its data, and what a script got from its environment and
+ * its `setup()`. When a masked task is sent back, each mask is replaced by the stored value.
+ */
+export { MASK }
+const NOT_HERE = msg('mask.unknown')
+
+export function maskSpec(spec: TaskSpec): TaskSpec {
+  const { env, auth, transport, script, scenarios, data } = spec
+  return {
+    ...spec,
+    ...withoutValues(spec),
+    ...(data === undefined ? {} : { data: ofEach(data, maskColumns) }),
+    transport: maskTransport(transport),
+    ...(auth === undefined ? {} : { auth: maskAuth(auth) }),
+    ...(env === undefined ? {} : { env: maskAllValues(env) }),
+    ...(script === undefined ? {} : { script: maskScript(script) }),
+    ...(scenarios === undefined ? {} : { scenarios: ofEach(scenarios, maskScenario) }),
+  }
+}
+
+function maskScenario(scenario: ScenarioSpec): ScenarioSpec {
+  const { auth, transport, script } = scenario
+  return {
+    ...scenario,
+    ...withoutValues(scenario),
+    ...(transport === undefined ? {} : { transport: maskTransport(transport) }),
+    ...(auth === undefined ? {} : { auth: maskAuth(auth) }),
+    ...(script?.env === undefined ? {} : { script: { ...script, env: maskAllValues(script.env) } }),
+  }
+}
+
+/** Removes the values that the setup has extracted, because they are often tokens. */
+function withoutValues({ steps }: Pick<ScenarioSpec, 'steps'>): Pick<ScenarioSpec, 'steps'> {
+  return steps?.some(({ values }) => values !== undefined) === true
+    ? { steps: steps.map(({ values: _, ...step }) => step) }
+    : {}
+}
+
+function maskTransport(transport: TransportSpec): TransportSpec {
+  const { key, pfx, passphrase, proxy } = transport
+  return {
+    ...transport,
+    ...(key === undefined ? {} : { key: MASKED_KEY }),
+    ...(pfx === undefined ? {} : { pfx: MASK }),
+    ...(passphrase === undefined ? {} : { passphrase: maskText(passphrase) }),
+    ...(proxy === undefined ? {} : { proxy: maskProxy(proxy) }),
+  }
+}
+
+/**
+ * Masks an edited task. A secret that differs from the stored task stays visible, because {@link unmasked} could not
+ * restore it.
+ */
+export function maskStored(spec: TaskSpec, stored: TaskSpec): TaskSpec {
+  const choose = (shown: unknown, restored: unknown, real: unknown): unknown => {
+    const parts = objectOf(shown)
+    if (parts === null) return typeof shown === 'string' && restored !== real ? real : shown
+    return ofEach(parts, (part, name) => choose(part, objectOf(restored)?.[name], objectOf(real)?.[name]))
+  }
+  const shown = maskSpec(spec)
+  return choose(shown, unmasked(shown, stored), spec) as TaskSpec
+}
+
+/** Masks the task of an object that contains one, for example a run. */
+export function masked<T extends { spec: TaskSpec }>(holder: T): T {
+  return { ...holder, spec: maskSpec(holder.spec) }
+}
+
+/**
+ * Replaces the masks in a task that a client sends back by the stored values.
+ * @param stored null if no value is stored.
+ */
+export function unmasked(input: unknown, stored: TaskSpec | null): unknown {
+  const spec = objectOf(input)
+  if (spec === null || stored === null) return input
+  const [env, scenarios, data] = [objectOf(spec['env']), objectOf(spec['scenarios']), objectOf(spec['data'])]
+  return {
+    ...unmaskedWorkload(spec, secretsOfTask(spec, stored)),
+    ...(env === null ? {} : { env: unmaskedValues(env, stored.env) }),
+    ...(data === null ? {} : { data: unmaskedData(data, Object.values(stored.data ?? {})) }),
+    ...(scenarios === null
+      ? {}
+      : {
+          scenarios: ofEach(scenarios, (value, name) => {
+            const scenario = objectOf(value)
+            return scenario === null ? value : unmaskedWorkload(scenario, secretsOfScenario(name, scenarios, stored))
+          }),
+        }),
+  }
+}
+
+function unmaskedWorkload(given: Plain, stored: Secrets): Plain {
+  const [auth, transport, script] = [objectOf(given['auth']), objectOf(given['transport']), objectOf(given['script'])]
+  return {
+    ...given,
+    ...(script === null ? {} : { script: unmaskedScript(script, stored.script) }),
+    ...(auth === null || stored.auth === undefined ? {} : { auth: unmaskedAuth(auth, stored.auth) }),
+    ...(transport === null || stored.transport === undefined
+      ? {}
+      : { transport: unmaskedTransport(transport, stored.transport) }),
+  }
+}
+
+function unmaskedData(data: Plain, stored: readonly DataSpec[]): Plain {
+  return ofEach(data, (value) => {
+    const given = objectOf(value)
+    return typeof given?.['content'] === 'string' ? unmaskColumns(given, stored) : value
+  })
+}
+
+/** Reports masks for which no value is stored. */
+export function maskProblems({ env = {}, scenarios = {}, data = {}, ...task }: TaskSpec): Problem[] {
+  const ofScenarios = Object.entries(scenarios).flatMap(([name, scenario]) =>
+    masksOf(scenario).map((path) => `${joinPath('scenarios', name)}.${path}`),
+  )
+  const ofData = Object.entries(data).flatMap(([name, one]) => (hasMasks(one) ? [dataPath(name)] : []))
+  return [...masksIn(env, 'env'), ...ofData, ...masksOf(task), ...ofScenarios].map((path) =>
+    problem(path, NOT_HERE, msg('mask.writeValue')),
+  )
+}
+
+/** Paths of the masks in a task or scenario. */
+function masksOf({
+  script,
+  auth,
+  transport = {},
+}: Pick<ScenarioSpec, 'script' | 'auth'> & { transport?: Partial<TransportSpec> }): string[] {
+  const fields =
+    auth === undefined
+      ? []
+      : SECRET_FIELDS[auth.type]
+          .filter((field) => (auth as unknown as Plain)[field] === MASK)
+          .map((field) => `auth.${field}`)
+  const keys = (['pfx', 'passphrase'] as const)
+    .filter((name) => transport[name] === MASK)
+    .map((name) => `transport.${name}`)
+  const ways = [
+    ...(transport.key === MASKED_KEY ? ['transport.key'] : []),
+    ...keys,
+    ...(transport.proxy?.includes(`:${MASK}@`) === true ? ['transport.proxy'] : []),
+  ]
+  return [...masksOfScript(script), ...fields, ...ways]
+}
+
+function maskAuth(auth: AuthSpec): AuthSpec {
+  const secrets = SECRET_FIELDS[auth.type]
+  return Object.fromEntries(
+    Object.entries(auth).map(([name, value]: [string, string]) => [
+      name,
+      secrets.includes(name) ? maskText(value) : value,
+    ]),
+  ) as unknown as AuthSpec
+}
+
+/** A text that consists only of variables stays visible: it names the secret but does not contain it. */
+function maskText(text: string): string {
+  return text === '' || isReference(text) ? text : MASK
+}
+
+function isReference(text: string): boolean {
+  const parsed = parseTemplate(text)
+  return parsed.ok && parsed.parts.length > 0 && parsed.parts.every((part) => typeof part !== 'string')
+}
+
+function unmaskedAuth(auth: Plain, stored: AuthSpec): Plain {
+  if (auth['type'] !== stored.type) return auth
+  return Object.fromEntries(
+    Object.entries(auth).map(([name, value]) => [
+      name,
+      value === MASK && SECRET_FIELDS[stored.type].includes(name) ? (stored as unknown as Plain)[name] : value,
+    ]),
+  )
+}
+
+function unmaskedTransport(transport: Plain, { key, pfx, passphrase, proxy }: TransportSpec): Plain {
+  return {
+    ...transport,
+    ...(transport['key'] === MASKED_KEY && key !== undefined ? { key } : {}),
+    ...(transport['pfx'] === MASK && pfx !== undefined ? { pfx } : {}),
+    ...(transport['passphrase'] === MASK && passphrase !== undefined ? { passphrase } : {}),
+    ...(proxy !== undefined && transport['proxy'] === maskProxy(proxy) ? { proxy } : {}),
+  }
+}
+
+/** The URL of a proxy with its password masked. */
+export function maskProxy(proxy: string): string {
+  return proxy.replace(/^([^/]*\/\/[^:@/]*):[^@/]*@/, `$1:${MASK}@`)
+}
+
+/** A task as it may appear in a report for other people: all secrets are masked, but it still shows what was sent. */
+export function shareableSpec(spec: TaskSpec): TaskSpec {
+  const { script, data, scenarios, ...rest } = maskSpec(spec)
+  return {
+    ...rest,
+    ...shareableWorkload(rest),
+    // The source text and the files may contain secrets, and are long.
+    ...(script === undefined ? {} : { script: { ...script, modules: {}, files: {} } }),
+    ...(scenarios === undefined
+      ? {}
+      : { scenarios: ofEach(scenarios, (one) => ({ ...one, ...shareableWorkload(one) })) }),
+    // Data rows may contain personal data and be megabytes long.
+    ...(data === undefined
+      ? {}
+      : { data: Object.fromEntries(Object.entries(data).map(([name, { content: _, ...one }]) => [name, one])) }),
+  }
+}
+
+/** The fields of a task or scenario that may contain secrets. */
+type FieldsWithSecrets = Pick<Partial<TaskSpec>, 'request' | 'steps' | 'auth' | 'transport' | 'vars' | 'draw'>
+
+function shareableWorkload({ request, steps, auth, transport, vars, draw }: FieldsWithSecrets): FieldsWithSecrets {
+  return {
+    ...(request === undefined ? {} : { request: shareableRequest(request) }),
+    ...(steps === undefined
+      ? {}
+      : { steps: steps.map((step) => ({ ...step, request: shareableRequest(step.request) })) }),
+    ...(auth === undefined ? {} : { auth: shareableAuth(auth) }),
+    ...(transport === undefined
+      ? {}
+      : {
+          transport: {
+            ...transport,
+            ...(transport.key === undefined ? {} : { key: MASK }),
+            ...(transport.proxy === undefined ? {} : { proxy: maskUrl(transport.proxy) }),
+          },
+        }),
+    ...(vars === undefined ? {} : { vars: ofEach(vars, (value, name) => maskNamed(name, value)) }),
+    ...(draw === undefined
+      ? {}
+      : { draw: ofEach(draw, (value, name) => (isReference(value) ? value : maskNamed(name, value))) }),
+  }
+}
+
+function shareableAuth(auth: AuthSpec): AuthSpec {
+  return { ...auth, ...Object.fromEntries(SECRET_FIELDS[auth.type].map((field) => [field, MASK])) }
+}
+
+/** Masks a request for a report. Also omits the gRPC descriptor, which is long and of no use to a reader. */
+function shareableRequest({ descriptor: _, ...given }: RequestSpec): RequestSpec {
+  const request = maskRequest(given)
+  const multipart = request.multipart?.map((part) => (part.base64 === undefined ? part : { ...part, base64: MASK }))
+  return multipart === undefined ? request : { ...request, multipart }
+}
+
+/** Masks the values whose names suggest a secret. */
+function maskRequest(request: RequestSpec, spares?: IsVisible): RequestSpec {
+  const { url, headers, body, send, message, form, multipart } = request
+  const maskFields = (fields: RequestSpec['headers'], mask: typeof maskNamed): RequestSpec['headers'] =>
+    ofEach(fields, (value, name) =>
+      Array.isArray(value) ? value.map((one) => mask(name, one, spares)) : mask(name, value, spares),
+    )
+  return {
+    ...request,
+    url: maskUrl(url, spares),
+    headers: maskFields(headers, maskHeader),
+    ...(body === undefined ? {} : { body: maskBody(body, spares) }),
+    ...(send === undefined ? {} : { send: maskBody(send, spares) }),
+    ...(message === undefined ? {} : { message: maskBody(message, spares) }),
+    ...(form === undefined ? {} : { form: maskFields(form, maskNamed) }),
+    ...(multipart === undefined
+      ? {}
+      : {
+          multipart: multipart.map((part) =>
+            part.value === undefined ? part : { ...part, value: maskNamed(part.name, part.value, spares) },
+          ),
+        }),
+  }
+}
+
+/**
+ * Returns the task as a cluster stores it after its run has ended. Secrets are masked as in a report. Everything else
+ * is kept, so that the run can be exported and opened elsewhere.
+ */
+export function archivedSpec(spec: TaskSpec): TaskSpec {
+  const { scenarios, ...rest } = maskSpec(spec)
+  return {
+    ...rest,
+    ...archivedWorkload(rest),
+    ...(scenarios === undefined
+      ? {}
+      : { scenarios: ofEach(scenarios, (one) => ({ ...one, ...archivedWorkload(one) })) }),
+  }
+}
+
+function archivedWorkload({ request, steps, vars, draw }: FieldsWithSecrets): FieldsWithSecrets {
+  const maskValue = (value: string, name: string): string => maskNamed(name, value, hasVariable)
+  return {
+    ...(request === undefined ? {} : { request: archivedRequest(request) }),
+    ...(steps === undefined
+      ? {}
+      : { steps: steps.map((step) => ({ ...step, request: archivedRequest(step.request) })) }),
+    ...(vars === undefined ? {} : { vars: ofEach(vars, maskValue) }),
+    ...(draw === undefined ? {} : { draw: ofEach(draw, maskValue) }),
+  }
+}
+
+/** Binary metadata of gRPC must be base64, so it is emptied instead of masked. */
+function archivedRequest(given: RequestSpec): RequestSpec {
+  const request = maskRequest(given, hasVariable)
+  const isBinary = (value: string | string[], name: string): boolean => /-bin$/i.test(name) && value.includes(MASK)
+  return { ...request, headers: ofEach(request.headers, (value, name) => (isBinary(value, name) ? '' : value)) }
+}
+
+/**
+ * A value with a variable is not masked in an archived task. It usually only names a secret, and its variables show which
+ * data files the run used.
+ */
+function hasVariable(value: string): boolean {
+  return value.includes('{{')
+}

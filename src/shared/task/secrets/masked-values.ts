@@ -1,0 +1,35 @@
+import { toBase64 } from '../../base64.ts'
+import { MASK, MASKED_KEY } from '../masking.ts'
+
+/** Replaces the secrets in a map such as `env` or `files` by masks, and puts the stored values back later. */
+
+export type Plain = Record<string, unknown>
+
+/** Shown instead of a file that contains a private key. Files are stored in base64, so the mask is too. */
+export const MASKED_FILE: string = toBase64(new TextEncoder().encode(MASKED_KEY))
+
+export function maskAllValues(values: Record<string, string>): Record<string, string> {
+  return ofEach(values, () => MASK)
+}
+
+/** Replaces each mask by the stored value with the same name. */
+export function unmaskedValues(values: Plain, stored: Plain = {}): Plain {
+  return ofEach(values, (value, name) => (isMask(value) && Object.hasOwn(stored, name) ? stored[name] : value))
+}
+
+/** Returns the paths of the masked values. @param at the path of `values` in the task. */
+export function masksIn(values: Plain, at: string): string[] {
+  return Object.entries(values).flatMap(([name, value]) => (isMask(value) ? [`${at}.${name}`] : []))
+}
+
+export function ofEach<T, U>(values: Record<string, T>, change: (value: T, name: string) => U): Record<string, U> {
+  return Object.fromEntries(Object.entries(values).map(([name, value]) => [name, change(value, name)]))
+}
+
+export function objectOf(value: unknown): Plain | null {
+  return typeof value === 'object' && value !== null && !Array.isArray(value) ? (value as Plain) : null
+}
+
+function isMask(value: unknown): boolean {
+  return value === MASK || value === MASKED_FILE
+}

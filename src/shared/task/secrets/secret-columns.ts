@@ -1,0 +1,73 @@
+import { parseCsv, writeCsv } from '../../csv.ts'
+import { objectOf } from '../data/data-text.ts'
+import { MASK } from '../masking.ts'
+import type { DataSpec } from '../task.ts'
+
+/** Masks the secret columns of data, such as passwords. Only inline rows need this, because files are never shown. */
+
+type Row = [column: string, value: unknown][]
+
+export function maskColumns(data: DataSpec): DataSpec {
+  const { secret = [], content } = data
+  if (secret.length === 0 || content === undefined) return data
+  const rows = rowsOf(data).map((row): Row =>
+    row.map(([name, value]) => [name, secret.includes(name) && value !== '' ? MASK : value]),
+  )
+  return { ...data, content: written(data, rows) }
+}
+
+/** Replaces each mask by the value from the stored row whose other columns match. Rows can be added and removed. */
+export function unmaskColumns(given: Partial<DataSpec>, stored: readonly DataSpec[]): Partial<DataSpec> {
+  const rows = rowsOf(given)
+  for (const data of stored) {
+    const restored = withStoredValues(rows, data)
+    if (restored !== null) return { ...given, content: written(given, restored) }
+  }
+  return given
+}
+
+/** Returns null if there is nothing to replace, or if the stored data lack one of the rows. */
+function withStoredValues(rows: readonly Row[], data: DataSpec): Row[] | null {
+  const { secret = [] } = data
+  const isMasked = ([name, value]: Row[number]): boolean => value === MASK && secret.includes(name)
+  if (!rows.some((row) => row.some(isMasked))) return null
+  const visible = (row: Row): string =>
+    JSON.stringify(row.map(([name, value]) => (secret.includes(name) ? [name] : [name, value])))
+  const originals = Map.groupBy(rowsOf(data), visible)
+  const restored: Row[] = []
+  for (const row of rows) {
+    const original = new Map(originals.get(visible(row))?.shift())
+    if (row.some((cell) => isMasked(cell) && !original.has(cell[0]))) return null
+    restored.push(row.map((cell) => (isMasked(cell) ? [cell[0], original.get(cell[0])] : cell)))
+  }
+  return restored
+}
+
+/** Whether a secret column contains masks instead of its values. */
+export function hasMasks(data: DataSpec): boolean {
+  return secretValues(data).includes(MASK)
+}
+
+export function secretValues(data: DataSpec): string[] {
+  const { secret = [] } = data
+  if (secret.length === 0) return []
+  return rowsOf(data).flatMap((row) =>
+    row.flatMap(([name, value]) => (secret.includes(name) && typeof value === 'string' ? [value] : [])),
+  )
+}
+
+function rowsOf({ content = '', jsonl, delimiter = ',' }: Partial<DataSpec>): Row[] {
+  if (jsonl !== undefined)
+    return content
+      .split(/[\r\n]+/)
+      .filter((line) => line.trim() !== '')
+      .map((line) => Object.entries(objectOf(line) ?? {}))
+  const [names = [], ...rows] = parseCsv(content, delimiter).rows
+  return rows.map((row) => names.map((name, i) => [name, row[i] ?? '']))
+}
+
+function written({ jsonl, delimiter = ',' }: Partial<DataSpec>, rows: readonly Row[]): string {
+  if (jsonl !== undefined) return rows.map((row) => `${JSON.stringify(Object.fromEntries(row))}\n`).join('')
+  const names = rows[0]?.map(([name]) => name) ?? []
+  return writeCsv([names, ...rows.map((row) => row.map(([, value]) => String(value)))], delimiter)
+}

@@ -1,0 +1,298 @@
+import { problem, type Problem } from '../../errors.ts'
+import { msg } from '../../messages/en/expressions.ts'
+import type { Text } from '../../messages/message.ts'
+import { exact, formatTime } from '../../quantity.ts'
+import { isK6Metric, ITERATION_DURATION } from './k6-metrics.ts'
+import { formatStatusFilter, parseStatusFilter } from './status-filter.ts'
+import { show } from '../../suggest.ts'
+
+/** What a threshold can limit as a number or as a rate. */
+type Counted = 'requests' | 'responses' | 'iterations' | 'dropped'
+
+/**
+ * A threshold: a condition that the results of a whole run must fulfil, or those of one step or transaction.
+ *
+ *     p99<200ms · p99.9<1s · min, mean, max · service.p99<100ms · firstByte.p99<50ms · lag.p99<2ms
+ *     errors<1% · rate>=95% · checks>99%
+ *     requests>1000 · requests>=50/s · iterations>1000 · iterations>=50/s · dropped<10
+ *     login: p95<300ms · "Log in": errors<1% · p95(login)<300ms
+ *     p95{status:200}<300ms · requests{status:5xx}<10 · login: requests{status:429}<1%
+ *
+ * After the name of a metric that a script has created, the limits are those of k6:
+ *
+ *     waiting_time: p(95)<300 · orders: count>100 · orders: rate>5 · logins_ok: rate>0.95 · stock: value>0
+ */
+export type Threshold = {
+  /** Name of a step, transaction or scenario, or of a metric of a script. */ step?: string
+  /** Only responses with this status (`200`) or class of statuses (`2xx`) count. */
+  status?: string
+} & (
+  | { metric: 'response' | 'service' | 'firstByte' | 'lag'; stat: Stat; operator: Bound; limit: number }
+  | { metric: 'errors' | 'rate' | 'checks'; operator: Bound; limit: number }
+  | { metric: 'requests' | 'iterations' | 'dropped'; unit: '' | '/s'; operator: Bound; limit: number }
+  | { metric: 'requests'; unit: '%'; operator: Bound; limit: number }
+  | { metric: 'custom'; figure: MetricFigure; unit: ''; operator: Bound; limit: number }
+)
+
+/**
+ * A value of a metric that is not a trend. `count` is the sum of a counter. `rate` is a counter's mean per second, or
+ * the share of non-zero values in a rate metric. `value` is the latest value of a gauge.
+ */
+export type MetricFigure = 'count' | 'rate' | 'value'
+
+/** A percentile (0 < p ≤ 100), or another statistic of a distribution. */
+export type Stat = number | 'min' | 'mean' | 'max'
+export type Bound = '<' | '<=' | '>' | '>='
+/** `problem.path` is empty; the caller fills in the path of the expression. */
+export type ParsedThreshold = { ok: true; threshold: Threshold } | { ok: false; problem: Problem }
+
+/**
+ * The measured values that thresholds are compared with. Null: nothing was measured, or the value does not exist in
+ * this run.
+ */
+export interface ThresholdFigures extends StepFigures {
+  firstByteMs(stat: Stat): number | null
+  lagMs(stat: Stat): number | null
+  /** Achieved rate divided by the rate at which iterations were due; 1 if the target was met. Null in the closed model. */
+  rateOfTarget: number | null
+  /** Passed checks as a share of all checks, 0–1. */
+  checksRate: number | null
+  /** Completed iterations. */
+  iterations: number
+  /** Iterations that were due but not started. */
+  dropped: number
+  /** Converts a number of iterations or requests to their mean rate. Null before the first iteration is completed. */
+  perSecond(count: number, of: Counted): number | null
+  /** The values of the step or transaction with this name; null if there is none. */
+  ofStep(name: string): StepFigures | null
+  /** The values of a metric that a script has created; null if there is none with this name. */
+  ofMetric(name: string): MetricFigures | null
+  /** Whether some of the values that a threshold is about may be missing. */
+  isIncomplete?(threshold: Threshold): boolean
+}
+
+/** The values of the responses with one status, or one class of statuses. */
+export interface StatusFigures extends Pick<StepFigures, 'responseMs' | 'requests'> {
+  /** Their share of all requests that have ended, with or without a response, 0–1. */
+  share: number | null
+}
+
+export interface MetricFigures {
+  /** Unit of the values of a trend. */
+  unit: 'ms' | ''
+  stat(stat: Stat): number | null
+  figure(name: MetricFigure): number | null
+}
+
+/** The values that exist for the whole run, and also for each step and transaction. */
+export interface StepFigures {
+  responseMs(stat: Stat): number | null
+  serviceMs(stat: Stat): number | null
+  /** Failed iterations (or requests of the step) as a share of the completed ones, 0–1. */
+  errorRate: number | null
+  /** Sent requests, including redirects; for a step those that have ended. */
+  requests: number
+  /** Missing for a transaction, which has no status. */
+  ofStatus?(filter: string): StatusFigures
+  /** Set only for a scenario, whose rates use its own duration. The rates of a step use the duration of its run. */
+  perSecond?(count: number, of: Counted): number | null
+}
+
+export interface Judgement {
+  /** Measured value in `unit`, or null. */
+  value: number | null
+  unit: 'ms' | '%' | '/s' | ''
+  /** Whether the threshold is met. Also false without a value, so a live view must wait for the first one. */
+  ok: boolean
+  /** There is no value, because only a part of the measurements is known. */
+  incomplete?: true
+}
+
+/** Writes a threshold in its canonical form, e.g. `service.p99<200ms`. */
+export function formatThreshold(threshold: Threshold): string {
+  return `${formatMetric(threshold)}${threshold.operator}${formatLimit(threshold)}`
+}
+
+/** Writes a threshold on a statistic in the notation of k6, whose limits have no unit: `basket_size: p(95)<300`. */
+export function formatPlainThreshold(threshold: Threshold & { stat: Stat }): string {
+  const { step = '', stat, operator, limit } = threshold
+  const name = typeof stat === 'number' ? `p(${stat})` : stat === 'mean' ? 'avg' : stat
+  return `${formatStepName(step)}: ${name}${operator}${limit}`
+}
+
+/** Writes what is measured: `service.p99`, `login: errors`. */
+export function formatMetric(threshold: Threshold): string {
+  const of = threshold.step === undefined ? '' : `${formatStepName(threshold.step)}: `
+  if (threshold.metric === 'custom') return `${of}${threshold.figure}`
+  const status = formatStatusFilter(threshold.status)
+  if (!('stat' in threshold)) return `${of}${threshold.metric}${status}`
+  const { metric, stat } = threshold
+  return `${of}${metric === 'response' ? '' : `${metric}.`}${typeof stat === 'number' ? `p${stat}` : stat}${status}`
+}
+
+function formatLimit(threshold: Threshold): string {
+  return 'stat' in threshold ? formatTime(threshold.limit) : `${threshold.limit}${unitOf(threshold)}`
+}
+
+/** Puts a name in quotes if it would otherwise be read as something else. */
+export function formatStepName(name: string): string {
+  if (/^[^\s:"'<>={}]+$/.test(name) && !isK6Metric(name)) return name
+  return name.includes('"') ? `'${name}'` : `"${name}"`
+}
+
+/** The metrics that also exist for a step or transaction. */
+const OF_STEP: ReadonlySet<Threshold['metric']> = new Set(['response', 'service', 'errors', 'requests', 'custom'])
+
+/**
+ * Limits a threshold to a step or transaction, if its metric exists there.
+ * @param metric as the user has written it.
+ */
+export function limitToStep(step: string, threshold: Threshold, metric = formatMetric(threshold)): ParsedThreshold {
+  return (
+    step === ITERATION_DURATION
+      ? threshold.metric === 'response' && threshold.status === undefined
+      : OF_STEP.has(threshold.metric)
+  )
+    ? { ok: true, threshold: { step, ...threshold } }
+    : refuseThreshold(
+        msg('threshold.wholeRunOnly', { metric }),
+        msg('threshold.stepExample', { name: formatStepName(step) }),
+      )
+}
+
+/**
+ * Limits a threshold to the responses with a status, if its metric exists for them.
+ * @param metric as the user has written it.
+ */
+export function limitToStatus(filter: string, threshold: Threshold, metric = formatMetric(threshold)): ParsedThreshold {
+  const status = parseStatusFilter(filter)
+  const example = msg('threshold.statusExample', { time: 'p95{status:200}<300ms', share: 'requests{status:5xx}<1%' })
+  if (status === null) return refuseThreshold(msg('threshold.statusInvalid', { value: show(filter) }), example)
+  return threshold.metric === 'response' || threshold.metric === 'requests'
+    ? { ok: true, threshold: { ...threshold, status } }
+    : refuseThreshold(msg('threshold.notByStatus', { metric }), example)
+}
+
+/** Parses `p99.9`, `p(95)`, `median`, `avg` and so on; null for an unknown statistic. */
+export function parseStat(text: string): Stat | null {
+  const word = text.toLowerCase()
+  if (word === 'min' || word === 'max' || word === 'mean') return word
+  if (word === 'avg') return 'mean'
+  if (word === 'med' || word === 'median') return 50
+  const number = /^p(?:(\d{1,3}(?:\.\d{1,4})?)|\((\d{1,3}(?:\.\d{1,4})?)\))$/.exec(word)
+  const percentile = Number(number?.[1] ?? number?.[2])
+  return percentile > 0 && percentile <= 100 ? percentile : null
+}
+
+export function refuseThreshold(message: Text, hint: Text): ParsedThreshold {
+  return { ok: false, problem: problem('', message, hint) }
+}
+
+export function judge(threshold: Threshold, figures: ThresholdFigures): Judgement {
+  if (figures.isIncomplete?.(threshold) === true)
+    return { value: null, unit: unitOf(threshold), ok: false, incomplete: true }
+  const metric = metricOf(threshold, figures)
+  if (metric !== null) return judgeMetric(threshold, metric)
+  return judgement(threshold, valueOf(threshold, figures), unitOf(threshold))
+}
+
+/** Judges a threshold that names a metric of a script. */
+export function judgeMetric(threshold: Threshold, metric: MetricFigures): Judgement {
+  return judgement(threshold, valueOfMetric(threshold, metric), 'stat' in threshold ? metric.unit : unitOf(threshold))
+}
+
+function judgement({ operator, limit }: Threshold, value: number | null, unit: Judgement['unit']): Judgement {
+  return { value, unit, ok: value !== null && holds(value, operator, limit) }
+}
+
+/** The metric of a script that the threshold names. A step with the same name takes precedence. */
+function metricOf({ step }: Threshold, figures: ThresholdFigures): MetricFigures | null {
+  return step === undefined || figures.ofStep(step) !== null ? null : figures.ofMetric(step)
+}
+
+function valueOfMetric(threshold: Threshold, metric: MetricFigures): number | null {
+  if (threshold.metric === 'custom') return metric.figure(threshold.figure)
+  return threshold.metric === 'response' && threshold.status === undefined ? metric.stat(threshold.stat) : null
+}
+
+/**
+ * Whether the threshold sets a minimum for a count that grows during the run, or for a rate that may still rise. Such a
+ * threshold can be met at any time, so it fails only at the end.
+ */
+export function failsOnlyAtEnd(threshold: Threshold): boolean {
+  const grows = 'unit' in threshold && (threshold.metric !== 'custom' || threshold.figure === 'count')
+  return grows && threshold.unit !== '%' && threshold.operator.startsWith('>')
+}
+
+/**
+ * Whether a threshold of a script passes if its metric has no values. As in k6, thresholds on a rate or percentage
+ * pass, and other values count as 0. So `login_errors: count<5` passes if there was no error.
+ */
+export function holdsUnmeasured(threshold: Threshold, figures: ThresholdFigures): boolean {
+  // The metric was recorded, but its type does not have the figure that the threshold asks for.
+  if (metricOf(threshold, figures) !== null) return false
+  // The same goes for the status of a group.
+  const step = threshold.step === undefined ? null : figures.ofStep(threshold.step)
+  if (threshold.status !== undefined && step !== null && step.ofStatus === undefined) return false
+  const isShare = threshold.metric === 'custom' ? threshold.figure === 'rate' : unitOf(threshold) === '%'
+  return isShare || holds(0, threshold.operator, threshold.limit)
+}
+
+function unitOf(threshold: Threshold): Judgement['unit'] {
+  if ('stat' in threshold) return 'ms'
+  return 'unit' in threshold ? threshold.unit : '%'
+}
+
+function valueOf(threshold: Threshold, figures: ThresholdFigures): number | null {
+  const measured = threshold.step === undefined ? figures : figures.ofStep(threshold.step)
+  if (measured === null) return null
+  const ofStatus = threshold.status === undefined ? null : measured.ofStatus?.(threshold.status)
+  if (ofStatus === undefined) return null
+  switch (threshold.metric) {
+    case 'response':
+      return (ofStatus ?? measured).responseMs(threshold.stat)
+    case 'service':
+      return measured.serviceMs(threshold.stat)
+    case 'firstByte':
+      return figures.firstByteMs(threshold.stat)
+    case 'lag':
+      return figures.lagMs(threshold.stat)
+    case 'errors':
+      return percent(measured.errorRate)
+    case 'rate':
+      return percent(figures.rateOfTarget)
+    case 'checks':
+      return percent(figures.checksRate)
+    case 'requests': {
+      if (threshold.unit === '%') return percent(ofStatus?.share ?? null)
+      const { requests } = ofStatus ?? measured
+      if (threshold.unit === '') return requests
+      const of = ofStatus === null ? 'requests' : 'responses'
+      return measured.perSecond === undefined ? figures.perSecond(requests, of) : measured.perSecond(requests, of)
+    }
+    case 'custom':
+      return null
+    case 'iterations':
+    case 'dropped':
+      return threshold.unit === ''
+        ? figures[threshold.metric]
+        : figures.perSecond(figures[threshold.metric], threshold.metric)
+  }
+}
+
+export function holds(value: number, operator: Bound, limit: number): boolean {
+  switch (operator) {
+    case '<':
+      return value < limit
+    case '<=':
+      return value <= limit
+    case '>':
+      return value > limit
+    case '>=':
+      return value >= limit
+  }
+}
+
+function percent(ratio: number | null): number | null {
+  return ratio === null ? null : exact(ratio * 100)
+}

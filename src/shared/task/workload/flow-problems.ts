@@ -1,0 +1,176 @@
+import { msg } from '../../messages/en/task.ts'
+import { problem, type Problem } from '../../errors.ts'
+import { holdsWithoutValue, parseCondition, type Condition } from '../expressions/condition.ts'
+import { repetitionsOf, stepsIn, sumOfFlow } from './flow.ts'
+import { lastingValues } from './steps.ts'
+import { didYouMean, show } from '../../suggest.ts'
+import type { FlowPart, StepSpec, TaskSpec } from '../task.ts'
+
+/** Checks the flow of a task against its steps, and determines which extracted values each step can use. */
+
+/** Maximum number of requests that one iteration can send, redirects not counted. */
+const MAX_REQUESTS = 1000
+
+/** Extracted values at one place of a flow. */
+export interface ExtractedValues {
+  /** Names that are extracted on every path to this place. */
+  always: ReadonlySet<string>
+  /** Names that are extracted on at least one path to this place. */
+  sometimes: ReadonlySet<string>
+}
+
+const NONE: ExtractedValues = { always: new Set(), sometimes: new Set() }
+
+/** What {@link walk} calls at each part, with the values that are known there. */
+interface Visitor {
+  step(name: string, path: string, values: ExtractedValues): void
+  condition?(condition: Condition, path: string, values: ExtractedValues): void
+}
+
+/** The values that each step can use, by its name. A step that the flow does not execute is missing. */
+export function valuesInFlow(flow: readonly FlowPart[], steps: readonly StepSpec[]): Map<string, ExtractedValues> {
+  const before = new Map<string, ExtractedValues>()
+  walk(flow, 'flow', withNames(NONE, lastingValues(steps)), steps, {
+    step: (name, _, values) => {
+      const known = before.get(name)
+      before.set(name, known === undefined ? values : merged([known, values]))
+    },
+  })
+  return before
+}
+
+/** Reports what is wrong with a flow. Requests that use missing values are reported by `template-problems.ts`. */
+export function flowProblems({ flow, steps, stepOrder }: TaskSpec): Problem[] {
+  if (flow === undefined) return []
+  if (steps === undefined) return [problem('flow', msg('flow.withoutSteps'), msg('flow.addSteps'))]
+  const names = steps.flatMap(({ name, once }) => (once === 'setup' || once === 'teardown' ? [] : [name]))
+  const executed = new Set<string>()
+  const unknown: Problem[] = []
+  const early: Problem[] = []
+  walk(flow, 'flow', withNames(NONE, lastingValues(steps)), steps, {
+    step: (name, path) => {
+      executed.add(name)
+      if (!names.includes(name))
+        unknown.push(problem(path, msg('flow.stepUnknown', { name: show(name) }), didYouMean(name, names)))
+    },
+    condition: ({ name }, path, { sometimes }) => {
+      if (!sometimes.has(name))
+        early.push(problem(path, msg('flow.conditionEarly', { name }), msg('variable.addExtract', { name })))
+    },
+  })
+  const order = stepOrder === undefined ? [] : [problem('stepOrder', msg('flow.withOrder'), msg('flow.removeOrder'))]
+  // A mistyped name would otherwise be reported twice: as unknown, and as a step that is not used.
+  const unused =
+    unknown.length > 0
+      ? []
+      : steps.flatMap(({ name, once }, i) => (executed.has(name) || once !== undefined ? [] : [unusedStep(name, i)]))
+  return [
+    ...order,
+    ...unknown,
+    ...unused,
+    ...early,
+    ...transactionProblems(flow, 'flow', names, []),
+    ...lengthProblems(flow),
+  ]
+}
+
+/** @param around names of the transactions that contain the parts. */
+function transactionProblems(
+  parts: readonly FlowPart[],
+  path: string,
+  steps: readonly string[],
+  around: readonly string[],
+): Problem[] {
+  return parts.flatMap((part, i) => {
+    if (typeof part === 'string') return []
+    const at = `${path}[${i}]`
+    if ('choose' in part)
+      return part.choose.flatMap((choice, k) => transactionProblems(choice.do, `${at}.choose[${k}].do`, steps, around))
+    const otherwise = 'if' in part ? transactionProblems(part.else ?? [], `${at}.else`, steps, around) : []
+    if ('parallel' in part) return []
+    if (!('transaction' in part)) return [...transactionProblems(part.do, `${at}.do`, steps, around), ...otherwise]
+    const { transaction: name } = part
+    return [
+      ...(steps.includes(name)
+        ? [problem(`${at}.transaction`, msg('flow.nameOfStep', { name: show(name) }), msg('flow.ownName'))]
+        : []),
+      ...(around.includes(name)
+        ? [problem(`${at}.transaction`, msg('flow.insideItself', { name: show(name) }), msg('flow.ownName'))]
+        : []),
+      ...transactionProblems(part.do, `${at}.do`, steps, [...around, name]),
+    ]
+  })
+}
+
+function unusedStep(name: string, i: number): Problem {
+  return problem(`steps[${i}]`, msg('flow.stepUnused', { name: show(name) }), msg('flow.useStep'))
+}
+
+function lengthProblems(flow: readonly FlowPart[]): Problem[] {
+  const max = sumOfFlow(flow, 'max', () => 1)
+  if (max > MAX_REQUESTS)
+    return [
+      problem(
+        'flow',
+        msg('flow.tooLong', { count: max.toLocaleString('en') }),
+        msg('flow.shorten', { most: MAX_REQUESTS.toLocaleString('en') }),
+      ),
+    ]
+  return sumOfFlow(flow, 'min', () => 1) === 0
+    ? [problem('flow', msg('flow.maySendNothing'), msg('flow.alwaysSend'))]
+    : []
+}
+
+/** Visits all parts in order. Returns the values that are known after them. */
+function walk(
+  parts: readonly FlowPart[],
+  path: string,
+  before: ExtractedValues,
+  steps: readonly StepSpec[],
+  visitor: Visitor,
+): ExtractedValues {
+  const within = (list: readonly FlowPart[], at: string, values: ExtractedValues): ExtractedValues =>
+    walk(list, at, values, steps, visitor)
+  const extractedBy = (step: string): string[] => Object.keys(steps.find(({ name }) => name === step)?.extract ?? {})
+  return parts.reduce<ExtractedValues>((values, part, i) => {
+    const at = `${path}[${i}]`
+    if (typeof part === 'string') {
+      visitor.step(part, at, values)
+      return withNames(values, extractedBy(part))
+    }
+    if ('repeat' in part) {
+      // From the second time on, a part can also use what later parts of the block have extracted.
+      const { sometimes } = withNames(values, stepsIn(part.do).flatMap(extractedBy))
+      const after = within(part.do, `${at}.do`, { always: values.always, sometimes })
+      return repetitionsOf(part.repeat).min > 0 ? after : merged([values, after])
+    }
+    if ('if' in part) {
+      const parsed = parseCondition(part.if)
+      if (!parsed.ok) return values
+      visitor.condition?.(parsed.condition, `${at}.if`, values)
+      const withValue = withNames(values, [parsed.condition.name])
+      const [then, otherwise] = holdsWithoutValue(parsed.condition) ? [values, withValue] : [withValue, values]
+      return merged([within(part.do, `${at}.do`, then), within(part.else ?? [], `${at}.else`, otherwise)])
+    }
+    if ('transaction' in part) return within(part.do, `${at}.do`, values)
+    if ('parallel' in part) {
+      // Parallel steps cannot use each other's extracted values.
+      part.parallel.forEach((name, k) => visitor.step(name, `${at}.parallel[${k}]`, values))
+      return withNames(values, part.parallel.flatMap(extractedBy))
+    }
+    return merged(part.choose.map((choice, k) => within(choice.do, `${at}.choose[${k}].do`, values)))
+  }, before)
+}
+
+function withNames({ always, sometimes }: ExtractedValues, names: readonly string[]): ExtractedValues {
+  return { always: new Set([...always, ...names]), sometimes: new Set([...sometimes, ...names]) }
+}
+
+/** The values that are known where several paths through the flow join. */
+function merged(ways: readonly ExtractedValues[]): ExtractedValues {
+  const [first = NONE, ...others] = ways
+  return {
+    always: new Set([...first.always].filter((name) => others.every(({ always }) => always.has(name)))),
+    sometimes: new Set(ways.flatMap(({ sometimes }) => [...sometimes])),
+  }
+}

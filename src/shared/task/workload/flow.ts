@@ -1,0 +1,59 @@
+import type { FlowBlock, FlowPart } from '../task.ts'
+
+/** What the flow of a task contains: steps, transactions, and how much one iteration can execute. */
+
+/** The names of all steps in a flow, each as often as it is written. */
+export function stepsIn(parts: readonly FlowPart[]): string[] {
+  return parts.flatMap((part) => (typeof part === 'string' ? [part] : listsIn(part).flatMap(stepsIn)))
+}
+
+/** The names of all transactions in a flow, each once. */
+export function transactionsIn(parts: readonly FlowPart[]): string[] {
+  return [...new Set(transactionBlocks(parts).map(({ transaction }) => transaction))]
+}
+
+/** Maximum number of requests that one execution of a transaction sends. */
+export function maxRequestsOf(name: string, parts: readonly FlowPart[]): number {
+  const blocks = transactionBlocks(parts).filter(({ transaction }) => transaction === name)
+  return Math.max(...blocks.map((block) => sumOfFlow(block.do, 'max', () => 1)))
+}
+
+function transactionBlocks(parts: readonly FlowPart[]): Extract<FlowBlock, { transaction: string }>[] {
+  return parts.flatMap((part) => {
+    if (typeof part === 'string') return []
+    return [...('transaction' in part ? [part] : []), ...listsIn(part).flatMap(transactionBlocks)]
+  })
+}
+
+function listsIn(block: FlowBlock): FlowPart[][] {
+  if ('choose' in block) return block.choose.map((choice) => choice.do)
+  if ('parallel' in block) return [block.parallel]
+  return 'if' in block ? [block.do, block.else ?? []] : [block.do]
+}
+
+/** How often a block is executed; both ends are included. */
+export function repetitionsOf(repeat: number | string): { min: number; max: number } {
+  const [min = 1, max = min] = String(repeat).split('-').map(Number)
+  return { min, max }
+}
+
+/**
+ * Sums up a cost over the steps that one iteration executes, on the path through the flow where the sum is lowest or
+ * highest.
+ */
+export function sumOfFlow(
+  parts: readonly FlowPart[],
+  extreme: 'min' | 'max',
+  costOf: (step: string) => number,
+): number {
+  const choose = extreme === 'min' ? Math.min : Math.max
+  const sumOf = (list: readonly FlowPart[]): number => sumOfFlow(list, extreme, costOf)
+  return parts.reduce((sum, part) => {
+    if (typeof part === 'string') return sum + costOf(part)
+    if ('repeat' in part) return sum + repetitionsOf(part.repeat)[extreme] * sumOf(part.do)
+    if ('if' in part) return sum + choose(sumOf(part.do), sumOf(part.else ?? []))
+    if ('choose' in part) return sum + choose(...part.choose.map((choice) => sumOf(choice.do)))
+    if ('parallel' in part) return sum + sumOf(part.parallel)
+    return sum + sumOf(part.do)
+  }, 0)
+}

@@ -1,0 +1,195 @@
+import { checksOf, formatCheck } from '../expressions/check.ts'
+import { parseDuration, formatDuration } from '../../duration.ts'
+import type { RateUnit } from '../../format.ts'
+import { sumOfFlow } from './flow.ts'
+import { isClosed } from '../load/load.ts'
+import { scenarioOptions, type ScriptSpec } from '../script.ts'
+import type { StepSpec, TaskSpec } from '../task.ts'
+
+/** Longest allowed pause, ms. */
+export const MAX_THINK_MS = 600_000
+export const MAX_STEPS = 500
+const DEFAULT_TIMEOUT_MS = 10_000
+
+/** Whether the task is a single request: it has no steps, no script and no scenarios. */
+export function isSingleRequest({
+  steps,
+  script,
+  scenarios,
+}: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>): boolean {
+  return steps === undefined && script === undefined && scenarios === undefined
+}
+
+/** Whether an iteration consists of several requests. */
+export function hasSteps(spec: TaskSpec): spec is TaskSpec & { steps: StepSpec[] } {
+  return spec.steps !== undefined
+}
+
+/** Whether an iteration executes a script. Which requests it sends is only known while it runs. */
+export function hasScript(spec: TaskSpec): spec is TaskSpec & { script: ScriptSpec } {
+  return spec.script !== undefined
+}
+
+/** Whether any step loads the embedded files of its page. Which files these are is only known while the task runs. */
+export function loadsFiles({ steps = [] }: Pick<TaskSpec, 'steps'>): boolean {
+  return steps.some(({ embedded }) => embedded !== undefined)
+}
+
+/** Names under which the embedded files of pages are measured: one for each step that loads them. */
+export function fileParts(steps: readonly Pick<StepSpec, 'name' | 'embedded'>[]): string[] {
+  return steps.flatMap(({ name, embedded }) => (embedded === undefined ? [] : [`${name} (files)`]))
+}
+
+/** The unit of rates of iterations: `iter/s` if an iteration can send several requests. */
+export function rateUnit(spec: Pick<TaskSpec, 'steps' | 'script' | 'scenarios'>): RateUnit {
+  const parts = [spec, ...Object.values(spec.scenarios ?? {})]
+  return parts.every(({ steps, script }) => steps === undefined && script === undefined) ? 'req/s' : 'iter/s'
+}
+
+/**
+ * Converts each step to a single-request task. The step's checks come before those of the task. A task without steps is
+ * returned as the only element.
+ */
+export function stepTasks(spec: TaskSpec): TaskSpec[] {
+  const { steps, stepOrder: _, flow: __, ...task } = spec
+  return steps === undefined
+    ? [spec]
+    : steps.map((step) => ({
+        ...task,
+        request: step.request,
+        checks: [...(step.checks ?? []), ...spec.checks],
+        ...(step.follow === false ? { transport: { ...spec.transport, follow: false } } : {}),
+      }))
+}
+
+/**
+ * Labels of all checks in the order in which their results are counted: step by step, each prefixed with the name of
+ * its step.
+ */
+export function checkLabels(spec: TaskSpec): string[] {
+  return stepTasks(spec).flatMap((task, i) => {
+    const name = spec.steps?.[i]?.name
+    return checksOf(task).map((check) => (name === undefined ? formatCheck(check) : `${name}: ${formatCheck(check)}`))
+  })
+}
+
+/** Names of the values that all iterations can use, because steps extract them once per run or per virtual user. */
+export function lastingValues(
+  steps: readonly StepSpec[],
+  extracted: readonly StepSpec['once'][] = ['setup', 'user'],
+): string[] {
+  return steps.flatMap(({ once, extract }) =>
+    once === undefined || !extracted.includes(once) ? [] : Object.keys(extract ?? {}),
+  )
+}
+
+/** Whether a step is executed once per run, outside of all iterations. */
+export function isStage({ once }: { once?: unknown }): boolean {
+  return once === 'setup' || once === 'teardown'
+}
+
+/** Whether the task may have a setup or teardown. Both run on the node where the task is started. */
+export function hasStages(spec: TaskSpec): boolean {
+  return hasScript(spec) || hasStageSteps(spec)
+}
+
+export function hasStageSteps({ steps, scenarios = {} }: TaskSpec): boolean {
+  return [steps, ...Object.values(scenarios).map((scenario) => scenario.steps)].some((list) => list?.some(isStage))
+}
+
+/** What the steps of the setup have extracted. */
+export function setupValues(steps: readonly StepSpec[]): Record<string, string | null> {
+  return Object.fromEntries(
+    steps.flatMap(({ once, extract, values }) =>
+      once === 'setup' ? Object.keys(extract ?? {}).map((name) => [name, values?.[name] ?? null]) : [],
+    ),
+  )
+}
+
+/** The task as iterations see it: setup and teardown steps are removed, and the values from the setup are added. */
+export function iterationSpec(spec: TaskSpec): TaskSpec {
+  return spec.steps?.some(isStage) === true
+    ? { ...spec, steps: spec.steps.filter((step) => !isStage(step)), setupValues: setupValues(spec.steps) }
+    : spec
+}
+
+/** Longest total pause within one iteration, ms. */
+export function longestThinkMs(spec: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): number {
+  return highestSum(spec, longestPauseMs)
+}
+
+/** The defaults of k6 for `gracefulStop` and `maxDuration`. */
+const GRACEFUL_STOP_MS = 30_000
+const LONGEST_ITERATIONS = '10m'
+
+/**
+ * Longest possible duration of one iteration, ms: the full timeout of every request (twice if redirects are followed)
+ * and all pauses. For a script: how long its iterations may go on after the last one has begun.
+ */
+export function longestIterationMs(spec: TaskSpec): number {
+  if (hasScript(spec)) return longestScriptMs(spec)
+  const requestMs = (parseDuration(spec.transport.timeout) ?? DEFAULT_TIMEOUT_MS) * (spec.transport.follow ? 2 : 1)
+  if (spec.steps === undefined) return requestMs
+  // Allows one request time each for the page, for its files, and for the files that those load.
+  const stepMs = ({ embedded }: StepSpec): number => (embedded === undefined ? 1 : 3) * requestMs
+  return highestSum(spec, (step) => stepMs(step) + longestPauseMs(step))
+}
+
+/** As in k6: a fixed number of iterations must end within `maxDuration`, and `gracefulStop` is added to any load. */
+function longestScriptMs({ script, load }: TaskSpec & { script: ScriptSpec }): number {
+  const isCounted = load.requests !== undefined && isClosed(load)
+  return gracefulStopMs(script) + (isCounted ? (parseDuration(load.duration ?? LONGEST_ITERATIONS) ?? 0) : 0)
+}
+
+/** How long the iterations of a script may go on after the duration of its load, ms. */
+export function gracefulStopMs(script: ScriptSpec): number {
+  const { gracefulStop } = scenarioOptions(script)
+  const written = typeof gracefulStop === 'number' ? gracefulStop : parseDuration(`${(gracefulStop ?? '') as string}`)
+  return written ?? GRACEFUL_STOP_MS
+}
+
+function longestPauseMs({ thinkTime }: StepSpec): number {
+  return parseThinkTime(thinkTime ?? '0ms')?.maxMs ?? 0
+}
+
+/** Maximum number of requests that one iteration sends, without redirects. A script has no such limit. */
+export function maxRequests(spec: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>): number {
+  return spec.steps === undefined ? 1 : highestSum(spec, () => 1)
+}
+
+/** The highest sum of a cost over the steps that one iteration can execute. */
+function highestSum(
+  { steps = [], stepOrder, flow }: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>,
+  costOf: (step: StepSpec) => number,
+): number {
+  const sumOf = (list: readonly StepSpec[]): number => list.reduce((sum, step) => sum + costOf(step), 0)
+  const repeated = steps.filter(({ once }) => once === undefined)
+  const first = sumOf(steps.filter(({ once }) => once === 'user'))
+  if (flow !== undefined) {
+    const costs = new Map(steps.map((step) => [step.name, costOf(step)]))
+    return first + sumOfFlow(flow, 'max', (name) => costs.get(name) ?? 0)
+  }
+  return first + (stepOrder === 'weighted' ? Math.max(0, ...repeated.map(costOf)) : sumOf(repeated))
+}
+
+/**
+ * Length of the pause between two steps, ms: a random value in this range (both ends included), or a fixed one if they
+ * are equal.
+ */
+export interface ThinkTime {
+  minMs: number
+  maxMs: number
+}
+
+/** Parses `500ms` or `1s-3s`; null if it is neither. */
+export function parseThinkTime(text: string): ThinkTime | null {
+  const [min = '', max = min, ...rest] = text.split(/\s*(?:-|–|\.\.|\bto\b)\s*/)
+  const minMs = parseDuration(min)
+  const maxMs = parseDuration(max)
+  return minMs === null || maxMs === null || rest.length > 0 ? null : { minMs, maxMs }
+}
+
+/** Writes a pause in its canonical form. */
+export function formatThinkTime({ minMs, maxMs }: ThinkTime): string {
+  return minMs === maxMs ? formatDuration(minMs) : `${formatDuration(minMs)}-${formatDuration(maxMs)}`
+}

@@ -1,0 +1,71 @@
+import {
+  compileLoad,
+  dueBefore,
+  withAtMost,
+  defaultMaxInFlight,
+  endAfter,
+  plannedTotal,
+  profileDuration,
+  withRate,
+} from '../load/load.ts'
+import { parseDuration } from '../../duration.ts'
+import { dataUsed } from './large-texts.ts'
+import { longestThinkMs } from './steps.ts'
+import type { LoadPlan, LoadProfile, OpenLoad } from '../load/load.ts'
+import type { TaskSpec } from '../task.ts'
+
+/** The data in `unique` mode that runs out first. */
+export interface LimitingData {
+  name: string
+  rows: number
+}
+
+/** Null if the task uses no data in `unique` mode. */
+export function limitingData(spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 'steps'>): LimitingData | null {
+  const used = new Set(dataUsed(spec))
+  const unique = Object.entries(spec.data ?? {}).flatMap(([name, { mode, rows }]) =>
+    mode === 'unique' && rows !== undefined && used.has(name) ? [{ name, rows }] : [],
+  )
+  return unique.reduce<LimitingData | null>((min, data) => (min === null || data.rows < min.rows ? data : min), null)
+}
+
+/**
+ * Compiles the load of a task. If data in `unique` mode runs out before the planned end, the load is shortened to the
+ * number of rows. Throws AppError `bad-input` for a load that would never end.
+ */
+export function taskLoad(
+  spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 'steps' | 'stepOrder' | 'flow' | 'load'> & {
+    transport: Pick<TaskSpec['transport'], 'timeout'>
+  },
+): { load: LoadPlan; endsWith: LimitingData | null } {
+  const load = compileLoad(spec.load, parseDuration(spec.transport.timeout) ?? undefined, longestThinkMs(spec))
+  const limiting = limitingData(spec)
+  if (limiting === null) return { load, endsWith: null }
+  if (load.model === 'closed')
+    return (load.requests ?? Infinity) <= limiting.rows
+      ? { load, endsWith: null }
+      : { load: { ...load, requests: limiting.rows }, endsWith: limiting }
+  return plannedTotal(load.profile) <= limiting.rows
+    ? { load, endsWith: null }
+    : { load: { ...load, profile: endAfter(load.profile, limiting.rows) }, endsWith: limiting }
+}
+
+/**
+ * The profile of a task after a change of its rate. The run keeps its planned end, unless it reaches its number of
+ * iterations or runs out of unique rows first.
+ */
+export function changedProfile(spec: TaskSpec, profile: LoadProfile, atMs: number, rate: number): LoadProfile {
+  const { requests = Infinity } = spec.load
+  const rows = limitingData(spec)?.rows ?? Infinity
+  const planned = Math.min(requests, rows) === Infinity ? null : taskLoad(spec).load
+  if (planned?.model !== 'open') return withRate(profile, atMs, rate)
+  const changed = withRate(profile, atMs, rate, profileDuration(planned.profile))
+  return withAtMost(changed, Math.min(rows, dueBefore(changed, planned.warmupMs) + requests))
+}
+
+/** The load after a change of its rate. The default `maxInFlight` grows with the rate, and never falls. */
+export function withProfile(spec: TaskSpec, load: OpenLoad, profile: LoadProfile): OpenLoad {
+  const timeoutMs = parseDuration(spec.transport.timeout) ?? undefined
+  const maxInFlight = spec.load.maxInFlight ?? defaultMaxInFlight(profile, timeoutMs, longestThinkMs(spec))
+  return { ...load, profile, maxInFlight: Math.max(load.maxInFlight, maxInFlight) }
+}

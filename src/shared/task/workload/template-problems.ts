@@ -1,0 +1,211 @@
+import { msg } from '../../messages/en/task.ts'
+import { problem } from '../../errors.ts'
+import { authTexts } from '../request/auth-texts.ts'
+import { parseExtraction } from '../expressions/extraction.ts'
+import { valuesInFlow } from './flow-problems.ts'
+import { lastingValues } from './steps.ts'
+import { joinPath } from '../../plain-input.ts'
+import { DRAWN, parseTemplate, variablesOf } from '../expressions/template-text.ts'
+import type { Problem } from '../../errors.ts'
+import type { DataSpec, RequestSpec, StepSpec, TaskSpec } from '../task.ts'
+import type { KnownNames, Variable } from '../expressions/template-text.ts'
+
+/** The texts of a request that may contain variables, each with its path. */
+export function templatesOf(request: RequestSpec): { path: string; text: string }[] {
+  const headers = Object.entries(request.headers).flatMap(([name, value]) =>
+    [value].flat().map((text) => ({ path: joinPath('request.headers', name), text })),
+  )
+  const contents = (['body', 'send', 'message'] as const).flatMap((name) =>
+    request[name] === undefined ? [] : [{ path: `request.${name}`, text: request[name] }],
+  )
+  const fields = Object.entries(request.form ?? {}).flatMap(([name, value]) =>
+    [value].flat().map((text) => ({ path: joinPath('request.form', name), text })),
+  )
+  const parts = (request.multipart ?? []).flatMap(({ value }, index) =>
+    value === undefined ? [] : [{ path: `request.multipart[${index}].value`, text: value }],
+  )
+  return [{ path: 'request.url', text: request.url }, ...headers, ...contents, ...fields, ...parts]
+}
+
+/** Every variable that a task uses, with those of its scenarios. */
+export function variablesUsed(
+  spec: Pick<TaskSpec, 'request' | 'steps' | 'auth' | 'draw'> & Pick<Partial<TaskSpec>, 'scenarios'>,
+): Variable[] {
+  return [spec, ...Object.values(spec.scenarios ?? {})]
+    .flatMap(({ request, steps, auth, draw }) => [
+      ...(request === undefined ? [] : requestsOf({ request, ...(steps === undefined ? {} : { steps }) })).flatMap(
+        templatesOf,
+      ),
+      ...(steps ?? []).flatMap(extractTexts),
+      ...authTexts(auth),
+      ...drawTexts(draw),
+    ])
+    .flatMap(({ text }) => variablesOf(text))
+}
+
+/** The texts after `before` and `after` in the extractions of a step. They may contain variables. */
+function extractTexts({ extract = {} }: StepSpec): { path: string; text: string }[] {
+  return Object.entries(extract).flatMap(([name, expression]) => {
+    const parsed = parseExtraction(expression)
+    return parsed.ok && parsed.extraction.source === 'body' && parsed.extraction.near !== undefined
+      ? [{ path: `extract.${name}`, text: parsed.extraction.near.text }]
+      : []
+  })
+}
+
+function drawTexts(draw: TaskSpec['draw']): { path: string; text: string }[] {
+  return Object.entries(draw ?? {}).map(([name, text]) => ({ path: `draw.${name}`, text }))
+}
+
+/**
+ * Renames the columns of CSV files to the spelling that the task uses, so that `{{users.id}}` finds the column `ID`.
+ * Columns that match exactly keep their names.
+ */
+export function columnsAsUsed(spec: TaskSpec): TaskSpec {
+  if (spec.data === undefined) return spec
+  const used = variablesUsed(spec)
+  const data = Object.entries(spec.data).map(([name, entry]): [string, DataSpec] => {
+    const { columns } = entry
+    if (entry.csv === undefined || columns === undefined) return [name, entry]
+    const missing = new Set(
+      used.flatMap((variable) =>
+        variable.kind === 'data' && variable.data === name && !columns.includes(variable.column)
+          ? [variable.column]
+          : [],
+      ),
+    )
+    return [name, missing.size === 0 ? entry : { ...entry, columns: renamed(columns, [...missing]) }]
+  })
+  return { ...spec, data: Object.fromEntries(data) }
+}
+
+/** Renames a column only if the match is unambiguous. */
+function renamed(columns: readonly string[], names: readonly string[]): string[] {
+  const alike = (one: string, list: readonly string[]): string[] =>
+    list.filter((other) => other.toLowerCase() === one.toLowerCase())
+  return columns.map((column) =>
+    alike(column, names).length === 1 && alike(column, columns).length === 1 ? alike(column, names)[0]! : column,
+  )
+}
+
+/** Reports variables that are malformed, or for which the task has no value. */
+export function templateProblems(spec: TaskSpec): Problem[] {
+  const known = knownNames(spec)
+  const extracted = extractedBefore(spec)
+  const ofRequests = requestsOf(spec).flatMap((request, i) => {
+    const problems = problemsOf(templatesOf(request), { ...known, ...extracted[i] })
+    return spec.steps === undefined
+      ? problems
+      : problems.map((problem) => ({ ...problem, path: `steps[${i}].${problem.path}` }))
+  })
+  const ofExtracts = (spec.steps ?? []).flatMap((step, i) =>
+    problemsOf(extractTexts(step), known).map((problem) => ({ ...problem, path: `steps[${i}].${problem.path}` })),
+  )
+  return [
+    ...ofRequests,
+    ...ofExtracts,
+    ...problemsOf(authTexts(spec.auth), { ...known, step: extractedIn(spec.steps ?? []) }),
+    ...drawProblems(spec),
+    ...passphraseProblems(spec.transport, known),
+  ]
+}
+
+/** Checks the templates of `draw`. Each can use only the ones defined before it. */
+function drawProblems({ draw, ...spec }: TaskSpec): Problem[] {
+  if (draw === undefined) return []
+  const names = Object.keys(draw)
+  const twin = Object.hasOwn(spec.data ?? {}, DRAWN)
+    ? [problem(`data.${DRAWN}`, msg('draw.dataName'), msg('draw.renameData'))]
+    : []
+  return [
+    ...twin,
+    ...drawTexts(draw).flatMap((text, i) => {
+      const before = Object.fromEntries(names.slice(0, i).map((name) => [name, '']))
+      return problemsOf([text], knownNames({ ...spec, draw: before }))
+    }),
+  ]
+}
+
+/**
+ * For each step, whether the values that `auth` needs are available. Steps before the login that provides a token are
+ * sent without `auth`.
+ */
+export function stepsWithAuth(spec: TaskSpec): ('always' | 'sometimes' | 'never')[] {
+  const needed = valuesOfAuth(spec.auth).filter((name) => !Object.hasOwn(spec.setupValues ?? {}, name))
+  return extractedBefore(spec).map(({ step = [], maybe = [] }) => {
+    const uncertain = needed.filter((name) => !step.includes(name))
+    if (uncertain.length === 0) return 'always'
+    return uncertain.every((name) => maybe.includes(name)) ? 'sometimes' : 'never'
+  })
+}
+
+/** The names of the extracted values that `auth` uses. */
+export function valuesOfAuth(auth: TaskSpec['auth']): string[] {
+  return authTexts(auth)
+    .flatMap(({ text }) => variablesOf(text))
+    .flatMap((variable) => (variable.kind === 'step' ? [variable.name] : []))
+}
+
+function extractedIn(steps: readonly StepSpec[]): string[] {
+  return steps.flatMap(({ extract }) => Object.keys(extract ?? {}))
+}
+
+/** The extracted values that each step can use. */
+function extractedBefore({ steps = [], stepOrder, flow }: TaskSpec): Pick<KnownNames, 'step' | 'maybe'>[] {
+  const lasting = lastingValues(steps)
+  const values = flow === undefined ? null : valuesInFlow(flow, steps)
+  return steps.map(({ name, once }, i) => {
+    const before = steps.slice(0, i)
+    if (once === 'user') return { step: [...lastingValues(steps, ['setup']), ...lastingValues(before, ['user'])] }
+    if (once === 'setup') return { step: lastingValues(before, ['setup']) }
+    if (once === 'teardown')
+      return { step: [...lastingValues(steps, ['setup']), ...lastingValues(before, ['teardown'])] }
+    if (stepOrder === 'weighted') return { step: lasting }
+    if (values === null) return { step: [...lasting, ...extractedIn(before.filter((step) => step.once === undefined))] }
+    const known = values.get(name)
+    // A step that the flow never executes is reported elsewhere. Here it may use all values, to avoid more problems.
+    return known === undefined ? { step: extractedIn(steps) } : { step: [...known.always], maybe: [...known.sometimes] }
+  })
+}
+
+/**
+ * The passphrase is needed before the first iteration, so it cannot contain variables that differ between iterations.
+ */
+function passphraseProblems({ passphrase = '' }: TaskSpec['transport'], known: KnownNames): Problem[] {
+  const path = 'transport.passphrase'
+  const varying = variablesOf(passphrase).some(({ kind }) => kind !== 'env' && kind !== 'vars')
+  return varying
+    ? [problem(path, msg('variable.passphrase'), msg('variable.fromEnvironment'))]
+    : problemsOf([{ path, text: passphrase }], known)
+}
+
+/**
+ * The names that are valid in the whole task. Values extracted by steps are not included, because they are valid only
+ * in later steps.
+ */
+export function knownNames({ vars, env, data, draw }: Pick<TaskSpec, 'vars' | 'env' | 'data' | 'draw'>): KnownNames {
+  const columns = Object.entries(data ?? {}).map(([name, spec]): [string, readonly string[] | null] => [
+    name,
+    spec.columns ?? null,
+  ])
+  if (draw !== undefined) columns.push([DRAWN, Object.keys(draw)])
+  return { vars: Object.keys(vars ?? {}), env: Object.keys(env ?? {}), data: Object.fromEntries(columns) }
+}
+
+function problemsOf(texts: { path: string; text: string }[], known: KnownNames): Problem[] {
+  return texts.flatMap(({ path, text }) => {
+    const parsed = parseTemplate(text, known)
+    if (!parsed.ok) return [problem(path, parsed.message, parsed.hint)]
+    const has = (how: 'raw' | 'json'): boolean => parsed.parts.some((part) => typeof part === 'object' && how in part)
+    if (has('raw') && path !== 'request.url')
+      return [problem(path, msg('variable.rawPlace'), msg('variable.rawRemove'))]
+    return has('json') && !/^request\.(?:body|message|send)$/.test(path)
+      ? [problem(path, msg('variable.jsonPlace'), msg('variable.jsonRemove'))]
+      : []
+  })
+}
+
+/** The requests that a task can send. */
+function requestsOf({ request, steps }: Pick<TaskSpec, 'request' | 'steps'>): RequestSpec[] {
+  return steps?.map((step) => step.request) ?? [request]
+}
