@@ -64,12 +64,13 @@ export function compileExtractors(
     const { extraction } = parsed
     const i = randomSequenceOf(extraction, expressions) ?? place
     const found = finderOf(extraction, `${path}.${name}`, { json, seed: seed ^ Math.imul(i + 1, 0x27d4eb2f), sources })
+    const decode = 'which' in extraction && extraction.which === 'all' ? decodedList : decodedText
     const find: Extractor['find'] = extraction.isDecoded
-      ? (exchange, jar, n, row) => decodedText(found(exchange, jar, n, row))
+      ? (exchange, jar, n, row) => decode(found(exchange, jar, n, row))
       : found
     const notFound = msg('extract.notFound', { name, extraction: formatExtraction(extraction) })
     const readsBody = IN_BODY.has(extraction.source)
-    const isLast = 'which' in extraction && extraction.which === 'last'
+    const needsAll = 'which' in extraction && (extraction.which === 'last' || extraction.which === 'all')
     return {
       name,
       failure: extraction.keeps ? null : notFound,
@@ -78,7 +79,7 @@ export function compileExtractors(
       find(exchange, jar, n, row) {
         const value = bounded(find(exchange, jar, n, row))
         // A part of a body shows neither that a value is missing nor which is the last.
-        if (readsBody && exchange.unread != null) return isLast ? null : value
+        if (readsBody && exchange.unread != null) return needsAll ? null : value
         return value ?? extraction.otherwise ?? null
       },
     }
@@ -111,6 +112,7 @@ function finderOf(
       const place = json.add(extraction.path)
       return ({ body }, _, n) => {
         const values = json.values(body, place) ?? []
+        if (which === 'all') return values.length === 0 ? null : jsonList(json, body!, place, values)
         const index = indexOf(values.length, which, seed, n)
         const value = values[index]
         if (value === undefined || (value === null && (form === undefined || form === 'joined'))) return null
@@ -149,8 +151,21 @@ function finderOf(
   }
 }
 
+/** The values at a path as a JSON array. Numbers keep their digits. */
+function jsonList(json: JsonReader, body: Buffer, place: number, values: readonly unknown[]): string {
+  const items = values.map((value, i) =>
+    typeof value === 'string' ? JSON.stringify(value) : json.textOf(body, place, value, i),
+  )
+  return `[${items.join(',')}]`
+}
+
 /** Picks the match that `which` selects. For the nth match, the search stops after n matches. */
 function choosing(find: FindAll, { which }: { which: Which }, seed: number): Extractor['find'] {
+  if (which === 'all')
+    return (exchange) => {
+      const matches = find(exchange, MAX_MATCHES)
+      return matches.length === 0 ? null : JSON.stringify(matches)
+    }
   const max = typeof which === 'number' ? which : MAX_MATCHES
   return (exchange, _, n) => own(chosen(find(exchange, max), which, seed, n) ?? null)
 }
@@ -183,11 +198,11 @@ function nearest(
   }
 }
 
-function chosen<T>(matches: readonly T[], which: Which, seed: number, n: number): T | undefined {
+function chosen<T>(matches: readonly T[], which: Exclude<Which, 'all'>, seed: number, n: number): T | undefined {
   return matches[indexOf(matches.length, which, seed, n)]
 }
 
-function indexOf(matches: number, which: Which, seed: number, n: number): number {
+function indexOf(matches: number, which: Exclude<Which, 'all'>, seed: number, n: number): number {
   if (typeof which === 'number') return which - 1
   return which === 'last' ? matches - 1 : Math.floor(seededRandom(seed, n) * matches)
 }
@@ -231,6 +246,10 @@ function decodedText(text: string | null): string | null {
     const decoded = Buffer.from(bytes.replaceAll('%', ''), 'hex')
     return decoded.equals(Buffer.from(decoded.toString('utf8'), 'utf8')) ? decoded.toString('utf8') : bytes
   })
+}
+
+function decodedList(list: string | null): string | null {
+  return list === null ? null : JSON.stringify((JSON.parse(list) as string[]).map(decodedText))
 }
 
 function bounded(text: string | null): string | null {

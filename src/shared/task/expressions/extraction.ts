@@ -57,8 +57,8 @@ export interface Near {
   text: string
 }
 
-/** Which match to take: the nth (counted from 1), the last, or a random one in each iteration. */
-export type Which = number | 'last' | 'random'
+/** Which match to take: the nth (counted from 1), the last, a random one in each iteration, or all as a JSON array. */
+export type Which = number | 'last' | 'random' | 'all'
 
 /** Later matches are not considered. */
 export const MAX_MATCHES = 10_000
@@ -171,7 +171,7 @@ function suffixOf(which: Which): string {
 /** Returns null if the text is not a valid choice. */
 function parseWhich(text: string): Which | null {
   const word = text.toLowerCase()
-  if (word === 'last' || word === 'random') return word
+  if (word === 'last' || word === 'random' || word === 'all') return word
   return /^[1-9]\d{0,4}$/.test(word) && Number(word) <= MAX_MATCHES ? Number(word) : null
 }
 
