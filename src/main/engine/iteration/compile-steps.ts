@@ -17,8 +17,9 @@ import { compilePattern, type Pattern } from '../transport/common/pattern.ts'
 import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
 import { compileExtractors, type Extractor } from './extractor.ts'
 import { chosen, FlowProgram } from './flow-program.ts'
-import type { Iteration, Kept } from './iteration.ts'
+import type { Iteration } from './iteration.ts'
 import { MAX_AT_ONCE } from './parallel-steps.ts'
+import type { Kept } from './virtual-user.ts'
 
 /** The steps of a task, compiled once per thread. */
 export interface CompiledSteps {
@@ -205,15 +206,15 @@ function afterFirst(steps: readonly number[], keepsCookies: boolean, order: Orde
   const { first, next, mayContinue } = order
   const begin = (iteration: Iteration): number => {
     const step = steps[iteration.prepared]
-    if (step !== undefined && !iteration.isPrepared) return step
-    iteration.isPrepared = true
+    if (step !== undefined && !iteration.user.isPrepared) return step
+    iteration.user.isPrepared = true
     return first(iteration)
   }
   return {
     ...order,
     first: begin,
     next(iteration) {
-      if (iteration.isPrepared) return next(iteration)
+      if (iteration.user.isPrepared) return next(iteration)
       iteration.prepared++
       return begin(iteration)
     },

@@ -15,6 +15,7 @@ import { PageLoader } from './page-loader.ts'
 import { ParallelSteps } from './parallel-steps.ts'
 import { StepResponses } from './step-responses.ts'
 import { ThinkQueue } from './think-queue.ts'
+import { UserPool } from './user-pool.ts'
 
 /**
  * Limits for all steps together. They may change, so they are read on each use. `maxBodyBytes` is left out because the
@@ -64,6 +65,7 @@ export class IterationLane implements Lane {
   readonly #stepLanes: readonly Lane[]
   /** All lanes by target: those of the steps, and those to which redirects have led. */
   readonly #lanes = new Map<string, Lane>()
+  readonly #users: UserPool
   readonly #free: Iteration[] = []
   readonly #freeParallel: Iteration[] = []
   /**
@@ -83,6 +85,7 @@ export class IterationLane implements Lane {
 
   constructor(parts: IterationLaneParts) {
     this.#parts = parts
+    this.#users = new UserPool(parts.compiled)
     this.#thinking = new ThinkQueue(parts.timers ?? SYSTEM_TIMERS, (slot, at) => this.#wake(slot, at))
     this.#notSent = parts.compiled.names.map((name) => msg('extract.notSent', { name }))
     this.#loader = parts.files === undefined ? null : this.#createLoader(parts.files)
@@ -112,7 +115,7 @@ export class IterationLane implements Lane {
     if (this.#closed || this.#active >= options.maxInFlight) return false
     const iteration = this.#free.pop() ?? this.#newIteration(iterations)
     this.#active++
-    iteration.begin(n, dueAt)
+    iteration.begin(this.#users.take(), n, dueAt)
     iteration.step = compiled.first(iteration)
     this.#start(iteration, dueAt, dueAt)
     return true
@@ -135,6 +138,7 @@ export class IterationLane implements Lane {
 
   close(): void {
     this.#closed = true
+    this.#users.close()
     for (const lane of this.#lanes.values()) lane.close()
     this.#thinking.clear()
     this.#pausing = 0
@@ -148,7 +152,7 @@ export class IterationLane implements Lane {
   }
 
   #newIteration(iterations: Iteration[]): Iteration {
-    const iteration = new Iteration(iterations.length, this.#parts.compiled)
+    const iteration = new Iteration(iterations.length)
     iterations.push(iteration)
     return iteration
   }
@@ -338,7 +342,7 @@ export class IterationLane implements Lane {
       this.#pausing++
       this.#thinking.add(iteration.slot, now + pauseMs)
     } else {
-      this.#free.push(iteration)
+      this.#makeFree(iteration)
     }
     sink.idle(now)
   }
@@ -348,7 +352,7 @@ export class IterationLane implements Lane {
     const iteration = this.#parts.iterations[slot]!
     if (iteration.isActive) return this.#startNext(iteration, at, now)
     // The pause after the last step is over. The virtual user can begin its next iteration.
-    this.#free.push(iteration)
+    this.#makeFree(iteration)
     this.#pausing--
     this.#parts.sink.idle(now)
   }
@@ -384,7 +388,12 @@ export class IterationLane implements Lane {
   #release(iteration: Iteration): void {
     iteration.isActive = false
     this.#active--
+    this.#makeFree(iteration)
+  }
+
+  #makeFree(iteration: Iteration): void {
     this.#free.push(iteration)
+    this.#users.release(iteration.user)
   }
 
   #stepOf({ step }: Iteration): CompiledStep {

@@ -2,19 +2,12 @@ import type { Text } from '../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
 import type { Exchange, CheckFailure } from '../measure/checks.ts'
 import { partsOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
-import { CookieJar } from '../../../shared/cookies.ts'
-import { FileCache } from './file-cache.ts'
+import type { CookieJar } from '../../../shared/cookies.ts'
+import type { FileCache } from './file-cache.ts'
 import type { FileRequest, PageLoad } from './page-load.ts'
 import type { ParallelStep, ParallelSteps } from './parallel-steps.ts'
 import { lacksResponse } from '../../../shared/results/counting/answers.ts'
-
-/** What a virtual user keeps from one iteration to the next. */
-export interface Kept {
-  cookies: boolean
-  files: boolean
-  /** Whether each extracted value is kept, by its index. */
-  values: readonly boolean[]
-}
+import type { VirtualUser } from './virtual-user.ts'
 
 /** Why a step failed. `status` is 0 unless the status itself was wrong, see ErrorTally. */
 export interface StepFailure {
@@ -25,18 +18,15 @@ export interface StepFailure {
 }
 
 /**
- * One iteration: its current step, extracted values and cookies. The object is reused, so starting an iteration
- * allocates nothing and a virtual user's state carries over. Each parallel request has an `Iteration` object of its
- * own, which refers to the main one and shares its values and cookies.
+ * One iteration of a virtual user, with its current step. The object is reused, so starting an iteration allocates
+ * nothing. Each parallel request has an `Iteration` object of its own, which refers to the main one and has the same
+ * user.
  */
 export class Iteration {
   /** The index in the IterationLane's list of iterations. The steps' lanes identify the iteration by this number. */
   readonly slot: number
-  jar: CookieJar | null
-  /** Files of pages; null if none are cached. */
-  cache: FileCache | null
-  /** Extracted values, by the index of their name; null: not extracted yet. */
-  values: (string | null)[]
+  /** Set by {@link begin} and {@link join}. */
+  user!: VirtualUser
   /** The iteration that this parallel request or file request belongs to; null otherwise. */
   whole: Iteration | null = null
   /** The parallel requests of the current step; null if it is a single one. */
@@ -45,8 +35,6 @@ export class Iteration {
   file: FileRequest | null = null
   /** Tracks the loading of the page's files, once the step has received the page. */
   loading: PageLoad | null = null
-  /** The virtual user has finished its `once: user` steps. */
-  isPrepared = false
   /** How many `once: user` steps have been executed in this iteration. */
   prepared = 0
   isActive = false
@@ -82,29 +70,25 @@ export class Iteration {
   redirect: CompiledRequest | null = null
   /** Number of redirects the step has followed. */
   redirects = 0
-  /** A value of the `once: user` steps is missing, so the next iteration repeats them. */
-  #mustPrepare = false
-  readonly #kept: Kept
-  readonly #initial: readonly (string | null)[]
 
-  constructor(
-    slot: number,
-    {
-      initial,
-      cookies,
-      cachesFiles,
-      kept,
-    }: { initial: readonly (string | null)[]; cookies: boolean; cachesFiles: boolean; kept: Kept },
-  ) {
+  constructor(slot: number) {
     this.slot = slot
-    this.#kept = kept
-    this.#initial = initial
-    this.values = [...initial]
-    this.jar = cookies ? new CookieJar() : null
-    this.cache = cachesFiles ? new FileCache() : null
   }
 
-  begin(n: number, dueAt: number): void {
+  get values(): (string | null)[] {
+    return this.user.values
+  }
+
+  get jar(): CookieJar | null {
+    return this.user.jar
+  }
+
+  get cache(): FileCache | null {
+    return this.user.cache
+  }
+
+  begin(user: VirtualUser, n: number, dueAt: number): void {
+    this.user = user
     this.isActive = true
     this.n = n
     this.dueAt = dueAt
@@ -113,13 +97,7 @@ export class Iteration {
     this.isUnanswered = false
     this.isUnderway = false
     this.seedNumber = n
-    if (this.#mustPrepare) this.isPrepared = false
-    this.#mustPrepare = false
-    const { isPrepared, values } = this
-    for (let place = 0; place < values.length; place++)
-      if (!isPrepared || !this.#kept.values[place]) values[place] = this.#initial[place] ?? null
-    if (!isPrepared || !this.#kept.cookies) this.jar?.clear()
-    if (!isPrepared || !this.#kept.files) this.cache?.clear()
+    user.beginIteration()
     this.prepared = 0
   }
 
@@ -130,8 +108,7 @@ export class Iteration {
 
   /** Called when an extracted value is lost, or is missing for a step. */
   noteMissing(place: number): void {
-    const user = this.whole ?? this
-    if (this.#kept.values[place] === true) user.#mustPrepare = true
+    this.user.noteMissing(place)
   }
 
   /**
@@ -140,9 +117,7 @@ export class Iteration {
   join(whole: Iteration, { step, seedNumber }: ParallelStep, file: FileRequest | null = null): void {
     this.isActive = true
     this.whole = whole
-    this.values = whole.values
-    this.jar = whole.jar
-    this.cache = whole.cache
+    this.user = whole.user
     this.n = whole.n
     this.dueAt = whole.dueAt
     this.step = step

@@ -1,0 +1,88 @@
+import { CookieJar } from '../../../shared/cookies.ts'
+import { FileCache } from './file-cache.ts'
+
+/** What a virtual user keeps from one iteration to the next. */
+export interface Kept {
+  cookies: boolean
+  files: boolean
+  /** Whether each extracted value is kept, by its index. */
+  values: readonly boolean[]
+}
+
+/** What all virtual users of a task have in common. */
+export interface UserSettings {
+  /** The values that a user starts with, by the index of their name. */
+  initial: readonly (string | null)[]
+  cookies: boolean
+  cachesFiles: boolean
+  kept: Kept
+}
+
+/** Something that a virtual user holds open, such as a connection. */
+export interface Attachment {
+  close(): void
+}
+
+/** One person who executes the steps of a task, one iteration at a time. */
+export class VirtualUser {
+  /** From 1. It also selects the user's row in each data file with `mode: user`. */
+  readonly number: number
+  /** Extracted values, by the index of their name; null: not extracted yet. */
+  readonly values: (string | null)[]
+  readonly jar: CookieJar | null
+  /** Files of pages; null if none are cached. */
+  readonly cache: FileCache | null
+  /** The user has finished its `once: user` steps. */
+  isPrepared = false
+  /** The next iteration repeats the `once: user` steps. */
+  mustPrepare = false
+  readonly #settings: UserSettings
+  /** Created on first use, because most users have none. */
+  #attachments: Map<unknown, Attachment> | null = null
+
+  constructor(number: number, settings: UserSettings) {
+    this.number = number
+    this.#settings = settings
+    this.values = [...settings.initial]
+    this.jar = settings.cookies ? new CookieJar() : null
+    this.cache = settings.cachesFiles ? new FileCache() : null
+  }
+
+  /** Forgets what lasts for only one iteration, or everything if the user has to log in. */
+  beginIteration(): void {
+    if (this.mustPrepare) this.isPrepared = false
+    this.mustPrepare = false
+    const { isPrepared, values } = this
+    const { kept, initial } = this.#settings
+    for (let place = 0; place < values.length; place++)
+      if (!isPrepared || !kept.values[place]) values[place] = initial[place] ?? null
+    if (!isPrepared || !kept.cookies) this.jar?.clear()
+    if (!isPrepared || !kept.files) this.cache?.clear()
+  }
+
+  /** Called when an extracted value is lost, or is missing for a step. */
+  noteMissing(place: number): void {
+    if (this.#settings.kept.values[place] === true) this.mustPrepare = true
+  }
+
+  attached(key: unknown): Attachment | undefined {
+    return this.#attachments?.get(key)
+  }
+
+  /** Keeps `attachment` until it is detached or the user leaves. */
+  attach(key: unknown, attachment: Attachment): void {
+    ;(this.#attachments ??= new Map()).set(key, attachment)
+  }
+
+  /** Forgets an attachment without closing it. */
+  detach(key: unknown): void {
+    this.#attachments?.delete(key)
+  }
+
+  /** Closes what the user holds open. It keeps its values and cookies, because a later ramp may bring it back. */
+  leave(): void {
+    const attachments = this.#attachments
+    this.#attachments = null
+    for (const attachment of attachments?.values() ?? []) attachment.close()
+  }
+}
