@@ -133,6 +133,9 @@ function figures(summary: Summary, baseline: Comparison | null, words: ReportWor
         `${percent(ledger.completed === 0 ? null : ledger.failed / ledger.completed)} (${words('report.errorsOf', { failed: count(ledger.failed), completed: count(ledger.completed) })})`,
       ],
       ...(summary.requests.resent === undefined ? [] : [[words('report.resent'), count(summary.requests.resent)]]),
+      ...(summary.requests.relogins === undefined
+        ? []
+        : [[words('report.relogins'), count(summary.requests.relogins)]]),
       [words('report.received'), bytes(summary.bytes.received)],
     ],
   )

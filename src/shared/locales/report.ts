@@ -53,6 +53,7 @@ export const reportText = {
   'report.requests': { en: '{count} requests', 'zh-CN': '{count} 个请求' },
   'report.ofTarget': { en: '{percent} of {target}', 'zh-CN': '目标 {target} 的 {percent}' },
   'report.errorsOf': { en: '{failed} of {completed}', 'zh-CN': '{completed} 中有 {failed}' },
+  'report.relogins': { en: 'New logins', 'zh-CN': '重新登录' },
   'report.resent': {
     en: 'Sent again, because the server had closed the connection',
     'zh-CN': '因服务器已关闭连接而重发',

@@ -1,3 +1,4 @@
+import type { RareCounts } from './counting/rare-counts.ts'
 import type { Translatable } from '../messages/message.ts'
 import type { ErrorKind } from '../errors.ts'
 import type { DurationSums } from '../task/load/duration-trend.ts'
@@ -73,7 +74,7 @@ export interface ScriptFailure {
 }
 
 /** Counts and histograms of one second. They can be added up for a whole run. All histograms are in µs. */
-export interface Tally {
+export interface Tally extends RareCounts {
   /** Iterations due according to the load profile. */
   planned: number
   started: number
@@ -90,10 +91,6 @@ export interface Tally {
   cancelled: number
   /** Requests sent. Differs from `started` because of redirects and steps. */
   requests: number
-  /**
-   * Requests sent again because the server had closed the connection without a response. Missing if there were none.
-   */
-  resent?: number
   bytesSent: number
   bytesReceived: number
   /** Number of responses by HTTP status. */

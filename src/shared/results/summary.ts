@@ -1,3 +1,4 @@
+import type { RareCounts } from './counting/rare-counts.ts'
 import type { MessageData, Translatable } from '../messages/message.ts'
 import type { ErrorKind } from '../errors.ts'
 import type { HealthRange } from './health-ranges.ts'
@@ -283,12 +284,8 @@ export interface Summary {
   /** Describes an inconsistency in the ledger; null if it balances. */
   imbalance: string | null
   ledger: Ledger
-  /**
-   * `succeeded` and `failed` count iterations; `sent` and `perSecond` count requests. `resent` is the number of
-   * requests that were repeated because the server closed a kept-alive connection without a response. It is missing if
-   * there were none.
-   */
-  requests: { sent: number; succeeded: number; failed: number; perSecond: number; resent?: number }
+  /** `succeeded` and `failed` count iterations; `sent` and `perSecond` count requests. */
+  requests: { sent: number; succeeded: number; failed: number; perSecond: number } & RareCounts
   /** Failed iterations in which a request got no response. Missing in summaries of older versions. */
   unanswered?: number
   /** Iterations per second. `achieved` counts only answered ones. */

@@ -92,9 +92,9 @@ function countRows(summary: Summary, row: Row, word: Words<Word>): string[] {
       pad(count(summary.requests.sent), 14),
       `${word('mean', { rate: rate(requestRateOf(summary)) })}${rateUnitOf(summary) === 'req/s' ? againstTarget(summary, word) : ''}`,
     ),
-    ...(summary.requests.resent === undefined
-      ? []
-      : [row('', pad(count(summary.requests.resent), 14), word('resent'))]),
+    ...(['resent', 'relogins'] as const).flatMap((name) =>
+      summary.requests[name] === undefined ? [] : [row('', pad(count(summary.requests[name]), 14), word(name))],
+    ),
     row('iterations', ledger(summary, word)),
     ...(rateUnitOf(summary) === 'req/s'
       ? []

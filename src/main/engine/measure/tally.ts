@@ -1,3 +1,4 @@
+import { rareCounts } from '../../../shared/results/counting/rare-counts.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { english, texts, type Text } from '../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'
@@ -24,6 +25,8 @@ export class LiveTally {
   cancelled = 0
   requests = 0
   resent = 0
+  relogins = 0
+  pacingMissed = 0
   bytesSent = 0
   bytesReceived = 0
   readonly statuses = new Uint32Array(STATUSES)
@@ -108,7 +111,7 @@ export class LiveTally {
       connect: drain(this.connect),
       tls: drain(this.tls),
       dns: drain(this.dns),
-      ...(this.resent === 0 ? {} : { resent: this.resent }),
+      ...rareCounts(this),
       ...(failed === 0 ? {} : { unanswered: this.unanswered }),
       ...(this.durations.count === 0 ? {} : { durations: this.durations }),
       ...this.#stream(),
@@ -140,7 +143,7 @@ export class LiveTally {
 
   #clear(): void {
     this.planned = this.started = this.dropped = this.completed = this.failed = this.cancelled = 0
-    this.requests = this.resent = this.bytesSent = this.bytesReceived = 0
+    this.requests = this.resent = this.relogins = this.pacingMissed = this.bytesSent = this.bytesReceived = 0
     this.statuses.fill(0)
     this.unanswered = 0
     this.durations = noDurations()

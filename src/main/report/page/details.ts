@@ -43,7 +43,7 @@ export function generators(view: ReportView): Markup {
   return card(
     'generators',
     words('run.generators'),
-    html`${summary.nodes.length > 0 && table(words('run.generators'), heads, rows)}${!isHealthUnknown(summary) && trust(view)}<p class="note">${ledger(summary, words)}${summary.requests.resent !== undefined && html` ${words('report.resent')}: ${count(summary.requests.resent)}.`}</p>`,
+    html`${summary.nodes.length > 0 && table(words('run.generators'), heads, rows)}${!isHealthUnknown(summary) && trust(view)}<p class="note">${ledger(summary, words)}${summary.requests.resent !== undefined && html` ${words('report.resent')}: ${count(summary.requests.resent)}.`}${summary.requests.relogins !== undefined && html` ${words('report.relogins')}: ${count(summary.requests.relogins)}.`}</p>`,
   )
 }
 

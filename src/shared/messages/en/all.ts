@@ -5,6 +5,7 @@ import { compile } from './compile.ts'
 import { data } from './data.ts'
 import { engine } from './engine.ts'
 import { expressions } from './expressions.ts'
+import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
 import { proto } from './proto.ts'
@@ -25,6 +26,7 @@ export const english = {
   ...data,
   ...engine,
   ...expressions,
+  ...flow,
   ...imports,
   ...lanes,
   ...proto,

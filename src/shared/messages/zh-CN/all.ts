@@ -6,6 +6,7 @@ import { compile } from './compile.ts'
 import { data } from './data.ts'
 import { engine } from './engine.ts'
 import { expressions } from './expressions.ts'
+import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
 import { proto } from './proto.ts'
@@ -26,6 +27,7 @@ export const chinese: Record<MessageKey, string> = {
   ...data,
   ...engine,
   ...expressions,
+  ...flow,
   ...imports,
   ...lanes,
   ...proto,

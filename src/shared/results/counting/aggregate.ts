@@ -1,3 +1,4 @@
+import type { RareCounts } from './rare-counts.ts'
 import { msg } from '../../messages/en/results.ts'
 import { bytesFromJson, bytesToJson } from '../../base64.ts'
 import type { RunTotals } from '../run.ts'
@@ -433,9 +434,9 @@ export class RunAggregate implements MeasuredRun {
     return this.#total.times[name]
   }
 
-  sent(): { requests: number; resent: number; bytesSent: number; bytesReceived: number } {
+  sent(): { requests: number; bytesSent: number; bytesReceived: number } & RareCounts {
     const { requests, bytesSent, bytesReceived } = this.#total.counts
-    return { requests, resent: this.#total.resent, bytesSent, bytesReceived }
+    return { requests, ...this.#total.rare, bytesSent, bytesReceived }
   }
 
   /** Progress of the run in ms: its end, or the end of the last closed second. */

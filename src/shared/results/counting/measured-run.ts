@@ -1,3 +1,4 @@
+import type { RareCounts } from './rare-counts.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
 import type { HealthRange } from '../health-ranges.ts'
 import type { Histogram } from '../histogram.ts'
@@ -37,7 +38,7 @@ export interface MeasuredRun {
   recent(): RunTotals
   /** Rates of the run so far, without the warm-up, rounded for display. */
   rates(): { targetRate: number | null; achievedRate: number; requestRate: number }
-  sent(): { requests: number; resent: number; bytesSent: number; bytesReceived: number }
+  sent(): { requests: number; bytesSent: number; bytesReceived: number } & RareCounts
   time(name: TimeName): Histogram
   /** Groups of failures, the most frequent first. */
   errors(): ErrorGroup[]

@@ -1,3 +1,4 @@
+import { rareCounts, type RareCounts } from './rare-counts.ts'
 import { FoundNames } from './found-names.ts'
 import { Histogram, readCells, type Cells } from '../histogram.ts'
 import { MetricTotals, verifyMetrics } from './metric-totals.ts'
@@ -26,9 +27,8 @@ export type TimeName = (typeof TIMES)[number]
 export type Counts = Record<(typeof COUNTS)[number], number>
 
 /** Saved form: plain data except for byte arrays. */
-export interface SavedTotal {
+export interface SavedTotal extends RareCounts {
   counts: Counts
-  resent?: number
   unanswered?: number
   durations?: DurationSums
   statuses: Record<string, number>
@@ -52,8 +52,8 @@ export interface StreamTotal {
 /** Sum of tallies: counts are added, histograms merged. Failures are grouped separately (`error-groups.ts`). */
 export class TallyTotal {
   readonly counts: Counts = noCounts()
-  /** Not part of `counts`, because tallies of older nodes do not contain it. */
-  resent = 0
+  /** Not part of `counts`, because tallies of older nodes do not contain them. */
+  rare: RareCounts = {}
   unanswered = 0
   readonly durations: DurationSums = noDurations()
   readonly statuses: Record<string, number> = {}
@@ -107,7 +107,7 @@ export class TallyTotal {
   /** Adds another total, except its steps. Its checks are appended to the existing ones. */
   merge({
     counts,
-    resent,
+    rare,
     unanswered,
     durations,
     statuses,
@@ -129,7 +129,7 @@ export class TallyTotal {
     this.#addAnswers(unanswered, durations)
     const firstCheck = this.checks.length
     this.#addCounts(
-      { ...counts, resent, statuses, checks },
+      { ...counts, ...rare, statuses, checks },
       checks.map((_, i) => firstCheck + i),
     )
   }
@@ -149,10 +149,10 @@ export class TallyTotal {
   /** The optional fields of a tally. */
   optional(): Pick<
     Tally,
-    'resent' | 'unanswered' | 'durations' | 'statusTimes' | 'steps' | 'names' | 'metrics' | 'stream'
+    keyof RareCounts | 'unanswered' | 'durations' | 'statusTimes' | 'steps' | 'names' | 'metrics' | 'stream'
   > {
     return {
-      ...(this.resent === 0 ? {} : { resent: this.resent }),
+      ...this.rare,
       statusTimes: this.times.response.encodeStatuses(),
       ...(this.counts.failed === 0 ? {} : { unanswered: this.unanswered }),
       ...(this.durations.count === 0 ? {} : { durations: { ...this.durations } }),
@@ -183,8 +183,8 @@ export class TallyTotal {
         firstChunk: readCells(saved.stream.firstChunk),
         gap: readCells(saved.stream.gap),
       })
-    const { counts, resent = 0, statuses, checks } = saved
-    total.#addCounts({ ...counts, resent, statuses, checks }, places.checks)
+    const { counts, statuses, checks } = saved
+    total.#addCounts({ ...counts, ...rareCounts(saved), statuses, checks }, places.checks)
     total.#addAnswers(saved.unanswered ?? 0, saved.durations)
     return total
   }
@@ -205,9 +205,9 @@ export class TallyTotal {
     return (this.stream ??= { chunks: 0, firstChunk: new Histogram(), gap: new Histogram() })
   }
 
-  #addCounts(tally: Counts & Pick<Tally, 'resent' | 'statuses' | 'checks'>, places?: readonly number[]): void {
+  #addCounts(tally: Counts & RareCounts & Pick<Tally, 'statuses' | 'checks'>, places?: readonly number[]): void {
     addCounts(this.counts, tally)
-    this.resent += tally.resent ?? 0
+    this.rare = rareCounts(this.rare, tally)
     addStatuses(this.statuses, tally.statuses)
     tally.checks.forEach(({ passed, failed }, i) => {
       const check = this.#checkAt(places?.[i] ?? i)

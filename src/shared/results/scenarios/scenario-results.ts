@@ -1,3 +1,4 @@
+import type { RareCounts } from '../counting/rare-counts.ts'
 import { roundedRate } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
 import { AppError } from '../../errors.ts'
@@ -230,10 +231,10 @@ export class ScenarioResults implements MeasuredRun {
     }
   }
 
-  sent(): { requests: number; resent: number; bytesSent: number; bytesReceived: number } {
-    const { counts, resent } = this.#total.total
+  sent(): { requests: number; bytesSent: number; bytesReceived: number } & RareCounts {
+    const { counts, rare } = this.#total.total
     const { requests, bytesSent, bytesReceived } = counts
-    return { requests, resent, bytesSent, bytesReceived }
+    return { requests, ...rare, bytesSent, bytesReceived }
   }
 
   time(name: TimeName): Histogram {

@@ -67,7 +67,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
   const { imbalance } = evidence
   const ledger = aggregate.ledger()
   const { targetRate, achievedRate, requestRate } = aggregate.rates()
-  const { requests, resent, bytesSent, bytesReceived } = aggregate.sent()
+  const { requests, bytesSent, bytesReceived, ...rare } = aggregate.sent()
   return {
     schema: 'stampede.summary/1',
     version: meta.version,
@@ -80,7 +80,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
       succeeded: ledger.completed - ledger.failed,
       failed: ledger.failed,
       perSecond: requestRate,
-      ...(resent === 0 ? {} : { resent }),
+      ...rare,
     },
     unanswered: aggregate.unanswered,
     rate: { target: targetRate, achieved: achievedRate },

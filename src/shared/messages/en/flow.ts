@@ -1,0 +1,33 @@
+import { messagesOf } from '../message.ts'
+import { common } from './common.ts'
+
+/** Messages about loops, pacing and logins. */
+export const flow = {
+  'loop.limitUntil': 'The loop reached its limit of {limit} before {condition} was true',
+  'loop.limitWhile': 'The loop reached its limit of {limit} while {condition} was still true',
+  'loop.notList': 'forEach: {list} is not a list. To extract all matches, add "all" to its expression',
+  'loop.listMissing': 'forEach: {list} has not been extracted',
+  'loop.listTooLong': 'forEach: {list} has more values than the limit of {limit}',
+  'loop.sendsNothing': 'The loops of the flow keep repeating without sending a request',
+  'loop.listInvalid': '{value} is not an extracted value.',
+  'loop.listEarly': 'No earlier step extracts the list "{name}".',
+  'loop.nameInvalid': '"as" needs a name for the current value, other than that of the list.',
+  'loop.example': 'Example: extract "ids: $.items[*].id all", then write "forEach: step.ids" and "as: id".',
+  'pacing.invalid': '{value} is not a time between 1ms and 24h.',
+  'pacing.example': 'Example: 30s, or 20s-40s for a random time.',
+  'pacing.needsSteps': 'Pacing applies only to a task with steps.',
+  'pacing.useSteps': 'Write the request as a step, or use a target rate instead.',
+  'pacing.withRate': 'A target rate already determines when iterations start.',
+  'pacing.useUsers': 'Remove pacing, or use virtual users without a rate.',
+  'pacing.missed':
+    '{n} of {completed} iterations took longer than their pacing, so the users sent less load than planned.',
+  'relogin.empty': 'relogin needs a status, a time, or both.',
+  'relogin.example': 'Example: "status: 401" or "after: 15m".',
+  'relogin.needsLogin': 'There is no login to repeat.',
+  'relogin.markLogin': 'Add "once: user" to the steps that log in.',
+  'relogin.refusedAgain': 'status {status} even after a new login',
+  'auth.oauthInStep': 'A step cannot have an OAuth 2.0 client of its own.',
+  'auth.moveToTask': 'Set it for the task or scenario, and write "auth: none" in the steps that do not use it.',
+} as const
+
+export const msg = messagesOf({ ...common, ...flow })

@@ -1,0 +1,28 @@
+import type { flow as english } from '../en/flow.ts'
+
+export const flow: Record<keyof typeof english, string> = {
+  'loop.limitUntil': '循环已达到上限{limit}次，{condition}仍不成立',
+  'loop.limitWhile': '循环已达到上限{limit}次，{condition}仍然成立',
+  'loop.notList': 'forEach：{list}不是列表。要提取全部匹配项，请在表达式后加上 all',
+  'loop.listMissing': 'forEach：尚未提取{list}',
+  'loop.listTooLong': 'forEach：{list}中的值超过了上限{limit}个',
+  'loop.sendsNothing': '流程中的循环不断重复，却没有发送请求',
+  'loop.listInvalid': '{value}不是提取的值。',
+  'loop.listEarly': '之前的步骤都没有提取列表“{name}”。',
+  'loop.nameInvalid': 'as 需要为当前值指定名称，且不能与列表同名。',
+  'loop.example': '例如：先提取“ids: $.items[*].id all”，再写“forEach: step.ids”和“as: id”。',
+  'pacing.invalid': '{value}不是 1ms 到 24h 之间的时间。',
+  'pacing.example': '例如：30s；随机时间可写 20s-40s。',
+  'pacing.needsSteps': '迭代间隔只适用于带步骤的任务。',
+  'pacing.useSteps': '请把请求写成步骤，或改用目标速率。',
+  'pacing.withRate': '目标速率已经决定了迭代何时开始。',
+  'pacing.useUsers': '请删除 pacing，或使用不带速率的虚拟用户。',
+  'pacing.missed': '{completed}次迭代中有{n}次超过了迭代间隔，因此用户发出的负载低于计划。',
+  'relogin.empty': 'relogin 需要状态码或时间，也可以两者都写。',
+  'relogin.example': '例如：“status: 401”或“after: 15m”。',
+  'relogin.needsLogin': '没有可以重复的登录。',
+  'relogin.markLogin': '请给登录步骤加上“once: user”。',
+  'relogin.refusedAgain': '重新登录后状态码仍为{status}',
+  'auth.oauthInStep': '步骤不能有自己的 OAuth 2.0 客户端。',
+  'auth.moveToTask': '请在任务或场景中设置，并在不使用它的步骤中写“auth: none”。',
+}

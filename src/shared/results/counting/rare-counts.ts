@@ -1,0 +1,21 @@
+/** Counts that are zero in most runs. Tallies and summaries then leave them out. */
+export interface RareCounts {
+  /** Requests sent again because the server had closed the connection without a response. */
+  resent?: number
+  /** How often users have logged in again because of `relogin`. */
+  relogins?: number
+  /** Iterations that took longer than `pacing`. */
+  pacingMissed?: number
+}
+
+const NAMES = ['resent', 'relogins', 'pacingMissed'] as const
+
+/** Returns the sums that are not zero. */
+export function rareCounts(one: RareCounts, other: RareCounts = {}): RareCounts {
+  const sums: RareCounts = {}
+  for (const name of NAMES) {
+    const sum = (one[name] ?? 0) + (other[name] ?? 0)
+    if (sum > 0) sums[name] = sum
+  }
+  return sums
+}
