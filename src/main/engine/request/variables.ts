@@ -20,6 +20,8 @@ export interface ValueSources {
   now?: () => number
   /** Values extracted by the steps of the iteration whose request is being built; none by default. */
   step?: StepValues
+  /** The names that `step` knows; default: any. */
+  stepNames?: readonly string[]
   /** Returns the current OAuth 2.0 access token; none by default. */
   token?: () => string
 }

@@ -49,6 +49,8 @@ export interface KnownNames {
   step?: readonly string[]
   /** Names that earlier steps extract only on some paths through the flow; default: none. */
   maybe?: readonly string[]
+  /** Any name of an extracted value is valid. */
+  hasAnyStep?: boolean
 }
 
 /** The values of `draw` are treated as columns of a data source with this name. */
@@ -87,10 +89,12 @@ export function parseTemplate(text: string, known?: KnownNames): ParsedTemplate 
 /** The variables in a text that has already been validated. For `{{base64 …}}`, the variables inside it. */
 export function variablesOf(text: string): Exclude<Variable, Encoded>[] {
   const parsed = hasVariables(text) ? parseTemplate(text) : null
-  const parts = parsed?.ok === true ? parsed.parts : []
-  return parts
-    .flatMap((part) => (typeof part === 'object' && 'parts' in part ? part.parts : [part]))
-    .filter((part) => typeof part !== 'string')
+  return parsed?.ok === true ? variablesIn(parsed.parts) : []
+}
+
+/** Like {@link variablesOf}, for a parsed text. */
+export function variablesIn(parts: readonly TemplatePart[]): Exclude<Variable, Encoded>[] {
+  return parts.flatMap((part) => (typeof part === 'string' ? [] : 'parts' in part ? variablesIn(part.parts) : [part]))
 }
 
 function parseVariable(text: string, known: KnownNames | undefined): ParsedVariable {
@@ -173,7 +177,8 @@ function parseName(word: string, known: KnownNames | undefined): ParsedVariable 
     }
   }
   if (group === 'step') {
-    if (known === undefined || known.step?.includes(name) === true) return { ok: true, part: { kind: 'step', name } }
+    if (known === undefined || known.hasAnyStep === true || known.step?.includes(name) === true)
+      return { ok: true, part: { kind: 'step', name } }
     if (known.maybe?.includes(name) === true)
       return {
         ok: false,
