@@ -89,6 +89,7 @@ export type WarningKind =
   | 'nothing-sent'
   | 'no-response'
   | 'empty-streams'
+  | 'extra-replies'
   | 'failed-steps'
   | 'teardown-missing'
   | 'teardown-step-failed'

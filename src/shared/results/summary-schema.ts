@@ -194,6 +194,7 @@ const results = {
     resent: count.optional(),
     relogins: count.optional(),
     pacingMissed: count.optional(),
+    extraReplies: count.optional(),
   }),
   unanswered: count.optional(),
   rate: z.looseObject({ target: count.nullable(), achieved: count }),

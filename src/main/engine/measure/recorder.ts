@@ -161,6 +161,10 @@ export class Recorder implements LaneSink {
     this.#sentFurther(tally, bytes)
   }
 
+  extraReply(dueAt: number): void {
+    this.tallyFor(dueAt).extraReplies++
+  }
+
   /** An iteration sends a further request. */
   sentFurther(dueAt: number, sentAt: number, bytes: number): void {
     this.lastSentAt = sentAt

@@ -14,6 +14,7 @@ import { redis } from './redis.ts'
 import { request } from './request.ts'
 import { results } from './results.ts'
 import { script } from './script.ts'
+import { sockets } from './sockets.ts'
 import { store } from './store.ts'
 import { task } from './task.ts'
 
@@ -35,6 +36,7 @@ export const english = {
   ...request,
   ...results,
   ...script,
+  ...sockets,
   ...store,
   ...task,
 } as const

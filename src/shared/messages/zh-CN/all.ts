@@ -15,6 +15,7 @@ import { redis } from './redis.ts'
 import { request } from './request.ts'
 import { results } from './results.ts'
 import { script } from './script.ts'
+import { sockets } from './sockets.ts'
 import { store } from './store.ts'
 import { task } from './task.ts'
 
@@ -36,6 +37,7 @@ export const chinese: Record<MessageKey, string> = {
   ...request,
   ...results,
   ...script,
+  ...sockets,
   ...store,
   ...task,
 }

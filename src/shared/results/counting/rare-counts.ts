@@ -6,9 +6,11 @@ export interface RareCounts {
   relogins?: number
   /** Iterations that took longer than `pacing`. */
   pacingMissed?: number
+  /** WebSocket messages that matched `expect` although the request already had its reply. */
+  extraReplies?: number
 }
 
-const NAMES = ['resent', 'relogins', 'pacingMissed'] as const
+const NAMES = ['resent', 'relogins', 'pacingMissed', 'extraReplies'] as const
 
 /** Returns the sums that are not zero. */
 export function rareCounts(one: RareCounts, other: RareCounts = {}): RareCounts {

@@ -1,5 +1,6 @@
 import { count, elapsed, percent } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
+import { msg as socketMsg } from '../../messages/en/sockets.ts'
 import type { Message } from '../../messages/message.ts'
 import { hasTeardown } from '../../task/workload/large-texts.ts'
 import type { TaskSpec } from '../../task/task.ts'
@@ -38,6 +39,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['threshold-incomplete', ({ results }) => incompleteThreshold(results)],
   ['names-grouped', ({ results }) => groupedNames(results)],
   ['empty-streams', emptyStreams],
+  ['extra-replies', manyExtraReplies],
   ['failed-steps', continuedSteps],
   ['stopped', stoppedEarly],
   ['teardown-missing', missingTeardown],
@@ -137,6 +139,13 @@ export function unmeasuredThresholds(thresholds: readonly JudgedThreshold[]): Me
 function emptyStreams({ spec, results: { stream, ledger } }: WarningInput): Message | null {
   if (spec.scenarios !== undefined || stream?.chunks !== 0 || ledger.completed === ledger.failed) return null
   return msg(`remark.empty.${spec.request.stream ?? 'grpc'}`)
+}
+
+/** If more messages match than were waited for, it is unknown which of them were the replies. */
+function manyExtraReplies({ spec, results: { requests, ledger } }: WarningInput): Message | null {
+  const { extraReplies = 0 } = requests
+  if (spec.scenarios !== undefined || extraReplies <= SIGNIFICANT_SHARE * ledger.completed) return null
+  return socketMsg('warning.extra-replies', { n: count(extraReplies) })
 }
 
 /** The limit for a step's failures if the task has no error threshold. */

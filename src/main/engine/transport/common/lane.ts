@@ -64,6 +64,8 @@ export interface LaneSink {
    * that it had not processed the request.
    */
   resent?(dueAt: number, bytes: number, n: number): void
+  /** A WebSocket message would have counted as the reply to a request that already has one. */
+  extraReply?(dueAt: number): void
   /**
    * A response is complete.
    * @param headAt when the head was complete.

@@ -34,7 +34,7 @@ export function createWebSocketLane(request: CompiledRequest, options: LaneOptio
   if (message === null) throw new TypeError('not a WebSocket')
   // A greeting matters only if any message counts as the reply. Other expectations skip it anyway.
   const greeting: Greeting = { late: 0, state: message.expect.answer === 'any' ? 'unknown' : 'ignored' }
-  const traits = { message, source: request.source ?? null, greeting, upgrade: new UpgradeTemplate(request) }
+  const traits = { message, source: request.source ?? null, greeting, sink, upgrade: new UpgradeTemplate(request) }
   const destination = { ...request, alpn: ['http/1.1'] }
   return new SerialLane(
     (owner, dial, address, deadline) => new WebSocketConnection(owner, dial, address, traits, deadline),
@@ -51,6 +51,7 @@ interface WebSocketTraits {
   /** Set when messages differ between iterations. */
   source: RequestSource | null
   greeting: Greeting
+  sink: LaneSink
   upgrade: UpgradeTemplate
 }
 
@@ -71,6 +72,7 @@ class WebSocketConnection extends MessageSocket implements MessageHandler {
   protected readonly greeting: Greeting
   private readonly message: CompiledMessage
   private readonly source: RequestSource | null
+  private readonly sink: LaneSink
   private readonly matcher: MessageMatcher | null
   /** Null once the WebSocket is established, to save memory when there are thousands of idle connections. */
   private upgrade: ReturnType<UpgradeTemplate['next']> | null
@@ -81,19 +83,22 @@ class WebSocketConnection extends MessageSocket implements MessageHandler {
   private lastPayload: Buffer = NOTHING
   /** The message being received may be the response. */
   private listening = false
+  /** An earlier request has got its reply, so any other matching message is one too many. */
+  private hasReply = false
   private hasSentClose = false
 
   constructor(
     owner: SerialOwner,
     dial: Dial,
     address: Address,
-    { message, source, greeting, upgrade }: WebSocketTraits,
+    { message, source, greeting, sink, upgrade }: WebSocketTraits,
     deadline: number,
   ) {
     super(owner, dial, address, deadline)
     this.greeting = greeting
     this.message = message
     this.source = source
+    this.sink = sink
     this.matcher = messageMatcher(message)
     this.upgrade = upgrade.next()
   }
@@ -115,21 +120,22 @@ class WebSocketConnection extends MessageSocket implements MessageHandler {
     // A message sent before the request cannot be its response, unless the iteration sends nothing.
     this.listening =
       this.matcher !== null && this.phase === 'busy' && (this.message.payload === null || this.readAt > this.sentAt)
+    this.matcher?.start()
     if (!this.listening) return this.greeted()
     this.headAt = this.readAt
-    this.matcher?.start()
     if (this.collector === null) this.collect()
     else this.collector.clearBody()
   }
 
   onContent(bytes: Uint8Array, start: number, end: number): void {
-    if (!this.listening) return
-    this.matcher?.part(bytes, start, end)
-    this.collector?.addBody(bytes, start, end)
+    if (this.listening || this.hasReply) this.matcher?.part(bytes, start, end)
+    if (this.listening) this.collector?.addBody(bytes, start, end)
   }
 
   onMessageEnd(): void {
-    if (this.listening && this.matcher?.end() === true) this.responseComplete()
+    if (!(this.listening || this.hasReply) || this.matcher?.end() !== true) return
+    if (this.listening) this.responseComplete()
+    else this.sink.extraReply?.(this.dueAt)
   }
 
   onPing(payload: Buffer): void {
@@ -238,6 +244,7 @@ class WebSocketConnection extends MessageSocket implements MessageHandler {
 
   private responseComplete(): void {
     this.listening = false
+    this.hasReply = this.message.payload !== null
     this.completed(SWITCHING, this.message.payload !== null)
   }
 
