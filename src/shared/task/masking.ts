@@ -1,3 +1,5 @@
+import { isPasswordName, isSecretHeader, isSecretName, isSecretParameter } from './secret-names.ts'
+
 /**
  * Masks secrets in recorded requests and responses, because these samples are stored, exported and shown to other
  * people.
@@ -6,10 +8,6 @@
 export const MASK = '•••'
 /** Shown instead of a private key. It has the PEM format of a key, so that the masked task is still valid. */
 export const MASKED_KEY = `-----BEGIN PRIVATE KEY-----\n${MASK}\n-----END PRIVATE KEY-----\n`
-const SECRET_HEADER =
-  /^(authorization|proxy-authorization|cookie|set-cookie|www-authenticate|authentication-info|.*(api[-_]?key|token|secret|session|password|credential|signature|jwt).*|x-auth.*|.*(?<!idempotency|websocket|surrogate|cache)-key)$/i
-const SECRET_PARAMETER =
-  /(token|key(?!word)|secret|password|passwd|pwd|auth(?!ors?$)|session|signature|^sig$|^code$|credential|jwt)/i
 
 /** Masks the values of secret header fields in a raw request or response head, and cuts it to `limit` characters. */
 export function maskHead(head: string, limit: number): string {
@@ -33,7 +31,7 @@ export function maskUrl(url: string, spares = NOTHING): string {
   if (parsed.hash !== '') parsed.hash = maskParameters(parsed.hash, isSpared)
   if (parsed.password !== '' && !isSpared(parsed.password)) parsed.password = MASK
   for (const name of new Set(parsed.searchParams.keys())) {
-    if (SECRET_PARAMETER.test(name) && !parsed.searchParams.getAll(name).every(isSpared))
+    if (isSecretParameter(name) && !parsed.searchParams.getAll(name).every(isSpared))
       parsed.searchParams.set(name, MASK)
   }
   return variables.restore(decodeMask(parsed.href))
@@ -50,12 +48,12 @@ function maskParameters(text: string, spares: IsVisible): string {
 /** Masks the value of a header whose name suggests a secret. */
 export function maskHeader(name: string, value: string, spares = NOTHING): string {
   if (/^referer$/i.test(name)) return maskParameters(value, spares)
-  return SECRET_HEADER.test(name) && !spares(value) ? MASK : value
+  return isSecretHeader(name) && !spares(value) ? MASK : value
 }
 
 /** Masks the value of a variable or form field whose name suggests a secret. */
 export function maskNamed(name: string, value: string, spares = NOTHING): string {
-  return SECRET_PARAMETER.test(name) && !spares(value) ? MASK : value
+  return isSecretParameter(name) && !spares(value) ? MASK : value
 }
 
 /**
@@ -73,36 +71,37 @@ const BODY_FIELDS = [
 const JSON_LIST = /("([^"\\]{1,100})"\s*:\s*\[)((?:\s*"(?:[^"\\]|\\.)*",?)+)/g
 const JSON_TEXT = /"((?:[^"\\]|\\.)*)"/g
 
-/** Replaces the values of the fields whose name matches `names`. A value in a JSON list has the name of the list. */
-function mapFields(body: string, names: RegExp, map: (value: string) => string): string {
+/** Replaces the values of the fields with a secret name. A value in a JSON list has the name of the list. */
+function mapFields(body: string, isSecret: (name: string) => boolean, map: (value: string) => string): string {
   const inField = (whole: string, head: string, name: string, value: string, end: string): string =>
-    names.test(name) ? head + map(value) + end : whole
+    isSecret(name) ? head + map(value) + end : whole
   const inList = (whole: string, head: string, name: string, values: string): string =>
-    names.test(name) ? head + values.replace(JSON_TEXT, (_, value: string) => `"${map(value)}"`) : whole
+    isSecret(name) ? head + values.replace(JSON_TEXT, (_, value: string) => `"${map(value)}"`) : whole
   return BODY_FIELDS.reduce((text, field) => text.replace(field, inField), body).replace(JSON_LIST, inList)
 }
 
 /** Masks fields such as `password` or `token` in a body that is JSON, XML, a URL-encoded form or a GraphQL query. */
 export function maskBody(body: string, spares = NOTHING): string {
   const masked = (value: string): string => (spares(value) ? value : MASK)
-  return mapFields(body, SECRET_PARAMETER, masked).replace(NUMERIC_PASSWORD, `$1"${MASK}"`)
+  return mapFields(body, isSecretParameter, masked).replace(NUMERIC_FIELD, (whole, head: string, name: string) =>
+    // Other numbers stay, such as `max_tokens`.
+    isPasswordName(name) || /secret$/i.test(name) ? `${head}"${MASK}"` : whole,
+  )
 }
 
-const NUMERIC_PASSWORD = /("\w{0,40}(?:password|passwd|pwd|secret)"\s*:\s*)\d+(?=\s*[,}])/gi
-/** Names of secret fields in responses. Unlike in requests, `code` and `key` stay visible, as they explain errors. */
-const SECRET_IN_RESPONSE = /token|secret|passw|jwt|(?:api|access|private)[-_]?key|session(?:[-_]?id)?$|credential/i
+const NUMERIC_FIELD = /("([^"\\]{1,100})"\s*:\s*)\d+(?=\s*[,}])/g
 
 /** Masks tokens in the body of a response, which may be cut off. Messages such as `"password": "is too short"` stay. */
 export function maskResponseBody(body: string): string {
   const masked = (value: string): string => (/^(?:Bearer )?\S{9,}$/.test(value) ? MASK : value)
   // The added quote closes a JSON string that was cut off.
-  return mapFields(`${body}"`, SECRET_IN_RESPONSE, masked).slice(0, -1)
+  return mapFields(`${body}"`, isSecretName, masked).slice(0, -1)
 }
 
 /** Returns the values that {@link maskBody} masks, as they are written in the body. */
 export function secretsInBody(body: string): string[] {
   const secrets: string[] = []
-  mapFields(body, SECRET_PARAMETER, (value) => {
+  mapFields(body, isSecretParameter, (value) => {
     secrets.push(value)
     return value
   })
@@ -114,7 +113,7 @@ function maskField(line: string): string {
   if (colon === -1) return line
   const name = line.slice(0, colon)
   if (name.toLowerCase() === 'location') return `${name}: ${maskUrl(line.slice(colon + 1).trim())}`
-  return SECRET_HEADER.test(name.trim()) ? `${name}: ${MASK}` : line
+  return isSecretHeader(name.trim()) ? `${name}: ${MASK}` : line
 }
 
 /** Restores the mask where the URL serializer has percent-encoded it. */

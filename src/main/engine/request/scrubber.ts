@@ -5,7 +5,7 @@ import { authTexts, SECRET_FIELDS } from '../../../shared/task/request/auth-text
 import { MASK } from '../../../shared/task/secrets/mask-spec.ts'
 import { maskNamed, maskHeader, secretsInBody } from '../../../shared/task/masking.ts'
 import { spellingsOf, type Spellings } from '../../../shared/task/secrets/secret-spellings.ts'
-import { secretValues } from '../../../shared/task/secrets/secret-columns.ts'
+import { secretValues, withNamedSecrets } from '../../../shared/task/secrets/secret-columns.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { basicOf } from '../transport/common/compiled-request.ts'
 import { secretsOfScript, secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
@@ -53,7 +53,8 @@ export function secretStepValues({ auth, steps = [] }: Pick<Sources, 'auth' | 's
 
 /** The values of secret columns in the rows that iteration `n` uses. */
 export function secretsOfRows({ data = {} }: Pick<Sources, 'data'>, rows: ValueSources['data'], n: number): string[] {
-  return Object.entries(data).flatMap(([name, { secret = [] }]) => {
+  return Object.entries(data).flatMap(([name, file]) => {
+    const { secret = [] } = withNamedSecrets(file)
     const cursor = secret.length === 0 ? undefined : rows.get(name)
     return cursor?.row(n).filter((_, i) => secret.includes(cursor.columns[i]!)) ?? []
   })
@@ -107,7 +108,7 @@ function secretsOf({
   return [
     ...Object.values(env),
     ...found.flatMap(({ certain, possible }) => [...certain, ...possible]),
-    ...Object.values(data).flatMap(secretValues).slice(0, MAX_OF_DATA),
+    ...Object.values(data).map(withNamedSecrets).flatMap(secretValues).slice(0, MAX_OF_DATA),
     constant(transport.passphrase ?? ''),
     ...fields,
     ...basic,

@@ -8,7 +8,7 @@ import type { AuthSpec, DataSpec, TaskSpec, RequestSpec, ScenarioSpec, Transport
 import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
 import { maskAllValues, masksIn, objectOf, ofEach, unmaskedValues, type Plain } from './masked-values.ts'
 import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl, type IsVisible } from '../masking.ts'
-import { hasMasks, maskColumns, unmaskColumns } from './secret-columns.ts'
+import { hasMasks, maskColumns, unmaskColumns, withNamedSecrets } from './secret-columns.ts'
 import { secretsOfScenario, secretsOfTask, type Secrets } from './stored-scenario.ts'
 
 /**
@@ -287,7 +287,9 @@ function maskRequest(request: RequestSpec, spares?: IsVisible): RequestSpec {
  * is kept, so that the run can be exported and opened elsewhere.
  */
 export function archivedSpec(spec: TaskSpec): TaskSpec {
-  const { scenarios, ...rest } = maskSpec(spec)
+  const { scenarios, ...rest } = maskSpec(
+    spec.data === undefined ? spec : { ...spec, data: ofEach(spec.data, withNamedSecrets) },
+  )
   return {
     ...rest,
     ...archivedWorkload(rest),

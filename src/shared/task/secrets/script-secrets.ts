@@ -1,5 +1,5 @@
-import { MASK, maskNamed } from '../masking.ts'
 import type { ScriptSpec } from '../script.ts'
+import { isSecretParameter } from '../secret-names.ts'
 
 /**
  * Finds the secrets among the values that a script gets from its environment and its `setup()`. Many of these are
@@ -17,7 +17,6 @@ export interface FoundSecrets {
 const MIN_LENGTH = 8
 /** A setup can return thousands of values, and each secret makes the search slower. */
 const MAX_OF_SETUP = 100
-const SHORT_FOR_PASSWORD = /(?:^|_)(?:pass|pw)(?:$|_)/i
 const URL_START = /^[a-z][\w+.-]*:\/\//
 const PATH_OR_HOST = /^(?:\/[\w./-]*|(?:localhost|\d{1,3}(?:\.\d{1,3}){3}|[a-z\d.-]+\.[a-z]{2,})(?::\d+)?)$/
 const NAME_OF_ADDRESS = /ur[il]|host|path|endpoint|domain|server/i
@@ -66,7 +65,7 @@ function isAddress([name, value]: readonly [string, string]): boolean {
 }
 
 function isNamedAsSecret([name, value]: readonly [string, string]): boolean {
-  return value.length >= MIN_LENGTH && (maskNamed(name, '') === MASK || SHORT_FOR_PASSWORD.test(name))
+  return value.length >= MIN_LENGTH && isSecretParameter(name)
 }
 
 /** The password of a URL, and the values of its secret parameters. */

@@ -2,10 +2,18 @@ import { parseCsv, writeCsv } from '../../csv.ts'
 import { objectOf } from '../data/data-text.ts'
 import { MASK } from '../masking.ts'
 import type { DataSpec } from '../task.ts'
+import { isSecretName } from '../secret-names.ts'
 
 /** Masks the secret columns of data, such as passwords. Only inline rows need this, because files are never shown. */
 
 type Row = [column: string, value: unknown][]
+
+/** Also marks the columns whose names say that they are secret. For results; the editor shows their values. */
+export function withNamedSecrets(data: DataSpec): DataSpec {
+  const { secret = [], columns = [] } = data
+  const named = columns.filter((name) => isSecretName(name) && !secret.includes(name))
+  return named.length === 0 ? data : { ...data, secret: [...secret, ...named] }
+}
 
 export function maskColumns(data: DataSpec): DataSpec {
   const { secret = [], content } = data
