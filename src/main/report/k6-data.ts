@@ -287,6 +287,8 @@ function metricOf({ metric }: Threshold): string {
       return 'http_req_duration'
     case 'service':
       return 'stampede_service_time'
+    case 'stream':
+      return 'stampede_stream'
     case 'lag':
       return 'stampede_schedule_lag'
     case 'errors':

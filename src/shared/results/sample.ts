@@ -155,6 +155,12 @@ export interface StreamTally {
   firstChunk: Uint8Array
   /** Time between consecutive parts of the same response. */
   gap: Uint8Array
+  /** Only for language models: from the actual send to the first generated text. */
+  firstText?: Uint8Array
+  /** Generated tokens, if the responses report them. */
+  tokens?: number
+  /** The speed of each answer, in thousandths. */
+  tokensPerSecond?: Uint8Array
 }
 
 /** Results of one step. */
@@ -171,6 +177,8 @@ export interface StepTally {
   statusTimes?: StatusTimes
   /** From the actual send to the last byte. */
   service: Uint8Array
+  /** Only for a step whose responses are streams. */
+  stream?: StreamTally
 }
 
 export interface ErrorTally extends Translatable {

@@ -28,6 +28,21 @@ export interface Distribution {
   max: number | null
 }
 
+export type TokenSpeed = Record<'min' | 'p5' | 'p50' | 'mean' | 'max', number | null>
+
+/** The results of streamed responses. The optional ones exist only for language models. */
+export interface StreamResult {
+  chunks: number
+  firstChunk: Distribution
+  gap: Distribution
+  /** From the actual send to the first generated text. */
+  firstText?: Distribution
+  /** Generated tokens, as the responses report them. */
+  tokens?: number
+  /** The speed of single answers, after their first text. */
+  tokensPerSecond?: TokenSpeed
+}
+
 /**
  * Limit for the nodes in one {@link Point}. A point is stored for every second, so its size must not grow with the
  * cluster.
@@ -318,7 +333,7 @@ export interface Summary {
    * Only for streamed responses, which consist of SSE events, chunks or gRPC messages. `firstChunk`: from the actual
    * send to the first of them; `gap`: between consecutive ones.
    */
-  stream?: { chunks: number; firstChunk: Distribution; gap: Distribution }
+  stream?: StreamResult
   /** For a task without steps, the only element is the task itself. For a script: its requests by name, and its groups. */
   steps: StepResult[]
   /** Only for a task with steps or a script. */

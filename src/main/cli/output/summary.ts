@@ -30,6 +30,7 @@ import { namedInThresholds, OTHER_NAMES } from '../../../shared/results/counting
 import { byFailures, mostImportant, worstStepFirst } from '../../../shared/results/views/long-lists.ts'
 import { mixedStatuses } from '../../../shared/results/views/status-shares.ts'
 import { CAUSES, OUTCOME_MARKS } from '../../../shared/results/ending.ts'
+import { tokenSpeedTexts } from '../../../shared/results/views/token-speed.ts'
 
 type Paint = ReturnType<typeof painter>
 
@@ -218,9 +219,17 @@ function streamRows({ stream }: Summary, row: Row, word: Words<Word>): string[] 
     (['p50', 'p95', 'p99', 'max'] as const).map((name) => `${name} ${latency(distribution[name])}`).join('  ')
   return [
     '',
-    row('stream', pad(word('chunks', { n: count(stream.chunks) }), 22)),
+    row(
+      'stream',
+      pad(word('chunks', { n: count(stream.chunks) }), 22),
+      ...(stream.tokens === undefined ? [] : [word('tokens', { n: count(stream.tokens) })]),
+    ),
     row('', pad(word('firstChunk'), 22), times(stream.firstChunk)),
     row('', pad(word('betweenChunks'), 22), times(stream.gap)),
+    ...(stream.firstText === undefined ? [] : [row('', pad(word('firstText'), 22), times(stream.firstText))]),
+    ...(stream.tokensPerSecond === undefined
+      ? []
+      : [row('', pad(word('tokenSpeed'), 22), tokenSpeedTexts(stream.tokensPerSecond).join('  '))]),
   ]
 }
 

@@ -17,6 +17,7 @@ import { ContentDecoder } from './content-decoder.ts'
 import { LiveTally, SampleQuota } from './tally.ts'
 import { recordDuration } from '../../../shared/task/load/duration-trend.ts'
 import { isTimeout } from '../transport/common/failure.ts'
+import type { ModelAnswer } from '../../../shared/results/counting/stream-total.ts'
 
 const SAMPLE_HEAD_CHARACTERS = 2048
 /** Arrivals with a smaller delay count as on time, µs. */
@@ -218,11 +219,11 @@ export class Recorder implements LaneSink {
   }
 
   pieceReceived(dueAt: number, first: boolean, ms: number): void {
-    const { pieces } = this.tallyFor(dueAt)
-    if (pieces === null) return
-    pieces.count++
-    if (first) pieces.first.record(micros(ms))
-    else pieces.gap.record(micros(ms))
+    this.tallyFor(dueAt).pieces?.recordPiece(first, ms)
+  }
+
+  answerMeasured(dueAt: number, answer: ModelAnswer): void {
+    this.tallyFor(dueAt).pieces?.recordAnswer(answer)
   }
 
   failed(dueAt: number, sentAt: number, now: number, kind: ErrorKind, message: Text, bytesReceived: number): void {

@@ -10,6 +10,7 @@ import { errorKey } from '../../../shared/results/counting/error-groups.ts'
 import type { Tally, StepTally, ErrorTally } from '../../../shared/results/sample.ts'
 import { ScriptTally } from './script-tally.ts'
 import { noDurations, type DurationSums } from '../../../shared/task/load/duration-trend.ts'
+import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 
 const STATUSES = 1000
 
@@ -43,7 +44,7 @@ export class LiveTally {
   readonly tls = new Histogram()
   readonly dns = new Histogram()
   /** For responses that are streams; null for a task without any. */
-  readonly pieces: { count: number; first: Histogram; gap: Histogram } | null
+  readonly pieces: StreamTotal | null
 
   /** The metrics of a script, and the duration of iterations that can send several requests. */
   readonly metrics = new MetricTotals()
@@ -58,7 +59,7 @@ export class LiveTally {
     { streams = false, steps = [], names }: { streams?: boolean; steps?: readonly number[]; names?: FoundNames } = {},
   ) {
     this.script = names === undefined ? null : new ScriptTally(names)
-    this.pieces = streams ? { count: 0, first: new Histogram(), gap: new Histogram() } : null
+    this.pieces = streams ? new StreamTotal() : null
     this.checksPassed = new Float64Array(checks)
     this.checksFailed = new Float64Array(checks)
     let from = 0
@@ -83,7 +84,7 @@ export class LiveTally {
         this.response.count +
         this.errors.size +
         this.connect.count +
-        (this.pieces?.count ?? 0) ===
+        (this.pieces?.chunks ?? 0) ===
       0
     )
   }
@@ -115,21 +116,13 @@ export class LiveTally {
       ...rareCounts(this),
       ...(failed === 0 ? {} : { unanswered: this.unanswered }),
       ...(this.durations.count === 0 ? {} : { durations: this.durations }),
-      ...this.#stream(),
+      ...(this.pieces === null ? {} : { stream: this.pieces.drain() }),
       ...(this.steps.length === 0 ? {} : { steps: this.steps.map((step) => step.drain()) }),
       ...this.script?.drain(),
       ...this.metrics.encoded(),
     }
     this.#clear()
     return tally
-  }
-
-  #stream(): Pick<Tally, 'stream'> {
-    const { pieces } = this
-    if (pieces === null) return {}
-    const chunks = pieces.count
-    pieces.count = 0
-    return { stream: { chunks, firstChunk: drain(pieces.first), gap: drain(pieces.gap) } }
   }
 
   #statuses(): Record<string, number> {
@@ -164,6 +157,8 @@ export class LiveStepTally {
   readonly checksFailed: Float64Array
   readonly response = new ResponseTimes()
   readonly service = new Histogram()
+  /** Null until a response of the step is streamed. */
+  pieces: StreamTotal | null = null
 
   constructor(checksPassed: Float64Array, checksFailed: Float64Array) {
     this.checksPassed = checksPassed
@@ -173,7 +168,13 @@ export class LiveStepTally {
   drain(): StepTally {
     const { requests, failed } = this
     this.requests = this.failed = 0
-    return { requests, failed, ...drainResponses(this.response), service: drain(this.service) }
+    return {
+      requests,
+      failed,
+      ...drainResponses(this.response),
+      service: drain(this.service),
+      ...(this.pieces === null ? {} : { stream: this.pieces.drain() }),
+    }
   }
 }
 

@@ -8,6 +8,8 @@ import { card, html, table, type Cell, type Markup } from './markup.ts'
 import { hatchingLegend } from './plot.ts'
 import { errorChart, rateChart, requestChart } from './rate-charts.ts'
 import { sceneOf, type ReportView } from './view.ts'
+import { tokensText } from '../../../shared/results/views/token-speed.ts'
+import { STREAM_TIMES } from '../../../shared/task/thresholds/stream-threshold.ts'
 
 const EVENTS_IN_TITLE = 3
 
@@ -86,15 +88,15 @@ function streams({
   words,
 }: ReportView): Markup | null {
   if (stream === undefined) return null
-  const rows = (['firstChunk', 'gap'] as const).map((name) => [
+  const rows = STREAM_TIMES.filter((name) => stream[name] !== undefined).map((name) => [
     words(`stream.${name}`),
-    ...PHASE_COLUMNS.map((column) => sorted(stream[name][column])),
+    ...PHASE_COLUMNS.map((column) => sorted(stream[name]![column])),
   ])
   return card(
     'streams',
     words('report.streams'),
     table(words('report.streams'), [words('times.phase'), ...PHASE_COLUMNS], rows),
-    words('report.pieces', { count: count(stream.chunks) }),
+    [words('report.pieces', { count: count(stream.chunks) }), ...tokensText(stream, words)].join(' · '),
   )
 }
 

@@ -6,8 +6,9 @@ import { useRunCharts } from '../charts/run-charts.ts'
 import CardBox from '../components/CardBox.vue'
 import ScrolledTable from '../components/ScrolledTable.vue'
 import { useText } from '../locales/use-text.ts'
+import { tokensText } from '../../../shared/results/views/token-speed.ts'
 
-/** For streamed responses: the time to the first chunk, and between chunks. */
+/** For streamed responses: the time to the first chunk, and between chunks. For language models also their tokens. */
 const props = defineProps<{ stream: NonNullable<RunView['stream']> }>()
 const { t } = useText()
 /** The figures always cover the whole run. During a zoom, the subtitle points this out. */
@@ -15,6 +16,7 @@ const charts = useRunCharts()
 const rows = computed(() => [
   { name: t('run.firstChunk'), figures: props.stream.firstChunk },
   { name: t('run.gap'), figures: props.stream.gap },
+  ...(props.stream.firstText ? [{ name: t('stream.firstText'), figures: props.stream.firstText }] : []),
 ])
 </script>
 
@@ -48,11 +50,15 @@ const rows = computed(() => [
         </tr>
       </tbody>
     </ScrolledTable>
+    <p v-if="stream.tokens !== undefined" class="tokens">{{ tokensText(stream, t).join(' · ') }}</p>
   </CardBox>
 </template>
 
 <style scoped>
 .stream {
   flex: none;
+}
+.tokens {
+  margin: 8px 0 0;
 }
 </style>

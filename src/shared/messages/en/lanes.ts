@@ -130,6 +130,7 @@ export const lanes = {
   'socket.tlsCode': 'TLS failure ({code})',
   'socket.code': 'socket failure ({code})',
   'connection.notInTime': 'no connection in time',
+  'streamFailure.error': 'error event in the stream: {reason}',
   'streamFailure.ended': 'the stream ended before the expected data arrived',
   'tcpFailure.noMatch': 'no match in the first 16 KiB of the response; use "until" for longer ones',
   'tcpFailure.unexpected': 'the response is not the expected one',

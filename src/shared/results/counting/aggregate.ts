@@ -339,10 +339,7 @@ export class RunAggregate implements MeasuredRun {
 
   /** Timing of streamed responses; null if there were none. */
   stream(): Summary['stream'] | null {
-    const { stream } = this.#total
-    return stream === null
-      ? null
-      : { chunks: stream.chunks, firstChunk: distributionOf(stream.firstChunk), gap: distributionOf(stream.gap) }
+    return this.#total.stream?.result() ?? null
   }
 
   /** The steps and transactions, in the order of the step tallies. */

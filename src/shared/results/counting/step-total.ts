@@ -1,6 +1,7 @@
 import { Histogram, readCells, type Cells } from '../histogram.ts'
 import type { StepTally, Tally } from '../sample.ts'
 import { readStatuses, ResponseTimes, type StatusCells } from './response-times.ts'
+import { readStream, StreamTotal, type ReadStream } from './stream-total.ts'
 
 /** Total results of one step. */
 export interface StepTotal {
@@ -8,6 +9,7 @@ export interface StepTotal {
   failed: number
   readonly response: ResponseTimes
   readonly service: Histogram
+  stream?: StreamTotal | undefined
 }
 
 /** A step tally with decoded histograms. */
@@ -15,16 +17,18 @@ export type ReadStep = Pick<StepTally, 'requests' | 'failed'> & {
   response: Cells
   statuses: StatusCells
   service: Cells
+  stream?: ReadStream
 }
 
 /** Throws AppError `bad-input` for a damaged histogram. */
 export function readSteps(steps: readonly StepTally[] | undefined): ReadStep[] {
-  return (steps ?? []).map(({ requests, failed, response, statusTimes, service }) => ({
+  return (steps ?? []).map(({ requests, failed, response, statusTimes, service, stream }) => ({
     requests,
     failed,
     response: readCells(response),
     statuses: readStatuses(statusTimes),
     service: readCells(service),
+    ...(stream === undefined ? {} : { stream: readStream(stream) }),
   }))
 }
 
@@ -33,12 +37,13 @@ export function readSteps(steps: readonly StepTally[] | undefined): ReadStep[] {
  * @param places indexes of the totals. Default: the order of the steps.
  */
 export function addSteps(to: StepTotal[], steps: readonly ReadStep[], places?: readonly number[]): void {
-  steps.forEach(({ requests, failed, response, statuses, service }, i) => {
+  steps.forEach(({ requests, failed, response, statuses, service, stream }, i) => {
     const total = stepAt(to, places?.[i] ?? i)
     total.requests += requests
     total.failed += failed
     total.response.mergeCells(response, statuses)
     total.service.mergeCells(service)
+    if (stream !== undefined) (total.stream ??= new StreamTotal()).add(stream)
   })
 }
 
@@ -57,12 +62,13 @@ export function encodedSteps(steps: readonly StepTotal[]): Pick<Tally, 'steps'> 
   return steps.length === 0
     ? {}
     : {
-        steps: steps.map(({ requests, failed, response, service }) => ({
+        steps: steps.map(({ requests, failed, response, service, stream }) => ({
           requests,
           failed,
           response: response.encode(),
           statusTimes: response.encodeStatuses(),
           service: service.encode(),
+          ...(stream === undefined ? {} : { stream: stream.encode() }),
         })),
       }
 }
@@ -73,5 +79,6 @@ export function clearSteps(steps: readonly StepTotal[]): void {
     step.requests = step.failed = 0
     step.response.clear()
     step.service.clear()
+    step.stream = undefined
   }
 }

@@ -8,6 +8,7 @@ import { readStatuses, ResponseTimes } from './response-times.ts'
 import { unreportedIn, type Unreported } from './unreported.ts'
 import { addDurations, noDurations, type DurationSums } from '../../task/load/duration-trend.ts'
 import { answeredIn } from './answers.ts'
+import { readStream, StreamTotal } from './stream-total.ts'
 
 /** Names of the histograms in a {@link Tally}. */
 export const TIMES = ['response', 'service', 'lag', 'firstByte', 'connect', 'tls', 'dns'] as const
@@ -40,13 +41,6 @@ export interface SavedTotal extends RareCounts {
   names?: NonNullable<Tally['names']>
   metrics?: NonNullable<Tally['metrics']>
   stream?: StreamTally
-}
-
-/** Total of all streamed responses. */
-export interface StreamTotal {
-  chunks: number
-  readonly firstChunk: Histogram
-  readonly gap: Histogram
 }
 
 /** Sum of tallies: counts are added, histograms merged. Failures are grouped separately (`error-groups.ts`). */
@@ -83,19 +77,12 @@ export class TallyTotal {
     const cells = Object.fromEntries(TIMES.map((name) => [name, readCells(tally[name])])) as Record<TimeName, Cells>
     const statuses = readStatuses(tally.statusTimes)
     const steps = readSteps(tally.steps)
-    const stream =
-      tally.stream === undefined
-        ? null
-        : {
-            chunks: tally.stream.chunks,
-            firstChunk: readCells(tally.stream.firstChunk),
-            gap: readCells(tally.stream.gap),
-          }
+    const stream = tally.stream === undefined ? null : readStream(tally.stream)
     verifyMetrics(tally)
     const places = this.names.placesOf(tally)
     this.metrics.addAll(tally)
     addSteps(this.steps, steps, places.steps)
-    if (stream !== null) this.#addStream(stream)
+    if (stream !== null) this.#streamTotal().add(stream)
     for (const name of TIMES) if (name !== 'response') this.times[name].mergeCells(cells[name])
     this.times.response.mergeCells(cells.response, statuses)
     for (const what of unreportedIn(tally, cells.response.count)) this.unreported.add(what)
@@ -120,12 +107,7 @@ export class TallyTotal {
     for (const what of unreported) this.unreported.add(what)
     for (const name of TIMES) this.times[name].merge(times[name])
     this.metrics.addAll(metrics.encoded())
-    if (stream !== null) {
-      const to = this.#streamTotal()
-      to.chunks += stream.chunks
-      to.firstChunk.merge(stream.firstChunk)
-      to.gap.merge(stream.gap)
-    }
+    if (stream !== null) this.#streamTotal().merge(stream)
     this.#addAnswers(unanswered, durations)
     const firstCheck = this.checks.length
     this.#addCounts(
@@ -159,14 +141,8 @@ export class TallyTotal {
       ...encodedSteps(this.steps),
       ...this.names.list(),
       ...this.metrics.encoded(),
-      ...this.#encodedStream(),
+      ...(this.stream === null ? {} : { stream: this.stream.encode() }),
     }
-  }
-
-  #encodedStream(): Pick<Tally, 'stream'> {
-    if (this.stream === null) return {}
-    const { chunks, firstChunk, gap } = this.stream
-    return { stream: { chunks, firstChunk: firstChunk.encode(), gap: gap.encode() } }
   }
 
   static restore(saved: SavedTotal, named?: ReadonlySet<string>): TallyTotal {
@@ -177,12 +153,7 @@ export class TallyTotal {
     const places = total.names.placesOf(saved)
     total.metrics.addAll(saved)
     addSteps(total.steps, readSteps(saved.steps), places.steps)
-    if (saved.stream !== undefined)
-      total.#addStream({
-        chunks: saved.stream.chunks,
-        firstChunk: readCells(saved.stream.firstChunk),
-        gap: readCells(saved.stream.gap),
-      })
+    if (saved.stream !== undefined) total.#streamTotal().add(readStream(saved.stream))
     const { counts, statuses, checks } = saved
     total.#addCounts({ ...counts, ...rareCounts(saved), statuses, checks }, places.checks)
     total.#addAnswers(saved.unanswered ?? 0, saved.durations)
@@ -194,15 +165,8 @@ export class TallyTotal {
     if (durations !== undefined) addDurations(this.durations, durations)
   }
 
-  #addStream({ chunks, firstChunk, gap }: { chunks: number; firstChunk: Cells; gap: Cells }): void {
-    const stream = this.#streamTotal()
-    stream.chunks += chunks
-    stream.firstChunk.mergeCells(firstChunk)
-    stream.gap.mergeCells(gap)
-  }
-
   #streamTotal(): StreamTotal {
-    return (this.stream ??= { chunks: 0, firstChunk: new Histogram(), gap: new Histogram() })
+    return (this.stream ??= new StreamTotal())
   }
 
   #addCounts(tally: Counts & RareCounts & Pick<Tally, 'statuses' | 'checks'>, places?: readonly number[]): void {

@@ -20,6 +20,7 @@ import { NO_STEP, placeOfPart, type MeasuredPart } from './measured-parts.ts'
 import type { StepTotal } from './step-total.ts'
 import { statusFigures } from './status-results.ts'
 import { isIncomplete } from './unreported.ts'
+import { streamFigures } from './stream-total.ts'
 
 interface Watched {
   threshold: Threshold
@@ -115,7 +116,7 @@ function watched(text: string, failingSinceMs: number | null): Watched {
  * @param parts the step or transaction for each element of `steps`.
  */
 export function figuresOf(
-  { counts, checks, times, steps, metrics, statuses, unreported, unanswered }: TallyTotal,
+  { counts, checks, times, steps, metrics, statuses, unreported, unanswered, stream }: TallyTotal,
   rates: { ofTarget: number | null; achieved: number; seconds?: number; hasSteps?: boolean; isScript?: boolean },
   parts: readonly MeasuredPart[] = [],
 ): ThresholdFigures {
@@ -133,11 +134,12 @@ export function figuresOf(
     iterations: counts.completed,
     dropped: counts.dropped,
     requests: counts.requests,
+    ...streamFigures(stream),
     perSecond(count, of) {
       const { achieved, seconds = 0, hasSteps = false, isScript = false } = rates
       if (counts.completed === 0) return null
       // As in k6, the rates of a script include failures and refer to the whole run.
-      const isOfWholeRun = isScript || of === 'dropped' || (of !== 'iterations' && hasSteps)
+      const isOfWholeRun = isScript || of === 'dropped' || of === 'stream' || (of !== 'iterations' && hasSteps)
       if (isOfWholeRun) return seconds > 0 ? count / seconds : null
       return (achieved * count) / Math.max(1, counts.completed - (of === 'responses' ? unanswered : 0))
     },
@@ -169,12 +171,16 @@ function failedRequests(requests: readonly StepTotal[]): MetricFigures | null {
   return { unit: '', stat: () => null, figure: (name) => (name === 'rate' ? failed / all : null) }
 }
 
-function stepFigures({ requests, failed, response, service }: StepTotal, { transaction }: MeasuredPart): StepFigures {
+function stepFigures(
+  { requests, failed, response, service, stream }: StepTotal,
+  { transaction }: MeasuredPart,
+): StepFigures {
   return {
     responseMs: (stat) => statMs(response, stat),
     serviceMs: (stat) => statMs(service, stat),
     errorRate: requests === 0 ? null : failed / requests,
     requests,
+    ...streamFigures(stream),
     ...(transaction ? {} : { ofStatus: (filter: string) => statusFigures(filter, response, requests) }),
   }
 }

@@ -13,6 +13,7 @@ import { timesWithStatus } from './status-results.ts'
 import type { StepTotal } from './step-total.ts'
 import type { TallyTotal } from './tally-total.ts'
 import type { ValueHistogram } from '../value-histogram.ts'
+import { streamFigures, type StreamTotal } from './stream-total.ts'
 
 /**
  * A check on the response time. `place` is its index among the checks of the task. `ms` is its limit; null in a task
@@ -74,6 +75,7 @@ export function withoutDelay(
     responseMs: (stat) => lowestMs(times.response, stat, delay.delays, fastestMs),
     serviceMs: (stat) => lowestMs(times.service, stat, delay.delays, fastestMs),
     firstByteMs: (stat) => lowestMs(times.firstByte, stat, delay.delays, 0),
+    ...streamWithoutDelay(total.stream, delay.delays),
     lagMs: (stat) => shown.lagMs(stat),
     errorRate: shown.errorRate === null ? null : Math.max(0, counts.failed - delay.failures - slow) / counts.completed,
     rateOfTarget:
@@ -102,11 +104,21 @@ export function withoutDelay(
       const result = steps[place] ?? NO_STEP
       return {
         ...stepWithoutDelay(result, part.maxRequests, failed, delay),
+        ...streamWithoutDelay(result.stream, delay.delays),
         requests: withHeldBack(result.requests),
         ...statusesWithoutDelay(shown.ofStep(name), result.response, delay.delays, fastestMs, withHeldBack),
       }
     },
   }
+}
+
+/** Only times that begin with the request are corrected. A delay can make gaps and speeds better as well as worse. */
+function streamWithoutDelay(total: StreamTotal | null | undefined, delays: Histogram): Pick<StepFigures, 'stream'> {
+  const { stream } = streamFigures(total)
+  if (stream === undefined) return {}
+  const stat: typeof stream.stat = (name, which) =>
+    name === 'firstChunk' || name === 'firstText' ? lowestMs(total![name], which, delays, 0) : stream.stat(name, which)
+  return { stream: { ...stream, stat } }
 }
 
 function iterationsWithoutDelay(

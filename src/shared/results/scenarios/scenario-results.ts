@@ -262,10 +262,7 @@ export class ScenarioResults implements MeasuredRun {
   }
 
   stream(): Summary['stream'] | null {
-    const { stream } = this.#total.total
-    return stream === null
-      ? null
-      : { chunks: stream.chunks, firstChunk: distributionOf(stream.firstChunk), gap: distributionOf(stream.gap) }
+    return this.#total.total.stream?.result() ?? null
   }
 
   /** One row for each scenario, which counts its iterations. */

@@ -23,7 +23,12 @@ export function shownThreshold({ scenario, expression, value, unit }: JudgedThre
 
 /** Names the figure of a threshold at the beginning of a sentence: `p99`, `login: The error rate`. */
 function figureName(threshold: Threshold, ofScenario: string): Text {
-  if (threshold.metric === 'custom' || 'stat' in threshold || threshold.status !== undefined)
+  if (
+    threshold.metric === 'custom' ||
+    threshold.metric === 'stream' ||
+    'stat' in threshold ||
+    threshold.status !== undefined
+  )
     return `${ofScenario}${formatMetric(threshold)}`
   const ofStep = threshold.step === undefined ? '' : `${formatStepName(threshold.step)}: `
   return msg(`figure.${threshold.metric}`, { of: `${ofScenario}${ofStep}` })

@@ -4,7 +4,7 @@ import type { ThresholdResult, RunEvent, ErrorGroup } from '../summary.ts'
 import { shownValue } from '../verdict/threshold-value.ts'
 import type { RunTextKey } from '../../locales/run.ts'
 import type { Words } from '../../locales/words.ts'
-import { formatStepName, type Threshold } from '../../task/thresholds/threshold.ts'
+import { formatMetric, formatStepName, type Threshold } from '../../task/thresholds/threshold.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { pauseLength } from '../pauses.ts'
 
@@ -30,6 +30,10 @@ export function thresholdLabel(expression: string, t: Words<RunTextKey>): string
 /** Name of the metric only: `p99`, `service p99`, `errors`. */
 function metricName(threshold: Threshold, t: Words<RunTextKey>): string {
   if (threshold.metric === 'custom') return threshold.figure
+  if (threshold.metric === 'stream') {
+    const { step: _, ...ofRun } = threshold
+    return formatMetric(ofRun)
+  }
   if (!('stat' in threshold)) return t(`threshold.${threshold.metric}`)
   const stat = typeof threshold.stat === 'number' ? `p${String(threshold.stat)}` : threshold.stat
   return threshold.metric === 'response' ? stat : t(`threshold.${threshold.metric}`, { stat })

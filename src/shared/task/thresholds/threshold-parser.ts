@@ -11,6 +11,7 @@ import {
   type ParsedThreshold,
   type Threshold,
 } from './threshold.ts'
+import { STREAM_COUNTS, STREAM_METRICS, STREAM_TIMES } from './stream-threshold.ts'
 
 /**
  * Parses thresholds, also those of k6 (`k6-threshold.ts`). For response times, the name of the k6 metric may be left
@@ -69,6 +70,7 @@ function withName(text: string): { name: string | undefined; condition: string }
 }
 
 function parseCondition(metric: string, operator: Bound, limit: string): ParsedThreshold {
+  if (/^stream\b/i.test(metric)) return parseOfStream(metric, operator, limit)
   const share = SHARES.find((known) => known === metric.toLowerCase())
   if (share !== undefined) return parseShare(share, operator, limit)
   const counted = COUNTS.find((known) => known === metric.toLowerCase())
@@ -101,18 +103,11 @@ function parseLatency(name: string, operator: Bound, limit: string): ParsedThres
         'lag.p99',
         ...SHARES,
         ...COUNTS,
+        'stream.firstChunk.p95',
       ]),
     )
   const ms = group === '' && K6_STAT.test(figure) && PLAIN_NUMBER.test(limit) ? Number(limit) : parseTime(limit)
-  if (ms === null)
-    return refuseThreshold(
-      msg('threshold.timeInvalid', { value: show(limit) }),
-      msg('threshold.timeExample', {
-        metric: name,
-        operator,
-        example: /^[\d.]+$/.test(limit) ? `${limit}ms` : '200ms',
-      }),
-    )
+  if (ms === null) return refuseTime(name, operator, limit)
   return accept({ metric: TIMES[group.toLowerCase() as keyof typeof TIMES], stat, operator, limit: ms })
 }
 
@@ -137,12 +132,45 @@ function parseShare(metric: (typeof SHARES)[number] | 'requests', operator: Boun
 /** Parses `1000` (how many in all) and `50/s`. */
 function parseCount(metric: (typeof COUNTS)[number], operator: Bound, limit: string): ParsedThreshold {
   const number = parseDecimal(limit.replace(PER_SECOND, ''))
-  if (number === null || number > MAX_COUNT)
-    return refuseThreshold(
-      msg('threshold.countInvalid', { value: show(limit) }),
-      msg('threshold.countExample', { metric, operator }),
-    )
+  if (number === null || number > MAX_COUNT) return refuseCount(metric, operator, limit)
   return accept({ metric, unit: PER_SECOND.test(limit) ? '/s' : '', operator, limit: number })
+}
+
+/** Parses `stream.gap.p99<1s`, `stream.tokensPerSecond.p50>30` and `stream.tokens>500/s`. */
+function parseOfStream(name: string, operator: Bound, limit: string): ParsedThreshold {
+  const [, written, rest] = /^stream\.(\w+)(?:\.(.+))?$/.exec(name.toLowerCase()) ?? []
+  const stat = parseStat(rest ?? '')
+  const time = STREAM_TIMES.find((known) => known.toLowerCase() === written)
+  if (time !== undefined && stat !== null) {
+    const ms = parseTime(limit)
+    return ms === null
+      ? refuseTime(name, operator, limit)
+      : accept({ metric: 'stream', figure: time, stat, operator, limit: ms })
+  }
+  const counted = STREAM_COUNTS.find((known) => known === written && rest === undefined)
+  if (counted === undefined && (written !== 'tokenspersecond' || stat === null))
+    return refuseThreshold(msg('threshold.metricUnknown', { metric: show(name) }), didYouMean(name, STREAM_METRICS))
+  const number = parseDecimal(limit.replace(PER_SECOND, ''))
+  if (number === null || number > MAX_COUNT) return refuseCount(name, operator, limit)
+  const bound = { metric: 'stream', operator, limit: number } as const
+  return counted === undefined
+    ? accept({ ...bound, figure: 'tokensPerSecond', speed: stat!, unit: '' })
+    : accept({ ...bound, figure: counted, unit: PER_SECOND.test(limit) ? '/s' : '' })
+}
+
+function refuseTime(metric: string, operator: Bound, limit: string): ParsedThreshold {
+  const example = /^[\d.]+$/.test(limit) ? `${limit}ms` : '200ms'
+  return refuseThreshold(
+    msg('threshold.timeInvalid', { value: show(limit) }),
+    msg('threshold.timeExample', { metric, operator, example }),
+  )
+}
+
+function refuseCount(metric: string, operator: Bound, limit: string): ParsedThreshold {
+  return refuseThreshold(
+    msg('threshold.countInvalid', { value: show(limit) }),
+    msg('threshold.countExample', { metric, operator }),
+  )
 }
 
 function accept(threshold: Threshold): ParsedThreshold {

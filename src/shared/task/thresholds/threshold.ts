@@ -5,9 +5,10 @@ import { exact, formatTime } from '../../quantity.ts'
 import { isK6Metric, ITERATION_DURATION } from './k6-metrics.ts'
 import { formatStatusFilter, parseStatusFilter } from './status-filter.ts'
 import { show } from '../../suggest.ts'
+import type { StreamCount, StreamDistribution, StreamTime } from './stream-threshold.ts'
 
 /** What a threshold can limit as a number or as a rate. */
-type Counted = 'requests' | 'responses' | 'iterations' | 'dropped'
+type Counted = 'requests' | 'responses' | 'iterations' | 'dropped' | 'stream'
 
 /**
  * A threshold: a condition that the results of a whole run must fulfil, or those of one step or transaction.
@@ -15,6 +16,7 @@ type Counted = 'requests' | 'responses' | 'iterations' | 'dropped'
  *     p99<200ms · p99.9<1s · min, mean, max · service.p99<100ms · firstByte.p99<50ms · lag.p99<2ms
  *     errors<1% · rate>=95% · checks>99%
  *     requests>1000 · requests>=50/s · iterations>1000 · iterations>=50/s · dropped<10
+ *     stream.firstText.p95<1s · stream.tokensPerSecond.p50>30 · stream.tokens>=500/s
  *     login: p95<300ms · "Log in": errors<1% · p95(login)<300ms
  *     p95{status:200}<300ms · requests{status:5xx}<10 · login: requests{status:429}<1%
  *
@@ -31,6 +33,9 @@ export type Threshold = {
   | { metric: 'errors' | 'rate' | 'checks'; operator: Bound; limit: number }
   | { metric: 'requests' | 'iterations' | 'dropped'; unit: '' | '/s'; operator: Bound; limit: number }
   | { metric: 'requests'; unit: '%'; operator: Bound; limit: number }
+  | { metric: 'stream'; figure: StreamTime; stat: Stat; operator: Bound; limit: number }
+  | { metric: 'stream'; figure: 'tokensPerSecond'; speed: Stat; unit: ''; operator: Bound; limit: number }
+  | { metric: 'stream'; figure: StreamCount; unit: '' | '/s'; operator: Bound; limit: number }
   | { metric: 'custom'; figure: MetricFigure; unit: ''; operator: Bound; limit: number }
 )
 
@@ -92,6 +97,8 @@ export interface StepFigures {
   errorRate: number | null
   /** Sent requests, including redirects; for a step those that have ended. */
   requests: number
+  /** Missing if no response was streamed. */
+  stream?: Record<StreamCount, number | null> & { stat: (name: StreamDistribution, stat: Stat) => number | null }
   /** Missing for a transaction, which has no status. */
   ofStatus?(filter: string): StatusFigures
   /** Set only for a scenario, whose rates use its own duration. The rates of a step use the duration of its run. */
@@ -124,10 +131,23 @@ export function formatPlainThreshold(threshold: Threshold & { stat: Stat }): str
 export function formatMetric(threshold: Threshold): string {
   const of = threshold.step === undefined ? '' : `${formatStepName(threshold.step)}: `
   if (threshold.metric === 'custom') return `${of}${threshold.figure}`
+  if (threshold.metric === 'stream') {
+    const stat = statOf(threshold)
+    return `${of}stream.${threshold.figure}${stat === null ? '' : `.${formatStat(stat)}`}`
+  }
   const status = formatStatusFilter(threshold.status)
   if (!('stat' in threshold)) return `${of}${threshold.metric}${status}`
   const { metric, stat } = threshold
-  return `${of}${metric === 'response' ? '' : `${metric}.`}${typeof stat === 'number' ? `p${stat}` : stat}${status}`
+  return `${of}${metric === 'response' ? '' : `${metric}.`}${formatStat(stat)}${status}`
+}
+
+function formatStat(stat: Stat): string {
+  return typeof stat === 'number' ? `p${stat}` : stat
+}
+
+function statOf(threshold: Threshold): Stat | null {
+  if ('speed' in threshold) return threshold.speed
+  return 'stat' in threshold ? threshold.stat : null
 }
 
 function formatLimit(threshold: Threshold): string {
@@ -141,7 +161,14 @@ export function formatStepName(name: string): string {
 }
 
 /** The metrics that also exist for a step or transaction. */
-const OF_STEP: ReadonlySet<Threshold['metric']> = new Set(['response', 'service', 'errors', 'requests', 'custom'])
+const OF_STEP: ReadonlySet<Threshold['metric']> = new Set([
+  'response',
+  'service',
+  'errors',
+  'requests',
+  'custom',
+  'stream',
+])
 
 /**
  * Limits a threshold to a step or transaction, if its metric exists there.
@@ -220,6 +247,7 @@ function valueOfMetric(threshold: Threshold, metric: MetricFigures): number | nu
  * threshold can be met at any time, so it fails only at the end.
  */
 export function failsOnlyAtEnd(threshold: Threshold): boolean {
+  if ('speed' in threshold) return false
   const grows = 'unit' in threshold && (threshold.metric !== 'custom' || threshold.figure === 'count')
   return grows && threshold.unit !== '%' && threshold.operator.startsWith('>')
 }
@@ -229,6 +257,7 @@ export function failsOnlyAtEnd(threshold: Threshold): boolean {
  * pass, and other values count as 0. So `login_errors: count<5` passes if there was no error.
  */
 export function holdsUnmeasured(threshold: Threshold, figures: ThresholdFigures): boolean {
+  if (threshold.metric === 'stream') return false
   // The metric was recorded, but its type does not have the figure that the threshold asks for.
   if (metricOf(threshold, figures) !== null) return false
   // The same goes for the status of a group.
@@ -269,6 +298,13 @@ function valueOf(threshold: Threshold, figures: ThresholdFigures): number | null
       if (threshold.unit === '') return requests
       const of = ofStatus === null ? 'requests' : 'responses'
       return measured.perSecond === undefined ? figures.perSecond(requests, of) : measured.perSecond(requests, of)
+    }
+    case 'stream': {
+      const { figure } = threshold
+      if (figure !== 'chunks' && figure !== 'tokens') return measured.stream?.stat(figure, statOf(threshold)!) ?? null
+      const count = measured.stream?.[figure] ?? null
+      if (count === null || unitOf(threshold) === '') return count
+      return measured.perSecond === undefined ? figures.perSecond(count, 'stream') : measured.perSecond(count, 'stream')
     }
     case 'custom':
       return null

@@ -77,6 +77,7 @@ export function thresholdUnit({ metric, value }: ThresholdRow): string {
   const { step, name } = splitMetric(metric)
   // The `rate` of a script's own metric is a plain number, not a percentage.
   if (COUNTS.has(name) || (name === 'rate' && step !== '')) return ''
+  if (/^stream\.(chunks|tokens)/.test(name)) return ''
   if (SHARES.has(name)) return value.trim().endsWith('%') ? '' : '%'
   return /^[\d.]*$/.test(value.trim()) ? 'ms' : ''
 }
