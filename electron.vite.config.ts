@@ -1,4 +1,4 @@
-import { resolve } from 'node:path'
+import { dirname, resolve } from 'node:path'
 import vue from '@vitejs/plugin-vue'
 import { defineConfig } from 'electron-vite'
 import type { Plugin } from 'vite'
@@ -32,12 +32,23 @@ const moduleType: Plugin = {
 /**
  * Bundles the packages that the source loads at their first use, with `createRequire(import.meta.url)('name')`. The
  * bundler only recognises a plain `require`, which ES modules lack when they run without a build.
+ *
+ * A module that is loaded in this way, as `'./name.ts'`, gets a file of its own, which only tasks that need it read.
  */
 const requiredPackages: Plugin = {
   name: 'required-packages',
   transform: {
     filter: { id: /[\\/]src[\\/]main[\\/]/, code: 'createRequire(import.meta.url)(' },
-    handler: (code) => ({ code: code.replaceAll('createRequire(import.meta.url)(', 'require('), map: null }),
+    handler(code, id) {
+      const loading = /createRequire\(import\.meta\.url\)\((?:["']\.\/([\w-]+)\.ts["'])?/g
+      const replaced = code.replace(loading, (call, name?: string) => {
+        if (name === undefined) return 'require('
+        const module = resolve(dirname(id), `${name}.ts`)
+        this.emitFile({ type: 'chunk', id: module, fileName: `chunks/${name}.js`, preserveSignature: 'strict' })
+        return call.replace('.ts', '.js')
+      })
+      return { code: replaced, map: null }
+    },
   },
 }
 

@@ -98,7 +98,6 @@ describe('parseCheck', () => {
     ['duration < -1s', 'a number with its unit', 'duration < 500ms'],
     ['$.ok', 'has no comparison.', '$.ok == true'],
     ['$.items[0.sku == 1', 'opened at character 8 is not closed', 'Did you mean $.items[0].sku == 1?'],
-    ['$.a[?(@.b =~ /x/)] exists', 'has a filter that is not supported.', '$.items[?(@.id == 5)].sku'],
     ['$.a b == 1', 'has no comparison.', '$.ok == true'],
     ['$.n > abc', 'This comparison needs a number, not "abc".', '$.count > 10'],
     ['$.a == "x', 'not closed', '$.ok == true'],

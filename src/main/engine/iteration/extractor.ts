@@ -6,7 +6,9 @@ import { javaScriptText } from '../../../shared/javascript-text.ts'
 import { MAX_MATCHES, parseExtraction, formatExtraction } from '../../../shared/task/expressions/extraction.ts'
 import type { Extraction, Near, Which } from '../../../shared/task/expressions/extraction.ts'
 import { formatJsonPath } from '../../../shared/task/expressions/json-path.ts'
+import type { Selector } from '../../../shared/task/expressions/selector.ts'
 import { parseTemplate } from '../../../shared/task/expressions/template-text.ts'
+import { compileSelector } from '../../content/selectors.ts'
 import type { JsonReader } from '../json/json-reader.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { compileFinder } from '../transport/common/pattern.ts'
@@ -20,7 +22,7 @@ import { placeOfText } from './text-place.ts'
 
 /** Longer values are not used, because ten thousand concurrent iterations may each hold one. */
 const MAX_VALUE = 65_536
-const IN_BODY: ReadonlySet<Extraction['source']> = new Set(['json', 'body', 'input', 'meta'])
+const IN_BODY: ReadonlySet<Extraction['source']> = new Set(['json', 'markup', 'body', 'input', 'meta'])
 
 /** Extracts one value from a response. */
 export interface Extractor {
@@ -109,7 +111,7 @@ function finderOf(
   switch (extraction.source) {
     case 'json': {
       const { which, form } = extraction
-      const place = json.add(extraction.path)
+      const place = json.add(extraction.path, path)
       return ({ body }, _, n) => {
         const values = json.values(body, place) ?? []
         if (which === 'all') return values.length === 0 ? null : jsonList(json, body!, place, values)
@@ -144,6 +146,8 @@ function finderOf(
         seed,
       )
     }
+    case 'markup':
+      return choosing(selecting(extraction.selector, path), extraction, seed)
     case 'cookie':
       return (exchange, jar) => cookieOf(exchange, extraction.name, jar)
     case 'status':
@@ -157,6 +161,14 @@ function jsonList(json: JsonReader, body: Buffer, place: number, values: readonl
     typeof value === 'string' ? JSON.stringify(value) : json.textOf(body, place, value, i),
   )
   return `[${items.join(',')}]`
+}
+
+function selecting(selector: Selector, path: string): FindAll {
+  const select = compileSelector(selector, path)
+  // XPath can count and sum, which a part of the body would falsify.
+  const needsWhole = selector.language === 'xpath'
+  return (exchange, max) =>
+    needsWhole && exchange.unread != null ? [] : (select(exchange)?.values.slice(0, max) ?? [])
 }
 
 /** Picks the match that `which` selects. For the nth match, the search stops after n matches. */

@@ -1,6 +1,8 @@
 import { hasLongNumber, parseExactly } from '../../../shared/long-numbers.ts'
 import { valuesAt } from '../../../shared/task/expressions/json-path.ts'
 import type { JsonPath } from '../../../shared/task/expressions/json-path.ts'
+import type { JsonLocation, JsonQuery } from '../../content/json-query.ts'
+import { compileJsonQuery } from '../../content/selectors.ts'
 import { NOT_JSON, QUOTE, OPEN_OBJECT, OPEN_ARRAY, TRUE, FALSE, NULL, BACKSLASH } from './json-skip.ts'
 import { JsonWalker, isWalkable, startOfJson, UNDECIDED } from './json-walker.ts'
 
@@ -18,15 +20,26 @@ const LARGE_PART = 0.5
  */
 export class JsonReader {
   readonly #paths: JsonPath[] = []
+  /** At the indexes of the paths that need the library. */
+  readonly #queries: (JsonQuery | undefined)[] = []
   readonly #walker = new JsonWalker()
   /** Parse the whole document, because a path requires it or the values make up most of it. */
   #parses = false
   #state = UNREAD
   #root: unknown
+  /** The document with its long integers as bigints; undefined until a query needs it. */
+  #exactRoot: unknown
+  /** The values of one path with all their digits, for {@link textOf}. */
+  #exact: { place: number; values: unknown[] | null } | null = null
 
-  /** Adds a path, before any body is read. Returns its index, to pass to {@link values} and {@link count}. */
-  add(path: JsonPath): number {
+  /**
+   * Adds a path, before any body is read. Returns its index, to pass to {@link values} and {@link count}. Throws
+   * AppError `bad-input` if it is invalid.
+   * @param field of the task that holds the path.
+   */
+  add(path: JsonPath, field = 'checks'): number {
     const place = this.#paths.push(path) - 1
+    if (path.query !== undefined) this.#queries[place] = compileJsonQuery(path.query, field)
     if (isWalkable(path)) this.#walker.add(path, place)
     else this.#parses = true
     return place
@@ -35,14 +48,15 @@ export class JsonReader {
   /** To be called before a new body is read. */
   turn(): void {
     this.#state = UNREAD
-    this.#root = undefined
+    this.#root = this.#exactRoot = undefined
+    this.#exact = null
   }
 
   /** Returns the values in order; null: the body is not JSON. The first call after {@link turn} reads the body. */
   values(body: Buffer | null, place: number): unknown[] | null {
     if (body === null || !this.#isJson(body)) return null
     return this.#state === PARSED
-      ? valuesAt(this.#root, this.#paths[place]!)
+      ? this.#select(this.#root, body, place)
       : this.#walked(body, this.#walker.spans[place]!)
   }
 
@@ -57,15 +71,25 @@ export class JsonReader {
       const spans = this.#walker.spans[place]!
       return textOfValue(parseExactly(body.toString('utf8', spans[2 * index], spans[2 * index + 1])))
     }
-    return textOfValue(valuesAt(parseExactly(body.toString('utf8', startOfJson(body))), this.#paths[place]!)[index])
+    if (this.#exact?.place !== place)
+      this.#exact = { place, values: this.#select(parseExactly(body.toString('utf8', startOfJson(body))), body, place) }
+    return textOfValue(this.#exact.values?.[index])
   }
 
   /** Returns the number of values, without creating them. */
   count(body: Buffer | null, place: number): number | null {
     if (body === null || !this.#isJson(body)) return null
     return this.#state === PARSED
-      ? valuesAt(this.#root, this.#paths[place]!).length
+      ? (this.#select(this.#root, body, place)?.length ?? null)
       : this.#walker.spans[place]!.length / 2
+  }
+
+  /** @param root the parsed body, in the form in which the values are wanted. */
+  #select(root: unknown, body: Buffer, place: number): unknown[] | null {
+    const query = this.#queries[place]
+    if (query === undefined) return valuesAt(root, this.#paths[place]!)
+    this.#exactRoot ??= withBigInts(body) ?? this.#root
+    return query(this.#exactRoot)?.map((location) => valueAt(root, location)) ?? null
   }
 
   #isJson(body: Buffer): boolean {
@@ -95,6 +119,21 @@ export class JsonReader {
       return REFUSED
     }
   }
+}
+
+/** Parses a body again if it has long integers, which filters must tell apart. Otherwise returns undefined. */
+function withBigInts(body: Buffer): unknown {
+  const text = body.toString('utf8', startOfJson(body))
+  try {
+    return /[:,[]\s*-?\d{16}/.test(text) ? parseExactly(text, BigInt) : undefined
+  } catch {
+    // Too deeply nested.
+    return undefined
+  }
+}
+
+function valueAt(root: unknown, location: JsonLocation): unknown {
+  return location.reduce((value, key) => (value as Record<string | number, unknown>)[key], root)
 }
 
 /** @param from start of a value that is already known to be valid. */

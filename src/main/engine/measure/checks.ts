@@ -1,5 +1,5 @@
 import type { Text } from '../../../shared/messages/message.ts'
-import { formatCheck } from '../../../shared/task/expressions/check.ts'
+import { examinesBody, formatCheck } from '../../../shared/task/expressions/check.ts'
 import type {
   Check,
   TextComparison,
@@ -8,6 +8,7 @@ import type {
   ValueComparison,
 } from '../../../shared/task/expressions/check.ts'
 import { includes, isJsonTest, isOfKind, lengthOf, type JsonTest } from '../../../shared/task/expressions/json-test.ts'
+import { compileSelector } from '../../content/selectors.ts'
 import { JsonReader, textOfValue } from '../json/json-reader.ts'
 import { compilePattern } from '../transport/common/pattern.ts'
 import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
@@ -46,10 +47,8 @@ export class Checks {
   constructor(checks: readonly Check[], json = new JsonReader()) {
     this.#json = json
     this.count = checks.length
-    this.needsContent = checks.some(
-      ({ subject }) => subject === 'body' || subject === 'json' || subject === 'header' || subject === 'size',
-    )
-    this.readsBody = checks.some(({ subject }) => subject === 'body' || subject === 'json')
+    this.readsBody = checks.some(examinesBody)
+    this.needsContent = this.readsBody || checks.some(({ subject }) => subject === 'header' || subject === 'size')
     this.maxBodyBytes = bodyBytesFor(checks)
     this.#predicates = checks.map((check) => onlyIfRead(check, predicateOf(check, json)))
     this.#failures = checks.map(failureOf)
@@ -96,7 +95,7 @@ function failureOf(check: Check): (exchange: Exchange) => CheckFailure {
   if (check.subject === 'grpc-status')
     return ({ grpc }) => ({ status: 0, message: grpc == null ? formatCheck(check) : `grpc ${grpc.text}` })
   const failure = { status: 0, message: formatCheck(check) }
-  if (check.subject !== 'json' && check.subject !== 'body') return () => failure
+  if (!examinesBody(check)) return () => failure
   return (exchange) =>
     exchange.unread == null ? failure : { status: 0, message: withBodyLimit(failure.message, exchange) }
 }
@@ -109,7 +108,7 @@ function onlyIfRead(check: Check, holds: Predicate): Predicate {
 
 function bodyBytesFor(checks: readonly Check[]): number {
   if (checks.some((check) => check.subject === 'body' && needsWholeBody(check))) return WHOLE_BODY_BYTES
-  return checks.some(({ subject }) => subject === 'body' || subject === 'json' || subject === 'size')
+  return checks.some((check) => examinesBody(check) || check.subject === 'size')
     ? SEARCHED_BODY_BYTES
     : SAMPLE_BODY_BYTES
 }
@@ -146,6 +145,8 @@ function predicateOf(check: Check, json: JsonReader): Predicate {
       return bodyPredicate(check.operator, check.text)
     case 'json':
       return jsonPredicate(check, json)
+    case 'markup':
+      return markupPredicate(check)
     case 'header':
       return headerPredicate(check)
     case 'size':
@@ -205,6 +206,15 @@ function jsonPredicate(check: Extract<Check, { subject: 'json' }>, json: JsonRea
   const fitsInGrpc =
     'value' in check && typeof check.value === 'number' ? (value: unknown) => fits(asNumber(value)) : fits
   return ({ body, grpc }) => json.values(body, place)?.some(grpc == null ? fits : fitsInGrpc) === wanted
+}
+
+/** Like {@link jsonPredicate}. A body that cannot be parsed fails negative comparisons too. */
+function markupPredicate(check: Extract<Check, { subject: 'markup' }>): Predicate {
+  const select = compileSelector(check.selector, 'checks')
+  const wanted = !isNegative(check.operator)
+  if (check.operator.endsWith('exists')) return (exchange) => select(exchange)?.exists === wanted
+  const fits = valueFits(check)
+  return (exchange) => select(exchange)?.values.some(fits) === wanted
 }
 
 function testFits(test: JsonTest): (value: unknown) => boolean {

@@ -1,6 +1,6 @@
 import { msg } from '../../../shared/messages/en/engine.ts'
 import type { Text } from '../../../shared/messages/message.ts'
-import type { Check } from '../../../shared/task/expressions/check.ts'
+import { examinesBody, type Check } from '../../../shared/task/expressions/check.ts'
 import { dependsOnEnd } from '../transport/common/pattern.ts'
 
 const MIB = 1_048_576
@@ -13,7 +13,7 @@ export type Unread = { afterBytes: number } | 'encoded'
 
 /** Whether a check that passes on the beginning of a body could still fail on all of it. */
 export function needsWholeBody(check: Check): boolean {
-  if (check.subject !== 'body') return check.subject === 'json'
+  if (check.subject !== 'body') return examinesBody(check)
   switch (check.operator) {
     case 'contains':
       return false

@@ -1,9 +1,11 @@
 import { texts, type Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
+import { msg as expressionMsg } from '../../../shared/messages/en/expressions.ts'
 import type { TryResult } from '../../../shared/contract/contract.ts'
-import { formatCheck } from '../../../shared/task/expressions/check.ts'
+import { examinesBody, formatCheck } from '../../../shared/task/expressions/check.ts'
 import type { Check } from '../../../shared/task/expressions/check.ts'
 import type { JsonPath } from '../../../shared/task/expressions/json-path.ts'
+import { compileSelector } from '../../content/selectors.ts'
 import { JsonReader } from '../json/json-reader.ts'
 import { Checks, sizeOf } from '../measure/checks.ts'
 import type { Exchange } from '../measure/checks.ts'
@@ -35,7 +37,7 @@ export function judge(checks: Check[], exchange: Exchange): TryResult['checks'] 
   return checks.map((check) => {
     const ok = new Checks([check]).judge(exchange, new Float64Array(1), new Float64Array(1)) === null
     const found = actualOf(check, exchange)
-    const failsOnBody = !ok && (check.subject === 'body' || check.subject === 'json')
+    const failsOnBody = !ok && examinesBody(check)
     return {
       expression: formatCheck(check),
       ok,
@@ -61,6 +63,11 @@ function actualOf(check: Check, exchange: Exchange): Text {
         .slice(0, SHOWN_ACTUAL)
     case 'json':
       return foundIn(body, check.path)
+    case 'markup':
+      return (
+        compileSelector(check.selector, 'checks')(exchange)?.values.join(', ').slice(0, SHOWN_ACTUAL) ??
+        expressionMsg('selector.noMarkup')
+      )
     case 'body':
       return body?.toString('utf8', 0, SHOWN_ACTUAL * 4).slice(0, SHOWN_ACTUAL) ?? ''
   }

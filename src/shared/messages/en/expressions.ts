@@ -80,6 +80,9 @@ export const expressions = {
   'jsonPath.filter': '{path} has a filter that is not supported.',
   'jsonPath.filterExample': 'Compare a member with a fixed value: $.items[?(@.id == 5)].sku',
   'jsonPath.invalid': '{path} is not a valid JSON path: the problem starts at character {position}.',
+  'selector.needsQuotes': '{language} needs a selector in quotes, but is followed by {value}.',
+  'selector.invalid': 'The selector {selector} is not valid: {reason}',
+  'selector.noMarkup': 'neither HTML nor well-formed XML',
   'threshold.example':
     'For example, write: p99<200ms, errors<1%, rate>=95%, checks>99% or requests>1000; for a step, login: p95<300ms.',
   'threshold.invalid': '{threshold} is not a valid threshold.',

@@ -77,6 +77,9 @@ export const expressions: Record<keyof typeof english, string> = {
   'jsonPath.filter': '{path}含有不支持的过滤条件。',
   'jsonPath.filterExample': '请将成员与固定值比较：$.items[?(@.id == 5)].sku',
   'jsonPath.invalid': '{path}从第{position}个字符起不是 JSON 路径。',
+  'selector.needsQuotes': '{language}后面应是带引号的选择器，而不是{value}。',
+  'selector.invalid': '选择器{selector}无效：{reason}',
+  'selector.noMarkup': '既不是 HTML，也不是格式正确的 XML',
   'threshold.example':
     '例如：p99<200ms、errors<1%、rate>=95%、checks>99% 或 requests>1000；针对某个步骤：login: p95<300ms。',
   'threshold.invalid': '{threshold}不是通过标准。',

@@ -3,8 +3,11 @@ import type { Text } from '../../messages/message.ts'
 import { refuse, type Problem } from '../../errors.ts'
 import { formatBytes, formatTime, parseBytes, parseTime } from '../../quantity.ts'
 import { needsBacktracking } from './backtracking.ts'
-import { formatJsonPath, parseJsonPath, type JsonPath } from './json-path.ts'
+import { parseFullJsonPath } from './full-json-path.ts'
+import { formatJsonPath, type JsonPath } from './json-path.ts'
 import { formatJsonTest, isJsonTest, JSON_KINDS, type JsonTest } from './json-test.ts'
+import { unquote, unquoteExpression } from './quotes.ts'
+import { formatSelector, parseSelector, type Selector } from './selector.ts'
 import { GRPC_STATUSES, grpcStatusOf, protocolOf } from '../protocol.ts'
 import { didYouMean, show } from '../../suggest.ts'
 
@@ -16,6 +19,7 @@ import { didYouMean, show } from '../../suggest.ts'
  *     header content-type contains "json" · header etag exists
  *     $.ok == true · $.items[0].sku exists · $.items[*].name matches "^a" (json-path.ts; one match suffices)
  *     $.id is number · $.items length > 0 · $.tags includes "new" (json-test.ts)
+ *     css "h1" == "Cart" · xpath "count(//item)" > 0 (selector.ts; one match suffices)
  *     size < 10kb · duration < 500ms
  *     grpc-status == OK · grpc-status in OK,NOT_FOUND (over grpc://; names or numbers)
  *
@@ -28,6 +32,7 @@ export type Check =
   | { subject: 'header'; name: string; operator: TextComparison; text: string }
   | { subject: 'header'; name: string; operator: 'exists' | 'not exists' }
   | ({ subject: 'json'; path: JsonPath } & (ValueComparison | JsonTest))
+  | ({ subject: 'markup'; selector: Selector } & ValueComparison)
   | { subject: 'size'; operator: Comparison; bytes: number }
   | { subject: 'duration'; operator: Comparison; ms: number }
   | { subject: 'grpc-status'; operator: '==' | '!=' | 'in'; codes: number[] }
@@ -57,7 +62,7 @@ export const DEFAULT_STATUS_CHECK = 'status < 400'
 /** Applies over gRPC, where the trailers of the response hold the status of the call. */
 const DEFAULT_GRPC_CHECK = 'grpc-status == OK'
 
-const SUBJECTS = ['status', 'body', 'header', 'size', 'duration', 'grpc-status', '$.path']
+const SUBJECTS = ['status', 'body', 'header', 'size', 'duration', 'grpc-status', '$.path', 'css', 'xpath']
 const MAX_LENGTH = 4096
 const MAX_EXPRESSION = 1000
 
@@ -74,6 +79,9 @@ export function parseCheck(expression: string): ParsedCheck {
       return parseText(rest, 'body', (operator, value) => ({ subject: 'body', operator, text: value }))
     case 'header':
       return parseHeader(rest)
+    case 'css':
+    case 'xpath':
+      return parseMarkup(word.toLowerCase() as Selector['language'], rest)
     case 'size':
       return parseAmount(rest, 'size < 10kb', parseBytes, (operator, bytes) => ({ subject: 'size', operator, bytes }))
     case 'duration':
@@ -100,6 +108,8 @@ export function formatCheck(check: Check): string {
         : `header ${check.name} ${check.operator}`
     case 'json':
       return `${formatJsonPath(check.path)} ${isJsonTest(check) ? formatJsonTest(check) : formatComparison(check)}`
+    case 'markup':
+      return `${formatSelector(check.selector)} ${formatComparison(check)}`
     case 'size':
       return `size ${check.operator} ${formatBytes(check.bytes)}`
     case 'duration':
@@ -107,6 +117,10 @@ export function formatCheck(check: Check): string {
     case 'grpc-status':
       return `grpc-status ${check.operator} ${check.codes.map((code) => GRPC_STATUSES[code]).join(',')}`
   }
+}
+
+export function examinesBody({ subject }: Check): boolean {
+  return subject === 'body' || subject === 'json' || subject === 'markup'
 }
 
 export function formatComparison(comparison: ValueComparison): string {
@@ -207,12 +221,22 @@ export type ComparisonExamples = readonly [any: Text, number: Text]
 const JSON_EXAMPLES: ComparisonExamples = [msg('check.jsonExample'), msg('check.numberExample')]
 
 function parseJson(text: string): ParsedCheck {
-  const parsed = parseJsonPath(text)
+  const parsed = parseFullJsonPath(text)
   if (!parsed.ok) return refuse(parsed.message, parsed.hint)
   const { path } = parsed
   const rest = parsed.rest.trim()
   const compared = parseJsonTest(rest) ?? parseComparison(rest, formatJsonPath(path), JSON_EXAMPLES)
   return compared.ok ? accept({ subject: 'json', path, ...compared.check }) : compared
+}
+
+function parseMarkup(language: Selector['language'], text: string): ParsedCheck {
+  const parsed = parseSelector(language, text)
+  if (!parsed.ok) return parsed
+  const { selector, rest } = parsed
+  const subject = formatSelector(selector)
+  const example = (end: string): Text => msg('hint.exampleAfterColon', { example: `${subject} ${end}` })
+  const compared = parseComparison(rest, subject, [example('exists'), example('> 0')])
+  return compared.ok ? accept({ subject: 'markup', selector, ...compared.check }) : compared
 }
 
 /** Null if the text does not begin with `is`, `length`, `includes` or their negations. */
@@ -316,27 +340,6 @@ function parseAmount(
     msg('check.amountInvalid', { subject: example.split(' ')[0] ?? '', needs: what, value: show(rest) }),
     msg('hint.exampleAfterColon', { example }),
   )
-}
-
-/** Reads `"JSON text"`, `'text'` or bare words up to the end of the line. Null if the quotes are not closed. */
-function unquote(text: string): string | null {
-  if (text.startsWith('"')) {
-    try {
-      return JSON.parse(text) as string
-    } catch {
-      return null
-    }
-  }
-  if (!text.startsWith("'")) return text
-  return /^'(?:[^'\\]|\\[^])*'$/.test(text) ? text.slice(1, -1).replace(/\\(['\\])/g, '$1') : null
-}
-
-/**
- * Like {@link unquote}, but accepts backslashes as people write them in regular expressions: "\d+" is not a valid JSON
- * string.
- */
-export function unquoteExpression(text: string): string | null {
-  return unquote(text) ?? (/^"[^"]*"$/.test(text) ? text.slice(1, -1) : null)
 }
 
 function comparison(sign: string | undefined): Comparison | null {

@@ -1,7 +1,10 @@
 import { msg } from '../../messages/en/expressions.ts'
 import { refuse } from '../../errors.ts'
-import { expressionProblem, unquoteExpression } from './check.ts'
-import { formatJsonPath, parseJsonPath } from './json-path.ts'
+import { expressionProblem } from './check.ts'
+import { parseFullJsonPath } from './full-json-path.ts'
+import { formatJsonPath } from './json-path.ts'
+import { unquoteExpression } from './quotes.ts'
+import { formatSelector, parseSelector, type Selector } from './selector.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import type { Problem } from '../../errors.ts'
 import type { JsonPath } from './json-path.ts'
@@ -12,6 +15,7 @@ import type { JsonPath } from './json-path.ts'
  *     $.token · $.items[0].id       the first value at the path (see json-path.ts); null counts as missing
  *     body "token=(\w+)"            the first group of the regular expression, or the whole match if it has no group
  *     header location · header location "/orders/(\d+)"
+ *     css "#list a" @href · xpath "//order/@id"   (see selector.ts)
  *     input csrf_token              the value of an HTML input with this name, decoded
  *     meta csrf-token               the content of an HTML meta tag with this name, decoded
  *     cookie session                from the response, otherwise from the cookie jar of the iteration
@@ -33,6 +37,7 @@ export type Extraction = (
   /** `name` is in lower case. If `pattern` is null, the whole value is taken. */
   | { source: 'header'; name: string; pattern: string | null; which: Which }
   | { source: 'input' | 'meta'; name: string; which: Which }
+  | { source: 'markup'; selector: Selector; which: Which }
   | { source: 'cookie'; name: string }
   | { source: 'status' }
 ) & {
@@ -66,7 +71,7 @@ export const MAX_MATCHES = 10_000
 /** `problem.path` is empty; the caller fills in the path of the expression. */
 export type ParsedExtraction = { ok: true; extraction: Extraction } | { ok: false; problem: Problem }
 
-const SOURCES = ['$.path', 'body', 'header', 'input', 'meta', 'cookie', 'status']
+const SOURCES = ['$.path', 'css', 'xpath', 'body', 'header', 'input', 'meta', 'cookie', 'status']
 const JSON_FORMS: readonly JsonForm[] = ['as json', 'as string', 'joined']
 const MAX_LENGTH = 4096
 const OTHERWISE = /^([^]*\S)\s+or\s+("(?:[^"\\]|\\.)*"|'[^']*')$/
@@ -113,6 +118,9 @@ function parsePlain(text: string): ParsedExtraction {
     case 'input':
     case 'meta':
       return parseTag(word.toLowerCase() as 'input' | 'meta', rest)
+    case 'css':
+    case 'xpath':
+      return parseMarkup(word.toLowerCase() as Selector['language'], rest)
     case 'cookie':
       return TOKEN.exec(rest)?.[0] === rest && rest !== ''
         ? accept({ source: 'cookie', name: rest })
@@ -157,6 +165,8 @@ function formatSource(extraction: Extraction): string {
     case 'input':
     case 'meta':
       return `${extraction.source} ${quotedName(extraction.name)}${suffixOf(extraction.which)}`
+    case 'markup':
+      return formatSelector(extraction.selector) + suffixOf(extraction.which)
     case 'cookie':
       return `cookie ${extraction.name}`
     case 'status':
@@ -199,8 +209,15 @@ function parseTag(source: 'input' | 'meta', rest: string): ParsedExtraction {
   return which === null ? whichProblem(after!) : accept({ source, name, which })
 }
 
+function parseMarkup(language: Selector['language'], text: string): ParsedExtraction {
+  const parsed = parseSelector(language, text)
+  if (!parsed.ok) return parsed
+  const which = parseWhich(parsed.rest || '1')
+  return which === null ? whichProblem(parsed.rest) : accept({ source: 'markup', selector: parsed.selector, which })
+}
+
 function parseJson(text: string): ParsedExtraction {
-  const parsed = parseJsonPath(text)
+  const parsed = parseFullJsonPath(text)
   if (!parsed.ok) return refuse(parsed.message, parsed.hint)
   const rest = parsed.rest.trim().toLowerCase().replace(/\s+/g, ' ')
   const form = JSON_FORMS.find((one) => ` ${rest}`.endsWith(` ${one}`))

@@ -14,6 +14,8 @@ import { show } from '../../suggest.ts'
  */
 export interface JsonPath {
   steps: Step[]
+  /** The text of a path outside of this subset, which has no `steps` (see full-json-path.ts). */
+  query?: string
 }
 
 /** One step of a path: a member name, an index, the wildcard `*`, a filter, or `..` (recursive descent). */
@@ -83,7 +85,8 @@ function filterAt(text: string, start: number): { step: Filter; end: number } | 
     COMPARISON.lastIndex = text.length - path.rest.length
     const [, operator = null, value = 'null', more] = COMPARISON.exec(text) ?? []
     const literal = literalOf(value)
-    if (literal === undefined) return null
+    // A long integer would be rounded here, and then equal its neighbours.
+    if (literal === undefined || (/^-?\d+$/.test(value) && !Number.isSafeInteger(literal))) return null
     where.push({ path: path.path, operator: operator as Condition['operator'], value: literal })
     at = COMPARISON.lastIndex
     if (more !== undefined) continue
@@ -107,7 +110,8 @@ function literalOf(written: string): unknown {
 }
 
 /** Writes a path in its canonical form. */
-export function formatJsonPath({ steps }: JsonPath, root = '$'): string {
+export function formatJsonPath({ steps, query }: JsonPath, root = '$'): string {
+  if (query !== undefined) return query
   const texts = steps.map((step, i) => (steps[i - 1] === DEEP ? formatStep(step).replace(/^\./, '') : formatStep(step)))
   return root + texts.join('')
 }

@@ -86,6 +86,7 @@ function isNewerCheck(expression: string): boolean {
   const parsed = parseCheck(expression)
   if (!parsed.ok) return true
   const { check } = parsed
+  if (check.subject === 'markup') return true
   if (check.subject === 'header') return check.name === '*'
   return check.subject === 'json' && (isJsonTest(check) || isNewerPath(check.path))
 }
@@ -109,8 +110,10 @@ function isNewerExtraction(expression: string): boolean {
 }
 
 /** The first release had no filters and no `..`. */
-function isNewerPath({ steps }: JsonPath): boolean {
-  return steps.some((step) => step !== ALL && typeof step !== 'string' && typeof step !== 'number')
+function isNewerPath({ steps, query }: JsonPath): boolean {
+  return (
+    query !== undefined || steps.some((step) => step !== ALL && typeof step !== 'string' && typeof step !== 'number')
+  )
 }
 
 /** Returns only the kind of the variable, because its text may contain a secret. */

@@ -79,6 +79,7 @@ export function checkRow(expression: string): CheckRow {
   const parsed = parseCheck(expression)
   // A text with a line break stays an escaped expression, because a single-line field would drop the break.
   return parsed.ok &&
+    parsed.check.subject !== 'markup' &&
     !isJsonTest(parsed.check) &&
     !('text' in parsed.check && /[\u0000-\u001f]/.test(parsed.check.text))
     ? rowOf(parsed.check)
@@ -116,7 +117,7 @@ export function checkText({ subject, name, operator, value }: CheckRow): string 
   }
 }
 
-function rowOf(check: Check): CheckRow {
+function rowOf(check: Exclude<Check, { subject: 'markup' }>): CheckRow {
   const row = { subject: check.subject, name: '', operator: check.operator as string }
   switch (check.subject) {
     case 'status':

@@ -139,7 +139,7 @@ function extractFields(expression: string): Omit<ExtractRow, 'name'> {
     'near' in extraction ||
     'form' in extraction ||
     ('which' in extraction && extraction.which !== 1)
-  if (isSpecial) return { source: 'text', where: expression, pattern: '' }
+  if (isSpecial || extraction.source === 'markup') return { source: 'text', where: expression, pattern: '' }
   switch (extraction.source) {
     case 'json':
       return { source: 'json', where: formatJsonPath(extraction.path), pattern: '' }

@@ -1,0 +1,27 @@
+import type { Document } from 'domhandler'
+import { parse } from 'parse5'
+import { adapter } from 'parse5-htmlparser2-tree-adapter'
+
+/** A body in HTML or XML. */
+export interface Markup {
+  readonly text: string
+  /** Its Content-Type is that of HTML. */
+  readonly hasHtmlType: boolean
+  /** Set by {@link htmlOf}. */
+  html?: Document
+}
+
+export interface Selected {
+  /** In document order. */
+  values: string[]
+  /** Whether there is a match. For an XPath that computes a value: whether XPath takes it as true. */
+  exists: boolean
+}
+
+/** Returns null if the body cannot be parsed. */
+export type MarkupQuery = (markup: Markup) => Selected | null
+
+/** The tree that a browser without JavaScript builds. */
+export function htmlOf(markup: Markup): Document {
+  return (markup.html ??= parse(markup.text, { treeAdapter: adapter, scriptingEnabled: false }))
+}

@@ -1,0 +1,66 @@
+import { createRequire } from 'node:module'
+import { AppError, problem } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/expressions.ts'
+import { SELECTOR_EXAMPLES, type Selector } from '../../shared/task/expressions/selector.ts'
+import type * as Css from './css-query.ts'
+import type * as Json from './json-query.ts'
+import type { Markup, MarkupQuery, Selected } from './markup.ts'
+import type * as XPath from './xpath-query.ts'
+
+/** Compiles CSS selectors, XPath and full JSONPath. Each language loads its libraries at its first use. */
+
+/** Returns null if the body cannot be parsed. */
+export type Select = (response: { head: Buffer | null; body: Buffer | null }) => Selected | null
+
+/** Throws AppError `bad-input`. @param path of the field that holds the selector. */
+export function compileSelector(selector: Selector, path: string): Select {
+  const query = queryOf(selector, path)
+  return ({ head, body }) => {
+    if (body === null) return null
+    try {
+      return query(markupOf(head, body))
+    } catch {
+      // A document that is nested too deeply overflows the stack.
+      return null
+    }
+  }
+}
+
+/** Throws like {@link compileSelector}. */
+export function compileJsonQuery(query: string, path: string): Json.JsonQuery {
+  const { jsonQuery } = createRequire(import.meta.url)('./json-query.ts') as typeof Json
+  return validated(() => jsonQuery(query), query, path, '$.items[?@.price < 10 || @.sale].sku')
+}
+
+function queryOf(selector: Selector, path: string): MarkupQuery {
+  const { query } = selector
+  if (selector.language === 'css') {
+    const { cssQuery } = createRequire(import.meta.url)('./css-query.ts') as typeof Css
+    return validated(() => cssQuery(query, selector.attribute), query, path, SELECTOR_EXAMPLES.css)
+  }
+  const { xpathQuery } = createRequire(import.meta.url)('./xpath-query.ts') as typeof XPath
+  return validated(() => xpathQuery(query, selector.namespaces), query, path, SELECTOR_EXAMPLES.xpath)
+}
+
+function validated<T>(compile: () => T, query: string, path: string, example: string): T {
+  try {
+    return compile()
+  } catch (cause) {
+    const message = msg('selector.invalid', { selector: JSON.stringify(query), reason: (cause as Error).message })
+    const problems = [problem(path, message, msg('hint.exampleAfterColon', { example }))]
+    throw new AppError('bad-input', message, { problems, cause })
+  }
+}
+
+const HTML_TYPE = /\ncontent-type:[ \t]*(?:text\/html|application\/xhtml)/i
+
+/** The latest body. It is a copy, because lanes reuse their buffers. */
+let latest: { body: Buffer; markup: Markup } | null = null
+
+/** All selectors of a response get the same object, so that the body is parsed once. */
+export function markupOf(head: Buffer | null, body: Buffer): Markup {
+  const hasHtmlType = HTML_TYPE.test(head?.toString('latin1') ?? '')
+  if (latest?.markup.hasHtmlType !== hasHtmlType || !latest.body.equals(body))
+    latest = { body: Buffer.from(body), markup: { text: body.toString('utf8').trimStart(), hasHtmlType } }
+  return latest.markup
+}
