@@ -285,6 +285,7 @@ export type FlowPart = string | FlowBlock
 export type FlowBlock =
   /** Executes its parts several times: a fixed number, or a random one from a range such as `2-5`. */
   | { repeat: number | string; do: FlowPart[] }
+  | Loop
   /** Executes one of two lists. The condition is an expression, see `condition.ts`. */
   | { if: string; do: FlowPart[]; else?: FlowPart[] }
   /** Executes one of several lists, chosen by weight. */
@@ -293,6 +294,25 @@ export type FlowBlock =
   | { transaction: string; do: FlowPart[] }
   /** Sends the requests of some steps at once, and continues when all are done. */
   | { parallel: string[] }
+
+/** A block whose repetitions depend on responses. The iteration fails if it needs more of them than `limit`. */
+export type Loop = { limit?: number; do: FlowPart[] } &
+  /** The condition is tested after each repetition. */
+  (
+    | { until: string }
+    /** The condition is tested before each repetition. */
+    | { while: string }
+    /** Goes through an extracted list, such as `step.ids`. `as` names the current value. */
+    | { forEach: string; as: string }
+  )
+
+/** When a virtual user repeats its `once: user` steps. */
+export interface ReloginSpec {
+  /** Statuses that mean that the login has expired. */
+  status?: number | number[]
+  /** Time since the user's last login. */
+  after?: string
+}
 
 export interface FlowChoice {
   /** Relative probability; default 1. */
@@ -306,7 +326,10 @@ export interface FlowChoice {
  * always contains what it sends, unless the task has a script.
  */
 export interface ScenarioSpec extends Partial<
-  Pick<TaskSpec, 'request' | 'steps' | 'stepOrder' | 'flow' | 'cookies' | 'auth' | 'transport' | 'abortOnFail'>
+  Pick<
+    TaskSpec,
+    'request' | 'steps' | 'stepOrder' | 'flow' | 'cookies' | 'pacing' | 'relogin' | 'auth' | 'transport' | 'abortOnFail'
+  >
 > {
   load: LoadSpec
   /** What this scenario executes of the task's script. */
@@ -353,6 +376,9 @@ export interface TaskSpec {
    * with `user`, each virtual user keeps its cookies. Default: `user` if a step is executed once per user, otherwise true.
    */
   cookies?: boolean | 'user'
+  /** Time from the start of a virtual user's iteration to the start of its next one: `30s`, or `20s-40s`. */
+  pacing?: string
+  relogin?: ReloginSpec
   auth?: AuthSpec
   /** Expressions, see `check.ts`. Without a check on the status, `status < 400` applies. */
   checks: string[]

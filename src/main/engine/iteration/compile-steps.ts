@@ -5,6 +5,7 @@ import { maskUrl } from '../../../shared/task/masking.ts'
 import { lastingValues, parseThinkTime, stepTasks } from '../../../shared/task/workload/steps.ts'
 import type { EmbeddedSpec, TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { stepsWithAuth, valuesOfAuth, variablesUsed } from '../../../shared/task/workload/template-problems.ts'
+import { loopValues } from '../../../shared/task/workload/flow.ts'
 import { JsonReader } from '../json/json-reader.ts'
 import { Checks } from '../measure/checks.ts'
 import { compileRequest } from '../request/compile-request.ts'
@@ -19,6 +20,8 @@ import { compileExtractors, type Extractor } from './extractor.ts'
 import { chosen, FlowProgram } from './flow-program.ts'
 import type { Iteration } from './iteration.ts'
 import { MAX_AT_ONCE } from './parallel-steps.ts'
+import { compilePacing, type Pacing } from './pacing.ts'
+import { Relogin } from './relogin.ts'
 import type { Kept } from './virtual-user.ts'
 
 /** The steps of a task, compiled once per thread. */
@@ -45,6 +48,8 @@ export interface CompiledSteps {
   mayContinue(step: number): boolean
   /** Only for a task with a flow, which then determines the steps. */
   program?: FlowProgram
+  pacing?: Pacing | undefined
+  relogin?: Relogin | undefined
 }
 
 export interface CompiledStep {
@@ -110,7 +115,11 @@ export function compileSteps(
 ): CompiledSteps {
   const { setupValues = {} } = spec
   const names = [
-    ...new Set([...Object.keys(setupValues), ...spec.steps.flatMap(({ extract }) => Object.keys(extract ?? {}))]),
+    ...new Set([
+      ...Object.keys(setupValues),
+      ...spec.steps.flatMap(({ extract }) => Object.keys(extract ?? {})),
+      ...loopValues(spec.flow),
+    ]),
   ]
   const placeOf = (name: string): number => names.indexOf(name)
   const steps = compileEachStep(spec, sources, placeOf, present)
@@ -134,6 +143,9 @@ export function compileSteps(
     initial: names.map((name) => setupValues[name] ?? null),
     follow: spec.transport.follow,
     maxBodyBytes: Math.max(readsBodies ? SEARCHED_BODY_BYTES : 0, ...steps.map(({ checks }) => checks.maxBodyBytes)),
+    pacing: spec.pacing === undefined ? undefined : compilePacing(spec.pacing, sources.seed ?? 0),
+    relogin:
+      spec.relogin === undefined || ofUser.length === 0 ? undefined : new Relogin(spec.relogin, spec.steps, ofUser),
     ...afterFirst(ofUser, keepsCookies, orderOf(spec, sources.seed ?? 0, placeOf)),
   }
 }

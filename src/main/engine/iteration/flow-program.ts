@@ -1,10 +1,16 @@
-import { parseCondition, holdsWithoutValue, type Condition } from '../../../shared/task/expressions/condition.ts'
-import { repetitionsOf, transactionsIn } from '../../../shared/task/workload/flow.ts'
+import { msg } from '../../../shared/messages/en/flow.ts'
+import type { Text } from '../../../shared/messages/message.ts'
+import { parseCondition, holdsWithoutValue } from '../../../shared/task/expressions/condition.ts'
+import { isLoop, repetitionsOf, transactionsIn } from '../../../shared/task/workload/flow.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { valueFits } from '../measure/checks.ts'
 import { numberInTurn, seededRandom } from '../request/random-values.ts'
 import type { Iteration } from './iteration.ts'
+import { compileLoop, type LoopTest } from './loops.ts'
 import type { ParallelStep } from './parallel-steps.ts'
+
+/** Nested loops whose steps are all skipped would otherwise block the thread. */
+const MAX_INSTRUCTIONS_PER_STEP = 1_000_000
 
 /**
  * The flow of a task as a list of instructions, compiled once per thread. Iterations step through it from one request to
@@ -52,13 +58,14 @@ export class FlowProgram {
   }
 
   /** The steps of a group, each with the number that seeds its random values. */
-  parallelSteps(group: readonly number[], { slot, n }: Iteration): ParallelStep[] {
+  parallelSteps(group: readonly number[], { slot, n, interruption }: Iteration): ParallelStep[] {
+    if (interruption !== null && interruption.refused.length > 0) return interruption.refused
     const position = this.#positions[slot]!
     return group.map((step) => ({ step, seedNumber: numberInTurn(n, position.steps++) }))
   }
 
   #stepFrom(start: number, position: Position, iteration: Iteration): number {
-    for (let at = start; at < this.#instructions.length;) {
+    for (let at = start, executed = 0; at < this.#instructions.length; executed++) {
       const instruction = this.#instructions[at]!
       if (instruction.do === 'step') {
         position.at = at
@@ -67,7 +74,10 @@ export class FlowProgram {
       }
       if (instruction.do === 'begin') this.watcher?.begin(iteration, instruction.transaction)
       if (instruction.do === 'end') this.watcher?.end(iteration, instruction.transaction)
-      at = follow(instruction, at, position, iteration)
+      at =
+        executed < MAX_INSTRUCTIONS_PER_STEP
+          ? follow(instruction, at, position, iteration)
+          : fail(iteration, msg('loop.sendsNothing'))
     }
     return -1
   }
@@ -84,7 +94,7 @@ class Position {
   at = 0
   /** Number of steps executed so far, including the current one. */
   steps = 0
-  /** By instruction: how often this iteration has executed it; only for random choices. */
+  /** By instruction: how often this iteration has executed it; only for random choices and the current loops. */
   readonly executions: Uint32Array
   /** For each instruction, how many repetitions of its block are left. */
   readonly left: Uint32Array
@@ -108,7 +118,9 @@ type Instruction =
   | { do: 'repeat'; min: number; max: number; seed: number; end: number }
   /** Ends a repeated block. Jumps back to its start while repetitions are left. */
   | { do: 'again'; repeat: number }
-  | { do: 'if'; holds: (value: string | null) => boolean; place: number; otherwise: number }
+  /** Begins each repetition of a loop, or leaves it. */
+  | { do: 'loop'; test: LoopTest; end: number }
+  | { do: 'if'; holds: (iteration: Iteration) => boolean; otherwise: number }
   /** `ends` are the cumulated weights of the choices, `starts` their first instructions. */
   | { do: 'choose'; ends: number[]; starts: number[]; seed: number }
   | { do: 'go'; to: number }
@@ -119,8 +131,9 @@ function follow(
   instruction: Exclude<Instruction, { do: 'step' }>,
   at: number,
   position: Position,
-  { n, values }: Iteration,
+  iteration: Iteration,
 ): number {
+  const { n } = iteration
   switch (instruction.do) {
     case 'repeat': {
       const { min, max, seed, end } = instruction
@@ -130,8 +143,14 @@ function follow(
     }
     case 'again':
       return --position.left[instruction.repeat]! > 0 ? instruction.repeat + 1 : at + 1
+    case 'loop': {
+      const repeats = instruction.test(iteration, position.executions[at]!++)
+      if (repeats === true) return at + 1
+      position.executions[at] = 0
+      return repeats === false ? instruction.end : fail(iteration, repeats)
+    }
     case 'if':
-      return instruction.holds(values[instruction.place] ?? null) ? at + 1 : instruction.otherwise
+      return instruction.holds(iteration) ? at + 1 : instruction.otherwise
     case 'choose': {
       const { ends, starts, seed } = instruction
       return starts[chosen(ends, position.random(seed, at, n))]!
@@ -142,6 +161,13 @@ function follow(
     case 'end':
       return at + 1
   }
+}
+
+/** Fails the iteration. Returns a position after the last instruction. */
+function fail(iteration: Iteration, reason: Text): number {
+  iteration.failed = true
+  iteration.loopFailure = reason
+  return Infinity
 }
 
 /** The index of a random choice. @param ends cumulated weights. @param random in [0, 1). */
@@ -170,9 +196,18 @@ function compile(parts: readonly FlowPart[], program: Instruction[], names: Name
       const at = program.push(repeat) - 1
       compile(part.do, program, names)
       repeat.end = program.push({ do: 'again', repeat: at })
+    } else if (isLoop(part)) {
+      const test = compileLoop(
+        part,
+        (name) => names.placeOf(name),
+        (text) => compileCondition(text, names),
+      )
+      const loop = { do: 'loop' as const, test, end: 0 }
+      const at = program.push(loop) - 1
+      compile(part.do, program, names)
+      loop.end = program.push({ do: 'go', to: at })
     } else if ('if' in part) {
-      const { condition, holds } = compileCondition(part.if)
-      const branch = { do: 'if' as const, holds, place: names.placeOf(condition.name), otherwise: 0 }
+      const branch = { do: 'if' as const, holds: compileCondition(part.if, names), otherwise: 0 }
       program.push(branch)
       compile(part.do, program, names)
       const skip = { do: 'go' as const, to: 0 }
@@ -204,11 +239,12 @@ function compile(parts: readonly FlowPart[], program: Instruction[], names: Name
 }
 
 /** A missing value fulfils only `!=` and `not …`. The text must have been parsed before. */
-function compileCondition(text: string): { condition: Condition; holds: (value: string | null) => boolean } {
+function compileCondition(text: string, names: Names): (iteration: Iteration) => boolean {
   const parsed = parseCondition(text)
   if (!parsed.ok) throw new Error(parsed.problem.message)
   const { condition } = parsed
   const fits = valueFits(condition.comparison)
   const wanted = !holdsWithoutValue(condition)
-  return { condition, holds: (value) => (value !== null && fits(value)) === wanted }
+  const place = names.placeOf(condition.name)
+  return ({ values }) => (values[place] != null && fits(values[place])) === wanted
 }

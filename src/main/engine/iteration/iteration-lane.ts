@@ -117,7 +117,8 @@ export class IterationLane implements Lane {
     this.#active++
     iteration.begin(this.#users.take(), n, dueAt)
     iteration.step = compiled.first(iteration)
-    this.#start(iteration, dueAt, dueAt)
+    if (iteration.step < 0) this.#end(iteration, dueAt, 0)
+    else this.#start(iteration, dueAt, dueAt)
     return true
   }
 
@@ -213,6 +214,7 @@ export class IterationLane implements Lane {
   /** @param dueAt when the step is due. */
   #start(iteration: Iteration, dueAt: number, now: number): void {
     const { steps, program } = this.#parts.compiled
+    this.#parts.compiled.relogin?.beforeStep(iteration, now)
     iteration.beginStep(dueAt)
     const group = program?.groups[iteration.step - steps.length]
     if (group !== undefined) {
@@ -301,7 +303,7 @@ export class IterationLane implements Lane {
     const step = this.#stepOf(iteration)
     ;(whole ?? iteration).isUnderway = true
     this.#parts.sink.stepEnded(iteration, now)
-    const pauseMs = step.thinkMs(iteration.seedNumber)
+    const pauseMs = iteration.isRefused ? 0 : step.thinkMs(iteration.seedNumber)
     const stops = failure !== null && step.stopsIteration
     if (failure !== null && step.failsIteration) (whole ?? iteration).fail(failure)
     if (whole === null) return this.#continue(iteration, pauseMs, stops, now)
@@ -325,7 +327,7 @@ export class IterationLane implements Lane {
    */
   #continue(iteration: Iteration, pauseMs: number, stops: boolean, now: number): void {
     const { compiled, sink } = this.#parts
-    const next = stops ? -1 : compiled.next(iteration)
+    const next = stops ? -1 : (compiled.relogin?.next(iteration) ?? compiled.next(iteration))
     if (next < 0) return this.#end(iteration, now, pauseMs)
     iteration.step = next
     if (pauseMs > 0) this.#thinking.add(iteration.slot, now + pauseMs)
@@ -333,8 +335,9 @@ export class IterationLane implements Lane {
     sink.idle(now)
   }
 
-  #end(iteration: Iteration, now: number, pauseMs: number): void {
+  #end(iteration: Iteration, now: number, thinkMs: number): void {
     const { sink, pausesUsers } = this.#parts
+    const pauseMs = this.#parts.compiled.pacing?.(iteration, now, thinkMs) ?? thinkMs
     sink.ended(iteration, now)
     iteration.isActive = false
     this.#active--

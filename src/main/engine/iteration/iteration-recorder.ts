@@ -164,16 +164,20 @@ class IterationRecorder implements IterationSink {
     this.#log(msg('page.hostRefused', { host }))
   }
 
-  ended({ dueAt, sentAt, failed, isUnanswered }: Iteration, now: number): void {
+  ended({ dueAt, sentAt, failed, isUnanswered, loopFailure, relogins, missedPacing }: Iteration, now: number): void {
     const tally = this.#recorder.tallyFor(dueAt)
     this.#recorder.outstanding--
     if (sentAt === 0) tally.started++
     tally.completed++
     if (failed) tally.failed++
+    if (loopFailure !== null) tally.errors.count('check', 0, this.#recorder.cleaned(loopFailure))
+    if (missedPacing) tally.pacingMissed++
+    tally.relogins += relogins
     this.#recorder.iterationEnded(dueAt, now, isUnanswered)
   }
 
-  cancelled({ dueAt, sentAt }: Iteration): void {
+  cancelled({ dueAt, sentAt, relogins }: Iteration): void {
+    this.#recorder.tallyFor(dueAt).relogins += relogins
     this.#recorder.cancelled(dueAt, sentAt)
   }
 
@@ -276,7 +280,7 @@ class TransactionRecorder extends IterationRecorder implements TransactionWatche
     if (steps === 0) return
     const tally = this.#recorder.tallyFor(iteration.dueAt).steps[this.#steps + transaction]!
     tally.requests++
-    if (failed) tally.failed++
+    if (failed || iteration.loopFailure !== null) tally.failed++
     if (hasNoResponse && !hasTimeout) return
     tally.response.record(micros(responseMs))
     if (serviceMs > 0 || !hasTimeout) tally.service.record(micros(serviceMs))

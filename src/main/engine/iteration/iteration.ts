@@ -17,6 +17,16 @@ export interface StepFailure {
   hasNoResponse: boolean
 }
 
+/** A new login in the middle of an iteration. */
+export interface Interruption {
+  /** The step or the group of parallel steps with which the iteration continues. */
+  step: number
+  /** How many steps have begun since the interruption. */
+  done: number
+  /** The requests to send again; empty if the login was too old before any was sent. */
+  refused: ParallelStep[]
+}
+
 /**
  * One iteration of a virtual user, with its current step. The object is reused, so starting an iteration allocates
  * nothing. Each parallel request has an `Iteration` object of its own, which refers to the main one and has the same
@@ -47,6 +57,11 @@ export class Iteration {
   isUnanswered = false
   /** Whether at least one step has ended. */
   isUnderway = false
+  /** Why a loop has stopped the iteration. */
+  loopFailure: Text | null = null
+  interruption: Interruption | null = null
+  relogins = 0
+  missedPacing = false
 
   step = 0
   /** Seeds the random values of the current step: `n`, or in a flow a different number for each step. */
@@ -58,6 +73,8 @@ export class Iteration {
   /** Status of the step's response; 0: none yet. */
   stepStatus = 0
   failure: StepFailure | null = null
+  /** The step is repeated after a new login. */
+  isRefused = false
   /** Path of the request in flight. */
   path = ''
   /** The current request without the user's cookies. Null if it is stored in `text`. See {@link sentRequest}. */
@@ -96,6 +113,9 @@ export class Iteration {
     this.failed = false
     this.isUnanswered = false
     this.isUnderway = false
+    this.loopFailure = null
+    this.interruption = null
+    this.relogins = 0
     this.seedNumber = n
     user.beginIteration()
     this.prepared = 0
@@ -139,6 +159,7 @@ export class Iteration {
     this.stepStatus = 0
     this.received = 0
     this.failure = null
+    this.isRefused = false
     this.request = null
     this.redirect = null
     this.redirects = 0

@@ -60,7 +60,8 @@ export class StepResponses {
     iteration.received += bytes
     iteration.stepHeadAt = headAt
     if (head !== null) this.#storeCookies(iteration, head)
-    const follows = compiled.follow && isRedirect(status) && this.#stepOf(iteration).followsRedirects
+    const isRefusal = compiled.relogin?.isRefusal(iteration, status) === true
+    const follows = !isRefusal && compiled.follow && isRedirect(status) && this.#stepOf(iteration).followsRedirects
     if (follows && head !== null && this.#follow(iteration, status, head, now)) return
     const exchange = this.#exchange
     exchange.status = status
@@ -72,6 +73,10 @@ export class StepResponses {
     if (iteration.file !== null) {
       this.#parts.decoder?.decode(exchange)
       return this.#loader!.responded(iteration, exchange)
+    }
+    if (isRefusal) {
+      compiled.relogin!.refused(iteration, status)
+      return sink.responded(iteration, exchange, now, iteration.failure)
     }
     const { readsBody, checks, embedded } = this.#stepOf(iteration)
     const undecoded = readsBody ? (this.#parts.decoder?.decode(exchange) ?? null) : null

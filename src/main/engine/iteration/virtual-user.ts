@@ -36,6 +36,10 @@ export class VirtualUser {
   isPrepared = false
   /** The next iteration repeats the `once: user` steps. */
   mustPrepare = false
+  /** With `relogin`: when the last login began, `performance.now()` ms. */
+  loggedInAt = 0
+  /** With `pacing`: when the next iteration should begin. */
+  nextDueAt = -Infinity
   readonly #settings: UserSettings
   /** Created on first use, because most users have none. */
   #attachments: Map<unknown, Attachment> | null = null

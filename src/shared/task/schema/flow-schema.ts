@@ -1,17 +1,16 @@
+import { msg as flowMsg } from '../../messages/en/flow.ts'
+import { isVariableName } from './names-schema.ts'
 import { msg } from '../../messages/en/task.ts'
 import type { Text } from '../../messages/message.ts'
 import { formatCondition, parseCondition } from '../expressions/condition.ts'
-import { stepsIn, transactionsIn } from '../workload/flow.ts'
+import { DEFAULT_LOOP_LIMIT, MAX_LOOP_LIMIT, stepsIn, transactionsIn } from '../workload/flow.ts'
 import { didYouMean, show } from '../../suggest.ts'
 import { readWeight } from './step-schema.ts'
-import { field, readLine, refuseAs, type Refuse } from './task-fields.ts'
+import { field, readCount, readLine, refuseAs, type Refuse } from './task-fields.ts'
 import type { FlowBlock, FlowChoice, FlowPart } from '../task.ts'
 import { isRecord } from '../../records.ts'
 
-/**
- * Reads the flow of a task. It consists of step names and of `repeat`, `choose`, `if`, `transaction` and `parallel`
- * blocks. `flow-problems.ts` checks it against the steps.
- */
+/** Reads the flow of a task: step names and blocks. `flow-problems.ts` checks it against the steps. */
 
 const MAX_LEVELS = 10
 /** Limit for the steps in a flow. A step that is named twice counts twice. */
@@ -27,6 +26,9 @@ const BLOCKS = {
   choose: ['choose'],
   transaction: ['transaction', 'do'],
   parallel: ['parallel'],
+  until: ['until', 'limit', 'do'],
+  while: ['while', 'limit', 'do'],
+  forEach: ['forEach', 'as', 'limit', 'do'],
 } as const
 const KINDS = Object.keys(BLOCKS) as (keyof typeof BLOCKS)[]
 
@@ -83,15 +85,18 @@ function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): 
   if (other !== undefined) return refuse(msg('flow.twoBlocks', { one: kind, other }), msg('flow.nest'), path)
   refuseUnknown(block, BLOCKS[kind], kind, path, refuse)
   const parts = (key: 'do' | 'else'): FlowPart[] => readParts(block[key], [...path, key], refuse) ?? []
+  const condition = (): string => readCondition(block[kind], [...path, kind], refuse) ?? ''
   switch (kind) {
+    case 'until':
+      return { until: condition(), ...readLimit(block, path, refuse), do: parts('do') }
+    case 'while':
+      return { while: condition(), ...readLimit(block, path, refuse), do: parts('do') }
+    case 'forEach':
+      return { ...readForEach(block, path, refuse), ...readLimit(block, path, refuse), do: parts('do') }
     case 'repeat':
       return { repeat: readRepeat(block['repeat'], [...path, 'repeat'], refuse) ?? 1, do: parts('do') }
     case 'if':
-      return {
-        if: readCondition(block['if'], [...path, 'if'], refuse) ?? '',
-        do: parts('do'),
-        ...(block['else'] === undefined ? {} : { else: parts('else') }),
-      }
+      return { if: condition(), do: parts('do'), ...(block['else'] === undefined ? {} : { else: parts('else') }) }
     case 'choose':
       return { choose: readChoices(block['choose'], [...path, 'choose'], refuse) ?? [] }
     case 'transaction':
@@ -103,6 +108,35 @@ function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): 
     case 'parallel':
       return { parallel: readNames(block['parallel'], [...path, 'parallel'], refuse) ?? [] }
   }
+}
+
+function readLimit({ limit }: Record<string, unknown>, path: Path, refuse: Refuse): { limit?: number } {
+  if (limit === undefined) return {}
+  return {
+    limit: readCount(1, MAX_LOOP_LIMIT)(limit, (message, hint) => refuse(message, hint, [...path, 'limit'])) ?? 1,
+  }
+}
+
+/** As in conditions, the list may be written with braces. */
+function readForEach(
+  { forEach, as }: Record<string, unknown>,
+  path: Path,
+  refuse: Refuse,
+): { forEach: string; as: string } {
+  const written =
+    typeof forEach === 'string'
+      ? forEach
+          .trim()
+          .replace(/^\{\{(.*)\}\}$/, '$1')
+          .trim()
+      : ''
+  const list = /^step\.(.+)$/.exec(written)?.[1] ?? ''
+  const name = typeof as === 'string' ? as : ''
+  const example = flowMsg('loop.example')
+  if (!isVariableName(list))
+    refuse(flowMsg('loop.listInvalid', { value: show(forEach) }), example, [...path, 'forEach'])
+  if (!isVariableName(name) || name === list) refuse(flowMsg('loop.nameInvalid'), example, [...path, 'as'])
+  return { forEach: written, as: name }
 }
 
 /** Reads a list of steps without blocks. */
@@ -177,6 +211,13 @@ function partSchema(levels: number): Record<string, unknown> {
   if (levels === 0) return { type: ['string', 'object'] }
   const parts = { type: 'array', items: partSchema(levels - 1) }
   const weight = { type: ['number', 'string'], exclusiveMinimum: 0, description: 'Relative probability. Default 1.' }
+  const limit = {
+    type: ['integer', 'string'],
+    minimum: 1,
+    maximum: MAX_LOOP_LIMIT,
+    description: `The iteration fails if the loop needs more repetitions. Default ${DEFAULT_LOOP_LIMIT}.`,
+  }
+  const condition = { type: 'string', description: 'For example: step.state == "done"' }
   const block = (description: string, required: string[], properties: Record<string, unknown>): object => ({
     type: 'object',
     description,
@@ -193,6 +234,14 @@ function partSchema(levels: number): Record<string, unknown> {
           pattern: String.raw`^\s*\d+(\s*-\s*\d+)?\s*$`,
           description: 'How often: a number, or a range such as 2-5 for a random one.',
         },
+        do: parts,
+      }),
+      block('Repeats its parts until the condition is true.', ['until', 'do'], { until: condition, limit, do: parts }),
+      block('Repeats its parts while the condition is true.', ['while', 'do'], { while: condition, limit, do: parts }),
+      block('Executes its parts for each value of an extracted list.', ['forEach', 'as', 'do'], {
+        forEach: { type: 'string', description: 'The list, for example step.ids.' },
+        as: { type: 'string', description: 'Steps use the current value as {{step.NAME}}.' },
+        limit,
         do: parts,
       }),
       block('Executes its parts if an extracted value fulfils the condition.', ['if', 'do'], {

@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/task.ts'
+import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { isSame, joinPath } from '../../plain-input.ts'
 import { show } from '../../suggest.ts'
 import { scenarioLoadObject } from './load-schema.ts'
@@ -55,7 +56,7 @@ export function scenariosIn(task: unknown): [name: string, scenario: Fields][] |
 
 /** Turns a scenario into an ordinary task by adding the fields that it inherits. Works before and after validation. */
 export function withSharedFields(task: Fields, scenario: Fields): Fields {
-  const { scenarios: _, load: __, thresholds: ___, request, steps, stepOrder, flow, cookies, ...shared } = task
+  const { scenarios: _, load: __, thresholds: ___, request, steps, stepOrder, flow, cookies, relogin, ...shared } = task
   const has = (name: string): boolean => scenario[name] !== undefined
   const inherited = SENDS.some(has)
     ? has('steps')
@@ -69,10 +70,16 @@ export function withSharedFields(task: Fields, scenario: Fields): Fields {
   return defined<Fields>({
     ...shared,
     ...inherited,
+    relogin: logsIn(task, scenario) ? relogin : undefined,
     ...scenario,
     ...Object.fromEntries(merged),
     ...(checks.length === 0 ? {} : { checks }),
   })
+}
+
+function logsIn(task: Fields, scenario: Fields): boolean {
+  const { steps } = SENDS.some((name) => scenario[name] !== undefined) ? scenario : task
+  return Array.isArray(steps) && steps.some((step) => objectOf(step)?.['once'] === 'user')
 }
 
 function mergedValues(name: string, shared: unknown, own: unknown): unknown {
@@ -138,6 +145,9 @@ export function scenarioListProblems(task: Fields): Problem[] {
   return [
     ...names.flatMap((name, i) => nameProblems(name, names.slice(0, i))),
     ...(task['load'] === undefined ? [] : [problem('load', msg('scenario.ownLoad'), msg('scenario.moveLoad'))]),
+    ...(task['relogin'] === undefined || scenarios.some(([, own]) => logsIn(task, own))
+      ? []
+      : [problem('relogin', flowMsg('relogin.needsLogin'), flowMsg('relogin.markLogin'))]),
     ...unused.map((name) => problem(name, msg('scenario.unusedField', { field: name }), msg('hint.remove'))),
   ]
 }

@@ -34,10 +34,12 @@ import { toProblems } from './task-problems.ts'
 import { warningsOf } from './task-warnings.ts'
 import { columnsAsUsed, templateProblems } from '../workload/template-problems.ts'
 import { transportObject, transportConflicts, withSeparateKey } from './transport-schema.ts'
+import { pacingProblems } from './pacing-schema.ts'
+import { reloginObject, reloginProblems } from './relogin-schema.ts'
 import { workloadShape } from './workload-schema.ts'
 import type { Problem } from '../../errors.ts'
 import type { KnownKeys } from './task-problems.ts'
-import type { LoadSpec, ParseResult, ScenarioSpec, TaskSpec } from '../task.ts'
+import type { LoadSpec, ParseResult, ReloginSpec, ScenarioSpec, TaskSpec } from '../task.ts'
 import { defined } from '../../records.ts'
 
 /**
@@ -72,6 +74,7 @@ export const taskSchema = z
 const commonKeys: KnownKeys = {
   'load.stages': stageKeys,
   request: Object.keys(requestObject.shape),
+  relogin: Object.keys(reloginObject.shape),
   steps: Object.keys(stepObject.shape),
   'steps.embedded': Object.keys(embeddedObject.shape),
   'steps.request': Object.keys(requestObject.shape),
@@ -145,6 +148,8 @@ function inconsistencies(
       ...authConflicts(specs[i]!),
       ...otherRequest(specs[i]!, requests[i]),
       ...stepProblems(specs[i]!),
+      ...pacingProblems(specs[i]!),
+      ...reloginProblems(specs[i]!),
       ...flowProblems(specs[i]!),
       ...(check.templates ? templateProblems(specs[i]!) : []),
       ...protocolsOf(specs[i]!, written),
@@ -237,6 +242,8 @@ function canonical(task: Parsed): TaskSpec {
     stepOrder: __,
     flow: ___,
     cookies: ____,
+    pacing: _pacing,
+    relogin: _relogin,
     ...spec
   } = canonicalWorkload({ ...shared, load: specs[0]!.load, request: specs[0]!.request })
   return {
@@ -247,11 +254,11 @@ function canonical(task: Parsed): TaskSpec {
 
 /** @param own the fields that the scenario itself contains. */
 function canonicalScenario(spec: TaskSpec, own: z.output<typeof scenarioObject>): ScenarioSpec {
-  const { load, request, steps, stepOrder, flow, cookies, auth, transport } = spec
+  const { load, request, steps, stepOrder, flow, cookies, pacing, relogin, auth, transport } = spec
   return {
     load,
     ...(spec.script === undefined
-      ? { request, ...defined<Partial<ScenarioSpec>>({ steps, stepOrder, flow, cookies }) }
+      ? { request, ...defined<Partial<ScenarioSpec>>({ steps, stepOrder, flow, cookies, pacing, relogin }) }
       : own.script === undefined
         ? {}
         : { script: defined<NonNullable<ScenarioSpec['script']>>(own.script) }),
@@ -280,10 +287,12 @@ function canonicalWorkload(task: Parsed): TaskSpec {
     request,
     ...(task.script === undefined ? {} : { script: task.script }),
     ...(steps === undefined ? {} : { steps }),
-    ...defined<Pick<TaskSpec, 'stepOrder' | 'flow' | 'cookies'>>({
+    ...defined<Pick<TaskSpec, 'stepOrder' | 'flow' | 'cookies' | 'pacing' | 'relogin'>>({
       stepOrder: task.stepOrder,
       flow: task.flow,
       cookies: task.cookies,
+      pacing: task.pacing,
+      relogin: task.relogin && defined<ReloginSpec>(task.relogin),
     }),
     ...(task.auth === undefined ? {} : { auth: task.auth }),
     checks: task.checks ?? [],

@@ -5,6 +5,8 @@ import { flowField } from './flow-schema.ts'
 import { loadObject } from './load-schema.ts'
 import { msg } from '../../messages/en/task.ts'
 import { namedValues } from './names-schema.ts'
+import { pacingField } from './pacing-schema.ts'
+import { reloginObject } from './relogin-schema.ts'
 import { requestObject } from './request-schema.ts'
 import { stepList } from './step-schema.ts'
 import { field, readLine } from './task-fields.ts'
@@ -32,6 +34,8 @@ export const workloadShape = {
         'With steps: send cookies from earlier responses of the same iteration (true), or of the same virtual user (user). Default: user if a step has once: user, otherwise true.',
     })
     .optional(),
+  pacing: pacingField.optional(),
+  relogin: reloginObject.optional(),
   auth: authField.optional(),
   checks: checkList,
   thresholds: thresholdList,

@@ -1,10 +1,11 @@
+import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { holdsWithoutValue, parseCondition, type Condition } from '../expressions/condition.ts'
-import { repetitionsOf, stepsIn, sumOfFlow } from './flow.ts'
+import { isLoop, listOf, repetitionsOf, stepsIn, sumOfFlow } from './flow.ts'
 import { lastingValues } from './steps.ts'
 import { didYouMean, show } from '../../suggest.ts'
-import type { FlowPart, StepSpec, TaskSpec } from '../task.ts'
+import type { FlowPart, Loop, StepSpec, TaskSpec } from '../task.ts'
 
 /** Checks the flow of a task against its steps, and determines which extracted values each step can use. */
 
@@ -24,6 +25,7 @@ const NONE: ExtractedValues = { always: new Set(), sometimes: new Set() }
 /** What {@link walk} calls at each part, with the values that are known there. */
 interface Visitor {
   step(name: string, path: string, values: ExtractedValues): void
+  list?(name: string, path: string, values: ExtractedValues): void
   condition?(condition: Condition, path: string, values: ExtractedValues): void
 }
 
@@ -52,6 +54,9 @@ export function flowProblems({ flow, steps, stepOrder }: TaskSpec): Problem[] {
       executed.add(name)
       if (!names.includes(name))
         unknown.push(problem(path, msg('flow.stepUnknown', { name: show(name) }), didYouMean(name, names)))
+    },
+    list: (name, path, { sometimes }) => {
+      if (!sometimes.has(name)) early.push(problem(path, flowMsg('loop.listEarly', { name }), flowMsg('loop.example')))
     },
     condition: ({ name }, path, { sometimes }) => {
       if (!sometimes.has(name))
@@ -107,7 +112,9 @@ function unusedStep(name: string, i: number): Problem {
 }
 
 function lengthProblems(flow: readonly FlowPart[]): Problem[] {
-  const max = sumOfFlow(flow, 'max', () => 1)
+  // Loops have limits of their own, which they rarely reach.
+  const once = (): number => 1
+  const max = sumOfFlow(flow, 'max', once, once)
   if (max > MAX_REQUESTS)
     return [
       problem(
@@ -144,6 +151,10 @@ function walk(
       const after = within(part.do, `${at}.do`, { always: values.always, sometimes })
       return repetitionsOf(part.repeat).min > 0 ? after : merged([values, after])
     }
+    if (isLoop(part)) {
+      const { sometimes } = withNames(values, stepsIn(part.do).flatMap(extractedBy))
+      return walkLoop(part, at, { always: values.always, sometimes }, steps, visitor)
+    }
     if ('if' in part) {
       const parsed = parseCondition(part.if)
       if (!parsed.ok) return values
@@ -160,6 +171,33 @@ function walk(
     }
     return merged(part.choose.map((choice, k) => within(choice.do, `${at}.choose[${k}].do`, values)))
   }, before)
+}
+
+/** @param before includes what an earlier repetition may have extracted. */
+function walkLoop(
+  loop: Loop,
+  path: string,
+  before: ExtractedValues,
+  steps: readonly StepSpec[],
+  visitor: Visitor,
+): ExtractedValues {
+  const within = (names: string[]): ExtractedValues =>
+    walk(loop.do, `${path}.do`, withNames(before, names), steps, visitor)
+  if ('forEach' in loop) {
+    visitor.list?.(listOf(loop), `${path}.forEach`, before)
+    return merged([before, within([loop.as])])
+  }
+  const parsed = parseCondition('until' in loop ? loop.until : loop.while)
+  if (!parsed.ok) return before
+  const { condition } = parsed
+  const ifTrue = holdsWithoutValue(condition) ? [] : [condition.name]
+  if ('until' in loop) {
+    const after = within([])
+    visitor.condition?.(condition, `${path}.until`, after)
+    return withNames(after, ifTrue)
+  }
+  visitor.condition?.(condition, `${path}.while`, before)
+  return withNames(merged([before, within(ifTrue)]), holdsWithoutValue(condition) ? [condition.name] : [])
 }
 
 function withNames({ always, sometimes }: ExtractedValues, names: readonly string[]): ExtractedValues {

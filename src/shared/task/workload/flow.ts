@@ -1,4 +1,4 @@
-import type { FlowBlock, FlowPart } from '../task.ts'
+import type { FlowBlock, FlowPart, Loop } from '../task.ts'
 
 /** What the flow of a task contains: steps, transactions, and how much one iteration can execute. */
 
@@ -31,6 +31,34 @@ function listsIn(block: FlowBlock): FlowPart[][] {
   return 'if' in block ? [block.do, block.else ?? []] : [block.do]
 }
 
+export function isLoop(block: FlowBlock): block is Loop {
+  return 'until' in block || 'while' in block || 'forEach' in block
+}
+
+export const DEFAULT_LOOP_LIMIT = 100
+export const MAX_LOOP_LIMIT = 10_000
+
+export function limitOf({ limit = DEFAULT_LOOP_LIMIT }: Loop): number {
+  return limit
+}
+
+/** The name of the extracted list that a loop goes through. */
+export function listOf({ forEach }: { forEach: string }): string {
+  return forEach.slice('step.'.length)
+}
+
+/** All loops of a flow, including nested ones. */
+export function loopsIn(parts: readonly FlowPart[]): Loop[] {
+  return parts.flatMap((part) =>
+    typeof part === 'string' ? [] : [...(isLoop(part) ? [part] : []), ...listsIn(part).flatMap(loopsIn)],
+  )
+}
+
+/** The names that the `forEach` blocks of a flow give to their current values. */
+export function loopValues(parts: readonly FlowPart[] = []): string[] {
+  return loopsIn(parts).flatMap((loop) => ('as' in loop ? [loop.as] : []))
+}
+
 /** How often a block is executed; both ends are included. */
 export function repetitionsOf(repeat: number | string): { min: number; max: number } {
   const [min = 1, max = min] = String(repeat).split('-').map(Number)
@@ -40,17 +68,20 @@ export function repetitionsOf(repeat: number | string): { min: number; max: numb
 /**
  * Sums up a cost over the steps that one iteration executes, on the path through the flow where the sum is lowest or
  * highest.
+ * @param mostOf how often a loop is executed at most.
  */
 export function sumOfFlow(
   parts: readonly FlowPart[],
   extreme: 'min' | 'max',
   costOf: (step: string) => number,
+  mostOf: (loop: Loop) => number = limitOf,
 ): number {
   const choose = extreme === 'min' ? Math.min : Math.max
-  const sumOf = (list: readonly FlowPart[]): number => sumOfFlow(list, extreme, costOf)
+  const sumOf = (list: readonly FlowPart[]): number => sumOfFlow(list, extreme, costOf, mostOf)
   return parts.reduce((sum, part) => {
     if (typeof part === 'string') return sum + costOf(part)
     if ('repeat' in part) return sum + repetitionsOf(part.repeat)[extreme] * sumOf(part.do)
+    if (isLoop(part)) return sum + (extreme === 'max' ? mostOf(part) : Number('until' in part)) * sumOf(part.do)
     if ('if' in part) return sum + choose(sumOf(part.do), sumOf(part.else ?? []))
     if ('choose' in part) return sum + choose(...part.choose.map((choice) => sumOf(choice.do)))
     if ('parallel' in part) return sum + sumOf(part.parallel)

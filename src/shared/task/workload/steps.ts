@@ -159,12 +159,16 @@ export function maxRequests(spec: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>
 
 /** The highest sum of a cost over the steps that one iteration can execute. */
 function highestSum(
-  { steps = [], stepOrder, flow }: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow'>,
+  { relogin, ...spec }: Pick<TaskSpec, 'steps' | 'stepOrder' | 'flow' | 'relogin'>,
   costOf: (step: StepSpec) => number,
 ): number {
+  const { steps = [], stepOrder, flow } = spec
   const sumOf = (list: readonly StepSpec[]): number => list.reduce((sum, step) => sum + costOf(step), 0)
   const repeated = steps.filter(({ once }) => once === undefined)
   const first = sumOf(steps.filter(({ once }) => once === 'user'))
+  // Any step may be refused, and sent again after a login.
+  if (relogin !== undefined)
+    return highestSum(spec, (step) => (step.once === undefined ? 2 * costOf(step) + first : costOf(step)))
   if (flow !== undefined) {
     const costs = new Map(steps.map((step) => [step.name, costOf(step)]))
     return first + sumOfFlow(flow, 'max', (name) => costs.get(name) ?? 0)
