@@ -1,5 +1,6 @@
 import { TimeoutWheel } from './timeout-wheel.ts'
 import type { Watched } from './timeout-wheel.ts'
+import type { LaneUser } from './user-connections.ts'
 
 /** How long to wait for a server to close an unused connection, and for how many connections at once. */
 const LINGER_MS = 1_000
@@ -14,6 +15,8 @@ export type Phase = 'connecting' | 'idle' | 'busy' | 'draining' | 'lingering' | 
 /** What the pool needs of a connection. */
 export interface Pooled extends Stackable, Watched {
   phase: Phase
+  /** The virtual user that owns it; null if it is shared or unused. Set by the pool. */
+  user: LaneUser | null
   /** The server has closed its side. */
   readonly ended: boolean
   /** Waits until `until` for the server to close the connection. */
@@ -59,8 +62,30 @@ export class ConnectionPool<C extends Pooled & { above: C | null; below: C | nul
 
   /** Returns the idle connection that was used last, or else the oldest unused one. */
   acquire(): C | null {
-    const used = this.idle.pop()
-    if (used !== null || this.unused.size === 0) return used
+    return this.idle.pop() ?? this.takeUnused()
+  }
+
+  /** Returns the idle connection that has waited longest, so that all get the same load. */
+  acquireInTurn(): C | null {
+    return this.idle.shift()
+  }
+
+  /** Returns an idle connection of a user, or else an unused one, which then belongs to this user. */
+  acquireFor(user: LaneUser<C>): C | null {
+    for (const own of user.connections) if (this.idle.remove(own)) return own
+    const unused = this.takeUnused()
+    if (unused !== null) this.assign(unused, user)
+    return unused
+  }
+
+  assign(connection: C, user: LaneUser<C>): void {
+    connection.user = user
+    // Unlike push(), concat() reserves no room for more, which adds up with many users.
+    user.connections = user.connections.concat(connection)
+  }
+
+  private takeUnused(): C | null {
+    if (this.unused.size === 0) return null
     const oldest = this.unused.values().next().value!
     this.unused.delete(oldest)
     return oldest
@@ -84,6 +109,8 @@ export class ConnectionPool<C extends Pooled & { above: C | null; below: C | nul
     if (connection.phase === 'idle' && !this.unused.delete(connection)) this.idle.remove(connection)
     if (connection.phase === 'idle' || connection.phase === 'busy') this.open--
     connection.phase = 'draining'
+    const { user } = connection
+    if (user !== null) user.connections = user.connections.filter((other) => other !== connection)
   }
 
   /**
@@ -124,6 +151,7 @@ export interface Stackable {
  */
 export class IdleStack<T extends Stackable & { above: T | null; below: T | null }> {
   private top: T | null = null
+  private bottom: T | null = null
   private count = 0
 
   get size(): number {
@@ -133,6 +161,7 @@ export class IdleStack<T extends Stackable & { above: T | null; below: T | null 
   push(item: T): void {
     item.below = this.top
     if (this.top !== null) this.top.above = item
+    else this.bottom = item
     this.top = item
     this.count++
   }
@@ -143,14 +172,23 @@ export class IdleStack<T extends Stackable & { above: T | null; below: T | null 
     return item
   }
 
-  /** Removes an item, if it is on the stack. */
-  remove(item: T): void {
-    if (item.above === null && this.top !== item) return
+  /** Removes and returns the oldest item. */
+  shift(): T | null {
+    const item = this.bottom
+    if (item !== null) this.remove(item)
+    return item
+  }
+
+  /** Removes an item. Returns false if it was not on the stack. */
+  remove(item: T): boolean {
+    if (item.above === null && this.top !== item) return false
     if (item.above === null) this.top = item.below
     else item.above.below = item.below
     if (item.below !== null) item.below.above = item.above
+    else this.bottom = item.above
     item.above = null
     item.below = null
     this.count--
+    return true
   }
 }

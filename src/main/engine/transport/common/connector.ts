@@ -37,6 +37,8 @@ export class Connector {
   connecting = 0
   /** Why the last attempt failed; null after a success. */
   lastFailure: Failure | null = null
+  /** Returns the addresses of the existing connections. If set, a new one goes to an address with the fewest. */
+  inUse: (() => Address[]) | null = null
 
   private readonly owner: ConnectorOwner
   private readonly dial: Dial
@@ -65,6 +67,11 @@ export class Connector {
     return this.resolver.waiting
   }
 
+  /** Number of connections that it takes to use all addresses. */
+  get paths(): number {
+    return Math.max(1, this.resolver.servers)
+  }
+
   /** The error of the last lookup, while it is cached. No connection can be opened until it expires. */
   get lookupFailure(): Failure | null {
     return this.resolver.hasFailed ? this.lastFailure : null
@@ -75,7 +82,8 @@ export class Connector {
     while (this.connecting < wanted && !this.closed) {
       const now = performance.now()
       if (!this.budget.allows(now, this.connecting)) return
-      const address = this.resolver.next()
+      // An address where attempts fail always has the fewest connections, and must not get all attempts.
+      const address = this.resolver.next(this.lastFailure === null ? this.inUse?.() : undefined)
       if (address === null) return
       this.budget.use()
       this.awaitTurn()

@@ -6,6 +6,8 @@ import { timeoutsOf } from './failure.ts'
 import type { Failure, Timeouts } from './failure.ts'
 import type { LaneSink, LaneOptions } from './lane.ts'
 import type { Address } from './resolver.ts'
+import type { LaneUser } from './user-connections.ts'
+import { UserQueue } from './user-queue.ts'
 
 /** What the queue needs of its lane. */
 export interface IterationQueueOwner {
@@ -13,6 +15,10 @@ export interface IterationQueueOwner {
   readonly open: number
   /** Iterations that lost their connection and are to be resent on a new one; they are not in the queue. */
   readonly stranded: number
+  /** If a user's requests share one connection: the number of users that have stranded iterations. */
+  readonly strandedUsers?: number
+  /** Returns the user that sends an iteration; null if connections are shared. */
+  readonly userOf: ((n: number) => LaneUser) | null
   /** Fails the first stranded iteration, because no connection can be opened for it. */
   failStranded(failure: Failure, now: number): void
   /** Starts opening a connection; the lane reports the outcome to the queue. */
@@ -30,12 +36,14 @@ export class IterationQueue implements ConnectorOwner {
   /** Iterations that one connection can carry at once. */
   perConnection = 1
   readonly timeouts: Timeouts
+  readonly connector: Connector
 
   private readonly owner: IterationQueueOwner
   private readonly sink: LaneSink
   private readonly options: LaneOptions
-  private readonly ring = new DueRing()
-  private readonly connector: Connector
+  private readonly ring: DueRing | UserQueue
+  /** The same as `ring` if users own their connections. */
+  private readonly byUser: UserQueue | null
   /** Connections wanted in addition to those that iterations wait for. */
   private spare = 0
   private warmed: (() => void)[] = []
@@ -44,6 +52,8 @@ export class IterationQueue implements ConnectorOwner {
     this.owner = owner
     this.sink = sink
     this.options = options
+    this.byUser = owner.userOf === null ? null : new UserQueue(owner.userOf)
+    this.ring = this.byUser ?? new DueRing()
     this.timeouts = timeoutsOf(options.timeoutMs)
     this.connector = new Connector(this, destination, options)
   }
@@ -73,6 +83,27 @@ export class IterationQueue implements ConnectorOwner {
     this.mayOpen()
   }
 
+  /** True if the waiting iterations need more connections than the limit allows. */
+  get isOverLimit(): boolean {
+    return this.owner.open + this.needed > this.maxOpen
+  }
+
+  /** Whether the limit keeps a user from getting a new connection. */
+  mustShare(user: LaneUser): boolean {
+    return this.isWaiting(user) && this.perConnection > 1
+      ? this.isOverLimit
+      : this.owner.open + this.needed >= this.maxOpen
+  }
+
+  isWaiting(user: LaneUser): boolean {
+    return this.byUser?.has(user) === true
+  }
+
+  /** Makes the oldest iteration of a user the first one. Returns false if none is waiting. */
+  promote(user: LaneUser): boolean {
+    return this.byUser?.promote(user) === true
+  }
+
   /** Whether the first iteration may be sent now. If sending is no longer allowed, all are dropped. */
   mayServe(now: number): boolean {
     if (this.options.maySend?.(now) === false) this.dropAll()
@@ -87,7 +118,7 @@ export class IterationQueue implements ConnectorOwner {
   warm(iterations: number): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>()
     this.warmed.push(resolve)
-    this.spare = Math.max(0, Math.min(Math.ceil(iterations / this.perConnection), this.maxOpen) - this.owner.open)
+    this.spare = Math.max(0, Math.min(this.connectionsFor(iterations), this.maxOpen) - this.owner.open)
     this.mayOpen()
     this.checkWarm()
     return promise
@@ -101,17 +132,15 @@ export class IterationQueue implements ConnectorOwner {
   }
 
   connect(dial: Dial, address: Address, now: number, deadline: number): void {
-    this.owner.connect(dial, address, now, deadline)
+    // An attempt that outlasts requests with short timeouts would keep later requests from making a new one.
+    const since = this.options.watchMs === undefined || this.owner.stranded > 0 ? Infinity : this.byUser?.lastSince
+    this.owner.connect(dial, address, now, Math.min(deadline, (since ?? Infinity) + this.options.timeoutMs))
   }
 
   mayOpen(): void {
-    const { open, stranded } = this.owner
-    const waiting = this.ring.size + stranded
+    const { open, stranded, strandedUsers = stranded } = this.owner
     // An iteration that lost its connection may get a new one even if the limit is lower by now.
-    const wanted = Math.min(
-      Math.max(this.maxOpen - open, Math.ceil(stranded / this.perConnection)),
-      Math.ceil(waiting / this.perConnection) + this.spare,
-    )
+    const wanted = Math.min(Math.max(this.maxOpen - open, this.connectionsFor(strandedUsers)), this.needed + this.spare)
     if (wanted > this.connector.connecting) this.connector.open(wanted)
   }
 
@@ -175,7 +204,19 @@ export class IterationQueue implements ConnectorOwner {
 
   /** Limit of open connections: enough to carry `maxConnections` iterations. */
   private get maxOpen(): number {
-    return Math.ceil(this.options.maxConnections / this.perConnection)
+    return this.connectionsFor(this.options.maxConnections)
+  }
+
+  /** New connections that the waiting and the stranded iterations need. */
+  private get needed(): number {
+    const { stranded, strandedUsers = stranded } = this.owner
+    if (this.byUser !== null && this.perConnection > 1) return this.byUser.users + strandedUsers
+    return this.connectionsFor(this.ring.size + stranded)
+  }
+
+  /** Connections for so many concurrent iterations of different users. */
+  private connectionsFor(iterations: number): number {
+    return this.byUser === null ? Math.ceil(iterations / this.perConnection) : iterations
   }
 
   private failOldest(now: number, failure: Failure): void {
@@ -187,7 +228,7 @@ export class IterationQueue implements ConnectorOwner {
 
   /** Returns what an iteration was waiting for when it timed out. */
   private whyWaiting(): Failure {
-    if (this.owner.open > 0) return this.timeouts.freeConnection
+    if (this.owner.open > 0 && (this.byUser === null || this.isOverLimit)) return this.timeouts.freeConnection
     if (this.connector.resolving) return this.timeouts.lookup
     if (this.connector.connecting > 0) return this.timeouts.connection
     return this.connector.lastFailure ?? this.timeouts.connection

@@ -4,6 +4,7 @@ import type { ErrorKind } from '../../../../shared/errors.ts'
 import type { Resolve } from '../../../../shared/task/request/allowed-hosts.ts'
 import type { LaneFailure } from './failure.ts'
 import type { GrpcOutcome } from './response-reader.ts'
+import type { UserConnections } from './user-connections.ts'
 
 /**
  * A lane is one way to send iterations over the network, such as raw HTTP/1.1 or WebSocket. It lives in one engine
@@ -20,7 +21,7 @@ export interface Lane {
    * dropped.
    * @param dueAt due time.
    * @param n number of the iteration (1, 2, …), for requests that differ between iterations.
-   * @param spentMs shortens the timeout of this iteration.
+   * @param spentMs shortens the timeout of this iteration, or lengthens it if negative.
    */
   send(dueAt: number, n?: number, spentMs?: number): boolean
   /** Opens connections before the start, best effort; resolves when they are open or have failed. */
@@ -127,7 +128,16 @@ export interface LaneOptions {
   /** Limit of waiting and in-flight iterations. May be changed, too. */
   maxInFlight: number
   timeoutMs: number
+  /** Timeouts are noticed late by at most 1 % of this time; by default `timeoutMs`. For requests with own timeouts. */
+  watchMs?: number
   keepAlive: boolean
+  /**
+   * Returns the connections of the virtual user that sends iteration `n`. A connection then carries only the requests of
+   * its user, unless `maxConnections` is too low for all users. By default all iterations share the connections.
+   */
+  connectionsOf?: ((n: number) => UserConnections) | undefined
+  /** HTTP/2 and gRPC: limit of concurrent requests on a connection. */
+  maxStreams?: number
   /**
    * Connections older than this are replaced between requests, and names are looked up again; by default connections
    * are kept as long as they last.

@@ -8,6 +8,7 @@ import type { Lane, LaneOptions, LaneSink } from './lane.ts'
 import type { Address } from './resolver.ts'
 import { CollectorPool } from './response-collector.ts'
 import type { ResponseCollector } from './response-collector.ts'
+import type { LaneUser, UserLane } from './user-connections.ts'
 
 /** What the lane needs of a connection, apart from exchanges. */
 interface LaneConnection extends Pooled {
@@ -19,9 +20,10 @@ interface LaneConnection extends Pooled {
  * for one. Throws AppError `bad-input` for an unusable certificate.
  */
 export abstract class PooledLane<C extends LaneConnection & { above: C | null; below: C | null }>
-  implements Lane, IterationQueueOwner
+  implements Lane, IterationQueueOwner, UserLane
 {
   inFlight = 0
+  readonly userOf: ((n: number) => LaneUser<C>) | null
 
   protected readonly options: LaneOptions
   protected readonly sink: LaneSink
@@ -35,7 +37,9 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
   constructor(destination: Destination, options: LaneOptions, sink: LaneSink) {
     this.options = options
     this.sink = sink
-    this.pool = new ConnectionPool(options.timeoutMs)
+    const { connectionsOf, keepAlive } = options
+    this.userOf = connectionsOf === undefined || !keepAlive ? null : (n) => connectionsOf(n).on(this)
+    this.pool = new ConnectionPool(options.watchMs ?? options.timeoutMs)
     this.queue = new IterationQueue(this, destination, options, sink)
     this.collectors = new CollectorPool(options.maxBodyBytes)
   }
@@ -57,7 +61,7 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
   send(dueAt: number, n = 0, spentMs = 0): boolean {
     if (this.closed || this.inFlight + this.queue.size >= this.options.maxInFlight) return false
     const now = this.clock()
-    const connection = this.nextConnection(now)
+    const connection = this.nextConnection(this.userOf === null ? null : this.userOf(n), now)
     if (connection !== null) this.start(connection, dueAt, n, now - spentMs, now)
     else this.queue.add(dueAt, now - spentMs, n)
     return true
@@ -70,6 +74,7 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
   abstract tick(now: number): void
   abstract cancel(): void
   abstract close(): void
+  abstract disconnect(user: LaneUser<C>): void
   abstract connect(dial: Dial, address: Address, now: number, deadline: number): void
   abstract failStranded(failure: Failure, now: number): void
 
@@ -82,10 +87,15 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
     return this.sink.wantsContent(status, n) ? this.collectors.acquire(this.sink.wantsBody?.(n)) : null
   }
 
-  /** Removes and returns a connection that accepts another iteration. */
-  protected abstract nextConnection(now: number): C | null
+  /** Removes and returns a connection that accepts another iteration. @param user null if connections are shared. */
+  protected abstract nextConnection(user: LaneUser<C> | null, now: number): C | null
   /** @param since when the iteration was given to the lane; its timeout counts from there. */
   protected abstract start(connection: C, dueAt: number, n: number, since: number, now: number): void
+
+  /** Takes an idle connection of a user. If the limit allows no further connection, takes one of another user. */
+  protected acquireFor(user: LaneUser<C>): C | null {
+    return this.pool.acquireFor(user) ?? (this.queue.mustShare(user) ? this.pool.acquire() : null)
+  }
 
   /** Returns the current time. The first request after a read uses the time of the read, which saves reading the clock. */
   protected clock(): number {

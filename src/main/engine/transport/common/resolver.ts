@@ -107,6 +107,11 @@ export class Resolver {
     return this.pending && this.addresses.length === 0
   }
 
+  /** Number of servers that can get load. The two addresses of `localhost` are one server. */
+  get servers(): number {
+    return this.known === LOOPBACKS ? 1 : this.usable(this.now()).length
+  }
+
   /** True from a failed lookup until the next one begins. */
   get hasFailed(): boolean {
     return !this.pending && this.addresses.length === 0 && this.freshUntil > 0
@@ -115,15 +120,18 @@ export class Resolver {
   /**
    * The next address to connect to; null: none is known yet, and `ready` will be called. Starts a lookup when one is
    * due.
+   * @param inUse the addresses of the existing connections, to prefer an address with the fewest.
    */
-  next(): Address | null {
+  next(inUse: readonly Address[] = []): Address | null {
     const now = this.now()
     if (now >= this.freshUntil && !this.pending) this.begin(now)
     if (this.pending && this.waitsForLookup) return null
     const count = this.addresses.length
+    const uses = (one: Address): number => inUse.filter((other) => other === one).length
+    const fewest = inUse.length === 0 ? 0 : Math.min(...this.usable(now).map(uses))
     for (let i = 0; i < count; i++) {
       const one = this.addresses[this.turn++ % count]!
-      if (one.asideUntil <= now) return one
+      if (one.asideUntil <= now && uses(one) === fewest) return one
     }
     return count === 0 ? null : this.addresses[this.turn++ % count]!
   }
@@ -153,6 +161,10 @@ export class Resolver {
     const ms = this.lookupMs
     this.lookupMs = NaN
     return ms
+  }
+
+  private usable(now: number): Address[] {
+    return this.addresses.filter(({ asideUntil }) => asideUntil <= now)
   }
 
   private begin(startedAt: number): void {

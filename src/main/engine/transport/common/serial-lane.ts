@@ -8,6 +8,7 @@ import type { LaneOptions, LaneSink } from './lane.ts'
 import { PooledLane } from './pooled-lane.ts'
 import type { Address } from './resolver.ts'
 import type { ResponseCollector } from './response-collector.ts'
+import type { LaneUser } from './user-connections.ts'
 
 /** What the lane needs of a connection that carries one exchange at a time. */
 export interface SerialConnection extends Pooled {
@@ -29,7 +30,7 @@ export interface SerialConnection extends Pooled {
   wasIdle: boolean
   /** Number of complete responses that it has carried. */
   readonly responses: number
-  /** When to replace the connection by a new one; Infinity: never. */
+  /** When to replace the connection by a new one; Infinity: never; 0: its user has left. */
   renewAt: number
   /** Starts an exchange and returns the bytes sent. @param deadline when the response must be complete. */
   begin(dueAt: number, now: number, deadline: number): number
@@ -130,6 +131,14 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     this.queue.dropAll()
   }
 
+  disconnect({ connections }: LaneUser<LinkedConnection>): void {
+    for (const connection of connections) {
+      if (connection.phase === 'busy') connection.renewAt = 0
+      else this.pool.discard(connection)
+    }
+    this.queue.mayOpen()
+  }
+
   connect(dial: Dial, address: Address, now: number, deadline: number): void {
     this.pool.watch(this.make(this, dial, address, deadline), now)
   }
@@ -197,11 +206,12 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     this.pool.discard(connection)
   }
 
-  protected nextConnection(now: number): LinkedConnection | null {
-    let connection = this.pool.acquire()
-    for (; connection !== null && connection.renewAt <= now; connection = this.pool.acquire())
+  protected nextConnection(user: LaneUser<LinkedConnection> | null, now: number): LinkedConnection | null {
+    for (;;) {
+      const connection = user === null ? this.pool.acquire() : this.acquireFor(user)
+      if (connection === null || connection.renewAt > now) return connection
       this.pool.discard(connection)
-    return connection
+    }
   }
 
   protected start(connection: SerialConnection, dueAt: number, n: number, since: number, now: number): void {
@@ -213,11 +223,15 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
   }
 
   private free(connection: SerialConnection): void {
-    if (this.queue.size === 0) return this.pool.release(connection)
+    if (this.queue.size === 0 && connection.renewAt > 0) return this.pool.release(connection)
     const now = this.clock()
     if (connection.renewAt <= now) return this.renew(connection)
-    if (!this.queue.mayServe(now)) return this.pool.release(connection)
+    const { user } = connection
+    const isNew = this.userOf !== null && user === null
+    if (!this.queue.mayServe(now)) return isNew ? this.pool.keepUnused(connection) : this.pool.release(connection)
+    if (user !== null && !this.queue.promote(user) && !this.queue.isOverLimit) return this.pool.release(connection)
     const { dueAt, since, n } = this.queue
+    if (isNew) this.pool.assign(connection, this.userOf(n))
     this.queue.served()
     this.start(connection, dueAt, n, since, now)
   }
@@ -230,6 +244,7 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
       return false
     }
     const lost = this.unfinished.shift()!
+    if (this.userOf !== null) this.pool.assign(connection, this.userOf(lost.n))
     const bytes = connection.resume(lost)
     this.pool.reschedule(connection, now)
     this.sink.resent?.(lost.dueAt, bytes, lost.n)

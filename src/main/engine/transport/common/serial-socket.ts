@@ -8,10 +8,12 @@ import type { Failure } from './failure.ts'
 import type { Address } from './resolver.ts'
 import type { ResponseCollector } from './response-collector.ts'
 import type { SerialConnection, SerialOwner } from './serial-lane.ts'
+import type { LaneUser } from './user-connections.ts'
 
 /** One socket with the exchange on it. Reused for every iteration: starting one sets a few numbers and writes. */
 export abstract class SerialSocket implements SerialConnection {
   phase: Phase = 'connecting'
+  user: LaneUser | null = null
   /** Times of the exchange in flight, `performance.now()` ms. */
   dueAt = 0
   sentAt = 0

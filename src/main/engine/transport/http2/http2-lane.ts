@@ -14,12 +14,14 @@ import { Http2Connection } from './http2-connection.ts'
 import type { Http2Owner, Http2Traits, ActiveStream } from './http2-connection.ts'
 import { Http2RequestEncoder, Http2Stream } from './http2-stream.ts'
 import type { Http2Request } from './http2-stream.ts'
+import { AddressSpread } from './address-spread.ts'
+import type { LaneUser } from '../common/user-connections.ts'
 
 /** Concurrent streams per connection. Most servers allow this many; if a server's limit is lower, that applies. */
 export const STREAMS_PER_CONNECTION = 100
 
 /**
- * The raw HTTP/2 lane: over TLS with ALPN, or unencrypted with prior knowledge. Many iterations share a connection;
+ * The raw HTTP/2 lane: over TLS with ALPN, or unencrypted with prior knowledge. Many requests share a connection;
  * `maxConnections` limits the concurrent iterations, as in the other lanes. Throws AppError `bad-input` for an unusable
  * certificate.
  */
@@ -45,6 +47,8 @@ function readerFor({ stream }: CompiledRequest): NewReader | null {
   return stream === undefined ? null : (pieceReceived) => createStreamReader(stream, pieceReceived)
 }
 
+type User = LaneUser<Http2Connection>
+
 class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   private readonly request: Http2Request
   private readonly encoder = new Http2RequestEncoder()
@@ -54,6 +58,9 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   private readonly newReader: NewReader | null
   private readonly pieceReceived: PieceReceived = (dueAt, first, ms) => this.sink.pieceReceived?.(dueAt, first, ms)
   private readonly traits: Http2Traits
+  private readonly maxStreams: number
+  /** Null if each user or request has a connection of its own, which spreads the load by itself. */
+  private readonly spread: AddressSpread | null
   private readonly wheel: TimeoutWheel<ActiveStream>
   /** Finished streams for reuse. They stay in the timeout wheel, with no deadline. */
   private readonly spareStreams: ActiveStream[] = []
@@ -74,12 +81,21 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     this.source = request.source ?? null
     this.newReader = newReader
     this.traits = { firstStream }
-    this.wheel = new TimeoutWheel(options.timeoutMs, performance.now())
-    this.queue.perConnection = options.keepAlive ? STREAMS_PER_CONNECTION : 1
+    this.wheel = new TimeoutWheel(options.watchMs ?? options.timeoutMs, performance.now())
+    this.maxStreams = options.keepAlive ? (options.maxStreams ?? STREAMS_PER_CONNECTION) : 1
+    this.queue.perConnection = this.maxStreams
+    const isShared = this.userOf === null && this.maxStreams > 1
+    this.spread = isShared ? new AddressSpread(this.pool, this.queue.connector, options) : null
   }
 
   get stranded(): number {
     return this.returnedStreams.size
+  }
+
+  get strandedUsers(): number {
+    const { userOf, returnedStreams } = this
+    if (userOf === null || returnedStreams.size === 0) return returnedStreams.size
+    return new Set([...returnedStreams].map(({ n }) => userOf(n))).size
   }
 
   tick(now: number): void {
@@ -113,6 +129,14 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     this.queue.dropAll()
   }
 
+  disconnect({ connections }: User): void {
+    for (const connection of connections) {
+      this.closing(connection)
+      if (connection.active === 0) this.retire(connection, performance.now())
+    }
+    this.queue.mayOpen()
+  }
+
   connect(dial: Dial, address: Address, now: number, deadline: number): void {
     this.pool.watch(new Http2Connection(this, dial, address, this.traits, deadline), now)
   }
@@ -123,6 +147,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     connection.renewAt = renewalAt(this.options, performance.now())
     this.pool.open++
     this.queue.opened(connection.address, connectMs, tlsMs)
+    this.spread?.opened()
     this.changed(connection)
     if (connection.active === 0) connection.wasIdle = true
     this.queue.checkWarm()
@@ -181,8 +206,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   changed(connection: Http2Connection): void {
     // `maxConnections` limits iterations: where a server allows few streams per connection, more connections are
     // opened.
-    if (this.options.keepAlive && connection.limit > 0)
-      this.queue.perConnection = Math.min(STREAMS_PER_CONNECTION, connection.limit)
+    if (connection.limit > 0) this.queue.perConnection = Math.min(this.maxStreams, connection.limit)
     this.freed(connection, performance.now())
   }
 
@@ -203,17 +227,17 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     if (stream !== undefined) this.failReturned(stream, now, failure)
   }
 
-  protected nextConnection(): Http2Connection | null {
-    return this.inFlight < this.options.maxConnections ? this.connectionWithRoom() : null
+  protected nextConnection(user: User | null): Http2Connection | null {
+    return this.inFlight < this.options.maxConnections ? this.connectionWithRoom(user) : null
   }
 
   /** Takes a connection that can carry another stream. Checks each, because the server may have lowered its limit. */
-  private connectionWithRoom(): Http2Connection | null {
-    for (let connection = this.pool.acquire(); connection !== null; connection = this.pool.acquire()) {
-      if (this.hasRoom(connection)) return connection
+  private connectionWithRoom(user: User | null): Http2Connection | null {
+    for (;;) {
+      const connection = user === null ? (this.spread ?? this.pool).acquire() : this.acquireFor(user)
+      if (connection === null || this.hasRoom(connection)) return connection
       connection.phase = 'busy'
     }
-    return null
   }
 
   private hasRoom(connection: Http2Connection): boolean {
@@ -229,6 +253,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     this.inFlight++
     connection.begin(stream)
     this.offer(connection)
+    this.spread?.check(now)
     this.sink.sent(dueAt, now, stream.request.totalBytes, n)
   }
 
@@ -285,6 +310,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   private freed(connection: Http2Connection, now: number): void {
     if (connection.phase === 'busy') this.offer(connection)
     else if (connection.phase === 'draining' && connection.active === 0) this.retire(connection, now)
+    if (this.returnedStreams.size === 0) this.serveUser(connection.user as User | null)
     this.serve()
   }
 
@@ -294,24 +320,39 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     if (!connection.hasIds) this.closing(connection)
     else if (this.hasRoom(connection)) {
       connection.phase = 'idle'
-      this.pool.release(connection)
+      if (this.userOf !== null && connection.user === null) this.pool.keepUnused(connection)
+      else this.pool.release(connection)
     }
   }
 
   private serve(): void {
     if (this.returnedStreams.size > 0) this.serveReturned()
     while (this.queue.size > 0) {
-      const connection = this.nextConnection()
+      const user = this.userOf?.(this.queue.n) ?? null
+      const connection = this.nextConnection(user)
       if (connection === null) break
       this.serveNext(connection)
+      this.serveUser(user)
     }
     this.queue.mayOpen()
+  }
+
+  /** Sends the waiting requests of a user, even if those of other users have waited longer for their connections. */
+  private serveUser(user: User | null): void {
+    // At the limit, users share connections, so they are served in order.
+    if (user === null || this.queue.size === 0 || this.queue.isOverLimit) return
+    while (this.queue.isWaiting(user)) {
+      const connection = this.nextConnection(user)
+      if (connection === null) return
+      this.queue.promote(user)
+      this.serveNext(connection)
+    }
   }
 
   private serveReturned(): void {
     const maySend = this.options.maySend?.(performance.now()) !== false
     for (const stream of this.returnedStreams) {
-      const connection = maySend ? this.connectionWithRoom() : null
+      const connection = maySend ? this.connectionWithRoom(this.userOf?.(stream.n) ?? null) : null
       if (connection !== null) this.restart(connection, stream)
       else if (!maySend) this.cancelStream(stream)
     }

@@ -7,10 +7,12 @@ import type { Failure } from '../common/failure.ts'
 import type { Address } from '../common/resolver.ts'
 import { PREFACE } from './http2-frames.ts'
 import { Outbox } from './http2-sender.ts'
+import type { LaneUser } from '../common/user-connections.ts'
 
 /** The socket of an HTTP/2 connection: opens it, sends the preface, and reports how it ends. */
 export abstract class Http2Socket implements Pooled {
   phase: Phase = 'connecting'
+  user: LaneUser | null = null
   ended = false
   /** When to replace the connection by a new one; Infinity: never. */
   renewAt = Infinity
