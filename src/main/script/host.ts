@@ -74,6 +74,8 @@ export interface ScriptRequest {
   timeoutMs: number
   /** Set when following a redirect: how much of `timeoutMs` the earlier requests have used. */
   spentMs?: number
+  /** Why the request cannot be sent as the script describes it. It then only counts as failed. */
+  flaw?: string
   /** False if the script does not read the body; then its bytes are only counted. */
   needsBody: boolean
   /** Whether a status counts as a success. Any other status makes the request count as failed. */

@@ -151,6 +151,8 @@ export class ScriptRequests<User> implements RequestSource {
     exchange.path = url?.path ?? request.url
     exchange.name = nameOf(request, url)
     exchange.headers = textOfHeaders(request.headers)
+    if (request.flaw !== undefined)
+      return this.#fail(exchange, { kind: 'other', message: request.flaw }, exchange.askedAt)
     const flaw =
       url === null
         ? { kind: 'other' as const, message: msg('template.urlInvalid', { url: request.url }) }

@@ -133,11 +133,11 @@ describe('a request that cannot be sent', () => {
     ['undefined', 1020, 'invalid URL'],
     [`'http://a.test/', { headers: { a: 'x\\r\\ny: z' } }`, 1000, 'cannot be sent'],
     [`'http://a.test/', { timeout: 'soon' }`, 1000, 'timeout soon'],
-  ])('to %s is a response with the error code %i, and is logged', async (args, code, text) => {
+  ])('to %s is a response with the error code %i, and counts as failed', async (args, code, text) => {
     const { value, end, host } = await execute(`return await http.get(${args})`)
     expect(value).toMatchObject({ status: 0, error_code: code, error: expect.stringContaining(text), body: null })
     expect(end.error).toBeNull()
-    expect(host.events).toEqual([expect.stringContaining(text)])
+    expect(host.requests).toMatchObject([{ flaw: expect.stringContaining(text) }])
   })
 
   test('throws if the options say so', async () => {

@@ -86,7 +86,7 @@ export function headersOf(common: Headers, body: EncodedBody, own: unknown): Hea
   for (const name of Object.keys(own)) {
     const value = String((own as Record<string, unknown>)[name])
     if (/[\r\n\0]/.test(value) || !/^[!#$%&'*+.^`|~\w-]+$/.test(name)) {
-      throw new RequestError(OTHER_ERROR, `The header ${JSON.stringify(`${name}: ${value}`)} cannot be sent.`)
+      throw new RequestError(OTHER_ERROR, `The header ${JSON.stringify(name)} cannot be sent.`)
     }
     // Ignore the script's Content-Length, because it is always computed from the body.
     if (name.length !== 14 || name.toLowerCase() !== 'content-length') setHeader(headers, name, value)

@@ -1,12 +1,13 @@
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
-import { decodeCredentials } from './address.ts'
+import { decodeCredentials, NamedUrl } from './address.ts'
 import { isSetCookie, storeCookies } from './cookies.ts'
 import { digestAuthorization } from './digest.ts'
 import { errorTextOf, RequestError, UnsentReply } from './failures.ts'
 import type { User } from '../user/virtual-user.ts'
-import { addCookies, prepareCall, setHeader, type Call } from './prepare-call.ts'
+import { addCookies, nameTag, prepareCall, setHeader, type Call } from './prepare-call.ts'
 import { redirectedRequest } from './redirects.ts'
 import { Response } from './response.ts'
+import { joinedTags } from '../user/tags.ts'
 
 export type Params = Record<string, unknown> | null | undefined
 
@@ -34,8 +35,13 @@ export async function send(
       ? new Response(user, call.request, pageOf(call, call.request.url), reply, call.responseType)
       : await followUp(user, call, reply)
   } catch (error) {
-    if (!(error instanceof RequestError) || user.http.throws) throw error
-    return unsentResponse(user, method, address, error)
+    if (!(error instanceof RequestError)) throw error
+    const request = unsentRequest(user, method, address, params, error)
+    await user.host.send(request)
+    if (user.isOver) await new Promise(() => {})
+    if (user.http.throws) throw error
+    // As in k6, the script gets a response with status 0.
+    return new Response(user, request, request.url, new UnsentReply(error), 'none')
   } finally {
     if (isAlone) user.endCall()
   }
@@ -82,19 +88,29 @@ function pageOf({ credentials, request }: Call, url: string): string {
   return url.replace('//', `//${credentials}@`)
 }
 
-/** As in k6, an unsent request gets a response with status 0. It is logged, because the results do not include it. */
-function unsentResponse(user: User, method: string, address: unknown, error: RequestError): Response {
-  const request: ScriptRequest = {
+/** Describes a request that cannot be sent, so that it counts as failed. Otherwise a run without requests would pass. */
+function unsentRequest(
+  user: User,
+  method: string,
+  address: unknown,
+  params: Params,
+  error: RequestError,
+): ScriptRequest {
+  return {
     method,
-    url: String(address),
+    url: withoutCredentials(address instanceof NamedUrl ? address.url : String(address)),
     headers: [],
     body: null,
-    name: null,
-    tags: null,
+    name: nameTag(params?.tags) ?? (address instanceof NamedUrl ? address.name : nameTag(user.tags)),
+    tags: joinedTags(user.tags, params?.tags),
     timeoutMs: 0,
     needsBody: false,
     isExpected: user.isExpected,
+    flaw: withoutCredentials(error.message),
   }
-  user.host.log('warn', `A request was not sent: ${error.message}`)
-  return new Response(user, request, request.url, new UnsentReply(error), 'none')
+}
+
+/** Works on text, because the URL may be invalid. */
+function withoutCredentials(text: string): string {
+  return text.replace(/\/\/[^/\s]*@/, '//')
 }
