@@ -33,6 +33,8 @@ export interface Sample {
   failure?: ScriptFailure
   /** The node's own limit of iterations in progress, if that limit made it drop arrivals in this second. */
   reachedLimit?: number
+  /** The lanes used so far. Missing for a single request that uses only the lane that was chosen before the start. */
+  lanes?: string[]
   /**
    * Virtual users that the node executed at the end of the second. Missing in the open model, and as soon as some of its
    * users have finished.

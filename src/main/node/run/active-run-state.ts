@@ -98,6 +98,8 @@ export interface Participant extends ShareHolder {
   readonly fromMs: number
   /** The node's last report on the run. */
   readonly report: WorkReport | null
+  /** The lanes that it has used, see `Sample.lanes`. */
+  readonly lanes?: string[]
   /** The elapsed time of the run in the node's last heartbeat, ms; null if unknown. Older releases do not store it. */
   readonly lastHeartbeatMs?: number | null
   /**

@@ -372,8 +372,8 @@ export class ActiveRun {
     this.#set(participant, { progress: mergeProgress([...(participant.progress ?? []), ...progress]) })
   }
 
-  countSample(participant: Participant, seq: number): void {
-    this.#set(participant, { countedSamples: seq })
+  countSample(participant: Participant, seq: number, lanes?: string[]): void {
+    this.#set(participant, { countedSamples: seq, ...(lanes === undefined ? {} : { lanes }) })
   }
 
   countLastSample(participant: Participant, stoppedDirectly = false): void {

@@ -14,6 +14,7 @@ import {
 } from './active-run-state.ts'
 import type { ActiveRun } from './active-run.ts'
 import type { RunResults } from './run-results.ts'
+import { laneOfRun } from './lane-of-run.ts'
 
 /**
  * How many events are saved with a run's state and view, which are written each second. All events are in a separate
@@ -49,7 +50,7 @@ export function liveViewOf(
     run: state.run,
     ...planOf(state.load),
     elapsedMs: elapsedOf(state, now),
-    lane: state.participants.find(({ report }) => report?.lane !== undefined)?.report?.lane ?? null,
+    lane: laneOfRun(state.participants),
     ...verdict,
     ...resultsSoFar(aggregate),
     pending: pendingOf(run, epoch),

@@ -24,6 +24,7 @@ import { RunShares } from './run-shares.ts'
 import { prepareStart } from './run-start.ts'
 import { fromStored, toStored, type StoredState } from './stored-state.ts'
 import type { ScenarioRun } from './whole-run.ts'
+import { laneOfRun } from './lane-of-run.ts'
 
 /**
  * A node that has not received a manifest within this time has stopped sending, ms. It is more than twice the default
@@ -355,7 +356,7 @@ export class RunManager implements ScenarioRun {
       version: this.#deps.version,
       run,
       load,
-      lane: participants.find(({ report }) => report?.lane !== undefined)?.report?.lane?.lane ?? '',
+      lane: laneOfRun(participants)?.lane ?? '',
       nodes: participants.map((participant) => ({
         id: participant.id,
         name: participant.name,

@@ -82,7 +82,7 @@ export class RunResults {
     if (accepted === 'hole') return false
     if (participant === undefined || accepted === null) return true
     const { sample, seq } = result
-    this.#run.countSample(participant, seq)
+    this.#run.countSample(participant, seq, sample.lanes)
     if (accepted.gap !== null) {
       this.aggregate.markGap(participant.id)
       this.#run.reportGap(participant, accepted.gap.from * 1000, accepted.gap.to * 1000)

@@ -6,6 +6,7 @@ import type { ScenarioResults } from './scenario-results.ts'
 import { groupNodes } from './whole-nodes.ts'
 import { decisiveThresholds, judgedScenario, judgeWhole, warningsOfWhole } from './whole-verdict.ts'
 import { decideEnding, judgedBy } from '../verdict/decide-ending.ts'
+import { joinLanes } from '../lane-names.ts'
 
 /** The result of a scenario run. */
 export interface EndedScenario {
@@ -28,7 +29,7 @@ export function summarizeScenarios(
   const whole = summarize(results, {
     ...meta,
     ...statusOf(scenarios),
-    lane: [...new Set(scenarios.map(({ summary }) => summary.run.lane).filter((lane) => lane !== ''))].join(', '),
+    lane: joinLanes(scenarios.map(({ summary }) => summary.run.lane)),
     nodes: nodesOf(results, scenarios),
     scenarioThresholds: decisiveThresholds(judged),
   })

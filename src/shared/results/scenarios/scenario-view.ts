@@ -9,6 +9,7 @@ import { groupNodes } from './whole-nodes.ts'
 import { decisiveThresholds, judgeLiveWhole, messageOf } from './whole-verdict.ts'
 import type { LiveVerdict } from '../verdict/verdict.ts'
 import { isSuccess } from '../verdict/decide-ending.ts'
+import { joinLanes } from '../lane-names.ts'
 
 /** The view of a scenario run, which may have ended. */
 export interface ViewedScenario {
@@ -80,7 +81,7 @@ function judge(
 function laneOf(views: readonly RunView[]): RunView['lane'] {
   const lanes = views.flatMap(({ lane }) => (lane === null ? [] : [lane]))
   const names = [...new Set(lanes.map(({ lane }) => lane))]
-  return names.length <= 1 ? (lanes[0] ?? null) : { lane: names.join(', '), reason: '' }
+  return names.length <= 1 ? (lanes[0] ?? null) : { lane: joinLanes(names), reason: '' }
 }
 
 /** The command that some scenarios have not confirmed yet. */
