@@ -5,6 +5,7 @@ import { msg } from '../../shared/messages/en/script.ts'
 import type { ScriptCommand, ScriptReport } from '../engine/process-messages.ts'
 import { restrictedProcess } from '../system/restricted-process.ts'
 import { AwakeClock } from '../system/awake-clock.ts'
+import type { TryListener } from '../../shared/contract/try-event.ts'
 
 /** How often the time limit is checked, ms. */
 const CHECK_MS = 50
@@ -18,6 +19,7 @@ export interface ScriptProcessOptions {
   lateCode?: AppErrorCode
   readable?: readonly string[]
   signal?: AbortSignal
+  listener?: TryListener | undefined
 }
 
 /**
@@ -30,12 +32,13 @@ export async function inScriptProcess<T extends 'inspected' | 'read' | 'generate
   entry: URL,
   command: ScriptCommand,
   answer: T,
-  { limitMs, lateCode = 'cannot-start', readable = [], signal }: ScriptProcessOptions,
+  { limitMs, lateCode = 'cannot-start', readable = [], signal, listener }: ScriptProcessOptions,
 ): Promise<Answer<T>> {
   const process = restrictedProcess<ScriptCommand, ScriptReport>({ entry, readable })
   const result = Promise.withResolvers<Answer<T>>()
   process.onMessage((report) => {
     if (report.type === 'log') printLog(report.level, report.text)
+    else if (report.type === 'seen') listener?.(report.event)
     else if (report.type === 'failed') result.reject(AppError.from(report.error))
     else if (report.type === answer) result.resolve(report as Answer<T>)
   })

@@ -7,6 +7,7 @@ import type { TaskSpec } from '../../shared/task/task.ts'
 import type { Scrub } from '../engine/request/scrubber.ts'
 import type { CalledScript, StageResults } from '../engine/script/call-script.ts'
 import { NO_RESULTS, type Stages } from './stage-results.ts'
+import type { TryListener } from '../../shared/contract/try-event.ts'
 
 /** Time limits for `setup()`, `teardown()` and `handleSummary()`, the same as in k6. */
 const STAGE_LIMIT_MS = 60_000
@@ -32,6 +33,8 @@ export interface ScriptStagesParts {
   entry: URL
   /** Public hosts that they may send requests to. */
   allowedHosts: () => Promise<readonly string[]>
+  /** Sees the requests and checks of the functions. */
+  listener?: TryListener
 }
 
 export interface ScriptTeardown {
@@ -133,15 +136,17 @@ export class ScriptStages {
   /** Returns null if the script does not export the function, or an option switches it off. */
   async #execute(name: Stage, spec: ScriptTask, argument?: unknown): Promise<CalledScript | null> {
     if (!mentions(spec.script, name) || isSwitchedOff(name, spec.script)) return null
-    const { entry, allowedHosts } = this.#parts
+    const { entry, allowedHosts, listener } = this.#parts
+    if (name !== 'handleSummary') listener?.({ type: 'stage', stage: name })
     // Few tasks have a script, so the code for it is loaded on demand.
     const { inScriptProcess } = await import('./script-process.ts')
     const { end } = await inScriptProcess(
       entry,
-      { type: 'call', spec, name, argument, allowedHosts: await allowedHosts() },
+      { type: 'call', spec, name, argument, allowedHosts: await allowedHosts(), isWatched: listener !== undefined },
       'called',
       {
         limitMs: limitOf(name, spec.script.options),
+        listener,
         ...LATE[name],
         ...(name === 'setup' ? { signal: this.#closing.signal } : {}),
       },

@@ -7,6 +7,7 @@ import { parseExtraction } from '../../shared/task/expressions/extraction.ts'
 import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import { hasSteps, setupValues } from '../../shared/task/workload/steps.ts'
 import type { StepSpec, TaskSpec } from '../../shared/task/task.ts'
+import type { TryListener } from '../../shared/contract/try-event.ts'
 
 type StepTask = TaskSpec & { steps: StepSpec[] }
 
@@ -31,11 +32,13 @@ interface StartedRun {
 export class StepStages {
   readonly #allowedHosts: () => Promise<readonly string[]>
   readonly #warn: (text: Text) => void
+  readonly #listener: TryListener | undefined
   /** Runs that were started here. Those that have ended are kept until the next one starts. */
   readonly #runs = new Map<string, StartedRun>()
 
   /** @param allowedHosts public hosts that redirects may lead to. */
-  constructor(allowedHosts: () => Promise<readonly string[]>, warn: (text: Text) => void) {
+  constructor(allowedHosts: () => Promise<readonly string[]>, warn: (text: Text) => void, listener?: TryListener) {
+    this.#listener = listener
     this.#allowedHosts = allowedHosts
     this.#warn = warn
   }
@@ -104,6 +107,8 @@ export class StepStages {
     const { executeOnce } = await import('../engine/try/try-once.ts')
     const known = stage === 'setup' ? {} : { setupValues: setupValues(spec.steps) }
     const { steps: results = [] } = await executeOnce({ ...task, steps, ...known }, await this.#allowedHosts(), seed)
+    this.#listener?.({ type: 'stage', stage, scenario })
+    for (const step of results) this.#listener?.({ type: 'request', step })
     const failed = results.find(
       ({ name, ok }) => !ok && steps.find((step) => step.name === name)?.onFailure !== 'continue',
     )

@@ -15,7 +15,7 @@ import type * as Tasks from './commands/tasks.ts'
 import type { TrendFlags } from './commands/trend.ts'
 import { addClusterFlags, addNodeFlags, collect, type NodeFlags } from './input/cluster-flags.ts'
 import { withK6Arguments } from './input/k6-flags.ts'
-import { addRunFlags, withVariable, type RunFlags } from './input/run-flags.ts'
+import { addRunFlags, addTryFlags, withVariable, type RunFlags } from './input/run-flags.ts'
 import type { StoreFlags } from './input/stored.ts'
 import { singleQuoteWarning } from './input/windows.ts'
 import { textOfError } from './output/error-text.ts'
@@ -23,6 +23,7 @@ import { EXIT, exitCodeOfError } from './output/exit-codes.ts'
 import { printFailure, setLogFormat } from './output/json-log.ts'
 import { languageOf } from './output/terminal.ts'
 import { LOG_TEXT } from './input/run-flag-groups.ts'
+import type { TryFlags } from './commands/try.ts'
 
 const DATA_DIR = 'folder for tasks and runs'
 
@@ -60,6 +61,7 @@ type AddCommands = (program: Command, entries: Entries, done: (code: number) => 
 /** Maps each command to the function that adds it, in the order in which `--help` lists them. */
 const COMMANDS = new Map<string, AddCommands>([
   ['run', addRun],
+  ['try', addTry],
   ['demo', addDemo],
   ['demo-server', addDemo],
   ['capacity', addCapacity],
@@ -120,6 +122,20 @@ function addRun(program: Command, entries: Entries, done: (code: number) => void
         ? await (await import('./commands/explain.ts')).explain(target, command, entries)
         : await (await import('./commands/run.ts')).run(target, flags, entries),
     ),
+  )
+}
+
+function addTry(program: Command, entries: Entries, done: (code: number) => void): void {
+  addTryFlags(
+    program
+      .command('try')
+      .argument('[url|task.yaml|-]')
+      .description('execute one iteration, and print its requests, responses, values and checks')
+      .option('--full', 'print up to 64 KiB of each body')
+      .option('--show-tokens', 'do not mask cookies, tokens and other fields because of their names')
+      .option('--allow-host <host>', 'allow redirects to this public host, * for any; repeatable', collect),
+  ).action(async (target: string | undefined, flags: TryFlags) =>
+    done(await (await import('./commands/try.ts')).tryCommand(target, flags, entries)),
   )
 }
 

@@ -87,7 +87,13 @@ async function executeScript(command: ScriptCommand): Promise<void> {
   prepareThread(command.type === 'inspect' ? command.folders.readable : [])
   if (command.type === 'call') useAwakeClock()
   if (command.type === 'inspect') node.send({ type: 'inspected', ...(await inspectScript(command, log)) })
-  else node.send({ type: 'called', end: await callScript(command, log) })
+  else
+    node.send({ type: 'called', end: await callScript(command, log, command.isWatched ? await watcher() : undefined) })
+}
+
+async function watcher(): Promise<(host: ScriptHost) => ScriptHost> {
+  const { watchedHost } = await import('./try/watched-host.ts')
+  return (host) => watchedHost(host, (event) => node.send({ type: 'seen', event }))
 }
 
 function scrubberOf(command: ScriptCommand): Scrub {

@@ -9,6 +9,7 @@ import type { ScriptHost } from '../script/host.ts'
 import type { GivenScript } from '../script/load/given-script.ts'
 import type { CalledScript, ScriptCall, ScriptInspection } from './script/call-script.ts'
 import type { EnginePlan, EngineRun } from './plan.ts'
+import type { TryEvent } from '../../shared/contract/try-event.ts'
 
 /** Messages between a node and the process that executes a run for it: the calls of `EngineRun`, and their results. */
 
@@ -53,11 +54,12 @@ export type ScriptCommand =
   | ({ type: 'inspect' } & ScriptInspection)
   /** Reads a script that a browser has sent, with its modules and files. */
   | { type: 'read'; script: ScriptSpec }
-  | ({ type: 'call' } & ScriptCall)
+  | ({ type: 'call'; isWatched?: boolean } & ScriptCall)
 
 export type ScriptReport =
   | { type: 'generated'; sharedArrays: Record<string, string> }
   | { type: 'log'; level: Parameters<ScriptHost['log']>[0]; text: string }
+  | { type: 'seen'; event: TryEvent }
   | { type: 'inspected'; exports: ScriptExports; files: Record<string, Uint8Array> }
   | ({ type: 'read' } & GivenScript)
   /** Null: the script does not export the function. */

@@ -84,7 +84,7 @@ export async function withApp<T extends TaskSpec | string, R>(
 }
 
 /** A task from the command line may send load to the hosts that it names. As in k6, a script may reach any host. */
-function permissionsFor(spec: TaskSpec): NonNullable<AppOptions['allowForOwnRuns']> {
+export function permissionsFor(spec: TaskSpec): NonNullable<AppOptions['allowForOwnRuns']> {
   return hasScript(spec)
     ? { hosts: ['*'], scripts: true }
     : { hosts: reachedHosts(spec).map(({ host }) => host), scripts: false }

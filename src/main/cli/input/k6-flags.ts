@@ -119,9 +119,9 @@ export function longFlag(flags: string): string {
 /** For `run script.js`: rewrites arguments such as `-q` or `-e=A=1`, so that they mean the same as in k6. */
 export function withK6Arguments(argv: readonly string[], env: NodeJS.ProcessEnv): string[] {
   const [command, ...words] = argv
-  if (command !== 'run' || !words.some(isScriptPath)) return [...argv]
+  if ((command !== 'run' && command !== 'try') || !words.some(isScriptPath)) return [...argv]
   const split = words.flatMap((word) => /^(-[acdeiosu])=(.*)$/s.exec(word)?.slice(1) ?? [word])
-  const exported = env['K6_SUMMARY_EXPORT']
+  const exported = command === 'run' && env['K6_SUMMARY_EXPORT']
   // The value of K6_SUMMARY_EXPORT comes first, so that an explicit `--summary-export` overrides it.
   return [command, ...(exported ? ['--summary-export', exported] : []), ...split.map(meaningInK6)]
 }

@@ -119,6 +119,19 @@ export function addRunFlags(command: Command): Command {
   return command
 }
 
+const LOAD_GROUPS = new Set(['Common options:', 'Load:', 'Passing and failing:', 'Output and history:', CLUSTER_GROUP])
+/** The flags of these groups that apply to a single iteration too. */
+const ALSO_FOR_TRY = /--(?:method|header|data|check|lang|no-color)(?: |$)/
+
+/** Adds the flags of `run` that say what to send and how, without those for the load and its results. */
+export function addTryFlags(command: Command): Command {
+  for (const [heading, rows] of Object.entries(FLAG_GROUPS))
+    for (const row of rows.filter(({ flags }) => !LOAD_GROUPS.has(heading) || ALSO_FOR_TRY.test(flags)))
+      command.addOption(optionOf(row).helpGroup(LOAD_GROUPS.has(heading) ? 'Options:' : heading))
+  addK6Flags(command)
+  return command
+}
+
 function optionOf(row: FlagRow): Option {
   const option = new Option(row.flags, row.text)
   if (row.choices !== undefined) option.choices(row.choices)

@@ -322,7 +322,19 @@ function errorRows(summary: Summary, row: Row, language: Language): string[] {
     )
   })
   if (summary.errors.length > MAX_ERRORS) rows.push(row('', `+${summary.errors.length - MAX_ERRORS}`))
-  return rows.length === 0 ? [] : [...rows, '']
+  return rows.length === 0 ? [] : [...rows, ...firstFailureRows(summary, row), '']
+}
+
+/** The start of the first response that failed, which often says why. */
+function firstFailureRows({ errors }: Summary, row: Row): string[] {
+  const responses = errors.flatMap(({ samples }) => samples).filter(({ head, body }) => head + body !== '')
+  const [first] = responses.sort((a, b) => a.atMs - b.atMs)
+  if (first === undefined) return []
+  const { method, url, head, body } = first
+  return [`${method} ${url}`, head.split('\r\n')[0]!, body.includes('\0') ? '' : body]
+    .map((text) => fit(visible(text.replace(/\s+/g, ' ').trim()), MAX_CAUSE_WIDTH))
+    .filter((text) => text !== '')
+    .map((text, index) => row(index === 0 ? 'firstFailure' : '', text))
 }
 
 function busyUserRows(summary: Summary, spec: Pick<TaskSpec, 'data'>, row: Row, language: Language): string[] {

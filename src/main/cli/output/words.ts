@@ -17,6 +17,7 @@ const WORDS = {
   service: { en: 'service', 'zh-CN': '服务时间' },
   serviceTime: { en: 'service time', 'zh-CN': '服务时间' },
   errors: { en: 'errors', 'zh-CN': '错误' },
+  firstFailure: { en: 'example', 'zh-CN': '失败示例' },
   generator: { en: 'generator', 'zh-CN': '发压端' },
   lag: { en: 'schedule lag', 'zh-CN': '发送延迟' },
   inFlight: { en: 'in flight', 'zh-CN': '在途' },

@@ -1,6 +1,6 @@
 import { unescape } from 'node:querystring'
 import { mapText, textOf, texts } from '../../../shared/messages/message.ts'
-import type { SentRequest, TryResult } from '../../../shared/contract/contract.ts'
+import type { SentRequest, TryResult, TryStep } from '../../../shared/contract/contract.ts'
 import { authTexts, SECRET_FIELDS } from '../../../shared/task/request/auth-texts.ts'
 import { MASK } from '../../../shared/task/secrets/mask-spec.ts'
 import { maskNamed, maskHeader, secretsInBody } from '../../../shared/task/masking.ts'
@@ -151,12 +151,15 @@ export function withoutSecrets(result: TryResult, scrub: Scrub): TryResult {
   const { steps } = result
   const cleaned = withoutSecretsIn(result, scrub)
   if (steps === undefined) return cleaned
-  const scrubbed = steps.map((step) => ({
+  return { ...cleaned, steps: steps.map((step) => stepWithoutSecrets(step, scrub)) }
+}
+
+export function stepWithoutSecrets(step: TryStep, scrub: Scrub): TryStep {
+  return {
     ...withoutSecretsIn(step, scrub),
     url: scrub(step.url),
     extracted: Object.fromEntries(Object.entries(step.extracted).map(([name, value]) => [name, scrub(value)])),
-  }))
-  return { ...cleaned, steps: scrubbed }
+  }
 }
 
 function withoutSecretsIn<T extends Pick<TryResult, 'head' | 'body' | 'checks' | 'error' | 'sent'>>(

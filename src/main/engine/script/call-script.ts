@@ -43,8 +43,8 @@ export async function inspectScript(
 
 export interface ScriptCall {
   spec: TaskSpec & { script: ScriptSpec }
-  /** Name of the exported function. */
-  name: string
+  /** Name of the exported function. Null: one iteration of a virtual user. */
+  name: string | null
   argument?: unknown
   /** Public hosts that it may send requests to. */
   allowedHosts: readonly string[]
@@ -69,12 +69,19 @@ export interface CalledScript extends CallEnd {
 export async function callScript(
   { spec, name, argument, allowedHosts }: ScriptCall,
   write: ScriptHost['log'],
+  wrap = (host: ScriptHost): ScriptHost => host,
 ): Promise<CalledScript | null> {
   const scrub = scrubberOfScript(spec.script)
   const log: ScriptHost['log'] = (level, text) => write(level, scrub(text))
   const program = await programOf(spec, compileSpec(spec.script), log)
   const { functions } = await program.readExports(() => undefined)
-  if (!functions.includes(name)) return null
+  if (name !== null && !functions.includes(name)) return null
+  const call = async (host: ScriptHost): Promise<CallEnd> => {
+    if (name === null)
+      return { ...(await (await program.createUser(1, host)).iterate({ ofUser: 0, ofRun: 0 })), value: undefined }
+    host.enter(name)
+    return program.call(name, host, argument)
+  }
   const ended = Promise.withResolvers<CallEnd>()
   const { lane, recorder } = createScriptLane(outsideOfScenario(spec), {
     load: { model: 'closed', connections: 1, durationMs: null, requests: 1, warmupMs: 0 },
@@ -90,8 +97,7 @@ export async function callScript(
     log,
     createUser: async (_, host) => ({
       async iterate() {
-        host.enter(name)
-        ended.resolve(program.call(name, host, argument))
+        ended.resolve(call(wrap(host)))
         // The call must not be measured as an iteration or a group, so it never ends.
         return never()
       },
@@ -115,7 +121,7 @@ export async function callScript(
  * Virtual users get the value of `setup()` as JSON. It is converted here, because objects such as responses lose their
  * `toJSON()` on the way to another process.
  */
-function withPlainValue(name: string, end: CallEnd): CallEnd {
+function withPlainValue(name: string | null, end: CallEnd): CallEnd {
   if (name === 'handleSummary') return end
   try {
     const text = name === 'setup' ? JSON.stringify(end.value) : undefined

@@ -42,7 +42,7 @@ export function withReports(create: CreateLane, report: (request: CompiledReques
 /** Describes a request as the lane has sent it. Secrets in the URL are masked if their names suggest them. */
 export function describeSent(request: CompiledRequest, lane: LaneName): SentRequest {
   const { method, path, body } = request
-  return { method, url: urlOf(request, path), headers: headersOf(request, lane), ...textOf(body) }
+  return { method, url: urlOf(request, path), headers: headersOf(request, lane), ...sentBody(body) }
 }
 
 export function urlOf({ secure, host, port }: Origin, path: string): string {
@@ -58,7 +58,7 @@ function headersOf(request: CompiledRequest, lane: LaneName): CompiledRequest['h
   return [[':authority', host], ...own.map(([name, value]): [string, string] => [name.toLowerCase(), value])]
 }
 
-function textOf(body: Buffer | null): Pick<SentRequest, 'body' | 'truncated' | 'binaryBytes'> {
+export function sentBody(body: Buffer | null): Pick<SentRequest, 'body' | 'truncated' | 'binaryBytes'> {
   if (body === null) return { body: '', truncated: false }
   if (!isUtf8(body) || body.includes(0)) return { body: '', truncated: false, binaryBytes: body.length }
   // Decoded in streaming mode, which leaves out a character that the limit has cut in half.

@@ -1,0 +1,114 @@
+import type { TryEvent, TryListener } from '../../shared/contract/try-event.ts'
+import { mapText, type Text } from '../../shared/messages/message.ts'
+import { maskUrl } from '../../shared/task/masking.ts'
+import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+import { hasScript, iterationSpec } from '../../shared/task/workload/steps.ts'
+import {
+  scrubberOf,
+  scrubberOfScript,
+  scrubberOfValues,
+  secretStepValues,
+  stepWithoutSecrets,
+  type Scrub,
+} from '../engine/request/scrubber.ts'
+import { tryOnce } from '../engine/try/try-once.ts'
+import { inScriptProcess } from './script-process.ts'
+import { ScriptStages } from './script-stages.ts'
+import { StepStages } from './step-stages.ts'
+
+export interface TryOptions {
+  /** Entry of the process that executes scripts. */
+  entry: URL
+  allowedHosts: readonly string[]
+  /** Do not mask the tokens that steps extract. The secrets of the task itself are always masked. */
+  showsTokens: boolean
+  listener: TryListener
+  warn: (text: Text) => void
+}
+
+const RUN_ID = 'try'
+/** The default `maxDuration` of k6. */
+const ITERATION_LIMIT_MS = 600_000
+
+/**
+ * Executes the setup of a task, one iteration of each scenario, and the teardown. Resolves with whether all of it has
+ * passed. Throws AppError if the setup fails.
+ */
+export async function tryTask(task: TaskSpec, options: TryOptions): Promise<boolean> {
+  const listener = withoutSecrets(task, options)
+  const allowedHosts = async (): Promise<readonly string[]> => options.allowedHosts
+  const steps = new StepStages(allowedHosts, options.warn, listener)
+  const scripts = new ScriptStages({ entry: options.entry, allowedHosts, listener })
+  const ready = await scripts.setUp(await steps.setUp(task, RUN_ID), RUN_ID)
+  const passed: boolean[] = []
+  try {
+    for (const { name, spec } of workloadsOf(ready)) {
+      listener({ type: 'stage', stage: 'iteration', scenario: name })
+      passed.push(await tryIteration(spec, { ...options, listener }))
+    }
+  } finally {
+    passed.push((await steps.tearDown(RUN_ID)).length === 0, (await scripts.tearDown(RUN_ID)).error === null)
+  }
+  return passed.every(Boolean)
+}
+
+function workloadsOf(spec: TaskSpec): { name?: string; spec: TaskSpec }[] {
+  return spec.scenarios === undefined ? [{ spec }] : scenarioTasks(spec)
+}
+
+async function tryIteration(spec: TaskSpec, { entry, allowedHosts, listener }: TryOptions): Promise<boolean> {
+  if (!hasScript(spec)) return tryRequests(spec, allowedHosts, listener)
+  let hasPassed = true
+  const watch: TryListener = (event) => {
+    if (event.type === 'check') hasPassed &&= event.ok
+    if (event.type === 'request') hasPassed &&= event.step.ok
+    listener(event)
+  }
+  const { end } = await inScriptProcess(
+    entry,
+    { type: 'call', spec, name: null, allowedHosts, isWatched: true },
+    'called',
+    { limitMs: ITERATION_LIMIT_MS, listener: watch },
+  )
+  const message = end?.abort ?? end?.error ?? end?.results.failure
+  if (message !== undefined) listener({ type: 'error', message })
+  return hasPassed && message === undefined
+}
+
+async function tryRequests(spec: TaskSpec, allowedHosts: readonly string[], listener: TryListener): Promise<boolean> {
+  const result = await tryOnce(iterationSpec(spec), allowedHosts)
+  const { method, url } = result.sent ?? spec.request
+  const steps = result.steps ?? [{ ...result, name: '', method, url: maskUrl(url), extracted: {} }]
+  for (const step of steps) listener({ type: 'request', step })
+  const mayFail = (name: string): boolean => spec.steps?.find((step) => step.name === name)?.onFailure === 'continue'
+  return steps.every(({ ok, name }) => ok || mayFail(name))
+}
+
+/** Returns a listener that masks the secrets of the task, and the tokens that its steps have extracted so far. */
+function withoutSecrets(task: TaskSpec, { listener, showsTokens }: TryOptions): TryListener {
+  const specs = workloadsOf(task).map(({ spec }) => spec)
+  const scrubbers = specs.map((spec) => (hasScript(spec) ? scrubberOfScript(spec.script) : scrubberOf(spec)))
+  const tokens = showsTokens ? [] : specs.flatMap((spec) => [...secretStepValues(spec)])
+  const scrub: Scrub = (text, isCut) => scrubbers.reduce((clean, next) => next(clean, isCut), text)
+  return (event) => {
+    const found = event.type === 'request' ? tokens.flatMap((name) => event.step.extracted[name] ?? []) : []
+    if (found.length > 0) scrubbers.push(scrubberOfValues(found))
+    listener(scrubbed(event, scrub))
+  }
+}
+
+function scrubbed(event: TryEvent, scrub: Scrub): TryEvent {
+  switch (event.type) {
+    case 'stage':
+      return event
+    case 'request':
+      return { ...event, step: stepWithoutSecrets(event.step, scrub) }
+    case 'check':
+      return { ...event, name: scrub(event.name) }
+    case 'message':
+      return { ...event, text: scrub(event.text, true) }
+    case 'error':
+      return { ...event, message: mapText(event.message, scrub) }
+  }
+}

@@ -1,0 +1,30 @@
+import { english } from '../../../shared/messages/message.ts'
+import { tryTask } from '../../app/try-task.ts'
+import type { RunFlags } from '../input/run-flags.ts'
+import { taskOf } from '../input/task.ts'
+import { EXIT } from '../output/exit-codes.ts'
+import { languageOf, painter } from '../output/terminal.ts'
+import { eventLines, resultLine } from '../output/try-text.ts'
+import { permissionsFor, type Entries } from './open-app.ts'
+
+export interface TryFlags extends RunFlags {
+  full?: boolean
+  showTokens?: boolean
+}
+
+/** `stampede try`: executes one iteration on this machine and prints all of it. Resolves with the exit code. */
+export async function tryCommand(target: string | undefined, flags: TryFlags, entries: Entries): Promise<number> {
+  const spec = await taskOf(target, flags, entries)
+  const language = languageOf(flags.lang)
+  const showsTokens = flags.showTokens === true
+  const style = { language, showsTokens, isFull: flags.full === true, paint: painter(process.stdout, flags.color) }
+  const hasPassed = await tryTask(spec, {
+    entry: entries.process,
+    allowedHosts: [...permissionsFor(spec).hosts, ...(flags.allowHost ?? [])],
+    showsTokens,
+    listener: (event) => process.stdout.write(`${eventLines(event, style).join('\n')}\n`),
+    warn: (text) => process.stderr.write(`warning: ${english(text)}\n`),
+  })
+  process.stdout.write(`\n${resultLine(hasPassed, style)}\n`)
+  return hasPassed ? EXIT.passed : EXIT.thresholdFailed
+}

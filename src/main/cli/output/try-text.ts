@@ -1,0 +1,105 @@
+import type { TryStep } from '../../../shared/contract/contract.ts'
+import type { TryEvent } from '../../../shared/contract/try-event.ts'
+import { translateField } from '../../../shared/locales/translate.ts'
+import { texts, type Language } from '../../../shared/messages/message.ts'
+import { maskBody, maskHead, maskHeader, maskResponseBody } from '../../../shared/task/masking.ts'
+import { visible, type painter } from './terminal.ts'
+
+/** Writes requests and responses for people, with `>` before what is sent and `<` before what is received. */
+
+export interface TryStyle {
+  language: Language
+  paint: ReturnType<typeof painter>
+  /** Show all of a body that was kept, not only its start. */
+  isFull: boolean
+  /** Do not mask headers and fields because of their names. */
+  showsTokens: boolean
+}
+
+const WORDS = {
+  setup: { en: 'Setup', 'zh-CN': '准备' },
+  iteration: { en: 'Iteration', 'zh-CN': '迭代' },
+  teardown: { en: 'Teardown', 'zh-CN': '清理' },
+  found: { en: 'found', 'zh-CN': '实际为' },
+  binary: { en: 'binary data', 'zh-CN': '二进制数据' },
+  more: { en: '… (--full shows up to 64 KiB)', 'zh-CN': '…（--full 最多显示 64 KiB）' },
+  passed: { en: 'PASSED', 'zh-CN': '通过' },
+  failed: { en: 'FAILED', 'zh-CN': '未通过' },
+}
+
+const SHOWN_CHARACTERS = 1000
+const SHOWN_LINES = 15
+
+export function eventLines(event: TryEvent, style: TryStyle): string[] {
+  const { language, paint } = style
+  switch (event.type) {
+    case 'stage':
+      return ['', paint('bold', [WORDS[event.stage][language], event.scenario].filter(Boolean).join(': '))]
+    case 'request':
+      return ['', ...stepLines(style.showsTokens ? event.step : masked(event.step), style)]
+    case 'check':
+      return [`  ${marked(event.ok, event.name, style)}`]
+    case 'message':
+      return prefixed(event.isSent ? '>' : '<', bodyLines(style.showsTokens ? event.text : maskBody(event.text), style))
+    case 'error':
+      return ['', marked(false, translateField(language, texts({ message: event.message }), 'message'), style)]
+  }
+}
+
+export function resultLine(hasPassed: boolean, style: TryStyle): string {
+  return marked(hasPassed, WORDS[hasPassed ? 'passed' : 'failed'][style.language], style)
+}
+
+function stepLines(step: TryStep, style: TryStyle): string[] {
+  const { name, method, url, ok, sent, head, body, timings, extracted, checks, error } = step
+  const { language } = style
+  const title = [name || `${method} ${url}`, step.status, `${timings.totalMs.toFixed(1)} ms`].filter(Boolean).join('  ')
+  const withBody = (lines: string[], text: string): string[] =>
+    text === '' ? lines : [...lines, ...(lines.length === 0 ? [] : ['']), ...bodyLines(text, style)]
+  const binary = (bytes: number): string => `(${WORDS.binary[language]}, ${bytes} B)`
+  const request = [`${method} ${url}`, ...(sent?.headers ?? []).map((field) => field.join(': '))]
+  const results = [
+    ...Object.entries(extracted).map(([key, value]) => visible(`${key} = ${bodyLines(value, style).join(' ')}`)),
+    ...checks.map((check) => {
+      const found = ` (${WORDS.found[language]}: ${translateField(language, check, 'actual')})`
+      return marked(check.ok, check.expression + (check.ok ? '' : found), style)
+    }),
+    ...(error === null ? [] : [marked(false, translateField(language, error, 'message'), style)]),
+  ]
+  return [
+    marked(ok, title, style),
+    ...prefixed(
+      '>',
+      withBody(request, sent?.binaryBytes === undefined ? (sent?.body ?? '') : binary(sent.binaryBytes)),
+    ),
+    ...prefixed('<', withBody(head.split('\r\n').filter(Boolean), body.includes('\0') ? binary(step.bodyBytes) : body)),
+    ...results.map((line) => `  ${line}`),
+  ]
+}
+
+function masked(step: TryStep): TryStep {
+  const { sent, head, body, checks } = step
+  const shown = {
+    ...step,
+    head: maskHead(head, Infinity),
+    body: maskResponseBody(body),
+    checks: checks.map((check) => ({ ...check, actual: maskResponseBody(check.actual) })),
+  }
+  if (sent === undefined) return shown
+  const headers = sent.headers.map(([name, value]): [string, string] => [name, maskHeader(name, value)])
+  return { ...shown, sent: { ...sent, headers, body: maskBody(sent.body) } }
+}
+
+function bodyLines(text: string, { isFull, language }: TryStyle): string[] {
+  const lines = text.trimEnd().split(/\r?\n/)
+  if (isFull || (text.length <= SHOWN_CHARACTERS && lines.length <= SHOWN_LINES)) return lines
+  return [...text.slice(0, SHOWN_CHARACTERS).split(/\r?\n/).slice(0, SHOWN_LINES), WORDS.more[language]]
+}
+
+function prefixed(sign: string, lines: readonly string[]): string[] {
+  return lines.map((line) => `  ${sign} ${visible(line.replaceAll('\t', '  '))}`.trimEnd())
+}
+
+function marked(ok: boolean, text: string, { paint }: TryStyle): string {
+  return `${ok ? paint('green', '✓') : paint('red', '✕')} ${visible(text.replace(/[\r\n\t]+/g, ' '))}`
+}
