@@ -22,11 +22,18 @@ export async function openData(
 }
 
 async function openOne(name: string, spec: DataSpec, onNote: (note: Problem) => void): Promise<SharedRows> {
-  const { mode, columns, rows, content, hash, delimiter = null, encoding = 'utf-8' } = spec
+  const { mode, rowOffset = 0, columns, rows, content, hash, delimiter = null, encoding = 'utf-8' } = spec
   const path = spec.csv ?? spec.jsonl ?? ''
   if (columns === undefined || rows === undefined || (content === undefined && hash === undefined))
     throw refused(name, msg('data.notRead', { path }), msg('data.useCommandLine'))
-  const common = { name, mode, columns, rows, delimiter: spec.jsonl === undefined ? (delimiter ?? ',') : null }
+  const common = {
+    name,
+    mode,
+    rowOffset,
+    columns,
+    rows,
+    delimiter: spec.jsonl === undefined ? (delimiter ?? ',') : null,
+  }
   // Rows are counted again, because tasks of older versions also count rows without a value.
   if (content !== undefined) return { ...common, ...indexed(content, common.delimiter), encoding: 'utf-8', path: null }
   const scanned = await scanKnown(name, path, spec, onNote)

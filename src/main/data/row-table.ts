@@ -8,6 +8,8 @@ import type { DataEncoding, DataSpec } from '../../shared/task/task.ts'
 export interface SharedRows {
   name: string
   mode: DataSpec['mode']
+  /** See `DataSpec`. */
+  rowOffset?: number
   columns: string[]
   rows: number
   /** Null: JSON lines. */

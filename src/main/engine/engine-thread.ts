@@ -2,6 +2,7 @@ import { parentPort } from 'node:worker_threads'
 import { texts, type Text } from '../../shared/messages/message.ts'
 import { parseDuration } from '../../shared/duration.ts'
 import { AppError, reasonOf } from '../../shared/errors.ts'
+import { hasUserRows } from '../../shared/task/data/user-rows.ts'
 import { checksOf } from '../../shared/task/expressions/check.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { gracefulStopMs, hasScript, hasSteps, longestIterationMs } from '../../shared/task/workload/steps.ts'
@@ -15,6 +16,7 @@ import { mayLoadFor, mayReachFor, prepareTls } from './request/destination.ts'
 import { scrubberOf, scrubberOfScript, rowScrubbers } from './request/scrubber.ts'
 import { cursorsOf, lastRowOf } from './request/variables.ts'
 import type { DataCursor } from './request/variables.ts'
+import type { LaneUsers, UserPlan } from './schedule/user-pool.ts'
 import { warmConnections } from './thread-plans.ts'
 import { SharedLease } from './threads/run-lease.ts'
 import type { ThreadPlan, ThreadCommand, ThreadReport } from './threads/thread-messages.ts'
@@ -45,7 +47,8 @@ const KEPT_TOKENS = 4
 async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun> {
   const { spec } = plan
   if (spec.script !== undefined) (await import('./script/prepare-thread.ts')).prepareThread()
-  const data = cursorsOf(plan.data, plan.seed)
+  const userPlan = userPlanOf(plan)
+  const data = cursorsOf(plan.data, plan.seed, userPlan.userOfIteration)
   const ticker = plan.ticker === null ? null : new LinkedTicker(plan.ticker)
   const options: CommonOptions = {
     maxConnections: plan.maxConnections,
@@ -58,17 +61,18 @@ async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun>
     ...(spec.transport.follow ? { mayReach: mayReachFor(spec, plan.allowedHosts) } : {}),
   }
   if (spec.transport.follow || spec.steps?.some(({ embedded }) => embedded !== undefined) === true) prepareTls(spec)
-  const { lane, recorder } = await (hasScript(spec)
+  const { lane, recorder, users } = await (hasScript(spec)
     ? laneForScript(spec, plan, options)
     : hasSteps(spec)
-      ? laneForSteps(spec, plan, options, data)
-      : laneForRequest(plan, options, data))
+      ? laneForSteps(spec, plan, options, data, userPlan)
+      : laneForRequest(plan, options, data, userPlan))
   const pauses = new RunPauses()
   useAwakeClock((pause) => pauses.add(pause))
   const vitals = new VitalsMeter(HOUSEKEEPING_MS)
   const run = new ThreadRun({
     plan,
     lane,
+    users,
     limits: options,
     lease,
     pauses,
@@ -95,8 +99,13 @@ function connectionAgeOf({ transport }: TaskSpec): Pick<LaneOptions, 'connection
   return ms === null ? {} : { connectionAgeMs: ms }
 }
 
+function userPlanOf({ spec, load, share }: ThreadPlan): UserPlan {
+  return { load, share, userPool: spec.load.userPool, userOfIteration: hasUserRows(spec) ? new Map() : undefined }
+}
+
 interface RecordedLane {
   lane: Lane
+  users?: LaneUsers
   recorder: Recorder
 }
 
@@ -106,10 +115,11 @@ async function laneForRequest(
   { spec, load, lane, seed }: ThreadPlan,
   common: CommonOptions,
   data: Map<string, DataCursor>,
+  userPlan: UserPlan,
 ): Promise<RecordedLane> {
   const request = compileRequest(spec, { seed, data, token: () => tokens[0]! })
   const checks = new Checks(checksOf(spec))
-  const recorder = new Recorder({
+  const recorded = {
     checks,
     method: request.method,
     url: maskUrl(spec.request.url),
@@ -117,13 +127,22 @@ async function laneForRequest(
     warmupMs: load.warmupMs,
     scrub: scrubberOf(spec, () => tokens),
     scrubRows: rowScrubbers(spec, data),
-  })
+  }
+  const ofUsers =
+    userPlan.userOfIteration === undefined
+      ? null
+      : new (await import('./user-recorder.ts')).UserRecorder(recorded, userPlan)
+  const recorder = ofUsers ?? new Recorder(recorded)
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options: LaneOptions = Object.assign(common, { maxBodyBytes: checks.maxBodyBytes })
-  const createLane = await loadLane(lane)
-  if (!spec.transport.follow) return { lane: createLane(request, options, recorder), recorder }
-  const { withRedirects } = await import('./iteration/create-iteration-lane.ts')
-  return { lane: withRedirects(createLane, await loadHttpLanes())(request, options, recorder), recorder }
+  const direct = await loadLane(lane)
+  const createLane = spec.transport.follow
+    ? (await import('./iteration/create-iteration-lane.ts')).withRedirects(direct, await loadHttpLanes())
+    : direct
+  const created = createLane(request, options, recorder)
+  return ofUsers === null
+    ? { lane: created, recorder }
+    : { lane: ofUsers.assignUsers(created), recorder, users: ofUsers.users }
 }
 
 async function laneForSteps(
@@ -131,11 +150,21 @@ async function laneForSteps(
   { load, seed, stepLanes = [], allowedHosts }: ThreadPlan,
   common: CommonOptions,
   data: Map<string, DataCursor>,
+  userPlan: UserPlan,
 ): Promise<RecordedLane> {
   const { createRecordedLane } = await import('./iteration/iteration-recorder.ts')
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options = Object.assign(common, { mayLoadFrom: mayLoadFor(spec, allowedHosts) })
-  return createRecordedLane(spec, { load, seed, stepLanes, options, data, tokens: () => tokens, log: sendLog })
+  return createRecordedLane(spec, {
+    load,
+    seed,
+    stepLanes,
+    options,
+    data,
+    userPlan,
+    tokens: () => tokens,
+    log: sendLog,
+  })
 }
 
 async function laneForScript(

@@ -4,7 +4,6 @@ import type { Worker } from 'node:worker_threads'
 import { steadyNow } from '../../shared/clock.ts'
 import type { Share } from '../../shared/cluster/cluster.ts'
 import { subdivide } from '../../shared/cluster/split.ts'
-import { isCounted } from '../../shared/cluster/user-progress.ts'
 import { AppError, problem, reasonOf } from '../../shared/errors.ts'
 import type { Problem } from '../../shared/errors.ts'
 import { namedInThresholds } from '../../shared/results/counting/found-names.ts'
@@ -19,7 +18,7 @@ import type { CompiledScript } from '../script/compile/compiled-script.ts'
 import type { Engine, EngineRun, EnginePlan } from './plan.ts'
 import type { TokenRenewer } from './request/access-token.ts'
 import { compileRequest } from './request/compile-request.ts'
-import { keepingUsers, reachedLimit, threadsFor, threadPlans } from './thread-plans.ts'
+import { keepingUsers, usersStayOnThreads, reachedLimit, threadsFor, threadPlans } from './thread-plans.ts'
 import type { ThreadPart } from './thread-plans.ts'
 import { leaseMemory, extendLease } from './threads/run-lease.ts'
 import type { Limits } from './threads/share-limits.ts'
@@ -225,7 +224,7 @@ class ThreadedRun implements EngineRun {
 
   setShare(share: Share, fromMs: number, progress: UserProgress[] = []): void {
     this.#shares =
-      this.#hasBegun && isCounted(this.#plan.load)
+      this.#hasBegun && usersStayOnThreads(this.#plan)
         ? keepingUsers(this.#shares, share, this.#ended)
         : subdivide(share, this.threads)
     this.#change({ share }, (limits, part) => ({ type: 'share', share: part, fromMs, progress, ...limits }))

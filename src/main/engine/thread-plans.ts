@@ -1,8 +1,9 @@
 import type { Share } from '../../shared/cluster/cluster.ts'
 import { common, union, without } from '../../shared/cluster/share.ts'
 import { measure, subdivide, split } from '../../shared/cluster/split.ts'
-import { userCount } from '../../shared/cluster/user-progress.ts'
+import { isCounted, userCount } from '../../shared/cluster/user-progress.ts'
 import type { Sample } from '../../shared/results/sample.ts'
+import { hasUserRows } from '../../shared/task/data/user-rows.ts'
 import type { ClosedLoad, OpenLoad, LoadPlan } from '../../shared/task/load/load.ts'
 import { Container } from '../system/container.ts'
 import type { EnginePlan } from './plan.ts'
@@ -23,14 +24,22 @@ const MAX_WARM_CONNECTIONS = 200
 
 /** Number of engine threads for a plan: as requested, or by rate and cores; never more than connections. */
 export function threadsFor(
-  { threads, load, share, maxInFlight }: Pick<EnginePlan, 'threads' | 'load' | 'share' | 'maxInFlight'>,
+  {
+    threads,
+    load,
+    share,
+    maxInFlight,
+    spec,
+  }: Pick<EnginePlan, 'threads' | 'load' | 'share' | 'maxInFlight'> & Partial<EnginePlan>,
   cores: number = new Container().cores,
 ): number {
+  const pool = spec?.load.userPool
+  const pooled = pool === undefined ? Infinity : Math.floor(pool * measure(share))
   const connections = Math.max(
     1,
     load.model === 'closed'
       ? userCount(load, share)
-      : Math.min(load.maxConnections, load.maxInFlight, maxInFlight ?? Infinity),
+      : Math.min(load.maxConnections, load.maxInFlight, maxInFlight ?? Infinity, pooled),
   )
   if (threads > 0) return Math.min(threads, connections)
   const needed =
@@ -51,17 +60,23 @@ export function threadPlans(
   lane: LaneName,
   shares: Share[] = subdivide(share, threads),
 ): ThreadPart[] {
+  // The users of a pool stay on their threads, whose shares can therefore differ in size.
+  const weights = shares.map((part) => (spec.load.userPool === undefined ? 1 : measure(part)))
   const limits =
     load.model === 'closed'
       ? shares.map((part) => userLimits(load, part))
-      : arrivalLimits(load, measure(share), threads, maxInFlight ?? Infinity)
+      : arrivalLimits(load, measure(share), weights, maxInFlight ?? Infinity)
   return shares.map((part, i) => ({ spec, load, share: part, seed, lane, ...limits[i]! }))
 }
 
+/** Whether a thread knows something about its users that another would not: their progress, or their login. */
+export function usersStayOnThreads({ spec, load }: EnginePlan): boolean {
+  return isCounted(load) || spec.load.userPool !== undefined || hasUserRows(spec)
+}
+
 /**
- * Recomputes the threads' shares after the node's share has changed, for virtual users with a fixed number of
- * iterations. Users stay on their thread, because only that thread knows their progress. New users are divided among
- * the threads that have not ended.
+ * Recomputes the threads' shares after the node's share has changed, so that users stay on their thread. New users are
+ * divided among the threads that have not ended.
  */
 export function keepingUsers(shares: readonly Share[], share: Share, hasEnded: readonly boolean[]): Share[] {
   const running = shares.flatMap((_, index) => (hasEnded[index] === true ? [] : [index]))
@@ -107,9 +122,9 @@ function userLimits(load: ClosedLoad, share: Share): Limits {
 /**
  * Divides this node's part of the limits among its threads, at least one each. @param max limit of the node itself.
  */
-function arrivalLimits(load: OpenLoad, part: number, threads: number, max: number): Limits[] {
+function arrivalLimits(load: OpenLoad, part: number, weights: readonly number[], max: number): Limits[] {
   const divide = (bound: number): number[] =>
-    split(Math.max(threads, Math.min(max, Math.round(bound * part))), Array<number>(threads).fill(1))
+    split(Math.max(weights.length, Math.min(max, Math.round(bound * part))), weights).map((limit) => Math.max(1, limit))
   const inFlight = divide(load.maxInFlight)
   return divide(load.maxConnections).map((maxConnections, i) => ({ maxConnections, maxInFlight: inFlight[i]! }))
 }

@@ -32,7 +32,7 @@ export function usersIn(share: Share, users: number): UserRange[] {
 }
 
 /** How many of the virtual users of a closed load belong to a share. */
-export function userCount({ connections }: ClosedLoad, share: Share): number {
+export function userCount({ connections }: Pick<ClosedLoad, 'connections'>, share: Share): number {
   return usersIn(share, connections).reduce((sum, { first, end }) => sum + end - first, 0)
 }
 

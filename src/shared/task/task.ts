@@ -60,6 +60,8 @@ export interface LoadSpec {
    * `compileLoad`.
    */
   maxInFlight?: number
+  /** With a rate: this many virtual users take turns with the iterations, and stay logged in between them. */
+  userPool?: number
 }
 
 /** What to send. */
@@ -199,8 +201,13 @@ export interface DataSpec {
   /**
    * How rows are assigned to iterations, by the number of the iteration. `sequential`: in order, starting again after
    * the last row. `random`: drawn at random. `unique`: each row at most once; the run ends when all are used.
+   * `user`: by the number of the virtual user instead, which keeps its row.
    */
-  mode: 'sequential' | 'random' | 'unique'
+  mode: 'sequential' | 'random' | 'unique' | 'user'
+  /** With `mode: user`: start again at the first row if there are more users than rows. */
+  reuse?: boolean
+  /** Set when a scenario is executed: how many rows belong to the users of the scenarios before it. */
+  rowOffset?: number
   delimiter?: ',' | ';' | '\t' | '|'
   encoding?: DataEncoding
   /**

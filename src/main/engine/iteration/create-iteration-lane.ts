@@ -1,6 +1,7 @@
 import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { Checks } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
+import type { UserPlan } from '../schedule/user-pool.ts'
 import { keyOf } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
@@ -29,6 +30,7 @@ export interface IterationLaneSettings {
   /** Raises the size limit for collected bodies to at least this many bytes. */
   minBodyBytes?: number
   pausesUsers: boolean
+  userPlan?: UserPlan | undefined
   /** Open model: the connection limit is split among the targets. By default, each target gets the full limit. */
   dividesConnections?: boolean
   sink: IterationSink
@@ -53,7 +55,7 @@ export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: St
  */
 export async function createIterationLane(
   { compiled: prepared, requests, iterations }: PreparedSteps,
-  { lanes, options, minBodyBytes = 0, pausesUsers, dividesConnections = false, sink }: IterationLaneSettings,
+  { lanes, options, minBodyBytes = 0, userPlan, pausesUsers, dividesConnections = false, sink }: IterationLaneSettings,
 ): Promise<IterationLane> {
   const compiled = { ...prepared, maxBodyBytes: Math.max(prepared.maxBodyBytes, minBodyBytes) }
   const targets = dividesConnections ? new Set(compiled.steps.map(({ request }) => keyOf(request))).size : 1
@@ -74,6 +76,7 @@ export async function createIterationLane(
     options,
     sink,
     pausesUsers,
+    userPlan,
     maxAtOnce,
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>

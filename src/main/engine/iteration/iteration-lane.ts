@@ -4,6 +4,7 @@ import type { ErrorKind } from '../../../shared/errors.ts'
 import type { ContentDecoder } from '../measure/content-decoder.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { Timers } from '../schedule/pacer.ts'
+import { UserPool, type UserPlan } from '../schedule/user-pool.ts'
 import type { LaneOptions, Lane, LaneSink, MayReach } from '../transport/common/lane.ts'
 import { closeSurplus } from '../transport/common/surplus-lanes.ts'
 import { keyOf } from '../transport/common/compiled-request.ts'
@@ -15,7 +16,7 @@ import { PageLoader } from './page-loader.ts'
 import { ParallelSteps } from './parallel-steps.ts'
 import { StepResponses } from './step-responses.ts'
 import { ThinkQueue } from './think-queue.ts'
-import { UserPool } from './user-pool.ts'
+import { VirtualUser } from './virtual-user.ts'
 
 /**
  * Limits for all steps together. They may change, so they are read on each use. `maxBodyBytes` is left out because the
@@ -34,6 +35,7 @@ export interface IterationLaneParts {
   sink: IterationSink
   /** Also pause after the last step. Used for virtual users, whose next iteration would otherwise start at once. */
   pausesUsers: boolean
+  userPlan?: UserPlan | undefined
   /** How many parallel requests of an iteration can be sent at once to the server of a step. */
   maxAtOnce?: (step: number) => number
   /** Decodes bodies that steps examine; without it the sink decodes them. */
@@ -59,13 +61,13 @@ export interface IterationLaneParts {
  * step can use it. Redirects are followed here, above the lanes. `StepResponses` reads the responses.
  */
 export class IterationLane implements Lane {
+  readonly users: UserPool<VirtualUser>
   readonly #parts: IterationLaneParts
   readonly #laneSink: LaneSink
   /** One per step; several steps may share a lane. */
   readonly #stepLanes: readonly Lane[]
   /** All lanes by target: those of the steps, and those to which redirects have led. */
   readonly #lanes = new Map<string, Lane>()
-  readonly #users: UserPool
   readonly #free: Iteration[] = []
   readonly #freeParallel: Iteration[] = []
   /**
@@ -85,7 +87,7 @@ export class IterationLane implements Lane {
 
   constructor(parts: IterationLaneParts) {
     this.#parts = parts
-    this.#users = new UserPool(parts.compiled)
+    this.users = new UserPool((number) => new VirtualUser(number, parts.compiled), parts.userPlan)
     this.#thinking = new ThinkQueue(parts.timers ?? SYSTEM_TIMERS, (slot, at) => this.#wake(slot, at))
     this.#notSent = parts.compiled.names.map((name) => msg('extract.notSent', { name }))
     this.#loader = parts.files === undefined ? null : this.#createLoader(parts.files)
@@ -113,9 +115,11 @@ export class IterationLane implements Lane {
   send(dueAt: number, n = 0): boolean {
     const { compiled, options, iterations } = this.#parts
     if (this.#closed || this.#active >= options.maxInFlight) return false
+    const user = this.users.take(n)
+    if (user === undefined) return false
     const iteration = this.#free.pop() ?? this.#newIteration(iterations)
     this.#active++
-    iteration.begin(this.#users.take(), n, dueAt)
+    iteration.begin(user, n, dueAt)
     iteration.step = compiled.first(iteration)
     if (iteration.step < 0) this.#end(iteration, dueAt, 0)
     else this.#start(iteration, dueAt, dueAt)
@@ -139,7 +143,7 @@ export class IterationLane implements Lane {
 
   close(): void {
     this.#closed = true
-    this.#users.close()
+    this.users.close()
     for (const lane of this.#lanes.values()) lane.close()
     this.#thinking.clear()
     this.#pausing = 0
@@ -253,7 +257,8 @@ export class IterationLane implements Lane {
 
   /** Starts a later step, or cancels the iteration if sending is no longer allowed. */
   #startNext(iteration: Iteration, dueAt: number, now: number): void {
-    if (this.#parts.options.maySend?.(now) === false) this.#cancelOrDrop(iteration)
+    if (this.#parts.options.maySend?.(now) === false || this.users.mustStop(iteration.user, now))
+      this.#cancelOrDrop(iteration)
     else this.#start(iteration, dueAt, now)
   }
 
@@ -396,7 +401,7 @@ export class IterationLane implements Lane {
 
   #makeFree(iteration: Iteration): void {
     this.#free.push(iteration)
-    this.#users.release(iteration.user)
+    this.users.release(iteration.user, iteration.n)
   }
 
   #stepOf({ step }: Iteration): CompiledStep {

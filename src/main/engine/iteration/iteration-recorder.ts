@@ -8,6 +8,7 @@ import { Recorder, micros, recordTimes } from '../measure/recorder.ts'
 import type { LiveStepTally } from '../measure/tally.ts'
 import { rowScrubbers, scrubberOf, scrubberOfValues, type Scrub } from '../request/scrubber.ts'
 import type { DataCursor } from '../request/variables.ts'
+import type { LaneUsers, UserPlan } from '../schedule/user-pool.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import { statusText } from '../transport/common/response-head.ts'
 import type { CompiledStep } from './compile-steps.ts'
@@ -19,6 +20,7 @@ import { isTimeout } from '../transport/common/failure.ts'
 
 export interface RecordedLaneParts {
   load: LoadPlan
+  userPlan?: UserPlan
   seed: number
   /** One per step. */
   stepLanes: readonly LaneName[]
@@ -33,8 +35,8 @@ export interface RecordedLaneParts {
 /** Creates a thread's lane for a task with steps, and its recorder. Throws AppError `bad-input`. */
 export async function createRecordedLane(
   spec: TaskSpec & { steps: StepSpec[] },
-  { load, seed, stepLanes, options, data, tokens, log }: RecordedLaneParts,
-): Promise<{ lane: IterationLane; recorder: Recorder }> {
+  { load, userPlan, seed, stepLanes, options, data, tokens, log }: RecordedLaneParts,
+): Promise<{ lane: IterationLane; recorder: Recorder; users: LaneUsers }> {
   const prepared = prepareSteps(spec, { seed, data, token: () => tokens()[0]! })
   const { steps, program } = prepared.compiled
   const transactions = program?.transactions ?? []
@@ -58,11 +60,12 @@ export async function createRecordedLane(
   const lane = await createIterationLane(prepared, {
     lanes: stepLanes,
     options,
+    userPlan,
     pausesUsers: load.model === 'closed',
     dividesConnections: spec.load.connections !== undefined,
     sink,
   })
-  return { lane, recorder }
+  return { lane, recorder, users: lane.users }
 }
 
 /**

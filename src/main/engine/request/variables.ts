@@ -164,8 +164,8 @@ export interface Rows {
 }
 
 /**
- * Chooses the row for an iteration, by the number of the iteration alone. So threads and nodes need no coordination, no
- * row of unique data is used twice, and an iteration gets the same row wherever it is executed.
+ * Chooses the row for an iteration, by its number or by that of its user. So threads and nodes need no coordination,
+ * no row of unique data is used twice, and an iteration gets the same row wherever it is executed.
  */
 export class DataCursor implements Rows {
   readonly columns: readonly string[]
@@ -174,11 +174,16 @@ export class DataCursor implements Rows {
   readonly #random: boolean
   readonly #seed: number
   readonly #rows: number
+  readonly #offset: number
+  readonly #userOfIteration: ReadonlyMap<number, number> | undefined
   /** The row returned last, cached because its columns are read one by one. */
   #n = -1
   #row: readonly string[] = []
 
-  constructor(shared: SharedRows, seed: number) {
+  /** @param userOfIteration see `UserPlan`. Without it, iteration n belongs to user n. */
+  constructor(shared: SharedRows, seed: number, userOfIteration?: ReadonlyMap<number, number>) {
+    this.#userOfIteration = shared.mode === 'user' ? userOfIteration : undefined
+    this.#offset = shared.rowOffset ?? 0
     this.columns = shared.columns
     this.last = shared.mode === 'unique' ? shared.rows : Infinity
     this.#table = new RowTable(shared)
@@ -187,7 +192,8 @@ export class DataCursor implements Rows {
     this.#rows = shared.rows
   }
 
-  row(n: number): readonly string[] {
+  row(iteration: number): readonly string[] {
+    const n = (this.#userOfIteration?.get(iteration) ?? iteration) + this.#offset
     if (n !== this.#n) {
       this.#row = this.#table.row(
         this.#random ? Math.floor(seededRandom(this.#seed, n) * this.#rows) : (n - 1) % this.#rows,
@@ -199,9 +205,16 @@ export class DataCursor implements Rows {
 }
 
 /** The cursors of a run, by the names of the data. Each has its own random sequence. */
-export function cursorsOf(rows: readonly SharedRows[], seed: number): Map<string, DataCursor> {
+export function cursorsOf(
+  rows: readonly SharedRows[],
+  seed: number,
+  userOfIteration?: ReadonlyMap<number, number>,
+): Map<string, DataCursor> {
   return new Map(
-    rows.map((shared, place) => [shared.name, new DataCursor(shared, seed ^ Math.imul(place + 101, 0x9e3779b1))]),
+    rows.map((shared, place) => [
+      shared.name,
+      new DataCursor(shared, seed ^ Math.imul(place + 101, 0x9e3779b1), userOfIteration),
+    ]),
   )
 }
 

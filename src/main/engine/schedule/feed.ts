@@ -124,6 +124,8 @@ const MORE_USERS_WITHIN_MS = 2000
  */
 export class ClosedFeed implements Feed {
   readonly next = -Infinity
+  /** Set if the lane can lack users, because those that move here have not arrived yet. */
+  laneUsers: { readonly available: number } | undefined
   readonly #load: ClosedLoad
   readonly #outstanding: () => number
   readonly #startIteration: StartIteration
@@ -157,7 +159,7 @@ export class ClosedFeed implements Feed {
     if (nowMs < this.#fromMs || nowMs >= beforeMs || nowMs >= this.#endMs) return
     this.#changeShares(nowMs)
     if (nowMs >= this.#load.warmupMs) this.#turns.startCounting()
-    let free = this.#active.at(nowMs) - this.#outstanding()
+    let free = Math.min(this.#active.at(nowMs) - this.#outstanding(), this.laneUsers?.available ?? Infinity)
     while (free-- > 0 && this.#turns.hasNext) {
       this.#hasStarted = true
       this.#startIteration(nowMs, this.#turns.next())

@@ -45,7 +45,7 @@ function usersOf(share: Share, users: number): Float64Array {
 }
 
 /**
- * Ids for the virtual users that a thread creates for a script, from 1. No two threads or nodes use the same id at the
+ * Ids for the virtual users that a thread creates, from 1. No two threads or nodes use the same id at the
  * same time. When load moves to another thread, its ids move with it.
  */
 export class UserIds {
@@ -55,8 +55,9 @@ export class UserIds {
   #ranges: UserRange[]
   #last = 0
 
-  constructor(load: LoadPlan, share: Share) {
-    this.#users = load.model === 'closed' ? load.connections : 0
+  /** @param userPool the number of users of a load with a rate, if it is fixed. */
+  constructor(load: LoadPlan, share: Share, userPool = 0) {
+    this.#users = load.model === 'closed' ? load.connections : userPool
     this.#share = share
     this.#ranges = usersIn(share, this.#users)
   }

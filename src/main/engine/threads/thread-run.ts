@@ -12,6 +12,7 @@ import type { Feed } from '../schedule/feed.ts'
 import { Pacer, SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { Ticker, Timers } from '../schedule/pacer.ts'
 import { Schedule } from '../schedule/schedule.ts'
+import type { LaneUsers } from '../schedule/user-pool.ts'
 import type { Lane } from '../transport/common/lane.ts'
 import { ENDLESS } from './run-lease.ts'
 import type { Lease } from './run-lease.ts'
@@ -30,6 +31,7 @@ const SUSPENDED_AFTER_MS = 1500
 export interface ThreadRunParts {
   plan: Pick<ThreadPlan, 'load' | 'share' | 'seed'>
   lane: Lane
+  users?: LaneUsers | undefined
   /** The object from which the lane reads its limits. It is changed in place when the share changes. */
   limits: Limits
   /** Unlimited by default. */
@@ -101,6 +103,7 @@ export class ThreadRun {
     this.#limits = new ShareLimits(parts.limits, () => parts.recorder.outstanding)
     this.#share = parts.plan.share
     this.#feed = this.#feedOf(parts.plan)
+    if (this.#feed instanceof ClosedFeed) this.#feed.laneUsers = parts.users
     this.#pacer = new Pacer((now) => this.#work(now), parts.ticker, this.#timers)
     this.#batches = new Batches(this.#feed, this.#timers, () => this.#mayContinueBatch())
     parts.recorder.onIdle = this.#feed instanceof ClosedFeed ? () => this.#whenUserIdle() : (now) => this.#whenIdle(now)
@@ -114,6 +117,7 @@ export class ThreadRun {
     this.#pauses.ignoreSleep()
     this.#second = Math.floor(fromMs / SECOND_MS)
     if (fromMs > 0) this.#feed.skip(fromMs)
+    if (fromMs > 0) this.#parts.users?.expectMoved(at + fromMs)
     this.#passAt = this.#timers.now()
     this.#parts.recorder.begin(at)
     this.#tune(0, 0)
@@ -309,6 +313,7 @@ export class ThreadRun {
       const { fromMs, limits, share } = this.#pendingLimits.shift()!
       if (mayStart) this.#feed.startDue(nowMs, fromMs)
       this.#limits.change(limits)
+      this.#parts.users?.setShare(share, this.#startedAt + fromMs, fromMs > 0)
       this.#parts.lane.setShare?.(share)
     }
   }
@@ -391,6 +396,7 @@ export class ThreadRun {
     const now = this.#timers.now()
     this.#parts.vitals.tick(now)
     this.#parts.lane.tick(now)
+    this.#parts.users?.tick(now)
     this.#limits.lowerIfDue()
     this.#timer = this.#ended ? undefined : this.#timers.set(this.#housekeep, HOUSEKEEPING_MS)
     this.#pacer.wake()

@@ -155,6 +155,16 @@ export const requestText = {
   'data.mode.sequential': { en: 'in order', 'zh-CN': '按顺序' },
   'data.mode.random': { en: 'random', 'zh-CN': '随机' },
   'data.mode.unique': { en: 'each row once', 'zh-CN': '每行仅用一次' },
+  'data.mode.user': { en: 'one row per user', 'zh-CN': '每个用户一行' },
+  'data.mode.auto': { en: 'automatic', 'zh-CN': '自动' },
+  'data.note.auto': {
+    en: 'One row per user if a step that runs once per user reads the file. Otherwise in order.',
+    'zh-CN': '若“每个用户一次”的步骤读取此文件，则每个用户一行；否则按顺序取行。',
+  },
+  'data.note.user': {
+    en: 'Each virtual user keeps its row for the whole run, even if it moves to another node.',
+    'zh-CN': '每个虚拟用户在整个运行期间使用同一行，迁移到其他节点后也不变。',
+  },
   'data.note.sequential': {
     en: 'Starts over after the last row. The rows are divided among the nodes without overlap.',
     'zh-CN': '用完最后一行后从头开始。各行在节点间分配，互不重叠。',

@@ -3,6 +3,18 @@ import { common } from './common.ts'
 
 /** Messages about data files. */
 export const data = {
+  'data.needsUsers': 'mode: user needs virtual users, but with a rate each iteration is a new user.',
+  'data.addPool': 'Set the number of users with load.userPool (--user-pool), or use another mode.',
+  'data.fewerRowsThanUsers': '{name} has rows for only {rows} of {users} virtual users.',
+  'data.rowsShared': '{shortage} Several users share a row.',
+  'data.addRowsOrReuse': 'Add rows, use fewer users, or let users share rows with reuse: true.',
+  'data.addUserRows': 'Add rows, so that each user has its own.',
+  'data.mixesAccounts':
+    'With mode: {mode}, a user logs in with one row of {name} and then sends the values of other rows.',
+  'data.sameAccount': 'With mode: {mode}, several users can log in with the same row of {name}.',
+  'data.useUserMode': 'With mode: user, each virtual user keeps its own row.',
+  'data.poolWithScript': 'A script keeps its virtual users by itself.',
+  'data.limitScriptUsers': 'Limit their number with maxVUs or load.maxInFlight.',
   'data.tooMany': 'There are more than {most} data files.',
   'data.joinFiles': 'Merge some of the files.',
   'data.contentsTooLarge': 'The contents add up to more than 4 MiB.',

@@ -1,6 +1,17 @@
 import type { data as english } from '../en/data.ts'
 
 export const data: Record<keyof typeof english, string> = {
+  'data.needsUsers': 'mode: user 需要虚拟用户，而按速率施压时每次迭代都是新用户。',
+  'data.addPool': '请用 load.userPool（--user-pool）设置用户数，或改用其他 mode。',
+  'data.fewerRowsThanUsers': '{name} 的数据行只够 {users} 个虚拟用户中的 {rows} 个使用。',
+  'data.rowsShared': '{shortage}多个用户将共用一行。',
+  'data.addRowsOrReuse': '请添加数据行、减少用户数，或用 reuse: true 允许用户共用数据行。',
+  'data.addUserRows': '请添加数据行，使每个用户都有自己的一行。',
+  'data.mixesAccounts': '使用 mode: {mode} 时，用户用 {name} 的一行登录，之后却发送其他行的值。',
+  'data.sameAccount': '使用 mode: {mode} 时，多个用户可能用 {name} 的同一行登录。',
+  'data.useUserMode': '使用 mode: user，每个虚拟用户将始终使用自己的一行。',
+  'data.poolWithScript': '脚本会自行保留其虚拟用户。',
+  'data.limitScriptUsers': '请用 maxVUs 或 load.maxInFlight 限制其数量。',
   'data.tooMany': '数据超过{most}份。',
   'data.joinFiles': '请合并部分文件。',
   'data.contentsTooLarge': '内容合计超过 4 MiB。',

@@ -1,0 +1,147 @@
+import type { Share } from '../../../shared/cluster/cluster.ts'
+import { without } from '../../../shared/cluster/share.ts'
+import { userCount } from '../../../shared/cluster/user-progress.ts'
+import type { LoadPlan } from '../../../shared/task/load/load.ts'
+import { UserIds } from './virtual-users.ts'
+
+/** Closed model: a user with a row may go on with its iteration for this long after it has moved elsewhere, ms. */
+export const FINISH_MS = 2000
+/** It begins at its new place after this time, which leaves a second for its last response, ms. */
+export const ARRIVE_MS = 3000
+/** Closed model: a user that gets no iteration for this long has been removed by a ramp, ms. */
+const UNUSED_MS = 250
+
+export interface PooledUser {
+  readonly number: number
+  leave(): void
+}
+
+/** Which virtual users a thread has. */
+export interface UserPlan {
+  load: LoadPlan
+  share: Share
+  /** With a rate: the number of users of all nodes together. By default there are as many as the iterations need. */
+  userPool?: number | undefined
+  /** Only if users keep rows. The pool enters the number of the user for each iteration in progress. */
+  userOfIteration?: Map<number, number> | undefined
+}
+
+/**
+ * The virtual users of one thread. Each has a number that no other thread or node uses, and executes one iteration at a
+ * time. Times are ms on the thread's clock.
+ */
+export class UserPool<User extends PooledUser = PooledUser> {
+  readonly #create: (number: number) => User
+  /** Null outside a run, where users are simply counted. */
+  readonly #ids: UserIds | null
+  readonly #userOfIteration: Map<number, number> | undefined
+  readonly #isClosedModel: boolean
+  /** The number of users of the whole load, if it is limited. */
+  readonly #total: number | undefined
+  readonly #own = new Set<User>()
+  /** Users that have moved during an iteration, with the time from which they must send nothing more. */
+  readonly #moved = new Map<User, number>()
+  /** A stack, so that the users who are not needed stay at its bottom. */
+  #free: User[] = []
+  /** In a pool at a rate: free users that wait until all others have had their turn. */
+  #served: User[] = []
+  readonly #takesTurns: boolean
+  #share: Share
+  #limit: number
+  /** While set, no user is added, because it may still be active elsewhere. */
+  #arriveAt: number | null = null
+  /** How many users at the bottom of `#free` were not used since `#checkedAt`. */
+  #unused = 0
+  #checkedAt = 0
+
+  constructor(create: (number: number) => User, plan?: UserPlan) {
+    this.#create = create
+    this.#ids = plan === undefined ? null : new UserIds(plan.load, plan.share, plan.userPool)
+    this.#userOfIteration = plan?.userOfIteration
+    this.#isClosedModel = plan?.load.model === 'closed'
+    this.#total = plan?.load.model === 'closed' ? plan.load.connections : plan?.userPool
+    this.#takesTurns = plan?.userPool !== undefined
+    this.#share = plan?.share ?? []
+    this.#limit = this.#limitOfShare()
+  }
+
+  /** How many users could begin an iteration now. */
+  get available(): number {
+    return this.#free.length + this.#served.length + (this.#arriveAt === null ? this.#limit - this.#own.size : 0)
+  }
+
+  /** The user for iteration `n`; undefined if all are busy. */
+  take(n: number): User | undefined {
+    const user = this.#free.pop() ?? this.#add() ?? this.#beginRound()
+    this.#unused = Math.min(this.#unused, this.#free.length)
+    if (user !== undefined) this.#userOfIteration?.set(n, user.number)
+    return user
+  }
+
+  release(user: User, n: number): void {
+    this.#userOfIteration?.delete(n)
+    if (this.#moved.size > 0 && this.#moved.delete(user)) user.leave()
+    else (this.#takesTurns ? this.#served : this.#free).push(user)
+  }
+
+  /** Whether a user has to give up its iteration, because its row is about to be used elsewhere. */
+  mustStop(user: User, now: number): boolean {
+    return this.#moved.size > 0 && now >= (this.#moved.get(user) ?? Infinity)
+  }
+
+  /** @param at when the share changes, on all nodes. */
+  setShare(share: Share, at: number, hasBegun: boolean): void {
+    if (hasBegun && without(share, this.#share).length > 0) this.expectMoved(at)
+    this.#share = share
+    this.#limit = this.#limitOfShare()
+    this.#ids?.setShare(share)
+    // At a rate, arrivals cannot wait for a user, so the user cannot finish its iteration first.
+    const stopAt = this.#userOfIteration === undefined ? Infinity : at + (this.#isClosedModel ? FINISH_MS : 0)
+    const idle = new Set([...this.#free, ...this.#served])
+    for (const user of this.#own) {
+      if (this.#ids?.owns(user.number) !== false) continue
+      this.#own.delete(user)
+      if (idle.has(user)) user.leave()
+      else this.#moved.set(user, stopAt)
+    }
+    this.#free = this.#free.filter((user) => this.#own.has(user))
+    this.#served = this.#served.filter((user) => this.#own.has(user))
+    this.#unused = 0
+  }
+
+  /** Notes that users come from another thread or node at `at`. */
+  expectMoved(at: number): void {
+    if (this.#isClosedModel && this.#userOfIteration !== undefined) this.#arriveAt = at + ARRIVE_MS
+  }
+
+  tick(now: number): void {
+    if (now >= (this.#arriveAt ?? Infinity)) this.#arriveAt = null
+    if (!this.#isClosedModel || now < this.#checkedAt + UNUSED_MS) return
+    for (const user of this.#free.slice(0, this.#unused)) user.leave()
+    this.#unused = this.#free.length
+    this.#checkedAt = now
+  }
+
+  close(): void {
+    for (const user of [...this.#own, ...this.#moved.keys()]) user.leave()
+  }
+
+  #add(): User | undefined {
+    if (this.#arriveAt !== null || this.#own.size >= this.#limit) return undefined
+    const user = this.#create(this.#ids?.next() ?? this.#own.size + 1)
+    this.#own.add(user)
+    return user
+  }
+
+  #beginRound(): User | undefined {
+    ;[this.#free, this.#served] = [this.#served.reverse(), this.#free]
+    return this.#free.pop()
+  }
+
+  #limitOfShare(): number {
+    return this.#total === undefined ? Infinity : userCount({ connections: this.#total }, this.#share)
+  }
+}
+
+/** What a run needs to know of the users of its lane. */
+export type LaneUsers = Pick<UserPool, 'available' | 'setShare' | 'expectMoved' | 'tick'>

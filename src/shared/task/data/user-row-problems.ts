@@ -1,0 +1,49 @@
+import { problem, type Problem } from '../../errors.ts'
+import { msg } from '../../messages/en/data.ts'
+import type { Text } from '../../messages/message.ts'
+import type { DataSpec, TaskSpec } from '../task.ts'
+import { dataUsed } from '../workload/large-texts.ts'
+import { dataPath } from './data-text.ts'
+import { isReadAtLogin, isReadInIterations, lastingUsers, usersReading } from './user-rows.ts'
+
+/** Reports files with `mode: user` that cannot give each virtual user a row of its own. */
+export function userRowProblems({ data = {} }: TaskSpec, workloads: readonly TaskSpec[]): Problem[] {
+  return Object.entries(data).flatMap(([name, file]) => {
+    if (file.mode !== 'user' || file.reuse === true) return []
+    if (workloads.some((spec) => lastingUsers(spec.load) === 0 && dataUsed(spec).includes(name)))
+      return [problem(`${dataPath(name)}.mode`, msg('data.needsUsers'), msg('data.addPool'))]
+    const shortage = shortageOf(name, file, workloads)
+    return shortage === null ? [] : [problem(dataPath(name), shortage, msg('data.addRowsOrReuse'))]
+  })
+}
+
+/** Warns if virtual users share an account, or log in with one row and go on with others. */
+export function userRowWarnings({ data = {} }: TaskSpec, workloads: readonly TaskSpec[]): Problem[] {
+  return Object.entries(data).flatMap(([name, file]) => {
+    const { mode, rows } = file
+    const withLogin = workloads.filter((spec) => isReadAtLogin(spec, name))
+    if (mode !== 'user' && withLogin.length === 0) return []
+    const ofMode = (message: Text): Problem[] => [problem(`${dataPath(name)}.mode`, message, msg('data.useUserMode'))]
+    if (mode !== 'user' && rows !== 1 && withLogin.some((spec) => isReadInIterations(spec, name)))
+      return ofMode(msg('data.mixesAccounts', { name, mode }))
+    const shortage = shortageOf(name, file, mode === 'user' ? workloads : withLogin)
+    if (shortage !== null) {
+      const message = mode === 'unique' ? shortage : msg('data.rowsShared', { shortage })
+      return [problem(dataPath(name), message, msg('data.addUserRows'))]
+    }
+    const mayCollide = mode === 'random' || (mode === 'sequential' && !logInTogether(withLogin))
+    return mayCollide && usersReading(withLogin, name) > 1 ? ofMode(msg('data.sameAccount', { name, mode })) : []
+  })
+}
+
+function shortageOf(name: string, { rows = Infinity }: DataSpec, workloads: readonly TaskSpec[]): Text | null {
+  const users = usersReading(workloads, name)
+  if (rows >= users) return null
+  return msg('data.fewerRowsThanUsers', { name, rows: rows.toLocaleString('en'), users: users.toLocaleString('en') })
+}
+
+/** Users that all begin at once log in during the first iterations, so they get the first rows. */
+function logInTogether([first, ...others]: readonly TaskSpec[]): boolean {
+  const { ramp, stages, rate } = first!.load
+  return others.length === 0 && (ramp ?? stages ?? rate) === undefined
+}

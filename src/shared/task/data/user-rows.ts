@@ -1,0 +1,79 @@
+import { DRAWN, variablesOf, type Variable } from '../expressions/template-text.ts'
+import { isClosed, userStages } from '../load/load.ts'
+import type { DataSpec, LoadSpec, StepSpec, TaskSpec } from '../task.ts'
+import { dataUsed } from '../workload/large-texts.ts'
+import { variablesUsed } from '../workload/template-problems.ts'
+
+/** Which data files give each virtual user a row of its own. `workloads` are the scenarios of a task, or the task. */
+
+/** The highest number of virtual users. 0 for a rate without a pool, where each iteration is a new user. */
+export function lastingUsers(load: LoadSpec): number {
+  if (!isClosed(load)) return load.userPool ?? 0
+  return Math.max(load.connections ?? 0, ...userStages(load).map(({ users }) => users))
+}
+
+/** Whether the virtual users of a task keep rows. */
+export function hasUserRows(spec: TaskSpec): boolean {
+  const names = Object.entries(spec.data ?? {}).flatMap(([name, { mode }]) => (mode === 'user' ? [name] : []))
+  return names.some((name) => usersReading([spec], name) > 0)
+}
+
+/** The number of virtual users that read a data file. */
+export function usersReading(workloads: readonly TaskSpec[], name: string): number {
+  return workloads.reduce((sum, spec) => sum + (dataUsed(spec).includes(name) ? lastingUsers(spec.load) : 0), 0)
+}
+
+/** Whether a step with `once: user` reads a data file. */
+export function isReadAtLogin(spec: TaskSpec, name: string): boolean {
+  const logins = spec.steps?.filter(({ once }) => once === 'user') ?? []
+  return logins.length > 0 && reads(spec, logins, name)
+}
+
+/** Whether the requests that are repeated read a data file. */
+export function isReadInIterations(spec: TaskSpec, name: string): boolean {
+  const repeated = spec.steps?.filter(({ once }) => once === undefined)
+  return reads(spec, repeated, name)
+}
+
+function reads({ draw = {}, ...spec }: TaskSpec, steps: StepSpec[] | undefined, name: string): boolean {
+  const followed = new Set<string>()
+  const leadsToFile = (variable: Variable): boolean => {
+    if (variable.kind !== 'data') return false
+    if (variable.data === name) return true
+    if (variable.data !== DRAWN || !Object.hasOwn(draw, variable.column) || followed.has(variable.column)) return false
+    followed.add(variable.column)
+    return variablesOf(draw[variable.column]!).some(leadsToFile)
+  }
+  return variablesUsed(steps === undefined ? spec : { ...spec, steps }).some(leadsToFile)
+}
+
+/**
+ * Gives `mode: user` to the files that a login reads, if no mode is written. A `unique` file that only logins read gets
+ * it too, because iterations that read no row must not use one up.
+ */
+export function withUserModes(
+  data: Record<string, DataSpec>,
+  written: Record<string, { mode?: string | undefined }>,
+  workloads: readonly TaskSpec[],
+): Record<string, DataSpec> {
+  const decide = (name: string, file: DataSpec): DataSpec => {
+    if (!workloads.some((spec) => isReadAtLogin(spec, name))) return file
+    if (written[name]?.mode === undefined) return { ...file, mode: 'user', reuse: file.reuse ?? true }
+    const isOnePerUser =
+      file.mode === 'unique' &&
+      (file.rows ?? 0) >= usersReading(workloads, name) &&
+      !workloads.some((spec) => isReadInIterations(spec, name))
+    return isOnePerUser ? { ...file, mode: 'user' } : file
+  }
+  return Object.fromEntries(Object.entries(data).map(([name, file]) => [name, decide(name, file)]))
+}
+
+/** Lets the users of a scenario take the rows after those of the scenarios before it. */
+export function withRowOffsets(spec: TaskSpec, before: readonly TaskSpec[]): TaskSpec {
+  if (!hasUserRows(spec)) return spec
+  const files = Object.entries(spec.data!).map(([name, file]): [string, DataSpec] => [
+    name,
+    file.mode === 'user' ? { ...file, rowOffset: usersReading(before, name) } : file,
+  ])
+  return { ...spec, data: Object.fromEntries(files) }
+}
