@@ -1,6 +1,6 @@
-import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
-import { jsonExtraction, onlyGroup, tagExtraction } from '../common/extractions.ts'
+import { jsonExtraction, onlyGroup } from '../common/extractions.ts'
 import { record, text, type Foreign } from '../common/foreign.ts'
+import { cssSelector, isValidExtraction, xpathSelector } from '../common/selectors.ts'
 import { splitName } from './expressions.ts'
 
 /** Values that a request takes from its response (`capture`). */
@@ -30,7 +30,7 @@ export function capturedBy(request: Foreign, used: ReadonlySet<string>, isStrict
         const expression = expressionOf(capture, name.slice(as.length))
         return {
           name,
-          expression: expression !== null && parseExtraction(expression).ok ? expression : null,
+          expression: expression !== null && isValidExtraction(expression) ? expression : null,
           isText: capture['json'] === undefined,
           isStrict: isNeeded,
         }
@@ -72,7 +72,7 @@ function expressionOf(capture: Foreign, inside: string): string | null {
   if (json !== undefined) {
     const path = `${plainPath(json)}${plainPath(inside)}`
     // If several values match, Artillery takes a random one.
-    return jsonExtraction(path, /\[\*\]|\.\.|\.\*|\[\?/.test(path) ? ' random' : '')
+    return jsonExtraction(path, /\[\*\]|\.\.|\.\*|\[\?|\[[\d -]*[:,]/.test(path) ? ' random' : '')
   }
   if (inside !== '') return null
   const regexp = text(capture['regexp'])
@@ -85,11 +85,9 @@ function expressionOf(capture: Foreign, inside: string): string | null {
   const header = text(capture['header'])
   if (header !== undefined) return `header ${header.toLowerCase()}`
   const selector = text(capture['selector'])
-  if (selector !== undefined) return tagExtraction(selector, text(capture['attr']) ?? '', whichOf(capture['index']))
+  if (selector !== undefined) return cssSelector(selector, text(capture['attr']) ?? '') + whichOf(capture['index'])
   const xpath = text(capture['xpath'])
-  if (xpath === undefined) return null
-  const [, path = '', attribute = ''] = /^(.*?)(?:\/@([\w-]+))?$/s.exec(xpath.trim()) ?? []
-  return tagExtraction(path, attribute, whichOf(capture['index']))
+  return xpath === undefined ? null : xpathSelector(xpath) + whichOf(capture['index'])
 }
 
 /** Returns the suffix that selects one of several matches. @param index starts at 0. */

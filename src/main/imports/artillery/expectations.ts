@@ -1,7 +1,7 @@
-import { parseCheck } from '../../../shared/task/expressions/check.ts'
 import { escaped, jsonPathOf } from '../common/extractions.ts'
 import { member, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
+import { isValidCheck, xpathSelector } from '../common/selectors.ts'
 import { capturedPath } from './captures.ts'
 import { wholeExpression } from './expressions.ts'
 import type { Call } from './flow.ts'
@@ -71,7 +71,7 @@ function soundChecks(
   return [
     ...new Set(
       found.flatMap(({ name, checks }) => {
-        if (checks !== null && checks.every((check) => parseCheck(check).ok)) return checks
+        if (checks !== null && checks.every(isValidCheck)) return checks
         notes.skip(`${place}: ${name}`, 'check')
         return []
       }),
@@ -119,9 +119,10 @@ function equality(sides: readonly unknown[], request: Foreign, values: ScriptVal
 
 function matchOf(match: Foreign, values: ScriptValues): string[] | null {
   const value = values.fixed(text(match['value']) ?? '')
-  const [path, header, pattern] = ['json', 'header', 'regexp'].map((name) => text(match[name]))
+  const [path, header, pattern, xpath] = ['json', 'header', 'regexp', 'xpath'].map((name) => text(match[name]))
   if (value === null) return null
   if (path !== undefined) return [`${path} == ${typeof match['value'] === 'string' ? JSON.stringify(value) : value}`]
+  if (xpath !== undefined) return [`${xpathSelector(xpath)} == ${JSON.stringify(value)}`]
   if (header !== undefined) return [`header ${header} == ${JSON.stringify(value)}`]
   return pattern === undefined ? null : [`body matches ${JSON.stringify(pattern)}`]
 }

@@ -5,9 +5,16 @@ export function jsonExtraction(written: string, which: string): string {
   return `${jsonPathOf(written)}${which}`
 }
 
+/** JMeter also accepts `@.name =~ /pattern/i`, and a dot before a bracket. */
+const PATTERN_OR_DOT = /(@[\w.]*)\s*=~\s*\/((?:[^/\\]|\\.)*)\/([ims]*)|(?<!\.)\.(?=\[)/g
+
 /** The path as in a task, for example `$.items[0].id`. JMeter accepts it without `$`. */
 export function jsonPathOf(written: string): string {
-  const path = written.trim().replace(/(?<!\.)\.(?=\[)/g, '')
+  const path = written
+    .trim()
+    .replace(PATTERN_OR_DOT, (_, member?: string, pattern?: string, flags?: string) =>
+      member === undefined ? '' : `match(${member}, ${JSON.stringify(`${flags ? `(?${flags})` : ''}${pattern}`)})`,
+    )
   return path.startsWith('$') ? path : `$${path.startsWith('[') ? '' : '.'}${path}`
 }
 
@@ -22,22 +29,6 @@ export function onlyGroup(expression: string, group: number | string): string {
       return group === number || group === name ? '(' : '(?:'
     },
   )
-}
-
-/**
- * Converts a CSS or XPath selector to an extraction. Two kinds are supported: an input or meta tag selected by name,
- * and a bare tag name, whose attribute or text is then found with a regular expression.
- */
-export function tagExtraction(selector: string, attribute: string, which: string): string | null {
-  const [, any] = /^(?:\/\/)?([a-z][a-z0-9]*)(?:\/text\(\))?$/i.exec(selector.trim()) ?? []
-  if (any !== undefined) {
-    const rest = attribute === '' ? '[^>]*>([^<]*)' : `(?:[^>]*\\s)?${attribute}\\s*=\\s*["']([^"']*)`
-    return `body ${JSON.stringify(`(?i)<${any}\\b${rest}`)}${which}`
-  }
-  const [, tag, conditions = ''] = /^(?:\/\/|[\w\s>]*\s)?(input|meta)((?:\[[^\]]*\])+)$/i.exec(selector.trim()) ?? []
-  const [, name] = /[[@\s]name\s*=\s*["']?([\w.:-]+)/.exec(conditions) ?? []
-  const wanted = tag?.toLowerCase() === 'input' ? 'value' : 'content'
-  return name === undefined || attribute.toLowerCase() !== wanted ? null : `${tag!.toLowerCase()} ${name}${which}`
 }
 
 export function escaped(text: string): string {

@@ -3,8 +3,10 @@ import { formatCheck, parseCheck } from '../../../shared/task/expressions/check.
 import { isJson } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { escaped, jsonPathOf } from '../common/extractions.ts'
+import { isValidCheck } from '../common/selectors.ts'
 import type { PlanElement } from './plan.ts'
 import { isScript, plainScript } from './scripts.ts'
+import { planXPath } from './selectors.ts'
 import type { PlanValues } from './values.ts'
 
 /** Assertions, as checks of a step. */
@@ -18,7 +20,7 @@ export function checksIn(scope: readonly PlanElement[], values: PlanValues, note
   const checks = scope.flatMap((element) => {
     const written = checksOf(element, values)
     if (written === null) return []
-    const parsed = written.map((check) => (check === null ? null : parseCheck(check)))
+    const parsed = written.map((check) => (check === null || !isValidCheck(check) ? null : parseCheck(check)))
     if (parsed.some((one) => one?.ok !== true)) notes.skip(element.place, 'check')
     return parsed.flatMap((one) => (one?.ok === true ? [formatCheck(one.check)] : []))
   })
@@ -39,6 +41,13 @@ function checksOf(element: PlanElement, values: PlanValues): (string | null)[] |
       const operator = SIZE_OPERATORS[values.number(properties.text('SizeAssertion.operator'), 1)] ?? '=='
       const isBody = field === '' || /response_(?:data|body|network_size)$/.test(field)
       return [isBody ? `size ${operator} ${values.number(properties.text('SizeAssertion.size'))}b` : null]
+    }
+    case 'XPathAssertion':
+    case 'XPath2Assertion': {
+      const query = fixed('XPath.xpath')
+      const selector =
+        query === null ? null : planXPath(query, properties.text('XPath.namespaces'), properties.flag('XPath.tolerant'))
+      return [selector === null ? null : `${selector} ${properties.flag('XPath.negate') ? 'not exists' : 'exists'}`]
     }
     case 'JSONPathAssertion':
     case 'JMESPathAssertion':

@@ -1,9 +1,10 @@
 import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
-import { escaped, jsonExtraction, onlyGroup, tagExtraction } from '../common/extractions.ts'
+import { escaped, jsonExtraction, onlyGroup } from '../common/extractions.ts'
 import type { ImportNotes } from '../common/notes.ts'
+import { isValidExtraction } from '../common/selectors.ts'
 import type { PlanElement } from './plan.ts'
 import { plainScript } from './scripts.ts'
-import { attributeExtraction } from './tags.ts'
+import { jsoupSelector, planXPath } from './selectors.ts'
 import type { PlanValues } from './values.ts'
 
 /** Post-processors, which take values from a response. */
@@ -44,7 +45,7 @@ export function extractedBy(scope: readonly PlanElement[], values: PlanValues, u
         // A default value would hide that there are no matches.
         const hasDefault = rule.otherwise !== undefined && isWhole && !used.has(`${name}_matchNr`)
         const expression = written === null || !hasDefault ? written : `${written} or ${JSON.stringify(rule.otherwise)}`
-        return { name, element, expression: expression !== null && parseExtraction(expression).ok ? expression : null }
+        return { name, element, expression: expression !== null && isValidExtraction(expression) ? expression : null }
       }),
     ),
   )
@@ -167,19 +168,24 @@ function textRules(type: string, { text, defaultOf, which }: Fields): Rule[] | n
           name: text('HtmlExtractor.refname').trim(),
           which: which('HtmlExtractor.match_number', 1),
           ...defaultOf('HtmlExtractor.default', 'HtmlExtractor.default_empty_value'),
-          write: (_, suffix) => inPage(text('HtmlExtractor.expr'), text('HtmlExtractor.attribute'), suffix),
+          write: (_, suffix) =>
+            inPage(jsoupSelector(text('HtmlExtractor.expr'), text('HtmlExtractor.attribute').trim()), suffix),
         },
       ]
     case 'XPathExtractor':
     case 'XPath2Extractor': {
       const prefix = type === 'XPathExtractor' ? 'XPathExtractor' : 'XPathExtractor2'
-      const [, path = '', attribute = ''] = /^(.*?)(?:\/@([\w-]+))?$/s.exec(text(`${prefix}.xpathQuery`).trim()) ?? []
+      const selector = planXPath(
+        text(`${prefix}.xpathQuery`),
+        text(`${prefix}.namespaces`),
+        text(`${prefix}.tolerant`) === 'true',
+      )
       return [
         {
           name: text(`${prefix}.refname`).trim(),
           which: which(`${prefix}.matchNumber`, 1),
           ...defaultOf(`${prefix}.default`),
-          write: (_, suffix) => inPage(path, attribute, suffix),
+          write: (_, suffix) => (text(`${prefix}.fragment`) === 'true' ? null : inPage(selector, suffix)),
         },
       ]
     }
@@ -195,8 +201,8 @@ function scriptRules(element: PlanElement): Rule[] {
   }))
 }
 
-function inPage(selector: string, attribute: string, which: string): string | null {
-  return tagExtraction(selector, attribute, which) ?? attributeExtraction(selector, attribute, which)
+function inPage(selector: string | null, which: string): string | null {
+  return selector === null ? null : `${selector}${which}`
 }
 
 function regexRule(text: (name: string) => string, which: number): Rule {

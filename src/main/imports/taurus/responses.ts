@@ -40,6 +40,7 @@ export function extractorsOf(request: Foreign): string[] {
       element('XPathExtractor', name, {
         'XPathExtractor.refname': name,
         'XPathExtractor.xpathQuery': writtenOf(rule['xpath']),
+        'XPathExtractor.tolerant': flagOf(rule['use-tolerant-parser']) === true,
         'XPathExtractor.matchNumber': text(rule['match-no']) ?? '1',
       }),
     ),
@@ -87,9 +88,14 @@ export function assertionsOf(request: Foreign): string[] {
       ISREGEX: flagOf(rule['regexp']) !== false,
     })
   })
-  const xpaths = listOf(request['assert-xpath']).map((one) =>
-    element('XPathAssertion', `assert-xpath ${writtenOf(fullForm(one, 'xpath')['xpath'])}`),
-  )
+  const xpaths = listOf(request['assert-xpath']).map((one) => {
+    const rule = fullForm(one, 'xpath')
+    return element('XPathAssertion', `assert-xpath ${writtenOf(rule['xpath'])}`, {
+      'XPath.xpath': writtenOf(rule['xpath']),
+      'XPath.tolerant': flagOf(rule['use-tolerant-parser']) === true,
+      'XPath.negate': flagOf(rule['invert']) === true,
+    })
+  })
   return [...contains, ...paths, ...xpaths]
 }
 

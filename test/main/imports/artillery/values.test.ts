@@ -95,7 +95,7 @@ describe('the captures of an Artillery request', () => {
     ['a group', { regexp: 'a(b)=(?<n>\\d+)', group: 'n', flags: 'i' }, 'body "(?i)a(?:b)=(\\\\d+)"'],
     ['a header', { header: 'Location' }, 'header location'],
     ['an input', { selector: 'input[name="csrf"]', attr: 'value' }, 'input csrf'],
-    ['XML', { xpath: '//id' }, 'body "(?i)<id\\\\b[^>]*>([^<]*)"'],
+    ['XML', { xpath: '//id' }, 'xpath "//id"'],
   ])('become extractions: %s', async (_, capture, expected) => {
     const imported = await importFlow([
       { get: { url: '/a', capture: { ...capture, as: 'id' } } },
@@ -109,7 +109,7 @@ describe('the captures of an Artillery request', () => {
   it('are left out if nothing uses them, and reported if they are not possible', async () => {
     const capture = [
       { json: '$.a', as: 'a' },
-      { selector: 'ul > li.first', as: 'b' },
+      { selector: 'ul > li:first', as: 'b' },
     ]
     const imported = await importFlow([{ get: { url: '/a', capture } }, { get: '/{{ b }}' }])
     expect(imported.spec.steps![0]!.extract).toBeUndefined()

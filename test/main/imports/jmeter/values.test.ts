@@ -311,7 +311,7 @@ describe('extractors of a JMeter plan', () => {
         'XPathExtractor.refname': 'v',
         'XPathExtractor.xpathQuery': "//input[@type='hidden'][@name='csrf']/@value",
       }),
-      'input csrf',
+      `xpath "//input[@type='hidden'][@name='csrf']/@value"`,
     ],
   ])('with %s become extractions', async (_, extractor, expected) => {
     const { spec, skipped } = await importGroup(http('A', 'GET /a', {}, extractor), http('B', 'GET /b/${v}'))
