@@ -53,6 +53,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   desktop: { shared: 'all', app: 'all', api: 'all', config: 'all', system: 'all', report: 'all', record: 'type' },
   cli: {
     shared: 'all',
+    content: 'all',
     system: 'all',
     data: 'all',
     proto: 'all',

@@ -44,8 +44,11 @@ export function xpathQuery(expression: string, namespaces: Readonly<Record<strin
     if (document === null) return null
     current = document
     const result = parsed.evaluate({ node: document.root as unknown as Node })
-    const values =
-      result instanceof XNodeSet ? result.toArray().map((node) => result.stringForNode(node)) : [result.stringValue()]
+    if (!(result instanceof XNodeSet)) return { values: [result.stringValue()], exists: result.booleanValue() }
+    const values = result.toArray().map((node) => {
+      const text = result.stringForNode(node)
+      return document.isHtml && node.nodeType !== node.ATTRIBUTE_NODE ? text.trim() : text
+    })
     return { values, exists: result.booleanValue() }
   }
 }

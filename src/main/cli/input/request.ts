@@ -6,6 +6,8 @@ import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import { protocolOf } from '../../../shared/task/protocol.ts'
 import { joinPath } from '../../../shared/plain-input.ts'
 import { isRecord } from '../../../shared/records.ts'
+import { contentTypeOf } from '../../../shared/task/request/charset.ts'
+import { textOfFile } from '../../content/encode-text.ts'
 import { writtenHeaderName } from '../../../shared/task/request/header-name.ts'
 import { resolveWritten } from '../../data/written-path.ts'
 import { readFormPart } from '../../imports/curl/form-part.ts'
@@ -124,7 +126,7 @@ async function applyBodyFlags(request: Fields, flags: RunFlags, problems: Proble
   for (const name of BODIES) delete request[name]
   assignDefined(request, { body: flags.data })
   if (flags.dataFile !== undefined)
-    Object.assign(request, bodyOf(await readBody(flags.dataFile, '--data-file', problems)))
+    Object.assign(request, bodyOf(await readBody(flags.dataFile, '--data-file', problems), request))
   if (flags.dataUrlencode !== undefined) request['form'] = parseFields(flags.dataUrlencode, problems)
   if (flags.form !== undefined) {
     const parts = await parseParts(flags.form, problems)
@@ -227,7 +229,11 @@ async function withFiles(written: Fields, at: string, folder: string, problems: 
       }
     : {}
   if (typeof bodyFile !== 'string') return { ...request, ...parts }
-  return { ...rest, ...parts, ...bodyOf(await readBody(resolveWritten(folder, bodyFile), `${at}.bodyFile`, problems)) }
+  return {
+    ...rest,
+    ...parts,
+    ...bodyOf(await readBody(resolveWritten(folder, bodyFile), `${at}.bodyFile`, problems), rest),
+  }
 }
 
 async function partWithFile(part: unknown, at: string, folder: string, problems: Problem[]): Promise<Fields> {
@@ -244,11 +250,11 @@ async function partWithFile(part: unknown, at: string, folder: string, problems:
   }
 }
 
-/** Converts a file to a body. UTF-8 stays text, so that variables in it are replaced; other bytes become base64. */
-function bodyOf(bytes: Buffer | null): { body?: string; bodyBase64?: string } {
+/** Converts a file to a body. Text stays text, so that variables in it are replaced; other bytes become base64. */
+function bodyOf(bytes: Buffer | null, { headers }: Fields): { body?: string; bodyBase64?: string } {
   if (bytes === null) return {}
-  const asText = bytes.toString('utf8')
-  return Buffer.from(asText, 'utf8').equals(bytes) ? { body: asText } : { bodyBase64: bytes.toString('base64') }
+  const body = textOfFile(bytes, contentTypeOf(Object(headers) as Record<string, string>))
+  return body === null ? { bodyBase64: bytes.toString('base64') } : { body }
 }
 
 /** Adds a problem and returns null for a file that cannot be read or is too large. */

@@ -2,6 +2,7 @@ import type { Text } from '../../../shared/messages/message.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { isUtf8 } from 'node:buffer'
 import zlib from 'node:zlib'
+import { utf8Converter } from '../../content/decode-text.ts'
 import type { Exchange } from './checks.ts'
 
 interface Coding {
@@ -24,6 +25,7 @@ const BROTLI: Coding = {
 const ZSTD: Coding = { decode: zlib.zstdDecompressSync, end: ZSTD_e_end, flush: ZSTD_e_flush }
 
 const FIELD = /\ncontent-encoding:([^\r\n]*)/gi
+const TYPE = /\ncontent-type:[ \t]*([^\r\n]*)/i
 /** More codings than this are treated as an attack, as curl does. */
 const MAX_CODINGS = 5
 /** A single zlib call may produce this many times `maxBytes`. The result is then cut to `maxBytes`. */
@@ -31,7 +33,7 @@ const MAX_OUTPUT_FACTOR = 4
 
 /**
  * Undoes the Content-Encoding of responses that are examined, whether or not the request asked for one. Returns at most
- * `maxBytes`, so that a decompression bomb costs neither memory nor time.
+ * `maxBytes`, so that a decompression bomb costs neither memory nor time. Then converts the text to UTF-8.
  */
 export class ContentDecoder {
   readonly #maxBytes: number
@@ -39,9 +41,13 @@ export class ContentDecoder {
   #head: Buffer = Buffer.alloc(0)
   /** Null if they cannot be undone. */
   #codings: readonly string[] | null = []
+  #contentType = ''
+  #toUtf8 = utf8Converter('')
+  readonly #keepsCharset: boolean
 
-  /** @param maxBytes limit of a collected body. */
-  constructor(maxBytes: number) {
+  /** @param maxBytes limit of a collected body. @param keepsCharset for scripts, which get the bytes as in k6. */
+  constructor(maxBytes: number, { keepsCharset = false }: { keepsCharset?: boolean } = {}) {
+    this.#keepsCharset = keepsCharset
     this.#maxBytes = maxBytes
   }
 
@@ -50,12 +56,21 @@ export class ContentDecoder {
    * Content-Encoding (and leaves it unchanged), or null.
    */
   decode(exchange: Exchange): Text | null {
+    const wrong = this.#decompress(exchange)
+    const { head, body, unread } = exchange
+    if (this.#keepsCharset || head === null || body === null || unread === 'encoded') return wrong
+    exchange.body = this.#toUtf8(body)
+    if (exchange.body !== body) exchange.encodedBytes ??= body.length
+    return null
+  }
+
+  #decompress(exchange: Exchange): Text | null {
     const { head, body } = exchange
     exchange.encodedBytes = null
     let isCut = body !== null && body.length >= this.#maxBytes
     exchange.unread = isCut ? { afterBytes: this.#maxBytes } : null
     if (head === null || body === null || body.length === 0) return null
-    if (!head.equals(this.#head)) this.#readCodings(head)
+    if (!head.equals(this.#head)) this.#readHead(head)
     // Some servers name a character set as the coding of plain text.
     if (this.#codings === null && !isUtf8(body)) exchange.unread ??= 'encoded'
     if (this.#codings === null || this.#codings.length === 0) return null
@@ -77,9 +92,12 @@ export class ContentDecoder {
     return null
   }
 
-  #readCodings(head: Buffer): void {
+  #readHead(head: Buffer): void {
     this.#head = Buffer.from(head)
-    const named = [...head.toString('latin1').matchAll(FIELD)]
+    const text = head.toString('latin1')
+    const contentType = TYPE.exec(text)?.[1] ?? ''
+    if (contentType !== this.#contentType) this.#toUtf8 = utf8Converter((this.#contentType = contentType))
+    const named = [...text.matchAll(FIELD)]
       .flatMap(([, value = '']) => value.split(','))
       .map((name) => name.trim().toLowerCase())
     const codings = named.filter((name) => name !== '' && name !== 'identity')

@@ -1,5 +1,7 @@
+import { contentTypeOf } from '../../../shared/task/request/charset.ts'
 import { formText } from '../../../shared/task/request/form-text.ts'
 import type { RequestSpec, PartSpec } from '../../../shared/task/task.ts'
+import { fieldEncoder, partEncoder, textEncoder } from '../../content/encode-text.ts'
 
 /** The body of a request. `contentType` is null when the kind of body does not imply one. */
 export interface RequestBody {
@@ -8,18 +10,26 @@ export interface RequestBody {
 }
 
 /** Returns null when there is no body. @param seed of the run: multipart boundaries are the same on every node. */
-export function bodyOf({ body, bodyBase64, form, multipart }: RequestSpec, seed: number): RequestBody | null {
+export function bodyOf({ headers, body, bodyBase64, form, multipart }: RequestSpec, seed: number): RequestBody | null {
+  const type = contentTypeOf(headers)
   if (form !== undefined)
-    return { bytes: Buffer.from(formText(form), 'latin1'), contentType: 'application/x-www-form-urlencoded' }
+    return {
+      bytes: Buffer.from(formText(form, fieldEncoder(type) ?? encodeURIComponent), 'latin1'),
+      contentType: 'application/x-www-form-urlencoded',
+    }
   if (multipart !== undefined) return multipartBody(multipart, seed)
   if (bodyBase64 !== undefined) return { bytes: Buffer.from(bodyBase64, 'base64'), contentType: null }
-  return body === undefined ? null : { bytes: Buffer.from(body, 'utf8'), contentType: null }
+  return body === undefined
+    ? null
+    : { bytes: textEncoder(type, body)?.(body) ?? Buffer.from(body, 'utf8'), contentType: null }
 }
 
 /** Encodes multipart/form-data (RFC 7578). */
 function multipartBody(parts: readonly PartSpec[], seed: number): RequestBody {
-  const contents = parts.map(({ value = '', base64 }) =>
-    base64 === undefined ? Buffer.from(value, 'utf8') : Buffer.from(base64, 'base64'),
+  const contents = parts.map(({ value = '', base64, contentType = '' }) =>
+    base64 === undefined
+      ? (partEncoder(contentType, value)?.(value) ?? Buffer.from(value, 'utf8'))
+      : Buffer.from(base64, 'base64'),
   )
   const boundary = boundaryFor(contents, seed)
   const bytes = Buffer.concat([

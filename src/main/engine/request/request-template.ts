@@ -4,9 +4,20 @@ import type { RequestSpec, AuthSpec } from '../../../shared/task/task.ts'
 import { templatesOf } from '../../../shared/task/workload/template-problems.ts'
 import { hasVariables, parseTemplate } from '../../../shared/task/expressions/template-text.ts'
 import type { Variable } from '../../../shared/task/expressions/template-text.ts'
+import { textEncoder } from '../../content/encode-text.ts'
 import { wireOf } from '../transport/common/compiled-request.ts'
 import type { RequestSource, CompiledRequest } from '../transport/common/compiled-request.ts'
-import { inUrl, rawInUrl, placeInHeader, placeInBody, placeOfJson, asIs, binary, utf8Of } from './variable-places.ts'
+import {
+  inUrl,
+  rawInUrl,
+  placeInHeader,
+  placeInBody,
+  placeOfJson,
+  asIs,
+  binary,
+  recoding,
+  utf8Of,
+} from './variable-places.ts'
 import type { Place } from './variable-places.ts'
 import type { VariableValue } from './random-values.ts'
 import { constantOf, valueOf } from './variables.ts'
@@ -83,6 +94,12 @@ function withTexts(request: RequestSpec, change: (text: string) => string): Requ
 class TemplateText {
   readonly #literals: string[] = ['']
   readonly #values: { value: VariableValue; place: Place }[] = []
+  readonly #finish: Place
+
+  /** @param finish converts the whole text. */
+  constructor(finish: Place = asIs) {
+    this.#finish = finish
+  }
 
   get isFixed(): boolean {
     return this.#values.length === 0
@@ -105,7 +122,7 @@ class TemplateText {
       const { value, place } = values[i]!
       text += place(value.text(n)) + literals[i + 1]!
     }
-    return text
+    return this.#finish(text)
   }
 }
 
@@ -139,8 +156,19 @@ export class RequestTemplate implements RequestSource {
       isLength: name.toLowerCase() === 'content-length',
     }))
     this.#fixedBody = fixed.body?.toString('latin1') ?? ''
-    const body = marked.mark.test(this.#fixedBody)
-      ? fill(new TemplateText(), this.#fixedBody, marked, sources, (before) => placeInBody(contentType, before), asIs)
+    // A text in another charset is filled in as UTF-8, and then converted.
+    const { body: text } = marked.request
+    const encode = text === undefined ? null : textEncoder(contentType, text)
+    const written = encode === null ? this.#fixedBody : binary(text!)
+    const body = marked.mark.test(written)
+      ? fill(
+          new TemplateText(recoding(encode)),
+          written,
+          marked,
+          sources,
+          (before) => placeInBody(contentType, before),
+          asIs,
+        )
       : null
     this.#body = body
     this.#payload = read(marked.request.send ?? '', (before) => placeInBody('', before))

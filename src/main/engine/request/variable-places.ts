@@ -1,3 +1,5 @@
+import { fieldEncoder, partEncoder } from '../../content/encode-text.ts'
+
 /**
  * Encodes the value of a variable for the place where it is inserted. The result is binary text, one character per
  * byte, so its length can be used for Content-Length and it can be sent unchanged.
@@ -124,7 +126,7 @@ const NEXT_CDATA = ']]><![CDATA['
 export function placeInBody(contentType: string, before: string): Place {
   const type = contentType.toLowerCase()
   if (type.startsWith('multipart/')) return placeInPart(before)
-  if (type.includes('x-www-form-urlencoded')) return inUrl
+  if (type.includes('x-www-form-urlencoded')) return fieldEncoder(type) ?? inUrl
   if (/\bxml\b/.test(type) || (type === '' && /^\s*<[?!a-z]/i.test(before)))
     return before.lastIndexOf('<![CDATA[') > before.lastIndexOf(']]>') ? inCdata : inXml
   // One JSON document, or one per line (ndjson, jsonl, json-seq). gRPC messages are written as JSON and encoded
@@ -138,7 +140,16 @@ export function placeInBody(contentType: string, before: string): Place {
 function placeInPart(before: string): Place {
   const part = before.slice(before.lastIndexOf('\r\nContent-Disposition:') + 2)
   const end = part.indexOf('\r\n\r\n')
-  return placeInBody(/^content-type: *([^\r\n]*)/im.exec(part.slice(0, end))?.[1] ?? '', part.slice(end + 4))
+  const type = /^content-type: *([^\r\n]*)/im.exec(part.slice(0, end))?.[1] ?? ''
+  const start = part.slice(end + 4)
+  const place = placeInBody(type, start)
+  const recode = recoding(partEncoder(type, start))
+  return (value) => recode(place(value))
+}
+
+/** Converts binary text from UTF-8 to the charset of `encode`, if there is one. */
+export function recoding(encode: ((text: string) => Buffer) | null): Place {
+  return encode === null ? asIs : (bytes) => encode(utf8Of(bytes)).toString('latin1')
 }
 
 /** Whether a JSON text ends inside a string. */

@@ -76,7 +76,7 @@ export class ScriptRequests<User> implements RequestSource {
   readonly #targets: ScriptTargets
   readonly #exchanges: ScriptExchange<User>[] = []
   readonly #free: ScriptExchange<User>[] = []
-  readonly #decoder = new ContentDecoder(MAX_BODY_BYTES)
+  readonly #decoder = new ContentDecoder(MAX_BODY_BYTES, { keepsCharset: true })
   readonly #response: CollectedResponse = { status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
   /** Timings of the connection that has just opened. Its first request is sent synchronously and picks them up. */
   #opened = KEPT_CONNECTION

@@ -1,3 +1,5 @@
+import { sentCharset } from '../../../shared/task/request/charset.ts'
+import { percentEncoded } from '../../content/encode-text.ts'
 import type { Part } from '../common/template-parts.ts'
 import { charsetNamed, type Charset } from './charset.ts'
 import { setting, type RequestSource } from './request-source.ts'
@@ -37,13 +39,19 @@ export function isRawBody(source: RequestSource): boolean {
 }
 
 /** The character set in the field *Content encoding*. Returns null for UTF-8, which needs no conversion. */
-export function charsetOf({ settings, values }: Pick<RequestSource, 'settings' | 'values'>): Charset | null {
-  return charsetNamed(values.fixed(setting(settings, 'HTTPSampler.contentEncoding'))?.trim() ?? '')
+export function charsetOf(
+  { settings, values }: Pick<RequestSource, 'settings' | 'values'>,
+  contentType = '',
+): Charset | null {
+  return charsetNamed(
+    values.fixed(setting(settings, 'HTTPSampler.contentEncoding'))?.trim() ?? '',
+    sentCharset(contentType)?.encoding,
+  )
 }
 
 /** For parts that are sent in UTF-8: adds a note if the sampler wants another character set and the bytes may differ. */
 export function noteUtf8(source: RequestSource, charset: Charset | null, parts: readonly Part[]): void {
-  if (charset !== null && parts.some((part) => typeof part !== 'string' || !isAscii(part)))
+  if (charset?.isDeclared === false && parts.some((part) => typeof part !== 'string' || !isAscii(part)))
     source.notes.skip(charset.name, 'charset')
 }
 
@@ -55,7 +63,8 @@ export function isAscii(text: string): boolean {
 export function encodedParts(parts: readonly Part[], source: RequestSource, charset: Charset | null): string {
   const encode = charset?.encode ?? null
   noteUtf8(source, charset, encode === null ? parts : parts.filter((part) => typeof part !== 'string'))
-  const encoded = (text: string): string => percentEncoded(encode?.(text) ?? Buffer.from(text))
+  const encoded = (text: string): string =>
+    percentEncoded(encode?.(text) ?? Buffer.from(text), /[^\w.* -]/g).replaceAll(' ', '+')
   return parts.map((part) => (typeof part === 'string' ? encoded(part) : `{{${part.variable}}}`)).join('')
 }
 
@@ -64,10 +73,4 @@ export function reencodedParts(parts: readonly Part[], source: RequestSource, ch
   const pieces = parts.flatMap((part): Part[] => (typeof part === 'string' ? part.split(/(%[\da-f]{2}|\+)/i) : [part]))
   const isEncoded = (piece: Part): piece is string => typeof piece === 'string' && /^(?:%[\da-f]{2}|\+)$/i.test(piece)
   return pieces.map((piece) => (isEncoded(piece) ? piece : encodedParts([piece], source, charset))).join('')
-}
-
-function percentEncoded(bytes: Buffer): string {
-  const written = (byte: string): string =>
-    byte === ' ' ? '+' : `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`
-  return bytes.toString('latin1').replace(/[^\w.*-]/g, written)
 }

@@ -1,3 +1,4 @@
+import { sentCharset } from '../../../shared/task/request/charset.ts'
 import { mimeTypeOf } from '../../../shared/task/request/file-type.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
 import { bodyOfBytes, decoded, formOf, partsOf, type Form, type TextPart } from '../common/bodies.ts'
@@ -67,8 +68,10 @@ function rawBody(
   source: RequestSource,
   headers: ImportHeaders,
 ): Sent {
-  const charset = charsetOf(source)
   const texts = given.map(({ value, isPlain }) => ({ parts: source.values.parts(value, source.place), isPlain }))
+  const own = charsetOf(source)
+  const defaultType = files[0]?.contentType || `text/plain; charset=${own?.encode == null ? 'UTF-8' : own.name}`
+  const charset = charsetOf(source, headers.get('Content-Type') || defaultType)
   const body = texts
     .map(({ parts, isPlain }) => (isPlain ? encodedParts(parts, source, charset) : templateOf(parts)))
     .join('')
@@ -76,8 +79,7 @@ function rawBody(
   const parts = texts.flatMap((text) => text.parts)
   const isFixed = texts.every(({ isPlain }) => !isPlain) && parts.every((part) => typeof part === 'string')
   const bytes = isFixed && !isAscii(body) ? charset?.encode?.(parts.join('')) : undefined
-  const sentIn = bytes === undefined ? 'UTF-8' : charset!.name
-  headers.addDefault('Content-Type', files[0]?.contentType || `text/plain; charset=${sentIn}`)
+  headers.addDefault('Content-Type', defaultType)
   if (bytes !== undefined) return { bodyBase64: bytes.toString('base64') }
   noteUtf8(
     source,
@@ -127,7 +129,11 @@ function multipartBody(
 
 function formBody(given: readonly Argument[], source: RequestSource, headers: ImportHeaders): Sent {
   const { values, place } = source
-  const charset = charsetOf(source)
+  const own = charsetOf(source)
+  if (own?.encode != null && given.some(({ value }) => values.fixed(value) === null))
+    headers.addDefault('Content-Type', `application/x-www-form-urlencoded; charset=${own.name}`)
+  const type = headers.get('Content-Type')
+  const charset = charsetOf(source, type)
   const fields = given
     .filter(({ name }) => name !== '')
     .map(({ name, value, isPlain }): [string, string] => {
@@ -138,7 +144,7 @@ function formBody(given: readonly Argument[], source: RequestSource, headers: Im
       ]
     })
   if (fields.length === 0) return {}
-  const form = readableForm(fields)
+  const form = sentCharset(type) === null ? readableForm(fields) : null
   if (form !== null) {
     if (/^application\/x-www-form-urlencoded\s*$/i.test(headers.get('Content-Type'))) headers.drop('Content-Type')
     return { form }

@@ -1,4 +1,6 @@
+import { charsetNamed as knownCharset, isUtf16 } from '../../../shared/task/request/charset.ts'
 import type { DataEncoding } from '../../../shared/task/task.ts'
+import { loadCodec } from '../../content/encode-text.ts'
 
 /** The character sets that a plan can name, for its data files and for the content of its requests. */
 
@@ -34,36 +36,18 @@ export interface Charset {
   name: string
   /** Null if texts cannot be converted to it. */
   encode: ((text: string) => Buffer) | null
+  /** The Content-Type of the request names it, so the engine writes variables in it too. */
+  isDeclared: boolean
 }
 
-const QUESTION_MARK = [0x3f]
-const tables = new Map<DataEncoding, Map<string, number[]>>()
-
-/** Null for UTF-8, which is also the default. */
-export function charsetNamed(name: string): Charset | null {
-  const encoding = name === '' ? 'utf-8' : encodingNamed(name)
-  if (encoding === 'utf-8') return null
-  if (encoding === undefined || encoding.startsWith('utf')) return { name, encode: null }
-  // As in Java, characters that the set does not have become question marks.
-  const bytesOf = (character: string): number[] =>
-    character < '\x80' ? [character.charCodeAt(0)] : (tableOf(encoding).get(character) ?? QUESTION_MARK)
-  return { name, encode: (text) => Buffer.from(Array.from(text, bytesOf).flat()) }
-}
-
-/** Maps characters to their bytes. Node has no encoder for these sets, so the table is built by decoding all sequences. */
-function tableOf(encoding: DataEncoding): Map<string, number[]> {
-  const known = tables.get(encoding)
-  if (known !== undefined) return known
-  const table = new Map<string, number[]>()
-  const decoder = new TextDecoder(encoding)
-  const add = (...bytes: number[]): boolean => {
-    const character = decoder.decode(Uint8Array.from(bytes))
-    const isOne = character.length === 1 && character !== '\ufffd'
-    if (isOne && !table.has(character)) table.set(character, bytes)
-    return isOne
+/** Null for UTF-8, which is also the default. @param declared the encoding that the body declares. */
+export function charsetNamed(name: string, declared?: string): Charset | null {
+  const known = knownCharset(name || 'utf-8')
+  if (known?.encoding === 'utf-8') return null
+  const codec = known === null || isUtf16(known) ? null : loadCodec(known)
+  return {
+    name,
+    encode: codec && ((text) => codec.encode(text)),
+    isDeclared: codec !== null && known?.encoding === declared,
   }
-  for (let first = 0x80; first <= 0xff; first++)
-    if (!add(first)) for (let second = 0x40; second <= 0xfe; second++) add(first, second)
-  tables.set(encoding, table)
-  return table
 }

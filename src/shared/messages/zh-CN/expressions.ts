@@ -77,6 +77,8 @@ export const expressions: Record<keyof typeof english, string> = {
   'jsonPath.filter': '{path}含有不支持的过滤条件。',
   'jsonPath.filterExample': '请将成员与固定值比较：$.items[?(@.id == 5)].sku',
   'jsonPath.invalid': '{path}从第{position}个字符起不是 JSON 路径。',
+  'charset.unwritable': '无法以字符集{name}发送文本。',
+  'charset.sendBytes': '请声明其他字符集，或以 bodyBase64 提供字节。',
   'selector.needsQuotes': '{language}后面应是带引号的选择器，而不是{value}。',
   'selector.invalid': '选择器{selector}无效：{reason}',
   'selector.noMarkup': '既不是 HTML，也不是格式正确的 XML',

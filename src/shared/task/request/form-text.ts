@@ -1,9 +1,12 @@
 import type { PartSpec, RequestSpec } from '../task.ts'
 
 /** Encodes form fields as an `application/x-www-form-urlencoded` body. */
-export function formText(form: NonNullable<RequestSpec['form']>): string {
+export function formText(
+  form: NonNullable<RequestSpec['form']>,
+  encode: (text: string) => string = encodeURIComponent,
+): string {
   return fieldsOf(form)
-    .map(([name, value]) => `${encodeURIComponent(name.toWellFormed())}=${encodeURIComponent(value)}`)
+    .map(([name, value]) => `${encode(name.toWellFormed())}=${encode(value)}`)
     .join('&')
 }
 

@@ -261,9 +261,17 @@ describe('the content encoding of a sampler', () => {
   })
 
   it.each([
-    ['GBK', rawBody('北京 ${__UUID()}')],
+    [rawBody('北京 ${__UUID()}'), '北京 {{uuid}}', 'text/plain'],
+    [fields({ city: '北京${__UUID()}' }), 'city=%B1%B1%BE%A9{{uuid}}', 'application/x-www-form-urlencoded'],
+  ])('is declared for a body with variables: %j', async (settings, body, type) => {
+    const result = await importGroup(http('Body', 'POST /s', { ...settings, ...encoding('GBK') }))
+    expect(result.spec.request).toMatchObject({ body, headers: { 'Content-Type': `${type}; charset=GBK` } })
+    expect(skippedOf(result)).toEqual({})
+  })
+
+  it.each([
     ['GBK', { ...fields({ city: '北京' }), 'HTTPSampler.DO_MULTIPART_POST': true }],
-    ['KOI8-R', fields({ city: 'Мир' })],
+    ['IBM037', fields({ city: 'Мир' })],
   ])('%s is reported where it cannot be used: %j', async (name, settings) => {
     const result = await importGroup(http('Form', 'POST /s', { ...settings, ...encoding(name) }))
     expect(skippedOf(result)).toEqual({ [name]: 'charset' })

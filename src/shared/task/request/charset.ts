@@ -1,0 +1,53 @@
+import type { RequestSpec } from '../task.ts'
+import { writtenHeaderName } from './header-name.ts'
+
+/** Finds the character set that a body declares. */
+
+export interface Charset {
+  /** As it is declared, in lower case. */
+  label: string
+  /** Its name in the Encoding Standard, which reads `iso-8859-1` as `windows-1252`, for example. */
+  encoding: string
+}
+
+const UTF8: Charset = { label: 'utf-8', encoding: 'utf-8' }
+/** Names in Java and Windows that the Encoding Standard lacks. */
+const ALIASES = new Map(
+  Object.entries({ cp932: 'shift_jis', cp936: 'gbk', ms936: 'gbk', cp949: 'euc-kr', ms949: 'euc-kr', cp950: 'big5' }),
+)
+
+/** Null if the name is unknown. */
+export function charsetNamed(name: string | undefined): Charset | null {
+  if (name === undefined) return null
+  const label = name.toLowerCase()
+  try {
+    return label === 'utf-8' ? UTF8 : { label, encoding: new TextDecoder(ALIASES.get(label) ?? label).encoding }
+  } catch {
+    return null
+  }
+}
+
+export function isUtf16({ encoding }: Charset): boolean {
+  return encoding.startsWith('utf-16')
+}
+
+export function charsetOfType(contentType: string): Charset | null {
+  return charsetNamed(/;\s*charset\s*=\s*["']?([\w.:-]+)/i.exec(contentType)?.[1])
+}
+
+/** The charset of an XML declaration. One that could be read as ASCII is not in UTF-16, whatever it says. */
+export function charsetOfXml(start: string): Charset | null {
+  const charset = charsetNamed(/^\s*<\?xml\s[^>]*?encoding\s*=\s*["']([\w.:-]+)/.exec(start)?.[1])
+  return charset !== null && isUtf16(charset) ? UTF8 : charset
+}
+
+/** The charset in which a text is sent; null for UTF-8. The parts of a multipart body declare their own. */
+export function sentCharset(contentType: string, text = ''): Charset | null {
+  const charset = /^multipart\//i.test(contentType) ? null : (charsetOfType(contentType) ?? charsetOfXml(text))
+  return charset?.encoding === 'utf-8' ? null : charset
+}
+
+/** Empty if the request has none. */
+export function contentTypeOf(headers: RequestSpec['headers']): string {
+  return String(headers[writtenHeaderName(headers, 'content-type') ?? ''] ?? '')
+}
