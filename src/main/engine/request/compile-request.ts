@@ -13,6 +13,7 @@ import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from './http-syntax.ts'
 import { bodyOf, type RequestBody } from './request-body.ts'
 import { markVariables, RequestTemplate } from './request-template.ts'
 import type { ValueSources } from './variables.ts'
+import { withExpectedValues } from './expected-text.ts'
 
 type Header = [name: string, value: string]
 
@@ -43,13 +44,14 @@ export function compileRequest(
   })
   if (protocolOf(spec.request.url) === 'grpc') return compileGrpc(spec, sources)
   const marked = markVariables(spec.request, spec.auth)
-  if (marked === null) return compileFixed(spec, seed)
-  const fixed = compileFixed({ ...spec, request: marked.request }, seed)
+  if (marked === null) return compileFixed(spec, sources)
+  const fixed = compileFixed({ ...spec, request: marked.request }, sources)
   return marked.variables.length === 0 ? fixed : { ...fixed, source: new RequestTemplate(fixed, marked, sources) }
 }
 
-function compileFixed(spec: TaskSpec, seed: number): CompiledRequest {
-  return protocolOf(spec.request.url) === 'tcp' ? compileTcp(spec) : compileHttp(spec, seed)
+function compileFixed(spec: TaskSpec, sources: ValueSources): CompiledRequest {
+  const fixed = protocolOf(spec.request.url) === 'tcp' ? compileTcp(spec) : compileHttp(spec, sources.seed)
+  return fixed.message === null ? fixed : { ...fixed, message: withExpectedValues(fixed.message, sources) }
 }
 
 /** Compiles an HTTP request, or the upgrade request of a WebSocket. */
@@ -171,7 +173,7 @@ function proxyProblems(proxy: string | undefined): Problem[] {
 }
 
 /**
- * Compiles a task for plain TCP. Throws AppError `bad-input` for an expression that cannot be matched in linear time.
+ * Compiles a task for plain TCP. Throws AppError `bad-input` for an invalid `expect`.
  */
 function compileTcp(spec: TaskSpec): CompiledRequest {
   const url = new URL(spec.request.url)
@@ -199,9 +201,7 @@ function messageOf({ request }: TaskSpec): CompiledMessage {
   const payload = payloadOf(request)
   const parsed = parseExpectation(request.expect ?? (payload === null ? 'none' : 'any'))
   if (!parsed.ok) throw inputError([{ ...parsed.problem, path: 'request.expect' }])
-  const { expectation } = parsed
-  if (expectation.answer === 'matches') compilePattern(expectation.text, 'request.expect')
-  return { payload, binary: request.send === undefined, expect: expectation }
+  return { payload, binary: request.send === undefined, expect: parsed.expectation }
 }
 
 function payloadOf({ send, sendBase64, sendHex }: RequestSpec): Buffer | null {

@@ -4,10 +4,11 @@ import type { Dial } from './common/dial.ts'
 import type { Failure } from './common/failure.ts'
 import type { LaneOptions, LaneSink, Lane } from './common/lane.ts'
 import { MessageSocket, NOTHING, type Greeting } from './common/message-socket.ts'
-import { INCOMPLETE, DelimiterFinder, compilePattern } from './common/pattern.ts'
+import { INCOMPLETE, DelimiterFinder, type Pattern } from './common/pattern.ts'
 import type { Address } from './common/resolver.ts'
 import { SerialLane } from './common/serial-lane.ts'
 import type { SerialOwner } from './common/serial-lane.ts'
+import { soughtOf, type Expected, type Sought } from './common/sought.ts'
 
 /**
  * The lane of `tcp:` and `tls:`: sends bytes and waits for a response, one exchange at a time per connection. Without
@@ -46,9 +47,9 @@ interface TcpTraits {
 /** One TCP connection: sends bytes and waits for a response. */
 class TcpConnection extends MessageSocket {
   protected readonly greeting: Greeting
-  private readonly message: CompiledMessage
+  private readonly message: CompiledMessage & Expected
   private readonly source: RequestSource | null
-  private readonly finder: ResponseFinder | null
+  private finder: ResponseFinder | null
   private readonly server: TcpTraits['server']
   private used = false
   /** Runs while an exchange waits for the answer to the client certificate. */
@@ -97,6 +98,7 @@ class TcpConnection extends MessageSocket {
   protected send(): number {
     const payload = this.source?.payloadFor(this.n) ?? this.message.payload ?? NOTHING
     this.used = true
+    if (this.message.soughtFor !== undefined) this.finder = textFinder(this.message.soughtFor(this.n))
     this.finder?.start(payload)
     if (payload.length > 0) this.socket.write(payload)
     if (this.finder === null) setImmediate(this.whenSent)
@@ -179,7 +181,7 @@ const TOO_LONG = -3
 const MAX_MATCHED_BYTES = 16_384
 
 /** Returns null when no response is expected. */
-function responseFinder({ expect }: CompiledMessage): ResponseFinder | null {
+function responseFinder({ expect, soughtFor }: Expected): ResponseFinder | null {
   switch (expect.answer) {
     case 'any':
       return { start: () => {}, find: (_bytes, _start, end) => end }
@@ -188,12 +190,16 @@ function responseFinder({ expect }: CompiledMessage): ResponseFinder | null {
     case 'bytes':
       return new LengthFinder(expect.count)
     case 'until':
-      return new DelimiterFinder(Buffer.from(expect.text, 'utf8'))
     case 'matches':
-      return new PatternFinder(expect.text)
+      return textFinder(soughtFor === undefined ? soughtOf(expect) : null)
     default:
       return null
   }
+}
+
+function textFinder(sought: Sought): ResponseFinder {
+  if (sought === null) return { start: () => {}, find: () => WRONG }
+  return Buffer.isBuffer(sought) ? new DelimiterFinder(sought) : new PatternFinder(sought)
 }
 
 class LengthFinder implements ResponseFinder {
@@ -234,11 +240,11 @@ class EchoFinder implements ResponseFinder {
 
 /** Ends the response as soon as the bytes read so far match the pattern, decoded either as Latin-1 or as UTF-8. */
 class PatternFinder implements ResponseFinder {
-  private readonly pattern: ReturnType<typeof compilePattern>
+  private readonly pattern: Pattern
   private text = ''
 
-  constructor(source: string) {
-    this.pattern = compilePattern(source, 'request.expect')
+  constructor(pattern: Pattern) {
+    this.pattern = pattern
   }
 
   start(): void {

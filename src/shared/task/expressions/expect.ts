@@ -4,6 +4,7 @@ import { didYouMean, show } from '../../suggest.ts'
 import type { Problem } from '../../errors.ts'
 import { needsBacktracking } from './backtracking.ts'
 import type { Protocol } from '../protocol.ts'
+import type { MapTexts } from './expression-text.ts'
 
 /**
  * An expectation: the response that completes an iteration over a WebSocket or a TCP connection, or ends the reading of
@@ -91,6 +92,11 @@ export function formatExpectation(expectation: Expectation): string {
   if ('count' in expectation) return `${expectation.answer} ${expectation.count}`
   return 'text' in expectation ? `${expectation.answer} ${JSON.stringify(expectation.text)}` : expectation.answer
 }
+
+export const mapExpectationTexts: MapTexts<Expectation> = (expectation, change) =>
+  'text' in expectation
+    ? { ...expectation, text: change(expectation.text, expectation.answer === 'matches' ? 'pattern' : 'text') }
+    : expectation
 
 /** Whether a protocol or stream supports this expectation. */
 export function supportsExpectation(source: ResponseSource, { answer }: Expectation): boolean {

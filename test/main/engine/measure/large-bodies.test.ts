@@ -55,6 +55,7 @@ it('a default is not used for a value that may be in the unread part', async () 
 
 it('the place where a message was cut is not taken for its end', () => {
   const matcher = messageMatcher({ expect: { answer: 'matches', text: 'ok$' } })!
+  matcher.requestSent(Buffer.alloc(0), 1)
   const message = Buffer.from(`${' '.repeat(MIB - 2)}ok, but no`)
   matcher.part(message, 0, message.length)
   expect(matcher.end()).toBe(false)

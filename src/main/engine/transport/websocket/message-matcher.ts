@@ -1,11 +1,10 @@
-import type { CompiledMessage } from '../common/compiled-request.ts'
-import { compilePattern } from '../common/pattern.ts'
 import { SEARCHED_BODY_BYTES } from '../common/response-collector.ts'
+import { isFound, soughtIn, type Expected, type Sought } from '../common/sought.ts'
 
 /** Decides whether a message is the expected response. One per connection; messages arrive one after the other. */
 export interface MessageMatcher {
-  /** A request is being sent. */
-  requestSent(payload: Buffer): void
+  /** The request of iteration `n` is being sent. */
+  requestSent(payload: Buffer, n: number): void
   start(): void
   part(bytes: Uint8Array, start: number, end: number): void
   /** The message is complete. Returns whether it is the expected one. */
@@ -13,20 +12,15 @@ export interface MessageMatcher {
 }
 
 /** Returns null when no message can be the response. */
-export function messageMatcher({ expect }: Pick<CompiledMessage, 'expect'>): MessageMatcher | null {
-  switch (expect.answer) {
+export function messageMatcher(message: Expected): MessageMatcher | null {
+  switch (message.expect.answer) {
     case 'any':
       return { requestSent: () => {}, start: () => {}, part: () => {}, end: () => true }
     case 'echo':
       return new EchoMatcher()
-    case 'contains': {
-      const wanted = Buffer.from(expect.text, 'utf8')
-      return new TextMatcher((message) => message.includes(wanted))
-    }
-    case 'matches': {
-      const pattern = compilePattern(expect.text, 'request.expect')
-      return new TextMatcher((message) => pattern.test(message.toString('utf8'), message.length >= SEARCHED_BODY_BYTES))
-    }
+    case 'contains':
+    case 'matches':
+      return new TextMatcher(soughtIn(message))
     default:
       return null
   }
@@ -61,15 +55,18 @@ class EchoMatcher implements MessageMatcher {
 
 /** Searches the first MiB of a message. */
 class TextMatcher implements MessageMatcher {
-  private readonly judge: (message: Buffer) => boolean
+  private readonly soughtFor: (n: number) => Sought
+  private sought: Sought = null
   private parts: Buffer[] = []
   private length = 0
 
-  constructor(judge: (message: Buffer) => boolean) {
-    this.judge = judge
+  constructor(soughtFor: (n: number) => Sought) {
+    this.soughtFor = soughtFor
   }
 
-  requestSent(): void {}
+  requestSent(_payload: Buffer, n: number): void {
+    this.sought = this.soughtFor(n)
+  }
 
   start(): void {
     this.parts = []
@@ -86,6 +83,6 @@ class TextMatcher implements MessageMatcher {
   end(): boolean {
     const message = this.parts.length === 1 ? this.parts[0]! : Buffer.concat(this.parts)
     this.start()
-    return this.judge(message)
+    return isFound(this.sought, message)
   }
 }

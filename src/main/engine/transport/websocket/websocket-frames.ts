@@ -11,6 +11,13 @@ export const CLOSE = 8
 export const PING = 9
 export const PONG = 10
 
+/** Close codes (§7.4.1). */
+export const NORMAL = 1000
+export const PROTOCOL_ERROR = 1002
+
+/** Limit of unsent bytes; pongs pile up only if the server does not read. */
+export const MAX_BACKLOG = 1_048_576
+
 /** Largest payload of a control frame (§5.5). */
 const MAX_CONTROL_BYTES = 125
 

@@ -20,9 +20,12 @@ import {
   PING,
   BINARY,
   TEXT,
+  MAX_BACKLOG,
+  NORMAL,
+  PROTOCOL_ERROR,
 } from './websocket-frames.ts'
 import type { MessageHandler } from './websocket-frames.ts'
-import { UpgradeTemplate } from './websocket-upgrade.ts'
+import { SWITCHING, UpgradeTemplate, splitHead, type Upgrade } from './websocket-upgrade.ts'
 
 /**
  * The lane of `ws:` and `wss:`: each connection is a WebSocket with one exchange at a time. Without a message to send,
@@ -55,13 +58,6 @@ interface WebSocketTraits {
   upgrade: UpgradeTemplate
 }
 
-/** The status of the upgrade response, reported for every exchange on a WebSocket. */
-const SWITCHING = 101
-const MAX_HEAD_BYTES = 16_384
-/** Limit of unsent bytes; pongs pile up only if the server does not read. */
-const MAX_BACKLOG = 1_048_576
-const NORMAL = 1000
-const PROTOCOL_ERROR = 1002
 const NO_STATUS = 1005
 
 /**
@@ -75,10 +71,10 @@ class WebSocketConnection extends MessageSocket implements MessageHandler {
   private readonly sink: LaneSink
   private readonly matcher: MessageMatcher | null
   /** Null once the WebSocket is established, to save memory when there are thousands of idle connections. */
-  private upgrade: ReturnType<UpgradeTemplate['next']> | null
+  private upgrade: Upgrade | null
   private readonly parser = new WebSocketParser(this)
   /** Head of the upgrade response, complete once the WebSocket is established. */
-  private head = Buffer.alloc(0)
+  private head: Buffer = Buffer.alloc(0)
   /** The last payload sent. */
   private lastPayload: Buffer = NOTHING
   /** The message being received may be the response. */
@@ -175,9 +171,9 @@ class WebSocketConnection extends MessageSocket implements MessageHandler {
   protected send(): number {
     const { binary, expect } = this.message
     if (expect.answer === 'none') setImmediate(this.whenSent)
-    if (this.message.payload === null && expect.answer !== 'pong') return 0
     this.lastPayload = this.source?.payloadFor(this.n) ?? this.message.payload ?? NOTHING
-    this.matcher?.requestSent(this.lastPayload)
+    this.matcher?.requestSent(this.lastPayload, this.n)
+    if (this.message.payload === null && expect.answer !== 'pong') return 0
     const frame = encodeFrame(expect.answer === 'pong' ? PING : binary ? BINARY : TEXT, this.lastPayload)
     this.socket.write(frame)
     return frame.length
@@ -206,26 +202,16 @@ class WebSocketConnection extends MessageSocket implements MessageHandler {
   }
 
   private readHead(bytes: Uint8Array, count: number): void {
-    const before = this.head.length
     this.head = Buffer.concat([this.head, bytes.subarray(0, count)])
-    const end = this.head.indexOf('\r\n\r\n', Math.max(0, before - 3))
-    if (end < 0 && this.head.length <= MAX_HEAD_BYTES) return this.judgeBeginning()
-    if (end < 0) return this.broken({ kind: 'protocol', message: msg('webSocketFailure.headTooLarge') })
-    // A folded line belongs to the previous one (RFC 9112 §5.2).
-    this.head = Buffer.from(this.head.toString('latin1', 0, end + 2).replace(/\r\n[ \t]+/g, ' '), 'latin1')
+    const split = splitHead(this.head)
+    if (split === null) return
+    if ('kind' in split) return this.broken(split)
+    this.head = split.head
     const failure = this.upgrade!.judge(this.head)
     if (failure !== null) return this.broken(failure)
     this.upgrade = null
     this.established()
-    const rest = end + 4 - before
-    if (rest < count) this.receive(bytes, count, rest)
-  }
-
-  /** Reports garbage before the head is complete. */
-  private judgeBeginning(): void {
-    const begun = this.head.subarray(0, 5)
-    if (!begun.equals(Buffer.from('HTTP/').subarray(0, begun.length)))
-      this.broken({ kind: 'protocol', message: msg('webSocketFailure.notHttp') })
+    if (split.rest.length > 0) this.receive(bytes, count, count - split.rest.length)
   }
 
   private collect(): void {

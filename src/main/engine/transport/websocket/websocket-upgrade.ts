@@ -17,6 +17,26 @@ const LEFT_OUT = new Set([
   'sec-websocket-version',
 ])
 
+/** The status of the upgrade response, reported for every exchange on a WebSocket. */
+export const SWITCHING = 101
+const MAX_HEAD_BYTES = 16_384
+
+export interface Upgrade {
+  wire: Buffer
+  judge: (head: Buffer) => Failure | null
+}
+
+/** Splits the response to an upgrade after its head. Returns null while the head is incomplete. */
+export function splitHead(received: Buffer): { head: Buffer; rest: Buffer } | Failure | null {
+  const end = received.indexOf('\r\n\r\n')
+  if (end < 0 && received.length > MAX_HEAD_BYTES) return refusal(msg('webSocketFailure.headTooLarge'))
+  if (end < 0)
+    return 'HTTP/'.startsWith(received.toString('latin1', 0, 5)) ? null : refusal(msg('webSocketFailure.notHttp'))
+  // A folded line belongs to the previous one (RFC 9112 §5.2).
+  const head = received.toString('latin1', 0, end + 2).replace(/\r\n[ \t]+/g, ' ')
+  return { head: Buffer.from(head, 'latin1'), rest: received.subarray(end + 4) }
+}
+
 /** Builds the requests that open a WebSocket (RFC 6455 §4). */
 export class UpgradeTemplate {
   private readonly request: CompiledRequest
@@ -32,7 +52,7 @@ export class UpgradeTemplate {
    * Returns a request with a new key, and a function that checks the response to it. The access token may have changed
    * since the last one.
    */
-  next(): { wire: Buffer; judge: (head: Buffer) => Failure | null } {
+  next(): Upgrade {
     if (this.request.source !== undefined) this.write(this.request.source.requestFor(0))
     const key = randomBytes(16).toString('base64')
     const accept = createHash('sha1')
@@ -55,7 +75,7 @@ export class UpgradeTemplate {
   private judge(head: Buffer, accept: string): Failure | null {
     const status = statusOf(head, 0, head.indexOf('\r\n'))
     if (status < 0) return refusal(msg('webSocketFailure.notHttp'))
-    if (status !== 101) return refusal(msg('webSocketFailure.refused', { status: statusText(status) }))
+    if (status !== SWITCHING) return refusal(msg('webSocketFailure.refused', { status: statusText(status) }))
     const text = head.toString('latin1')
     const has = (name: string, value: string): boolean =>
       headerValues(text, name).some((one) =>
