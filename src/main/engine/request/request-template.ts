@@ -22,6 +22,8 @@ import type { Place } from './variable-places.ts'
 import type { VariableValue } from './random-values.ts'
 import { constantOf, valueOf } from './variables.ts'
 import type { Credential, ValueSources } from './variables.ts'
+import { SignedValues } from './signing.ts'
+import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
 
 /**
  * A request in which every variable is replaced by a unique placeholder, called a mark. It is compiled like any other
@@ -83,9 +85,11 @@ function withTexts(request: RequestSpec, change: (text: string) => string): Requ
     ...(request.multipart === undefined
       ? {}
       : {
-          multipart: request.multipart.map((part) =>
-            part.value === undefined ? part : { ...part, value: change(part.value) },
-          ),
+          multipart: request.multipart.map((part) => ({
+            ...part,
+            ...(part.value === undefined ? {} : { value: change(part.value) }),
+            ...(part.filename === undefined ? {} : { filename: change(part.filename) }),
+          })),
         }),
   }
 }
@@ -135,6 +139,8 @@ export class RequestTemplate implements RequestSource {
   readonly #body: TemplateText | null
   readonly #fixedBody: string
   readonly #payload: TemplateText
+  /** Null if the request contains no hash. */
+  readonly #signed: SignedValues | null
   /** Cached once all headers are known to be constant. */
   #sameHeaders: CompiledRequest['headers'] | null = null
   /** The head before and after the value of Content-Length. */
@@ -142,7 +148,12 @@ export class RequestTemplate implements RequestSource {
   readonly #afterLength = new TemplateText()
 
   /** @param fixed the request compiled with marks. */
-  constructor(fixed: CompiledRequest, marked: MarkedRequest, sources: ValueSources) {
+  constructor(fixed: CompiledRequest, marked: MarkedRequest, given: ValueSources) {
+    this.#signed = signedValuesOf(marked, {
+      body: (n) => this.#body?.render(n) ?? this.#fixedBody,
+      path: (n) => this.#path.render(n),
+    })
+    const sources = this.#signed === null ? given : { ...given, signed: this.#signed }
     const read = (text: string, place: (before: string) => Place, into = new TemplateText()): TemplateText =>
       fill(into, text, marked, sources, place)
     const writtenType = findHeader(fixed.headers, 'content-type') ?? ''
@@ -187,6 +198,7 @@ export class RequestTemplate implements RequestSource {
   }
 
   textFor(n: number): string {
+    this.#signed?.next()
     if (this.#body === null) return this.#beforeLength.render(n) + this.#fixedBody
     const body = this.#body.render(n)
     return this.#beforeLength.render(n) + String(body.length) + this.#afterLength.render(n) + body
@@ -197,11 +209,13 @@ export class RequestTemplate implements RequestSource {
   }
 
   payloadFor(n: number): Buffer {
+    this.#signed?.next()
     return Buffer.from(this.#payload.render(n), 'latin1')
   }
 
   /** Empty when there is no body. */
   bodyFor(n: number): Buffer {
+    this.#signed?.next()
     return this.#body === null ? (this.#fixed.body ?? Buffer.alloc(0)) : Buffer.from(this.#body.render(n), 'latin1')
   }
 
@@ -215,6 +229,7 @@ export class RequestTemplate implements RequestSource {
   }
 
   requestFor(n: number): CompiledRequest {
+    this.#signed?.next()
     const fixed = this.#fixed
     const body = this.#body === null ? fixed.body : Buffer.from(this.#body.render(n), 'latin1')
     const headers = this.#headers.map(({ name, value, isLength }): [string, string] => [
@@ -224,6 +239,15 @@ export class RequestTemplate implements RequestSource {
     const path = this.#path.render(n)
     return { ...fixed, path, headers, body, wire: wireOf(fixed.method, path, headers, body) }
   }
+}
+
+function signedValuesOf({ variables }: MarkedRequest, sent: SignedValues['sent']): SignedValues | null {
+  const digests = variables
+    .flatMap((variable): (Variable | Credential | string)[] =>
+      variable.kind === 'basic' ? variable.parts : [variable],
+    )
+    .filter((part) => typeof part === 'object' && 'algorithm' in part)
+  return digests.length === 0 ? null : new SignedValues(digests, sent)
 }
 
 /**
@@ -254,7 +278,7 @@ function fill(
       : 'raw' in variable
         ? rawInUrl(before)
         : 'json' in variable
-          ? placeOfJson(before)
+          ? placeOfJson(before, variable.kind === 'step' ? sources.step?.(typeNameOf(variable.name)) : undefined)
           : placeAfter(before)
     const constant = constantOf(variable, sources)
     if (constant === null) into.addValue(valueOf(variable, sources, number), place)

@@ -1,4 +1,5 @@
 import { fieldEncoder, partEncoder } from '../../content/encode-text.ts'
+import { VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 
 /**
  * Encodes the value of a variable for the place where it is inserted. The result is binary text, one character per
@@ -84,9 +85,17 @@ function inJsonString(value: string): string {
 /** Longer numbers are taken for ids and sent as strings, because a JSON number would lose digits. */
 const JSON_NUMBER = /^-?(?:0|[1-9]\d{0,14})(?:\.\d{1,15})?(?:[eE][+-]?\d{1,3})?$/
 
-/** Returns how to encode a variable that stands for a JSON value. @param before the JSON text before it. */
-export function placeOfJson(before: string): Place {
-  return isWithinString(before) ? inJsonString : (value) => binary(isJsonValue(value) ? value : JSON.stringify(value))
+/**
+ * Returns how to encode a variable that stands for a JSON value. A value of unknown type is taken for what it looks like.
+ * @param before the JSON text before it. @param typeOf returns the type of the current value.
+ */
+export function placeOfJson(before: string, typeOf: () => string = () => VALUE_TYPES.unknown): Place {
+  if (isWithinString(before)) return inJsonString
+  return (value) => {
+    const type = typeOf()
+    const isJson = type === VALUE_TYPES.json || (type !== VALUE_TYPES.string && isJsonValue(value))
+    return binary(isJson ? value : JSON.stringify(value))
+  }
 }
 
 function isJsonValue(value: string): boolean {
@@ -140,6 +149,7 @@ export function placeInBody(contentType: string, before: string): Place {
 function placeInPart(before: string): Place {
   const part = before.slice(before.lastIndexOf('\r\nContent-Disposition:') + 2)
   const end = part.indexOf('\r\n\r\n')
+  if (end === -1 && /filename="[^"]*$/.test(part)) return inFileName
   const type = /^content-type: *([^\r\n]*)/im.exec(part.slice(0, end))?.[1] ?? ''
   const start = part.slice(end + 4)
   const place = placeInBody(type, start)
@@ -150,6 +160,11 @@ function placeInPart(before: string): Place {
 /** Converts binary text from UTF-8 to the charset of `encode`, if there is one. */
 export function recoding(encode: ((text: string) => Buffer) | null): Place {
   return encode === null ? asIs : (bytes) => encode(utf8Of(bytes)).toString('latin1')
+}
+
+/** Escapes like browsers do. Also escapes backslashes, with which many servers would not find the closing quote. */
+function inFileName(value: string): string {
+  return inHeader(value.replace(/["\\]/g, encodeURIComponent))
 }
 
 /** Whether a JSON text ends inside a string. */

@@ -6,6 +6,7 @@ import { RowTable, type SharedRows } from '../../data/row-table.ts'
 import { dateValue, randomValue, seededRandom } from './random-values.ts'
 import type { VariableValue } from './random-values.ts'
 import { binary, placeInBody, type Place } from './variable-places.ts'
+import { digestValue, type SignedValues } from './signing.ts'
 
 /** Where the values of a task's variables come from. */
 export interface ValueSources {
@@ -24,6 +25,8 @@ export interface ValueSources {
   stepNames?: readonly string[]
   /** Returns the current OAuth 2.0 access token; none by default. */
   token?: () => string
+  /** Set for the values of a request that contains a hash. */
+  signed?: SignedValues
 }
 
 /**
@@ -45,11 +48,13 @@ export function constantOf(
       return sources.env[variable.name] ?? ''
     case 'basic':
     case 'base64':
-    case 'base64url': {
+    case 'base64url':
+    case 'hash':
+    case 'hmac': {
       const texts = (variable.parts as TemplatePart[]).map((part) =>
         typeof part === 'string' ? part : constantOf(part, sources),
       )
-      return texts.includes(null) ? null : new EncodedText(variable, (_, i) => ({ text: () => texts[i]! })).text(1)
+      return texts.includes(null) ? null : combined(variable, (_, i) => ({ text: () => texts[i]! })).text(1)
     }
     default:
       return null
@@ -69,6 +74,11 @@ export function constantText(
 
 /** @param place index of the variable in the task; each variable has its own random sequence. */
 export function valueOf(variable: Variable | Credential, sources: ValueSources, place: number): VariableValue {
+  const value = newValueOf(variable, sources, place)
+  return sources.signed?.kept(variable, value) ?? value
+}
+
+function newValueOf(variable: Variable | Credential, sources: ValueSources, place: number): VariableValue {
   switch (variable.kind) {
     case 'vars':
     case 'env': {
@@ -99,9 +109,23 @@ export function valueOf(variable: Variable | Credential, sources: ValueSources, 
     case 'base64':
     case 'base64url':
       return new EncodedText(variable, (part, index) => valueOf(part, sources, place + index))
+    case 'hash':
+    case 'hmac':
+      // Negative, so that random values inside differ from those of the variables that follow.
+      return digestValue(variable, (part, index) => valueOf(part, sources, -(Math.abs(place) + 1) * 256 - index))
+    case 'body':
+    case 'path':
+      return { text: sources.signed?.sent[variable.kind] ?? (() => '') }
     default:
       return variable satisfies never
   }
+}
+
+function combined(
+  variable: Extract<Variable | Credential, { parts: unknown }>,
+  valueFor: (part: Variable, index: number) => VariableValue,
+): VariableValue {
+  return 'algorithm' in variable ? digestValue(variable, valueFor) : new EncodedText(variable, valueFor)
 }
 
 function withSeedNumber(value: VariableValue, { seedNumber }: Pick<ValueSources, 'seedNumber'>): VariableValue {

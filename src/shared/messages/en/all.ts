@@ -17,6 +17,7 @@ import { script } from './script.ts'
 import { sockets } from './sockets.ts'
 import { store } from './store.ts'
 import { task } from './task.ts'
+import { values } from './values.ts'
 
 /** All messages in English. Code that creates messages imports the function `msg` of its area in `en/` instead. */
 export const english = {
@@ -39,6 +40,7 @@ export const english = {
   ...sockets,
   ...store,
   ...task,
+  ...values,
 } as const
 
 export type MessageKey = keyof typeof english

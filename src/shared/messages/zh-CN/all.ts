@@ -18,6 +18,7 @@ import { script } from './script.ts'
 import { sockets } from './sockets.ts'
 import { store } from './store.ts'
 import { task } from './task.ts'
+import { values } from './values.ts'
 
 /** All messages in Chinese. Only code that shows Chinese imports it. */
 export const chinese: Record<MessageKey, string> = {
@@ -40,4 +41,5 @@ export const chinese: Record<MessageKey, string> = {
   ...sockets,
   ...store,
   ...task,
+  ...values,
 }

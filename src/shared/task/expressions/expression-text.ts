@@ -19,8 +19,8 @@ export type Syntax = 'text' | 'pattern' | 'jsonpath' | 'css' | 'xpath'
 /** Returns an expression in which `change` was applied to each text that can contain variables. */
 export type MapTexts<T> = (expression: T, change: (text: string, syntax: Syntax) => string) => T
 
-/** These get a new value in each place, so a response can never contain it. */
-const UNREPEATABLE = new Set(['uuid', 'int', 'pick', 'string', 'digits', 'now'])
+/** These get a new value in each place, or are known only while a request is built. */
+const UNREPEATABLE = new Set(['uuid', 'int', 'pick', 'string', 'digits', 'now', 'body', 'path'])
 
 /** Without `known`, any name is accepted. */
 export function parseExpressionText(text: string, known?: KnownNames): ExpressionText {

@@ -3,6 +3,7 @@ import type { Text } from '../../messages/message.ts'
 import { nearest, show } from '../../suggest.ts'
 import { exampleOf, GENERATED_EXAMPLES, parseGenerated, unquoted, wordsOf, type Generated } from './generated-values.ts'
 import { EXPRESSIONS } from '../masking.ts'
+import { parseDigest, type Digest, type SentPart } from './digest.ts'
 
 /**
  * Variables in text, replaced in each request:
@@ -17,9 +18,12 @@ import { EXPRESSIONS } from '../masking.ts'
  *     {{raw step.path}} in a URL: any of the named values without percent-encoding
  *     {{json step.id}}  in a JSON body: any of the named values; numbers, true, false, null, lists and objects stay what they are
  *     {{base64 users.name ":" step.token}}   named values and texts, joined and encoded; {{base64url …}} for URLs
+ *     {{sha256 body}}  {{hmac-sha256 env.KEY (now s) body}}   hashes and signatures, see digest.ts
  *     {{'{{'}}         literal braces, or any other text
  */
-export type Variable = Named | Generated | Encoded
+export type Variable = Named | Generated | Encoded | Hashed | SentPart
+
+type Hashed = Digest<TemplatePart>
 
 /** `raw`: inserted into a URL without percent-encoding. `json`: inserted into a body as a JSON value. */
 type Named = ({ kind: 'data'; data: string; column: string } | { kind: 'vars' | 'env' | 'step'; name: string }) & {
@@ -86,14 +90,14 @@ export function parseTemplate(text: string, known?: KnownNames): ParsedTemplate 
   return { ok: true, parts: joined(parts) }
 }
 
-/** The variables in a text that has already been validated. For `{{base64 …}}`, the variables inside it. */
-export function variablesOf(text: string): Exclude<Variable, Encoded>[] {
+/** The variables in a text that has already been validated. For `{{base64 …}}` and hashes, those inside. */
+export function variablesOf(text: string): Exclude<Variable, Encoded | Hashed>[] {
   const parsed = hasVariables(text) ? parseTemplate(text) : null
   return parsed?.ok === true ? variablesIn(parsed.parts) : []
 }
 
 /** Like {@link variablesOf}, for a parsed text. */
-export function variablesIn(parts: readonly TemplatePart[]): Exclude<Variable, Encoded>[] {
+export function variablesIn(parts: readonly TemplatePart[]): Exclude<Variable, Encoded | Hashed>[] {
   return parts.flatMap((part) => (typeof part === 'string' ? [] : 'parts' in part ? variablesIn(part.parts) : [part]))
 }
 
@@ -107,6 +111,7 @@ function parseVariable(text: string, known: KnownNames | undefined): ParsedVaria
   if (word === 'base64' || word === 'base64url') return parseEncoded(word, written.slice(1), known)
   if (word === 'raw' || word === 'json') return parseInserted(word, words[1], words.length, known)
   return (
+    parseDigest(text, (inner) => parseVariable(inner, known)) ??
     parseGenerated(words) ??
     (words.length === 1
       ? parseName(word, known)

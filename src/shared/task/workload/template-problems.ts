@@ -5,10 +5,12 @@ import { parseExtraction } from '../expressions/extraction.ts'
 import { valuesInFlow } from './flow-problems.ts'
 import { lastingValues } from './steps.ts'
 import { joinPath } from '../../plain-input.ts'
-import { DRAWN, parseTemplate, variablesOf } from '../expressions/template-text.ts'
+import { DRAWN, parseTemplate, variablesOf, variablesIn } from '../expressions/template-text.ts'
 import type { Problem } from '../../errors.ts'
 import type { DataSpec, RequestSpec, StepSpec, TaskSpec } from '../task.ts'
 import type { KnownNames, Variable } from '../expressions/template-text.ts'
+import { msg as valuesMsg } from '../../messages/en/values.ts'
+import { protocolOf } from '../protocol.ts'
 
 /** The texts of a request that may contain variables, each with its path. */
 export function templatesOf(request: RequestSpec): { path: string; text: string }[] {
@@ -21,9 +23,13 @@ export function templatesOf(request: RequestSpec): { path: string; text: string 
   const fields = Object.entries(request.form ?? {}).flatMap(([name, value]) =>
     [value].flat().map((text) => ({ path: joinPath('request.form', name), text })),
   )
-  const parts = (request.multipart ?? []).flatMap(({ value }, index) =>
-    value === undefined ? [] : [{ path: `request.multipart[${index}].value`, text: value }],
-  )
+  const parts = (request.multipart ?? []).flatMap(({ value, filename }, index) => [
+    ...(value === undefined ? [] : [{ path: `request.multipart[${index}].value`, text: value }]),
+    // The name of a file on disk can contain other braces. They stay text, with a warning.
+    ...(filename === undefined || !parseTemplate(filename).ok
+      ? []
+      : [{ path: `request.multipart[${index}].filename`, text: filename }]),
+  ])
   return [{ path: 'request.url', text: request.url }, ...headers, ...contents, ...fields, ...parts]
 }
 
@@ -93,7 +99,7 @@ export function templateProblems(spec: TaskSpec): Problem[] {
   const known = knownNames(spec)
   const extracted = extractedBefore(spec)
   const ofRequests = requestsOf(spec).flatMap((request, i) => {
-    const problems = problemsOf(templatesOf(request), { ...known, ...extracted[i] })
+    const problems = problemsOf(templatesOf(request), { ...known, ...extracted[i] }, request)
     return spec.steps === undefined
       ? problems
       : problems.map((problem) => ({ ...problem, path: `steps[${i}].${problem.path}` }))
@@ -104,7 +110,11 @@ export function templateProblems(spec: TaskSpec): Problem[] {
   return [
     ...ofRequests,
     ...ofExtracts,
-    ...problemsOf(authTexts(spec.auth), { ...known, step: extractedIn(spec.steps ?? []) }),
+    ...problemsOf(
+      authTexts(spec.auth),
+      { ...known, step: extractedIn(spec.steps ?? []) },
+      spec.auth?.type === 'api-key' && spec.auth.in === 'query' ? undefined : spec.request,
+    ),
     ...drawProblems(spec),
     ...passphraseProblems(spec.transport, known),
   ]
@@ -192,10 +202,18 @@ export function knownNames({ vars, env, data, draw }: Pick<TaskSpec, 'vars' | 'e
   return { vars: Object.keys(vars ?? {}), env: Object.keys(env ?? {}), data: Object.fromEntries(columns) }
 }
 
-function problemsOf(texts: { path: string; text: string }[], known: KnownNames): Problem[] {
+/** @param request in which the texts are sent, if they may sign parts of it. */
+function problemsOf(texts: { path: string; text: string }[], known: KnownNames, request?: RequestSpec): Problem[] {
   return texts.flatMap(({ path, text }) => {
     const parsed = parseTemplate(text, known)
     if (!parsed.ok) return [problem(path, parsed.message, parsed.hint)]
+    const signs = (part: string): boolean => variablesIn(parsed.parts).some(({ kind }) => kind === part)
+    const isHttp = request !== undefined && protocolOf(request.url) === 'http'
+    const isHeader = isHttp && /^(?:request\.headers|auth)\b/.test(path)
+    if (signs('body') && !isHeader && !(isHttp && path === 'request.url'))
+      return [problem(path, valuesMsg('digest.bodyPlace'), valuesMsg('digest.nameValues'))]
+    if (signs('path') && !isHeader)
+      return [problem(path, valuesMsg('digest.pathPlace'), valuesMsg('digest.nameValues'))]
     const has = (how: 'raw' | 'json'): boolean => parsed.parts.some((part) => typeof part === 'object' && how in part)
     if (has('raw') && path !== 'request.url')
       return [problem(path, msg('variable.rawPlace'), msg('variable.rawRemove'))]

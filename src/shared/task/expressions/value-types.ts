@@ -1,0 +1,20 @@
+/**
+ * Extracted values are kept as text. If `{{json …}}` needs to know what a value was in the response, its type is kept
+ * beside it, like another extracted value. So it lasts as long as the value, and the setup passes it on in the same way.
+ */
+
+/** `string`: the text needs quotes. `json`: it is JSON already. `unknown`: it was not taken from JSON. */
+export const VALUE_TYPES = { string: 's', json: 'j', unknown: '' } as const
+
+/** No name in a task can end like this. */
+const SUFFIX = ':type'
+
+/** The name under which the type of a value is kept. */
+export function typeNameOf(name: string): string {
+  return name + SUFFIX
+}
+
+/** The inverse of {@link typeNameOf}. The name of a value is returned as it is. */
+export function valueNameOf(name: string): string {
+  return name.endsWith(SUFFIX) ? name.slice(0, -SUFFIX.length) : name
+}
