@@ -207,7 +207,7 @@ function generatorLimitText(holds: number | null, tried: readonly CapacityHold[]
 
 /** A constant rate with the limits and the spacing of the given load, because the capacity depends on them. */
 export function loadAtRate(load: LoadSpec, perSecond: number, duration: string): LoadSpec {
-  const { connections, arrivals, maxInFlight } = load
+  const { connections, arrivals, maxInFlight, userPool } = load
   const cap = isClosed(load) ? undefined : connections
   return {
     rate: perSecond,
@@ -215,5 +215,6 @@ export function loadAtRate(load: LoadSpec, perSecond: number, duration: string):
     ...(cap === undefined ? {} : { connections: cap }),
     ...(arrivals === undefined ? {} : { arrivals }),
     ...(maxInFlight === undefined ? {} : { maxInFlight }),
+    ...(userPool === undefined ? {} : { userPool }),
   }
 }

@@ -17,6 +17,7 @@ const LOAD_FLAGS = [
   ['warmup', '--warmup'],
   ['arrivals', '--arrivals'],
   ['maxInFlight', '--max-in-flight'],
+  ['userPool', '--user-pool'],
 ] as const satisfies [keyof RunFlags, string][]
 
 /** Changes the load of a task, or of the scenario that `--scenario` has chosen. */
@@ -36,9 +37,9 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
   changeLoad(changed, flags, problems)
   if (flags.rate !== undefined && (flags.duration ?? flags.requests ?? flags.stage) === undefined)
     notes.push(...lostLength(duration, requests))
-  const { rate, stages } = changed['load'] as Fields
+  const { rate, stages, userPool } = changed['load'] as Fields
   const isRate = rate !== undefined || (stages !== undefined && !hasUserStages(stages))
-  if (isRate && (flags.rate ?? flags.stage) !== undefined) renewUsers(changed, notes)
+  if (isRate && userPool === undefined && (flags.rate ?? flags.stage) !== undefined) renewUsers(changed, notes)
 }
 
 /** Returns a note that `--rate` has also replaced the task's duration or number of requests. */
@@ -71,7 +72,7 @@ function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
   if (flags.duration !== undefined) delete load['requests']
   if (flags.requests !== undefined) delete load['duration']
   const stages = flags.stage?.flatMap((stage) => parseStage(stage, problems))
-  if (hasUserStages(stages)) for (const key of ['connections', 'arrivals', 'maxInFlight']) delete load[key]
+  if (hasUserStages(stages)) for (const key of ['connections', 'arrivals', 'maxInFlight', 'userPool']) delete load[key]
   assignDefined(load, {
     rate: flags.rate,
     connections: flags.connections,
@@ -81,6 +82,7 @@ function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
     warmup: flags.warmup,
     arrivals: flags.arrivals,
     maxInFlight: flags.maxInFlight,
+    userPool: flags.userPool,
   })
   if (stages !== undefined && stages.length > 0) load['stages'] = stages
   applyDefaults(load)
@@ -135,5 +137,6 @@ function renewUsers(task: RawTask, notes: Problem[]): void {
   notes.push({
     path: 'load',
     message: `With a rate, each iteration is a new user, without cookies or cached files${first.length === 0 ? '' : '. It also executes the steps with "once: user"'}.`,
+    hint: 'To keep users logged in, set their number with --user-pool.',
   })
 }

@@ -19,6 +19,7 @@ export interface RunFlags extends NodeFlags, DataFlags {
   warmup?: string
   arrivals?: string
   maxInFlight?: string
+  userPool?: string
   method?: string
   header?: string[]
   data?: string

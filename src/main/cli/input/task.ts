@@ -202,9 +202,9 @@ async function readDataFiles(
   const flagged = flaggedData(flags)
   const others = Object.fromEntries(Object.entries(written).filter(([name]) => !Object.hasOwn(flagged, name)))
   for (const [name, entry] of Object.entries(flagged)) {
-    // When --csv replaces a file of the task, the task's `secret` and `mode` still apply.
-    const { secret, mode } = isRecord(written[name]) ? written[name] : {}
-    assignDefined(entry, { secret, mode: flags.csvMode ?? mode })
+    // When --csv replaces a file of the task, the task's `secret`, `mode` and `reuse` still apply.
+    const { secret, mode, reuse } = isRecord(written[name]) ? written[name] : {}
+    assignDefined(entry, { secret, reuse, mode: flags.csvMode ?? mode })
   }
   if (flags.csv === undefined)
     for (const entry of Object.values(others).filter(isRecord)) assignDefined(entry, { mode: flags.csvMode })
@@ -225,6 +225,7 @@ const FLAG_OF_PATH: [prefix: string, flag: keyof RunFlags, name: string][] = [
   ['load.warmup', 'warmup', '--warmup'],
   ['load.arrivals', 'arrivals', '--arrivals'],
   ['load.maxInFlight', 'maxInFlight', '--max-in-flight'],
+  ['load.userPool', 'userPool', '--user-pool'],
   ['request.method', 'method', '--method'],
   ['request.headers', 'header', '--header'],
   ['request.body', 'data', '--data'],

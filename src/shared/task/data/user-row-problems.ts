@@ -3,18 +3,23 @@ import { msg } from '../../messages/en/data.ts'
 import type { Text } from '../../messages/message.ts'
 import type { DataSpec, TaskSpec } from '../task.ts'
 import { dataUsed } from '../workload/large-texts.ts'
-import { dataPath } from './data-text.ts'
-import { isReadAtLogin, isReadInIterations, lastingUsers, usersReading } from './user-rows.ts'
+import { dataPath } from '../data/data-text.ts'
+import { isReadAtLogin, isReadInIterations, keepsUsers, usersReading } from './user-rows.ts'
 
 /** Reports files with `mode: user` that cannot give each virtual user a row of its own. */
 export function userRowProblems({ data = {} }: TaskSpec, workloads: readonly TaskSpec[]): Problem[] {
   return Object.entries(data).flatMap(([name, file]) => {
     if (file.mode !== 'user' || file.reuse === true) return []
-    if (workloads.some((spec) => lastingUsers(spec.load) === 0 && dataUsed(spec).includes(name)))
+    if (workloads.some((spec) => !keepsUsers(spec.load) && dataUsed(spec).includes(name)))
       return [problem(`${dataPath(name)}.mode`, msg('data.needsUsers'), msg('data.addPool'))]
     const shortage = shortageOf(name, file, workloads)
     return shortage === null ? [] : [problem(dataPath(name), shortage, msg('data.addRowsOrReuse'))]
   })
+}
+
+export function poolProblems({ load, script }: TaskSpec): Problem[] {
+  if (load.userPool === undefined || script === undefined) return []
+  return [problem('load.userPool', msg('data.poolWithScript'), msg('data.limitScriptUsers'))]
 }
 
 /** Warns if virtual users share an account, or log in with one row and go on with others. */
@@ -22,7 +27,7 @@ export function userRowWarnings({ data = {} }: TaskSpec, workloads: readonly Tas
   return Object.entries(data).flatMap(([name, file]) => {
     const { mode, rows } = file
     const withLogin = workloads.filter((spec) => isReadAtLogin(spec, name))
-    if (mode !== 'user' && withLogin.length === 0) return []
+    if (mode === 'user' ? file.reuse !== true : withLogin.length === 0) return []
     const ofMode = (message: Text): Problem[] => [problem(`${dataPath(name)}.mode`, message, msg('data.useUserMode'))]
     if (mode !== 'user' && rows !== 1 && withLogin.some((spec) => isReadInIterations(spec, name)))
       return ofMode(msg('data.mixesAccounts', { name, mode }))

@@ -6,6 +6,11 @@ import { variablesUsed } from '../workload/template-problems.ts'
 
 /** Which data files give each virtual user a row of its own. `workloads` are the scenarios of a task, or the task. */
 
+/** Whether a virtual user executes more than one iteration. */
+export function keepsUsers(load: LoadSpec): boolean {
+  return isClosed(load) || load.userPool !== undefined
+}
+
 /** The highest number of virtual users. 0 for a rate without a pool, where each iteration is a new user. */
 export function lastingUsers(load: LoadSpec): number {
   if (!isClosed(load)) return load.userPool ?? 0

@@ -243,7 +243,7 @@ export function compileLoad(spec: LoadSpec, timeoutMs: number = DEFAULT_TIMEOUT_
     warmupMs: waitMs + warmupMs,
     arrivals: spec.arrivals ?? 'uniform',
     maxConnections: spec.connections ?? DEFAULT_MAX_CONNECTIONS,
-    maxInFlight: spec.maxInFlight ?? defaultMaxInFlight(profile, timeoutMs, thinkMs),
+    maxInFlight: spec.maxInFlight ?? spec.userPool ?? defaultMaxInFlight(profile, timeoutMs, thinkMs),
   }
 }
 

@@ -1,3 +1,4 @@
+import { withRowOffsets } from '../data/user-rows.ts'
 import { userOffsets } from './scenario-users.ts'
 import { hasScenarios, scenarioTasks } from './scenarios.ts'
 import type { Task, TaskSpec } from '../task.ts'
@@ -29,6 +30,7 @@ export function wholeOf(id: string): { id: string; index: number } | null {
 export function partsOf(task: Task): TaskPart[] {
   if (!hasScenarios(task.spec)) return [{ scenario: null, task }]
   const scenarios = scenarioTasks(task.spec)
+  const specs = scenarios.map(({ spec }) => spec)
   const offsets = task.spec.script === undefined ? [] : userOffsets(scenarios.map(({ spec }) => spec.load))
   return scenarios.map(({ name, spec }, index) => ({
     scenario: name,
@@ -36,7 +38,10 @@ export function partsOf(task: Task): TaskPart[] {
       ...task,
       id: partId(task.id, index),
       runId: task.runId === null ? null : partId(task.runId, index),
-      spec: spec.script === undefined ? spec : { ...spec, script: { ...spec.script, userOffset: offsets[index]! } },
+      spec:
+        spec.script === undefined
+          ? withRowOffsets(spec, specs.slice(0, index))
+          : { ...spec, script: { ...spec.script, userOffset: offsets[index]! } },
       ...wantedOf(task, name),
     },
   }))

@@ -14,7 +14,7 @@ import { defined } from '../../records.ts'
 
 /** Reads the `data` of a task: files of rows, of which each iteration uses one. */
 
-const DATA_MODES = ['sequential', 'random', 'unique'] as const
+const DATA_MODES = ['sequential', 'random', 'unique', 'user'] as const
 /** Limit for the total size of the data that is stored inline in a task. */
 export const MAX_CONTENT_CHARACTERS = 4 * 1024 * 1024
 const DELIMITER_NAMES: Record<string, (typeof DELIMITERS)[number]> = {
@@ -41,8 +41,12 @@ export const dataObject = z
       .enum(DATA_MODES)
       .meta({
         description:
-          'Which row an iteration uses: one after the other and again from the first (the default), drawn, or each at most once.',
+          'Which row an iteration uses: one after the other and again from the first (the default), drawn, each at most once, or that of its virtual user (the default if a step with once: user reads the file).',
       })
+      .optional(),
+    reuse: z
+      .boolean()
+      .meta({ description: 'With mode: user: start again at the first row if there are more users than rows.' })
       .optional(),
     delimiter: field(readDelimiter, {
       type: 'string',

@@ -107,6 +107,14 @@ export const loadShape = {
     readCount(1, 10_000_000),
     countMeta('Most iterations that wait or are in flight. Further ones are dropped and counted.', 10_000_000, [1000]),
   ).optional(),
+  userPool: field(
+    readCount(1, MAX_USERS),
+    countMeta(
+      'With a rate: number of virtual users that take turns with the iterations, and stay logged in.',
+      MAX_USERS,
+      [200],
+    ),
+  ).optional(),
 }
 
 /** The JSON Schema says which fields go together; {@link loadConflicts} reports violations with advice. */
@@ -131,7 +139,7 @@ const LOAD_META = {
     {
       title: 'Connections alone',
       required: ['connections'],
-      not: { anyOf: ['rate', 'stages', 'arrivals', 'maxInFlight'].map((key) => ({ required: [key] })) },
+      not: { anyOf: ['rate', 'stages', 'arrivals', 'maxInFlight', 'userPool'].map((key) => ({ required: [key] })) },
       anyOf: [{ required: ['duration'] }, { required: ['requests'] }],
     },
   ],
@@ -180,6 +188,7 @@ function stageConflicts(has: (key: keyof LoadSpec) => boolean, stages: unknown):
       problem('load.connections', msg('load.stagesGiveUsers'), msg('hint.remove')),
     withoutRate('arrivals'),
     withoutRate('maxInFlight'),
+    withoutRate('userPool'),
     has('rate') && problem('load.rate', msg('load.rateOrStages'), msg('load.keepRateOrStages')),
     has('duration') && problem('load.duration', msg('load.stagesHaveDurations'), msg('hint.remove')),
     has('requests') && problem('load.requests', msg('load.stagesGiveCount'), msg('hint.remove')),
@@ -218,6 +227,7 @@ function closedConflicts(has: (key: keyof LoadSpec) => boolean): (Problem | fals
     !has('duration') && !has('requests') && problem('load.duration', msg('load.endMissing'), msg('load.endExample')),
     has('arrivals') && needsRate('arrivals'),
     has('maxInFlight') && needsRate('maxInFlight'),
+    has('userPool') && needsRate('userPool'),
   ]
 }
 

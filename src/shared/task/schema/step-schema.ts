@@ -3,7 +3,7 @@ import { problem, type Problem } from '../../errors.ts'
 import { z } from 'zod'
 import { checkList } from './expressions-schema.ts'
 import { formatExtraction, parseExtraction } from '../expressions/extraction.ts'
-import { isClosed } from '../load/load.ts'
+import { keepsUsers } from '../data/user-rows.ts'
 import { isVariableName } from './names-schema.ts'
 import { protocolOf } from '../protocol.ts'
 import { canonicalRequest, requestObject } from './request-schema.ts'
@@ -122,7 +122,7 @@ export function stepProblems({ steps, stepOrder, flow, cookies, load }: TaskSpec
   }
   const needsUsers = (path: string): Problem => problem(path, msg('step.onceNeedsUsers'), msg('step.useUsers'))
   const ofTask = [
-    ...(cookies === 'user' && !isClosed(load) ? [needsUsers('cookies')] : []),
+    ...(cookies === 'user' && !keepsUsers(load) ? [needsUsers('cookies')] : []),
     ...(steps.every(({ once }) => once !== undefined)
       ? [problem('steps', msg('step.onlyOnce'), msg('step.addRepeated'))]
       : []),
@@ -141,10 +141,10 @@ export function stepProblems({ steps, stepOrder, flow, cookies, load }: TaskSpec
         (flow === undefined
           ? problem(`${at}.weight`, msg('step.weightInSequence'), msg('step.weightedOrder'))
           : problem(`${at}.weight`, msg('step.weightInFlow'), msg('step.weightInChoose'))),
-      step.once === 'user' && !isClosed(load) && needsUsers(`${at}.once`),
+      step.once === 'user' && !keepsUsers(load) && needsUsers(`${at}.once`),
       typeof step.embedded === 'object' &&
         step.embedded.cache === 'user' &&
-        !isClosed(load) &&
+        !keepsUsers(load) &&
         needsUsers(`${at}.embedded.cache`),
     ]
     return problems.filter((problem) => problem !== false)

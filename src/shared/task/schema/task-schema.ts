@@ -12,6 +12,8 @@ import { isSame, plainInput } from '../../plain-input.ts'
 import { protocolOf } from '../protocol.ts'
 import { protocolProblems } from './protocol-rules.ts'
 import { canonicalRequest, requestObject } from './request-schema.ts'
+import { poolProblems, userRowProblems, userRowWarnings } from '../data/user-row-problems.ts'
+import { withUserModes } from '../data/user-rows.ts'
 import { uniqueDataProblems } from '../scenarios/scenario-data.ts'
 import {
   placedInScenario,
@@ -116,7 +118,9 @@ export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
   // A task with conflicts and no top-level load may have no canonical form, so stop here.
   if (conflicts.length > 0 && parsed.data.load === undefined)
     return { ok: false, problems: [...conflicts, ...dataProblems], warnings: notes }
-  const spec = columnsAsUsed({ ...canonical(parsed.data), ...filled('data', data) })
+  const task = canonical(parsed.data)
+  const files = data && withUserModes(data, parsed.data.data ?? {}, executed(task))
+  const spec = columnsAsUsed({ ...task, ...filled('data', files) })
   const problems = [
     ...conflicts,
     ...dataProblems,
@@ -127,6 +131,7 @@ export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
   ]
   const warnings = [
     ...notes,
+    ...userRowWarnings(spec, executed(spec)),
     ...problemsOfAll(workloads, (workload, i) => warningsOf(executed(spec)[i]!, writtenUrls(workload.written))),
   ]
   return problems.length > 0 ? { ok: false, problems, warnings } : { ok: true, value: spec, warnings }
@@ -147,6 +152,7 @@ function inconsistencies(
       ...thresholdProblems(specs[i]!),
       ...authConflicts(specs[i]!),
       ...otherRequest(specs[i]!, requests[i]),
+      ...poolProblems(specs[i]!),
       ...stepProblems(specs[i]!),
       ...pacingProblems(specs[i]!),
       ...reloginProblems(specs[i]!),
@@ -154,6 +160,7 @@ function inconsistencies(
       ...(check.templates ? templateProblems(specs[i]!) : []),
       ...protocolsOf(specs[i]!, written),
     ]),
+    ...userRowProblems(spec, specs),
     ...(hasScenarios(spec) ? [...thresholdProblems(spec), ...uniqueDataProblems(spec)] : []),
   ]
 }

@@ -66,6 +66,7 @@ export function changedProfile(spec: TaskSpec, profile: LoadProfile, atMs: numbe
 /** The load after a change of its rate. The default `maxInFlight` grows with the rate, and never falls. */
 export function withProfile(spec: TaskSpec, load: OpenLoad, profile: LoadProfile): OpenLoad {
   const timeoutMs = parseDuration(spec.transport.timeout) ?? undefined
-  const maxInFlight = spec.load.maxInFlight ?? defaultMaxInFlight(profile, timeoutMs, longestThinkMs(spec))
+  const maxInFlight =
+    spec.load.maxInFlight ?? spec.load.userPool ?? defaultMaxInFlight(profile, timeoutMs, longestThinkMs(spec))
   return { ...load, profile, maxInFlight: Math.max(load.maxInFlight, maxInFlight) }
 }

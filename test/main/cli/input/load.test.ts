@@ -24,7 +24,11 @@ test.each([[{ rate: '9' }], [{ stage: ['5s:9'] }]])(
       ['page', undefined, { cache: 'iteration' }],
     ])
     expect([spec.cookies, spec.flow]).toEqual([undefined, ['login', 'page', 'page']])
-    expect(warnings).toContainEqual({ path: 'load', message: expect.stringContaining('each iteration is a new user') })
+    expect(warnings).toContainEqual({
+      path: 'load',
+      hint: expect.stringContaining('--user-pool'),
+      message: expect.stringContaining('each iteration is a new user'),
+    })
   },
 )
 

@@ -11,7 +11,9 @@ export interface DataRow {
   format: 'csv' | 'jsonl'
   /** File name or path. */
   file: string
-  mode: DataSpec['mode']
+  /** `auto`: the parser chooses. */
+  mode: DataSpec['mode'] | 'auto'
+  reuse?: boolean | undefined
   delimiter: Delimiter | null
   /** Null: detected automatically. */
   encoding: DataEncoding | null
@@ -33,7 +35,7 @@ export interface DataRow {
 /** The content of a chosen file, or why it cannot be used. */
 export type ReadFile = { ok: true; row: DataRow } | { ok: false; problem: Problem }
 
-export const MODES: readonly DataSpec['mode'][] = ['sequential', 'random', 'unique']
+export const MODES: readonly DataRow['mode'][] = ['auto', 'sequential', 'random', 'unique', 'user']
 /** Number of characters that are parsed for the preview. */
 const PREVIEW_CHARACTERS = 65_536
 
@@ -43,6 +45,7 @@ export function dataRows(data: Record<string, DataSpec> | undefined): DataRow[] 
     format: spec.jsonl === undefined ? 'csv' : 'jsonl',
     file: spec.jsonl ?? spec.csv ?? '',
     mode: spec.mode,
+    reuse: spec.reuse,
     delimiter: spec.delimiter ?? null,
     encoding: spec.encoding ?? null,
     columns: spec.columns ?? [],
@@ -70,6 +73,7 @@ export function dataInput(rows: readonly DataRow[]): Record<string, unknown> | u
         format,
         file,
         mode,
+        reuse,
         delimiter,
         encoding,
         columns,
@@ -83,7 +87,8 @@ export function dataInput(rows: readonly DataRow[]): Record<string, unknown> | u
         name,
         {
           [format]: file,
-          mode,
+          ...(mode === 'auto' ? {} : { mode }),
+          ...(reuse === undefined ? {} : { reuse }),
           ...(delimiter === null ? {} : { delimiter }),
           ...(encoding === null ? {} : { encoding }),
           ...(columns.length === 0 ? {} : { columns }),
@@ -117,7 +122,7 @@ export function readFileRow(file: string, bytes: Uint8Array, taken: readonly str
       name: freeName(file, taken),
       format,
       file,
-      mode: 'sequential',
+      mode: 'auto',
       delimiter,
       encoding,
       columns,

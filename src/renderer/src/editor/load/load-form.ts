@@ -28,6 +28,8 @@ export interface LoadForm {
   userStages: { duration: string; users: string }[]
   /** Empty: automatic. */
   maxInFlight: string
+  /** Empty: each iteration is a new user. */
+  userPool: string
   warmup: string
   arrivals: 'uniform' | 'poisson'
 }
@@ -57,6 +59,7 @@ export function loadForm(load: LoadSpec): LoadForm {
         ? users.map(({ duration, users: count }) => ({ duration, users: String(count) }))
         : customFrom(load, maxUsers(load)).map(({ duration, target }) => ({ duration, users: target })),
     maxInFlight: load.maxInFlight === undefined ? '' : String(load.maxInFlight),
+    userPool: String(load.userPool ?? ''),
     warmup: load.warmup ?? '',
     arrivals: load.arrivals ?? 'uniform',
   }
@@ -67,6 +70,7 @@ export function loadInput(form: LoadForm): Record<string, unknown> {
   if (form.model === 'closed') return { ...usersInput(form), ...filled({ warmup: form.warmup }) }
   const open = filled({
     maxInFlight: form.maxInFlight,
+    userPool: form.userPool,
     warmup: form.warmup,
     arrivals: form.arrivals === 'uniform' ? '' : form.arrivals,
     connections: form.connections,

@@ -1,0 +1,67 @@
+import { describe, expect, it } from 'vitest'
+import { ARRIVE_MS, FINISH_MS, UserPool } from '../../../../src/main/engine/schedule/user-pool.ts'
+import type { Share } from '../../../../src/shared/cluster/cluster.ts'
+import { WHOLE } from '../../../../src/shared/cluster/share.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
+import type { LoadSpec } from '../../../../src/shared/task/task.ts'
+
+const LOW = [{ from: 0, to: 0.5 }]
+const HIGH = [{ from: 0.5, to: 1 }]
+
+function poolOf(share: Share, load: LoadSpec = { connections: 4 }, hasRows = true) {
+  const left = new Set<number>()
+  const userOfIteration = hasRows ? new Map<number, number>() : undefined
+  const plan = { load: compileLoad({ ...load, duration: '1m' }), share, userPool: load.userPool, userOfIteration }
+  const pool = new UserPool((number) => ({ number, leave: () => void left.add(number) }), plan)
+  const takeAll = () => Array.from({ length: pool.available }, (_, i) => pool.take(i + 1)!)
+  return { pool, left, userOfIteration, takeAll, numbers: () => takeAll().map(({ number }) => number) }
+}
+
+describe('UserPool', () => {
+  it('stops a moved user at its old place before it begins at the new one', () => {
+    const [from, to] = [poolOf(LOW), poolOf(HIGH)]
+    const [busy, idle] = from.takeAll()
+    from.pool.release(idle!, 2)
+    expect(to.numbers()).toEqual([3, 4])
+    from.pool.setShare([], 0, true)
+    to.pool.setShare(WHOLE, 0, true)
+    expect([...from.left]).toEqual([2])
+    expect([from.pool.mustStop(busy!, FINISH_MS - 1), from.pool.mustStop(busy!, FINISH_MS)]).toEqual([false, true])
+    to.pool.tick(FINISH_MS)
+    expect(to.pool.take(9)).toBeUndefined()
+    from.pool.release(busy!, 1)
+    expect([from.pool.available, from.left.size, from.userOfIteration!.size]).toEqual([0, 2, 0])
+    to.pool.tick(ARRIVE_MS)
+    expect(to.numbers()).toEqual([1, 2])
+  })
+
+  it('moves users without rows at once, and lets them finish their iteration', () => {
+    const { pool, numbers } = poolOf(LOW, { connections: 4 }, false)
+    const user = pool.take(1)!
+    pool.setShare(HIGH, 0, true)
+    expect([numbers(), pool.mustStop(user, 60_000)]).toEqual([[3, 4], false])
+  })
+
+  it('lets the users leave that a ramp has removed, and brings the same ones back', () => {
+    const { pool, left, takeAll } = poolOf(LOW)
+    const users = takeAll()
+    users.forEach((user, i) => pool.release(user, i + 1))
+    for (let now = 0; now < 1000; now += 25) {
+      pool.release(pool.take(3)!, 3)
+      pool.tick(now)
+    }
+    expect([...left]).toEqual([1])
+    expect(takeAll()[1]).toBe(users[0])
+  })
+
+  it('lets the users of a pool take turns, and has none when all are busy', () => {
+    const { pool, takeAll } = poolOf(HIGH, { rate: 10, userPool: 6 })
+    const turns = Array.from({ length: 7 }, (_, n) => {
+      const user = pool.take(n)!
+      pool.release(user, n)
+      return user.number
+    })
+    expect(turns).toEqual([4, 5, 6, 4, 5, 6, 4])
+    expect([takeAll().length, pool.take(9)]).toEqual([3, undefined])
+  })
+})
