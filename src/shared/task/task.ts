@@ -70,7 +70,7 @@ export interface RequestSpec {
   url: string
   /** Names as written by the user. A list sends the header several times. */
   headers: Record<string, string | string[]>
-  /** Text body, sent as UTF-8. A request has at most one of `body`, `bodyBase64`, `form` and `multipart`. */
+  /** Text, in its declared charset. A request has at most one of `body`, `bodyBase64`, `form` and `multipart`. */
   body?: string
   /** Binary body in base64. */
   bodyBase64?: string

@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import type { SentRequest } from '../../../shared/contract/contract.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
+import { utf8Converter } from '../../content/decode-text.ts'
 import { partsOf } from '../transport/common/compiled-request.ts'
 import type { CompiledRequest, Origin, RequestParts, RequestSource } from '../transport/common/compiled-request.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
@@ -42,7 +43,12 @@ export function withReports(create: CreateLane, report: (request: CompiledReques
 /** Describes a request as the lane has sent it. Secrets in the URL are masked if their names suggest them. */
 export function describeSent(request: CompiledRequest, lane: LaneName): SentRequest {
   const { method, path, body } = request
-  return { method, url: urlOf(request, path), headers: headersOf(request, lane), ...sentBody(body) }
+  return {
+    method,
+    url: urlOf(request, path),
+    headers: headersOf(request, lane),
+    ...sentBody(body, findHeader(request.headers, 'content-type')),
+  }
 }
 
 export function urlOf({ secure, host, port }: Origin, path: string): string {
@@ -58,9 +64,13 @@ function headersOf(request: CompiledRequest, lane: LaneName): CompiledRequest['h
   return [[':authority', host], ...own.map(([name, value]): [string, string] => [name.toLowerCase(), value])]
 }
 
-export function sentBody(body: Buffer | null): Pick<SentRequest, 'body' | 'truncated' | 'binaryBytes'> {
-  if (body === null) return { body: '', truncated: false }
-  if (!isUtf8(body) || body.includes(0)) return { body: '', truncated: false, binaryBytes: body.length }
+export function sentBody(
+  sent: Buffer | null,
+  contentType = '',
+): Pick<SentRequest, 'body' | 'truncated' | 'binaryBytes'> {
+  if (sent === null) return { body: '', truncated: false }
+  const body = utf8Converter(contentType)(sent)
+  if (!isUtf8(body) || body.includes(0)) return { body: '', truncated: false, binaryBytes: sent.length }
   // Decoded in streaming mode, which leaves out a character that the limit has cut in half.
   const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(body.subarray(0, SHOWN_BODY_BYTES), {
     stream: true,

@@ -1,3 +1,4 @@
+import { contentTypeOf, isUtf16, sentCharset } from '../request/charset.ts'
 import { parseDuration } from '../../duration.ts'
 import { quotePosix as quote } from '../../shell-command.ts'
 import { formText, partText } from '../request/form-text.ts'
@@ -32,8 +33,18 @@ export function isForCurl({
     auth?.type !== 'oauth2' &&
     /^https?:/.test(request.url) &&
     !inFiles &&
+    !needsConversion(request) &&
     (request.multipart ?? []).every((part) => partText(part) !== null)
   )
+}
+
+/** Whether a text must be converted to another charset, which curl does not do. */
+function needsConversion({ headers, body, form, multipart = [] }: RequestSpec): boolean {
+  const whole = { contentType: contentTypeOf(headers), value: body ?? JSON.stringify(form) }
+  return [whole, ...multipart].some(({ contentType = '', value }) => {
+    const charset = sentCharset(contentType, value)
+    return value !== undefined && charset !== null && (isUtf16(charset) || /\P{ASCII}/u.test(value))
+  })
 }
 
 /** Writes the request of a task as a curl command for a POSIX shell. Importing that command gives the same request. */

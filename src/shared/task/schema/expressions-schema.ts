@@ -14,7 +14,7 @@ const MAX_EXPRESSIONS = 100
  * Patterns for the JSON Schema. They test only the first word of a check and the general form of a threshold; the
  * parsers do the rest.
  */
-const CHECK = String.raw`^\s*([sS][tT][aA][tT][uU][sS]|[bB][oO][dD][yY]|[hH][eE][aA][dD][eE][rR]|[sS][iI][zZ][eE]|[gG][rR][pP][cC]-[sS][tT][aA][tT][uU][sS]|[dD][uU][rR][aA][tT][iI][oO][nN]|\$)[^]*\S`
+const CHECK = String.raw`^\s*([sS][tT][aA][tT][uU][sS]|[bB][oO][dD][yY]|[hH][eE][aA][dD][eE][rR]|[sS][iI][zZ][eE]|[gG][rR][pP][cC]-[sS][tT][aA][tT][uU][sS]|[dD][uU][rR][aA][tT][iI][oO][nN]|[cC][sS][sS]|[xX][pP][aA][tT][hH]|\$)[^]*\S`
 const THRESHOLD = String.raw`^\s*(("[^"]+"|'[^']+'|[^\s:"'<>={}][^:"'<>={}]*(\{[^{}]*\})?)\s*:\s*)?[A-Za-z_][\w.]*(\([\d.]+\))?(\s*\([^()<>=]+\))?\s*(<=|>=|<|>|={2,3})\s*[^<>=]+$`
 
 export const checkList = expressions(
@@ -27,6 +27,8 @@ export const checkList = expressions(
     'body contains "id"',
     '$.ok == true',
     'header content-type contains "json"',
+    'css "h1" == "Cart"',
+    'xpath "//Fault" not exists',
     'size < 10kb',
     'duration < 500ms',
   ],

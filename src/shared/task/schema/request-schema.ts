@@ -53,7 +53,8 @@ export const requestObject = z.strictObject({
   headers: field(readHeaders, HEADERS_META).optional(),
   body: field(readText('body'), {
     type: 'string',
-    description: 'Text of the body, sent as UTF-8, at most 4 MiB. Cannot be combined with bodyBase64.',
+    description:
+      'Text of the body, sent in its declared charset or as UTF-8, at most 4 MiB. Cannot be combined with bodyBase64.',
     examples: ['{"id":{{seq}}}'],
   }).optional(),
   bodyBase64: field(readBase64('bodyBase64'), { ...BASE64_META, description: 'Binary body, as base64.' }).optional(),

@@ -63,7 +63,7 @@ export const stepObject = z.strictObject({
     type: 'object',
     additionalProperties: { type: 'string' },
     description:
-      'Values of the response that later steps use as {{step.NAME}}: $.path, body "regex", header NAME ["regex"], input NAME, meta NAME, cookie NAME or status. A number, last or random after it selects another match than the first.',
+      'Values of the response that later steps use as {{step.NAME}}: $.path, css "selector" [@attribute], xpath "path", body "regex", header NAME ["regex"], input NAME, meta NAME, cookie NAME or status. A number, last or random after it selects another match than the first.',
   }).optional(),
   checks: checkList,
   thinkTime: field(readThinkTime, {
