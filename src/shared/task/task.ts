@@ -1,6 +1,7 @@
 import type { Translatable } from '../messages/message.ts'
 import type { Problem } from '../errors.ts'
 import type { ScriptSpec } from './script.ts'
+import type { SocketIoSpec } from './socket-io.ts'
 
 /**
  * A task: what to send, how much of it, and which results are good.
@@ -90,6 +91,10 @@ export interface RequestSpec {
   stream?: 'sse' | 'chunks'
   /** The response that completes the iteration: an expression, see `expect.ts`. */
   expect?: string
+  /** In a step over a WebSocket: Socket.IO is used on it. */
+  socketio?: SocketIoSpec
+  /** In a step over a WebSocket: it is closed after the step. */
+  close?: boolean
   /** Over `grpc:` and `grpcs:`: the message as JSON text; default: an empty message. `headers` are sent as metadata. */
   message?: string
   /** Name of the .proto file from which {@link descriptor} was compiled. */

@@ -107,6 +107,10 @@ class IterationRecorder implements IterationSink {
     this.#recorder.resent(dueAt, bytes)
   }
 
+  extraReply(dueAt: number): void {
+    this.#recorder.extraReply(dueAt)
+  }
+
   judge(iteration: Iteration, exchange: Exchange): CheckFailure | null {
     const { checksPassed, checksFailed } = this.#tallyFor(iteration)
     return this.#steps[iteration.step]!.checks.judge(exchange, checksPassed, checksFailed)

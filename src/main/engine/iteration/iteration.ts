@@ -179,6 +179,8 @@ export interface IterationSink {
   sent(iteration: Iteration, sentAt: number, bytes: number): void
   /** The request of the step is sent again, see LaneSink.resent. */
   resent?(iteration: Iteration, bytes: number): void
+  /** See LaneSink.extraReply. */
+  extraReply?(dueAt: number): void
   /** Checks the response of the step. Returns why it failed, or null. */
   judge(iteration: Iteration, exchange: Exchange): CheckFailure | null
   /** The step got a response, which passed or failed. Head and body are valid only during the call. */

@@ -51,12 +51,13 @@ export function describeSent(request: CompiledRequest, lane: LaneName): SentRequ
   }
 }
 
-export function urlOf({ secure, host, port }: Origin, path: string): string {
+export function urlOf({ secure, host, port, message }: Origin & Partial<CompiledRequest>, path: string): string {
   const authority = `${host.includes(':') ? `[${host}]` : host}${port === (secure ? 443 : 80) ? '' : `:${port}`}`
-  return maskUrl(`${secure ? 'https' : 'http'}://${authority}${path}`)
+  return maskUrl(`${message == null ? 'http' : 'ws'}${secure ? 's' : ''}://${authority}${path}`)
 }
 
 function headersOf(request: CompiledRequest, lane: LaneName): CompiledRequest['headers'] {
+  if (lane === 'websocket') return request.headers
   if (lane === 'http1') return [...request.headers, ...(forwardingOf(request)?.headers ?? [])]
   const { headers } = request
   const host = findHeader(headers, 'host') ?? request.host

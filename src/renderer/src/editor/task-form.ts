@@ -151,7 +151,7 @@ export function specInput(form: TaskForm): unknown {
   if (form.scenarios.length > 0) return scenariosInput(form)
   if (form.script !== null) return scriptTaskInput(form, form.script)
   const data = dataInput(form.data)
-  const protocol = protocolOf(form.steps[0]?.request.url ?? '')
+  const protocol = settingsProtocol(form)
   return {
     schema: TASK_SCHEMA,
     ...filled({ name: form.name }),
@@ -223,7 +223,7 @@ function lacksSetting(own: TransportSpec, shared: TransportSpec): boolean {
  * have their default value are left out.
  */
 function sharedTransport({ scenarios, script, transport }: TaskForm): Record<string, unknown> {
-  const protocols = scenarios.map(({ steps }) => protocolOf(steps[0]?.request.url ?? ''))
+  const protocols = scenarios.map(settingsProtocol)
   if (script !== null || protocols.every((protocol) => protocol === 'http')) return transportInput(transport, 'http')
   const given = transportInput(transport, protocols.includes('http') ? 'http' : 'tcp')
   const unchanged = Object.entries(given).filter(
@@ -237,7 +237,7 @@ const NO_HTTP = { protocol: 'auto', follow: false }
 
 function scenarioInput(scenario: ScenarioForm, task: TaskForm): Record<string, unknown> {
   const { load, startAfter, checks, thresholds, abortOnFail, auth, transport, rest } = scenario
-  const protocol = protocolOf(scenario.steps[0]?.request.url ?? '')
+  const protocol = settingsProtocol(scenario)
   return {
     load: { ...loadInput(load), ...filled({ startAfter }) },
     ...(task.script === null ? requestsInput(scenario) : {}),
@@ -259,6 +259,11 @@ function requestsInput({ steps, stepwise, stepOrder, flow, cookies }: StepsForm)
     ...(stepOrder === 'flow' ? { flow: flowInput(flow) } : {}),
     ...cookiesInput(cookies),
   }
+}
+
+/** The protocol whose settings apply. Steps have those of HTTP, even if the first one opens a WebSocket. */
+function settingsProtocol({ steps, stepwise }: StepsForm): Protocol {
+  return stepwise ? 'http' : protocolOf(steps[0]?.request.url ?? '')
 }
 
 /** HTTP settings are kept in the form, but left out for other protocols. */

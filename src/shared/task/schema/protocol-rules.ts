@@ -11,6 +11,7 @@ import type { Problem } from '../../errors.ts'
 import { writtenHeaderName } from '../request/header-name.ts'
 import type { Protocol } from '../protocol.ts'
 import type { RequestSpec, TaskSpec } from '../task.ts'
+import { socketProblems } from './socket-schema.ts'
 
 /** Reports fields of a task that have no meaning for the protocol of its URL, each with an alternative. */
 
@@ -27,8 +28,15 @@ const SET_BY_GRPC = /^(content-type|grpc-.*)$/i
 export function protocolProblems(
   spec: TaskSpec,
   written: { request: Record<string, unknown>; transport: Record<string, unknown> },
+  isStep: boolean = false,
 ): Problem[] {
-  return [...authProblems(spec), ...requestProblems(spec, written)]
+  const isShared = !isStep && protocolOf(spec.request.url) === 'websocket'
+  return [
+    ...authProblems(spec),
+    ...socketProblems(spec.request, isStep),
+    ...requestProblems(spec, written),
+    ...(isShared ? openingProblems(spec) : []),
+  ]
 }
 
 function requestProblems(
@@ -166,7 +174,6 @@ function messageProblems(
     ),
     ...expectProblems(spec, protocol, SENT.some(has)),
     ...(protocol === 'tcp' ? tcpProblems(spec, has) : []),
-    ...(protocol === 'websocket' ? openingProblems(spec) : []),
     ...(has('method') && spec.request.method !== 'GET'
       ? [problem('request.method', msg('protocol.noMethods', { protocol: NAMES[protocol] }), msg('hint.remove'))]
       : []),
@@ -238,7 +245,7 @@ function tcpProblems(spec: TaskSpec, has: (name: string) => boolean): Problem[] 
   ]
 }
 
-/** A WebSocket is opened once for many iterations. So only its messages can contain variables. */
+/** Without steps, a WebSocket is opened once for many iterations. So only its messages can contain variables. */
 function openingProblems({ request }: TaskSpec): Problem[] {
   const fixed = templatesOf(request).filter(({ path }) => path !== 'request.send')
   return fixed

@@ -12,6 +12,8 @@ import { maskVariables, replaceVariables } from '../masking.ts'
 import { hasVariables, parseTemplate } from '../expressions/template-text.ts'
 import type { RequestSpec } from '../task.ts'
 import { defined, isRecord } from '../../records.ts'
+import { jsonTemplate } from './json-template.ts'
+import { socketShape } from './socket-schema.ts'
 
 /**
  * Reads the request of a task: method, URL, headers and body. The checks prevent injection: no value can end its header
@@ -97,6 +99,7 @@ export const requestObject = z.strictObject({
       'end',
     ],
   }).optional(),
+  ...socketShape,
   message: field(readMessage, {
     type: ['string', 'object'],
     description: 'With grpc://: the message as JSON. Default: an empty message.',
@@ -256,13 +259,7 @@ function readExpect(value: unknown, refuse: Refuse): string | undefined {
 function readMessage(value: unknown, refuse: Refuse): string | undefined {
   const example = msg('message.example')
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value)
-  // Quotes within braces belong to the variable, not to the JSON text.
-  const text = isObject
-    ? JSON.stringify(value, (_, one: unknown) => (typeof one === 'bigint' ? String(one) : one)).replace(
-        /\{\{[^{}]*\}\}/g,
-        (variable) => variable.replaceAll('\\"', '"'),
-      )
-    : value
+  const text = isObject ? jsonTemplate(value) : value
   if (typeof text !== 'string') return refuse(msg('message.notObject', { value: show(value) }), example)
   if (!text.isWellFormed()) return refuse(msg('message.surrogate'), msg('hint.pasteAgain'))
   if (new TextEncoder().encode(text).length > MAX_BODY_BYTES) return refuse(msg('message.tooLarge'), TOO_LARGE)

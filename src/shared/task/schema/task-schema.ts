@@ -43,6 +43,7 @@ import type { Problem } from '../../errors.ts'
 import type { KnownKeys } from './task-problems.ts'
 import type { LoadSpec, ParseResult, ReloginSpec, ScenarioSpec, TaskSpec } from '../task.ts'
 import { defined } from '../../records.ts'
+import { socketIoObject } from './socket-schema.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -80,6 +81,7 @@ const commonKeys: KnownKeys = {
   steps: Object.keys(stepObject.shape),
   'steps.embedded': Object.keys(embeddedObject.shape),
   'steps.request': Object.keys(requestObject.shape),
+  'steps.request.socketio': Object.keys(socketIoObject.shape),
   transport: Object.keys(transportObject.shape),
 }
 const keys: KnownKeys = {
@@ -352,7 +354,7 @@ function protocolsOf(spec: TaskSpec, input: unknown): Problem[] {
   const written = writtenRequests(input)
   if (spec.steps === undefined) return protocolProblems(spec, { request: written[0]?.request ?? {}, transport })
   return stepTasks(spec).flatMap((task, i) =>
-    protocolProblems(task, { request: written[i]?.request ?? {}, transport: {} }).flatMap((problem) =>
+    protocolProblems(task, { request: written[i]?.request ?? {}, transport: {} }, true).flatMap((problem) =>
       problem.path.startsWith('request.') ? [{ ...problem, path: `steps[${i}].${problem.path}` }] : [],
     ),
   )

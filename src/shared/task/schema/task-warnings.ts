@@ -12,6 +12,7 @@ import { readTaskUrl } from '../request/target-url.ts'
 import { taskLoad, type LimitingData } from '../workload/task-load.ts'
 import { maskVariables } from '../masking.ts'
 import type { RequestSpec, TaskSpec } from '../task.ts'
+import { broadcastWarnings } from './socket-schema.ts'
 
 /** Warnings about settings that are allowed but probably not intended. */
 export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Problem[] {
@@ -24,7 +25,13 @@ export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Prob
       : warnings.map((warning) => ({ ...warning, path: `steps[${i}].${warning.path}` }))
   })
   const rows = rowsWarning(spec)
-  return [...ofRequests, ...(rows === false ? [] : [rows]), ...repeatedOnceWarnings(spec), ...variableWarnings(spec)]
+  return [
+    ...ofRequests,
+    ...(rows === false ? [] : [rows]),
+    ...repeatedOnceWarnings(spec),
+    ...broadcastWarnings(spec),
+    ...variableWarnings(spec),
+  ]
 }
 
 /** Warns of steps with `once: user` that the flow executes again. */

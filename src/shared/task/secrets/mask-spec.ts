@@ -10,6 +10,7 @@ import { maskAllValues, masksIn, objectOf, ofEach, unmaskedValues, type Plain } 
 import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl, type IsVisible } from '../masking.ts'
 import { hasMasks, maskColumns, unmaskColumns, withNamedSecrets } from './secret-columns.ts'
 import { secretsOfScenario, secretsOfTask, type Secrets } from './stored-scenario.ts'
+import { mapSocketIoTexts } from '../socket-io.ts'
 
 /**
  * Masks the secrets of a task before it is displayed or exported: values from the environment, secrets of its auth, its
@@ -259,7 +260,7 @@ function shareableRequest({ descriptor: _, ...given }: RequestSpec): RequestSpec
 
 /** Masks the values whose names suggest a secret. */
 function maskRequest(request: RequestSpec, spares?: IsVisible): RequestSpec {
-  const { url, headers, body, send, message, form, multipart } = request
+  const { url, headers, body, send, socketio, message, form, multipart } = request
   const maskFields = (fields: RequestSpec['headers'], mask: typeof maskNamed): RequestSpec['headers'] =>
     ofEach(fields, (value, name) =>
       Array.isArray(value) ? value.map((one) => mask(name, one, spares)) : mask(name, value, spares),
@@ -270,6 +271,7 @@ function maskRequest(request: RequestSpec, spares?: IsVisible): RequestSpec {
     headers: maskFields(headers, maskHeader),
     ...(body === undefined ? {} : { body: maskBody(body, spares) }),
     ...(send === undefined ? {} : { send: maskBody(send, spares) }),
+    ...(socketio === undefined ? {} : { socketio: mapSocketIoTexts(socketio, (text) => maskBody(text, spares)) }),
     ...(message === undefined ? {} : { message: maskBody(message, spares) }),
     ...(form === undefined ? {} : { form: maskFields(form, maskNamed) }),
     ...(multipart === undefined

@@ -2,6 +2,7 @@ import { isSecureUrl, protocolOf, SCHEMES, type Protocol } from '../../../../sha
 import type { RequestSpec } from '../../../../shared/task/task.ts'
 import { filled } from '../fields/filled.ts'
 import { pairsOf, type Pair } from '../fields/pairs.ts'
+import { defined } from '../../../../shared/records.ts'
 
 /** One request as typed. Fields of the protocols that are not selected are kept, but not sent to the parser. */
 export interface RequestForm {
@@ -22,6 +23,8 @@ export interface RequestForm {
   /** Text areas only produce LF, but many TCP protocols need CRLF. */
   lineEnds: 'lf' | 'crlf'
   expect: string
+  /** Fields of WebSocket steps that have no form, and are kept as they are. */
+  socket?: Pick<RequestSpec, 'socketio' | 'close'>
   /** HTTP only: the response is read as a stream. */
   stream: '' | 'sse' | 'chunks'
   /** The gRPC message, as JSON. */
@@ -66,6 +69,7 @@ export function requestForm(spec: RequestSpec): RequestForm {
     ...sentForm(spec),
     sendsEmpty: (spec.send ?? spec.sendHex ?? spec.sendBase64) === '',
     expect: spec.expect ?? '',
+    socket: defined({ socketio: spec.socketio, close: spec.close }),
     stream: spec.stream ?? '',
     message: spec.message ?? '',
     proto: spec.proto ?? '',
@@ -105,7 +109,7 @@ export function requestInput(form: RequestForm): Record<string, unknown> {
         }),
       }
     case 'websocket':
-      return { url, headers, ...sentOf(form), ...expect }
+      return { url, headers, ...sentOf(form), ...expect, ...form.socket }
     case 'tcp':
       return { url, ...sentOf(form), ...expect }
     default:

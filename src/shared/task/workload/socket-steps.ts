@@ -1,0 +1,54 @@
+import { protocolOf } from '../protocol.ts'
+import type { RequestSpec, StepSpec } from '../task.ts'
+
+/** Which WebSocket a step uses. All numbers are indexes of steps. */
+export interface SocketUse {
+  step: number
+  /** The step whose URL and headers open the WebSocket. It also identifies the WebSocket. */
+  opener: number
+  /** With Socket.IO, the step whose namespace and `auth` apply. */
+  joiner: number
+}
+
+/**
+ * Assigns steps to WebSockets. A step continues on the WebSocket of the nearest earlier step with the same address. It
+ * may leave out the query, the headers and `auth` of Socket.IO; with other ones it has a WebSocket of its own.
+ */
+export function socketUses(steps: readonly StepSpec[]): SocketUse[] {
+  const uses: SocketUse[] = []
+  const requestOf = (step: number): RequestSpec => steps[step]!.request
+  const rank = (step: number): number => (steps[step]!.once === 'user' ? 0 : 1)
+  for (const step of [...steps.keys()].toSorted((a, b) => rank(a) - rank(b))) {
+    const request = requestOf(step)
+    if (protocolOf(request.url) !== 'websocket') continue
+    const { namespace, auth } = request.socketio ?? {}
+    const earlier = uses.filter(({ opener }) => continues(request, requestOf(opener)))
+    const inNamespace = earlier.filter(
+      ({ joiner }) => namespace === undefined || namespace === (requestOf(joiner).socketio?.namespace ?? '/'),
+    )
+    const same = inNamespace.findLast(({ joiner }) => auth === undefined || auth === requestOf(joiner).socketio?.auth)
+    const opener = inNamespace.length > 0 ? step : (earlier.at(-1)?.opener ?? step)
+    uses.push({ opener, joiner: step, ...same, step })
+  }
+  return uses
+}
+
+function continues(request: RequestSpec, opening: RequestSpec): boolean {
+  const isPassive = !sendsMessage(request) && request.expect === undefined
+  return (
+    (request.url === opening.url || request.url === opening.url.split('?')[0]) &&
+    Object.entries(request.headers).every(([name, value]) => String(value) === String(opening.headers[name])) &&
+    (request.socketio === undefined ? isPassive || opening.socketio === undefined : opening.socketio !== undefined)
+  )
+}
+
+export function sendsMessage({ send, sendHex, sendBase64, socketio }: RequestSpec): boolean {
+  return (send ?? sendHex ?? sendBase64 ?? socketio?.emit) !== undefined
+}
+
+/** `expect` of a request over a WebSocket or TCP, or its default. */
+export function expectationOf(request: RequestSpec): string {
+  const { expect, socketio } = request
+  const waits = socketio === undefined ? sendsMessage(request) : socketio.ack === true || socketio.on !== undefined
+  return expect ?? (waits ? 'any' : 'none')
+}
