@@ -16,6 +16,7 @@ import {
   type Source,
   type ValueSources,
 } from './sources.ts'
+import { parseAddressRanges } from '../../shared/address-ranges.ts'
 
 /** The cluster that this process joins, and its settings as a node. */
 export interface ClusterConfig {
@@ -34,6 +35,8 @@ export interface NodeConfig {
   allowHosts: string[]
   /** Whether this node executes scripts that others have started. */
   allowScripts: boolean
+  /** Source addresses of the load, see `parseAddressRanges`. By default the system chooses. */
+  localIps?: string
   /** Highest rate that this node sends, per second; null: no limit. */
   maxRate: number | null
   /** Longest run that this node accepts, ms; null: no limit. */
@@ -186,6 +189,7 @@ function nodeOf(sources: ValueSources, stored: StoredCluster | null): NodeConfig
     stopAtErrors: stopAtErrorsOf(givenValue('stopAtErrors', sources)),
     rebalance: rebalanceOf(givenValue('rebalance', sources)),
     strategy: strategyOf(givenValue('strategy', sources)),
+    ...localIpsOf(givenValue('localIps', sources)),
   }
 }
 
@@ -254,6 +258,17 @@ function maxInFlightOf(given: GivenValue | null): number | null {
   return count !== null && Number.isInteger(count) && count > 0
     ? count
     : refuse(given, 'a valid number of iterations', 'Write a whole number above 0, e.g. 5000 or 5k.')
+}
+
+function localIpsOf(given: GivenValue | null): Pick<NodeConfig, 'localIps'> {
+  if (given === null) return {}
+  return parseAddressRanges(given.value) === null
+    ? refuse(
+        given,
+        'a valid list of IP addresses',
+        'Write addresses, ranges or networks, e.g. 10.0.0.5,10.0.1.1-10.0.1.9,10.0.2.0/28.',
+      )
+    : { localIps: given.value }
 }
 
 function stopAtErrorsOf(given: GivenValue | null): number | null {

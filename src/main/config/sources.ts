@@ -87,12 +87,13 @@ export interface ClusterValues {
   stopAtErrors?: string
   rebalance?: string
   strategy?: string
+  localIps?: string
 }
 
 export type ClusterKey = keyof ClusterValues
 
 /** The flag and the environment variable of each value. A configuration file uses the key itself. */
-const NAMES: Record<ClusterKey, { flag: string; env: string }> = {
+const NAMES: Record<ClusterKey, { flag: string; env: string; envOfK6?: string }> = {
   redis: { flag: '--redis', env: 'STAMPEDE_REDIS_URL' },
   namespace: { flag: '--namespace', env: 'STAMPEDE_NAMESPACE' },
   secretFile: { flag: '--secret-file', env: 'STAMPEDE_SECRET_FILE' },
@@ -113,6 +114,7 @@ const NAMES: Record<ClusterKey, { flag: string; env: string }> = {
   stopAtErrors: { flag: '--stop-at-errors', env: 'STAMPEDE_STOP_AT_ERRORS' },
   rebalance: { flag: '--rebalance', env: 'STAMPEDE_REBALANCE' },
   strategy: { flag: '--strategy', env: 'STAMPEDE_STRATEGY' },
+  localIps: { flag: '--local-ips', env: 'STAMPEDE_LOCAL_IPS', envOfK6: 'K6_LOCAL_IPS' },
 }
 
 export const CLUSTER_KEYS = Object.keys(NAMES) as ClusterKey[]
@@ -128,7 +130,8 @@ export function givenValue<K extends ClusterKey>(
   key: K,
   { flags, env, file }: ValueSources,
 ): GivenValue<NonNullable<ClusterValues[K]>> | null {
-  const { flag, env: variable } = NAMES[key]
+  const { flag, env: own, envOfK6 = own } = NAMES[key]
+  const variable = env[own] ? own : envOfK6
   const inEnv = env[variable]
   const fromEnv =
     inEnv === undefined

@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { msg } from '../../shared/messages/en/engine.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import { programFolder, rights } from './rights.ts'
+import { localIps } from './local-ips.ts'
 
 /**
  * Starts a part of the program in a separate process with minimal permissions, for untrusted code. The process can only
@@ -81,7 +82,7 @@ class NodeProcess<Sent, Received> implements RestrictedProcess<Sent, Received> {
     this.#child = spawn(process.execPath, [...flags, fileURLToPath(entry)], {
       // Threads may always read the working directory (see `threadRights`).
       cwd: program,
-      env: { ...passedOn(process.env), ...env, ELECTRON_RUN_AS_NODE: '1' },
+      env: { ...passedOn(process.env), ...env, STAMPEDE_LOCAL_IPS: localIps(), ELECTRON_RUN_AS_NODE: '1' },
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
       serialization: 'advanced',
       windowsHide: true,

@@ -27,6 +27,7 @@ export interface NodeFlags extends ClusterFlags {
   stopAtErrors?: string
   rebalance?: string
   strategy?: string
+  localIps?: string
 }
 
 const CLUSTER: [flags: string, text: string][] = [
@@ -41,6 +42,7 @@ const NODE: [flags: string, text: string][] = [
   ['--max-rate <n>', 'highest rate of this node, per second'],
   ['--max-duration <time>', 'longest run that this node accepts'],
   ['--node-max-in-flight <n>', 'maximum iterations waiting or in flight on this node, per run'],
+  ['--local-ips <list>', 'source addresses of this node: addresses, ranges (a-b) or CIDR, with commas'],
   ['--stop-at-errors <percent>', 'stop a run if its error rate over five seconds exceeds this, e.g. 50%'],
   ['--rebalance <when>', 'as master: on-join gives new nodes a share of live runs (default: never)'],
   ['--strategy <name>', 'as master: divide the load by capacity (default), cores, or even'],
@@ -94,6 +96,7 @@ const OF_THE_NODE = [
   'stopAtErrors',
   'rebalance',
   'strategy',
+  'localIps',
 ] as const satisfies (keyof NodeFlags & ClusterKey)[]
 
 /** Whether a flag or environment variable configures this node. Such settings also apply without a cluster. */

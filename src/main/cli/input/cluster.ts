@@ -3,11 +3,13 @@ import { english, type Text } from '../../../shared/messages/message.ts'
 import { CLUSTER_KEYS, dataDirOf, readConfigFile, type ClusterValues, type ValueSources } from '../../config/sources.ts'
 import { resolveCluster, type ClusterConfig } from '../../config/cluster.ts'
 import { GIVE_REDIS, type NodeFlags } from './cluster-flags.ts'
+import { checkLocalIps } from '../../system/local-ips.ts'
 
 /** Finds the cluster by flags, environment and configuration file. `redis` is null if none is configured. */
 export async function clusterOf(flags: NodeFlags, env: NodeJS.ProcessEnv = process.env): Promise<ClusterConfig> {
   const config = resolveCluster(await sourcesOf(flags, env))
   config.warnings.forEach(warn)
+  await checkLocalIps(config.node.localIps)
   return config
 }
 

@@ -46,7 +46,6 @@ export const K6_SETTINGS: readonly K6Setting[] = [
     flags: '--insecure-skip-tls-verify',
     variable: 'K6_INSECURE_SKIP_TLS_VERIFY',
   },
-  { name: 'localIPs', kind: 'text', flags: '--local-ips', variable: 'K6_LOCAL_IPS' },
   { name: 'maxRedirects', kind: 'number', flags: '--max-redirects', variable: 'K6_MAX_REDIRECTS' },
   {
     name: 'minIterationDuration',

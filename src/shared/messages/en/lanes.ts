@@ -103,6 +103,7 @@ export const lanes = {
   'socket.aborted': 'connection aborted',
   'socket.noDescriptors': 'this process has no file descriptors left',
   'socket.machineDescriptors': 'this machine has no file descriptors left',
+  'socket.localIp': 'an address of --local-ips is not on this machine, or has another IP version than the target',
   'socket.noPort': 'no local port left',
   'socket.noBuffers': 'no local port or socket buffer left',
   'socket.noRouteToHost': 'no route to the host',

@@ -98,6 +98,7 @@ export const lanes: Record<keyof typeof english, string> = {
   'socket.aborted': '连接中断',
   'socket.noDescriptors': '此进程的文件描述符已耗尽',
   'socket.machineDescriptors': '本机的文件描述符已耗尽',
+  'socket.localIp': '--local-ips 中的地址不属于本机，或其 IP 版本与目标不同',
   'socket.noPort': '本地端口已耗尽',
   'socket.noBuffers': '本地端口或套接字缓冲区已耗尽',
   'socket.noRouteToHost': '没有到主机的路由',

@@ -68,13 +68,16 @@ export function isWithin(address: string, network: string): boolean {
   const [, start = '', length = ''] = /^([\d.]+|[\da-f:.]*:[\da-f:.]*)\/(\d{1,3})$/i.exec(network) ?? []
   if (start === '' || !isAddress(address) || !isAddress(start) || address.includes(':') !== start.includes(':'))
     return false
-  const bitsOf = (text: string): string =>
-    text.includes(':')
-      ? groupsOf(text)
-          .map((group) => group.toString(2).padStart(16, '0'))
-          .join('')
-      : numberOf(text).toString(2).padStart(32, '0')
   return bitsOf(address).slice(0, Number(length)) === bitsOf(start).slice(0, Number(length))
+}
+
+/** An IP address as 32 or 128 binary digits. */
+export function bitsOf(address: string): string {
+  return address.includes(':')
+    ? groupsOf(address)
+        .map((group) => group.toString(2).padStart(16, '0'))
+        .join('')
+    : numberOf(address).toString(2).padStart(32, '0')
 }
 
 function isAddress(host: string): boolean {

@@ -7,6 +7,7 @@ import { checkPermission } from './permission.ts'
 import { proxyFailure } from './proxy.ts'
 import { Resolver } from './resolver.ts'
 import type { Address } from './resolver.ts'
+import { localIpCount } from '../../../system/local-ips.ts'
 
 export interface ConnectorOwner {
   /** An attempt begins; it must succeed before `deadline`. */
@@ -27,6 +28,8 @@ type ConnectorOptions = Pick<
  * the timeout of a request.
  */
 const TCP_LIMIT_MS = 1_000
+/** Limit of the connections that are opened only to use more source addresses, which can be a whole network. */
+const MAX_SPREAD_SOURCES = 64
 
 /**
  * Opens connections: chooses the address, limits how many are opened per turn, and pauses after failures. Throws
@@ -67,9 +70,10 @@ export class Connector {
     return this.resolver.waiting
   }
 
-  /** Number of connections that it takes to use all addresses. */
+  /** Number of connections that it takes to use all addresses, of the target and of this machine. */
   get paths(): number {
-    return Math.max(1, this.resolver.servers)
+    const servers = Math.max(1, this.resolver.servers)
+    return servers * Math.ceil(Math.min(localIpCount(), MAX_SPREAD_SOURCES) / servers)
   }
 
   /** The error of the last lookup, while it is cached. No connection can be opened until it expires. */

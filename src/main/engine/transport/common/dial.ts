@@ -13,6 +13,7 @@ import { openTunnel, proxyFailure, tunnelRequest } from './proxy.ts'
 import { loadTls } from '../../../system/tls.ts'
 import { secureContextOf } from './tls-context.ts'
 import { setAwakeTimeout } from '../../../system/awake-clock.ts'
+import { nextLocalIp } from '../../../system/local-ips.ts'
 
 /** The target of connections, and how they reach it. */
 export interface Destination extends Pick<CompiledRequest, 'host' | 'port' | 'tls' | 'trust' | 'proxy' | 'routes'> {
@@ -136,7 +137,7 @@ export class Attempt {
     const { port, firstTls, tunnel } = stages
     const callback = tunnel === null ? events.read : undefined
     const onread = callback === undefined ? undefined : { buffer: readBuffer, callback }
-    const options = { host: address, port, onread }
+    const options = { host: address, port, onread, localAddress: nextLocalIp(address) }
     this.socket = firstTls === null ? net.connect(options) : loadTls().connect({ ...options, ...firstTls })
     // In Node 22, tls.connect() ignores the options for these settings.
     this.socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS)

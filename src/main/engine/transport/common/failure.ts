@@ -72,6 +72,8 @@ export function describeSocketError(error: NodeJS.ErrnoException, connecting: bo
   const code = error.code ?? 'UNKNOWN'
   if (code === 'ETIMEDOUT') return { kind: connecting ? 'connect-timeout' : 'timeout', message: msg('socket.timedOut') }
   if (code === 'ECONNRESET' && connecting) return { kind: 'reset', message: msg('socket.resetConnecting') }
+  if (error.syscall === 'bind' && (code === 'EINVAL' || code === 'EADDRNOTAVAIL'))
+    return { kind: 'other', message: msg('socket.known', { problem: msg('socket.localIp'), code }) }
   const known = FAILURES.get(code)
   if (known !== undefined) return known
   if (!TLS_CODE.test(code)) return { kind: 'other', message: msg('socket.code', { code }) }

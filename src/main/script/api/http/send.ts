@@ -98,7 +98,7 @@ function unsentRequest(
 ): ScriptRequest {
   return {
     method,
-    url: withoutCredentials(address instanceof NamedUrl ? address.url : String(address)),
+    url: withoutCredentials(String(address)),
     headers: [],
     body: null,
     name: nameTag(params?.tags) ?? (address instanceof NamedUrl ? address.name : nameTag(user.tags)),
