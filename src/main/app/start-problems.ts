@@ -2,8 +2,9 @@ import type { Problem } from '../../shared/errors.ts'
 import { protocolOf } from '../../shared/task/protocol.ts'
 import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
+import { selectorProblems } from './selector-problems.ts'
 
-/** Mistakes in a task that its schema cannot find: gRPC calls that do not fit their service. */
+/** Mistakes in a task that its schema cannot find: invalid selectors, and gRPC calls that do not fit their service. */
 export async function startProblems(task: TaskSpec): Promise<Problem[]> {
   const workloads = hasScenarios(task)
     ? scenarioTasks(task).map(({ name, spec }) => ({ at: `scenarios.${name}.`, spec }))
@@ -14,5 +15,8 @@ export async function startProblems(task: TaskSpec): Promise<Problem[]> {
       const { grpcProblems } = await import('../engine/request/grpc-problems.ts')
       return (await grpcProblems(spec)).map((problem) => ({ ...problem, path: `${at}${problem.path}` }))
     })
-  return (await Promise.all(found)).flat()
+  const ofSelectors = workloads.flatMap(({ at, spec }) =>
+    selectorProblems(spec).map((problem) => ({ ...problem, path: `${at}${problem.path}` })),
+  )
+  return [...ofSelectors, ...(await Promise.all(found)).flat()]
 }

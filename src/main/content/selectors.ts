@@ -1,6 +1,9 @@
 import { createRequire } from 'node:module'
-import { AppError, problem } from '../../shared/errors.ts'
+import { AppError, problem, type Problem } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/expressions.ts'
+import type { Check } from '../../shared/task/expressions/check.ts'
+import type { Syntax } from '../../shared/task/expressions/expression-text.ts'
+import type { Extraction } from '../../shared/task/expressions/extraction.ts'
 import { SELECTOR_EXAMPLES, type Selector } from '../../shared/task/expressions/selector.ts'
 import type * as Css from './css-query.ts'
 import type * as Json from './json-query.ts'
@@ -32,6 +35,28 @@ export function compileJsonQuery(query: string, path: string): Json.JsonQuery {
   return validated(() => jsonQuery(query), query, path, '$.items[?@.price < 10 || @.sale].sku')
 }
 
+/**
+ * What the libraries refuse in a check or an extraction.
+ * @param fill replaces the variables of its query.
+ */
+export function queryProblems(
+  expression: Check | Extraction,
+  path: string,
+  fill: (query: string, syntax: Syntax) => string = (query) => query,
+): readonly Problem[] {
+  try {
+    if ('selector' in expression) {
+      const { selector } = expression
+      queryOf({ ...selector, query: fill(selector.query, selector.language) }, path)
+    } else if ('path' in expression && expression.path.query !== undefined)
+      compileJsonQuery(fill(expression.path.query, 'jsonpath'), path)
+    return []
+  } catch (error) {
+    if (error instanceof AppError) return error.problems
+    throw error
+  }
+}
+
 function queryOf(selector: Selector, path: string): MarkupQuery {
   const { query } = selector
   if (selector.language === 'css') {
@@ -46,7 +71,10 @@ function validated<T>(compile: () => T, query: string, path: string, example: st
   try {
     return compile()
   } catch (cause) {
-    const message = msg('selector.invalid', { selector: JSON.stringify(query), reason: (cause as Error).message })
+    const message = msg('selector.invalid', {
+      selector: JSON.stringify(query),
+      reason: (cause as Error).message.trim(),
+    })
     const problems = [problem(path, message, msg('hint.exampleAfterColon', { example }))]
     throw new AppError('bad-input', message, { problems, cause })
   }

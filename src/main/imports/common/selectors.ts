@@ -1,8 +1,7 @@
 import { parseCheck } from '../../../shared/task/expressions/check.ts'
-import type { Check } from '../../../shared/task/expressions/check.ts'
-import { parseExtraction, type Extraction } from '../../../shared/task/expressions/extraction.ts'
+import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
 import { formatSelector } from '../../../shared/task/expressions/selector.ts'
-import { compileJsonQuery, compileSelector } from '../../content/selectors.ts'
+import { queryProblems } from '../../content/selectors.ts'
 
 /** Converts the CSS selectors and XPaths of other tools. */
 
@@ -24,21 +23,11 @@ export function xpathSelector(query: string, aliases = ''): string {
 /** Whether a task can run this extraction. Other tools extend the languages, for example with XPath 2. */
 export function isValidExtraction(expression: string): boolean {
   const parsed = parseExtraction(expression)
-  return parsed.ok && compiles(parsed.extraction)
+  return parsed.ok && queryProblems(parsed.extraction, '').length === 0
 }
 
 /** Like {@link isValidExtraction}. */
 export function isValidCheck(expression: string): boolean {
   const parsed = parseCheck(expression)
-  return parsed.ok && compiles(parsed.check)
-}
-
-function compiles(parsed: Check | Extraction): boolean {
-  try {
-    if ('selector' in parsed) compileSelector(parsed.selector, '')
-    else if ('path' in parsed && parsed.path.query !== undefined) compileJsonQuery(parsed.path.query, '')
-    return true
-  } catch {
-    return false
-  }
+  return parsed.ok && queryProblems(parsed.check, '').length === 0
 }
