@@ -17,6 +17,7 @@ import { createVitals } from '../system/vitals.ts'
 import { VERSION } from '../version.ts'
 import { DeliveredResults, infoMetric } from './node-metrics.ts'
 import { resolveNodeId } from './node-id.ts'
+import type { NodeLog } from './request-log.ts'
 
 /** A process that only takes part in a cluster. It has no screens, and stores nothing but its id. */
 export interface Member {
@@ -51,6 +52,7 @@ export interface WorkerOptions extends MemberOptions {
   priority: number
   /** Engine threads per run; 0: the engine chooses. */
   threads: number
+  requestLog?: NodeLog | undefined
 }
 
 /** Joins as a load node. Throws the errors of `awaitRedisBackend`. */
@@ -58,10 +60,11 @@ export function joinAsWorker(options: WorkerOptions): Promise<Member> {
   const { node: config, priority, onNotice } = options
   return join(options, 'node', ({ parts, identity, vitals, onIdTaken }) => {
     const results = new DeliveredResults(parts.cluster)
+    const engine = createEngine(options.entries, undefined, async () => config.allowHosts)
     const node = startNode({
       ...parts,
       cluster: results.cluster,
-      engine: createEngine(options.entries, undefined, async () => config.allowHosts),
+      engine: options.requestLog?.logging(engine, parts.tasks) ?? engine,
       vitals,
       identity: { ...identity, startedAt: Date.now(), role: priority > 0 ? 'auto' : 'worker', priority },
       threads: options.threads,

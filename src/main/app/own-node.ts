@@ -13,6 +13,7 @@ import type { NodeLimits, NodeNotice } from '../node/common/driver.ts'
 import { startNode, type RunningNode } from '../node/node.ts'
 import { createVitals } from '../system/vitals.ts'
 import { VERSION } from '../version.ts'
+import type { NodeLog } from './request-log.ts'
 
 export interface OwnNodeOptions {
   entries: EngineEntries
@@ -28,6 +29,7 @@ export interface OwnNodeOptions {
   stays?: boolean
   /** False if only the other nodes of the cluster generate load. */
   carriesLoad?: boolean
+  requestLog?: NodeLog | undefined
 }
 
 export interface OwnNodeParts {
@@ -58,6 +60,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
   const vitals = createVitals(options.stays === true ? {} : { detailAfterMs: Infinity })
   // Only node lists show the event-loop delay. A local `stampede run` is in no list, so it measures less often.
   const isListed = options.stays === true || backend.mode !== 'local'
+  const engine = createEngine(options.entries, options.ahead, allowedHosts)
   const node = startNode({
     cluster: backend.cluster,
     tasks,
@@ -71,7 +74,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
       version: VERSION,
       runtime: process.versions.node,
     },
-    engine: createEngine(options.entries, options.ahead, allowedHosts),
+    engine: options.requestLog?.logging(engine, tasks) ?? engine,
     vitals: (isBusy) => vitals.read(isBusy && isListed),
     threads: options.threads ?? 0,
     // In a cluster, this is stored with each own run instead, because a master also judges the runs of others.

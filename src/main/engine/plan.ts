@@ -4,6 +4,7 @@ import type { Sample, UserProgress } from '../../shared/results/sample.ts'
 import type { LoadPlan, LoadProfile } from '../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { LaneChoice } from './transport/common/lane-choice.ts'
+import type { LogTarget } from './measure/log/request-log.ts'
 
 /**
  * The interface of the engine. It makes load and does not depend on nodes, task states, Redis or Electron. Usage:
@@ -21,6 +22,8 @@ export interface EnginePlan {
   maxInFlight?: number | null
   /** Seed of everything random in the run; the same on every node. */
   seed: number
+  /** Set if the node keeps a request log. All lines arrive before the last sample. */
+  requestLog?: LogTarget
 }
 
 export interface Engine {

@@ -13,8 +13,11 @@ import type { Entries } from './open-app.ts'
 import { startHealth, whyNotReady, type HealthFlags } from './health.ts'
 import { firstSignal, unlessSignalled } from './signals.ts'
 import { printNotice, runUntilSignal, type StatusSource } from './staying.ts'
+import { withRequestLog } from '../output/request-log.ts'
+import type { NodeLog } from '../../app/request-log.ts'
+import type { RequestLogFlags } from '../input/request-log-flags.ts'
 
-export interface WorkerFlags extends NodeFlags, HealthFlags {
+export interface WorkerFlags extends NodeFlags, HealthFlags, RequestLogFlags {
   mayLead?: boolean
   threads?: string
 }
@@ -24,6 +27,10 @@ const PRIORITY = 5
 
 /** `stampede worker`: joins a cluster as a load node, and runs until it is stopped. */
 export async function worker(flags: WorkerFlags, entries: Entries): Promise<number> {
+  return withRequestLog(flags, (log) => work(flags, entries, log), { stays: true })
+}
+
+async function work(flags: WorkerFlags, entries: Entries, requestLog: NodeLog | undefined): Promise<number> {
   const { redis, node } = await clusterRequired(flags, 'A worker')
   const threads = parseThreads(flags.threads)
   const { joinAsWorker } = await import('../../app/member.ts')
@@ -37,6 +44,7 @@ export async function worker(flags: WorkerFlags, entries: Entries): Promise<numb
       priority,
       threads,
       entries,
+      requestLog,
       dataDir: dataDirOf(flags.dataDir),
       until,
       onNotice: printNotice,

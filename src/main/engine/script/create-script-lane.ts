@@ -15,7 +15,7 @@ import { ThresholdMetrics, withoutScenarioTags } from './threshold-metrics.ts'
 
 export interface RecordedScriptParts extends Pick<
   ScriptLaneParts,
-  'options' | 'mayReach' | 'createUser' | 'log' | 'timers'
+  'options' | 'mayReach' | 'createUser' | 'log' | 'timers' | 'watcher'
 > {
   load: LoadPlan
   share: Share

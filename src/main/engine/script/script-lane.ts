@@ -20,7 +20,7 @@ import type { Timers } from '../schedule/pacer.ts'
 import type { UserIds } from '../schedule/virtual-users.ts'
 import type { Lane } from '../transport/common/lane.ts'
 import type { ScriptChannels } from './script-channels.ts'
-import { ScriptRecorder } from './script-recorder.ts'
+import { ScriptRecorder, type ScriptWatcher } from './script-recorder.ts'
 import { ScriptRequests } from './script-requests.ts'
 import type { ScriptRequestsParts } from './script-requests.ts'
 import type { ScriptSockets } from './script-sockets.ts'
@@ -47,6 +47,7 @@ export interface ScriptLaneParts extends Pick<
   names: FoundNames
   log: ScriptHost['log']
   timers?: Timers
+  watcher?: ScriptWatcher | undefined
 }
 
 /**
@@ -80,6 +81,7 @@ export class ScriptLane implements Lane {
     this.#parts = parts
     this.#timers = timers
     this.#recorder = new ScriptRecorder(recorder, names, new ThresholdMetrics(parts.spec), (user) => this.#cancel(user))
+    this.#recorder.watcher = parts.watcher
     this.#requests = new ScriptRequests({ ...parts, sink: this.#recorder })
     this.#pauses = new ThinkQueue(timers, (slot) => this.#continue(slot))
     this.#services = {

@@ -15,11 +15,18 @@ import type { ThresholdMetrics } from './threshold-metrics.ts'
 
 type Exchange = ScriptExchange<ScriptUser>
 
+/** Is told about each request, for the request log. */
+export interface ScriptWatcher extends Pick<ScriptRequestSink<ScriptUser>, 'sent' | 'resent'> {
+  /** @param status 0 without a response. */
+  ended(exchange: Exchange, status: number, failure: Failure | null): void
+}
+
 /**
  * Records the iterations of scripts. The totals count iterations, but the response and service times are those of single
  * requests, because an iteration also contains the pauses of the script. Requests are counted together by their names.
  */
 export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
+  watcher: ScriptWatcher | undefined
   readonly #recorder: Recorder
   readonly #names: FoundNames
   readonly #limited: ThresholdMetrics
@@ -43,7 +50,9 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     user.begin(n, dueAt, now, tally)
   }
 
-  sent({ user, dueAt, sentAt }: Exchange, bytes: number): void {
+  sent(exchange: Exchange, bytes: number): void {
+    this.watcher?.sent(exchange, bytes)
+    const { user, dueAt, sentAt } = exchange
     const { tally } = user!
     tally.requests++
     this.transferred(user!, bytes, 0)
@@ -51,7 +60,9 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     this.#recorder.lastSentAt = sentAt
   }
 
-  resent({ user }: Exchange, bytes: number): void {
+  resent(exchange: Exchange, bytes: number): void {
+    this.watcher?.resent(exchange, bytes)
+    const { user } = exchange
     const { tally } = user!
     tally.resent++
     tally.requests++
@@ -71,6 +82,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     head: Buffer | null = null,
     body: Buffer | null = null,
   ): void {
+    this.watcher?.ended(exchange, status, failure)
     const { user, sentAt, headAt } = exchange
     if (!user!.isActive) return
     const { tally } = user!
@@ -82,6 +94,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
   }
 
   failed(exchange: Exchange, failure: Failure): void {
+    this.watcher?.ended(exchange, 0, failure)
     if (!exchange.user!.isActive) return
     const place = this.#ended(exchange, 0, failure)
     exchange.user!.isUnanswered = true

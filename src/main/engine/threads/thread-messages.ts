@@ -17,6 +17,7 @@ import type { ThreadVitals } from '../measure/health.ts'
 import type { LaneName } from '../transport/common/lane-choice.ts'
 import type { LeaseEnd } from './run-lease.ts'
 import type { TickerLink } from './ticker.ts'
+import type { LogSettings } from '../measure/log/request-log.ts'
 
 /** Messages between the engine and its threads. */
 
@@ -44,6 +45,7 @@ export interface ThreadPlan {
   ticker: TickerLink | null
   /** See run-lease.ts. */
   lease: SharedArrayBuffer
+  requestLog?: LogSettings | undefined
 }
 
 export type ThreadCommand =
@@ -71,6 +73,8 @@ export type ThreadCommand =
 
 export type ThreadReport =
   | { type: 'ready' }
+  /** Lines of the request log. */
+  | { type: 'requests'; lines: string }
   | { type: 'refused'; error: WireError }
   | { type: 'second'; second: ThreadSecond }
   /** A script has written a line to its log. */

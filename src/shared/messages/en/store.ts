@@ -26,6 +26,17 @@ export const store = {
   'store.unavailable': 'The task store {path} is not available: {reason}.',
   'store.closeOtherProgram': 'Close the program that is writing to it, or use another data folder.',
   'store.freeSpace': 'Free some space, or make the data folder writable.',
+  'requestLog.noFile': 'The request log needs the name of a file, such as requests.csv.',
+  'requestLog.limitInvalid': '"{limit}" is not a valid size for the request log. For example, write 500MB or 2GB.',
+  'requestLog.formatInvalid': '"{format}" is not a format of the request log. The formats are {formats}.',
+  'requestLog.unwritable': 'The request log {path} cannot be written: {reason}.',
+  'requestLog.chooseFile': 'Choose a file in an existing folder that you can write to.',
+  'requestLog.limit': 'The request log has reached its size limit of {limit}.',
+  'requestLog.slow': 'The disk is too slow for the request log.',
+  'requestLog.leftOut': '{reason} Lines left out: {lines}.',
+  'requestLog.written': 'Requests logged in {path}: {lines}',
+  'requestLog.ownOnly':
+    'The request log has only the requests of this node. Start each worker with its own --request-log.',
 } as const
 
 export const msg = messagesOf({ ...common, ...store })

@@ -4,7 +4,7 @@ import { MASK } from '../masking.ts'
 /** Finds known secrets in a text, also if they are escaped or encoded. */
 
 /** Shorter secrets are not searched for, because they would match unrelated text. */
-const SHORTEST_SECRET = 4
+export const SHORTEST_SECRET = 4
 const SHORTEST_BASE64 = 8
 /** Characters that no encoding changes. */
 const PLAIN = /^[\w.~-]$/

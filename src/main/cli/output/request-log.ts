@@ -1,0 +1,38 @@
+import { AppError } from '../../../shared/errors.ts'
+import { translate } from '../../../shared/locales/translate.ts'
+import type { Message } from '../../../shared/messages/message.ts'
+import type { NodeLog } from '../../app/request-log.ts'
+import type { RequestLogFlags } from '../input/request-log-flags.ts'
+import { EXIT } from './exit-codes.ts'
+import { languageOf } from './terminal.ts'
+
+/**
+ * Executes a command with the request log that its flags ask for, and then says what the log holds. Resolves with the
+ * exit code.
+ * @param stays the command runs until it is stopped, so it warns as soon as lines are left out.
+ */
+export async function withRequestLog(
+  flags: RequestLogFlags & { lang?: string; quiet?: boolean },
+  command: (log: NodeLog | undefined) => Promise<number>,
+  { stays = false } = {},
+): Promise<number> {
+  const { requestLog: file, requestLogFailed: failedOnly, requestLogFormat: format, requestLogLimit: limit } = flags
+  if (file === undefined) {
+    if ((failedOnly ?? format ?? limit) === undefined) return command(undefined)
+    throw new AppError('bad-input', 'The request log has options, but no file.', {
+      hint: 'Add --request-log requests.csv.',
+    })
+  }
+  const print = (text: Message, prefix = 'warning: '): void =>
+    void process.stderr.write(`${prefix}${translate(languageOf(flags.lang), text)}\n`)
+  const { openRequestLog } = await import('../../app/request-log.ts')
+  const log = await openRequestLog({ file, failedOnly, format, limit }, (text) => stays && print(text))
+  const code = await command(log).catch(async (error: unknown) => {
+    for (const warning of (await log.close(true)).warnings) print(warning)
+    throw error
+  })
+  const { written, warnings, hasFailed } = await log.close(stays)
+  if (flags.quiet !== true) print(written, '')
+  for (const warning of warnings) print(warning)
+  return hasFailed && code === EXIT.passed ? EXIT.outputFailed : code
+}

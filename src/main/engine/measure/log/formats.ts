@@ -1,0 +1,70 @@
+import type { ErrorKind } from '../../../../shared/errors.ts'
+
+/** `resent`: the server closed the connection or refused the stream. The next attempt has a line of its own. */
+export type LoggedErrorKind = ErrorKind | 'cancelled' | 'resent'
+
+/** One request as the log shows it, without secrets. Times are ms. Null: does not apply. */
+export interface RequestLine {
+  /** ISO 8601, UTC. */
+  time: string
+  run: string
+  scenario: string | null
+  user: number | null
+  iteration: number | null
+  step: string | null
+  method: string | null
+  url: string
+  status: number | null
+  total_ms: number
+  blocked_ms: number
+  dns_ms: number | null
+  connect_ms: number | null
+  tls_ms: number | null
+  waiting_ms: number | null
+  receiving_ms: number | null
+  bytes_sent: number | null
+  bytes_received: number | null
+  error_kind: LoggedErrorKind | null
+  error: string | null
+}
+
+export interface LogFormat {
+  /** File extensions that select the format. */
+  extensions: readonly string[]
+  header: string
+  /** Returns whole lines. Line breaks in values must be escaped or replaced. */
+  write: (line: RequestLine) => string
+}
+
+export type LogFormatName = 'csv' | 'jsonl'
+
+export const LOG_FORMATS: Record<LogFormatName, LogFormat> = {
+  csv: {
+    extensions: ['csv'],
+    header:
+      'time,run,scenario,user,iteration,step,method,url,status,total_ms,blocked_ms,dns_ms,connect_ms,tls_ms,' +
+      'waiting_ms,receiving_ms,bytes_sent,bytes_received,error_kind,error\n',
+    write: csvLine,
+  },
+  jsonl: { extensions: ['jsonl', 'ndjson', 'json'], header: '', write: (line) => `${JSON.stringify(line)}\n` },
+}
+
+function csvLine(line: RequestLine): string {
+  return (
+    `${line.time},${line.run},${cell(line.scenario)},${line.user ?? ''},${line.iteration ?? ''},${cell(line.step)},` +
+    `${cell(line.method)},${cell(line.url)},${line.status ?? ''},${line.total_ms},${line.blocked_ms},` +
+    `${line.dns_ms ?? ''},${line.connect_ms ?? ''},${line.tls_ms ?? ''},${line.waiting_ms ?? ''},` +
+    `${line.receiving_ms ?? ''},${line.bytes_sent ?? ''},${line.bytes_received ?? ''},${line.error_kind ?? ''},` +
+    `${cell(line.error)}\n`
+  )
+}
+
+/** A text may come from the server, so one that a spreadsheet would execute as a formula gets an apostrophe. */
+function cell(text: string | null): string {
+  if (text === null) return ''
+  if (!/^[=+@\t-]|[",\r\n]/.test(text)) return text
+  return `"${text
+    .replace(/^[=+@\t-]/, "'$&")
+    .replace(/[\r\n]+/g, ' ')
+    .replaceAll('"', '""')}"`
+}

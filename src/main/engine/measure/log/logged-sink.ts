@@ -1,0 +1,78 @@
+import { decorated } from '../../../../shared/decorated.ts'
+import type { Origin } from '../../transport/common/compiled-request.ts'
+import { authorityOf } from '../../transport/common/compiled-request.ts'
+import type { LaneSink } from '../../transport/common/lane.ts'
+import { LoggedRequest, type LoggedFailure, type RequestLog } from './request-log.ts'
+
+/** Knows what the numbers that a lane reports stand for. */
+export interface RequestDetails {
+  /** Adds who sends the request, and to where. Returns false if it does not belong in the log. */
+  describe(request: LoggedRequest, n: number): boolean
+  /** Called after the response was checked. Returns why it has failed. */
+  checked?(request: LoggedRequest, n: number, now: number): LoggedFailure | null
+}
+
+/** Returns a sink that also logs each request. Runs without a log do not have it, so they pay nothing. */
+export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDetails): LaneSink {
+  const inFlight = log.inFlight<number>()
+  /** Of the connection that has just opened. Its first request is sent in the same turn. */
+  let opening: LoggedRequest['opening'] = null
+  const begin = (dueAt: number, sentAt: number, n: number): LoggedRequest | undefined => {
+    const request = new LoggedRequest()
+    request.dueAt = dueAt
+    request.sentAt = sentAt
+    return details.describe(request, n) ? request : undefined
+  }
+  const take = (n: number): LoggedRequest | undefined => {
+    const request = inFlight.get(n)
+    inFlight.delete(n)
+    return request
+  }
+  return decorated(sink, {
+    connected(...phases) {
+      opening = { lookingUp: phases[0], connecting: phases[1], tlsHandshaking: phases[2] }
+      queueMicrotask(() => (opening = null))
+      sink.connected(...phases)
+    },
+    sent(dueAt, sentAt, bytes, n) {
+      const request = begin(dueAt, sentAt, n)
+      if (request !== undefined) {
+        request.bytesSent = bytes
+        request.opening = opening
+        inFlight.set(n, request)
+      }
+      opening = null
+      sink.sent(dueAt, sentAt, bytes, n)
+    },
+    resent(dueAt, bytes, n) {
+      if (inFlight.has(n)) log.resent(inFlight.get(n)!, bytes)
+      sink.resent?.(dueAt, bytes, n)
+    },
+    done(dueAt, sentAt, headAt, now, status, bytes, head, body, n, ...more) {
+      const request = take(n)
+      log.refusal = null
+      sink.done(dueAt, sentAt, headAt, now, status, bytes, head, body, n, ...more)
+      if (request === undefined) return
+      request.headAt = headAt
+      request.status = status || null
+      request.bytesReceived = bytes
+      log.ended(request, now, details.checked?.(request, n, now) ?? log.refusal)
+    },
+    failed(dueAt, sentAt, now, kind, message, bytes, n) {
+      const request = take(n) ?? begin(dueAt, sentAt, n)
+      if (request !== undefined) log.ended(Object.assign(request, { bytesReceived: bytes }), now, { kind, message })
+      sink.failed(dueAt, sentAt, now, kind, message, bytes, n)
+    },
+    cancelled(dueAt, sentAt, n) {
+      if (inFlight.has(n)) log.cancelled(take(n)!)
+      sink.cancelled(dueAt, sentAt, n)
+    },
+  })
+}
+
+/** Scheme, host and port, without a default port. @param scheme the one without TLS. */
+export function originOf(target: Origin, scheme = 'http'): string {
+  return target.secure
+    ? `${scheme}s://${authorityOf(target).replace(/:443$/, '')}`
+    : `${scheme}://${authorityOf(target).replace(/:80$/, '')}`
+}

@@ -1,0 +1,49 @@
+import type { ScriptSpec } from '../../../shared/task/script.ts'
+import { cached } from '../measure/log/log-masking.ts'
+import { LoggedRequest, type RequestLog } from '../measure/log/request-log.ts'
+import { scrubberOfScript } from '../request/scrubber.ts'
+import type { ScriptWatcher } from './script-recorder.ts'
+import type { ScriptExchange } from './script-requests.ts'
+import type { ScriptUser } from './script-user.ts'
+
+type Exchange = ScriptExchange<ScriptUser>
+
+/** Logs the HTTP requests, WebSocket handshakes and gRPC calls of a script. */
+export function loggedScript(log: RequestLog, script: ScriptSpec): ScriptWatcher {
+  const inFlight = log.inFlight<Exchange>()
+  const cleanName = cached(scrubberOfScript(script))
+  const begin = (exchange: Exchange): LoggedRequest => {
+    // Exchanges are reused. If this one is still known, its earlier request has never ended.
+    const earlier = inFlight.get(exchange)
+    if (earlier !== undefined) log.cancelled(earlier)
+    const { user, target } = exchange
+    const request = new LoggedRequest()
+    request.user = user!.id + (script.userOffset ?? 0)
+    request.iteration = user!.n
+    request.step = cleanName(exchange.name)
+    request.method = exchange.request.method
+    request.url = target === null ? exchange.request.url : target.origin + exchange.path
+    request.dueAt = exchange.dueAt
+    request.sentAt = exchange.sentAt
+    request.opening = exchange.opening
+    return request
+  }
+  return {
+    sent(exchange, bytes) {
+      const request = begin(exchange)
+      // WebSockets and gRPC count their bytes per connection.
+      request.bytesSent = bytes || null
+      inFlight.set(exchange, request)
+    },
+    resent: (exchange, bytes) => log.resent(inFlight.get(exchange)!, bytes),
+    ended(exchange, status, failure) {
+      const request = exchange.sentAt === 0 ? begin(exchange) : inFlight.get(exchange)
+      if (request === undefined) return
+      inFlight.delete(exchange)
+      request.headAt = exchange.headAt
+      request.status = status || null
+      request.bytesReceived = request.bytesSent === null ? null : exchange.received
+      log.ended(request, exchange.endedAt, failure)
+    },
+  }
+}
