@@ -1,21 +1,14 @@
-import { english, type Language } from '../../../shared/messages/message.ts'
-import { EXPORT_FORMATS } from '../../../shared/contract/contract.ts'
-import { AppError, explanationOf } from '../../../shared/errors.ts'
+import { resolve } from 'node:path'
+import type { Language } from '../../../shared/messages/message.ts'
+import { AppError } from '../../../shared/errors.ts'
 import type { RunView } from '../../../shared/results/run.ts'
 import type { Point } from '../../../shared/results/summary.ts'
 import { extensionOf } from '../../../shared/task/request/file-type.ts'
-import { comparisonOf, exportRun, type ExportSource } from '../../report/exports.ts'
+import { comparisonOf, type ExportSource } from '../../report/exports.ts'
+import type { RequestLogFlags } from '../input/request-log-flags.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { formatOfFile } from './file-format.ts'
-import type { MetricsSender } from './otlp.ts'
-import { ResultFile } from './result-file.ts'
-
-const FORMATS = ['ndjson', ...EXPORT_FORMATS] as const
-/** Prefix of an output that sends metrics during the run instead of writing a file: `otlp=http://collector:4318`. */
-const OTLP = 'otlp='
-type Format = (typeof FORMATS)[number] | typeof SUMMARY_EXPORT
-/** The format that `--summary-export` writes, as in k6. */
-const SUMMARY_EXPORT = 'summary-export' as const
+import { OUTPUTS, STDOUT, summaryExportOutput, type Output } from './output-table.ts'
 
 /** The outputs of a run. */
 export interface Outputs {
@@ -31,61 +24,60 @@ export interface Outputs {
   close(): void
 }
 
-interface FileOutput {
-  format: Format
-  path: string
-  file: ResultFile
+interface WantedOutput {
+  /** A key of {@link OUTPUTS}. */
+  name: string
+  target: string
 }
 
-/** Opens one format on stdout and any number of files. A bad path fails before the first request. */
+/** Opens one format on stdout and any number of other outputs. A bad path fails before the first request. */
 export function openOutputs(flags: RunFlags): Outputs {
-  const all = flags.out ?? []
-  const metrics = new MetricsOutput(all.filter((output) => output.startsWith(OTLP)).map(parseCollector))
-  const wanted = all.filter((output) => !output.startsWith(OTLP)).map(parseOutput)
-  const printed = printedFormat(flags, wanted)
-  const files = openFiles([
-    ...wanted.filter(({ path }) => path !== '-'),
-    ...(flags.summaryExport === undefined ? [] : [{ format: SUMMARY_EXPORT, path: flags.summaryExport }]),
-  ])
-  const lines = files.filter(({ format }) => format === 'ndjson')
+  const wanted = (flags.out ?? []).map(parseOutput)
+  refuseFileOfLog(flags, [...wanted.map(({ target }) => target), flags.summaryExport])
+  const printed = printedOutput(flags, wanted)
+  const others: Output[] = []
+  const close = (): void => others.forEach((output) => output.discard?.())
+  try {
+    for (const { name, target } of wanted) if (target !== STDOUT) others.push(OUTPUTS.get(name)!(target))
+    if (flags.summaryExport !== undefined) others.push(summaryExportOutput(flags.summaryExport))
+  } catch (error) {
+    close()
+    throw error
+  }
+  const all = printed === null ? others : [printed, ...others]
   return {
-    view: (view) => metrics.show(view),
-    point(point) {
-      const line = `${JSON.stringify(point)}\n`
-      if (printed === 'ndjson') process.stdout.write(line)
-      for (const { file } of lines) file.write(line)
-    },
+    view: (view) => all.forEach((output) => output.view?.(view)),
+    point: (point) => all.forEach((output) => output.point?.(point)),
     async summary(source, language, color, own = null) {
-      process.stdout.write(
-        printed === null
-          ? (own ??
-              (await import('./summary.ts')).renderSummary(
-                source.summary,
-                language,
-                color,
-                await comparisonOf(source),
-                source.spec ?? {},
-              ))
-          : await textOf(printed, source, language),
-      )
-      const [, ...written] = await Promise.all([
-        metrics.close(),
-        ...files.map((output) => finish(output, source, language)),
-      ])
-      return written.every(Boolean)
+      if (printed === null) process.stdout.write(own ?? (await readableSummary(source, language, color)))
+      else await printed.end(source, language)
+      return (await Promise.all(others.map((output) => output.end(source, language)))).every(Boolean)
     },
-    close() {
-      for (const { file } of files) file.discard()
-    },
+    close,
   }
 }
 
-/** The format on stdout; null for the readable summary. */
-function printedFormat({ json, ndjson }: RunFlags, wanted: readonly { format: Format; path: string }[]): Format | null {
+async function readableSummary(source: ExportSource, language: Language, color: boolean): Promise<string> {
+  const { renderSummary } = await import('./summary.ts')
+  return renderSummary(source.summary, language, color, await comparisonOf(source), source.spec ?? {})
+}
+
+function refuseFileOfLog({ requestLog }: RequestLogFlags, targets: readonly (string | undefined)[]): void {
+  if (
+    requestLog !== undefined &&
+    targets.some((target) => target !== undefined && resolve(target) === resolve(requestLog))
+  )
+    throw new AppError('bad-input', `The request log and a result cannot both be written to ${requestLog}.`, {
+      hint: 'Give each output its own file.',
+    })
+}
+
+/** The output on stdout; null for the readable summary. */
+function printedOutput({ json, ndjson }: RunFlags, wanted: readonly WantedOutput[]): Output | null {
   const forms = [
-    ...(json === true ? ['json' as const] : []),
-    ...(ndjson === true ? ['ndjson' as const] : []),
-    ...wanted.filter(({ path }) => path === '-').map(({ format }) => format),
+    ...(json === true ? ['json'] : []),
+    ...(ndjson === true ? ['ndjson'] : []),
+    ...wanted.filter(({ target }) => target === STDOUT).map(({ name }) => name),
   ]
   if (json === true && ndjson === true)
     throw new AppError('bad-input', '--json and --ndjson cannot be used together.', {
@@ -95,81 +87,18 @@ function printedFormat({ json, ndjson }: RunFlags, wanted: readonly { format: Fo
     throw new AppError('bad-input', `Only one format can be printed, not ${forms.join(' and ')}.`, {
       hint: 'Write the others to files, e.g. -o json=result.json',
     })
-  return forms[0] ?? null
+  return forms[0] === undefined ? null : OUTPUTS.get(forms[0])!(STDOUT)
 }
 
-/** Reads `format=file`, or the name of a file whose extension shows the format. */
-function parseOutput(output: string): { format: Format; path: string } {
+/** Reads `name=target`, or the name of a file whose extension shows the format. */
+function parseOutput(output: string): WantedOutput {
   const implied = extensionOf(output) === 'ndjson' ? 'ndjson' : formatOfFile(output)
   // `xml=result.xml` is a wrong format, not the name of a file.
-  if (implied !== undefined && !output.includes('=')) return { format: implied, path: output }
-  const [format = '', ...rest] = output.split('=')
-  const path = rest.join('=')
-  if ((FORMATS as readonly string[]).includes(format) && path !== '') return { format: format as Format, path }
+  if (implied !== undefined && !output.includes('=')) return { name: implied, target: output }
+  const [name = '', ...rest] = output.split('=')
+  const target = rest.join('=')
+  if (OUTPUTS.has(name) && target !== '') return { name, target }
   throw new AppError('bad-input', `--out: "${output}" is not a valid output.`, {
-    hint: `Write a file such as report.html, or format=file, such as k6=summary.json. The formats are ${FORMATS.join(', ')}. To send metrics during the run, write otlp=http://collector:4318.`,
+    hint: `Write a file such as report.html, or format=file, such as k6=summary.json. The formats are ${[...OUTPUTS.keys()].join(', ')}. To send metrics during the run, write otlp=http://collector:4318.`,
   })
-}
-
-function parseCollector(output: string): string {
-  const address = output.slice(OTLP.length)
-  if (/^https?:$/.test(URL.parse(address)?.protocol ?? '')) return address
-  throw new AppError('bad-input', `--out: "${address}" is not a valid OpenTelemetry collector address.`, {
-    hint: 'For example, write otlp=http://collector:4318.',
-  })
-}
-
-/** Sends the metrics of the run while it is running. Its modules are loaded only if they are needed. */
-class MetricsOutput {
-  readonly #addresses: readonly string[]
-  #senders: Promise<MetricsSender[]> | null = null
-
-  constructor(addresses: readonly string[]) {
-    this.#addresses = addresses
-  }
-
-  show(view: RunView): void {
-    if (this.#addresses.length === 0) return
-    this.#senders ??= import('./otlp.ts').then(({ sendMetrics }) => this.#addresses.map(sendMetrics))
-    void this.#senders.then((senders) => senders.forEach((sender) => sender.show(view)))
-  }
-
-  /** If the metrics cannot be sent, the reason is printed, and the exit code does not change. */
-  async close(): Promise<void> {
-    const problems = await Promise.all((await this.#senders)?.map((sender) => sender.close()) ?? [])
-    for (const [index, problem] of problems.entries())
-      if (problem !== null)
-        process.stderr.write(`cannot send metrics to ${new URL(this.#addresses[index]!).host}: ${problem}\n`)
-  }
-}
-
-/** Opens all files. If one fails, the others are discarded. */
-function openFiles(wanted: readonly { format: Format; path: string }[]): FileOutput[] {
-  const files: FileOutput[] = []
-  try {
-    for (const { format, path } of wanted) files.push({ format, path, file: new ResultFile(path) })
-    return files
-  } catch (error) {
-    for (const { file } of files) file.discard()
-    throw error
-  }
-}
-
-/** Writes a file after the result was printed. If that fails, prints the error and resolves with false. */
-async function finish({ format, path, file }: FileOutput, source: ExportSource, language: Language): Promise<boolean> {
-  try {
-    await file.end(await textOf(format, source, language))
-    return true
-  } catch (error) {
-    file.discard()
-    process.stderr.write(
-      `cannot write ${path}: ${error instanceof AppError ? english(explanationOf(error)) : (error as Error).message}\n`,
-    )
-    return false
-  }
-}
-
-async function textOf(format: Format, source: ExportSource, language: Language): Promise<string> {
-  if (format === SUMMARY_EXPORT) return (await import('../../report/k6-data.ts')).k6ExportOf(source.summary)
-  return format === 'ndjson' ? `${JSON.stringify(source.summary)}\n` : exportRun(format, source, { language })
 }
