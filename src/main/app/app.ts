@@ -204,8 +204,8 @@ async function openContext(options: AppOptions): Promise<Context> {
     ...(await settings()).allowedHosts,
   ]
   const background = new BackgroundWork()
-  const scripts = new ScriptStages({ entry: options.entries.process, allowedHosts })
-  const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text))
+  const scripts = new ScriptStages({ entry: options.entries.process, allowedHosts, requestLog: options.requestLog })
+  const steps = new StepStages(allowedHosts, (text) => board.notify('warn', text), undefined, options.requestLog)
   const stages = new RunStages({
     scripts,
     steps,

@@ -19,6 +19,8 @@ export interface ScriptProcessOptions {
   lateCode?: AppErrorCode
   readable?: readonly string[]
   signal?: AbortSignal
+  /** Receives lines of the request log. */
+  onRequests?: ((lines: string) => void) | undefined
   listener?: TryListener | undefined
 }
 
@@ -32,13 +34,14 @@ export async function inScriptProcess<T extends 'inspected' | 'read' | 'generate
   entry: URL,
   command: ScriptCommand,
   answer: T,
-  { limitMs, lateCode = 'cannot-start', readable = [], signal, listener }: ScriptProcessOptions,
+  { limitMs, lateCode = 'cannot-start', readable = [], signal, onRequests, listener }: ScriptProcessOptions,
 ): Promise<Answer<T>> {
   const process = restrictedProcess<ScriptCommand, ScriptReport>({ entry, readable })
   const result = Promise.withResolvers<Answer<T>>()
   process.onMessage((report) => {
     if (report.type === 'log') printLog(report.level, report.text)
     else if (report.type === 'seen') listener?.(report.event)
+    else if (report.type === 'requests') onRequests?.(report.lines)
     else if (report.type === 'failed') result.reject(AppError.from(report.error))
     else if (report.type === answer) result.resolve(report as Answer<T>)
   })

@@ -8,6 +8,7 @@ import type { Scrub } from '../engine/request/scrubber.ts'
 import type { CalledScript, StageResults } from '../engine/script/call-script.ts'
 import { NO_RESULTS, type Stages } from './stage-results.ts'
 import type { TryListener } from '../../shared/contract/try-event.ts'
+import type { NodeLog } from './request-log.ts'
 
 /** Time limits for `setup()`, `teardown()` and `handleSummary()`, the same as in k6. */
 const STAGE_LIMIT_MS = 60_000
@@ -33,6 +34,7 @@ export interface ScriptStagesParts {
   entry: URL
   /** Public hosts that they may send requests to. */
   allowedHosts: () => Promise<readonly string[]>
+  requestLog?: NodeLog | undefined
   /** Sees the requests and checks of the functions. */
   listener?: TryListener
 }
@@ -69,7 +71,7 @@ export class ScriptStages {
     if (!hasScript(spec)) return spec
     for (const [id, { teardown }] of this.#runs) if (teardown !== null) this.#runs.delete(id)
     const script = await this.#withArrays({ ...spec, script: withoutRunData(spec.script) })
-    const called = await this.#execute('setup', { ...spec, script })
+    const called = await this.#execute('setup', runId, { ...spec, script })
     refuseFailed('setup', called)
     const setupData = JSON.stringify(called?.value)
     const ready: ScriptTask = { ...spec, script: { ...script, ...(setupData === undefined ? {} : { setupData }) } }
@@ -92,14 +94,14 @@ export class ScriptStages {
   /** Call when the run has ended. Waits for `teardown()`. If that throws, the error is printed and returned. */
   async tearDown(runId: string): Promise<ScriptTeardown> {
     const run = this.#runs.get(runId)
-    return run === undefined ? { stages: null, error: null } : (run.teardown ??= this.#tearDown(run))
+    return run === undefined ? { stages: null, error: null } : (run.teardown ??= this.#tearDown(runId, run))
   }
 
-  async #tearDown({ spec, setup }: StartedRun): Promise<ScriptTeardown> {
+  async #tearDown(runId: string, { spec, setup }: StartedRun): Promise<ScriptTeardown> {
     let teardown = NO_RESULTS
     let error: Error | null = null
     try {
-      const called = await this.#execute('teardown', spec, dataOf(spec))
+      const called = await this.#execute('teardown', runId, spec, dataOf(spec))
       teardown = called?.results ?? NO_RESULTS
       refuseFailed('teardown', called)
     } catch (thrown) {
@@ -117,7 +119,7 @@ export class ScriptStages {
     if (spec !== undefined && isSwitchedOff('handleSummary', spec.script)) return {}
     if (spec === undefined || !mentions(spec.script, 'handleSummary')) return null
     const { summaryForScript } = await import('./script-summary.ts')
-    const called = await this.#execute('handleSummary', spec, summaryForScript(data, spec.script))
+    const called = await this.#execute('handleSummary', runId, spec, summaryForScript(data, spec.script))
     refuseFailed('handleSummary', called)
     return called === null ? null : ((called.value ?? {}) as Record<string, unknown>)
   }
@@ -134,20 +136,30 @@ export class ScriptStages {
   }
 
   /** Returns null if the script does not export the function, or an option switches it off. */
-  async #execute(name: Stage, spec: ScriptTask, argument?: unknown): Promise<CalledScript | null> {
+  async #execute(name: Stage, runId: string, spec: ScriptTask, argument?: unknown): Promise<CalledScript | null> {
     if (!mentions(spec.script, name) || isSwitchedOff(name, spec.script)) return null
     const { entry, allowedHosts, listener } = this.#parts
     if (name !== 'handleSummary') listener?.({ type: 'stage', stage: name })
+    const log = this.#parts.requestLog?.target({ run: runId, scenario: null, stage: name })
     // Few tasks have a script, so the code for it is loaded on demand.
     const { inScriptProcess } = await import('./script-process.ts')
     const { end } = await inScriptProcess(
       entry,
-      { type: 'call', spec, name, argument, allowedHosts: await allowedHosts(), isWatched: listener !== undefined },
+      {
+        type: 'call',
+        spec,
+        name,
+        argument,
+        allowedHosts: await allowedHosts(),
+        requestLog: log?.settings,
+        isWatched: listener !== undefined,
+      },
       'called',
       {
         limitMs: limitOf(name, spec.script.options),
         listener,
         ...LATE[name],
+        onRequests: log?.write,
         ...(name === 'setup' ? { signal: this.#closing.signal } : {}),
       },
     )

@@ -8,11 +8,13 @@ import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import { hasSteps, setupValues } from '../../shared/task/workload/steps.ts'
 import type { StepSpec, TaskSpec } from '../../shared/task/task.ts'
 import type { TryListener } from '../../shared/contract/try-event.ts'
+import type { NodeLog } from './request-log.ts'
 
 type StepTask = TaskSpec & { steps: StepSpec[] }
 
 interface Part {
   spec: StepTask
+  runId: string
   /** Gives the setup and the teardown the same values in `draw`, so the teardown can delete what the setup created. */
   seed: number
   /** Undefined for a task without scenarios. */
@@ -33,11 +35,18 @@ export class StepStages {
   readonly #allowedHosts: () => Promise<readonly string[]>
   readonly #warn: (text: Text) => void
   readonly #listener: TryListener | undefined
+  readonly #requestLog: NodeLog | undefined
   /** Runs that were started here. Those that have ended are kept until the next one starts. */
   readonly #runs = new Map<string, StartedRun>()
 
   /** @param allowedHosts public hosts that redirects may lead to. */
-  constructor(allowedHosts: () => Promise<readonly string[]>, warn: (text: Text) => void, listener?: TryListener) {
+  constructor(
+    allowedHosts: () => Promise<readonly string[]>,
+    warn: (text: Text) => void,
+    listener?: TryListener,
+    requestLog?: NodeLog,
+  ) {
+    this.#requestLog = requestLog
     this.#listener = listener
     this.#allowedHosts = allowedHosts
     this.#warn = warn
@@ -54,7 +63,7 @@ export class StepStages {
     try {
       for (const { name, spec: own } of [{ name: undefined, spec }, ...scenarioTasks(spec)]) {
         if (!hasSteps(own)) continue
-        const part = await this.#setUp({ spec: own, seed: randomInt(2 ** 32), scenario: name })
+        const part = await this.#setUp({ spec: own, runId, seed: randomInt(2 ** 32), scenario: name })
         const { steps } = part.spec
         parts.push(part)
         if (name === undefined) ready.steps = steps
@@ -100,13 +109,19 @@ export class StepStages {
     return errors
   }
 
-  async #execute({ spec, seed, scenario }: Part, stage: 'setup' | 'teardown'): Promise<readonly TryStep[]> {
+  async #execute({ spec, runId, seed, scenario }: Part, stage: 'setup' | 'teardown'): Promise<readonly TryStep[]> {
     const steps = spec.steps.flatMap(({ once, ...step }) => (once === stage ? [step] : []))
     if (steps.length === 0) return []
     const { stepOrder: _, flow: __, ...task } = spec
     const { executeOnce } = await import('../engine/try/try-once.ts')
+    const log = this.#requestLog?.target({ run: runId, scenario: scenario ?? null, stage })
     const known = stage === 'setup' ? {} : { setupValues: setupValues(spec.steps) }
-    const { steps: results = [] } = await executeOnce({ ...task, steps, ...known }, await this.#allowedHosts(), seed)
+    const { steps: results = [] } = await executeOnce(
+      { ...task, steps, ...known },
+      await this.#allowedHosts(),
+      seed,
+      log,
+    )
     this.#listener?.({ type: 'stage', stage, scenario })
     for (const step of results) this.#listener?.({ type: 'request', step })
     const failed = results.find(

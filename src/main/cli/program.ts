@@ -15,6 +15,7 @@ import type * as Tasks from './commands/tasks.ts'
 import type { TrendFlags } from './commands/trend.ts'
 import { addClusterFlags, addNodeFlags, collect, type NodeFlags } from './input/cluster-flags.ts'
 import { withK6Arguments } from './input/k6-flags.ts'
+import { REQUEST_LOG_FLAGS } from './input/request-log-flags.ts'
 import { addRunFlags, addTryFlags, withVariable, type RunFlags } from './input/run-flags.ts'
 import type { StoreFlags } from './input/stored.ts'
 import { singleQuoteWarning } from './input/windows.ts'
@@ -285,8 +286,7 @@ function addReplayFlags(command: Command): Command {
 function addServe(program: Command, entries: Entries, done: (code: number) => void): void {
   addHealthFlags(
     addNodeFlags(
-      program
-        .command('serve')
+      addRequestLogFlags(program.command('serve'))
         .description('start the web console and HTTP API for this machine or a cluster')
         .option('--port <n>', 'port to listen on, 0 for any free port', '7410')
         .option('--host <address>', 'address to listen on', '127.0.0.1')
@@ -305,8 +305,7 @@ function addServe(program: Command, entries: Entries, done: (code: number) => vo
 function addMembers(program: Command, entries: Entries, done: (code: number) => void): void {
   addHealthFlags(
     addNodeFlags(
-      program
-        .command('worker')
+      addRequestLogFlags(program.command('worker'))
         .description('join a cluster as a load generator')
         .option('--may-lead', 'allow this node to become master')
         .addOption(logOption())
@@ -328,6 +327,11 @@ function addMembers(program: Command, entries: Entries, done: (code: number) => 
   ).action(async (flags: Named<SentinelFlags>) =>
     done(await (await import('./commands/members.ts')).sentinel(named(flags))),
   )
+}
+
+function addRequestLogFlags(command: Command): Command {
+  for (const { flags, text } of REQUEST_LOG_FLAGS) command.addOption(withVariable(new Option(flags, text)))
+  return command
 }
 
 /** The `--log` flag of long-running commands. `run` defines the same flag in `run-flags.ts`. */

@@ -49,9 +49,14 @@ async function prepare(plan: EnginePlan, given: ProcessInput): Promise<void> {
     () => siblingsPercent,
   )
   limitMemory(given.memoryMb)
+  if (given.requestLog !== undefined) plan.requestLog = { settings: given.requestLog, write: sendRequests }
   run = await engine.prepare(plan, (note) => node.send({ type: 'note', note }))
   node.send({ type: 'ready', lane: run.lane, threads: run.threads })
   for await (const sample of run.samples()) node.send({ type: 'sample', sample })
+}
+
+function sendRequests(lines: string): void {
+  node.send({ type: 'requests', lines })
 }
 
 /** Limits the memory of the whole process, because the heap limit does not cover buffers such as bodies. */
@@ -88,7 +93,10 @@ async function executeScript(command: ScriptCommand): Promise<void> {
   if (command.type === 'call') useAwakeClock()
   if (command.type === 'inspect') node.send({ type: 'inspected', ...(await inspectScript(command, log)) })
   else
-    node.send({ type: 'called', end: await callScript(command, log, command.isWatched ? await watcher() : undefined) })
+    node.send({
+      type: 'called',
+      end: await callScript(command, log, sendRequests, command.isWatched ? await watcher() : undefined),
+    })
 }
 
 async function watcher(): Promise<(host: ScriptHost) => ScriptHost> {

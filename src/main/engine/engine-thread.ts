@@ -27,6 +27,7 @@ import { WARM_LIMIT_MS, type LaneOptions, type Lane } from './transport/common/l
 import { loadHttpLanes, loadLane } from './transport/load-lane.ts'
 import { RunPauses } from './threads/run-pauses.ts'
 import { useAwakeClock } from '../system/awake-clock.ts'
+import type { ThreadLog } from './threads/thread-log.ts'
 
 /** Entry point of an engine thread: builds its parts, then executes the commands of the engine. */
 
@@ -44,11 +45,14 @@ const { timeOrigin } = performance
 let tokens: readonly string[] = ['']
 const KEPT_TOKENS = 4
 
+let requestLog: ThreadLog | undefined
+
 async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun> {
   const { spec } = plan
   if (spec.script !== undefined) (await import('./script/prepare-thread.ts')).prepareThread()
   const userPlan = userPlanOf(plan)
   const data = cursorsOf(plan.data, plan.seed, userPlan.userOfIteration)
+  requestLog = await requestLogOf(plan, data)
   const ticker = plan.ticker === null ? null : new LinkedTicker(plan.ticker)
   const options: CommonOptions = {
     maxConnections: plan.maxConnections,
@@ -58,6 +62,7 @@ async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun>
     ...connectionAgeOf(spec),
     connectsPerTurn: CONNECTS_PER_TURN,
     maySend: (now) => lease.holds(now),
+    ...(requestLog === undefined ? {} : { watch: requestLog.steps }),
     ...(spec.transport.follow ? { mayReach: mayReachFor(spec, plan.allowedHosts) } : {}),
   }
   if (spec.transport.follow || spec.steps?.some(({ embedded }) => embedded !== undefined) === true) prepareTls(spec)
@@ -83,6 +88,7 @@ async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun>
     ...(hasScript(spec) ? { gracefulStopMs: gracefulStopMs(spec.script) } : {}),
     lastRow: lastRowOf(spec, data),
     emit: (second) => {
+      if (second.last) requestLog?.close()
       send({ type: 'second', second })
       // Deferred, because the last iteration may have ended within a callback of the lane.
       if (second.last) setImmediate(() => close(plan, lane, ticker))
@@ -101,6 +107,15 @@ function connectionAgeOf({ transport }: TaskSpec): Pick<LaneOptions, 'connection
 
 function userPlanOf({ spec, load, share }: ThreadPlan): UserPlan {
   return { load, share, userPool: spec.load.userPool, userOfIteration: hasUserRows(spec) ? new Map() : undefined }
+}
+
+async function requestLogOf(
+  { requestLog: settings, spec }: ThreadPlan,
+  data: Map<string, DataCursor>,
+): Promise<ThreadLog | undefined> {
+  if (settings === undefined) return undefined
+  const { openThreadLog } = await import('./threads/thread-log.ts')
+  return openThreadLog({ settings, write: (lines) => send({ type: 'requests', lines }) }, spec, data, () => tokens)
 }
 
 interface RecordedLane {
@@ -135,7 +150,8 @@ async function laneForRequest(
   const recorder = ofUsers ?? new Recorder(recorded)
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options: LaneOptions = Object.assign(common, { maxBodyBytes: checks.maxBodyBytes })
-  const direct = await loadLane(lane)
+  const plain = await loadLane(lane)
+  const direct = requestLog?.request(plain, recorder) ?? plain
   const createLane = spec.transport.follow
     ? (await import('./iteration/create-iteration-lane.ts')).withRedirects(direct, await loadHttpLanes())
     : direct
@@ -185,6 +201,7 @@ async function laneForScript(
     share,
     options,
     mayReach: mayReachFor(spec, allowedHosts),
+    watcher: requestLog?.script(),
     createUser: (id, host) => program.createUser(id + (spec.script.userOffset ?? 0), host),
     log,
   })

@@ -279,6 +279,7 @@ class ThreadedRun implements EngineRun {
       ...(this.#stepLanes === undefined ? {} : { stepLanes: this.#stepLanes }),
       ticker: ticker?.link ?? null,
       lease: this.#lease,
+      requestLog: this.#plan.requestLog?.settings,
     }
     worker.postMessage({ type: 'plan', plan } satisfies ThreadCommand, ticker === null ? [] : [ticker.link.port])
     return worker
@@ -290,6 +291,8 @@ class ThreadedRun implements EngineRun {
         return this.#readiness[index]!.resolve()
       case 'refused':
         return this.#fail(AppError.from(report.error))
+      case 'requests':
+        return this.#plan.requestLog?.write(report.lines)
       case 'log':
         return this.onLog(textOf(report, 'text'))
       case 'second':

@@ -43,7 +43,7 @@ export function createProcessEngine(
 ): Engine {
   const running = new Set<ProcessRun>()
   return {
-    async prepare(plan, onNote = () => undefined, signal) {
+    async prepare({ requestLog, ...plan }, onNote = () => undefined, signal) {
       const hosts = await allowedHosts(plan.runId)
       signal?.throwIfAborted()
       const clockAddon = plan.load.model === 'open' ? findClockAddon(entries.ticker.href) : undefined
@@ -52,6 +52,7 @@ export function createProcessEngine(
         threads: true,
         addon: clockAddon,
       })
+      process.onMessage((report) => report.type === 'requests' && requestLog?.write(report.lines))
       const run = new ProcessRun(process, onNote, running)
       // Computed here, because the restricted process cannot read the limits of its container.
       const threads = threadsFor(plan)
@@ -67,6 +68,7 @@ export function createProcessEngine(
           heapMb: threadHeapMb(memoryMb, threads),
           memoryMb,
           clockLead: clockLead(),
+          requestLog: requestLog?.settings,
         },
       })
       const cancel = (): void => process.kill()
@@ -142,7 +144,7 @@ class ProcessRun implements EngineRun {
   }
 
   #receive(report: Exclude<ProcessReport, { type: 'note' }>): void {
-    if (this.#over) return
+    if (this.#over || report.type === 'requests') return
     switch (report.type) {
       case 'ready':
         this.lane = report.lane

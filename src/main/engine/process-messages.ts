@@ -10,6 +10,7 @@ import type { GivenScript } from '../script/load/given-script.ts'
 import type { CalledScript, ScriptCall, ScriptInspection } from './script/call-script.ts'
 import type { EnginePlan, EngineRun } from './plan.ts'
 import type { TryEvent } from '../../shared/contract/try-event.ts'
+import type { LogSettings } from './measure/log/request-log.ts'
 
 /** Messages between a node and the process that executes a run for it: the calls of `EngineRun`, and their results. */
 
@@ -38,9 +39,14 @@ export interface ProcessInput {
   memoryMb: number
   /** See {@link clockLead}. */
   clockLead: number
+  requestLog?: LogSettings | undefined
 }
 
+/** Lines of the request log. The node writes them, because the process may not write files. */
+type LoggedRequests = { type: 'requests'; lines: string }
+
 export type ProcessReport =
+  | LoggedRequests
   | { type: 'note'; note: Problem }
   | ({ type: 'ready' } & Pick<EngineRun, 'lane' | 'threads'>)
   | { type: 'sample'; sample: Sample }
@@ -57,6 +63,7 @@ export type ScriptCommand =
   | ({ type: 'call'; isWatched?: boolean } & ScriptCall)
 
 export type ScriptReport =
+  | LoggedRequests
   | { type: 'generated'; sharedArrays: Record<string, string> }
   | { type: 'log'; level: Parameters<ScriptHost['log']>[0]; text: string }
   | { type: 'seen'; event: TryEvent }

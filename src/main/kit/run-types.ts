@@ -117,6 +117,11 @@ export interface RunOptions {
    * them. A string is the path of another folder. By default nothing is stored.
    */
   store?: boolean | string
+  /**
+   * Writes a line for each request of this machine to a file: `.csv` or `.jsonl`, also with `.gz`. `limit` is a size
+   * before compression, by default `1GB`. Lines that are left out cause a warning of the process.
+   */
+  requestLog?: string | { file: string; failedOnly?: boolean; format?: 'csv' | 'jsonl'; limit?: string }
 }
 
 /** A run that was started. */

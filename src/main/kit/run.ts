@@ -11,6 +11,7 @@ import { readTask } from '../cli/input/task.ts'
 import { textOfError } from '../cli/output/error-text.ts'
 import { groupFields, ungroupedPath } from './url-task.ts'
 import type { RunOptions } from './run-types.ts'
+import type { NodeLog } from '../app/request-log.ts'
 
 /** The default flags, as for a command line that sets none. */
 const FLAGS = { keepalive: true, color: false }
@@ -42,18 +43,31 @@ export async function execute(
     ...(secret === undefined ? {} : { STAMPEDE_SECRET: secret }),
     ...(namespace === undefined ? {} : { STAMPEDE_NAMESPACE: namespace }),
   }
+  let requestLog: NodeLog | undefined
+  let hasRun = false
   try {
-    return await withApp(
+    requestLog = await openLog(options.requestLog)
+    const summary = await withApp(
       flags,
       entries,
       () => read(task, entries),
       (app, spec) => follow(app, spec, options, stopped),
-      { memoryStore: store === false, env, signal, silent: true },
+      { memoryStore: store === false, env, signal, silent: true, requestLog },
     )
+    hasRun = true
+    return summary
   } catch (error) {
     if (!(error instanceof AppError) || error === signal?.reason) throw error
     throw new AppError(error.code, textOfError(error), { problems: error.problems })
+  } finally {
+    for (const warning of (await requestLog?.close(!hasRun))?.warnings ?? []) warn(english(warning))
   }
+}
+
+async function openLog(wanted: RunOptions['requestLog']): Promise<NodeLog | undefined> {
+  if (wanted === undefined) return undefined
+  const { openRequestLog } = await import('../app/request-log.ts')
+  return openRequestLog(typeof wanted === 'string' ? { file: wanted } : wanted, () => undefined)
 }
 
 async function read(task: unknown, entries: Entries): Promise<TaskSpec> {

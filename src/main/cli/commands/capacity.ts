@@ -13,6 +13,7 @@ import { languageOf, pad, painter } from '../output/terminal.ts'
 import { words } from '../output/words.ts'
 import { withApp, type Entries } from './open-app.ts'
 import { stopOnSignal } from './signals.ts'
+import { withRequestLog } from '../output/request-log.ts'
 
 export interface CapacityFlags extends RunFlags {
   ceiling?: string
@@ -23,21 +24,24 @@ export interface CapacityFlags extends RunFlags {
 export async function capacity(target: string | undefined, flags: CapacityFlags, entries: Entries): Promise<number> {
   const bounds = boundsOf(flags)
   warnOfUnusedFlags(flags)
-  return withApp(
-    flags,
-    entries,
-    () => taskOf(target, flags, entries),
-    async (app, spec) => {
-      const { id } = await app.api['task.create']({ spec })
-      const language = languageOf(flags.lang)
-      const view = await search(app, id, bounds, (hold, unit) => {
-        if (flags.quiet !== true) process.stderr.write(`${holdLine(hold, unit, language, flags.color)}\n`)
-      })
-      process.stdout.write(
-        flags.json === true ? `${JSON.stringify(view)}\n` : `${translate(language, view.sentence)}\n`,
-      )
-      return exitCodeOf(view)
-    },
+  return withRequestLog(flags, (requestLog) =>
+    withApp(
+      flags,
+      entries,
+      () => taskOf(target, flags, entries),
+      async (app, spec) => {
+        const { id } = await app.api['task.create']({ spec })
+        const language = languageOf(flags.lang)
+        const view = await search(app, id, bounds, (hold, unit) => {
+          if (flags.quiet !== true) process.stderr.write(`${holdLine(hold, unit, language, flags.color)}\n`)
+        })
+        process.stdout.write(
+          flags.json === true ? `${JSON.stringify(view)}\n` : `${translate(language, view.sentence)}\n`,
+        )
+        return exitCodeOf(view)
+      },
+      { requestLog },
+    ),
   )
 }
 

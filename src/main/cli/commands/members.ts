@@ -8,6 +8,7 @@ import { dataDirOf } from '../../config/sources.ts'
 import type { NodeFlags } from '../input/cluster-flags.ts'
 import { clusterRequired } from '../input/cluster.ts'
 import { parseThreads } from '../input/run-flags.ts'
+import type { RequestLogFlags } from '../input/request-log-flags.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import type { Entries } from './open-app.ts'
 import { startHealth, whyNotReady, type HealthFlags } from './health.ts'
@@ -15,7 +16,6 @@ import { firstSignal, unlessSignalled } from './signals.ts'
 import { printNotice, runUntilSignal, type StatusSource } from './staying.ts'
 import { withRequestLog } from '../output/request-log.ts'
 import type { NodeLog } from '../../app/request-log.ts'
-import type { RequestLogFlags } from '../input/request-log-flags.ts'
 
 export interface WorkerFlags extends NodeFlags, HealthFlags, RequestLogFlags {
   mayLead?: boolean

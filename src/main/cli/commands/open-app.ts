@@ -21,7 +21,7 @@ export interface Entries {
 }
 
 /** Options for programs that use Stampede as a library. CLI commands use the defaults. */
-interface Embedding extends Pick<AppOptions, 'memoryStore'> {
+interface Embedding extends Pick<AppOptions, 'memoryStore' | 'requestLog'> {
   /** Environment variables that configure the cluster. Default: `process.env`. */
   env?: NodeJS.ProcessEnv
   /** Ends the wait for workers. */

@@ -10,6 +10,7 @@ import { saveCompiledCode } from '../../system/code-cache.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { taskOf } from '../input/task.ts'
 import { isScript as namesScript } from '../input/task-source.ts'
+import type { RequestLogFlags } from '../input/request-log-flags.ts'
 import { EXIT, exitCodeOf, exitCodeOfSignal } from '../output/exit-codes.ts'
 import { openOutputs, type Outputs } from '../output/outputs.ts'
 import { languageOf, painter } from '../output/terminal.ts'
@@ -19,6 +20,8 @@ import { stopOnSignal } from './signals.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { outcomeOf } from '../../../shared/results/verdict/outcome.ts'
 import { decideEnding, judgedBy } from '../../../shared/results/verdict/decide-ending.ts'
+import { withRequestLog } from '../output/request-log.ts'
+import { msg as storeMsg } from '../../../shared/messages/en/store.ts'
 
 /**
  * `stampede run`: runs one task, on this machine or on a cluster. The result goes to stdout, progress to stderr.
@@ -37,12 +40,14 @@ export async function execute(
 ): Promise<number> {
   const outputs = openOutputs(flags)
   try {
-    return await withApp(
-      flags,
-      entries,
-      read,
-      async (app, spec) => follow(app, (await app.api['task.create']({ spec })).id, flags, outputs),
-      { isScript },
+    return await withRequestLog(flags, (requestLog) =>
+      withApp(
+        flags,
+        entries,
+        read,
+        async (app, spec) => follow(app, (await app.api['task.create']({ spec })).id, flags, outputs),
+        { isScript, requestLog },
+      ),
     )
   } finally {
     outputs.close()
@@ -51,18 +56,23 @@ export async function execute(
 
 /** Runs a stored task to its end. */
 export async function executeTask(taskId: string, flags: RunFlags, entries: Entries): Promise<number> {
-  return withApp(
-    flags,
-    entries,
-    async () => taskId,
-    (app) => follow(app, taskId, flags, openOutputs(flags)),
+  return withRequestLog(flags, (requestLog) =>
+    withApp(
+      flags,
+      entries,
+      async () => taskId,
+      (app) => follow(app, taskId, flags, openOutputs(flags)),
+      { requestLog },
+    ),
   )
 }
 
 /** Runs the task, and repeats it if `--fail-on worse` needs more runs to decide. Resolves with the exit code. */
-async function follow(app: App, taskId: string, flags: RunFlags, outputs: Outputs): Promise<number> {
+async function follow(app: App, taskId: string, flags: RunFlags & RequestLogFlags, outputs: Outputs): Promise<number> {
   const language = languageOf(flags.lang)
   const { spec } = await app.api['task.get']({ id: taskId })
+  if (app.address !== null && flags.requestLog !== undefined && flags.quiet !== true)
+    process.stderr.write(`${translate(language, storeMsg('requestLog.ownOnly'))}\n`)
   // Read first, so that an unknown baseline fails before anything is sent.
   const baseline =
     flags.baseline === undefined

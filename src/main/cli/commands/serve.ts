@@ -6,13 +6,16 @@ import { readKey, readPem } from '../../config/secret.ts'
 import type { NodeFlags } from '../input/cluster-flags.ts'
 import { clusterOf, sourcesOf } from '../input/cluster.ts'
 import { parsePort } from '../input/port.ts'
+import type { RequestLogFlags } from '../input/request-log-flags.ts'
 import { EXIT } from '../output/exit-codes.ts'
 import type { Entries } from './open-app.ts'
 import { startHealth, type HealthFlags } from './health.ts'
 import { firstSignal, unlessSignalled } from './signals.ts'
 import { closeInTime, printNotice } from './staying.ts'
+import { withRequestLog } from '../output/request-log.ts'
+import type { NodeLog } from '../../app/request-log.ts'
 
-export interface ServeFlags extends NodeFlags, HealthFlags {
+export interface ServeFlags extends NodeFlags, HealthFlags, RequestLogFlags {
   port: string
   host: string
   open?: boolean
@@ -29,6 +32,10 @@ const PRIORITY = 10
  * until it is stopped.
  */
 export async function serve(flags: ServeFlags, entries: Entries): Promise<number> {
+  return withRequestLog(flags, (log) => serveUntilSignal(flags, entries, log), { stays: true })
+}
+
+async function serveUntilSignal(flags: ServeFlags, entries: Entries, requestLog: NodeLog | undefined): Promise<number> {
   const port = parsePort(flags.port, '--port', '7410')
   const access = accessOf(flags)
   const { node } = await clusterOf(flags)
@@ -49,6 +56,7 @@ export async function serve(flags: ServeFlags, entries: Entries): Promise<number
   const app = await unlessSignalled(signalled, (until) =>
     createChangeableApp({
       entries,
+      requestLog,
       patience: { until, notify: (text, level = 'warn') => printNotice({ level, text }) },
       stays: true,
       sources,
@@ -72,11 +80,7 @@ export async function serve(flags: ServeFlags, entries: Entries): Promise<number
       session: await keptSession(secretsIn(flags.dataDir === undefined ? {} : { dataDir: flags.dataDir })),
     })
     if (app.address !== null) process.stdout.write(`${node.name} joined ${app.address}\n`)
-    const remote = http.remoteUrl === null ? '' : `From other machines: ${http.remoteUrl}\n`
-    process.stdout.write(
-      `Console: ${http.url}\n${remote}The link signs in one browser and works only once, so do not share it. Press Ctrl-C to stop.\n`,
-    )
-    if (http.remoteUrl?.startsWith('http:') === true) printNotice({ level: 'warn', text: UNENCRYPTED })
+    printLinks(http)
     app.on('notice', (notice) => printNotice({ level: notice.level, text: translate('en', notice.sentence) }))
     if (flags.open === true) await openBrowser(http.url)
     await signalled
@@ -87,6 +91,14 @@ export async function serve(flags: ServeFlags, entries: Entries): Promise<number
     throw error
   }
   return closeInTime(() => app.close())
+}
+
+function printLinks(http: { url: string; remoteUrl: string | null }): void {
+  const remote = http.remoteUrl === null ? '' : `From other machines: ${http.remoteUrl}\n`
+  process.stdout.write(
+    `Console: ${http.url}\n${remote}The link signs in one browser and works only once, so do not share it. Press Ctrl-C to stop.\n`,
+  )
+  if (http.remoteUrl?.startsWith('http:') === true) printNotice({ level: 'warn', text: UNENCRYPTED })
 }
 
 const UNENCRYPTED =

@@ -1,3 +1,5 @@
+import { REQUEST_LOG_FLAGS } from './request-log-flags.ts'
+
 export interface FlagRow {
   flags: string
   text: string
@@ -105,6 +107,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--json', text: 'print the result as JSON' },
     { flags: '--ndjson', text: 'print one JSON line per second, then the summary' },
     { flags: '--summary-export <file>', text: 'write the result in the format of k6 --summary-export' },
+    ...REQUEST_LOG_FLAGS,
     { flags: '-Q, --quiet', text: 'no progress' },
     { flags: '--log <format>', text: LOG_TEXT },
     { flags: '--no-color', text: 'no colours' },

@@ -31,7 +31,7 @@ interface WantedOutput {
 }
 
 /** Opens one format on stdout and any number of other outputs. A bad path fails before the first request. */
-export function openOutputs(flags: RunFlags): Outputs {
+export function openOutputs(flags: RunFlags & RequestLogFlags): Outputs {
   const wanted = (flags.out ?? []).map(parseOutput)
   refuseFileOfLog(flags, [...wanted.map(({ target }) => target), flags.summaryExport])
   const printed = printedOutput(flags, wanted)

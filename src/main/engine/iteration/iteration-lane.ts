@@ -25,6 +25,8 @@ import { VirtualUser } from './virtual-user.ts'
 export type IterationOptions = Omit<LaneOptions, 'maxBodyBytes'> & {
   /** Whether a page's files may be loaded from a host that no step uses. By default they may not. */
   mayLoadFrom?: MayReach
+  /** Wraps the sink that gets the reports about each request, for the request log. */
+  watch?: ((sink: LaneSink, parts: IterationLaneParts) => LaneSink) | undefined
 }
 
 export interface IterationLaneParts {
@@ -92,7 +94,7 @@ export class IterationLane implements Lane {
     this.#notSent = parts.compiled.names.map((name) => msg('extract.notSent', { name }))
     this.#loader = parts.files === undefined ? null : this.#createLoader(parts.files)
     this.#responses = new StepResponses(parts, this.#loader)
-    this.#laneSink = this.#createLaneSink()
+    this.#laneSink = parts.options.watch?.(this.#createLaneSink(), parts) ?? this.#createLaneSink()
     this.#stepLanes = parts.compiled.steps.map(({ request }, step) => this.#laneTo(request, step, false))
   }
 

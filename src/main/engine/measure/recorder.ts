@@ -58,6 +58,8 @@ const LATENESS_PARTS = 32
 export class Recorder implements LaneSink {
   /** Called when a connection is free; set by the thread. */
   onIdle: (now: number) => void = () => {}
+  /** Called for each failure; set by the request log. */
+  onFailure: ((kind: ErrorKind, message: Text) => void) | null = null
   /** Iterations planned and not yet dropped, completed or cancelled. */
   outstanding = 0
   /** When the last request was sent. */
@@ -324,6 +326,7 @@ export class Recorder implements LaneSink {
     body: Buffer | null,
     from: { method: string; url: string; scrubOwn?: Scrub; n?: number } = this.#options,
   ): void {
+    this.onFailure?.(kind, message)
     const atMs = now - this.#startedAt
     if (!this.#quota.use(errorKey({ kind, status, message: english(message) }), atMs)) return
     const { method, url, scrubOwn = (text) => text, n = 0 } = from

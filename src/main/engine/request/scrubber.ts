@@ -67,9 +67,11 @@ export function rowScrubbers(spec: Pick<Sources, 'data'>, rows: ValueSources['da
 
 /** Scrubs the secrets of one iteration. A string extracted `as json` is also matched without its quotes. */
 export function scrubberOfValues(values: readonly (string | null | undefined)[]): Scrub {
-  return scrubberFor(() =>
-    values.map((value) => value?.replace(/^"(.*)"$/s, '$1') ?? '').filter(({ length }) => length >= MIN_NAMED),
-  )
+  return scrubberFor(() => secretsOfValues(values))
+}
+
+export function secretsOfValues(values: readonly (string | null | undefined)[]): string[] {
+  return values.map((value) => value?.replace(/^"(.*)"$/s, '$1') ?? '').filter(({ length }) => length >= MIN_NAMED)
 }
 
 function scrubberFor(secrets: () => string[], tokens = (): readonly string[] => NO_TOKENS): Scrub {

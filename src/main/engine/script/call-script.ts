@@ -11,10 +11,12 @@ import type { ScriptHost } from '../../script/host.ts'
 import { readScriptFile, type ScriptFolders } from '../../script/load/script-folders.ts'
 import { compileSpec, programOf } from '../../script/load/script-program.ts'
 import { mayReachFor } from '../request/destination.ts'
-import { scrubberOfScript, type Scrub } from '../request/scrubber.ts'
+import { scrubberOf, scrubberOfScript, type Scrub } from '../request/scrubber.ts'
 import { createScriptLane } from './create-script-lane.ts'
 import { never } from './script-user.ts'
 import { withoutScenarioTags } from './threshold-metrics.ts'
+import { RequestLog, type LogSettings, type WriteLines } from '../measure/log/request-log.ts'
+import { loggedScript } from './logged-script.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 
@@ -48,6 +50,7 @@ export interface ScriptCall {
   argument?: unknown
   /** Public hosts that it may send requests to. */
   allowedHosts: readonly string[]
+  requestLog?: LogSettings | undefined
 }
 
 /** What `setup()` or `teardown()` of a script has measured. */
@@ -67,8 +70,9 @@ export interface CalledScript extends CallEnd {
 
 /** Calls an exported function once. Returns null if the script does not export it. */
 export async function callScript(
-  { spec, name, argument, allowedHosts }: ScriptCall,
+  { spec, name, argument, allowedHosts, requestLog: settings }: ScriptCall,
   write: ScriptHost['log'],
+  writeRequests: WriteLines = () => {},
   wrap = (host: ScriptHost): ScriptHost => host,
 ): Promise<CalledScript | null> {
   const scrub = scrubberOfScript(spec.script)
@@ -82,6 +86,7 @@ export async function callScript(
     host.enter(name)
     return program.call(name, host, argument)
   }
+  const requestLog = settings && new RequestLog({ settings, write: writeRequests }, scrubberOf(spec))
   const ended = Promise.withResolvers<CallEnd>()
   const { lane, recorder } = createScriptLane(outsideOfScenario(spec), {
     load: { model: 'closed', connections: 1, durationMs: null, requests: 1, warmupMs: 0 },
@@ -95,6 +100,7 @@ export async function callScript(
     },
     mayReach: mayReachFor(spec, allowedHosts),
     log,
+    watcher: requestLog && loggedScript(requestLog, spec.script),
     createUser: async (_, host) => ({
       async iterate() {
         ended.resolve(call(wrap(host)))
@@ -114,6 +120,7 @@ export async function callScript(
   } finally {
     clearInterval(timer)
     lane.close()
+    requestLog?.close()
   }
 }
 

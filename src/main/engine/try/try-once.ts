@@ -25,6 +25,8 @@ import { loadHttpLanes, loadLane, type CreateLane } from '../transport/load-lane
 import type { SingleOutcome } from '../transport/exchange-once.ts'
 import { describeSent, withReports } from './sent-request.ts'
 import { added, judge, bodyOf, SHOWN_BODY_BYTES } from './try-report.ts'
+import type { IterationOptions } from '../iteration/iteration-lane.ts'
+import type { LogTarget } from '../measure/log/request-log.ts'
 
 type Timings = TryResult['timings']
 
@@ -69,11 +71,14 @@ export async function executeOnce(
   spec: TaskSpec,
   allowedHosts: readonly string[],
   seed: number = randomInt(2 ** 32),
+  logTo?: LogTarget,
 ): Promise<TryResult> {
   const { vars = {}, env = {} } = spec
   const token = await tokenFor(spec)
   const { data } = withDrawn(spec, { vars, env, seed, data: cursorsOf(await openData(spec), 0) })
-  return attempt(spec, { token, data }, allowedHosts)
+  const tokens = [token]
+  const log = logTo && (await import('../threads/thread-log.ts')).openThreadLog(logTo, spec, data, () => tokens)
+  return attempt(spec, { token, data }, allowedHosts, log?.steps).finally(() => log?.close())
 }
 
 async function tokenFor(spec: TaskSpec): Promise<string> {
@@ -81,12 +86,18 @@ async function tokenFor(spec: TaskSpec): Promise<string> {
   return (await (await import('../request/access-token.ts')).fetchToken(spec, spec.auth)).text
 }
 
-async function attempt(given: TaskSpec, { token, data }: Values, allowedHosts: readonly string[]): Promise<TryResult> {
+async function attempt(
+  given: TaskSpec,
+  { token, data }: Values,
+  allowedHosts: readonly string[],
+  watch?: IterationOptions['watch'],
+): Promise<TryResult> {
   const mayReach = mayReachFor(given, allowedHosts)
   if (hasSteps(given))
     return (await import('./try-steps.ts')).trySteps(given, data, token, {
       mayReach,
       mayLoadFrom: mayLoadFor(given, allowedHosts),
+      watch,
     })
   const spec = await withDescriptor(given, token)
   const request = compileRequest(spec, { seed: randomInt(2 ** 32), data, token: () => token })

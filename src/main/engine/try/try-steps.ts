@@ -43,7 +43,7 @@ export async function trySteps(
   given: TaskSpec & { steps: StepSpec[] },
   data: ValueSources['data'],
   token: string,
-  guards: Pick<IterationOptions, 'mayReach' | 'mayLoadFrom'>,
+  guards: Pick<IterationOptions, 'mayReach' | 'mayLoadFrom' | 'watch'>,
 ): Promise<TryResult> {
   const spec = { ...given, steps: withSetup(given.steps) }
   const lanes = await decideStepLanes(spec)

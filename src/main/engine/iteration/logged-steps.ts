@@ -1,0 +1,46 @@
+import { loggedSink, originOf } from '../measure/log/logged-sink.ts'
+import type { RequestLog } from '../measure/log/request-log.ts'
+import { secretsOfValues } from '../request/scrubber.ts'
+import type { IterationOptions } from './iteration-lane.ts'
+import type { Iteration } from './iteration.ts'
+
+/**
+ * Logs the requests of steps, with their redirects and the files of their pages.
+ * @param rowSecrets returns the secrets in the data rows of an iteration.
+ */
+export function loggedSteps(
+  log: RequestLog,
+  rowSecrets: (n: number) => string[],
+): NonNullable<IterationOptions['watch']> {
+  return (sink, { iterations, compiled: { steps } }) => {
+    const origins = steps.map(({ request }) => originOf(request, request.message === null ? 'http' : 'ws'))
+    /** By slot: when the last response ended. A redirect is due then. */
+    const respondedAt: number[] = []
+    const secretsOf = ({ n, step, values }: Iteration): string[] =>
+      rowSecrets(n).concat(secretsOfValues(steps[step]!.secrets.map((place) => values[place])))
+    return loggedSink(sink, log, {
+      describe(request, slot) {
+        const iteration = iterations[slot]!
+        const step = steps[iteration.step]!
+        const other = iteration.redirect ?? iteration.file?.request
+        // A single request that follows redirects is executed as a step without a name.
+        request.step = step.name || null
+        request.user = step.name === '' ? null : iteration.user.number
+        request.iteration = iteration.n
+        request.method = (other ?? step.request).method
+        if (other !== undefined) request.url = originOf(other) + other.path
+        else if (request.sentAt > 0) request.url = origins[iteration.step]! + iteration.path
+        else request.url = step.url || origins[iteration.step]! + step.request.path
+        if (other !== undefined || step.request.source !== undefined) request.secrets = secretsOf(iteration)
+        if (iteration.redirect !== null) request.dueAt = respondedAt[slot] ?? request.dueAt
+        return true
+      },
+      checked(request, slot, now) {
+        const iteration = iterations[slot]!
+        respondedAt[slot] = now
+        if (iteration.failure !== null) request.secrets = [...request.secrets, ...secretsOf(iteration)]
+        return iteration.failure
+      },
+    })
+  }
+}
