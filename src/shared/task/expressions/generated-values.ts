@@ -26,7 +26,7 @@ interface Refusal {
 }
 
 /** One example of each generated variable, for suggestions. */
-export const GENERATED_EXAMPLES = [
+export const GENERATED_EXAMPLES: string[] = [
   'uuid',
   'seq',
   'now',
