@@ -211,6 +211,16 @@ const warned = { ...passed, label: 'Passed with warnings', junit: ['skipped'] }
 /** Runs that meet their thresholds, by the kind of their only warning. `says` is the text of the warning. */
 export const BY_WARNING: Record<string, Row> = {
   errors: { ...warned, path: '/500', says: /error rate was 100%/ },
+  'pacing-missed': {
+    ...warned,
+    task: {
+      request: undefined,
+      load: { connections: 1, requests: 2 },
+      pacing: '1ms',
+      steps: [{ request: { url: 'URL' }, thinkTime: '5ms' }],
+    },
+    says: /2 of 2 iterations took longer than their pacing/,
+  },
   'only-redirects': { ...warned, path: '/302', says: /All responses were redirects/ },
   'threshold-not-measured': {
     ...warned,

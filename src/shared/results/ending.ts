@@ -82,6 +82,7 @@ export type WarningKind =
   | 'rate-not-reached'
   | 'errors'
   | 'cancelled'
+  | 'pacing-missed'
   | 'only-redirects'
   | 'threshold-not-measured'
   | 'threshold-incomplete'

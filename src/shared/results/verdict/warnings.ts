@@ -1,4 +1,5 @@
 import { count, elapsed, percent } from '../../format.ts'
+import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { msg } from '../../messages/en/results.ts'
 import { msg as socketMsg } from '../../messages/en/sockets.ts'
 import type { Message } from '../../messages/message.ts'
@@ -35,6 +36,7 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['cancelled', manyCancelled],
   ['only-redirects', onlyRedirects],
   ['rate-not-reached', rateNotReached],
+  ['pacing-missed', missedPacing],
   ['threshold-not-measured', ({ evidence }) => unmeasuredThresholds(evidence.thresholds)],
   ['threshold-incomplete', ({ results }) => incompleteThreshold(results)],
   ['names-grouped', ({ results }) => groupedNames(results)],
@@ -103,6 +105,11 @@ function manyCancelled({ results: { ledger }, stoppedAtMs, cause }: WarningInput
   const { cancelled, started } = ledger
   if (stoppedAtMs !== null || !isSuccess(cause) || cancelled <= SIGNIFICANT_SHARE * started) return null
   return msg('warning.cancelled', { n: count(cancelled), started: count(started) })
+}
+
+function missedPacing({ spec, results: { requests, ledger } }: WarningInput): Message | null {
+  if (spec.scenarios !== undefined || requests.pacingMissed === undefined) return null
+  return flowMsg('pacing.missed', { n: count(requests.pacingMissed), completed: count(ledger.completed) })
 }
 
 const REDIRECT = /^30[12378]$/
