@@ -21,7 +21,23 @@ export function parseExactly(text: string, keep: (digits: string) => unknown = r
   )
 }
 
-/** Whether a value is an integer that {@link parseExactly} has kept. */
+/** Whether a JSON text may contain a number that JavaScript writes differently, such as `10.50` or `1e3`. */
+export function losesDigits(json: string): boolean {
+  return /(?:^|[:,[])\s*(?:-0\b|-?(?:[\d.]{16}|0\.0{6}|\d+\.\d*0\b|[\d.]+[eE]))/.test(json)
+}
+
+/** Like {@link parseExactly}, but keeps the digits of all numbers, unless the text is too deeply nested. */
+export function parseAsWritten(json: string): unknown {
+  try {
+    return JSON.parse(json, (_, value: unknown, { source = '' }: { source?: string } = {}) =>
+      typeof value === 'number' && String(value) !== source ? rawJSON(source) : value,
+    )
+  } catch {
+    return JSON.parse(json)
+  }
+}
+
+/** Whether a value is a number that {@link parseExactly} or {@link parseAsWritten} has kept. */
 export function isLongNumber(value: unknown): boolean {
   return isRawJSON(value)
 }

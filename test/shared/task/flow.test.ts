@@ -140,11 +140,11 @@ describe('the flow of a task', () => {
       },
     ],
     [
-      'a condition on another value',
-      [{ if: 'vars.role == 1', do: ['login'] }],
+      'a condition that names no value',
+      [{ if: 'role == 1', do: ['login'] }],
       {
         'flow[0].if':
-          'A condition must start with an extracted value (step.NAME), but this one is "vars.role == 1". For example, write: step.role == "admin"',
+          'A condition must start with the name of a value, such as step.NAME, but this one is "role == 1". For example, write: step.role == "admin"',
       },
     ],
     [
@@ -301,7 +301,7 @@ describe('a condition', () => {
     ],
     [
       'step.a.b == 1',
-      'A condition must start with an extracted value (step.NAME), but this one is "step.a.b == 1".',
+      'A condition must start with the name of a value, such as step.NAME, but this one is "step.a.b == 1".',
       'For example, write: step.role == "admin"',
     ],
   ])('%s is refused with an example', (text, message, hint) => {

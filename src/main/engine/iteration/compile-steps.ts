@@ -4,8 +4,12 @@ import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { lastingValues, parseThinkTime, stepTasks } from '../../../shared/task/workload/steps.ts'
 import type { EmbeddedSpec, TaskSpec, StepSpec } from '../../../shared/task/task.ts'
-import { stepsWithAuth, valuesOfAuth, variablesUsed } from '../../../shared/task/workload/template-problems.ts'
-import { loopValues } from '../../../shared/task/workload/flow.ts'
+import {
+  stepsWithAuth,
+  valuesOfAuth,
+  variablesUsed,
+  typeNamesUsed,
+} from '../../../shared/task/workload/template-problems.ts'
 import { JsonReader } from '../json/json-reader.ts'
 import { Checks } from '../measure/checks.ts'
 import { compileRequest } from '../request/compile-request.ts'
@@ -23,6 +27,9 @@ import { MAX_AT_ONCE } from './parallel-steps.ts'
 import { compilePacing, type Pacing } from './pacing.ts'
 import { Relogin } from './relogin.ts'
 import type { Kept } from './virtual-user.ts'
+import type { IterationValues } from './conditions.ts'
+import { extractedNames, valuesNeeded } from '../../../shared/task/workload/expression-variables.ts'
+import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 
 /** The steps of a task, compiled once per thread. */
 export interface CompiledSteps {
@@ -48,6 +55,8 @@ export interface CompiledSteps {
   mayContinue(step: number): boolean
   /** Only for a task with a flow, which then determines the steps. */
   program?: FlowProgram
+  /** To be called before the checks and extractions of a response. */
+  enter?: IterationValues['enter']
   pacing?: Pacing | undefined
   relogin?: Relogin | undefined
 }
@@ -101,6 +110,7 @@ export interface EmbeddedFiles {
 export interface StepSources extends Partial<Pick<ValueSources, 'seed' | 'data' | 'token' | 'seedNumber'>> {
   /** Returns the due time of the current iteration, ms since 1970. Dates in `draw` are relative to it. */
   startedAt?: () => number
+  enter?: IterationValues['enter']
 }
 
 /**
@@ -114,15 +124,10 @@ export function compileSteps(
   present: (place: number) => string,
 ): CompiledSteps {
   const { setupValues = {} } = spec
-  const names = [
-    ...new Set([
-      ...Object.keys(setupValues),
-      ...spec.steps.flatMap(({ extract }) => Object.keys(extract ?? {})),
-      ...loopValues(spec.flow),
-    ]),
-  ]
+  const names = [...new Set([...Object.keys(setupValues), ...extractedNames(spec), ...typeNamesUsed(spec)])]
   const placeOf = (name: string): number => names.indexOf(name)
-  const steps = compileEachStep(spec, sources, placeOf, present)
+  const values = iterationValues(spec, sources, names, present)
+  const steps = compileEachStep(spec, sources, placeOf, values)
   const cookies = spec.cookies !== false
   const ofUser = spec.steps.flatMap(({ once }, i) => (once === 'user' ? [i] : []))
   const keepsCookies = (spec.cookies ?? (ofUser.length > 0 ? 'user' : true)) === 'user'
@@ -133,12 +138,13 @@ export function compileSteps(
   return {
     steps,
     names,
+    enter: sources.enter,
     cookies,
     cachesFiles: steps.some(({ embedded }) => embedded?.cache !== undefined),
     kept: {
       cookies: keepsCookies,
       files: steps.some(({ embedded }) => embedded?.cache === 'user'),
-      values: names.map((name) => lasting.includes(name)),
+      values: names.map((name) => lasting.includes(valueNameOf(name))),
     },
     initial: names.map((name) => setupValues[name] ?? null),
     follow: spec.transport.follow,
@@ -146,44 +152,49 @@ export function compileSteps(
     pacing: spec.pacing === undefined ? undefined : compilePacing(spec.pacing, sources.seed ?? 0),
     relogin:
       spec.relogin === undefined || ofUser.length === 0 ? undefined : new Relogin(spec.relogin, spec.steps, ofUser),
-    ...afterFirst(ofUser, keepsCookies, orderOf(spec, sources.seed ?? 0, placeOf)),
+    ...afterFirst(ofUser, keepsCookies, orderOf(spec, values, placeOf)),
   }
+}
+
+function iterationValues(
+  spec: TaskSpec,
+  { seed = 0, data = new Map(), startedAt, enter }: StepSources,
+  stepNames: readonly string[],
+  present: (place: number) => string,
+): IterationValues & { step: StepValues } {
+  const { vars = {}, env = {} } = spec
+  const step: StepValues = (name) => {
+    const place = stepNames.indexOf(name)
+    return () => present(place)
+  }
+  return { ...withDrawn(spec, { vars, env, seed, data, ...(startedAt && { now: startedAt }) }), step, stepNames, enter }
 }
 
 /** @param placeOf returns the index at which an iteration stores the extracted value with this name. */
 function compileEachStep(
   spec: TaskSpec & { steps: StepSpec[] },
-  { seed = 0, data: opened = new Map(), startedAt, ...others }: StepSources,
+  { seed = 0, ...others }: StepSources,
   placeOf: (name: string) => number,
-  present: (place: number) => string,
+  values: IterationValues & { step: StepValues },
 ): CompiledStep[] {
   const secrets = [...secretStepValues(spec)].map(placeOf)
   const withAuth = stepsWithAuth(spec)
   const tasks = stepTasks(spec)
   const authNeeds = valuesOfAuth(spec.auth).map(placeOf)
-  const { vars = {}, env = {} } = spec
-  const drawn = withDrawn(spec, {
-    vars,
-    env,
-    seed,
-    data: opened,
-    ...(startedAt === undefined ? {} : { now: startedAt }),
-  })
-  const sources = { ...others, data: drawn.data }
+  const sources = { ...others, data: values.data }
   return spec.steps.map((step, i): CompiledStep => {
     const { auth: _auth, ...anonymous } = tasks[i]!
     const task = withAuth[i] === 'never' ? anonymous : tasks[i]!
     const own = seed ^ Math.imul(i, 0x85ebca6b)
-    const values: StepValues = (name) => () => present(placeOf(name))
     const json = new JsonReader()
     const compile = (from: TaskSpec): Pick<CompiledStep, 'request' | 'text'> => {
-      const request = compileRequest(from, { ...sources, seed: own, step: values })
+      const request = compileRequest(from, { ...sources, seed: own, step: values.step })
       return { request, text: request.wire.toString('latin1') }
     }
     const { request, text, checks, extractors, embedded } = inStep(i, () => ({
       ...compile(task),
-      checks: new Checks(checksOf(task), json),
-      extractors: compileExtractors(step.extract ?? {}, 'extract', json, own, drawn),
+      checks: new Checks(checksOf(task), json, values),
+      extractors: compileExtractors(step.extract ?? {}, 'extract', json, own, values),
       embedded: embeddedFilesOf(step),
     }))
     return {
@@ -196,6 +207,7 @@ function compileEachStep(
       extracts: extractors.map((extractor) => ({ extractor, place: placeOf(extractor.name) })),
       needs: [
         ...variablesUsed(step).flatMap((variable) => (variable.kind === 'step' ? [placeOf(variable.name)] : [])),
+        ...valuesNeeded({ steps: [step], checks: spec.checks }).map(placeOf),
         ...(withAuth[i] === 'always' ? authNeeds : []),
       ],
       readsResponse: checks.needsContent || extractors.length > 0 || embedded !== null,
@@ -237,15 +249,17 @@ function afterFirst(steps: readonly number[], keepsCookies: boolean, order: Orde
 /** @param placeOf index of an extracted value. */
 function orderOf(
   { steps, stepOrder, flow }: TaskSpec & { steps: StepSpec[] },
-  seed: number,
+  values: IterationValues,
   placeOf: (name: string) => number,
 ): Order {
+  const { seed } = values
   if (flow !== undefined) {
     const program = new FlowProgram(
       flow,
       seed,
       steps.map(({ name }) => name),
       placeOf,
+      values,
     )
     return {
       program,

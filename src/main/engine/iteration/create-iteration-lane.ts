@@ -42,6 +42,7 @@ export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: St
   const requests = new StepRequests(iterations)
   const present = {
     startedAt: () => requests.startedAt(),
+    enter: (iteration: Iteration) => requests.enter(iteration),
     ...(spec.flow === undefined ? {} : { seedNumber: () => requests.seedNumber() }),
   }
   const compiled = compileSteps(spec, { ...sources, ...present }, (place) => requests.presentValue(place))

@@ -9,7 +9,7 @@ import { formatJsonPath } from '../../../shared/task/expressions/json-path.ts'
 import type { Selector } from '../../../shared/task/expressions/selector.ts'
 import { parseTemplate } from '../../../shared/task/expressions/template-text.ts'
 import { compileSelector } from '../../content/selectors.ts'
-import type { JsonReader } from '../json/json-reader.ts'
+import { JsonReader } from '../json/json-reader.ts'
 import type { Exchange } from '../measure/checks.ts'
 import { compileFinder } from '../transport/common/pattern.ts'
 import { seededRandom } from '../request/random-values.ts'
@@ -19,9 +19,10 @@ import { headerValues } from '../transport/common/response-head.ts'
 import type { CookieJar } from '../../../shared/cookies.ts'
 import { htmlValues } from './html-values.ts'
 import { placeOfText } from './text-place.ts'
+import { mapExtraction } from '../../../shared/task/expressions/map-texts.ts'
+import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
+import { compileWithValues } from '../request/expression-values.ts'
 
-/** Longer values are not used, because ten thousand concurrent iterations may each hold one. */
-const MAX_VALUE = 65_536
 const IN_BODY: ReadonlySet<Extraction['source']> = new Set(['json', 'markup', 'body', 'input', 'meta'])
 
 /** Extracts one value from a response. */
@@ -49,7 +50,7 @@ type FindAll = (exchange: Exchange, max: number) => readonly string[]
  * @param path of the expressions in the task.
  * @param json reads the bodies, shared with the checks of the step.
  * @param seed of random matches.
- * @param sources values of the variables in search texts; by default there are none.
+ * @param sources values of variables; by default there are none. A type in its `stepNames` gets an extractor too.
  * Throws AppError `bad-input` for an expression that cannot be matched in linear time.
  */
 export function compileExtractors(
@@ -60,32 +61,66 @@ export function compileExtractors(
   sources: ValueSources = { vars: {}, env: {}, seed, data: new Map() },
 ): Extractor[] {
   const expressions = Object.values(extract)
-  return Object.entries(extract).map(([name, expression], place) => {
+  return Object.entries(extract).flatMap(([name, expression], place): Extractor[] => {
+    const field = `${path}.${name}`
     const parsed = parseExtraction(expression)
-    if (!parsed.ok) throw inputError([{ ...parsed.problem, path: `${path}.${name}` }])
+    if (!parsed.ok) throw inputError([{ ...parsed.problem, path: field }])
     const { extraction } = parsed
     const i = randomSequenceOf(extraction, expressions) ?? place
-    const found = finderOf(extraction, `${path}.${name}`, { json, seed: seed ^ Math.imul(i + 1, 0x27d4eb2f), sources })
-    const decode = 'which' in extraction && extraction.which === 'all' ? decodedList : decodedText
-    const find: Extractor['find'] = extraction.isDecoded
-      ? (exchange, jar, n, row) => decode(found(exchange, jar, n, row))
-      : found
+    const context: Context = { json, seed: seed ^ Math.imul(i + 1, 0x27d4eb2f), sources, last: { type: null } }
+    const variant = compileWithValues(extraction, mapExtraction, sources, (filled) => {
+      const reader = new JsonReader()
+      return reader.releasing(compileFind(filled, field, { ...context, json: reader }))
+    })
+    const find: Extractor['find'] =
+      variant === null
+        ? compileFind(extraction, field, context)
+        : (exchange, jar, n, row = n) => {
+            context.last.type = null
+            return variant(row)?.(exchange, jar, n, row) ?? null
+          }
     const notFound = msg('extract.notFound', { name, extraction: formatExtraction(extraction) })
-    const readsBody = IN_BODY.has(extraction.source)
-    const needsAll = 'which' in extraction && (extraction.which === 'last' || extraction.which === 'all')
-    return {
+    const ofValue = {
       name,
       failure: extraction.keeps ? null : notFound,
       notFound,
-      readsBody,
-      find(exchange, jar, n, row) {
-        const value = bounded(find(exchange, jar, n, row))
-        // A part of a body shows neither that a value is missing nor which is the last.
-        if (readsBody && exchange.unread != null) return needsAll ? null : value
-        return value ?? extraction.otherwise ?? null
-      },
+      readsBody: IN_BODY.has(extraction.source),
+      find,
     }
+    const ofType = { name: typeNameOf(name), failure: null, notFound, readsBody: false, find: () => context.last.type }
+    return sources.stepNames?.includes(ofType.name) === true ? [ofValue, ofType] : [ofValue]
   })
+}
+
+interface Context {
+  json: JsonReader
+  seed: number
+  sources: ValueSources
+  /** The type of the value that was found last, see value-types.ts; null if none was found. */
+  last: { type: string | null }
+}
+
+/** Compiles an extraction whose variables are filled in. */
+function compileFind(extraction: Extraction, path: string, context: Context): Extractor['find'] {
+  const find = finderOf(extraction, path, context)
+  const which = 'which' in extraction ? extraction.which : 1
+  const decode = which === 'all' ? decodedList : decodedText
+  const readsBody = IN_BODY.has(extraction.source)
+  return (exchange, jar, n, row) => {
+    context.last.type = VALUE_TYPES.unknown
+    const found = find(exchange, jar, n, row)
+    let value = extraction.isDecoded ? decode(found) : found
+    // A part of a body shows neither that a value is missing nor which is the last.
+    if (!readsBody || exchange.unread == null) value ??= extraction.otherwise ?? null
+    else if (which === 'last' || which === 'all' || reachesEnd(found, exchange)) value = null
+    if (value === null) context.last.type = null
+    return value
+  }
+}
+
+/** Whether a value may go on in the part of the body that was not read. */
+function reachesEnd(value: string | null, { body }: Exchange): boolean {
+  return value !== null && value !== '' && body !== null && body.subarray(-1024).toString().endsWith(value.slice(-200))
 }
 
 /**
@@ -103,11 +138,7 @@ function randomSequenceOf(extraction: Extraction, expressions: readonly string[]
   return index === -1 ? null : index
 }
 
-function finderOf(
-  extraction: Extraction,
-  path: string,
-  { json, seed, sources }: { json: JsonReader; seed: number; sources: ValueSources },
-): Extractor['find'] {
+function finderOf(extraction: Extraction, path: string, { json, seed, sources, last }: Context): Extractor['find'] {
   switch (extraction.source) {
     case 'json': {
       const { which, form } = extraction
@@ -118,9 +149,11 @@ function finderOf(
         const index = indexOf(values.length, which, seed, n)
         const value = values[index]
         if (value === undefined || (value === null && (form === undefined || form === 'joined'))) return null
+        if (form === 'as string' || form === 'joined')
+          return typeof value === 'object' ? javaScriptText(value) : json.textOf(body!, place, value, index)
+        last.type = typeof value === 'string' && form === undefined ? VALUE_TYPES.string : VALUE_TYPES.json
         if (form === 'as json' && typeof value === 'string') return JSON.stringify(value)
-        if (form !== undefined && form !== 'as json' && typeof value === 'object') return javaScriptText(value)
-        return json.textOf(body!, place, value, index)
+        return json.writtenTextOf(body!, place, value, index)
       }
     }
     case 'body': {
@@ -158,7 +191,7 @@ function finderOf(
 /** The values at a path as a JSON array. Numbers keep their digits. */
 function jsonList(json: JsonReader, body: Buffer, place: number, values: readonly unknown[]): string {
   const items = values.map((value, i) =>
-    typeof value === 'string' ? JSON.stringify(value) : json.textOf(body, place, value, i),
+    typeof value === 'string' ? JSON.stringify(value) : json.writtenTextOf(body, place, value, i),
   )
   return `[${items.join(',')}]`
 }
@@ -262,8 +295,4 @@ function decodedText(text: string | null): string | null {
 
 function decodedList(list: string | null): string | null {
   return list === null ? null : JSON.stringify((JSON.parse(list) as string[]).map(decodedText))
-}
-
-function bounded(text: string | null): string | null {
-  return text === null || text.length > MAX_VALUE ? null : text
 }

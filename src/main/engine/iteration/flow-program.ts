@@ -1,13 +1,13 @@
 import { msg } from '../../../shared/messages/en/flow.ts'
 import type { Text } from '../../../shared/messages/message.ts'
-import { parseCondition, holdsWithoutValue } from '../../../shared/task/expressions/condition.ts'
 import { isLoop, repetitionsOf, transactionsIn } from '../../../shared/task/workload/flow.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
-import { valueFits } from '../measure/checks.ts'
 import { numberInTurn, seededRandom } from '../request/random-values.ts'
 import type { Iteration } from './iteration.ts'
 import { compileLoop, type LoopTest } from './loops.ts'
 import type { ParallelStep } from './parallel-steps.ts'
+import { compileCondition, type IterationValues } from './conditions.ts'
+import { NO_VALUES } from '../request/expression-values.ts'
 
 /** Nested loops whose steps are all skipped would otherwise block the thread. */
 const MAX_INSTRUCTIONS_PER_STEP = 1_000_000
@@ -28,7 +28,13 @@ export class FlowProgram {
   readonly #positions: Position[] = []
 
   /** @param steps names of all steps. @param placeOf index of an extracted value. */
-  constructor(flow: readonly FlowPart[], seed: number, steps: readonly string[], placeOf: (name: string) => number) {
+  constructor(
+    flow: readonly FlowPart[],
+    seed: number,
+    steps: readonly string[],
+    placeOf: (name: string) => number,
+    values: IterationValues = NO_VALUES,
+  ) {
     const instructions: Instruction[] = []
     const groups: number[][] = []
     this.transactions = transactionsIn(flow)
@@ -37,6 +43,7 @@ export class FlowProgram {
       groupOf: (names) => steps.length + groups.push(names.map((name) => steps.indexOf(name))) - 1,
       transactionOf: (name) => this.transactions.indexOf(name),
       placeOf,
+      conditionOf: (text) => compileCondition(text, placeOf, values),
       seed: seed ^ 0x51ed270b,
     })
     this.groups = groups
@@ -183,6 +190,7 @@ interface Names {
   groupOf(names: readonly string[]): number
   placeOf(name: string): number
   transactionOf(name: string): number
+  conditionOf: (text: string) => (iteration: Iteration) => boolean
   seed: number
 }
 
@@ -197,17 +205,13 @@ function compile(parts: readonly FlowPart[], program: Instruction[], names: Name
       compile(part.do, program, names)
       repeat.end = program.push({ do: 'again', repeat: at })
     } else if (isLoop(part)) {
-      const test = compileLoop(
-        part,
-        (name) => names.placeOf(name),
-        (text) => compileCondition(text, names),
-      )
+      const test = compileLoop(part, (name) => names.placeOf(name), names.conditionOf)
       const loop = { do: 'loop' as const, test, end: 0 }
       const at = program.push(loop) - 1
       compile(part.do, program, names)
       loop.end = program.push({ do: 'go', to: at })
     } else if ('if' in part) {
-      const branch = { do: 'if' as const, holds: compileCondition(part.if, names), otherwise: 0 }
+      const branch = { do: 'if' as const, holds: names.conditionOf(part.if), otherwise: 0 }
       program.push(branch)
       compile(part.do, program, names)
       const skip = { do: 'go' as const, to: 0 }
@@ -236,15 +240,4 @@ function compile(parts: readonly FlowPart[], program: Instruction[], names: Name
       for (const skip of skips) skip.to = program.length
     }
   }
-}
-
-/** A missing value fulfils only `!=` and `not …`. The text must have been parsed before. */
-function compileCondition(text: string, names: Names): (iteration: Iteration) => boolean {
-  const parsed = parseCondition(text)
-  if (!parsed.ok) throw new Error(parsed.problem.message)
-  const { condition } = parsed
-  const fits = valueFits(condition.comparison)
-  const wanted = !holdsWithoutValue(condition)
-  const place = names.placeOf(condition.name)
-  return ({ values }) => (values[place] != null && fits(values[place])) === wanted
 }

@@ -4,6 +4,7 @@ import type { Loop } from '../../../shared/task/task.ts'
 import { limitOf, listOf } from '../../../shared/task/workload/flow.ts'
 import { jsonItems } from '../json/json-items.ts'
 import type { Iteration } from './iteration.ts'
+import { typeNameOf, VALUE_TYPES } from '../../../shared/task/expressions/value-types.ts'
 
 /**
  * Called before each repetition of a loop. Returns whether to execute it, or why the iteration fails.
@@ -33,6 +34,7 @@ function compileForEach(loop: Extract<Loop, { forEach: string }>, placeOf: (name
   const [from, to] = [placeOf(listOf(loop)), placeOf(loop.as)]
   const limit = limitOf(loop)
   const list = loop.forEach
+  const typeAt = placeOf(typeNameOf(loop.as))
   /** The values that each iteration has left, by its slot, the next one last. Steps in the loop may replace the list. */
   const left: string[][] = []
   return (iteration, done) => {
@@ -50,6 +52,7 @@ function compileForEach(loop: Extract<Loop, { forEach: string }>, placeOf: (name
     const item = left[iteration.slot]!.pop()
     if (item === undefined) return false
     iteration.values[to] = valueOf(item)
+    if (typeAt >= 0) iteration.values[typeAt] = item.startsWith('"') ? VALUE_TYPES.string : VALUE_TYPES.json
     return true
   }
 }

@@ -37,6 +37,11 @@ export class StepRequests implements RequestSource {
     return this.#present?.seedNumber ?? 0
   }
 
+  /** Lets variables take their values from this iteration, also while none of its requests is being built. */
+  enter(iteration: Iteration): void {
+    this.#present = iteration
+  }
+
   textFor(slot: number): string {
     const iteration = this.#enter(slot)
     if (iteration.file !== null || iteration.redirect !== null) return this.requestFor(slot).wire.toString('latin1')

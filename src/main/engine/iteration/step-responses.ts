@@ -36,7 +36,7 @@ export interface StepResponse {
 export class StepResponses {
   readonly #parts: StepResponsesParts
   readonly #loader: PageLoader | null
-  readonly #exchange: Exchange = { status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
+  readonly #exchange: Exchange = { n: 0, status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0 }
 
   constructor(parts: StepResponsesParts, loader: PageLoader | null) {
     this.#parts = parts
@@ -64,6 +64,8 @@ export class StepResponses {
     const follows = !isRefusal && compiled.follow && isRedirect(status) && this.#stepOf(iteration).followsRedirects
     if (follows && head !== null && this.#follow(iteration, status, head, now)) return
     const exchange = this.#exchange
+    compiled.enter?.(iteration)
+    exchange.n = iteration.n
     exchange.status = status
     exchange.head = head
     exchange.body = body

@@ -1,4 +1,4 @@
-import { hasLongNumber, parseExactly } from '../../../shared/long-numbers.ts'
+import { hasLongNumber, parseExactly, losesDigits, parseAsWritten } from '../../../shared/long-numbers.ts'
 import { valuesAt } from '../../../shared/task/expressions/json-path.ts'
 import type { JsonPath } from '../../../shared/task/expressions/json-path.ts'
 import type { JsonLocation, JsonQuery } from '../../content/json-query.ts'
@@ -52,6 +52,15 @@ export class JsonReader {
     this.#exact = null
   }
 
+  /** Wraps the only function that uses this reader. Each call reads a new body, which is not kept afterwards. */
+  releasing<Given extends unknown[], Result>(read: (...given: Given) => Result): (...given: Given) => Result {
+    return (...given) => {
+      const result = read(...given)
+      this.turn()
+      return result
+    }
+  }
+
   /** Returns the values in order; null: the body is not JSON. The first call after {@link turn} reads the body. */
   values(body: Buffer | null, place: number): unknown[] | null {
     if (body === null || !this.#isJson(body)) return null
@@ -74,6 +83,22 @@ export class JsonReader {
     if (this.#exact?.place !== place)
       this.#exact = { place, values: this.#select(parseExactly(body.toString('utf8', startOfJson(body))), body, place) }
     return textOfValue(this.#exact.values?.[index])
+  }
+
+  /** Like {@link textOf}, but all numbers stay as the body writes them, such as `10.50`. Use one of the two per path. */
+  writtenTextOf(body: Buffer, place: number, value: unknown, index: number): string | null {
+    const text = textOfValue(value)
+    if (typeof value === 'string' || text === null) return text
+    if (this.#state === WALKED) {
+      const spans = this.#walker.spans[place]!
+      const written = body.toString('utf8', spans[2 * index], spans[2 * index + 1])
+      return written === text || !losesDigits(written) ? text : (textOfValue(parseAsWritten(written)) ?? text)
+    }
+    if (this.#exact?.place !== place) {
+      const written = body.toString('utf8', startOfJson(body))
+      this.#exact = { place, values: losesDigits(written) ? this.#select(parseAsWritten(written), body, place) : null }
+    }
+    return textOfValue(this.#exact.values?.[index] ?? value)
   }
 
   /** Returns the number of values, without creating them. */

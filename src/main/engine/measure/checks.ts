@@ -1,12 +1,6 @@
 import type { Text } from '../../../shared/messages/message.ts'
 import { examinesBody, formatCheck } from '../../../shared/task/expressions/check.ts'
-import type {
-  Check,
-  TextComparison,
-  StatusRange,
-  Comparison,
-  ValueComparison,
-} from '../../../shared/task/expressions/check.ts'
+import type { Check, TextComparison, StatusRange, ValueComparison } from '../../../shared/task/expressions/check.ts'
 import { includes, isJsonTest, isOfKind, lengthOf, type JsonTest } from '../../../shared/task/expressions/json-test.ts'
 import { compileSelector } from '../../content/selectors.ts'
 import { JsonReader, textOfValue } from '../json/json-reader.ts'
@@ -15,6 +9,11 @@ import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
 import { statusText, headerValues } from '../transport/common/response-head.ts'
 import type { GrpcOutcome } from '../transport/common/response-reader.ts'
 import { needsWholeBody, WHOLE_BODY_BYTES, withBodyLimit, type Unread } from './unread-body.ts'
+import { mapCheck } from '../../../shared/task/expressions/map-texts.ts'
+import { compileWithValues } from '../request/expression-values.ts'
+import type { ValueSources } from '../request/variables.ts'
+import { untypedFits, compares, textFits, valueFits } from './comparisons.ts'
+import { jsonItems } from '../json/json-items.ts'
 
 /** Why a response counts as failed. `status` is 0 unless the status itself was wrong, see ErrorTally. */
 export interface CheckFailure {
@@ -36,6 +35,9 @@ export class Checks {
   /** Limit of a collected body: as much as the checks and an error sample need. */
   readonly maxBodyBytes: number
   readonly #json: JsonReader
+  readonly #checks: readonly Check[]
+  /** At the indexes of the checks that have variables. */
+  readonly #variants: (((n: number) => Variant | null) | null)[]
   readonly #predicates: Predicate[]
   readonly #failures: ((exchange: Exchange) => CheckFailure)[]
   /** Index of the check on the gRPC status; −1: none. */
@@ -43,18 +45,37 @@ export class Checks {
   /** By status: 1 if a check on the status fails. */
   readonly #refused = new Uint8Array(1000)
 
-  /** @param json may be shared with other code that reads the same bodies, if that code runs after {@link judge}. */
-  constructor(checks: readonly Check[], json = new JsonReader()) {
+  /**
+   * @param json may be shared with other code that reads the same bodies, if that code runs after {@link judge}.
+   * @param sources of variables. Without them, all texts are taken as they are.
+   */
+  constructor(checks: readonly Check[], json = new JsonReader(), sources?: ValueSources) {
     this.#json = json
     this.count = checks.length
     this.readsBody = checks.some(examinesBody)
-    this.needsContent = this.readsBody || checks.some(({ subject }) => subject === 'header' || subject === 'size')
+    this.needsContent =
+      this.readsBody ||
+      checks.some(({ subject }) => subject === 'header' || subject === 'size') ||
+      checks.some((check) => check.subject === 'status' && 'value' in check && typeof check.value === 'string')
     this.maxBodyBytes = bodyBytesFor(checks)
-    this.#predicates = checks.map((check) => onlyIfRead(check, predicateOf(check, json)))
+    this.#checks = checks
+    this.#variants = checks.map((check) => (sources ? compileWithValues(check, mapCheck, sources, variantOf) : null))
+    this.#predicates = checks.map((check, i) => {
+      const variant = this.#variants[i]
+      return onlyIfRead(
+        check,
+        variant ? (exchange) => variant(exchange.n ?? 1)?.holds(exchange) === true : predicateOf(check, json),
+      )
+    })
     this.#failures = checks.map(failureOf)
     this.#grpcStatus = checks.findIndex(({ subject }) => subject === 'grpc-status')
-    const ofStatus = this.#predicates.filter((_, i) => checks[i]!.subject === 'status')
+    const ofStatus = this.#predicates.filter((_, i) => checks[i]!.subject === 'status' && this.#variants[i] === null)
     for (let status = 0; status < 1000; status++) this.#refused[status] = refuses(ofStatus, status) ? 1 : 0
+  }
+
+  /** The checks with the values of iteration `n`; null for one that these make unusable. */
+  filled(n: number): (Check | null)[] {
+    return this.#variants.map((variant, i) => (variant === null ? this.#checks[i]! : (variant(n)?.check ?? null)))
   }
 
   /** Whether this status fails a check; known before the response is complete. */
@@ -83,6 +104,17 @@ export class Checks {
       this.#grpcStatus === -1 || this.#predicates[this.#grpcStatus]!(exchange) ? first : this.#grpcStatus
     ]!(exchange)
   }
+}
+
+/** A check whose variables are filled in. */
+interface Variant {
+  check: Check
+  holds: Predicate
+}
+
+function variantOf(check: Check): Variant {
+  const json = new JsonReader()
+  return { check, holds: json.releasing(predicateOf(check, json)) }
 }
 
 function refuses(ofStatus: readonly Predicate[], status: number): boolean {
@@ -115,6 +147,8 @@ function bodyBytesFor(checks: readonly Check[]): number {
 
 /** What the checks of a task can examine. Head and body are null unless a check needs them. */
 export interface Exchange {
+  /** Number of the iteration, for variables; default: 1. */
+  n?: number
   status: number
   /** Raw head, and collected body after decompression. */
   head: Buffer | null
@@ -140,7 +174,7 @@ function predicateOf(check: Check, json: JsonReader): Predicate {
   switch (check.subject) {
     case 'status':
       if (check.operator === 'in') return ({ status }) => within(check.ranges, status)
-      return ({ status }) => compares(status, check.operator, check.value)
+      return ({ status }) => compares(status, check.operator, Number(check.value))
     case 'body':
       return bodyPredicate(check.operator, check.text)
     case 'json':
@@ -188,11 +222,34 @@ function headerPredicate(check: Extract<Check, { subject: 'header' }>): Predicat
 function jsonPredicate(check: Extract<Check, { subject: 'json' }>, json: JsonReader): Predicate {
   const place = json.add(check.path)
   const wanted = !isNegative(check.operator)
+  if ('part' in check && check.isUntyped) {
+    const fits = untypedFits('==', String(check.part))
+    return ({ body }) =>
+      json
+        .values(body, place)
+        ?.some(
+          (value, index) =>
+            includes(value, check.part) ||
+            (Array.isArray(value) && jsonItems(json.textOf(body!, place, value, index) ?? '')?.some(fits)),
+        ) === wanted
+  }
   if (isJsonTest(check)) {
     const passes = testFits(check)
     return ({ body }) => json.values(body, place)?.some(passes) === wanted
   }
   if (!('text' in check) && !('value' in check)) return ({ body }) => isPresent(json.count(body, place), wanted)
+  if ('isUntyped' in check) {
+    const fits = valueFits(check)
+    const isEquality = check.operator === '==' || check.operator === '!='
+    return ({ body }) =>
+      json
+        .values(body, place)
+        ?.some((value, index) =>
+          isEquality && typeof value === 'string'
+            ? value === check.value
+            : fits(json.textOf(body!, place, value, index) ?? ''),
+        ) === wanted
+  }
   if ('digits' in check) {
     const fits = valueFits(check)
     return ({ body, grpc }) =>
@@ -248,39 +305,6 @@ function jsonFits(check: Exclude<ValueComparison, { operator: 'exists' | 'not ex
   return (value) => typeof value === 'number' && compares(value, operator, Number(bound))
 }
 
-/**
- * Compiles the positive form of a comparison with an extracted value, which is always text. Numbers are compared as
- * numbers: "5.0" equals 5.
- */
-export function valueFits(comparison: ValueComparison): (value: string) => boolean {
-  if ('text' in comparison) return textFits(comparison.operator, comparison.text)
-  if (!('value' in comparison)) return () => true
-  const { operator, value: bound, digits } = comparison
-  if (typeof bound !== 'number') return (value) => value === String(bound)
-  const positive = operator === '!=' ? '==' : operator
-  return (value) =>
-    digits !== undefined && /^-?\d{1,400}$/.test(value)
-      ? compares(Number(BigInt(value) - BigInt(digits)), positive, 0)
-      : value.trim() !== '' && compares(Number(value), positive, bound)
-}
-
-/** Compiles the positive form of a comparison; the caller inverts it for `!=` and `not …`. */
-function textFits(operator: TextComparison, text: string): (value: string) => boolean {
-  switch (operator) {
-    case '==':
-    case '!=':
-      return (value) => value === text
-    case 'contains':
-    case 'not contains':
-      return (value) => value.includes(text)
-    case 'matches':
-    case 'not matches': {
-      const pattern = compilePattern(text, 'checks')
-      return (value) => pattern.test(value)
-    }
-  }
-}
-
 function isNegative(operator: string): boolean {
   return operator === '!=' || operator === 'is not' || operator.startsWith('not ')
 }
@@ -297,21 +321,4 @@ export function sizeOf({ head, body, encodedBytes, bytesReceived, grpc }: Exchan
 
 function within(ranges: readonly StatusRange[], status: number): boolean {
   return ranges.some(([from, to]) => status >= from && status <= to)
-}
-
-function compares(value: number, operator: Comparison, bound: number): boolean {
-  switch (operator) {
-    case '==':
-      return value === bound
-    case '!=':
-      return value !== bound
-    case '<':
-      return value < bound
-    case '<=':
-      return value <= bound
-    case '>':
-      return value > bound
-    case '>=':
-      return value >= bound
-  }
 }

@@ -3,6 +3,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import { DRAWN, parseTemplate, variablesOf } from '../../../shared/task/expressions/template-text.ts'
 import { randomUuid, type VariableValue } from './random-values.ts'
 import { valueOf, type Rows, type ValueSources } from './variables.ts'
+import { expressionVariables } from '../../../shared/task/workload/expression-variables.ts'
 
 /**
  * Provides the values of `draw` like a row of a data file. Each depends only on its name and the iteration number, so
@@ -24,7 +25,7 @@ class DrawnRow implements Rows {
       const parsed = parseTemplate(text)
       return (parsed.ok ? parsed.parts : [text]).map((part, i) => {
         if (typeof part === 'string') return part
-        return part.kind === 'uuid' ? randomUuid(seed + i) : valueOf(part, { ...own, seed }, i)
+        return valueOf(part, { ...own, seed, uuid: (place) => randomUuid(seed + place) }, i)
       })
     })
   }
@@ -49,4 +50,37 @@ export function withDrawn({ draw }: Pick<TaskSpec, 'draw'>, sources: ValueSource
     .flatMap(variablesOf)
     .every((variable) => variable.kind !== 'data' || variable.data === DRAWN || sources.data.has(variable.data))
   return isOpen ? { ...sources, data: new Map([...sources.data, [DRAWN, new DrawnRow(draw, sources)]]) } : sources
+}
+
+/** The drawn values of at least this many recent iterations are kept, which is the default limit of those in flight. */
+const REMEMBERED = 100_000
+
+/** The values for a task with a single request. Its checks get the same times from `draw` as the request. */
+export function requestValues(spec: TaskSpec, seed: number, data: ValueSources['data']): ValueSources {
+  const sources = withDrawn(spec, { vars: spec.vars ?? {}, env: spec.env ?? {}, seed, data })
+  const drawn = sources.data.get(DRAWN)
+  const hasTime = Object.values(spec.draw ?? {})
+    .flatMap(variablesOf)
+    .some(({ kind }) => kind === 'now' || kind === 'date')
+  const isReadLater = [...expressionVariables(spec), ...variablesOf(spec.request.expect ?? '')].some(
+    (variable) => variable.kind === 'data' && variable.data === DRAWN,
+  )
+  return drawn && hasTime && isReadLater
+    ? { ...sources, data: new Map([...data, [DRAWN, remembering(drawn)]]) }
+    : sources
+}
+
+function remembering(rows: Rows): Rows {
+  let recent = new Map<number, readonly string[]>()
+  let older = recent
+  return {
+    columns: rows.columns,
+    last: rows.last,
+    row(n) {
+      const row = recent.get(n) ?? older.get(n) ?? rows.row(n)
+      if (recent.size >= REMEMBERED) [older, recent] = [recent, new Map<number, readonly string[]>()]
+      recent.set(n, row)
+      return row
+    },
+  }
 }

@@ -19,6 +19,8 @@ export interface ValueSources {
   seedNumber?: () => number
   /** Returns the time for dates, ms since 1970; default: the current time. */
   now?: () => number
+  /** Makes the UUIDs of one place; default: a new one each time. */
+  uuid?: (place: number) => VariableValue
   /** Values extracted by the steps of the iteration whose request is being built; none by default. */
   step?: StepValues
   /** The names that `step` knows; default: any. */
@@ -91,7 +93,7 @@ function newValueOf(variable: Variable | Credential, sources: ValueSources, plac
       return { text: (n) => String(n) }
     case 'uuid':
       // Uses the global `crypto`, because importing node:crypto would cost each thread 10 ms at its start.
-      return { text: () => crypto.randomUUID() }
+      return sources.uuid?.(place) ?? { text: () => crypto.randomUUID() }
     case 'now':
       return nowAs(variable.format, sources.now ?? Date.now)
     case 'int':

@@ -34,7 +34,7 @@ export const expressions = {
   'check.numberExample': 'For example, write: $.count > 10',
   'condition.example': 'For example, write: step.role == "admin"',
   'condition.numberExample': 'For example, write: step.count > 10',
-  'condition.noValue': 'A condition must start with an extracted value (step.NAME), but this one is {value}.',
+  'condition.noValue': 'A condition must start with the name of a value, such as step.NAME, but this one is {value}.',
   'condition.null': 'An extracted value is never null; a null in a response counts as missing.',
   'expression.empty': 'The expression is empty.',
   'expression.example': 'For example, write: body matches "^ok"',

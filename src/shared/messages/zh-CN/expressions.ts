@@ -31,7 +31,7 @@ export const expressions: Record<keyof typeof english, string> = {
   'check.numberExample': '例如：$.count > 10',
   'condition.example': '例如：step.role == "admin"',
   'condition.numberExample': '例如：step.count > 10',
-  'condition.noValue': '{value}不是以步骤提取的值开头。',
+  'condition.noValue': '条件必须以值的名称开头（例如 step.NAME），但这里是{value}。',
   'condition.null': '提取的值不会是 null；响应中的 null 视为没有值。',
   'expression.empty': '表达式为空。',
   'expression.example': '例如：body matches "^ok"',

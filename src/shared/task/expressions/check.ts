@@ -26,7 +26,8 @@ import { didYouMean, show } from '../../suggest.ts'
  * {@link parseCheck} parses it, {@link formatCheck} writes the canonical form, which parses to the same check.
  */
 export type Check =
-  | { subject: 'status'; operator: Comparison; value: number }
+  /** A text as `value` is a variable. */
+  | { subject: 'status'; operator: Comparison; value: number | string }
   | { subject: 'status'; operator: 'in'; ranges: StatusRange[] }
   | { subject: 'body'; operator: TextComparison; text: string }
   | { subject: 'header'; name: string; operator: TextComparison; text: string }
@@ -39,8 +40,8 @@ export type Check =
 
 /** A comparison of one value, which comes from a JSON body or was extracted by a step (see `condition.ts`). */
 export type ValueComparison =
-  /** `digits`: the exact digits of an integer that is too long for `value`. */
-  | { operator: Comparison; value: string | number | boolean | null; digits?: string }
+  /** `digits`: the exact digits of an integer that is too long for `value`. `isUntyped`: it came from variables. */
+  | { operator: Comparison; value: string | number | boolean | null; digits?: string; isUntyped?: true }
   | { operator: 'contains' | 'not contains' | 'matches' | 'not matches'; text: string }
   | { operator: 'exists' | 'not exists' }
 
@@ -63,6 +64,7 @@ export const DEFAULT_STATUS_CHECK = 'status < 400'
 const DEFAULT_GRPC_CHECK = 'grpc-status == OK'
 
 const SUBJECTS = ['status', 'body', 'header', 'size', 'duration', 'grpc-status', '$.path', 'css', 'xpath']
+const ONE_VARIABLE = /^\{\{[^{}]+\}\}$/
 const MAX_LENGTH = 4096
 const MAX_EXPRESSION = 1000
 
@@ -173,11 +175,12 @@ function parseGrpcStatus(rest: string): ParsedCheck {
 function parseStatus(rest: string): ParsedCheck {
   const set = /^in\b\s*([^]*)$/i.exec(rest)
   if (set !== null) return parseRanges(set[1] ?? '')
-  const match = /^(==|!=|<=|>=|<|>|=)?\s*(\S+)$/.exec(rest)
+  const match = /^(==|!=|<=|>=|<|>|=)?\s*(\S+|\{\{.*)$/.exec(rest)
   const operator = comparison(match?.[1])
   const word = match?.[2] ?? ''
   if (operator !== null && /^\d{3}$/.test(word) && Number(word) >= 100)
     return accept({ subject: 'status', operator, value: Number(word) })
+  if (operator !== null && ONE_VARIABLE.test(word)) return accept({ subject: 'status', operator, value: word })
   if (operator === '==' && /^[\dx,-]+$/i.test(word))
     return refuse(msg('check.severalStatuses', { value: show(word) }), msg('check.statusSeveral'))
   return refuse(msg('check.statusInvalid', { value: show(`status ${rest}`) }), msg('check.statusExample'))
@@ -283,7 +286,7 @@ export function parseComparison(
   const operator = match[1]!.toLowerCase() === 'equals' ? '==' : (match[1] as Comparison)
   const value = scalarOf(match[2]!)
   if (value === undefined) return refuse(msg('check.quotesOpen', { value: show(match[2]) }), example)
-  if (operator !== '==' && operator !== '!=' && typeof value !== 'number')
+  if (operator !== '==' && operator !== '!=' && typeof value !== 'number' && !ONE_VARIABLE.test(String(value)))
     return refuse(msg('check.numberInvalid', { value: show(match[2]) }), numberExample)
   const isLong = /^-?[1-9]\d*$/.test(match[2]!) && typeof value === 'number' && !Number.isSafeInteger(value)
   return accept({ operator, value, ...(isLong ? { digits: match[2]! } : {}) })

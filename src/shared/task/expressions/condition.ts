@@ -4,16 +4,19 @@ import { formatComparison, parseComparison, type ComparisonExamples, type ValueC
 import { show } from '../../suggest.ts'
 
 /**
- * The condition of a block in the flow of a task. It compares a value that an earlier step has extracted, with the
+ * The condition of a block in the flow of a task. It compares an extracted or any other named value, with the
  * operators of checks on JSON values:
  *
  *     step.role == "admin" · step.count > 10 · step.next exists · step.name not matches "^test"
+ *     users.role == "admin" · step.owner == "{{users.name}}"
  *
  * {@link parseCondition} parses it, {@link formatCondition} writes the canonical form.
  */
 export interface Condition {
   /** Name of the extracted value. */
   name: string
+  /** Set if `name` is instead the whole name of another value, such as `users.role`. */
+  isVariable?: true
   comparison: ValueComparison
 }
 
@@ -23,7 +26,7 @@ export type ParsedCondition = { ok: true; condition: Condition } | { ok: false; 
 const EXAMPLES: ComparisonExamples = [msg('condition.example'), msg('condition.numberExample')]
 const MAX_LENGTH = 4096
 /** Also accepts the braces that the same value has in a request: `{{step.role}} == "admin"`. */
-const VALUE = /^(?:step\.([A-Za-z_][\w-]*)|\{\{\s*step\.([A-Za-z_][\w-]*)\s*\}\})(?![\w.-])/
+const VALUE = /^(?:([\p{L}_][\p{L}\p{N}_-]*\.[\p{L}\p{N}_-]+)|\{\{\s*([^\s.{}]+\.[^\s.{}]+)\s*\}\})(?![\p{L}\p{N}_.-])/u
 
 export function parseCondition(text: string): ParsedCondition {
   const written = text.trim()
@@ -32,8 +35,8 @@ export function parseCondition(text: string): ParsedCondition {
   const match = VALUE.exec(written)
   if (match === null)
     return { ok: false, problem: problem('', msg('condition.noValue', { value: show(written) }), EXAMPLES[0]) }
-  const name = (match[1] ?? match[2])!
-  const parsed = parseComparison(written.slice(match[0].length).trim(), `step.${name}`, EXAMPLES)
+  const subject = (match[1] ?? match[2])!
+  const parsed = parseComparison(written.slice(match[0].length).trim(), subject, EXAMPLES)
   if (!parsed.ok) return parsed
   const comparison = parsed.check
   if ('value' in comparison && comparison.value === null)
@@ -42,14 +45,15 @@ export function parseCondition(text: string): ParsedCondition {
       problem: problem(
         '',
         msg('condition.null'),
-        msg('hint.write', { text: `step.${name} ${comparison.operator === '==' ? 'not exists' : 'exists'}` }),
+        msg('hint.write', { text: `${subject} ${comparison.operator === '==' ? 'not exists' : 'exists'}` }),
       ),
     }
-  return { ok: true, condition: { name, comparison } }
+  const name = subject.replace(/^step\./, '')
+  return { ok: true, condition: { name, comparison, ...(name === subject && { isVariable: true }) } }
 }
 
-export function formatCondition({ name, comparison }: Condition): string {
-  return `step.${name} ${formatComparison(comparison)}`
+export function formatCondition({ name, isVariable, comparison }: Condition): string {
+  return `${isVariable ? '' : 'step.'}${name} ${formatComparison(comparison)}`
 }
 
 /** Whether the condition holds for a missing value, as `!=` and `not …` do. */

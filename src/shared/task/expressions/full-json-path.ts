@@ -2,8 +2,8 @@ import { parseJsonPath, type ParsedJsonPath } from './json-path.ts'
 
 const STRING = String.raw`"(?:[^"\\]|\\[^])*"|'(?:[^'\\]|\\[^])*'`
 const SHORTHAND = /\s*\.\.?(?:\*|[A-Za-z_\P{ASCII}](?:[\w-]|[^\s\p{ASCII}])*)/uy
-/** A bracket up to its end or its first filter: names, indexes, slices and wildcards. */
-const BRACKET = new RegExp(String.raw`\s*(?:\.\.)?\[(?!\s*\])(?:${STRING}|[\s\d:,*-])*[?\]]`, 'y')
+/** A bracket up to its end or its first filter: names, indexes, slices, wildcards and variables. */
+const BRACKET = new RegExp(String.raw`\s*(?:\.\.)?\[(?!\s*\])(?:${STRING}|[\s\d:,*-]|\{\{[^{}]+\}\})*[?\]]`, 'y')
 const STRING_OR_BRACKET = new RegExp(String.raw`${STRING}|[[\]]`, 'g')
 
 /**

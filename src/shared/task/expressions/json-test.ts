@@ -6,7 +6,8 @@
 export type JsonTest =
   | { operator: 'is' | 'is not'; kind: JsonKind }
   | { operator: 'length'; comparison: '==' | '!=' | '<' | '<=' | '>' | '>='; length: number }
-  | { operator: 'includes' | 'not includes'; part: string | number | boolean | null }
+  /** `isUntyped`: the part came from variables. */
+  | { operator: 'includes' | 'not includes'; part: string | number | boolean | null; isUntyped?: true }
 
 function typeOf(value: unknown): string {
   return value === null ? 'null' : Array.isArray(value) ? 'array' : typeof value

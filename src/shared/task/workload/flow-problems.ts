@@ -41,6 +41,22 @@ export function valuesInFlow(flow: readonly FlowPart[], steps: readonly StepSpec
   return before
 }
 
+interface PlacedCondition {
+  condition: Condition
+  path: string
+  values: ExtractedValues
+}
+
+/** The conditions of all blocks, each with the values that are known there. */
+export function conditionsIn(flow: readonly FlowPart[], steps: readonly StepSpec[]): PlacedCondition[] {
+  const found: PlacedCondition[] = []
+  walk(flow, 'flow', withNames(NONE, lastingValues(steps)), steps, {
+    step: () => {},
+    condition: (condition, path, values) => found.push({ condition, path, values }),
+  })
+  return found
+}
+
 /** Reports what is wrong with a flow. Requests that use missing values are reported by `template-problems.ts`. */
 export function flowProblems({ flow, steps, stepOrder }: TaskSpec): Problem[] {
   if (flow === undefined) return []
@@ -58,8 +74,8 @@ export function flowProblems({ flow, steps, stepOrder }: TaskSpec): Problem[] {
     list: (name, path, { sometimes }) => {
       if (!sometimes.has(name)) early.push(problem(path, flowMsg('loop.listEarly', { name }), flowMsg('loop.example')))
     },
-    condition: ({ name }, path, { sometimes }) => {
-      if (!sometimes.has(name))
+    condition: ({ name, isVariable }, path, { sometimes }) => {
+      if (!isVariable && !sometimes.has(name))
         early.push(problem(path, msg('flow.conditionEarly', { name }), msg('variable.addExtract', { name })))
     },
   })

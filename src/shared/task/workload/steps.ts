@@ -101,7 +101,7 @@ export function hasStageSteps({ steps, scenarios = {} }: TaskSpec): boolean {
 export function setupValues(steps: readonly StepSpec[]): Record<string, string | null> {
   return Object.fromEntries(
     steps.flatMap(({ once, extract, values }) =>
-      once === 'setup' ? Object.keys(extract ?? {}).map((name) => [name, values?.[name] ?? null]) : [],
+      once === 'setup' ? Object.keys({ ...extract, ...values }).map((name) => [name, values?.[name] ?? null]) : [],
     ),
   )
 }

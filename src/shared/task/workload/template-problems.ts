@@ -11,6 +11,8 @@ import type { DataSpec, RequestSpec, StepSpec, TaskSpec } from '../task.ts'
 import type { KnownNames, Variable } from '../expressions/template-text.ts'
 import { msg as valuesMsg } from '../../messages/en/values.ts'
 import { protocolOf } from '../protocol.ts'
+import { expressionProblems, expressionVariables } from './expression-variables.ts'
+import { typeNameOf } from '../expressions/value-types.ts'
 
 /** The texts of a request that may contain variables, each with its path. */
 export function templatesOf(request: RequestSpec): { path: string; text: string }[] {
@@ -35,9 +37,11 @@ export function templatesOf(request: RequestSpec): { path: string; text: string 
 
 /** Every variable that a task uses, with those of its scenarios. */
 export function variablesUsed(
-  spec: Pick<TaskSpec, 'request' | 'steps' | 'auth' | 'draw'> & Pick<Partial<TaskSpec>, 'scenarios'>,
+  spec: Pick<TaskSpec, 'request' | 'steps' | 'auth' | 'draw'> &
+    Pick<Partial<TaskSpec>, 'scenarios' | 'checks' | 'flow'>,
 ): Variable[] {
-  return [spec, ...Object.values(spec.scenarios ?? {})]
+  const workloads = [spec, ...Object.values(spec.scenarios ?? {})]
+  return workloads
     .flatMap(({ request, steps, auth, draw }) => [
       ...(request === undefined ? [] : requestsOf({ request, ...(steps === undefined ? {} : { steps }) })).flatMap(
         templatesOf,
@@ -46,7 +50,13 @@ export function variablesUsed(
       ...authTexts(auth),
       ...drawTexts(draw),
     ])
-    .flatMap(({ text }) => variablesOf(text))
+    .flatMap(({ text }): Variable[] => variablesOf(text))
+    .concat(workloads.flatMap(expressionVariables))
+}
+
+/** The names under which the types of extracted values are kept, for those that are sent as JSON. */
+export function typeNamesUsed(spec: TaskSpec): string[] {
+  return variablesUsed(spec).flatMap((one) => (one.kind === 'step' && one.json ? [typeNameOf(one.name)] : []))
 }
 
 /** The texts after `before` and `after` in the extractions of a step. They may contain variables. */
@@ -105,11 +115,15 @@ export function templateProblems(spec: TaskSpec): Problem[] {
       : problems.map((problem) => ({ ...problem, path: `steps[${i}].${problem.path}` }))
   })
   const ofExtracts = (spec.steps ?? []).flatMap((step, i) =>
-    problemsOf(extractTexts(step), known).map((problem) => ({ ...problem, path: `steps[${i}].${problem.path}` })),
+    problemsOf(extractTexts(step), { ...known, ...extracted[i] }).map((problem) => ({
+      ...problem,
+      path: `steps[${i}].${problem.path}`,
+    })),
   )
   return [
     ...ofRequests,
     ...ofExtracts,
+    ...expressionProblems(spec, known, extracted),
     ...problemsOf(
       authTexts(spec.auth),
       { ...known, step: extractedIn(spec.steps ?? []) },

@@ -82,7 +82,6 @@ describe('extractors', () => {
     ['header set-cookie "c=(.*)" decoded', '', 'ü=%zz'],
     [`body "key='(.*?)'" decoded`, `key='a&#61;\\u003d\\/%3D\\n'`, 'a==/=\n'],
     ['status', '', '201'],
-    ['$.long', JSON.stringify({ long: 'x'.repeat(65_537) }), null],
   ])('read %s from %s', (expression, body, value) => {
     expect(found(expression, body)).toBe(value)
   })

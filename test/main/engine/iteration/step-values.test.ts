@@ -1,24 +1,11 @@
-import { createServer, type IncomingHttpHeaders } from 'node:http'
-import { text } from 'node:stream/consumers'
+import { createServer } from 'node:http'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { portOf } from '../../../support/closing.ts'
+import { serve } from '../../../support/answering-server.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 
 const load = { connections: 1, requests: 1 }
 const extract = { token: '$.token' }
-
-/** Gives every request the same response. */
-async function serve(body = '{"token":"a"}', headers = {}) {
-  const seen: { path: string; headers: IncomingHttpHeaders; body: string }[] = []
-  const server = createServer((request, response) => {
-    void text(request).then((sent) => {
-      seen.push({ path: request.url!, headers: request.headers, body: sent })
-      response.writeHead(200, headers).end(body)
-    })
-  })
-  onTestFinished(() => void server.close())
-  return { seen, url: `http://127.0.0.1:${await portOf(server)}/` }
-}
 
 it('sends the same step without auth before the login, and with it afterwards', async () => {
   const { seen, url } = await serve()

@@ -3,6 +3,7 @@ import { GRPC_STATUSES } from '../../../../shared/task/protocol.ts'
 import { formatJsonPath } from '../../../../shared/task/expressions/json-path.ts'
 import { isJsonTest } from '../../../../shared/task/expressions/json-test.ts'
 import { formatBytes, formatTime } from '../../../../shared/quantity.ts'
+import { hasVariables } from '../../../../shared/task/expressions/template-text.ts'
 
 /** A check as form fields. `name` is the header or JSON path. The subject `text` is an expression typed by hand. */
 export interface CheckRow {
@@ -79,6 +80,7 @@ export function checkRow(expression: string): CheckRow {
   const parsed = parseCheck(expression)
   // A text with a line break stays an escaped expression, because a single-line field would drop the break.
   return parsed.ok &&
+    !hasVariables(expression) &&
     parsed.check.subject !== 'markup' &&
     !isJsonTest(parsed.check) &&
     !('text' in parsed.check && /[\u0000-\u001f]/.test(parsed.check.text))
