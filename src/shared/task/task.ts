@@ -153,6 +153,8 @@ export interface TransportSpec {
    * Maximum age of a connection. Older ones are replaced between requests, with a new DNS lookup. Default: no limit.
    */
   connectionAge?: string
+  /** Who owns a connection. Default: `user` with steps or a script, otherwise `shared`. */
+  connectionScope?: 'shared' | 'user' | 'iteration'
   /** Accept any server certificate. */
   insecure: boolean
   /** Follow redirects, at most 10. */

@@ -21,6 +21,7 @@ export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, proble
   assignDefined(flagged, {
     timeout: flags.timeout,
     connectionAge: flags.connectionAge,
+    connectionScope: flags.connectionScope,
     insecure: flags.insecure,
     follow: flags.follow,
     proxy: flags.proxy === 'env' ? undefined : flags.proxy,

@@ -49,6 +49,7 @@ export interface RunFlags extends NodeFlags, DataFlags {
   /** `--no-keepalive` sets it to false. */
   keepalive: boolean
   connectionAge?: string
+  connectionScope?: string
   follow?: boolean
   proxy?: string
   resolve?: string[]

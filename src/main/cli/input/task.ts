@@ -239,6 +239,7 @@ const FLAG_OF_PATH: [prefix: string, flag: keyof RunFlags, name: string][] = [
   ['request.proto', 'proto', '--proto'],
   ['transport.timeout', 'timeout', '--timeout'],
   ['transport.connectionAge', 'connectionAge', '--connection-age'],
+  ['transport.connectionScope', 'connectionScope', '--connection-scope'],
   ['transport.proxy', 'proxy', '--proxy'],
   ['transport.cert', 'cert', '--cert'],
   ['transport.key', 'key', '--key'],

@@ -19,7 +19,9 @@ const SUPPORTED = {
   request: new Set('method url headers body form multipart send sendHex stream expect'.split(' ')),
   load: new Set('rate stages connections duration requests ramp warmup arrivals maxInFlight'.split(' ')),
   transport: new Set(
-    'protocol timeout keepAlive connectionAge insecure follow proxy noProxy sni resolve connectTo'.split(' '),
+    'protocol timeout keepAlive connectionAge connectionScope insecure follow proxy noProxy sni resolve connectTo'.split(
+      ' ',
+    ),
   ),
 }
 
@@ -62,6 +64,7 @@ export function taskCommand(spec: TaskSpec, shell: Shell = 'posix'): string | nu
     ...SWITCHES.flatMap(([field, flag]) => (transport[field] ? [[flag] as const] : [])),
     ...(transport.keepAlive ? [] : [['--no-keepalive'] as const]),
     ...valued('--connection-age', transport.connectionAge),
+    ...valued('--connection-scope', transport.connectionScope),
     ...valued('--proxy', transport.proxy),
     ...valued('--sni', transport.sni),
     ...(transport.resolve ?? []).map((rule) => ['--resolve', rule] as const),

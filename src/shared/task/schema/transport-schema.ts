@@ -42,6 +42,13 @@ export const transportObject = z
         ['30s'],
       ),
     ).optional(),
+    connectionScope: z
+      .enum(['shared', 'user', 'iteration'])
+      .meta({
+        description:
+          'Who owns a connection. user (the default with steps or a script): each virtual user has its own. iteration: they are also closed after each iteration. shared (the default for a single request): any request can use any connection.',
+      })
+      .optional(),
     insecure: z.boolean().meta({ description: 'Accept any certificate.' }).optional(),
     follow: z.boolean().meta({ description: 'Follow redirects, at most 10.' }).optional(),
     proxy: field(readProxy, {
