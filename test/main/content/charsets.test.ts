@@ -4,6 +4,7 @@ import { textOfFile } from '../../../src/main/content/encode-text.ts'
 import { sizeOf, type Exchange } from '../../../src/main/engine/measure/checks.ts'
 import { ContentDecoder } from '../../../src/main/engine/measure/content-decoder.ts'
 import { compileRequest } from '../../../src/main/engine/request/compile-request.ts'
+import { isForCurl } from '../../../src/shared/task/commands/to-curl.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 /** 张三 in GBK. */
@@ -80,6 +81,13 @@ describe('a request', () => {
     [FORM, { form: { a: '张 ', b: '{{vars.n}}' } }, 'a=%D5%C5%20&b=%D5%C5%C8%FD'],
     [FORM, { body: 'a=%CA%A7&b={{vars.n}}' }, 'a=%CA%A7&b=%D5%C5%C8%FD'],
   ])('is sent as %s: %j', (type, fields, body) => expect(sent(type, fields)).toBe(body))
+
+  test('is not offered as a curl command that would send UTF-8', () => {
+    const request = { method: 'POST', url: 'http://localhost', headers: { 'content-type': FORM } }
+    const task = (a: string) =>
+      requireTaskSpec({ load: { connections: 1, requests: 1 }, request: { ...request, form: { a } } })
+    expect(['a', '张'].map((text) => isForCurl(task(text)))).toEqual([true, false])
+  })
 
   test('has each multipart part in its own charset', () => {
     const value = '张三{{vars.n}}'

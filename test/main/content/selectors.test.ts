@@ -40,7 +40,7 @@ const SOAP = response(
 )
 const JSON_BODY = response(
   'application/json',
-  `{"max":5,"a-b":[1,2],"☺":1,"items":[{"id":9007199254740992,"sku":"a]","n":1},{"id":9007199254740993,"sku":"bb","n":9,"tags":[1,2]}]}`,
+  `{"max":5,"ok":true,"a-b":[1,2],"☺":1,"items":[{"id":9007199254740992,"sku":"a]","n":1},{"id":9007199254740993,"sku":"bb","n":9,"tags":[1,2]}]}`,
 )
 
 describe('extractions', () => {
@@ -85,6 +85,8 @@ describe('extractions', () => {
     ['$.items[?(@.tags[*] == 2)].sku', 'bb'],
     ['$.a-b[-1:]', '2'],
     ['$.☺', '1'],
+    ["$['\\u263A']", '1'],
+    ['$[?@ >= true]', 'true'],
   ])('%s reads JSON', (expression, value) => expect(extracted(expression, JSON_BODY)).toBe(value))
 
   test.each([

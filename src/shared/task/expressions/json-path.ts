@@ -101,7 +101,13 @@ function filterAt(text: string, start: number): { step: Filter; end: number } | 
 
 /** Parses a JSON value or a string in single quotes. Returns undefined for an invalid escape sequence. */
 function literalOf(written: string): unknown {
-  if (written.startsWith("'")) return written.slice(1, -1).replace(/\\(.)/g, '$1')
+  if (written.startsWith("'"))
+    return written
+      .slice(1, -1)
+      .replace(
+        /\\(?:u[\da-fA-F]{4}|[bfnrt]|(.))/g,
+        (escape, itself?: string) => itself ?? (JSON.parse(`"${escape}"`) as string),
+      )
   try {
     return JSON.parse(written) as unknown
   } catch {
@@ -157,8 +163,8 @@ function fulfils(value: unknown, { path, operator, value: other }: Condition): b
   if (operator === null) return found.length > 0
   if (operator === '==' || operator === '!=') return found.includes(other) === (operator === '==')
   const isOrdered = (one: unknown): boolean => {
-    if (typeof one !== typeof other || (typeof one !== 'number' && typeof one !== 'string')) return false
     if (one === other) return operator.endsWith('=')
+    if (typeof one !== typeof other || (typeof one !== 'number' && typeof one !== 'string')) return false
     return one < (other as typeof one) === operator.startsWith('<')
   }
   return found.some(isOrdered)

@@ -27,7 +27,8 @@ test('keeps checks unchanged in their fields', () => {
   ]) {
     expect(checkText(checkRow(text)).replaceAll(', ', ',')).toBe(text)
   }
-  expect(checkText(checkRow('nonsense here'))).toBe('nonsense here')
+  for (const text of ['nonsense here', 'css "a" @href exists', '$.a[1:] == 1'])
+    expect(checkText(checkRow(text))).toBe(text)
   expect(checkText({ ...newCheck('duration'), value: '250' })).toBe('duration < 250ms')
 })
 
