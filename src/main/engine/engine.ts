@@ -72,7 +72,7 @@ export function createThreadEngine(
     async prepare(plan, onNote) {
       const spec = await complete(plan.spec)
       const lanes = await lanesOf(spec)
-      const [data, tokens] = [await dataOf(spec, onNote), await tokensOf(spec)]
+      const [data, tokens] = [await dataOf(spec, onNote), await tokensOf(spec, plan.requestLog)]
       const run = new ThreadedRun(
         { ...plan, spec },
         lanes,
@@ -120,11 +120,12 @@ async function dataOf(spec: TaskSpec, onNote?: (note: Problem) => void): Promise
 }
 
 /** Resolves when the first access token has arrived; null for other authentication. */
-async function tokensOf(spec: TaskSpec): Promise<TokenRenewer | null> {
+async function tokensOf(spec: TaskSpec, logTo: EnginePlan['requestLog']): Promise<TokenRenewer | null> {
   const { auth } = spec
   if (auth?.type !== 'oauth2') return null
   const { fetchToken, TokenRenewer } = await import('./request/access-token.ts')
-  const renewer = new TokenRenewer({ fetch: () => fetchToken(spec, auth) })
+  const watch = logTo && (await import('./measure/log/logged-tokens.ts')).loggedTokens(logTo, spec)
+  const renewer = new TokenRenewer({ fetch: () => fetchToken(spec, auth, watch) })
   await renewer.begin()
   return renewer
 }

@@ -8,6 +8,7 @@ import type { Timers } from '../schedule/pacer.ts'
 import { compileRequest } from './compile-request.ts'
 import { scrubberOf } from './scrubber.ts'
 import { constantText } from './variables.ts'
+import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 
 /** An access token issued by an authorization server. */
 export interface AccessToken {
@@ -15,6 +16,9 @@ export interface AccessToken {
   /** Lifetime, counted from the request for the token, ms; null: not given. */
   lifetimeMs: number | null
 }
+
+/** Is told about each request for a token, for the request log. */
+export type TokenWatcher = (request: CompiledRequest, response: Promise<{ status: number }>) => void
 
 const MAX_REASON = 200
 /** Upper limit of the timeout for a token request, because the start of a run waits for the token. */
@@ -25,7 +29,7 @@ const HINT = msg('token.check')
  * Requests a token with client credentials (RFC 6749 §4.4), using the transport settings of the task (proxy,
  * certificates, connection rules). Throws AppError `cannot-start` with a message that contains no secret.
  */
-export async function fetchToken(spec: TaskSpec, auth: OAuth2Spec): Promise<AccessToken> {
+export async function fetchToken(spec: TaskSpec, auth: OAuth2Spec, watch?: TokenWatcher): Promise<AccessToken> {
   const timeoutMs = Math.min(MAX_TIMEOUT_MS, parseDuration(spec.transport.timeout) ?? MAX_TIMEOUT_MS)
   const request = compileRequest(tokenTask(spec, auth))
   const refuse = (reason: Text): AppError =>
@@ -35,7 +39,9 @@ export async function fetchToken(spec: TaskSpec, auth: OAuth2Spec): Promise<Acce
       { hint: HINT },
     )
   const { requestOnce } = await import('../transport/request-once.ts')
-  const { status, body } = await requestOnce(request, timeoutMs).catch((error: unknown) => {
+  const response = requestOnce(request, timeoutMs)
+  watch?.(request, response)
+  const { status, body } = await response.catch((error: unknown) => {
     throw error instanceof AppError ? error : refuse(reasonOf(error))
   })
   const fields = objectOf(body)

@@ -74,16 +74,17 @@ export async function executeOnce(
   logTo?: LogTarget,
 ): Promise<TryResult> {
   const { vars = {}, env = {} } = spec
-  const token = await tokenFor(spec)
+  const token = await tokenFor(spec, logTo)
   const { data } = withDrawn(spec, { vars, env, seed, data: cursorsOf(await openData(spec), 0) })
   const tokens = [token]
   const log = logTo && (await import('../threads/thread-log.ts')).openThreadLog(logTo, spec, data, () => tokens)
   return attempt(spec, { token, data }, allowedHosts, log?.steps).finally(() => log?.close())
 }
 
-async function tokenFor(spec: TaskSpec): Promise<string> {
+async function tokenFor(spec: TaskSpec, logTo?: LogTarget): Promise<string> {
   if (spec.auth?.type !== 'oauth2') return ''
-  return (await (await import('../request/access-token.ts')).fetchToken(spec, spec.auth)).text
+  const watch = logTo && (await import('../measure/log/logged-tokens.ts')).loggedTokens(logTo, spec)
+  return (await (await import('../request/access-token.ts')).fetchToken(spec, spec.auth, watch)).text
 }
 
 async function attempt(
