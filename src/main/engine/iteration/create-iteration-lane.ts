@@ -15,6 +15,7 @@ import type { IterationOptions } from './iteration-lane.ts'
 import type { Iteration, IterationSink } from './iteration.ts'
 import { MAX_AT_ONCE } from './parallel-steps.ts'
 import { StepRequests } from './step-requests.ts'
+import type { ConnectionScope } from '../../../shared/task/running/connection-scope.ts'
 
 /** The compiled steps of a task, and the builder of their requests. */
 export interface PreparedSteps {
@@ -33,6 +34,8 @@ export interface IterationLaneSettings {
   userPlan?: UserPlan | undefined
   /** Open model: the connection limit is split among the targets. By default, each target gets the full limit. */
   dividesConnections?: boolean
+  /** Default: `shared`. */
+  connectionScope?: ConnectionScope
   sink: IterationSink
 }
 
@@ -56,17 +59,25 @@ export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: St
  */
 export async function createIterationLane(
   { compiled: prepared, requests, iterations }: PreparedSteps,
-  { lanes, options, minBodyBytes = 0, userPlan, pausesUsers, dividesConnections = false, sink }: IterationLaneSettings,
+  {
+    lanes,
+    options,
+    minBodyBytes = 0,
+    userPlan,
+    pausesUsers,
+    dividesConnections = false,
+    connectionScope = 'shared',
+    sink,
+  }: IterationLaneSettings,
 ): Promise<IterationLane> {
   const compiled = { ...prepared, maxBodyBytes: Math.max(prepared.maxBodyBytes, minBodyBytes) }
   const targets = dividesConnections ? new Set(compiled.steps.map(({ request }) => keyOf(request))).size : 1
   const maxAtOnce = (step: number): number => (lanes[step] === 'http2' ? Infinity : MAX_AT_ONCE)
   const files = filesAtOnce(compiled)
-  const toSteps = laneOptions(
-    options,
-    compiled,
-    pausesUsers ? { perUser: Math.max(files, maxParallel(compiled, maxAtOnce)) } : { targets },
-  )
+  // A user opens only what it needs. A limit for all would make users share connections while others are leaving.
+  const perUser = connectionScope === 'shared' ? Math.max(files, maxParallel(compiled, maxAtOnce)) : Infinity
+  const toSteps = laneOptions(options, compiled, pausesUsers ? { perUser } : { targets })
+  if (connectionScope !== 'shared') toSteps.connectionsOf = (slot) => iterations[slot]!.user.connections
   const toRedirects = withGuard(toSteps, options)
   const creators = await Promise.all(lanes.map(loadLane))
   const toFiles = withGuard(toSteps, { mayReach: options.mayLoadFrom ?? (async () => false) })
@@ -79,6 +90,7 @@ export async function createIterationLane(
     pausesUsers,
     userPlan,
     maxAtOnce,
+    disconnects: connectionScope === 'iteration',
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>
       isRedirect

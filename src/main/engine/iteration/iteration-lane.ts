@@ -37,6 +37,8 @@ export interface IterationLaneParts {
   sink: IterationSink
   /** Also pause after the last step. Used for virtual users, whose next iteration would otherwise start at once. */
   pausesUsers: boolean
+  /** Close the connections of a user after each iteration. */
+  disconnects?: boolean
   userPlan?: UserPlan | undefined
   /** How many parallel requests of an iteration can be sent at once to the server of a step. */
   maxAtOnce?: (step: number) => number
@@ -346,6 +348,7 @@ export class IterationLane implements Lane {
     const { sink, pausesUsers } = this.#parts
     const pauseMs = this.#parts.compiled.pacing?.(iteration, now, thinkMs) ?? thinkMs
     sink.ended(iteration, now)
+    if (this.#parts.disconnects === true) iteration.user.connections.close()
     iteration.isActive = false
     this.#active--
     if (pausesUsers && pauseMs > 0 && !this.#closed) {

@@ -17,6 +17,7 @@ import { prepareSteps, createIterationLane } from './create-iteration-lane.ts'
 import type { IterationOptions, IterationLane } from './iteration-lane.ts'
 import type { IterationSink, Iteration, StepFailure } from './iteration.ts'
 import { isTimeout } from '../transport/common/failure.ts'
+import { connectionScopeOf } from '../../../shared/task/running/connection-scope.ts'
 
 export interface RecordedLaneParts {
   load: LoadPlan
@@ -62,6 +63,7 @@ export async function createRecordedLane(
     options,
     userPlan,
     pausesUsers: load.model === 'closed',
+    connectionScope: connectionScopeOf(spec),
     dividesConnections: spec.load.connections !== undefined,
     sink,
   })

@@ -1,5 +1,6 @@
 import { CookieJar } from '../../../shared/cookies.ts'
 import { FileCache } from './file-cache.ts'
+import { UserConnections } from '../transport/common/user-connections.ts'
 
 /** What a virtual user keeps from one iteration to the next. */
 export interface Kept {
@@ -30,6 +31,7 @@ export class VirtualUser {
   /** Extracted values, by the index of their name; null: not extracted yet. */
   readonly values: (string | null)[]
   readonly jar: CookieJar | null
+  readonly connections = new UserConnections()
   /** Files of pages; null if none are cached. */
   readonly cache: FileCache | null
   /** The user has finished its `once: user` steps. */
@@ -85,6 +87,7 @@ export class VirtualUser {
 
   /** Closes what the user holds open. It keeps its values and cookies, because a later ramp may bring it back. */
   leave(): void {
+    this.connections.close()
     const attachments = this.#attachments
     this.#attachments = null
     for (const attachment of attachments?.values() ?? []) attachment.close()
