@@ -138,6 +138,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--http1', text: 'use HTTP/1.1' },
     { flags: '--no-keepalive', text: 'open a new connection for every request' },
     { flags: '--connection-age <time>', text: 'replace connections older than this, with a new DNS lookup' },
+    { flags: '--connection-scope <scope>', text: 'who owns a connection: shared, user or iteration' },
     { flags: '--proxy <url>', text: 'HTTP proxy; env uses HTTP_PROXY, HTTPS_PROXY or ALL_PROXY' },
     {
       flags: '--resolve <host:port:address>',
