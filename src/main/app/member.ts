@@ -18,6 +18,7 @@ import { VERSION } from '../version.ts'
 import { DeliveredResults, infoMetric } from './node-metrics.ts'
 import { resolveNodeId } from './node-id.ts'
 import type { NodeLog } from './request-log.ts'
+import { useLocalIps } from '../system/local-ips.ts'
 
 /** A process that only takes part in a cluster. It has no screens, and stores nothing but its id. */
 export interface Member {
@@ -58,6 +59,7 @@ export interface WorkerOptions extends MemberOptions {
 /** Joins as a load node. Throws the errors of `awaitRedisBackend`. */
 export function joinAsWorker(options: WorkerOptions): Promise<Member> {
   const { node: config, priority, onNotice } = options
+  useLocalIps(config.localIps)
   return join(options, 'node', ({ parts, identity, vitals, onIdTaken }) => {
     const results = new DeliveredResults(parts.cluster)
     const engine = createEngine(options.entries, undefined, async () => config.allowHosts)

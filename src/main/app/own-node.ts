@@ -14,6 +14,7 @@ import { startNode, type RunningNode } from '../node/node.ts'
 import { createVitals } from '../system/vitals.ts'
 import { VERSION } from '../version.ts'
 import type { NodeLog } from './request-log.ts'
+import { useLocalIps } from '../system/local-ips.ts'
 
 export interface OwnNodeOptions {
   entries: EngineEntries
@@ -55,6 +56,7 @@ const PRIORITY = 5
 /** Starts the node of an app with screens or commands: it generates load and may become master. */
 export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts): Promise<OwnNode> {
   const { backend, tasks, config, limits, admit, allowedHosts, onNotice } = parts
+  useLocalIps(config?.localIps)
   const boot = newBoot()
   const nodeId = await idOf(parts, boot)
   const vitals = createVitals(options.stays === true ? {} : { detailAfterMs: Infinity })

@@ -12,6 +12,7 @@ import { prepareThread } from './script/prepare-thread.ts'
 import { ThreadSupply } from './threads/thread-supply.ts'
 import { askForFineClock } from './threads/ticker-clock.ts'
 import { useAwakeClock } from '../system/awake-clock.ts'
+import { useLocalIps } from '../system/local-ips.ts'
 
 /**
  * Entry point of the process for tasks with a script. The process executes either one run, controlled by
@@ -23,6 +24,8 @@ const MEMORY_CHECK_MS = 250
 const YOUNG_GENERATION_MB = 32
 /** Limits error messages, because a script can throw text of any length and the node sends it with each heartbeat. */
 const MAX_ERROR_CHARS = 2000
+
+useLocalIps(process.env['STAMPEDE_LOCAL_IPS'])
 
 const node = connectToParent<ProcessReport | ScriptReport, ProcessCommand | ScriptCommand>()
 let run: EngineRun | null = null
