@@ -4,7 +4,7 @@ import type { MayReach } from '../../src/main/engine/transport/common/lane.ts'
 import { ThreadRun } from '../../src/main/engine/threads/thread-run.ts'
 import type { IterationEnd, IterationNumbers, ScriptHost, ScriptRequest } from '../../src/main/script/host.ts'
 import { RunAggregate } from '../../src/shared/results/counting/aggregate.ts'
-import type { Sample } from '../../src/shared/results/sample.ts'
+import type { Sample, UserProgress } from '../../src/shared/results/sample.ts'
 import { taskLoad } from '../../src/shared/task/workload/task-load.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import { PATIENT } from './entries.ts'
@@ -21,6 +21,8 @@ export interface ScriptRunOptions {
   maxInFlight?: number
   /** Settings of the scenario in the options of the script. */
   scenario?: object
+  /** How far the users have got on other nodes. */
+  progress?: UserProgress[]
   /** Receives the running thread, to stop it. */
   started?: (run: ThreadRun) => void
   /** How long to wait for iterations after the end of the load. */
@@ -94,6 +96,7 @@ export async function runScript(
       if (second.last) ended.resolve()
     },
   })
+  if (options.progress !== undefined) run.setShare(plan.share, 0, limits, options.progress)
   run.begin(performance.now())
   options.started?.(run)
   await ended.promise

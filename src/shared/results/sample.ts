@@ -67,6 +67,8 @@ export interface UserProgress {
   round: number
   /** How many iterations each of them still has to execute after the warm-up. */
   left: number
+  /** Scripts whose users share the iterations: how many each of them has begun, which is its next `__ITER`. */
+  begun?: number
 }
 
 /** A script has called `exec.test.fail()`, or `exec.test.abort()`, which also ends the run. */

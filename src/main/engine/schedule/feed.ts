@@ -1,11 +1,19 @@
 import type { Share } from '../../../shared/cluster/cluster.ts'
-import { isCounted, unknownProgress, userCount } from '../../../shared/cluster/user-progress.ts'
+import {
+  ENDLESS,
+  isCounted,
+  mergeProgress,
+  reportsProgress,
+  unknownProgress,
+  userCount,
+} from '../../../shared/cluster/user-progress.ts'
 import { lastMsOf } from '../../../shared/results/counting/missing-users.ts'
 import type { Sample, UserProgress } from '../../../shared/results/sample.ts'
 import type { ClosedLoad } from '../../../shared/task/load/load.ts'
 import type { Schedule } from './schedule.ts'
 import { UserTurns } from './user-turns.ts'
 import { ActiveUsers } from './virtual-users.ts'
+import type { UserIterations } from './user-iterations.ts'
 
 /** Starts an iteration. Returns false if it was dropped. @param n its number, counted over all nodes from 1. */
 export type StartIteration = (dueMs: number, n: number) => boolean
@@ -126,6 +134,8 @@ export class ClosedFeed implements Feed {
   readonly next = -Infinity
   /** Set if the lane can lack users, because those that move here have not arrived yet. */
   laneUsers: { readonly available: number } | undefined
+  /** Set for a script. If each user has its own number of iterations, it replaces the turns. */
+  userIterations: UserIterations | undefined
   readonly #load: ClosedLoad
   readonly #outstanding: () => number
   readonly #startIteration: StartIteration
@@ -160,15 +170,15 @@ export class ClosedFeed implements Feed {
     this.#changeShares(nowMs)
     if (nowMs >= this.#load.warmupMs) this.#turns.startCounting()
     let free = Math.min(this.#active.at(nowMs) - this.#outstanding(), this.laneUsers?.available ?? Infinity)
-    while (free-- > 0 && this.#turns.hasNext) {
+    while (free-- > 0 && this.#hasNext) {
       this.#hasStarted = true
-      this.#startIteration(nowMs, this.#turns.next())
+      this.#startIteration(nowMs, this.#perUser === null ? this.#turns.next() : 0)
     }
   }
 
   ended(nowMs: number): boolean {
     if (nowMs >= this.#endMs) return true
-    if (!isCounted(this.#load) || this.#turns.hasNext || this.#pendingShares.length > 0) return false
+    if (!isCounted(this.#load) || this.#hasNext || this.#pendingShares.length > 0) return false
     return this.#shareFromMs === 0 || nowMs >= this.#shareFromMs + MORE_USERS_WITHIN_MS
   }
 
@@ -197,7 +207,7 @@ export class ClosedFeed implements Feed {
     if (this.#isCutOff || this.#endMs !== durationMs || nowMs < durationMs || !isCounted(this.#load)) return 0
     this.#isCutOff = true
     this.#changeShares(durationMs)
-    return this.#fromMs < durationMs ? this.#turns.left : 0
+    return this.#fromMs < durationMs ? (this.#perUser ?? this.#turns).left : 0
   }
 
   /** The state of the users for the sample of a second. @param nowMs when that second is closed. */
@@ -208,8 +218,22 @@ export class ClosedFeed implements Feed {
     const hasFinished = this.ended(atMs) && userCount(this.#load, this.#share) > 0 && this.#pendingShares.length === 0
     return {
       ...(hasFinished ? {} : { activeUsers: atMs < this.#fromMs ? 0 : this.#active.at(atMs) }),
-      ...(isCounted(this.#load) ? { users: { progress: this.#turns.progress, shareFromMs: this.#shareFromMs } } : {}),
+      ...(reportsProgress(this.#load) ? { users: { progress: this.#progress(), shareFromMs: this.#shareFromMs } } : {}),
     }
+  }
+
+  get #perUser(): UserIterations | null {
+    return this.userIterations?.perUser == null ? null : this.userIterations
+  }
+
+  get #hasNext(): boolean {
+    return this.#perUser === null ? this.#turns.hasNext : this.#perUser.left > 0
+  }
+
+  #progress(): UserProgress[] {
+    if (this.#perUser !== null) return this.#perUser.progress
+    const turns = this.#turns.progress.map((turn) => ({ ...turn, left: Math.min(turn.left, ENDLESS) }))
+    return this.#load.keepsNumbers ? mergeProgress([...turns, ...(this.userIterations?.progress ?? [])]) : turns
   }
 
   /** Changes to each new share whose time has come. Users that leave start no further iteration here. */
@@ -219,16 +243,18 @@ export class ClosedFeed implements Feed {
       this.#share = share
       this.#shareFromMs = fromMs
       this.#active = new ActiveUsers(this.#load, share)
-      this.#turns.setShare(share, [...progress, ...this.#assumedProgress(share, Math.max(fromMs, this.#fromMs))])
+      this.userIterations?.setShare(share, progress)
+      const turns = progress.map(({ begun: _, ...turn }) => turn)
+      this.#turns.setShare(share, [...turns, ...this.#assumedProgress(share, Math.max(fromMs, this.#fromMs))])
     }
   }
 
   /**
-   * Without a fixed number of iterations, nodes do not report how far their users have got. The users then skip
+   * In most loads that end after a time, nodes do not report how far their users have got. The users then skip
    * ahead to iteration numbers that cannot have been used.
    */
   #assumedProgress(share: Share, atMs: number): UserProgress[] {
-    return isCounted(this.#load) ? [] : unknownProgress(this.#load, share, atMs)
+    return reportsProgress(this.#load) ? [] : unknownProgress(this.#load, share, atMs)
   }
 }
 

@@ -69,6 +69,12 @@ export class UserIds {
     return this.#last
   }
 
+  /** Lets a new user take the place of one that cannot continue. */
+  release(id: number): void {
+    this.#used.delete(id)
+    this.#last = Math.min(this.#last, id - 1)
+  }
+
   /** False if another thread may use the id now. */
   owns(id: number): boolean {
     if (id > this.#users) return owns(this.#share, id)

@@ -12,6 +12,7 @@ import { withBlockedHosts } from './blocked-hosts.ts'
 import { ScriptLane } from './script-lane.ts'
 import type { ScriptLaneParts } from './script-lane.ts'
 import { ThresholdMetrics, withoutScenarioTags } from './threshold-metrics.ts'
+import { UserIterations } from '../schedule/user-iterations.ts'
 
 export interface RecordedScriptParts extends Pick<
   ScriptLaneParts,
@@ -55,7 +56,7 @@ export function createScriptLane(
     recorder,
     names,
     ids: new UserIds(load, share),
-    iterationsPerUser: iterationsPerUser(spec, load),
+    userIterations: new UserIterations(load, share, iterationsPerUser(spec, load)),
     perUser: load.model === 'closed' ? CONNECTIONS_PER_USER : null,
   })
   return { lane, recorder }

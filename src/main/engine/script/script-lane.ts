@@ -28,6 +28,7 @@ import { never, ScriptUser } from './script-user.ts'
 import type { ScriptServices } from './script-user.ts'
 import { ThresholdMetrics } from './threshold-metrics.ts'
 import { inBackground } from './in-background.ts'
+import type { UserIterations } from '../schedule/user-iterations.ts'
 
 export interface ScriptLaneParts extends Pick<
   ScriptRequestsParts<ScriptUser>,
@@ -36,8 +37,7 @@ export interface ScriptLaneParts extends Pick<
   /** Executes the script's init code for a new user. */
   createUser(id: number, host: ScriptHost): Promise<VirtualUser>
   ids: UserIds
-  /** Number of iterations that each virtual user executes; null: any free user takes the next iteration. */
-  iterationsPerUser: number | null
+  userIterations: UserIterations
   /** Minimum duration of an iteration. If it ends sooner, its virtual user waits for the rest of this time. */
   minIterationMs: number
   /** Whether iterations have planned start times, as they do with an arrival rate. */
@@ -55,6 +55,7 @@ export interface ScriptLaneParts extends Pick<
  * of all users share the lanes to their targets.
  */
 export class ScriptLane implements Lane {
+  readonly userIterations: UserIterations
   readonly #parts: ScriptLaneParts
   readonly #timers: Timers
   readonly #recorder: ScriptRecorder
@@ -70,8 +71,6 @@ export class ScriptLane implements Lane {
   /** The callback that resumes each pause, indexed by slot. */
   readonly #paused: (() => void)[] = []
   readonly #freePauses: number[] = []
-  /** Users that have executed all of their iterations. */
-  #finished = 0
   /** Users that wait after an iteration that was shorter than `minIterationMs`. */
   readonly #waiting = new Set<ScriptUser>()
   #isClosed = false
@@ -79,6 +78,8 @@ export class ScriptLane implements Lane {
   constructor(parts: ScriptLaneParts) {
     const { recorder, names, timers = SYSTEM_TIMERS } = parts
     this.#parts = parts
+    this.userIterations = parts.userIterations
+    this.userIterations.onShare = (share) => this.setShare(share)
     this.#timers = timers
     this.#recorder = new ScriptRecorder(recorder, names, new ThresholdMetrics(parts.spec), (user) => this.#cancel(user))
     this.#recorder.watcher = parts.watcher
@@ -113,23 +114,21 @@ export class ScriptLane implements Lane {
   }
 
   get pausing(): number {
-    return this.#finished + this.#waiting.size
+    return this.userIterations.finished + this.#waiting.size
   }
 
   setShare(share: Share): void {
-    const { ids } = this.#parts
-    ids.setShare(share)
-    for (const user of this.#free.splice(0)) {
-      if (ids.owns(user.id)) this.#free.push(user)
-      else this.#retire(user)
-    }
+    this.#parts.ids.setShare(share)
+    for (const user of this.#free.splice(0)) this.#makeFree(user)
   }
 
   send(dueAt: number, n = 1): boolean {
     if (this.#isClosed || this.#active.size + this.#waiting.size >= this.#parts.options.maxInFlight) return false
     const user = this.#free.pop() ?? this.#newUser()
     this.#active.add(user)
-    this.#recorder.began(user, n, dueAt, this.#timers.now())
+    const { userIterations } = this
+    user.iterations = userIterations.begin(user.id, n, user.iterations === 0)
+    this.#recorder.began(user, userIterations.numberInRun(user.id, user.iterations, n), dueAt, this.#timers.now())
     if (user.program !== null) this.#iterate(user, user.program)
     else inBackground(this.#beginNew(user))
     return true
@@ -176,7 +175,10 @@ export class ScriptLane implements Lane {
   }
 
   #newUser(): ScriptUser {
-    return new ScriptUser(this.#parts.ids.next(), this.#services)
+    const { ids } = this.#parts
+    let id = ids.next()
+    while (this.userIterations.hasNoneLeft(id)) id = ids.next()
+    return new ScriptUser(id, this.#services)
   }
 
   async #prepare(user: ScriptUser): Promise<VirtualUser> {
@@ -207,10 +209,7 @@ export class ScriptLane implements Lane {
     this.#recorder.ended(user, end, now)
     this.#release(user)
     const restMs = this.#parts.minIterationMs - (now - user.dueAt)
-    if (user.iterations === this.#parts.iterationsPerUser) {
-      this.#finished++
-      this.#retire(user)
-    } else if (restMs > 0) inBackground(this.#wait(user, restMs))
+    if (restMs > 0 && !this.userIterations.hasNoneLeft(user.id)) inBackground(this.#wait(user, restMs))
     else this.#makeFree(user)
     if (end.abort !== undefined) this.cancel(now)
     this.#recorder.idle(now)
@@ -225,13 +224,15 @@ export class ScriptLane implements Lane {
   }
 
   #makeFree(user: ScriptUser): void {
-    if (user.program !== null && this.#parts.ids.owns(user.id)) this.#free.push(user)
+    if (user.program !== null && this.#parts.ids.owns(user.id) && !this.userIterations.hasNoneLeft(user.id))
+      this.#free.push(user)
     else this.#retire(user)
   }
 
   /** The user executes no further iteration. */
   #retire(user: ScriptUser): void {
     user.program?.stop()
+    this.#parts.ids.release(user.id)
     if (user.channels !== null) for (const channel of user.channels) channel.destroy()
   }
 
@@ -246,6 +247,7 @@ export class ScriptLane implements Lane {
   #release(user: ScriptUser): void {
     user.isActive = false
     this.#active.delete(user)
+    this.userIterations.end(user.id)
     if (user.sockets !== null) for (const socket of user.sockets) socket.abandon()
   }
 

@@ -103,7 +103,10 @@ export class ThreadRun {
     this.#limits = new ShareLimits(parts.limits, () => parts.recorder.outstanding)
     this.#share = parts.plan.share
     this.#feed = this.#feedOf(parts.plan)
-    if (this.#feed instanceof ClosedFeed) this.#feed.laneUsers = parts.users
+    if (this.#feed instanceof ClosedFeed) {
+      this.#feed.laneUsers = parts.users
+      this.#feed.userIterations = parts.lane.userIterations
+    }
     this.#pacer = new Pacer((now) => this.#work(now), parts.ticker, this.#timers)
     this.#batches = new Batches(this.#feed, this.#timers, () => this.#mayContinueBatch())
     parts.recorder.onIdle = this.#feed instanceof ClosedFeed ? () => this.#whenUserIdle() : (now) => this.#whenIdle(now)
@@ -116,8 +119,11 @@ export class ThreadRun {
     this.#startedAt = at
     this.#pauses.ignoreSleep()
     this.#second = Math.floor(fromMs / SECOND_MS)
-    if (fromMs > 0) this.#feed.skip(fromMs)
-    if (fromMs > 0) this.#parts.users?.expectMoved(at + fromMs)
+    if (fromMs > 0) {
+      this.#feed.skip(fromMs)
+      this.#parts.users?.expectMoved(at + fromMs)
+      this.#parts.lane.userIterations?.noteShareAtRate([], true)
+    }
     this.#passAt = this.#timers.now()
     this.#parts.recorder.begin(at)
     this.#tune(0, 0)
@@ -314,6 +320,7 @@ export class ThreadRun {
       if (mayStart) this.#feed.startDue(nowMs, fromMs)
       this.#limits.change(limits)
       this.#parts.users?.setShare(share, this.#startedAt + fromMs, fromMs > 0)
+      this.#parts.lane.userIterations?.noteShareAtRate(share, fromMs > 0 || this.#second > 0)
       this.#parts.lane.setShare?.(share)
     }
   }

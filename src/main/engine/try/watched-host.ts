@@ -89,7 +89,7 @@ function messageText(data: Parameters<ScriptSocket['send']>[0]): string {
 
 function httpStep(request: ScriptRequest, reply: ScriptReply): TryStep {
   const { protocol, status, statusText, headers, body, timings, error } = reply
-  const statusLine = `${protocol} ${statusText.startsWith(String(status)) ? statusText : `${status} ${statusText}`}`
+  const statusLine = `${protocol} ${status} ${statusText}`
   return stepOf(
     request,
     { status, statusLine, headers, body, error, ms: timings.duration },

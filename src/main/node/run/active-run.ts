@@ -6,7 +6,8 @@ import {
   isCounted,
   mergeProgress,
   progressOf,
-  unknownProgress,
+  progressAfterLoss,
+  reportsProgress,
   usersIn,
 } from '../../../shared/cluster/user-progress.ts'
 import type { UserProgress } from '../../../shared/results/sample.ts'
@@ -355,7 +356,7 @@ export class ActiveRun {
    * @param progress undefined if the node does not know.
    */
   noteUsers(participant: Participant, progress: readonly UserProgress[] | undefined, now: number): void {
-    if (!isCounted(this.#state.load)) return
+    if (!reportsProgress(this.#state.load)) return
     const nowMs = elapsedOf(this.#state, now)
     if (progress === undefined) this.#skipUsersAhead(participant, formerShare(participant, nowMs), nowMs)
     else this.#addProgress(participant, progress)
@@ -364,8 +365,11 @@ export class ActiveRun {
   /** Advances the virtual users that leave a node without a final report, so that no iteration number is used twice. */
   #skipUsersAhead(participant: Participant, share: Share, nowMs: number): void {
     const { load } = this.#state
-    if (!isCounted(load) || !hasBegun(this.#state)) return
-    this.#addProgress(participant, unknownProgress(load, share, Math.max(nowMs, latestFromMs(participant))))
+    if (!reportsProgress(load) || !hasBegun(this.#state)) return
+    this.#addProgress(
+      participant,
+      progressAfterLoss(load, share, Math.max(nowMs, latestFromMs(participant)), participant),
+    )
   }
 
   #addProgress(participant: Participant, progress: readonly UserProgress[]): void {
@@ -537,7 +541,7 @@ export class ActiveRun {
   /** Lets the virtual users of new shares continue where they stopped on other nodes. */
   #passOnProgress(changed: readonly Participant[]): void {
     const { load, participants } = this.#state
-    if (!isCounted(load) || changed.length === 0) return
+    if (!reportsProgress(load) || changed.length === 0) return
     const all = mergeProgress(participants.flatMap(({ progress = [] }) => progress))
     for (const participant of changed)
       this.#set(participant, { assignedProgress: progressOf(all, usersIn(latestShare(participant), load.connections)) })

@@ -1,6 +1,6 @@
 import type { Assignment, Manifest } from '../../../shared/cluster/cluster.ts'
 import { isSame } from '../../../shared/cluster/share.ts'
-import { isCounted, mergeProgress, unknownProgress } from '../../../shared/cluster/user-progress.ts'
+import { reportsProgress, mergeProgress, progressAfterLoss } from '../../../shared/cluster/user-progress.ts'
 import type { RunEvent } from '../../../shared/results/summary.ts'
 import { profileDuration, rateAt } from '../../../shared/task/load/load.ts'
 import { bootKey, type Boot } from '../common/process.ts'
@@ -242,12 +242,13 @@ function wasGivenUp({ phase, share, former }: Assignment): boolean {
  * that cannot have been used.
  */
 function skipUsersAhead(active: WritableRunState, participant: Participant, now: number): void {
-  if (!isCounted(active.load)) return
+  if (!reportsProgress(active.load)) return
   const reportedMs = participant.lastHeartbeatMs ?? 0
-  const skipped = unknownProgress(
+  const skipped = progressAfterLoss(
     active.load,
     mayExecute(participant, reportedMs),
     Math.max(reportedMs, elapsedOf(active, now)),
+    participant,
   )
   participant.progress = mergeProgress([...(participant.progress ?? []), ...skipped])
 }

@@ -1,11 +1,11 @@
 import type { Assignment, Share } from '../../../shared/cluster/cluster.ts'
 import { union, without } from '../../../shared/cluster/share.ts'
-import { isCounted, unknownProgress } from '../../../shared/cluster/user-progress.ts'
+import { progressAfterLoss, reportsProgress, unknownProgress } from '../../../shared/cluster/user-progress.ts'
 import type { Sample, UserProgress } from '../../../shared/results/sample.ts'
 import type { Applied } from '../../backend/cluster-state.ts'
 
 /**
- * Hands virtual users with a fixed number of iterations over to other nodes, and takes them over from other nodes.
+ * Hands virtual users and their progress over to other nodes, and takes them over from other nodes.
  *
  * To move users, the master sends this node new instructions (a manifest) without them. When this node acknowledges the
  * manifest, the master starts the users elsewhere. So this node first stops the users, and then acknowledges the manifest
@@ -14,6 +14,7 @@ import type { Applied } from '../../backend/cluster-state.ts'
 export class UserHandover {
   /** The progress of the users in the last sample. */
   #progress: UserProgress[] = []
+  #sampledMs = 0
   /** The share that the engine has last been given. */
   #share: Share = []
   /**
@@ -40,8 +41,9 @@ export class UserHandover {
   /** Returns the progress from which a new engine continues. @param elapsedMs time since the start of the run. */
   begin(assignment: Assignment, elapsedMs: number): UserProgress[] {
     const { load, share, former = [] } = assignment
-    if (this.#hasLostEngine && isCounted(load))
-      this.#progress = [...this.#progress, ...unknownProgress(load, union([share, former]), elapsedMs)]
+    const last = { progress: this.#progress, lastHeartbeatMs: this.#sampledMs }
+    if (this.#hasLostEngine && reportsProgress(load))
+      this.#progress = [...this.#progress, ...progressAfterLoss(load, union([share, former]), elapsedMs, last)]
     return [...this.#progress, ...this.#received(assignment)]
   }
 
@@ -50,15 +52,16 @@ export class UserHandover {
    * @param stamp the manifest that the node followed until now.
    */
   change(assignment: Assignment, stamp: Applied): UserProgress[] {
-    const isLosing = isCounted(assignment.load) && without(this.#share, assignment.share).length > 0
+    const isLosing = reportsProgress(assignment.load) && without(this.#share, assignment.share).length > 0
     if (isLosing) this.#leaving = { fromMs: assignment.shareFromMs, stamp: this.stamp ?? stamp }
     return this.#received(assignment)
   }
 
   /** Returns true if the users that were leaving have stopped. */
-  addSample({ users, last }: Sample): boolean {
+  addSample({ users, last, second }: Sample): boolean {
     if (users === undefined) return false
     this.#progress = users.progress
+    this.#sampledMs = (second + 1) * 1000
     if (this.#leaving === null || (!last && users.shareFromMs < this.#leaving.fromMs)) return false
     this.#leaving = null
     return true
@@ -80,6 +83,6 @@ export class UserHandover {
   #received({ load, share, shareFromMs, users }: Assignment): UserProgress[] {
     const gained = without(share, this.#share)
     this.#share = share
-    return isCounted(load) ? (users ?? unknownProgress(load, gained, shareFromMs)) : []
+    return reportsProgress(load) ? (users ?? unknownProgress(load, gained, shareFromMs)) : []
   }
 }

@@ -9,7 +9,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Applied } from '../../backend/cluster-state.ts'
 import type { Engine, EngineRun } from '../../engine/plan.ts'
 import { measure } from '../../../shared/cluster/split.ts'
-import { isCounted } from '../../../shared/cluster/user-progress.ts'
+import { reportsProgress } from '../../../shared/cluster/user-progress.ts'
 import { seedOf } from '../../../shared/seed.ts'
 import { positionAfterChange } from '../../../shared/task/load/profile-arrivals.ts'
 import { AFTER_LAST_MS, graceOf, LONGEST_LEAD_MS } from '../common/run-times.ts'
@@ -107,7 +107,7 @@ export class WorkRun {
   }
 
   get #knowsUsers(): boolean {
-    return isCounted(this.#assignment.load) && this.#begun && !this.#cutShort && this.#problem === undefined
+    return reportsProgress(this.#assignment.load) && this.#begun && !this.#cutShort && this.#problem === undefined
   }
 
   get #timing(): Pick<WorkReport, 'startAt' | 'elapsedMs'> {

@@ -50,7 +50,7 @@ export function printGlobals(code: MagicString, module: SourceModule, variables:
   let start = ''
   for (const reference of module.globalReferences) {
     const node = nodeOf(reference)
-    if (node.name === '__ITER') replaceName(code, node, '$user.iteration')
+    if (node.name === '__ITER') replaceName(code, node, testsForFirst(node) ? '$user.iterationHere' : '$user.iteration')
     else if (extendsBuiltIn(node, module)) replaceName(code, node, '$support.repeatable')
     else if (variables.has(node.name) && !isInsideWith(reference.from) && !isImport(node, module)) {
       replaceName(code, node, lookUp(reference))
@@ -58,6 +58,18 @@ export function printGlobals(code: MagicString, module: SourceModule, variables:
     }
   }
   return start
+}
+
+/**
+ * Whether this is a test such as `__ITER === 0`, with which scripts log in. A user that has moved to another machine has
+ * lost its variables and cookies, so the test must hold again there.
+ */
+function testsForFirst(node: Identifier): boolean {
+  const parent = parentOf(node)
+  if (parent.type === 'UnaryExpression') return parent.operator === '!'
+  if (parent.type !== 'BinaryExpression') return false
+  const side = (one: AnyNode): string => (one === node ? 'i' : one.type === 'Literal' ? String(one.value) : '?')
+  return /^(?:i[=!]==?0|0[=!]==?i|i<1|i>0)$/.test(side(parent.left) + parent.operator + side(parent.right))
 }
 
 /**

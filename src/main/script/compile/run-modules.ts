@@ -19,6 +19,8 @@ export type ModuleExports = Readonly<Record<string, unknown>>
 export interface ModuleContext {
   /** `__ITER`: the number of this user's iteration, from 0. It is read whenever the script uses it. */
   readonly iteration: number
+  /** The same, counted from the user's first iteration on this thread. */
+  readonly iterationHere: number
   /** The values of the global names in one file. `open` depends on the file, as its paths are relative. */
   globalsOf(file: string): Readonly<Record<string, unknown>>
   /** Returns a module of k6 or of our own library, with its functions and `default`. */

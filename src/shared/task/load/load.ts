@@ -68,6 +68,8 @@ export interface ClosedLoad {
   users?: LoadProfile
   /** Length of the run in ms, including the time before the load begins and the warm-up. Null: the run ends after `requests`. */
   durationMs: number | null
+  /** A script relies on the numbers of its iterations, so users take theirs along when they move. */
+  keepsNumbers?: true
   /** Number of iterations. Null: the run ends after `durationMs`. */
   requests: number | null
   /** Iterations started before this instant (ms) are excluded from the result. */

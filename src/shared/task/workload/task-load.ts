@@ -13,6 +13,7 @@ import { dataUsed } from './large-texts.ts'
 import { longestThinkMs } from './steps.ts'
 import type { LoadPlan, LoadProfile, OpenLoad } from '../load/load.ts'
 import type { TaskSpec } from '../task.ts'
+import { mentions, scenarioOptions, type ScriptSpec } from '../script.ts'
 
 /** The data in `unique` mode that runs out first. */
 export interface LimitingData {
@@ -34,11 +35,12 @@ export function limitingData(spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 
  * number of rows. Throws AppError `bad-input` for a load that would never end.
  */
 export function taskLoad(
-  spec: Pick<TaskSpec, 'data' | 'draw' | 'request' | 'steps' | 'stepOrder' | 'flow' | 'load'> & {
+  spec: Pick<TaskSpec, 'script' | 'data' | 'draw' | 'request' | 'steps' | 'stepOrder' | 'flow' | 'load'> & {
     transport: Pick<TaskSpec['transport'], 'timeout'>
   },
 ): { load: LoadPlan; endsWith: LimitingData | null } {
   const load = compileLoad(spec.load, parseDuration(spec.transport.timeout) ?? undefined, longestThinkMs(spec))
+  if (load.model === 'closed' && spec.script !== undefined && reliesOnNumbers(spec.script)) load.keepsNumbers = true
   const limiting = limitingData(spec)
   if (limiting === null) return { load, endsWith: null }
   if (load.model === 'closed')
@@ -48,6 +50,10 @@ export function taskLoad(
   return plannedTotal(load.profile) <= limiting.rows
     ? { load, endsWith: null }
     : { load: { ...load, profile: endAfter(load.profile, limiting.rows) }, endsWith: limiting }
+}
+
+function reliesOnNumbers(script: ScriptSpec): boolean {
+  return scenarioOptions(script)['executor'] === 'per-vu-iterations' || mentions(script, /__ITER|iterationIn[A-Z]/)
 }
 
 /**

@@ -366,7 +366,8 @@ describe('a script', () => {
     expect(requests).not.toContain('GET /after')
     expect(aggregate.ledger().cancelled).toBeGreaterThanOrEqual(1)
     expect(aggregate.ledger()).toMatchObject({ started: 30, failed: 0 })
-    expect(new Set(ids).size).toBe(ids.length)
+    // The new user takes the number of the cancelled one.
+    expect(new Set(ids).size).toBeLessThan(ids.length)
   })
 
   it('can end the run', async () => {

@@ -5,6 +5,7 @@ import type { Resolve } from '../../../../shared/task/request/allowed-hosts.ts'
 import type { LaneFailure } from './failure.ts'
 import type { GrpcOutcome } from './response-reader.ts'
 import type { UserConnections } from './user-connections.ts'
+import type { UserIterations } from '../../schedule/user-iterations.ts'
 
 /**
  * A lane is one way to send iterations over the network, such as raw HTTP/1.1 or WebSocket. It lives in one engine
@@ -42,6 +43,8 @@ export interface Lane {
   readonly pausing?: number
   /** Called when this thread's share of the load has changed, on lanes whose virtual users have ids. */
   setShare?(share: Share): void
+  /** Only on the lane of a script. */
+  readonly userIterations?: UserIterations
 }
 
 /** Receives the results of a lane. Each engine thread has one, the recorder. */

@@ -23,7 +23,7 @@ class Execution {
     return {
       idInInstance: user.id,
       idInTest: user.id,
-      iterationInInstance: user.iteration,
+      iterationInInstance: user.iterationHere,
       iterationInScenario: user.iteration,
       tags,
       metrics: { tags, metadata: (user.metadata ??= {}) },

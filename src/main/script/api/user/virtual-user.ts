@@ -25,6 +25,9 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   readonly shared: SharedState
   iteration = 0
   iterationOfRun = 0
+  /** Like `iteration`, but it begins at 0 again when the user has moved. */
+  iterationHere = 0
+  #firstIteration: number | null = null
   /** False while the init code runs, which cannot send requests. */
   isStarted = false
   /** The cookies that servers set; null as long as there are none. */
@@ -148,6 +151,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
 
   iterate({ ofUser, ofRun }: IterationNumbers): Promise<IterationEnd> {
     this.iteration = ofUser
+    this.iterationHere = ofUser - (this.#firstIteration ??= ofUser)
     this.group = ''
     this.iterationOfRun = ofRun
     if (this.shared.startedAt === 0) this.shared.startedAt = Date.now()
