@@ -147,6 +147,9 @@ export interface RecordedTask extends Pick<
 /** The data file with the per-user values. */
 export const USERS = 'users.csv'
 
+/** Each virtual user has its own account. At a rate, each iteration takes the next one. */
+const OWN_ACCOUNTS = { mode: 'user', reuse: true } as const
+
 /** Builds a task that repeats the visit with many users. */
 export function taskOf(
   {
@@ -174,7 +177,11 @@ export function taskOf(
       thresholds: ['errors < 1%'],
       ...(data === null
         ? {}
-        : { data: { users: { csv: USERS, ...(data.secret.length === 0 ? {} : { secret: data.secret }) } } }),
+        : {
+            data: {
+              users: { csv: USERS, ...OWN_ACCOUNTS, ...(data.secret.length === 0 ? {} : { secret: data.secret }) },
+            },
+          }),
       ...(vars.length === 0 ? {} : { vars: Object.fromEntries(vars) }),
       ...(draw.length === 0 ? {} : { draw: Object.fromEntries(draw.map(([name, pieces]) => [name, written(pieces)])) }),
       ...(insecure ? { transport: { insecure } } : {}),

@@ -17,11 +17,20 @@ const MAX_NUMBERS = 1000
 /** How much of a file is read to get example values. */
 const EXAMPLE_CHARACTERS = 10_000
 
+/** As in JMeter, users start again at the first row if there are too few. */
+const PER_USER = { mode: 'user', reuse: true } as const
+/** Written out, so that counters go on counting even if a login reads them. */
+const PER_ITERATION = { mode: 'sequential' } as const
+
+type RowOrder = typeof PER_USER | typeof PER_ITERATION
+
 /** The number of users and iterations of a thread group. */
 export interface GroupSize {
   users: number
   /** The number of iterations of all users together; Infinity if it depends on the responses. */
   iterations: number
+  /** Each user executes the thread group once, with a loop inside. */
+  isOneLoop?: boolean
 }
 
 export class PlanData {
@@ -35,6 +44,8 @@ export class PlanData {
   readonly #known = new Map<PlanElement, string>()
   /** Files that functions read, by path. */
   readonly #read = new Map<string, PlanElement>()
+  /** Thread group → the variable for the numbers of its users. */
+  readonly #userNumbers = new Map<GroupSize, string>()
   readonly #headers = new Map<PlanElement, readonly string[]>()
 
   constructor(values: PlanValues, notes: ImportNotes, files: FilesBeside) {
@@ -77,10 +88,10 @@ export class PlanData {
         if (columns.length > 0)
           return at === -1
             ? null
-            : this.#columnOf(element, `${this.#fileOf(element, columns)}.${columnsOf(columns)[at]}`, at)
+            : this.#columnOf(element, `${this.#fileOf(element, columns, size)}.${columnsOf(columns)[at]}`, at)
         const place = this.#headerOf(element).indexOf(name)
         const column = columnsOf(this.#headerOf(element))[place]
-        return place === -1 ? null : this.#columnOf(element, `${this.#fileOf(element, [])}.${column}`, place)
+        return place === -1 ? null : this.#columnOf(element, `${this.#fileOf(element, [], size)}.${column}`, place)
       }
       case 'RandomVariableConfig': {
         if (properties.text('variableName').trim() !== name) return null
@@ -117,10 +128,14 @@ export class PlanData {
     return variable
   }
 
-  /** Returns a variable for the virtual user's number, from 1. The iterations cycle through the numbers. */
-  userNumber(users: number, isOnce: boolean): string {
+  /** Returns a variable for the virtual user's number, from 1. */
+  userNumber(group: GroupSize, isOnce: boolean): string {
+    const { users } = group
     if (isOnce || users > MAX_NUMBERS) return 'seq'
-    return this.#numbers(`user_of_${users}`, users, (row) => row + 1)
+    const variable =
+      this.#userNumbers.get(group) ?? this.#numbers(`user_of_${users}`, users, (row) => row + 1, PER_USER)
+    this.#userNumbers.set(group, variable)
+    return variable
   }
 
   /** Returns a variable for the number of iterations that the virtual user has begun. */
@@ -129,10 +144,11 @@ export class PlanData {
     return this.#numbers(`iteration_of_${users}`, iterations, (row) => Math.floor(row / users) + 1)
   }
 
-  #numbers(title: string, rows: number, numberAt: (row: number) => number): string {
-    const name = dataName(title, this.data, title)
+  #numbers(title: string, rows: number, numberAt: (row: number) => number, order: RowOrder = PER_ITERATION): string {
+    // Thread groups that share data would get different rows of it.
+    const name = order === PER_USER ? dataName(title, this.data) : dataName(title, this.data, title)
     const numbers = Array.from({ length: rows }, (_, row) => [String(numberAt(row))])
-    this.data[name] ??= { csv: `${name}.csv`, content: writeCsv([['number'], ...numbers], ',') }
+    this.data[name] ??= { csv: `${name}.csv`, ...order, content: writeCsv([['number'], ...numbers], ',') }
     return `${name}.number`
   }
 
@@ -172,19 +188,13 @@ export class PlanData {
     )}.number`
   }
 
-  #fileOf(element: PlanElement, columns: readonly string[]): string {
+  #fileOf(element: PlanElement, columns: readonly string[], size: GroupSize): string {
     const known = this.#known.get(element)
     if (known !== undefined) return known
-    const { properties } = element
     const path = this.#files.dataPath(this.#writtenPath(element), element.place)
     const name = dataName(path, this.data)
     const encoding = encodingOf(element)
-    const isUnique = !properties.flag('recycle', true) && properties.flag('stopThread')
-    const mode = properties.flag('randomOrder')
-      ? { mode: 'random' as const }
-      : isUnique
-        ? { mode: 'unique' as const }
-        : {}
+    const mode = modeOf(element, size)
     const normalized = this.#normalizedRows(element, columns)
     this.data[name] =
       normalized === null
@@ -289,16 +299,29 @@ export class PlanData {
     const users = element.properties
       .rows('UserParameters.thread_values')
       .map((row) => row.map((one) => this.#values.fixed(one) ?? one))
-    return this.#known.get(element) ?? this.#addRows(element, columnsOf(columns), users)
+    return this.#known.get(element) ?? this.#addRows(element, columnsOf(columns), users, PER_USER)
   }
 
   /** Adds data rows that are written in the plan instead of a file. */
-  #addRows(element: PlanElement, columns: readonly string[], rows: readonly string[][]): string {
+  #addRows(
+    element: PlanElement,
+    columns: readonly string[],
+    rows: readonly string[][],
+    order: RowOrder = PER_ITERATION,
+  ): string {
     const name = dataName(element.name, this.data)
-    this.data[name] = { csv: `${name}.csv`, content: writeCsv([[...columns], ...rows], ',') }
+    this.data[name] = { csv: `${name}.csv`, ...order, content: writeCsv([[...columns], ...rows], ',') }
     this.#known.set(element, name)
     return name
   }
+}
+
+/** Without a mode, a file that a login reads has a row per user, and any other a row per iteration. */
+function modeOf({ properties, parent }: PlanElement, { isOneLoop }: GroupSize): Partial<DataSpec> {
+  if (properties.flag('randomOrder')) return { mode: 'random' }
+  // A data set outside the only loop is read once by each user.
+  if (isOneLoop === true && /(?:ThreadGroup|TestPlan)$/.test(parent?.type ?? '')) return PER_USER
+  return !properties.flag('recycle', true) && properties.flag('stopThread') ? { mode: 'unique' } : {}
 }
 
 /** Whether the element is in a loop within an iteration. A counter there increases with each repetition. */

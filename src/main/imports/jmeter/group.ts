@@ -82,7 +82,7 @@ export class GroupReader {
     const flow = reader.read(group, around)
     const load = loadOf(group, reader, values, timedRate(reader.samplers, flow, plan, values), notes)
     const once = beside.flatMap((other) => reader.readOnce(other, around))
-    const userNumber = (): string => this.#context.data.userNumber(load.users, load.isOnce)
+    const userNumber = (): string => this.#context.data.userNumber(load, load.isOnce)
     const steps = new GroupSteps({ ...this.#context, plan: plan.name, group, size: load, userNumber }, reader.samplers)
     const requests = steps.selectable().map(({ name: step, method, url }): Selectable => {
       const { origin = '', pathname = '/' } = URL.parse(url.replace(/\{\{[^{}]*\}\}/g, '0')) ?? {}

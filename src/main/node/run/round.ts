@@ -113,6 +113,9 @@ export class Round {
       firstShares(nodes.map((node, index) => ({ weight: weights[index] ?? 0, cap: this.cap(node, run) })))
     const { load } = run
     const shares = sharesBy(this.weights(nodes))
+    const { userPool } = run.run.spec.load
+    // A node could only drop the arrivals for which it has no users of the pool.
+    if (userPool !== undefined) return sharesBy(shares.map((share) => userCount({ connections: userPool }, share)))
     if (!isCounted(load)) return shares
     const users = shares.map((share) => userCount(load, share))
     return users.includes(0) ? sharesBy(users) : shares

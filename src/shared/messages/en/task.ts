@@ -57,7 +57,8 @@ export const task = {
   'step.stagesNeedNode': 'The task has steps for setup or teardown, which this command cannot execute.',
   'step.startElsewhere': 'Start the task in the console, or with stampede run.',
   'step.onceNeedsUsers': 'This needs virtual users, but the load is a rate.',
-  'step.useUsers': 'For example, use load: { connections: 50, duration: 1m }, or remove this setting.',
+  'step.useUsers':
+    'For example, use load: { connections: 50, duration: 1m }, add load.userPool to the rate, or remove this setting.',
   'step.onlyOnce': 'Every step is executed only once, so nothing is left for the iterations.',
   'step.addRepeated': 'Add a step that has no "once".',
   'step.addStepsOrHeader': 'Add steps, or remove cookies; a Cookie header is sent as written.',

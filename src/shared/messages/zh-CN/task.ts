@@ -55,7 +55,7 @@ export const task: Record<keyof typeof english, string> = {
   'step.stagesNeedNode': '任务包含运行前或运行后的步骤，此命令无法执行。',
   'step.startElsewhere': '请在控制台中启动任务，或使用 stampede run。',
   'step.onceNeedsUsers': '此设置需要虚拟用户，而负载按速率设定。',
-  'step.useUsers': '例如使用 load: { connections: 50, duration: 1m }，或删除此设置。',
+  'step.useUsers': '例如使用 load: { connections: 50, duration: 1m }，为速率添加 load.userPool，或删除此设置。',
   'step.onlyOnce': '所有步骤都只执行一次，迭代中没有可执行的步骤。',
   'step.addRepeated': '请添加不带 once 的步骤。',
   'step.addStepsOrHeader': '请添加步骤，或删除 cookies；Cookie 请求头会按原样发送。',

@@ -32,6 +32,11 @@ test.each([[{ rate: '9' }], [{ stage: ['5s:9'] }]])(
   },
 )
 
+test('with --user-pool, users stay logged in at a rate', async () => {
+  const { spec } = await read({ load, steps }, { rate: '9', userPool: '20' })
+  expect([spec.load.userPool, spec.steps?.[1]?.once]).toEqual([20, 'user'])
+})
+
 test('users keep their state if flags set their number, and a task file with a rate is still refused', async () => {
   const { spec, warnings } = await read({ load, cookies: 'user', steps }, { stage: ['5s:9users'] })
   expect([spec.cookies, spec.steps?.[1]?.once, warnings]).toEqual(['user', 'user', []])

@@ -4,6 +4,11 @@ import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { createEngine } from '../../../../src/main/engine/engine.ts'
+import { steadyNow } from '../../../../src/shared/clock.ts'
+import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
+import { taskLoad } from '../../../../src/shared/task/workload/task-load.ts'
+import { entries } from '../../../support/entries.ts'
 import { runFlow } from '../../../support/flow-run.ts'
 import { manualExample } from '../../../support/manual-example.ts'
 
@@ -56,6 +61,26 @@ describe('virtual users with a data file', () => {
       { threads: 2, stop: { atMs: 800, graceMs: 10_000, after } },
     )
     expect([seen.logins.sort(), seen.mixed, seen.overlaps]).toEqual([names(7), 0, 0])
+  })
+
+  it('take their rows with them to another machine, whose own users stay logged in', async () => {
+    const { url, seen } = await startSite()
+    const spec = requireTaskSpec({ ...example(url), load: { connections: 4, duration: '1m' }, data: rows(9) })
+    const plan = { runId: 'run', spec, load: taskLoad(spec).load, seed: 1 }
+    const runs = await Promise.all(
+      [0, 0.5].map((from, i) =>
+        createEngine(entries).prepare({ ...plan, threads: i + 1, share: [{ from, to: from + 0.5 }] }),
+      ),
+    )
+    onTestFinished(async () => void (await Promise.all(runs.map((run) => run.kill()))))
+    const startedAt = steadyNow()
+    for (const run of runs) run.begin(startedAt)
+    await expect.poll(() => seen.logins.length, { timeout: 20_000 }).toBe(4)
+    const movedMs = Math.ceil(steadyNow() - startedAt)
+    runs[0]!.setShare([], movedMs)
+    runs[1]!.setShare([{ from: 0, to: 1 }], movedMs)
+    await expect.poll(() => seen.logins.slice(4).sort(), { timeout: 20_000 }).toEqual(names(2))
+    expect([seen.mixed, seen.overlaps]).toEqual([0, 0])
   })
 
   it('use one unique row for each login, and go on working', async () => {

@@ -135,7 +135,7 @@ describe('texts of a JMeter plan', () => {
   it('the number of a user stays the same in all of its iterations', async () => {
     const result = await bodyOf('user${__threadNum}')
     expect(result.body).toBe('user{{user_of_3.number}}')
-    expect(result.spec.data).toMatchObject({ user_of_3: { rows: 3, content: 'number\n1\n2\n3\n' } })
+    expect(result.spec.data).toMatchObject({ user_of_3: { mode: 'user', rows: 3, content: 'number\n1\n2\n3\n' } })
   })
 
   it('iterations are counted separately for each user', async () => {

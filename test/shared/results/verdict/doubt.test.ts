@@ -242,7 +242,7 @@ test('a warning names the limit of iterations in progress if arrivals were dropp
   }
   run = RunAggregate.restore(spec(load, []), compileLoad(load), run.serialize())
   expect(summaryFor(run).ending.warnings[0].text).toBe(
-    'Only 60 req/s of 100 req/s were reached, with 50 iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script).',
+    'Only 60 req/s of 100 req/s were reached, with 50 iterations in progress, which is the limit. If the target can handle more at once, raise --max-in-flight (load.maxInFlight; maxVUs in a script; load.userPool with a pool).',
   )
 })
 

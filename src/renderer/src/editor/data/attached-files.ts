@@ -52,7 +52,14 @@ async function attachFile(
   const size = [read.row, ...others].reduce((sum, { content }) => sum + (content?.length ?? 0), 0)
   if (size > MAX_CONTENT_CHARACTERS) return t('data.tooLarge')
   if (former === undefined) rows.push(read.row)
-  else Object.assign(former, { ...read.row, name: former.name, mode: former.mode, secret: former.secret })
+  else
+    Object.assign(former, {
+      ...read.row,
+      name: former.name,
+      mode: former.mode,
+      reuse: former.reuse,
+      secret: former.secret,
+    })
   attached.set(toRaw(former ?? read.row), bytes)
   return null
 }
