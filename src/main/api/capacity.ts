@@ -224,7 +224,8 @@ class CapacityRun {
 
   /** Creates or updates a separate task for the holds, so that the original task is not changed. */
   async #prepare(spec: TaskSpec, rate: number): Promise<string> {
-    const { abortOnFail: _, ...kept } = spec // the search decides when a hold ends
+    // The search decides when iterations start, and when a hold ends.
+    const { abortOnFail: _, pacing: __, ...kept } = spec
     const held: TaskSpec = {
       ...kept,
       name: `${spec.name} · capacity`.slice(0, 200),

@@ -39,7 +39,9 @@ export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[
     notes.push(...lostLength(duration, requests))
   const { rate, stages, userPool } = changed['load'] as Fields
   const isRate = rate !== undefined || (stages !== undefined && !hasUserStages(stages))
-  if (isRate && userPool === undefined && (flags.rate ?? flags.stage) !== undefined) renewUsers(changed, notes)
+  if (!isRate || (flags.rate ?? flags.stage) === undefined) return
+  delete changed['pacing']
+  if (userPool === undefined) renewUsers(changed, notes)
 }
 
 /** Returns a note that `--rate` has also replaced the task's duration or number of requests. */
@@ -126,6 +128,7 @@ function renewUsers(task: RawTask, notes: Problem[]): void {
   // In a weighted order, no step can run first. So `once: user` steps are left unchanged, and the parser refuses them.
   const first = stepOrder === 'weighted' ? [] : steps.filter(({ once }) => once === 'user')
   if (cookies !== 'user' && first.length === 0 && !steps.some(isCached)) return
+  delete task['relogin']
   if (cookies === 'user') delete task['cookies']
   const setup = steps.filter(({ once }) => once === 'setup')
   const others = steps.filter((step) => !setup.includes(step) && !first.includes(step))

@@ -55,7 +55,9 @@ export class FlowProgram {
     const position = (this.#positions[iteration.slot] ??= new Position(this.#instructions.length))
     position.executions.fill(0)
     position.steps = 0
-    return this.#stepFrom(0, position, iteration)
+    const step = this.#stepFrom(0, position, iteration)
+    if (step < 0 && iteration.loopFailure === null) fail(iteration, msg('loop.empty'))
+    return step
   }
 
   /** Returns the next step, or −1 after the last step. */

@@ -8,6 +8,7 @@ export const flow = {
   'loop.notList': 'forEach: {list} is not a list. To extract all matches, add "all" to its expression',
   'loop.listMissing': 'forEach: {list} has not been extracted',
   'loop.listTooLong': 'forEach: {list} has more values than the limit of {limit}',
+  'loop.empty': 'The flow sent no request, because its loops had nothing to repeat',
   'loop.sendsNothing': 'The loops of the flow keep repeating without sending a request',
   'loop.listInvalid': '{value} is not an extracted value.',
   'loop.listEarly': 'No earlier step extracts the list "{name}".',

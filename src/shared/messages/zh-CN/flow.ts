@@ -6,6 +6,7 @@ export const flow: Record<keyof typeof english, string> = {
   'loop.notList': 'forEach：{list}不是列表。要提取全部匹配项，请在表达式后加上 all',
   'loop.listMissing': 'forEach：尚未提取{list}',
   'loop.listTooLong': 'forEach：{list}中的值超过了上限{limit}个',
+  'loop.empty': '流程没有发送请求，因为其中的循环没有可重复的内容',
   'loop.sendsNothing': '流程中的循环不断重复，却没有发送请求',
   'loop.listInvalid': '{value}不是提取的值。',
   'loop.listEarly': '之前的步骤都没有提取列表“{name}”。',

@@ -129,8 +129,7 @@ function unusedStep(name: string, i: number): Problem {
 
 function lengthProblems(flow: readonly FlowPart[]): Problem[] {
   // Loops have limits of their own, which they rarely reach.
-  const once = (): number => 1
-  const max = sumOfFlow(flow, 'max', once, once)
+  const max = sumOfFlow(flow, 'max', () => 1, 1)
   if (max > MAX_REQUESTS)
     return [
       problem(
@@ -139,7 +138,7 @@ function lengthProblems(flow: readonly FlowPart[]): Problem[] {
         msg('flow.shorten', { most: MAX_REQUESTS.toLocaleString('en') }),
       ),
     ]
-  return sumOfFlow(flow, 'min', () => 1) === 0
+  return sumOfFlow(flow, 'min', () => 1, 1) === 0
     ? [problem('flow', msg('flow.maySendNothing'), msg('flow.alwaysSend'))]
     : []
 }

@@ -68,20 +68,21 @@ export function repetitionsOf(repeat: number | string): { min: number; max: numb
 /**
  * Sums up a cost over the steps that one iteration executes, on the path through the flow where the sum is lowest or
  * highest.
- * @param mostOf how often a loop is executed at most.
+ * @param loops how often each loop is assumed to be executed; by default, as rarely or as often as it can be.
  */
 export function sumOfFlow(
   parts: readonly FlowPart[],
   extreme: 'min' | 'max',
   costOf: (step: string) => number,
-  mostOf: (loop: Loop) => number = limitOf,
+  loops?: number,
 ): number {
   const choose = extreme === 'min' ? Math.min : Math.max
-  const sumOf = (list: readonly FlowPart[]): number => sumOfFlow(list, extreme, costOf, mostOf)
+  const sumOf = (list: readonly FlowPart[]): number => sumOfFlow(list, extreme, costOf, loops)
   return parts.reduce((sum, part) => {
     if (typeof part === 'string') return sum + costOf(part)
     if ('repeat' in part) return sum + repetitionsOf(part.repeat)[extreme] * sumOf(part.do)
-    if (isLoop(part)) return sum + (extreme === 'max' ? mostOf(part) : Number('until' in part)) * sumOf(part.do)
+    if (isLoop(part))
+      return sum + (loops ?? (extreme === 'max' ? limitOf(part) : Number('until' in part))) * sumOf(part.do)
     if ('if' in part) return sum + choose(sumOf(part.do), sumOf(part.else ?? []))
     if ('choose' in part) return sum + choose(...part.choose.map((choice) => sumOf(choice.do)))
     if ('parallel' in part) return sum + sumOf(part.parallel)
