@@ -12,9 +12,9 @@ import { member, record, text } from '../common/foreign.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
 import { repaired, written } from '../common/repair.ts'
 import { labelIn, Selection } from '../common/selection.ts'
-import { asJson, capturedBy, withJsonValues, type Captured } from './captures.ts'
+import { asJson, capturedBy, withJsonValues, type Captured, capturesIn } from './captures.ts'
 import { ScriptData } from './data.ts'
-import { expectedOf, expectPluginOf, matchedOf } from './expectations.ts'
+import { expectedOf, expectPluginOf, matchedOf, type TextOf } from './expectations.ts'
 import { namesIn, wholeNamesIn } from './expressions.ts'
 import { FlowReader, type Call } from './flow.ts'
 import { loadOf } from './load.ts'
@@ -166,11 +166,25 @@ class StepBuilder {
       } as StepSpec
     })
     const repeated = onlySteps(parts, new Set(calls.flatMap(({ name, once }) => (once === undefined ? [name] : []))))
-    const { built, flow } = withKnownValues(skeleton, repeated, (i, isKnown) =>
-      requestOf({ call: calls[i]!, config: script.config, values, notes, files, server: options.server, isKnown }),
-    )
+    const texts: TextOf[] = []
+    const { built, flow } = withKnownValues(skeleton, repeated, (i, isKnown, isCertain) => {
+      // Artillery captures before it compares, whereas a step checks first.
+      const own = capturedNames(calls[i]!)
+      texts[i] = (written) =>
+        [...namesIn([written])].some((name) => own.includes(name)) ? null : values.compared(written, isCertain)
+      return requestOf({
+        call: calls[i]!,
+        config: script.config,
+        values,
+        notes,
+        files,
+        server: options.server,
+        isKnown,
+      })
+    })
+    const judged = this.#judged(calls, captured, texts)
     const pairs = [...typed].map((name) => [values.nameOf(name), values.nameOf(asJson(name))])
-    const outlines = withUsedForms(skeleton, [built, flow], pairs)
+    const outlines = withUsedForms(skeleton, [built, flow, judged], pairs)
     const found = new FoundAuth(
       calls.map((call) => authOf(call, values)),
       notes,
@@ -179,7 +193,6 @@ class StepBuilder {
     )
     this.auth = found.ofTask
     const someFollow = calls.some(({ request }) => followsRedirects(request))
-    const judged = this.#judged(calls, captured)
     const steps = calls.map((call, i): StepSpec => {
       const { extract = {}, ...step } = outlines[i]!
       const { checks, continues } = judged[i]!
@@ -197,13 +210,17 @@ class StepBuilder {
   }
 
   /** The checks of each step, and whether its iteration continues if it fails. */
-  #judged(calls: readonly Call[], captured: readonly Captured[][]): { checks: string[]; continues: boolean }[] {
-    const { script, values, notes, limitsErrors } = this.#context
+  #judged(
+    calls: readonly Call[],
+    captured: readonly Captured[][],
+    texts: readonly TextOf[],
+  ): { checks: string[]; continues: boolean }[] {
+    const { script, notes, limitsErrors } = this.#context
     const plugin = expectPluginOf(script.config)
-    const expected = calls.map((call) => expectedOf(call, plugin, values, notes))
+    const expected = calls.map((call, i) => expectedOf(call, plugin, texts[i]!, notes))
     this.hasExpectations = expected.some((checks) => checks.length > 0)
     return calls.map((call, i) => {
-      const checks = [...new Set([...expected[i]!, ...matchedOf(call, values, notes)])]
+      const checks = [...new Set([...expected[i]!, ...matchedOf(call, texts[i]!, notes)])]
       const isExpected = expected[i]!.length > 0
       // Like Artillery, the step continues after an error status, unless a value that it must capture is missing.
       const isLenient = !captured[i]!.some(({ isStrict }) => isStrict) && call.once === undefined
@@ -250,7 +267,14 @@ function withUsedForms(steps: readonly StepSpec[], uses: unknown, pairs: readonl
 /** The names that requests use, also in the defaults of the script. */
 function usedIn(calls: readonly Call[], { config }: Script): Set<string> {
   const sent = calls.map(({ request: { expect: _, match: __, ...others } }) => others)
-  return namesIn([sent, config['defaults'], member(config['http'], 'defaults')])
+  const expected = calls.flatMap((call) =>
+    [...namesIn([call.request['expect'], call.request['match']])].filter((name) => !capturedNames(call).includes(name)),
+  )
+  return new Set([...namesIn([sent, config['defaults'], member(config['http'], 'defaults')]), ...expected])
+}
+
+function capturedNames({ request }: Call): unknown[] {
+  return capturesIn(request).map((one) => one['as'])
 }
 
 /** The names in conditions of requests. */

@@ -1,10 +1,12 @@
 import type { ScriptValues } from './values.ts'
+import { withVariables } from '../common/check-variables.ts'
 
 const VARIABLE = /^(not\s+|!\s*)?([A-Za-z_][\w.]*)$/
-const COMPARISON = /^([A-Za-z_][\w.]*)\s*(==|!=|<=|>=|<|>)\s*(?:"([^"]*)"|'([^']*)'|(-?\d+(?:\.\d+)?|true|false))$/
+const COMPARISON =
+  /^([A-Za-z_][\w.]*)\s*(==|!=|<=|>=|<|>)\s*(?:"([^"]*)"|'([^']*)'|(-?\d+(?:\.\d+)?|true|false)|([A-Za-z_][\w.]*))$/
 
 /**
- * Translates a request's `ifTrue`, which may be a variable or its comparison with a constant. Returns a flow condition,
+ * Translates a request's `ifTrue`, which may be a variable or its comparison with a value. Returns a flow condition,
  * or true or false if the variable has a fixed value. Returns null for other expressions.
  * @param isCaptured whether a response changes this variable.
  */
@@ -24,11 +26,20 @@ export function readCondition(
     if (known !== null) return ['', '0', 'false'].includes(known) === (not !== undefined)
     return `step.${values.nameOf(name)} ${not === undefined ? 'exists' : 'not exists'}`
   }
-  const [, compared, operator = '', double, single, bare] = COMPARISON.exec(text) ?? []
+  const [, compared, operator = '', double, single, bare, other] = COMPARISON.exec(text) ?? []
   if (compared === undefined) return null
+  const templateOf = (one: string): string | null => {
+    const marked = values.compared(`{{ ${one} }}`, () => isCaptured(one))
+    return marked && withVariables(marked)
+  }
+  const value = other === undefined ? (bare ?? double ?? single ?? '') : fixedValue(other)
   const known = fixedValue(compared)
-  if (known !== null) return holds(known, operator, bare ?? double ?? single ?? '')
-  return `step.${values.nameOf(compared)} ${operator} ${bare ?? JSON.stringify(double ?? single)}`
+  if (known !== null) return value === null ? null : holds(known, operator, value)
+  const bound = value ?? templateOf(other!)
+  if (bound === null) return null
+  const isBare = bare !== undefined || (other !== undefined && /^-?\d+(?:\.\d+)?$/.test(bound))
+  const subject = templateOf(compared)?.slice(2, -2) ?? `step.${values.nameOf(compared)}`
+  return `${subject} ${operator} ${isBare ? bound : JSON.stringify(bound)}`
 }
 
 function holds(value: string, operator: string, other: string): boolean {

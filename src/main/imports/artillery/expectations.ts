@@ -5,9 +5,12 @@ import { isValidCheck, xpathSelector } from '../common/selectors.ts'
 import { capturedPath } from './captures.ts'
 import { wholeExpression } from './expressions.ts'
 import type { Call } from './flow.ts'
-import type { ScriptValues } from './values.ts'
+import { withVariables } from '../common/check-variables.ts'
 
 /** What a request expects of its response (`expect`, `match`), as checks of a step. */
+
+/** Translates a text with variables, see `markedText`. */
+export type TextOf = (written: string) => string | null
 
 /** The settings of the plugin `expect`. With it, a failed expectation fails the run. */
 export interface ExpectPlugin {
@@ -29,12 +32,7 @@ export function expectPluginOf(config: Foreign): ExpectPlugin | null {
 }
 
 /** The checks of `expect`. Artillery ignores it without the plugin, and in `before` and `after`. */
-export function expectedOf(
-  call: Call,
-  plugin: ExpectPlugin | null,
-  values: ScriptValues,
-  notes: ImportNotes,
-): string[] {
+export function expectedOf(call: Call, plugin: ExpectPlugin | null, textOf: TextOf, notes: ImportNotes): string[] {
   const { request, place, once } = call
   const written = [request['expect'] ?? []].flat()
   if (plugin === null || once !== undefined) {
@@ -43,17 +41,17 @@ export function expectedOf(
   }
   const expected = (written.length === 0 ? plugin.defaults : written).flatMap((one) => Object.entries(record(one)))
   return soundChecks(
-    expected.map(([name, value]) => ({ name, checks: checksFor(name, value, request, values) })),
+    expected.map(([name, value]) => ({ name, checks: checksFor(name, value, request, textOf) })),
     place,
     notes,
   )
 }
 
 /** The checks of `match`. */
-export function matchedOf({ request, place }: Call, values: ScriptValues, notes: ImportNotes): string[] {
+export function matchedOf({ request, place }: Call, textOf: TextOf, notes: ImportNotes): string[] {
   const matches = [request['match'] ?? []].flat().map(record)
   return soundChecks(
-    matches.map((match) => ({ name: 'match', checks: matchOf(match, values) })),
+    matches.map((match) => ({ name: 'match', checks: matchOf(match, textOf) })),
     place,
     notes,
   )
@@ -70,7 +68,8 @@ function soundChecks(
 ): string[] {
   return [
     ...new Set(
-      found.flatMap(({ name, checks }) => {
+      found.flatMap(({ name, checks: marked }) => {
+        const checks = marked?.map(withVariables) ?? null
         if (checks !== null && checks.every(isValidCheck)) return checks
         notes.skip(`${place}: ${name}`, 'check')
         return []
@@ -80,9 +79,9 @@ function soundChecks(
 }
 
 /** Converts one expectation to checks. Returns null if Stampede has no equivalent. */
-function checksFor(name: string, value: unknown, request: Foreign, values: ScriptValues): string[] | null {
-  const texts = [value].flat().map((one) => values.fixed(text(one) ?? ''))
-  if (name === 'equals') return equality([value].flat(), request, values)
+function checksFor(name: string, value: unknown, request: Foreign, textOf: TextOf): string[] | null {
+  const texts = [value].flat().map((one) => textOf(text(one) ?? ''))
+  if (name === 'equals') return equality([value].flat(), request, textOf)
   if (texts.includes(null)) return null
   const [first = '', second = ''] = texts as string[]
   switch (name) {
@@ -108,17 +107,17 @@ function checksFor(name: string, value: unknown, request: Foreign, values: Scrip
   return null
 }
 
-/** Converts `equals`, if it compares values captured by this request with a constant. */
-function equality(sides: readonly unknown[], request: Foreign, values: ScriptValues): string[] | null {
+/** Converts `equals`, if it compares values captured by this request with one other value. */
+function equality(sides: readonly unknown[], request: Foreign, textOf: TextOf): string[] | null {
   const paths = sides.flatMap((side) => capturedPath(request, wholeExpression(text(side) ?? '') ?? '') ?? [])
-  const fixed = sides.flatMap((side) => values.fixed(text(side) ?? '') ?? [])
+  const fixed = sides.flatMap((side) => textOf(text(side) ?? '') ?? [])
   const [first, ...others] = new Set(fixed)
   if (first === undefined || others.length > 0 || paths.length + fixed.length < sides.length) return null
   return paths.map((path) => `${path} == ${valueText(first)}`)
 }
 
-function matchOf(match: Foreign, values: ScriptValues): string[] | null {
-  const value = values.fixed(text(match['value']) ?? '')
+function matchOf(match: Foreign, textOf: TextOf): string[] | null {
+  const value = textOf(text(match['value']) ?? '')
   const [path, header, pattern, xpath] = ['json', 'header', 'regexp', 'xpath'].map((name) => text(match[name]))
   if (value === null) return null
   if (path !== undefined) return [`${path} == ${typeof match['value'] === 'string' ? JSON.stringify(value) : value}`]

@@ -5,6 +5,7 @@ import { jsonTextOf, pickOf, templateOf, type Part } from '../common/template-pa
 import { asJson } from './captures.ts'
 import type { ScriptData } from './data.ts'
 import { piecesOf, splitName, valueAt, wholeExpression } from './expressions.ts'
+import { markedText } from '../common/check-variables.ts'
 
 /**
  * The variables of a test script. Those with one value become `vars`, or are inserted where a task needs a fixed text:
@@ -115,6 +116,23 @@ export class ScriptValues {
   /** Translates a text without any encoding, as in headers and bodies. */
   template(written: string, isKnown: IsKnown): string {
     return templateOf(this.parts(written, isKnown))
+  }
+
+  /** Translates a text that a response is compared with, see `markedText`. Null if one of its values is unknown. */
+  compared(written: string, isKnown: IsKnown): string | null {
+    return markedText(
+      piecesOf(written).map((piece) => {
+        if (typeof piece === 'string') return piece
+        const { expression } = piece
+        const ours = this.nameOf(expression)
+        if (isKnown(ours)) return { variable: `step.${ours}` }
+        const fixed = this.#fixedExpression(expression, 1)
+        if (fixed !== null || this.#extracted.has(ours)) return fixed
+        if (expression === '$uuid' || environmentVariable(expression) != null)
+          return this.#valueOf(expression, piece.written, isKnown)
+        return this.#defined(expression, isKnown) ?? this.#data?.variable(expression) ?? null
+      }),
+    )
   }
 
   /** Writes a value as JSON. A text that consists of one variable takes the type of its value. */

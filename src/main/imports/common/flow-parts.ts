@@ -36,11 +36,12 @@ export function withCondition(parts: readonly FlowPart[], step: string, conditio
  * step that uses it gets a condition.
  * @param steps the steps and what they extract.
  * @param build receives the step's index, and a function that says whether an extracted value is available there.
+ * Its third argument accepts only values that are there on every path, and so adds no condition.
  */
 export function withKnownValues<T>(
   steps: readonly StepSpec[],
   flow: readonly FlowPart[],
-  build: (step: number, isKnown: (name: string) => boolean) => T,
+  build: (step: number, isKnown: (name: string) => boolean, isCertain: (name: string) => boolean) => T,
 ): { built: T[]; flow: FlowPart[] } {
   let order = [...flow]
   const built = steps.map(({ name, once }, i) => {
@@ -48,12 +49,14 @@ export function withKnownValues<T>(
     const before = new Set(earlier.flatMap(({ extract = {} }) => Object.keys(extract)))
     const known = once === undefined ? valuesInFlow(order, steps).get(name) : { always: before }
     const sometimes = new Set<string>()
-    const result = build(i, (value) => {
-      if (known?.always.has(value) === true) return true
+    const isCertain = (value: string): boolean => known?.always.has(value) === true
+    const isKnown = (value: string): boolean => {
+      if (isCertain(value)) return true
       if (known === undefined || !('sometimes' in known) || !known.sometimes.has(value)) return false
       sometimes.add(value)
       return true
-    })
+    }
+    const result = build(i, isKnown, isCertain)
     // A request that uses a value which may be missing is only sent if the value exists.
     for (const value of sometimes) order = withCondition(order, name, `step.${value} exists`)
     return result

@@ -2,6 +2,7 @@ import { parseCheck } from '../../../shared/task/expressions/check.ts'
 import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
 import { formatSelector } from '../../../shared/task/expressions/selector.ts'
 import { queryProblems } from '../../content/selectors.ts'
+import { EXPRESSIONS } from '../../../shared/task/masking.ts'
 
 /** Converts the CSS selectors and XPaths of other tools. */
 
@@ -29,5 +30,5 @@ export function isValidExtraction(expression: string): boolean {
 /** Like {@link isValidExtraction}. */
 export function isValidCheck(expression: string): boolean {
   const parsed = parseCheck(expression)
-  return parsed.ok && queryProblems(parsed.check, '').length === 0
+  return parsed.ok && queryProblems(parsed.check, '', (query) => query.replace(EXPRESSIONS, '1')).length === 0
 }

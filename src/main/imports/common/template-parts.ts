@@ -62,6 +62,19 @@ export function encoded(pieces: readonly Part[], encoding: Encoding): Part {
   return { variable: `${encoding} ${words.join(' ')}` }
 }
 
+/** A variable for the hash of a text. @param name such as `sha256`. */
+export function hashed(pieces: readonly Part[], name: string): Part {
+  // In the double quotes of a hash, a backslash begins an escape.
+  const text = (piece: string): string =>
+    quoted(piece).replace(/'[^']*'|"[^"]*"/g, (word) =>
+      word.startsWith('"') ? word.replaceAll('\\', '\\\\').replaceAll('\n', '\\n').replaceAll('\r', '\\r') : word,
+    )
+  const words = pieces.map((piece) =>
+    typeof piece === 'string' ? text(piece) : piece.variable.replace(/^.* .*$/s, '($&)'),
+  )
+  return { variable: `${name} ${words.join(' ') || '""'}` }
+}
+
 /** Quotes a text. One with both kinds of quotes is split into several quoted parts. */
 function quoted(text: string): string {
   const quote = ['"', "'"].find((one) => !text.includes(one))

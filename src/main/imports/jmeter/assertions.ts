@@ -8,6 +8,7 @@ import type { PlanElement } from './plan.ts'
 import { isScript, plainScript } from './scripts.ts'
 import { planXPath } from './selectors.ts'
 import type { PlanValues } from './values.ts'
+import { hasMarks, withVariables } from '../common/check-variables.ts'
 
 /** Assertions, as checks of a step. */
 
@@ -15,11 +16,16 @@ import type { PlanValues } from './values.ts'
 const [CONTAINS, NOT, EQUALS, SUBSTRING, OR] = [2, 4, 8, 16, 32]
 const SIZE_OPERATORS = ['==', '==', '!=', '>', '<', '>=', '<=']
 
+interface AssertedValues extends Pick<PlanValues, 'number'> {
+  /** See {@link PlanValues.asserted}. */
+  text(written: string): string | null
+}
+
 /** The checks of all assertions in scope. Those that a task cannot express are reported. */
-export function checksIn(scope: readonly PlanElement[], values: PlanValues, notes: ImportNotes): string[] {
+export function checksIn(scope: readonly PlanElement[], values: AssertedValues, notes: ImportNotes): string[] {
   const checks = scope.flatMap((element) => {
-    const written = checksOf(element, values)
-    if (written === null) return []
+    const written = checksOf(element, values)?.map((check) => check && withVariables(check))
+    if (written === undefined) return []
     const parsed = written.map((check) => (check === null || !isValidCheck(check) ? null : parseCheck(check)))
     if (parsed.some((one) => one?.ok !== true)) notes.skip(element.place, 'check')
     return parsed.flatMap((one) => (one?.ok === true ? [formatCheck(one.check)] : []))
@@ -28,9 +34,9 @@ export function checksIn(scope: readonly PlanElement[], values: PlanValues, note
 }
 
 /** Returns null if the element is not an assertion. A null entry stands for a check that a task cannot express. */
-function checksOf(element: PlanElement, values: PlanValues): (string | null)[] | null {
+function checksOf(element: PlanElement, values: AssertedValues): (string | null)[] | null {
   const { type, properties } = element
-  const fixed = (name: string): string | null => values.fixed(properties.text(name))
+  const textOf = (name: string): string | null => values.text(properties.text(name))
   switch (type) {
     case 'ResponseAssertion':
       return responseChecks(element, values)
@@ -44,7 +50,7 @@ function checksOf(element: PlanElement, values: PlanValues): (string | null)[] |
     }
     case 'XPathAssertion':
     case 'XPath2Assertion': {
-      const query = fixed('XPath.xpath')
+      const query = textOf('XPath.xpath')
       const selector =
         query === null ? null : planXPath(query, properties.text('XPath.namespaces'), properties.flag('XPath.tolerant'))
       return [selector === null ? null : `${selector} ${properties.flag('XPath.negate') ? 'not exists' : 'exists'}`]
@@ -52,7 +58,7 @@ function checksOf(element: PlanElement, values: PlanValues): (string | null)[] |
     case 'JSONPathAssertion':
     case 'JMESPathAssertion':
       return [
-        jsonCheck(fixed(type === 'JSONPathAssertion' ? 'JSON_PATH' : 'JMES_PATH'), fixed('EXPECTED_VALUE'), {
+        jsonCheck(textOf(type === 'JSONPathAssertion' ? 'JSON_PATH' : 'JMES_PATH'), textOf('EXPECTED_VALUE'), {
           compares: properties.flag('JSONVALIDATION'),
           isNull: properties.flag('EXPECT_NULL'),
           isInverted: properties.flag('INVERT'),
@@ -90,10 +96,10 @@ function jsonValue(written: string): unknown {
   return isJson(written) ? (JSON.parse(written) as unknown) : written
 }
 
-function responseChecks({ properties }: PlanElement, values: PlanValues): (string | null)[] {
+function responseChecks({ properties }: PlanElement, values: AssertedValues): (string | null)[] {
   const kind = values.number(properties.text('Assertion.test_type'), CONTAINS)
   const name = properties.has('Asserion.test_strings') ? 'Asserion.test_strings' : 'Assertion.test_strings'
-  const patterns = properties.texts(name).map((one) => values.fixed(one))
+  const patterns = properties.texts(name).map((one) => values.text(one))
   const known = patterns.filter((one) => one !== null)
   // Every response contains an empty text.
   if (known.every((one) => one === '') && known.length === patterns.length) return []
@@ -170,6 +176,8 @@ const MAX_RANGES = 20
 function statusChecks(patterns: string[], kind: number): (string | null)[] {
   const isAny = (kind & OR) !== 0
   const not = (kind & NOT) !== 0
+  if (patterns.some(hasMarks))
+    return isAny && patterns.length > 1 ? [null] : patterns.map((one) => `status ${not ? '!=' : '=='} ${one}`)
   const tests = patterns.map((one) => regexOf(patternOf(one.trim(), kind)))
   if (tests.includes(null)) return [null]
   const fits = (status: number): boolean => {

@@ -88,6 +88,22 @@ export function functionValue(name: string, given: readonly (string | null)[], a
   return null
 }
 
+/** Reads `__digest(algorithm,text,salt,upper,name)` and the plugins' `__MD5(text,name)`. Null for anything else. */
+export function digestOf(
+  call: string,
+  given: readonly string[],
+  fixed: (text: string) => string | null,
+): { name: string; text: string; storedAs: string } | null {
+  if (call !== 'digest' && call !== 'MD5') return null
+  const [algorithm = '', text = '', salt = '', upper = '', storedAs = ''] =
+    call === 'MD5' ? ['MD5', given[0], '', '', given[1]] : given
+  const name = fixed(algorithm)?.toLowerCase().replace('-', '') ?? ''
+  const isUpper = fixed(upper)?.toLowerCase() === 'true'
+  return /^(?:md5|sha(?:1|256|384|512))$/.test(name)
+    ? { name: isUpper ? `${name}-upper` : name, text: text + salt, storedAs }
+    : null
+}
+
 function stored(value: FunctionValue | null, storedAs = ''): Translated | null {
   if (value === null) return null
   return storedAs === '' ? { value } : { value, storedAs }

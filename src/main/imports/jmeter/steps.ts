@@ -97,17 +97,21 @@ export class GroupSteps {
       ({ name, extracted }) =>
         ({ name, extract: this.#expressionsOf(extracted), ...onceOf(once.get(name)) }) as StepSpec,
     )
+    const certain: ((name: string) => boolean)[] = []
     const { built: requests, flow: order } = withKnownValues(
       skeleton,
       onlySteps(flow, new Set(drafts.flatMap(({ name }) => (once.has(name) ? [] : [name])))),
-      (i, isKnown): RequestSpec => converterOf(drafts[i]!.element).request(this.#sourceOf(drafts[i]!, isKnown)),
+      (i, isKnown, isCertain): RequestSpec => {
+        certain[i] = isCertain
+        return converterOf(drafts[i]!.element).request(this.#sourceOf(drafts[i]!, isKnown))
+      },
     )
     const steps = drafts.map((draft, i): StepSpec => {
       // JMeter pauses before a request, but a task pauses after it. So the pause before the first request is moved to
       // the last step.
       const next = drafts[i + 1] ?? drafts.find(({ name }) => !once.has(name))!
       const extract = skeleton[i]!.extract!
-      const asserted = checksIn(draft.scope, values, notes)
+      const asserted = this.#checksOf(draft, certain[i]!)
       const checks = isTcp(draft.element) ? tcpChecks(asserted, draft.element, notes) : asserted
       const thinkTime = thinkTimeOf(next.pause)
       return {
@@ -121,6 +125,15 @@ export class GroupSteps {
       }
     })
     return { steps, flow: order, auths: drafts.map((draft) => this.#authOf(draft)) }
+  }
+
+  #checksOf(draft: Draft, isKnown: (name: string) => boolean): string[] {
+    const { values, notes } = this.#context
+    const { place } = this.#sourceOf(draft, isKnown)
+    // JMeter extracts before it asserts, whereas a step checks first.
+    const isOwn = (name: string): boolean => draft.extracted.some((one) => one.name === name)
+    const text = (written: string): string | null => values.asserted(written, place, isOwn)
+    return checksIn(draft.scope, { text, number: (...given) => values.number(...given) }, notes)
   }
 
   /** If several extractors set the same variable, the nearest wins, because JMeter runs it last. */

@@ -1,9 +1,10 @@
 import type { ImportNotes } from '../common/notes.ts'
-import { encoded, templateOf, type Part } from '../common/template-parts.ts'
+import { encoded, templateOf, type Part, hashed } from '../common/template-parts.ts'
 import { VariableNames } from '../common/names.ts'
 import { piecesOf, type Piece } from './expressions.ts'
-import { functionValue, type FunctionContext } from './functions.ts'
+import { functionValue, type FunctionContext, digestOf } from './functions.ts'
 import { textOfExpression } from './script-values.ts'
+import { markedText } from '../common/check-variables.ts'
 
 /**
  * The variables of a JMeter plan. User defined variables become `vars`, or are inserted where a task needs a fixed text:
@@ -176,6 +177,23 @@ export class PlanValues {
     return templateOf(this.parts(text, place))
   }
 
+  /**
+   * Translates a text of an assertion, see `markedText`. Null if a check cannot know one of its values.
+   * @param isUnknown whether a variable has a value in JMeter that the check does not have.
+   */
+  asserted(text: string, place: Place, isUnknown: (name: string) => boolean): string | null {
+    return markedText(
+      piecesOf(text).map((piece) => {
+        if (typeof piece === 'string') return piece
+        if ('call' in piece) return this.#fixedPiece(piece, 1)
+        if (isUnknown(piece.variable)) return null
+        const drawn = this.nameOf(piece.variable)
+        const variable = place.variable(piece.variable) ?? (Object.hasOwn(this.draw, drawn) ? `draw.${drawn}` : null)
+        return variable === null ? this.#fixedPiece(piece, 1) : { variable }
+      }),
+    )
+  }
+
   #parts(piece: Exclude<Piece, string>, place: Place, level: number): Part[] {
     if (level > MAX_LEVELS) return []
     if ('variable' in piece) return this.#variable(piece.variable, place, level)
@@ -207,6 +225,8 @@ export class PlanValues {
       const inside = this.parts(given[0] ?? '', place, level).map((part) => this.#named(part))
       return this.#stored([encoded(inside, 'base64')], given[1])
     }
+    const digest = digestOf(call, given, (text) => this.fixed(text))
+    if (digest !== null) return this.#hashed(this.parts(digest.text, place, level), digest)
     const scripted = textOfScript(piece)
     if (scripted !== null) return this.#stored(this.parts(scripted, place, level), given[1])
     const found = functionValue(
@@ -219,6 +239,13 @@ export class PlanValues {
     if ('text' in value) return [value.text]
     if (value.variable.startsWith('env.')) this.env[value.variable.slice(4)] ??= ''
     return this.#stored([value], storedAs)
+  }
+
+  #hashed(parts: readonly Part[], { name, storedAs }: { name: string; storedAs: string }): Part[] {
+    const hash = [hashed(parts, name)]
+    // `draw` cannot use extracted values.
+    const isExtracted = parts.some((part) => typeof part === 'object' && /\bstep\./.test(part.variable))
+    return isExtracted ? hash : this.#stored(hash, storedAs)
   }
 
   /** Moves a generated value to `draw`, because a task only accepts named values within other variables. */

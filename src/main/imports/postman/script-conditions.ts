@@ -65,7 +65,9 @@ export function compared(left: ScriptValue, written: string, right: ScriptValue)
   if (!Object.hasOwn(OPPOSITE, operator)) return null
   if (left.is === 'fixed' && right.is === 'fixed') return knownComparison(left.value, written, right.value)
   if (left.is === 'fixed') return compared(right, written.length === 3 ? written : MIRRORED[operator], left)
-  if (right.is !== 'fixed') return null
+  if (left.is === 'text' && right.is !== 'text' && right.is !== 'fixed')
+    return compared(right, MIRRORED[operator], left)
+  if (right.is !== 'fixed') return comparedWithVariable(left, operator, right)
   if (left.is === 'text' && (right.value === undefined || right.value === null || right.value === ''))
     return known(operator === '!=')
   if (left.is === 'condition' && typeof right.value === 'boolean' && (operator === '==' || operator === '!='))
@@ -79,6 +81,24 @@ export function compared(left: ScriptValue, written: string, right: ScriptValue)
   // In a script, an object has no length.
   const isNoObject = [`${formatJsonPath(left.of.path)} is not object`]
   return needing(condition(yes, no, left.of), isNoObject, isNoObject)
+}
+
+function comparedWithVariable(left: ScriptValue, operator: Comparison, right: ScriptValue): Condition | null {
+  const template = templateIn(right)
+  const subject = left.is === 'status' ? 'status' : subjectOf(left)
+  if (template === undefined || subject === null) return null
+  const value = left.is === 'status' ? template : JSON.stringify(template)
+  return condition(`${subject} ${operator} ${value}`, `${subject} ${OPPOSITE[operator]} ${value}`, left)
+}
+
+/** A text with variables; undefined for other values, and if the checks of this step cannot know the variables yet. */
+function templateIn(value: ScriptValue): string | undefined {
+  if (value.is !== 'text') return undefined
+  const texts = value.parts.map((part) => {
+    if (typeof part === 'string') return part.includes('{{') ? null : part
+    return 'variable' in part && part.isOfResponse !== true ? `{{${part.variable}}}` : null
+  })
+  return texts.includes(null) ? undefined : texts.join('')
 }
 
 /** Handles `typeof` tests and comparisons with null or undefined. Returns undefined for any other equality. */
@@ -198,13 +218,13 @@ function lengthCheck(of: ScriptValue, operator: Comparison, length: number): str
 /** Whether a text or a list contains a value. */
 export function containing(whole: ScriptValue, part: ScriptValue): ScriptValue | null {
   if (whole.is === 'fixed' && Array.isArray(whole.value)) return isOneOf(part, whole.value as unknown[])
-  const written = part.is === 'fixed' ? text(part.value) : undefined
+  const written = part.is === 'fixed' ? text(part.value) : templateIn(part)
   if (written === undefined) return null
-  if (whole.is === 'fixed') return known((text(whole.value) ?? '').includes(written))
+  if (whole.is === 'fixed' && part.is === 'fixed') return known((text(whole.value) ?? '').includes(written))
   const subject = subjectOf(whole)
   if (subject === null) return null
-  if (whole.is === 'json' && !whole.isConverted && part.is === 'fixed') {
-    const value = JSON.stringify(part.value)
+  if (whole.is === 'json' && !whole.isConverted) {
+    const value = JSON.stringify(part.is === 'fixed' ? part.value : written)
     const found = condition(`${subject} includes ${value}`, `${subject} not includes ${value}`)
     // The script throws if the value is neither a string nor a list.
     return needing(found, [], [`${subject} length >= 0`, `${subject} is not object`])

@@ -76,9 +76,13 @@ export interface Expectation {
 
 /**
  * A part of a text: literal text in Postman's syntax, a value to `extract` from the response, a `template` that is
- * drawn once per iteration, or a task variable that was set before.
+ * drawn once per iteration, or a task variable that was set before (`isOfResponse`: from the current response).
  */
-export type TextPart = string | { extract: string } | { template: string } | { variable: string }
+export type TextPart =
+  | string
+  | { extract: string }
+  | { template: string }
+  | { variable: string; isOfResponse?: boolean }
 
 export const NOTHING: ScriptValue = { is: 'fixed', value: undefined }
 

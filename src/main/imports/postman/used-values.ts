@@ -4,7 +4,7 @@ import type { FoundRequest } from '../common/assemble.ts'
 const USED = /(?:\{\{|( ))(step|draw)\.([\w-]+)(?= |\}\})/g
 
 /**
- * Leaves out extracted values that no later request uses, so that a step does not fail without them. A drawn value that
+ * Leaves out extracted values that no later request or check uses, so that a step does not fail without them. A drawn value that
  * is used only once is inlined there.
  */
 export function withUsedValues(
@@ -25,6 +25,7 @@ export function withUsedValues(
       const used = Object.entries(extract).filter(([name]) => needed.has(name))
       for (const [name] of used) needed.delete(name)
       count(JSON.stringify(one.request))
+      count(JSON.stringify(one.checks ?? []), true)
       return used.length === 0 ? one : { ...one, extract: Object.fromEntries(used) }
     })
     .reverse()

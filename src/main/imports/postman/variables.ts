@@ -91,7 +91,12 @@ export class PostmanVariables {
     if (entry === undefined) return NOTHING
     return 'value' in entry
       ? { is: 'fixed', value: entry.typed === undefined ? entry.value : entry.typed }
-      : { is: 'text', parts: entry.parts }
+      : { is: 'text', parts: entry.parts.map((part) => this.#withOrigin(part)) }
+  }
+
+  #withOrigin(part: string | { variable: string }): TextPart {
+    if (typeof part === 'string') return part
+    return { ...part, isOfResponse: Object.hasOwn(this.extract, part.variable.replace(/^step\./, '')) }
   }
 
   /** Stores a value that a script sets. Values of the response are extracted by the current step. */
