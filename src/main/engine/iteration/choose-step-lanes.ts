@@ -3,9 +3,9 @@ import { msg } from '../../../shared/messages/en/engine.ts'
 import { stepTasks } from '../../../shared/task/workload/steps.ts'
 import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { decideLane } from '../transport/choose-lane.ts'
-import { keyOf } from '../transport/common/compiled-request.ts'
 import type { LaneChoice, LaneName } from '../transport/common/lane-choice.ts'
 import { compileSteps } from './compile-steps.ts'
+import { stepTarget } from './step-target.ts'
 
 /** The lane of each step, and the explanation shown to the user. */
 export interface StepLanes {
@@ -20,7 +20,7 @@ export interface StepLanes {
 export async function decideStepLanes(spec: TaskSpec & { steps: StepSpec[] }): Promise<StepLanes> {
   const requests = compileSteps(spec, {}, () => '').steps.map(({ request }) => request)
   const tasks = stepTasks(spec)
-  const targets = requests.map(keyOf)
+  const targets = requests.map(stepTarget)
   const decide = (target: string): Promise<LaneChoice> => {
     const step = targets.indexOf(target)
     const follow = tasks.some(({ transport }, i) => targets[i] === target && transport.follow)

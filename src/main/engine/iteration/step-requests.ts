@@ -72,8 +72,20 @@ export class StepRequests implements RequestSource {
     return (iteration.redirect ?? iteration.file?.request ?? this.#stepOf(iteration).request).method === 'HEAD'
   }
 
-  payloadFor(): Buffer {
-    return Buffer.alloc(0) // Steps are HTTP requests.
+  payloadFor(slot: number): Buffer {
+    const iteration = this.#enter(slot)
+    const { message, source } = this.#stepOf(iteration).request
+    return (message?.binary === false ? source?.payloadFor(iteration.n) : null) ?? message?.payload ?? Buffer.alloc(0)
+  }
+
+  /** The request that opens a WebSocket. `opener` can be an earlier step, if the WebSocket has been closed since. */
+  openingFor(slot: number, opener: number): CompiledRequest {
+    const iteration = this.#iterations[slot]!
+    const { step } = iteration
+    iteration.step = opener
+    const { source: _, ...request } = this.requestFor(slot)
+    iteration.step = step
+    return request
   }
 
   #enter(slot: number): Iteration {

@@ -14,6 +14,7 @@ import { bodyOf, type RequestBody } from './request-body.ts'
 import { markVariables, RequestTemplate } from './request-template.ts'
 import type { ValueSources } from './variables.ts'
 import { withExpectedValues } from './expected-text.ts'
+import { compileSocketIo } from './socket-io-request.ts'
 
 type Header = [name: string, value: string]
 
@@ -43,6 +44,11 @@ export function compileRequest(
     ...(seedNumber === undefined ? {} : { seedNumber }),
   })
   if (protocolOf(spec.request.url) === 'grpc') return compileGrpc(spec, sources)
+  if (spec.request.socketio === undefined) return compileTemplate(spec, sources)
+  return compileSocketIo(spec.request, (request) => compileTemplate({ ...spec, request }, sources))
+}
+
+function compileTemplate(spec: TaskSpec, sources: ValueSources): CompiledRequest {
   const marked = markVariables(spec.request, spec.auth)
   if (marked === null) return compileFixed(spec, sources)
   const fixed = compileFixed({ ...spec, request: marked.request }, sources)

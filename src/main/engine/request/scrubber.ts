@@ -10,6 +10,7 @@ import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { basicOf } from '../transport/common/compiled-request.ts'
 import { secretsOfScript, secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { constantText, type ValueSources } from './variables.ts'
+import { socketIoTexts } from '../../../shared/task/socket-io.ts'
 
 /**
  * Removes the secrets of a task from a text, including secrets that a target sent back. `isCut`: the text was truncated
@@ -120,7 +121,7 @@ function secretsOf({
 }
 
 /** Values in headers, URL and body whose names say that they are secret. */
-function namedIn({ headers, url, form = {}, multipart = [], body, message, send }: RequestSpec): string[] {
+function namedIn({ headers, url, form = {}, multipart = [], body, message, send, socketio }: RequestSpec): string[] {
   const fields = Object.entries(headers)
     .filter(([name]) => maskHeader(name, '') === MASK)
     .flatMap(([, value]) => value)
@@ -132,7 +133,8 @@ function namedIn({ headers, url, form = {}, multipart = [], body, message, send 
     ...Object.entries(form).flatMap(([name, value]) => [value].flat().map((one) => [name, one] as const)),
     ...multipart.map(({ name, value = '' }) => [name, value] as const),
   ]
-  const inBody = secretsInBody((body ?? message ?? send ?? '').slice(0, SEARCHED_CHARACTERS))
+  const contents = [body ?? message ?? send ?? '', ...socketIoTexts(socketio).map(([, text]) => text)]
+  const inBody = contents.flatMap((text) => secretsInBody(text.slice(0, SEARCHED_CHARACTERS)))
   return [
     ...fields,
     ...credentials,

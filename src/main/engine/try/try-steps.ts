@@ -117,7 +117,6 @@ function atOnce(compiled: CompiledSteps, each: boolean): CompiledSteps {
 
 /** Stores all results. Head and body are copied, because they are valid only during the call. */
 function watch({ compiled, requests }: PreparedSteps, seen: Seen[], over: () => void): IterationSink {
-  const nothing = (): void => {}
   /** The requests of each iteration, by its slot. */
   const built = new Map<number, Partial<CompiledRequest>>()
   const sent = new Map<number, CompiledRequest>()
@@ -146,7 +145,8 @@ function watch({ compiled, requests }: PreparedSteps, seen: Seen[], over: () => 
   }
   return {
     wantsContent: () => true,
-    sent: ({ slot, step }) => sent.set(slot, { ...compiled.steps[step]!.request, ...built.get(slot) }),
+    sent: ({ slot, step, request }) =>
+      sent.set(slot, request?.message == null ? { ...compiled.steps[step]!.request, ...built.get(slot) } : request),
     judge: (iteration, exchange) => {
       const { checks } = compiled.steps[iteration.step]!
       return checks.judge(exchange, new Float64Array(checks.count), new Float64Array(checks.count))
@@ -168,7 +168,7 @@ function watch({ compiled, requests }: PreparedSteps, seen: Seen[], over: () => 
     ended: over,
     cancelled: over,
     dropped: over,
-    idle: nothing,
+    idle: () => {},
     connected: (dnsMs, connectMs, tlsMs) => {
       phases = {
         dnsMs: added(phases.dnsMs, dnsMs),

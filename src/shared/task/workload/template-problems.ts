@@ -13,6 +13,7 @@ import { msg as valuesMsg } from '../../messages/en/values.ts'
 import { protocolOf } from '../protocol.ts'
 import { expressionProblems, expressionVariables } from './expression-variables.ts'
 import { typeNameOf } from '../expressions/value-types.ts'
+import { socketIoTexts } from '../socket-io.ts'
 
 /** The texts of a request that may contain variables, each with its path. */
 export function templatesOf(request: RequestSpec): { path: string; text: string }[] {
@@ -22,6 +23,7 @@ export function templatesOf(request: RequestSpec): { path: string; text: string 
   const contents = (['body', 'send', 'message'] as const).flatMap((name) =>
     request[name] === undefined ? [] : [{ path: `request.${name}`, text: request[name] }],
   )
+  const events = socketIoTexts(request.socketio).map(([name, text]) => ({ path: `request.socketio.${name}`, text }))
   const fields = Object.entries(request.form ?? {}).flatMap(([name, value]) =>
     [value].flat().map((text) => ({ path: joinPath('request.form', name), text })),
   )
@@ -32,7 +34,7 @@ export function templatesOf(request: RequestSpec): { path: string; text: string 
       ? []
       : [{ path: `request.multipart[${index}].filename`, text: filename }]),
   ])
-  return [{ path: 'request.url', text: request.url }, ...headers, ...contents, ...fields, ...parts]
+  return [{ path: 'request.url', text: request.url }, ...headers, ...contents, ...events, ...fields, ...parts]
 }
 
 /** Every variable that a task uses, with those of its scenarios. */

@@ -1,0 +1,258 @@
+import { msg } from '../../../shared/messages/en/sockets.ts'
+import type { StepSpec } from '../../../shared/task/task.ts'
+import { keyOf, type CompiledRequest } from '../transport/common/compiled-request.ts'
+import { timeoutsOf, type Failure, type LaneFailure, type Timeouts } from '../transport/common/failure.ts'
+import type { Lane, LaneOptions, LaneSink } from '../transport/common/lane.ts'
+import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
+import type { CreateLane } from '../transport/load-lane.ts'
+import { SocketOpener } from '../transport/socket-opener.ts'
+import { UserSocket, type Exchange, type SocketOwner } from '../transport/websocket/user-socket.ts'
+import type { Refusal } from '../transport/websocket/websocket-client.ts'
+import { SWITCHING } from '../transport/websocket/websocket-upgrade.ts'
+import type { Iteration } from './iteration.ts'
+import { frameOf, replyTest, socketPlans, type SocketKind, type SocketPlan } from './socket-plans.ts'
+import type { StepRequests } from './step-requests.ts'
+import type { VirtualUser } from './virtual-user.ts'
+
+export interface SocketLaneParts {
+  specs: readonly StepSpec[]
+  requests: StepRequests
+  iterations: readonly Iteration[]
+}
+
+interface StepExchange extends Exchange {
+  readonly slot: number
+  readonly plan: SocketPlan
+  readonly socket: StepSocket
+  readonly dueAt: number
+  readonly deadline: number
+  /** 0: not yet. */
+  sentAt: number
+}
+
+type StepSocket = UserSocket<StepExchange>
+
+const PING_CHECK_MS = 1000
+
+/** Creates the WebSocket lanes of one task, and tells all of them when an iteration has ended. */
+export function socketLanes(parts: SocketLaneParts): { create: CreateLane; iterationEnded: (slot: number) => void } {
+  const lanes: SocketLane[] = []
+  return {
+    create: (target, options, sink) => {
+      const lane = new SocketLane(parts, target, options, sink)
+      lanes.push(lane)
+      return lane
+    },
+    iterationEnded: (slot) => lanes.forEach((lane) => lane.iterationEnded(slot)),
+  }
+}
+
+/**
+ * The lane of the steps that use WebSockets to one server. It has no pool, because each WebSocket belongs to a virtual
+ * user. Each step counts as one request, also if it has to open its WebSocket first.
+ */
+class SocketLane implements Lane, SocketOwner<StepExchange> {
+  readonly queued = 0
+  readonly #parts: SocketLaneParts
+  readonly #options: LaneOptions
+  readonly #sink: LaneSink
+  readonly #plans: ReadonlyMap<number, SocketPlan>
+  readonly #kinds: ReadonlySet<SocketKind>
+  readonly #opener: SocketOpener
+  readonly #timeouts: Timeouts
+  /** In the order of their deadlines. */
+  readonly #exchanges = new Set<StepExchange>()
+  readonly #open = new Set<StepSocket>()
+  /** Of the connection that opened last. Reported together with its handshake, to which the request log adds them. */
+  #phases: Parameters<LaneSink['connected']> = [NaN, NaN, NaN]
+  #lastAckId = 0
+  #pingsCheckedAt = 0
+  #isClosed = false
+
+  constructor(parts: SocketLaneParts, target: CompiledRequest, options: LaneOptions, sink: LaneSink) {
+    const { steps } = parts.requests
+    this.#parts = parts
+    this.#options = options
+    this.#sink = sink
+    this.#plans = socketPlans(parts.specs, steps)
+    const own = [...this.#plans.values()].filter(({ step }) => keyOf(steps[step]!.request) === keyOf(target))
+    this.#kinds = new Set(own.map(({ kind }) => kind))
+    this.#opener = new SocketOpener({ ...target, alpn: ['http/1.1'] }, options, (...phases) => (this.#phases = phases))
+    this.#timeouts = timeoutsOf(options.timeoutMs)
+  }
+
+  get inFlight(): number {
+    return this.#exchanges.size
+  }
+
+  get connections(): number {
+    return this.#open.size
+  }
+
+  send(dueAt: number, slot = 0): boolean {
+    if (this.#isClosed) return false
+    const iteration = this.#parts.iterations[slot]!
+    const plan = this.#plans.get(iteration.step)!
+    const socket = this.#socketFor(iteration, plan)
+    const exchange = this.#exchangeOf(iteration, plan, socket, dueAt)
+    this.#exchanges.add(exchange)
+    const loss = socket.unreportedLoss
+    socket.unreportedLoss = null
+    if (loss === null) socket.begin(exchange)
+    else
+      setImmediate(() => this.failed(exchange, { ...loss, message: msg('socketStep.lost', { reason: loss.message }) }))
+    return true
+  }
+
+  /** Closes the WebSockets that last for one iteration. */
+  iterationEnded(slot: number): void {
+    const { user } = this.#parts.iterations[slot]!
+    for (const kind of this.#kinds) {
+      const socket = socketOf(user, kind)
+      if (socket === undefined) continue
+      socket.inbox?.clear()
+      if (!kind.lasts) {
+        user.detach(kind)
+        socket.close()
+      } else if (socket.unreportedLoss !== null && !kind.isUsedAgain) user.mustPrepare = true
+    }
+  }
+
+  async warm(): Promise<void> {}
+
+  tick(now: number): void {
+    for (const exchange of this.#exchanges) {
+      if (exchange.deadline > now) break
+      this.#expire(exchange)
+    }
+    if (now - this.#pingsCheckedAt < PING_CHECK_MS) return
+    this.#pingsCheckedAt = now
+    for (const socket of this.#open) socket.checkPings(now)
+  }
+
+  cancel(): void {
+    for (const exchange of this.#exchanges) this.#cancel(exchange)
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#exchanges.clear()
+    this.#opener.close()
+    for (const socket of this.#open) socket.close()
+  }
+
+  sent(exchange: StepExchange, bytes: number): void {
+    exchange.sentAt = performance.now()
+    this.#sink.sent(exchange.dueAt, exchange.sentAt, bytes, exchange.slot)
+  }
+
+  replied(exchange: StepExchange, head: Buffer, body: Buffer, status: number = SWITCHING): void {
+    if (!this.#exchanges.delete(exchange)) return
+    const { dueAt, sentAt, socket, slot } = exchange
+    const now = performance.now()
+    this.#sink.done(dueAt, sentAt, now, now, status, socket.takeReceived(), head, body, slot)
+    this.#sink.idle(now)
+  }
+
+  failed(exchange: StepExchange, { kind, message }: Failure, refusal?: Refusal): void {
+    if (!this.#exchanges.has(exchange)) return
+    const { dueAt, sentAt, socket, slot, plan } = exchange
+    // The server has forgotten what the `once: user` steps did on this WebSocket, such as subscriptions.
+    if (socket.isClosed && plan.kind.lasts) this.#parts.iterations[slot]!.user.mustPrepare = true
+    if (refusal !== undefined) return this.replied(exchange, refusal.head, refusal.body, refusal.status)
+    this.#exchanges.delete(exchange)
+    const now = performance.now()
+    this.#sink.failed(dueAt, sentAt, now, kind, message, socket.takeReceived(), slot)
+    this.#sink.idle(now)
+  }
+
+  extraReply(dueAt: number): void {
+    this.#sink.extraReply?.(dueAt)
+  }
+
+  closed(socket: object): void {
+    this.#open.delete(socket as StepSocket)
+  }
+
+  /** The user's WebSocket for a step. A new one is opened if there is none, or if its address has changed. */
+  #socketFor(iteration: Iteration, { step, opener, kind, opensAnew }: SocketPlan): StepSocket {
+    const known = socketOf(iteration.user, kind)
+    if (known?.unreportedLoss != null) return known
+    const isUsable = known !== undefined && !known.isClosed && !opensAnew
+    if (isUsable && step !== opener) return known
+    const request = this.#parts.requests.openingFor(iteration.slot, opener)
+    if (isUsable && request.path === known.request.path) return known
+    known?.close()
+    const socket = new UserSocket(request, kind.keepsMessages, this)
+    iteration.user.attach(kind, socket)
+    this.#connect(socket)
+    return socket
+  }
+
+  #connect(socket: StepSocket): void {
+    this.#opener.open().then(
+      (connection) => {
+        if (this.#options.maySend?.(performance.now()) === false)
+          for (const exchange of this.#exchanges) if (exchange.socket === socket) this.#cancel(exchange)
+        if (socket.isClosed || this.#isClosed) return void connection.destroy()
+        this.#open.add(socket)
+        this.#sink.connected(...this.#phases)
+        socket.upgrade(connection, Math.max(SEARCHED_BODY_BYTES, this.#options.maxBodyBytes))
+      },
+      (error: LaneFailure) => socket.lose(error.failure),
+    )
+  }
+
+  #exchangeOf(iteration: Iteration, plan: SocketPlan, socket: StepSocket, dueAt: number): StepExchange {
+    const { requests } = this.#parts
+    const { slot, n } = iteration
+    requests.enter(iteration)
+    const payload = plan.message.payload === null ? null : requests.payloadFor(slot)
+    const join = this.#joinOf(socket, plan, n)
+    const ackId = plan.wantsAck ? ++this.#lastAckId : undefined
+    const message = { payload, sought: plan.soughtFor(n), namespace: join?.namespace, ackId }
+    iteration.request = { ...socket.request, body: payload }
+    // The query often has a token, and later steps do not send it.
+    iteration.path = plan.step === plan.opener ? socket.request.path : socket.request.path.split('?', 1)[0]!
+    return {
+      slot,
+      plan,
+      socket,
+      dueAt,
+      deadline: performance.now() + this.#options.timeoutMs,
+      sentAt: 0,
+      since: iteration.dueAt,
+      join,
+      frame: frameOf(plan, message),
+      accepts: replyTest(plan, message),
+      closes: plan.closes,
+    }
+  }
+
+  /** Later steps stay in the namespace that was joined, even if its variables have other values by then. */
+  #joinOf({ joins }: StepSocket, { step, joiner, socketIo }: SocketPlan, n: number): Exchange['join'] {
+    if (socketIo === undefined) return null
+    const { namespaceFor, authFor } = socketIo
+    if (step === joiner || !joins.has(joiner)) joins.set(joiner, { namespace: namespaceFor(n), auth: authFor(n) })
+    return joins.get(joiner)!
+  }
+
+  #expire(exchange: StepExchange): void {
+    const { socket, frame, plan, sentAt } = exchange
+    // A late reply could be taken for that to the next message. Only acknowledgements say what they answer.
+    if (!socket.abandon(exchange) || plan.closes || (frame !== null && !plan.wantsAck)) socket.close()
+    this.failed(exchange, sentAt === 0 ? this.#timeouts.connection : this.#timeouts.response)
+  }
+
+  #cancel(exchange: StepExchange): void {
+    const { dueAt, sentAt, socket, slot } = exchange
+    this.#exchanges.delete(exchange)
+    socket.close()
+    if (sentAt === 0) this.#sink.dropped(dueAt, slot)
+    else this.#sink.cancelled(dueAt, sentAt, slot)
+  }
+}
+
+function socketOf(user: VirtualUser, kind: SocketKind): StepSocket | undefined {
+  return user.attached(kind) as StepSocket | undefined
+}
