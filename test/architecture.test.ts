@@ -75,7 +75,7 @@ const LAYERS: Record<string, string[]> = {
   'main/engine/': ['json', 'schedule', 'transport', 'request', 'measure', 'iteration', 'script', 'threads', 'try', ''],
   'main/script/': ['', 'compile', 'library', 'api', 'load'],
   'main/script/api/': ['user', 'http', 'sockets', 'grpc', 'modules', ''],
-  'main/engine/transport/': ['common', 'http1', 'http2', 'websocket', ''],
+  'main/engine/transport/': ['common', 'streams', 'http1', 'http2', 'websocket', ''],
   'main/backend/': ['', 'memory', 'sqlite', 'redis', 'open'],
   'main/imports/': ['common', 'artillery', 'curl', 'jmeter', 'openapi', 'postman', 'insomnia', 'taurus', 'formats', ''],
   'main/cli/': ['input', 'output', 'commands', ''],

@@ -52,6 +52,8 @@ export interface CompiledRequest {
 export interface StreamPlan {
   mode: 'sse' | 'chunks'
   expect: Expectation
+  /** Set if `expect` has variables. Returns null if their values make it unusable; it is then taken as written. */
+  withValues?: (n: number) => StreamPlan | null
 }
 
 /** Makes requests that differ between iterations. `n` is the number of the iteration (1, 2, …). */
@@ -66,6 +68,8 @@ export interface RequestSource {
   isHead(n: number): boolean
   /** The bytes to send over a WebSocket or a TCP connection. */
   payloadFor(n: number): Buffer
+  /** Set if only some responses are streams. Takes the place of `CompiledRequest.stream`. */
+  readonly streamFor?: ((n: number) => StreamPlan | undefined) | undefined
 }
 
 /** One iteration over a WebSocket or a plain TCP connection. */

@@ -6,6 +6,7 @@ import type { LaneFailure } from './failure.ts'
 import type { GrpcOutcome } from './response-reader.ts'
 import type { UserConnections } from './user-connections.ts'
 import type { UserIterations } from '../../schedule/user-iterations.ts'
+import type { ModelAnswer } from '../../../../shared/results/counting/stream-total.ts'
 
 /**
  * A lane is one way to send iterations over the network, such as raw HTTP/1.1 or WebSocket. It lives in one engine
@@ -94,7 +95,9 @@ export interface LaneSink {
    * A piece of a streamed response has arrived. `ms` counts from the request for the first piece, and from the previous
    * piece for all others.
    */
-  pieceReceived?(dueAt: number, first: boolean, ms: number): void
+  pieceReceived?(dueAt: number, first: boolean, ms: number, n?: number): void
+  /** A language model has sent its first text, or has finished its answer. */
+  answerMeasured?(dueAt: number, answer: ModelAnswer, n: number): void
   /** The iteration failed. `sentAt` is 0 when it was never sent (no connection); it still counts as started. */
   failed(
     dueAt: number,

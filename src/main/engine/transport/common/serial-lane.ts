@@ -22,6 +22,8 @@ export interface SerialConnection extends Pooled {
   /** Bytes of the response so far. */
   readonly received: number
   collector: ResponseCollector | null
+  /** Set if the content of a complete response reports an error. The connection is still good. */
+  readonly failure?: Failure | null
   /** The beginning of a response has been read. */
   readonly hasResponse: boolean
   /**
@@ -154,9 +156,10 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
   }
 
   responded(connection: SerialConnection, now: number, status: number, reusable: boolean, endedAt: number): void {
-    const { collector, dueAt, sentAt, headAt, received, n } = connection
+    const { collector, dueAt, sentAt, headAt, received, n, failure } = connection
     this.inFlight--
-    if (collector === null) this.sink.done(dueAt, sentAt, headAt, endedAt, status, received, null, null, n)
+    if (failure != null) this.sink.failed(dueAt, sentAt, endedAt, failure.kind, failure.message, received, n)
+    else if (collector === null) this.sink.done(dueAt, sentAt, headAt, endedAt, status, received, null, null, n)
     else this.sink.done(dueAt, sentAt, headAt, endedAt, status, received, collector.head, collector.body, n)
     this.collectors.reclaim(connection)
     this.readAt = now

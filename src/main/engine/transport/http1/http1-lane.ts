@@ -9,14 +9,13 @@ import type { Failure } from '../common/failure.ts'
 import type { LaneOptions, LaneSink, Lane } from '../common/lane.ts'
 import { forwarder, forwardingOf } from '../common/proxy.ts'
 import type { Address } from '../common/resolver.ts'
-import { createStreamReader } from '../common/response-reader.ts'
-import type { ResponseReader } from '../common/response-reader.ts'
 import { SerialLane } from '../common/serial-lane.ts'
 import type { SerialOwner } from '../common/serial-lane.ts'
 import { SerialSocket } from '../common/serial-socket.ts'
 import { HeadMemo } from './http1-head.ts'
 import { Http1Parser } from './http1-parser.ts'
 import type { ParserHandler } from './http1-parser.ts'
+import { streamReaders, type StreamReader } from '../streams/stream-reader.ts'
 
 /**
  * The raw HTTP/1.1 lane: TCP or TLS, one request at a time per connection. Throws AppError `bad-input` for an unusable
@@ -28,7 +27,7 @@ export function createHttp1Lane(request: CompiledRequest, options: LaneOptions, 
     ...messagesOf(request, forwarding === null ? null : forwarder(forwarding)),
     headOnly: request.method === 'HEAD',
     memo: new HeadMemo(readBuffer),
-    reader: readerOf(request, sink),
+    reader: streamReaders(request, sink),
   }
   const destination = { ...request, alpn: ['http/1.1'], isForwarded: forwarding !== null }
   return new SerialLane(
@@ -49,12 +48,6 @@ function messagesOf(
   return { wire, source: { textFor: (n) => forward(source.textFor(n)), isHead: (n) => source.isHead(n) } }
 }
 
-function readerOf({ stream }: CompiledRequest, sink: LaneSink): (() => ResponseReader) | null {
-  return stream === undefined
-    ? null
-    : () => createStreamReader(stream, (dueAt, first, ms) => sink.pieceReceived?.(dueAt, first, ms))
-}
-
 /** What all connections of a lane share: the request they send, and how they read responses. */
 interface Http1Traits {
   wire: Buffer
@@ -63,21 +56,26 @@ interface Http1Traits {
   headOnly: boolean
   memo: HeadMemo
   /** Creates the reader for streamed responses; null if responses need not be inspected as they arrive. */
-  reader: (() => ResponseReader) | null
+  reader: (() => StreamReader) | null
 }
 
 /** A server may respond to a request this large before it is completely sent; then the connection is not reused. */
 const LARGE_WIRE_BYTES = 16_384
+/** How long the end of a response may take after the last event of its stream, before the connection is given up. */
+const STREAM_END_MS = 100
 
 class Http1Connection extends SerialSocket implements ParserHandler {
+  failure: Failure | null = null
   private readonly wire: Buffer
   private readonly source: Http1Traits['source']
   /** Size of the last request. */
   private length: number
   private readonly parser: Http1Parser
-  private readonly reader: ResponseReader | null
-  /** The expected content has arrived; the server may go on sending. */
-  private stopped = false
+  private readonly reader: StreamReader | null
+  private status = 0
+  /** When the expected content of a stream arrived; 0: not yet. The server may go on sending. */
+  private stoppedAt = 0
+  private endTimer: NodeJS.Timeout | undefined
   /** The text of the request in flight. Used only if requests differ between iterations. */
   private text = ''
   private delaysWriteErrors = false
@@ -99,7 +97,8 @@ class Http1Connection extends SerialSocket implements ParserHandler {
 
   onStatus(status: number): boolean {
     this.collector = this.owner.collectorFor(status, this.n)
-    this.reader?.head(status, this.collector !== null)
+    this.status = status
+    this.reader?.head(status)
     return this.collector !== null || this.reader !== null
   }
 
@@ -116,18 +115,17 @@ class Http1Connection extends SerialSocket implements ParserHandler {
   }
 
   onBody(bytes: Uint8Array, start: number, end: number, begins: boolean): void {
+    if (this.stoppedAt !== 0) return
     this.collector?.addBody(bytes, start, end)
-    if (this.reader?.receive(bytes, start, end, this.readAt, begins) !== true) return
-    this.stopped = true
-    this.parser.stop()
+    if (this.reader?.receive(bytes, start, end, this.readAt, begins) === true) this.stoppedAt = this.readAt
   }
 
   onResponse(status: number, reusable: boolean): void {
     this.text = ''
-    if (this.stopped) return this.completeEarly(status)
-    const failure = this.reader?.end() ?? null
-    if (failure !== null) return this.broken(failure)
-    this.completed(status, reusable && (this.length < LARGE_WIRE_BYTES || this.socket.writableLength === 0))
+    const isReusable = reusable && (this.length < LARGE_WIRE_BYTES || this.socket.writableLength === 0)
+    if (this.stoppedAt !== 0) return this.completeStream(isReusable)
+    if (this.reader !== null) this.failure = this.reader.end()
+    this.completed(status, isReusable)
   }
 
   override resume(lost: this): number {
@@ -136,7 +134,7 @@ class Http1Connection extends SerialSocket implements ParserHandler {
   }
 
   protected send(): number {
-    this.reader?.start(this.dueAt, this.sentAt)
+    this.reader?.start(this.dueAt, this.sentAt, this.n)
     if (this.source === null) {
       this.prepareForEarlyResponse()
       this.socket.write(this.wire)
@@ -164,14 +162,37 @@ class Http1Connection extends SerialSocket implements ParserHandler {
     return isRepeatableMessage(this.source === null ? this.wire.toString('latin1') : this.text)
   }
 
-  /** Does not wait for the end of the stream, which may never come. */
-  private completeEarly(status: number): void {
+  /** The end of a stream may never come. It is awaited only after a last event, to keep the connection. */
+  private awaitEnd(): void {
+    if (!this.reader!.isEnding) return this.abandonStream()
+    this.endTimer ??= setTimeout(() => this.abandonStream(), STREAM_END_MS)
+  }
+
+  private abandonStream(): void {
+    if (this.phase !== 'busy') return
     this.ended = true
-    this.completed(status, false)
+    this.readAt = performance.now()
+    this.completeStream(false)
+  }
+
+  private completeStream(reusable: boolean): void {
+    const { stoppedAt } = this
+    clearTimeout(this.endTimer)
+    this.endTimer = undefined
+    this.stoppedAt = 0
+    this.failure = this.reader!.failure
+    this.completed(this.status, reusable, stoppedAt)
+  }
+
+  protected override closedByServer(failure: Failure, refused: boolean): void {
+    if (this.stoppedAt === 0) super.closedByServer(failure, refused)
+    else this.abandonStream()
   }
 
   protected receive(bytes: Uint8Array, count: number): void {
-    if (this.parser.push(bytes, 0, count)) return
+    const isHttp = this.parser.push(bytes, 0, count)
+    if (this.stoppedAt !== 0) return this.awaitEnd()
+    if (isHttp) return
     const other = this.responses === 0 && this.received === count ? otherProtocolIn(bytes.subarray(0, count)) : null
     this.broken({ kind: 'protocol', message: other ?? this.parser.error ?? 'not HTTP' })
   }

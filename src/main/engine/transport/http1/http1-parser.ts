@@ -55,8 +55,6 @@ const CHUNK_END = 7
 const CHUNK_END_LF = 8
 const COMPLETE = 9
 const FAILED = 10
-/** Reading was stopped before the end of the response. */
-const STOPPED = 11
 
 const BODY_STATE = { none: COMPLETE, length: LENGTH_BODY, chunked: CHUNK_SIZE, close: CLOSE_BODY }
 
@@ -112,16 +110,7 @@ export class Http1Parser {
       at = this.state < LENGTH_BODY ? this.text(bytes, at, end) : this.data(bytes, at, end)
     this.whole = false
     if (this.state === COMPLETE) this.finish(at === end)
-    else if (this.state === STOPPED) this.finish(false)
     return this.state !== FAILED
-  }
-
-  /**
-   * To be called within `onBody` when the rest of the response is not needed. The response ends with this read, and the
-   * connection cannot be reused.
-   */
-  stop(): void {
-    this.state = STOPPED
   }
 
   /** The connection was closed. Returns true if that completed the response, or if none had begun. */
@@ -345,7 +334,6 @@ export class Http1Parser {
     const begins = this.state === LENGTH_BODY || this.fresh
     this.fresh = false
     if (this.collect) this.handler.onBody(bytes, start, next, begins)
-    if (this.state === STOPPED) return next
     this.remaining -= next - start
     if (this.remaining === 0) this.state = this.state === LENGTH_BODY ? COMPLETE : CHUNK_END
     return next

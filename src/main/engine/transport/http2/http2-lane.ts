@@ -7,7 +7,6 @@ import { NOT_RESENT } from '../common/iteration-queue.ts'
 import type { LaneOptions, LaneSink, Lane } from '../common/lane.ts'
 import { PooledLane } from '../common/pooled-lane.ts'
 import type { Address } from '../common/resolver.ts'
-import { createStreamReader } from '../common/response-reader.ts'
 import type { PieceReceived, ResponseReader } from '../common/response-reader.ts'
 import { TimeoutWheel } from '../common/timeout-wheel.ts'
 import { Http2Connection } from './http2-connection.ts'
@@ -16,6 +15,7 @@ import { Http2RequestEncoder, Http2Stream } from './http2-stream.ts'
 import type { Http2Request } from './http2-stream.ts'
 import { AddressSpread } from './address-spread.ts'
 import type { LaneUser } from '../common/user-connections.ts'
+import { streamReaders } from '../streams/stream-reader.ts'
 
 /** Concurrent streams per connection. Most servers allow this many; if a server's limit is lower, that applies. */
 export const STREAMS_PER_CONNECTION = 100
@@ -29,7 +29,7 @@ export function createHttp2Lane(
   request: CompiledRequest,
   options: LaneOptions,
   sink: LaneSink,
-  { firstStream = 1, newReader = readerFor(request) }: Http2LaneParts = {},
+  { firstStream = 1, newReader = streamReaders(request, sink) }: Http2LaneParts = {},
 ): Lane {
   return new Http2Lane(request, options, sink, firstStream, newReader)
 }
@@ -42,10 +42,6 @@ export interface Http2LaneParts {
 }
 
 type NewReader = (pieceReceived: PieceReceived) => ResponseReader
-
-function readerFor({ stream }: CompiledRequest): NewReader | null {
-  return stream === undefined ? null : (pieceReceived) => createStreamReader(stream, pieceReceived)
-}
 
 type User = LaneUser<Http2Connection>
 

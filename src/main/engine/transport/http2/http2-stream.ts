@@ -78,7 +78,7 @@ export class Http2Stream<Connection = unknown> implements Watched {
     this.interim = 0
     this.unsent = 0
     this.inFrame = false
-    this.reader?.start(this.dueAt, this.sentAt)
+    this.reader?.start(this.dueAt, this.sentAt, this.n)
   }
 
   /** Marks the stream as unused. */

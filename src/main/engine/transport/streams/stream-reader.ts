@@ -1,0 +1,167 @@
+import { msg } from '../../../../shared/messages/en/lanes.ts'
+import type { CompiledRequest, StreamPlan } from '../common/compiled-request.ts'
+import type { Failure } from '../common/failure.ts'
+import type { LaneSink } from '../common/lane.ts'
+import { compilePattern, DelimiterFinder, INCOMPLETE, type Pattern } from '../common/pattern.ts'
+import type { ResponseReader } from '../common/response-reader.ts'
+import { EventParser, MAX_DATA_BYTES } from './event-parser.ts'
+import { JsonLines } from './json-lines.ts'
+import { ModelEvents } from './model-events.ts'
+
+type StreamSink = Pick<LaneSink, 'pieceReceived' | 'answerMeasured'>
+
+/** Returns a function that creates readers for the responses of a lane; null if none of them is a stream. */
+export function streamReaders({ stream, source }: CompiledRequest, sink: StreamSink): (() => StreamReader) | null {
+  const planFor = source?.streamFor ?? (stream === undefined ? undefined : (n: number) => streamPlanFor(stream, n))
+  return planFor === undefined ? null : () => new StreamReader(planFor, sink)
+}
+
+/** The plan with the values of iteration `n`. */
+export function streamPlanFor(plan: StreamPlan, n: number): StreamPlan {
+  return plan.withValues?.(n) ?? plan
+}
+
+/** Reads the responses on a connection or HTTP/2 stream. With steps, only some of them are streams. */
+export class StreamReader implements ResponseReader {
+  readonly firstAt = 0
+  readonly outcome = null
+  readonly #planFor: (n: number) => StreamPlan | undefined
+  readonly #sink: StreamSink
+  #response: StreamedResponse | null = null
+
+  constructor(planFor: (n: number) => StreamPlan | undefined, sink: StreamSink) {
+    this.#planFor = planFor
+    this.#sink = sink
+  }
+
+  get failure(): Failure | null {
+    return this.#response?.failure ?? null
+  }
+
+  /** The last event has arrived, so the server is about to end the response. */
+  get isEnding(): boolean {
+    return this.#response?.model.isOver === true || this.failure !== null
+  }
+
+  start(dueAt: number, sentAt: number, n: number): void {
+    const plan = this.#planFor(n)
+    this.#response = plan === undefined ? null : new StreamedResponse(plan, this.#sink, dueAt, sentAt, n)
+  }
+
+  /** Only a 2xx response is a stream; any other is read to its end. */
+  head(status: number): void {
+    if (status < 200 || status >= 300) this.#response = null
+  }
+
+  receive(bytes: Uint8Array, start: number, end: number, now: number, begins: boolean): boolean {
+    return this.#response?.receive(bytes, start, end, now, begins) === true
+  }
+
+  trailers(): void {}
+
+  end(): Failure | null {
+    return this.#response?.end() ?? null
+  }
+
+  shown(): Buffer | null {
+    return null
+  }
+}
+
+const patterns = new WeakMap<StreamPlan, Pattern>()
+
+/** Records when the events or chunks of one response arrive, and whether the expected content is among them. */
+class StreamedResponse {
+  failure: Failure | null = null
+  readonly model: ModelEvents
+  readonly #plan: StreamPlan
+  readonly #sink: StreamSink
+  readonly #dueAt: number
+  readonly #n: number
+  readonly #parser: EventParser | JsonLines
+  /** Only for a text that is expected in chunks. */
+  readonly #finder: DelimiterFinder | null
+  #isSatisfied = false
+  #pieces = 0
+  #bytes = 0
+  #previousAt: number
+  #now = 0
+
+  constructor(plan: StreamPlan, sink: StreamSink, dueAt: number, sentAt: number, n: number) {
+    const { mode, expect } = plan
+    this.model = new ModelEvents(sentAt)
+    this.#plan = plan
+    this.#sink = sink
+    this.#dueAt = dueAt
+    this.#n = n
+    this.#previousAt = sentAt
+    this.#parser =
+      mode === 'sse'
+        ? new EventParser((data, name) => this.#event(data, name))
+        : new JsonLines((line) => this.#inspect(line, false))
+    this.#finder =
+      mode === 'chunks' && expect.answer === 'contains' ? new DelimiterFinder(Buffer.from(expect.text)) : null
+  }
+
+  receive(bytes: Uint8Array, start: number, end: number, now: number, begins: boolean): boolean {
+    const { mode, expect } = this.#plan
+    this.#now = now
+    this.#bytes += end - start
+    if (mode === 'chunks' && begins) this.#piece()
+    this.#parser.push(bytes, start, end)
+    if (this.#finder !== null && this.#finder.find(bytes, start, end) !== INCOMPLETE) this.#isSatisfied = true
+    if (expect.answer === 'bytes') this.#isSatisfied = this.#bytes >= expect.count
+    if (this.#isSatisfied) this.#finish()
+    return this.#isSatisfied || this.failure !== null
+  }
+
+  end(): Failure | null {
+    this.#finish()
+    if (this.failure !== null || this.#plan.expect.answer === 'end') return this.failure
+    return { kind: 'eof', message: msg('streamFailure.ended') }
+  }
+
+  #finish(): void {
+    if (this.#parser instanceof JsonLines) this.#parser.endLine()
+    const { tokens } = this.model
+    if (tokens !== null && this.failure === null)
+      this.#sink.answerMeasured?.(this.#dueAt, { firstTextMs: null, ...tokens }, this.#n)
+  }
+
+  #piece(): void {
+    const { expect } = this.#plan
+    this.#sink.pieceReceived?.(this.#dueAt, this.#pieces++ === 0, this.#now - this.#previousAt, this.#n)
+    this.#previousAt = this.#now
+    if ((expect.answer === 'events' || expect.answer === 'chunks') && this.#pieces >= expect.count)
+      this.#isSatisfied = true
+  }
+
+  #event(data: Buffer, name: string): boolean {
+    const text = data.toString('utf8')
+    this.#piece()
+    this.#inspect(text, name === 'error')
+    this.#isSatisfied ||= this.#isExpected(text, data.length >= MAX_DATA_BYTES)
+    return this.#isSatisfied || this.failure !== null
+  }
+
+  #isExpected(text: string, isCut: boolean): boolean {
+    const plan = this.#plan
+    if (plan.expect.answer === 'contains') return text.includes(plan.expect.text)
+    if (plan.expect.answer !== 'matches') return false
+    if (!patterns.has(plan)) patterns.set(plan, compilePattern(plan.expect.text, 'request.expect'))
+    return patterns.get(plan)!.test(text, isCut)
+  }
+
+  /** The first text is reported at once, so that it also counts if the stream times out later. */
+  #inspect(text: string, isError: boolean): void {
+    const hadText = this.model.firstTextMs !== null
+    const reason = this.model.read(text, this.#now, isError)
+    const { firstTextMs } = this.model
+    if (!hadText && firstTextMs !== null)
+      this.#sink.answerMeasured?.(this.#dueAt, { firstTextMs, tokens: null, tokensPerSecond: null }, this.#n)
+    if (reason === null) return
+    const { expect } = this.#plan
+    const isWanted = 'text' in expect && /error/i.test(expect.text) && this.#isExpected(text, false)
+    if (!isWanted) this.failure ??= { kind: 'check', message: msg('streamFailure.error', { reason }) }
+  }
+}
