@@ -26,15 +26,7 @@ type Fields = Record<string, unknown>
 /** The default timeout of a request in k6. */
 const TIMEOUT = '60s'
 /** Options that change what k6 sends, but have no effect here. */
-const WITHOUT_EFFECT = [
-  'dns',
-  'executionSegment',
-  'httpDebug',
-  'localIPs',
-  'noVUConnectionReuse',
-  'tlsCipherSuites',
-  'tlsVersion',
-]
+const WITHOUT_EFFECT = ['dns', 'executionSegment', 'httpDebug', 'localIPs', 'tlsCipherSuites', 'tlsVersion']
 
 /** Throws AppError `bad-input` with the places of wrong options. */
 export function checkOptions({ script, options, metrics }: ReadScript): void {

@@ -50,6 +50,9 @@ export interface ScriptLaneParts extends Pick<
   watcher?: ScriptWatcher | undefined
 }
 
+/** How often the lane looks for users that a ramp has stopped, ms. */
+const LEAVE_CHECK_MS = 250
+
 /**
  * Executes iterations of a script. Each has a virtual user of its own: one that is free, or else a new one. The requests
  * of all users share the lanes to their targets.
@@ -73,6 +76,7 @@ export class ScriptLane implements Lane {
   readonly #freePauses: number[] = []
   /** Users that wait after an iteration that was shorter than `minIterationMs`. */
   readonly #waiting = new Set<ScriptUser>()
+  #leaveCheckAt = 0
   #isClosed = false
 
   constructor(parts: ScriptLaneParts) {
@@ -156,6 +160,7 @@ export class ScriptLane implements Lane {
   tick(now: number): void {
     for (const lane of this.#requests.lanes) lane.tick(now)
     this.#pauses.sweep(now)
+    if (!this.#parts.isScheduled && now >= this.#leaveCheckAt) this.#disconnectStopped(now)
   }
 
   cancel(now: number): void {
@@ -172,6 +177,15 @@ export class ScriptLane implements Lane {
     this.#sockets?.close()
     this.#channels?.close()
     this.#pauses.clear()
+  }
+
+  /** Without a rate, a user stays free only if the load has no place for it. */
+  #disconnectStopped(now: number): void {
+    this.#leaveCheckAt = now + LEAVE_CHECK_MS
+    for (const user of this.#free) {
+      if (user.wasSeenFree) user.connections.close()
+      user.wasSeenFree = true
+    }
   }
 
   #newUser(): ScriptUser {
@@ -232,6 +246,7 @@ export class ScriptLane implements Lane {
   /** The user executes no further iteration. */
   #retire(user: ScriptUser): void {
     user.program?.stop()
+    user.connections.close()
     this.#parts.ids.release(user.id)
     if (user.channels !== null) for (const channel of user.channels) channel.destroy()
   }
@@ -247,6 +262,7 @@ export class ScriptLane implements Lane {
   #release(user: ScriptUser): void {
     user.isActive = false
     this.#active.delete(user)
+    if (this.#parts.spec.transport.connectionScope === 'iteration') user.connections.close()
     this.userIterations.end(user.id)
     if (user.sockets !== null) for (const socket of user.sockets) socket.abandon()
   }

@@ -16,6 +16,7 @@ import { KEPT_CONNECTION, Reply, ResponseHead } from './script-reply.ts'
 import type { ReplyTimes } from './script-reply.ts'
 import { MAX_BODY_BYTES, ScriptTargets } from './script-targets.ts'
 import type { KnownUrl, ScriptTarget, ScriptTargetsParts } from './script-targets.ts'
+import type { UserConnections } from '../transport/common/user-connections.ts'
 
 const NO_CALLBACK = (): void => {}
 
@@ -70,7 +71,7 @@ export type ScriptRequestsParts<User> = Pick<ScriptTargetsParts, 'spec' | 'optio
 }
 
 /** Sends the requests of all virtual users of a thread, and gives each of them its reply. */
-export class ScriptRequests<User> implements RequestSource {
+export class ScriptRequests<User extends { readonly connections: UserConnections }> implements RequestSource {
   readonly #sink: ScriptRequestSink<User>
   readonly #log: ScriptHost['log']
   readonly #targets: ScriptTargets
@@ -87,6 +88,7 @@ export class ScriptRequests<User> implements RequestSource {
     this.#targets = new ScriptTargets({
       ...parts,
       source: this,
+      connectionsOf: (slot) => this.#exchanges[slot]!.user!.connections,
       sinkFor: (target) => this.#laneSink(target),
       opened: (target) => this.#serveWaiting(target),
     })

@@ -14,12 +14,14 @@ import { loadLane } from '../transport/load-lane.ts'
 import type { RequestTarget } from './request-text.ts'
 import type { Origin, ResponseHead } from './script-reply.ts'
 import { inBackground } from './in-background.ts'
+import { connectionScopeOf } from '../../../shared/task/running/connection-scope.ts'
+import type { UserConnections } from '../transport/common/user-connections.ts'
 
-/** A server to which the script sends requests with similar timeouts. */
+/** A server to which the script sends requests. If users share connections, it has a target for each range of timeouts. */
 export interface ScriptTarget extends RequestTarget, Origin {
   /** Scheme, host and port. */
   origin: string
-  /** Timeout of the lane. Single requests can have a shorter one. */
+  /** Timeout of the lane. Single requests can have another one. */
   timeoutMs: number
   /** Describes how to connect to the server; null until its host has passed the permission check. */
   request: CompiledRequest | null
@@ -50,6 +52,8 @@ export interface ScriptTargetsParts {
   options: Omit<LaneOptions, 'maxBodyBytes'>
   mayReach: MayReach
   source: RequestSource
+  /** The connections of the user that sends a request. */
+  connectionsOf: (slot: number) => UserConnections
   sinkFor: (target: ScriptTarget) => LaneSink
   /** Called when the lane of a target exists, or cannot be created. */
   opened: (target: ScriptTarget) => void
@@ -62,6 +66,8 @@ const MAX_URLS = 1000
 const USUAL_TIMEOUT_MS = 60_000
 /** Upper bound for the timeout of a lane, because the timers of Node cannot wait longer than 2^31 ms. */
 const LONGEST_TIMEOUT_MS = 2 ** 30
+/** Makes a lane for all timeouts notice them within 20 ms. */
+const WATCH_MS = 2_000
 /** Larger responses are cut off. */
 export const MAX_BODY_BYTES = 64 * 1024 * 1024
 
@@ -71,10 +77,12 @@ export class ScriptTargets {
   readonly #urls = new Map<string, KnownUrl>()
   readonly #targets = new Map<string, Map<number, ScriptTarget>>()
   readonly #lanes = new Map<ScriptTarget, Lane>()
+  readonly #isPerUser: boolean
   #isClosed = false
 
   constructor(parts: ScriptTargetsParts) {
     this.#parts = parts
+    this.#isPerUser = parts.options.keepAlive && connectionScopeOf(parts.spec) !== 'shared'
   }
 
   get lanes(): Lane[] {
@@ -88,7 +96,7 @@ export class ScriptTargets {
 
   /** @param url from {@link read}. */
   target(url: KnownUrl, timeoutMs: number): ScriptTarget {
-    const ofLane = laneTimeoutFor(timeoutMs)
+    const ofLane = this.#isPerUser ? USUAL_TIMEOUT_MS : laneTimeoutFor(timeoutMs)
     return url.targets.get(ofLane) ?? this.#add(url, ofLane)
   }
 
@@ -153,7 +161,7 @@ export class ScriptTargets {
   }
 
   #optionsFor(timeoutMs: number): LaneOptions {
-    const { spec, options, mayReach, perUser } = this.#parts
+    const { spec, options, mayReach, perUser, connectionsOf } = this.#parts
     const lanes = this.#lanes
     const { keepAlive, connectionAgeMs, connectsPerTurn, maySend } = options
     return {
@@ -169,6 +177,7 @@ export class ScriptTargets {
       maxBodyBytes: MAX_BODY_BYTES,
       mayReach,
       forbidden: hostForbidden,
+      ...(this.#isPerUser ? { connectionsOf, watchMs: WATCH_MS } : {}),
       ...(connectionAgeMs === undefined ? {} : { connectionAgeMs }),
       ...(maySend === undefined ? {} : { maySend }),
     }
@@ -177,7 +186,7 @@ export class ScriptTargets {
 
 /**
  * Rounds a timeout up to 60 s times a power of two, so that a script which computes its timeouts needs only a few
- * lanes. A single lane for all timeouts would notice the short ones too late (`timeout-wheel.ts`).
+ * lanes. Requests wait for shared connections in order, so a single lane would notice short timeouts too late.
  */
 function laneTimeoutFor(timeoutMs: number): number {
   const ms = Math.min(Math.max(1, timeoutMs), LONGEST_TIMEOUT_MS)

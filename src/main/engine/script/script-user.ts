@@ -13,6 +13,7 @@ import type {
   VirtualUser,
 } from '../../script/host.ts'
 import type { LiveTally } from '../measure/tally.ts'
+import { UserConnections } from '../transport/common/user-connections.ts'
 
 /** A group that the script has entered and not left. */
 export interface OpenGroup {
@@ -68,6 +69,10 @@ export class ScriptUser implements ScriptHost {
   /** A request of the iteration got no response. */
   isUnanswered = false
   readonly groups: OpenGroup[] = []
+  /** The user's HTTP connections. */
+  readonly connections = new UserConnections()
+  /** The lane has seen that the user is free, and it has begun no iteration since. */
+  wasSeenFree = false
   /** The user's open WebSockets; null until it opens the first one. */
   sockets: Set<{ abandon(): void }> | null = null
   /** The user's gRPC connections, which stay open for the next iteration; null until it opens the first one. */
@@ -81,6 +86,7 @@ export class ScriptUser implements ScriptHost {
 
   begin(n: number, dueAt: number, now: number, tally: LiveTally): void {
     this.isActive = true
+    this.wasSeenFree = false
     this.n = n
     this.tally = tally
     this.dueAt = dueAt

@@ -236,6 +236,7 @@ export function k6Transport(options: Foreign, notes: ImportNotes): Partial<Trans
     ...(connectTo.length > 0 ? { connectTo } : {}),
     ...(insecure ? { insecure } : {}),
     ...(options['noConnectionReuse'] === true ? { keepAlive: false } : {}),
+    ...(options['noVUConnectionReuse'] === true ? { connectionScope: 'iteration' } : {}),
     ...(follow ? { follow } : {}),
     ...certificateOf(options['tlsAuth'], notes),
   }
