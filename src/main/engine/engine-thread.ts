@@ -28,6 +28,8 @@ import { loadHttpLanes, loadLane } from './transport/load-lane.ts'
 import { RunPauses } from './threads/run-pauses.ts'
 import { useAwakeClock } from '../system/awake-clock.ts'
 import type { ThreadLog } from './threads/thread-log.ts'
+import { useLocalIps } from '../system/local-ips.ts'
+import { watchLanes } from './transport/used-lanes.ts'
 
 /** Entry point of an engine thread: builds its parts, then executes the commands of the engine. */
 
@@ -150,6 +152,7 @@ async function laneForRequest(
   const recorder = ofUsers ?? new Recorder(recorded)
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
   const options: LaneOptions = Object.assign(common, { maxBodyBytes: checks.maxBodyBytes })
+  if (spec.transport.connectionScope === 'user') options.maxStreams = 1
   const plain = await loadLane(lane)
   const direct = requestLog?.request(plain, recorder) ?? plain
   const createLane = spec.transport.follow
@@ -262,6 +265,8 @@ port.on('message', (command: ThreadCommand) => {
 
 try {
   const plan = await planned.promise
+  useLocalIps(plan.localIps?.list, plan.localIps?.thread, plan.localIps?.threads)
+  watchLanes((lane) => send({ type: 'lane', lane }))
   lease = new SharedLease(plan.lease)
   run = await prepare(plan, lease)
   send({ type: 'ready' })

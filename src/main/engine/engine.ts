@@ -30,6 +30,9 @@ import type { EngineEntries } from './threads/thread-supply.ts'
 import { processCpuMeter, otherProgramsMeter } from './threads/vitals.ts'
 import { decideLane } from './transport/choose-lane.ts'
 import type { LaneChoice, LaneName } from './transport/common/lane-choice.ts'
+import { localIps } from '../system/local-ips.ts'
+import { UsedLanes } from './transport/used-lanes.ts'
+import { withScopeOfRequest } from '../../shared/task/running/connection-scope.ts'
 
 /**
  * If the start time has already passed, the run begins after this delay, so that every thread gets the command in time.
@@ -70,7 +73,7 @@ export function createThreadEngine(
 ): Engine {
   return {
     async prepare(plan, onNote) {
-      const spec = await complete(plan.spec)
+      const spec = await complete(withScopeOfRequest(plan.spec))
       const lanes = await lanesOf(spec)
       const [data, tokens] = [await dataOf(spec, onNote), await tokensOf(spec, plan.requestLog)]
       const run = new ThreadedRun(
@@ -148,6 +151,7 @@ class ThreadedRun implements EngineRun {
   /** The latest share of each thread. */
   #shares: Share[]
   readonly #stepLanes: LaneName[] | undefined
+  readonly #usedLanes: UsedLanes
   readonly #lease = leaseMemory()
   readonly #workers: Worker[]
   readonly #tickers: Worker[] = []
@@ -179,6 +183,7 @@ class ThreadedRun implements EngineRun {
     this.#tokens = tokens
     this.lane = lanes.choice
     this.#stepLanes = lanes.steps
+    this.#usedLanes = new UsedLanes(lanes.steps ?? (hasScript(plan.spec) ? [] : null))
     this.threads = threadsFor(plan)
     this.#shares = subdivide(plan.share, this.threads)
     this.#merger = new ThreadMerger(
@@ -280,6 +285,7 @@ class ThreadedRun implements EngineRun {
       ...(this.#stepLanes === undefined ? {} : { stepLanes: this.#stepLanes }),
       ticker: ticker?.link ?? null,
       lease: this.#lease,
+      localIps: { list: localIps(), thread: index, threads: this.threads },
       requestLog: this.#plan.requestLog?.settings,
     }
     worker.postMessage({ type: 'plan', plan } satisfies ThreadCommand, ticker === null ? [] : [ticker.link.port])
@@ -290,6 +296,8 @@ class ThreadedRun implements EngineRun {
     switch (report.type) {
       case 'ready':
         return this.#readiness[index]!.resolve()
+      case 'lane':
+        return this.#usedLanes.add(report.lane)
       case 'refused':
         return this.#fail(AppError.from(report.error))
       case 'requests':
@@ -301,7 +309,7 @@ class ThreadedRun implements EngineRun {
         this.#watch?.silence.reported(index, steadyNow(), report.second.last)
         for (const sample of this.#merger.add(index, report.second)) {
           this.#over ||= sample.last
-          this.#stream.push({ ...sample, ...reachedLimit(this.#plan, sample) })
+          this.#stream.push({ ...sample, ...reachedLimit(this.#plan, sample), ...this.#usedLanes.forSample() })
         }
         if (this.#over) {
           this.#tokens?.stop()

@@ -14,6 +14,7 @@ import { ScriptExchange } from './script-requests.ts'
 import { specOfTarget, type ScriptTargetsParts } from './script-targets.ts'
 import type { ScriptUser } from './script-user.ts'
 import { DEADLINE_EXCEEDED } from './grpc-status.ts'
+import { noteLane } from '../transport/used-lanes.ts'
 
 const HTTP_OK = 200
 
@@ -139,6 +140,7 @@ export class ScriptChannels {
           ? null
           : { ...request.tls, ...tls, ...(name === null || isIP(name) !== 0 ? {} : { servername: name }) },
     }
+    noteLane('grpc')
     const opener = new SocketOpener(
       { ...origin, alpn: ['h2'] },
       { timeoutMs, mayReach, forbidden: hostForbidden },

@@ -15,6 +15,7 @@ import type { ScriptTargetsParts } from './script-targets.ts'
 import { never } from './script-user.ts'
 import type { ScriptUser } from './script-user.ts'
 import { EngineSocket, HandshakeFailure } from './engine-socket.ts'
+import { noteLane } from '../transport/used-lanes.ts'
 
 const SWITCHING = 101
 
@@ -93,6 +94,7 @@ export class ScriptSockets {
     if (known !== undefined) return known
     const { spec, mayReach, recorder } = this.#parts
     const target = compileRequest(specOfTarget(spec, url.origin))
+    noteLane('websocket')
     const opener = new SocketOpener(
       { ...target, alpn: ['http/1.1'] },
       { timeoutMs, mayReach, forbidden: hostForbidden },

@@ -43,6 +43,8 @@ export interface ThreadPlan {
   maxInFlight: number
   /** Null for virtual users, which have no schedule. */
   ticker: TickerLink | null
+  /** The source addresses of this machine, and which of the threads this one is. */
+  localIps?: { list: string | undefined; thread: number; threads: number }
   /** See run-lease.ts. */
   lease: SharedArrayBuffer
   requestLog?: LogSettings | undefined
@@ -73,6 +75,8 @@ export type ThreadCommand =
 
 export type ThreadReport =
   | { type: 'ready' }
+  /** The thread uses this lane for the first time. */
+  | { type: 'lane'; lane: LaneName }
   /** Lines of the request log. */
   | { type: 'requests'; lines: string }
   | { type: 'refused'; error: WireError }

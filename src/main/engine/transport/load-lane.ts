@@ -1,6 +1,7 @@
 import type { CompiledRequest } from './common/compiled-request.ts'
 import type { LaneName } from './common/lane-choice.ts'
 import type { Lane, LaneOptions, LaneSink } from './common/lane.ts'
+import { noteLane } from './used-lanes.ts'
 
 /**
  * Creates a lane that sends a request to its target. Throws AppError `bad-input` for an unusable certificate.
@@ -10,6 +11,14 @@ export type CreateLane = (request: CompiledRequest, options: LaneOptions, sink: 
 
 /** Loads a lane by the name that `chooseLane` returned. Each is loaded on demand, to keep the start short. */
 export async function loadLane(name: LaneName): Promise<CreateLane> {
+  const create = await importLane(name)
+  return (request, options, sink) => {
+    noteLane(name)
+    return create(request, options, sink)
+  }
+}
+
+async function importLane(name: LaneName): Promise<CreateLane> {
   switch (name) {
     case 'http1':
       return (await import('./http1/http1-lane.ts')).createHttp1Lane
