@@ -9,6 +9,7 @@ test('keeps a task unchanged when it is opened and saved', () => {
   const spec = requireTaskSpec({
     ...SPEC,
     abortOnFail: true,
+    transport: { connectionScope: 'user' },
     tags: { team: 'pay' },
     request: { ...SPEC.request, headers: { accept: ['a/b', 'c/d'], 'x-y': 'z' } },
   })
