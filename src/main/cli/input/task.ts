@@ -162,13 +162,15 @@ function applyVariables(
     [
       ...JSON.stringify(
         [
-          ...['request', 'steps', 'draw', 'auth', 'scenarios'].map((name) => raw[name]),
+          ...['request', 'steps', 'checks', 'flow', 'draw', 'auth', 'scenarios'].map((name) => raw[name]),
           isRecord(raw.transport) ? raw.transport['passphrase'] : '',
         ],
         // Programs can pass a bigint, which JSON does not have. The parser refuses it later.
         (_name, value: unknown) => (typeof value === 'bigint' ? String(value) : value),
       ).matchAll(EXPRESSIONS),
-    ].flatMap(([, variable]) => wordsOf(variable!).flatMap((word) => /^env\.([A-Za-z_]\w*)$/.exec(word)?.[1] ?? [])),
+    ].flatMap(([, variable]) =>
+      wordsOf(variable!.replace(/[()]/g, ' ')).flatMap((word) => /^env\.([A-Za-z_]\w*)$/.exec(word)?.[1] ?? []),
+    ),
   )
   const env = Object.fromEntries(
     [...names].flatMap((name) => (environmentValue(name) === undefined ? [] : [[name, environmentValue(name)]])),
