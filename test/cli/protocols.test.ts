@@ -11,6 +11,8 @@ import { runCommand } from '../support/command.ts'
 import { SHOP_PROTO, startGrpcServer, type GrpcServer } from '../support/grpc-server.ts'
 import { startNghttpd, type Nghttpd } from '../support/nghttpd.ts'
 import { startRedis, type RedisServer } from '../support/redis.ts'
+import { startChatApp } from '../support/chat-app.ts'
+import { closing } from '../support/closing.ts'
 
 /** Runs every protocol from flags and from a task file, against independent server implementations. */
 const folder = temporaryFolder()
@@ -63,6 +65,16 @@ function file(name: string, text: string): string {
 const chatUrl = (): string => `ws://127.0.0.1:${(chat.address() as { port: number }).port}/`
 
 describe('run', () => {
+  test('warns if expect cannot tell replies from the broadcasts of a chat room', async () => {
+    const room = closing(await startChatApp())
+    const warnings = async (text: string): Promise<string[]> => {
+      const summary = await run(room.wsUrl, '--send', text, '--expect', `contains ${text}`, '-c', '4', '-n', '100')
+      return summary.ending!.warnings.map(({ kind }) => kind)
+    }
+    expect(await warnings('hello')).toContain('extra-replies')
+    expect(await warnings('<{{seq}}>')).not.toContain('extra-replies')
+  })
+
   test('sends over HTTP/2 without TLS, and the server counts the same number of requests', async () => {
     const before = nghttpd.requests()
     const summary = await run(nghttpd.url, '--http2', '-r', '300', '-d', '1s')

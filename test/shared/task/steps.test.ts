@@ -237,10 +237,10 @@ describe('a task with steps', () => {
     ['an unknown step order', { stepOrder: 'random', steps: [plain] }, 'stepOrder', 'weighted'],
     ['an unknown onFailure value', { steps: [{ ...plain, onFailure: 'retry' }] }, 'steps[0].onFailure', 'stop'],
     [
-      'a WebSocket step',
-      { steps: [{ name: 'a', request: { url: 'ws://a.test/' } }] },
+      'a TCP step',
+      { steps: [{ name: 'a', request: { url: 'tcp://a.test:1' } }] },
       'steps[0].request.url',
-      'A step must be an HTTP request',
+      'A step must use HTTP or a WebSocket',
     ],
     [
       'a field that HTTP does not support',

@@ -19,6 +19,7 @@ import type { ConnectionScope } from '../../../shared/task/running/connection-sc
 
 /** The compiled steps of a task, and the builder of their requests. */
 export interface PreparedSteps {
+  specs: readonly StepSpec[]
   compiled: CompiledSteps
   requests: StepRequests
   iterations: Iteration[]
@@ -50,7 +51,7 @@ export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: St
   }
   const compiled = compileSteps(spec, { ...sources, ...present }, (place) => requests.presentValue(place))
   requests.steps = compiled.steps
-  return { compiled, requests, iterations }
+  return { specs: spec.steps, compiled, requests, iterations }
 }
 
 /**
@@ -58,7 +59,7 @@ export function prepareSteps(spec: TaskSpec & { steps: StepSpec[] }, sources: St
  * certificate.
  */
 export async function createIterationLane(
-  { compiled: prepared, requests, iterations }: PreparedSteps,
+  { specs, compiled: prepared, requests, iterations }: PreparedSteps,
   {
     lanes,
     options,
@@ -71,7 +72,8 @@ export async function createIterationLane(
   }: IterationLaneSettings,
 ): Promise<IterationLane> {
   const compiled = { ...prepared, maxBodyBytes: Math.max(prepared.maxBodyBytes, minBodyBytes) }
-  const targets = dividesConnections ? new Set(compiled.steps.map(({ request }) => keyOf(request))).size : 1
+  const pooled = compiled.steps.filter(({ request }) => request.message === null)
+  const targets = dividesConnections ? new Set(pooled.map(({ request }) => keyOf(request))).size : 1
   const maxAtOnce = (step: number): number => (lanes[step] === 'http2' ? Infinity : MAX_AT_ONCE)
   const files = filesAtOnce(compiled)
   // A user opens only what it needs. A limit for all would make users share connections while others are leaving.
@@ -79,7 +81,12 @@ export async function createIterationLane(
   const toSteps = laneOptions(options, compiled, pausesUsers ? { perUser } : { targets })
   if (connectionScope !== 'shared') toSteps.connectionsOf = (slot) => iterations[slot]!.user.connections
   const toRedirects = withGuard(toSteps, options)
-  const creators = await Promise.all(lanes.map(loadLane))
+  const sockets = lanes.includes('websocket')
+    ? (await import('./socket-lane.ts')).socketLanes({ specs, requests, iterations })
+    : null
+  const creators = await Promise.all(
+    lanes.map(async (name) => (name === 'websocket' ? sockets!.create : loadLane(name))),
+  )
   const toFiles = withGuard(toSteps, { mayReach: options.mayLoadFrom ?? (async () => false) })
   const createGuarded = files > 0 || compiled.follow ? await loadHttpLanes() : null
   return new IterationLane({
@@ -91,6 +98,7 @@ export async function createIterationLane(
     userPlan,
     maxAtOnce,
     disconnects: connectionScope === 'iteration',
+    closeSockets: sockets?.iterationEnded,
     decoder: new ContentDecoder(compiled.maxBodyBytes),
     createLane: (request, laneSink, step, isRedirect) =>
       isRedirect

@@ -17,6 +17,7 @@ import { ParallelSteps } from './parallel-steps.ts'
 import { StepResponses } from './step-responses.ts'
 import { ThinkQueue } from './think-queue.ts'
 import { VirtualUser } from './virtual-user.ts'
+import { stepTarget } from './step-target.ts'
 
 /**
  * Limits for all steps together. They may change, so they are read on each use. `maxBodyBytes` is left out because the
@@ -57,6 +58,8 @@ export interface IterationLaneParts {
     createLane: (request: CompiledRequest, sink: LaneSink) => Lane
   }
   timers?: Timers
+  /** Closes the WebSockets of an iteration that has ended or was cancelled. */
+  closeSockets?: ((slot: number) => void) | undefined
 }
 
 /**
@@ -168,7 +171,7 @@ export class IterationLane implements Lane {
 
   /** The lane to the target of a request, created when it is needed for the first time. */
   #laneTo(request: CompiledRequest, step: number, isRedirect: boolean): Lane {
-    const target = keyOf(request)
+    const target = stepTarget(request)
     const known = this.#lanes.get(target)
     if (known !== undefined) return known
     const lane = this.#parts.createLane(request, this.#laneSink, step, isRedirect)
@@ -215,6 +218,7 @@ export class IterationLane implements Lane {
       cancelled: (_, __, slot) => this.#cancelOrDrop(iterations[slot]!),
       dropped: (_, slot) => this.#cancelOrDrop(iterations[slot]!),
       connected: (dnsMs, connectMs, tlsMs) => sink.connected(dnsMs, connectMs, tlsMs),
+      extraReply: (dueAt) => sink.extraReply?.(dueAt),
       idle: (now) => this.#freed(now),
     }
   }
@@ -351,6 +355,7 @@ export class IterationLane implements Lane {
     if (this.#parts.disconnects === true) iteration.user.connections.close()
     iteration.isActive = false
     this.#active--
+    this.#parts.closeSockets?.(iteration.slot)
     if (pausesUsers && pauseMs > 0 && !this.#closed) {
       this.#pausing++
       this.#thinking.add(iteration.slot, now + pauseMs)
@@ -401,6 +406,7 @@ export class IterationLane implements Lane {
   #release(iteration: Iteration): void {
     iteration.isActive = false
     this.#active--
+    this.#parts.closeSockets?.(iteration.slot)
     this.#makeFree(iteration)
   }
 

@@ -12,6 +12,7 @@ import { show } from '../../suggest.ts'
 import { field, readCount, readLine, refuseAs, type Refuse } from './task-fields.ts'
 import type { StepSpec, TaskSpec } from '../task.ts'
 import { defined, isRecord } from '../../records.ts'
+import { msg as socketMsg } from '../../messages/en/sockets.ts'
 
 /** Reads the steps of a task: several requests that make up one iteration. */
 
@@ -132,8 +133,8 @@ export function stepProblems({ steps, stepOrder, flow, cookies, load }: TaskSpec
     const twin = steps.findIndex(({ name }) => name === step.name)
     const problems: (Problem | false)[] = [
       twin < i && problem(`${at}.name`, msg('step.nameTwice', { name: show(step.name) }), msg('step.uniqueNames')),
-      protocolOf(step.request.url) !== 'http' &&
-        problem(`${at}.request.url`, msg('step.httpOnly'), msg('step.useHttp')),
+      !['http', 'websocket'].includes(protocolOf(step.request.url)) &&
+        problem(`${at}.request.url`, socketMsg('socketStep.protocol'), socketMsg('socketStep.schemes')),
       step.request.stream !== undefined &&
         problem(`${at}.request.stream`, msg('step.noStream'), msg('step.streamTask')),
       step.weight !== undefined &&
