@@ -59,6 +59,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--warmup <time>', text: 'warm up for this time first; not included in the result' },
     { flags: '--arrivals <spacing>', text: 'spacing of the iterations: uniform or poisson' },
     { flags: '--max-in-flight <n>', text: 'maximum iterations waiting or in flight; the rest are dropped and counted' },
+    { flags: '--user-pool <n>', text: 'with a rate: virtual users that take turns and stay logged in' },
     { flags: '--threads <n>', text: 'number of engine threads (default: depends on rate and cores)' },
   ],
   'Request body:': [
@@ -84,7 +85,10 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
       many: true,
     },
     { flags: '--csv-columns <names>', text: 'column names for files without a header, e.g. user,password' },
-    { flags: '--csv-mode <mode>', text: 'row order: sequential, random or unique (each row at most once)' },
+    {
+      flags: '--csv-mode <mode>',
+      text: 'row order: sequential, random, unique (each row once) or user (one per user)',
+    },
   ],
   'Task files, scripts and files of other tools:': [
     { flags: '--target <url>', text: "send the requests of a task, script or another tool's file to this server" },

@@ -616,7 +616,7 @@ function typicalDelayMs({ times: { lag } }: TallyTotal, { delays }: GeneratorDel
 }
 
 function newLimits(spec: TaskSpec, saved?: SavedLimits): ReachedLimits {
-  return new ReachedLimits(hasScript(spec) || spec.load.maxInFlight !== undefined, saved)
+  return new ReachedLimits(hasScript(spec) || (spec.load.maxInFlight ?? spec.load.userPool) !== undefined, saved)
 }
 
 /** A step's request can wait for the event loop twice: after the pause before it, and for its response. */
