@@ -5,6 +5,7 @@ import { sizeOf, type Exchange } from '../../../src/main/engine/measure/checks.t
 import { ContentDecoder } from '../../../src/main/engine/measure/content-decoder.ts'
 import { compileRequest } from '../../../src/main/engine/request/compile-request.ts'
 import { isForCurl } from '../../../src/shared/task/commands/to-curl.ts'
+import { warningsOf } from '../../../src/shared/task/schema/task-warnings.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 /** 张三 in GBK. */
@@ -104,6 +105,12 @@ describe('a request', () => {
   test.each(['text/xml; charset=GBK', 'text/xml'])('replaces the variables of a file in GBK, sent as %s', (type) => {
     const file = `<?xml version="1.0" encoding="GBK"?><n id="{{seq}}">${NAME}</n>`
     expect(sent(type, { body: textOfFile(bytes(file), type) })).toBe(file.replace('{{seq}}', '1'))
+  })
+
+  test('warns of variables in a file that declares no charset', () => {
+    const request = { method: 'POST', url: 'http://localhost', bodyBase64: btoa(`{{seq}}${NAME}`) }
+    const spec = requireTaskSpec({ load: { connections: 1, requests: 1 }, request })
+    expect(warningsOf(spec, [])).toMatchObject([{ message: expect.stringContaining('{{seq}}') }])
   })
 
   test('keeps the bytes of a file that is not in its declared charset', () => {

@@ -85,6 +85,7 @@ describe('extractions', () => {
     ['$.items[?(@.tags[*] == 2)].sku', 'bb'],
     ['$.a-b[-1:]', '2'],
     ['$.☺', '1'],
+    ['$.items[?@.tags[1:]].n', '9'],
     ["$['\\u263A']", '1'],
     ['$[?@ >= true]', 'true'],
   ])('%s reads JSON', (expression, value) => expect(extracted(expression, JSON_BODY)).toBe(value))

@@ -74,7 +74,7 @@ function stepAt(text: string, at: number): { step: Step; end: number } | null {
 /** `[?(@.rel == "self" && @.count > 1)]` */
 function filterAt(text: string, start: number): { step: Filter; end: number } | null {
   FILTER_START.lastIndex = start
-  const [, bracket] = FILTER_START.exec(text) ?? [null]
+  const [, bracket] = FILTER_START.exec(text) ?? [null, null]
   const where: Condition[] = []
   let at = bracket === null ? -1 : FILTER_START.lastIndex
   while (text[at] === '@' && where.length < MAX_STEPS) {

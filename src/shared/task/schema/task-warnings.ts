@@ -49,8 +49,8 @@ function variableWarnings({ request, checks, steps = [], vars = {} }: TaskSpec):
   const texts = [
     ['request.expect', request.expect ?? ''] as const,
     ...(steps.length === 0
-      ? fieldNames(request, 'request')
-      : steps.flatMap((step, s) => fieldNames(step.request, `steps[${s}].request`))),
+      ? fixedTexts(request, 'request')
+      : steps.flatMap((step, s) => fixedTexts(step.request, `steps[${s}].request`))),
     ...checks.map((text, i) => [`checks[${i}]`, text] as const),
     ...steps.flatMap((step, s) => (step.checks ?? []).map((text, i) => [`steps[${s}].checks[${i}]`, text] as const)),
     ...Object.entries(vars).map(([name, text]) => [`vars.${name}`, text] as const),
@@ -62,9 +62,14 @@ function variableWarnings({ request, checks, steps = [], vars = {} }: TaskSpec):
   })
 }
 
-/** The names of the form fields, parts and files of a request, each with its path. */
-function fieldNames({ form = {}, multipart = [] }: RequestSpec, path: string): (readonly [string, string])[] {
+/** The texts of a request in which variables are not replaced, each with its path. */
+function fixedTexts(
+  { form = {}, multipart = [], bodyBase64 = '' }: RequestSpec,
+  path: string,
+): (readonly [string, string])[] {
   return [
+    // A file in a charset that it does not declare is sent as bytes.
+    [`${path}.bodyBase64`, atob(/^(?:[A-Za-z\d+/]{4}){0,16384}/.exec(bodyBase64)![0])] as const,
     ...Object.keys(form).map((name) => [`${path}.form`, name] as const),
     ...multipart.map(({ name, filename = '' }, i) => [`${path}.multipart[${i}]`, `${name} ${filename}`] as const),
   ]
