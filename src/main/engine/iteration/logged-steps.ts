@@ -27,13 +27,13 @@ export function loggedSteps(
         request.step = step.name || null
         request.user = step.name === '' ? null : iteration.user.number
         request.iteration = iteration.n
-        request.method = (other ?? step.request).method
+        const isMessage = step.request.message !== null && request.sentAt > 0 && request.opening === null
+        request.method = isMessage ? null : (other ?? step.request).method
         if (other !== undefined) request.url = originOf(other) + other.path
         else if (request.sentAt > 0) request.url = origins[iteration.step]! + iteration.path
         else request.url = step.url || origins[iteration.step]! + step.request.path
         if (other !== undefined || step.request.source !== undefined) request.secrets = secretsOf(iteration)
         if (iteration.redirect !== null) request.dueAt = respondedAt[slot] ?? request.dueAt
-        return true
       },
       checked(request, slot, now) {
         const iteration = iterations[slot]!

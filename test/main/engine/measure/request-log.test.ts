@@ -25,7 +25,7 @@ beforeEach(() => {
     (text) => text,
   )
   const recorder = new Proxy({}, { get: () => () => {} }) as LaneSink
-  sink = loggedSink(recorder, log, { describe: (request, n) => (request.iteration = n) > 0 })
+  sink = loggedSink(recorder, log, { describe: (request, n) => (request.iteration = n) })
 })
 afterEach(() => void vi.useRealTimers())
 

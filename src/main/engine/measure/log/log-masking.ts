@@ -1,8 +1,10 @@
 import { MASK, maskUrl } from '../../../../shared/task/masking.ts'
+import { isSecretParameter } from '../../../../shared/task/secret-names.ts'
 import { SHORTEST_SECRET, spellingsOf } from '../../../../shared/task/secrets/secret-spellings.ts'
 import type { Scrub } from '../../request/scrubber.ts'
 
 const MAX_CACHED = 1000
+const IS_BASE64 = Array.from({ length: 128 }, (_, code) => /[\w+/-]/.test(String.fromCharCode(code)))
 
 /** Removes secrets from the texts of the request log. Unlike error samples, this happens for every request. */
 export class LogMasking {
@@ -11,7 +13,7 @@ export class LogMasking {
 
   /** @param scrub removes the secrets of the task. */
   constructor(scrub: Scrub) {
-    this.#urls = cached((url) => scrub(/[?#@]/.test(url) ? maskUrl(url) : url))
+    this.#urls = cached((url) => scrub(mayNameSecret(url) ? maskUrl(url) : url))
     this.#texts = cached(scrub)
   }
 
@@ -25,8 +27,8 @@ export class LogMasking {
   }
 }
 
-export function cached(clean: (text: string) => string): (text: string) => string {
-  const known = new Map<string, string>()
+export function cached<T>(clean: (text: string) => T): (text: string) => T {
+  const known = new Map<string, T>()
   return (text) => {
     let result = known.get(text)
     if (result === undefined) {
@@ -37,16 +39,39 @@ export function cached(clean: (text: string) => string): (text: string) => strin
   }
 }
 
+const mayBeSecretName = cached((name) => /[%+]/.test(name) || isSecretParameter(name))
+
+/** Most URLs have nothing that `maskUrl` would mask, and need not be parsed. */
+function mayNameSecret(url: string): boolean {
+  if (url.includes('@') || url.includes('#')) return true
+  for (let at = url.indexOf('?'); at >= 0; at = url.indexOf('&', at + 1)) {
+    const end = url.indexOf('=', at)
+    if (end >= 0 && mayBeSecretName(url.slice(at + 1, end))) return true
+  }
+  return false
+}
+
 function withoutSecret(text: string, secret: string): string {
   if (secret.length < SHORTEST_SECRET || secret.length > text.length) return text
-  const rest = text.replaceAll(secret, MASK).replaceAll(encodeURIComponent(secret.toWellFormed()), MASK)
+  let rest = text.includes(secret) ? text.replaceAll(secret, MASK) : text
+  if (rest.includes('%')) rest = rest.replaceAll(encodeURIComponent(secret.toWellFormed()), MASK)
   if (!mayBeEncodedIn(rest, secret)) return rest
   return spellingsOf([secret]).reduce((clean, spellings) => spellings.maskIn(clean, false), rest)
 }
 
 /** The search for all spellings is slow to prepare. It is needed only if the text has a piece that no escaping changes. */
 function mayBeEncodedIn(text: string, secret: string): boolean {
+  if (!/[%+\\;\u0080-\u00ff]|&#/.test(text) && longestBase64In(text) < secret.length) return false
   const bytes = Buffer.from(secret)
   const forms = [secret, ...[0, 1, 2].map((from) => bytes.toString('base64', from, from + 9).replace(/.=+$/, ''))]
   return forms.some((form) => text.includes(/[a-z\d]{3,}/i.exec(form)?.[0] ?? ''))
+}
+
+function longestBase64In(text: string): number {
+  let longest = 0
+  for (let at = 0, length = 0; at < text.length; at++) {
+    length = IS_BASE64[text.charCodeAt(at)] === true ? length + 1 : 0
+    if (length > longest) longest = length
+  }
+  return longest
 }

@@ -28,7 +28,6 @@ export function loggedLane(
       request.method = target.message === null ? method : null
       request.url = source !== undefined && request.sentAt === 0 ? url : built
       if (source !== undefined) request.secrets = rowSecrets(n)
-      return true
     }
     const logged = loggedSink(sink, log, { describe })
     if (source === undefined || protocol !== 'http') return create(target, options, logged)

@@ -6,8 +6,8 @@ import { LoggedRequest, type LoggedFailure, type RequestLog } from './request-lo
 
 /** Knows what the numbers that a lane reports stand for. */
 export interface RequestDetails {
-  /** Adds who sends the request, and to where. Returns false if it does not belong in the log. */
-  describe(request: LoggedRequest, n: number): boolean
+  /** Adds who sends the request, and to where. */
+  describe(request: LoggedRequest, n: number): void
   /** Called after the response was checked. Returns why it has failed. */
   checked?(request: LoggedRequest, n: number, now: number): LoggedFailure | null
 }
@@ -17,11 +17,13 @@ export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDeta
   const inFlight = log.inFlight<number>()
   /** Of the connection that has just opened. Its first request is sent in the same turn. */
   let opening: LoggedRequest['opening'] = null
-  const begin = (dueAt: number, sentAt: number, n: number): LoggedRequest | undefined => {
+  const begin = (dueAt: number, sentAt: number, n: number): LoggedRequest => {
     const request = new LoggedRequest()
     request.dueAt = dueAt
     request.sentAt = sentAt
-    return details.describe(request, n) ? request : undefined
+    if (sentAt > 0) request.opening = opening
+    details.describe(request, n)
+    return request
   }
   const take = (n: number): LoggedRequest | undefined => {
     const request = inFlight.get(n)
@@ -36,11 +38,8 @@ export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDeta
     },
     sent(dueAt, sentAt, bytes, n) {
       const request = begin(dueAt, sentAt, n)
-      if (request !== undefined) {
-        request.bytesSent = bytes
-        request.opening = opening
-        inFlight.set(n, request)
-      }
+      request.bytesSent = bytes
+      inFlight.set(n, request)
       opening = null
       sink.sent(dueAt, sentAt, bytes, n)
     },
@@ -60,7 +59,8 @@ export function loggedSink(sink: LaneSink, log: RequestLog, details: RequestDeta
     },
     failed(dueAt, sentAt, now, kind, message, bytes, n) {
       const request = take(n) ?? begin(dueAt, sentAt, n)
-      if (request !== undefined) log.ended(Object.assign(request, { bytesReceived: bytes }), now, { kind, message })
+      request.bytesReceived = bytes
+      log.ended(request, now, { kind, message })
       sink.failed(dueAt, sentAt, now, kind, message, bytes, n)
     },
     cancelled(dueAt, sentAt, n) {
