@@ -111,7 +111,7 @@ function queryOf(source: RequestSource, hasQuery: boolean): string {
 }
 
 /** The headers of all managers in scope; for each name the nearest manager decides. */
-function headersOf({ scope, values, place, notes, isLater }: RequestSource, host: string): ImportHeaders {
+export function headersOf({ scope, values, place, notes, isLater }: RequestSource, host: string): ImportHeaders {
   const headers = new ImportHeaders(notes)
   const seen = new Set<string>()
   for (const { properties } of scope.filter(({ type }) => type === 'HeaderManager')) {

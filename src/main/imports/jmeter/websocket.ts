@@ -1,21 +1,23 @@
 import type { RequestSpec } from '../../../shared/task/task.ts'
-import { noteNoHost } from './request.ts'
+import { inUrl } from '../common/template-parts.ts'
+import { headersOf, noteNoHost } from './request.ts'
 import type { RequestSource } from './request-source.ts'
-import { connectionOf, isOpening } from './socket-elements.ts'
+import { connectionOf, isOpening, needsSteps } from './socket-elements.ts'
 
-/**
- * Samplers for WebSockets. A task opens the connection itself, and sends one message over and over,
- * because its steps use HTTP.
- */
+/** Samplers for WebSockets, as steps or as the single request of a task. */
 
 const NO_HOST = 'ws://127.0.0.1:8080'
 
 export function socketUrlOf(source: RequestSource): string {
-  const { element, values, server } = source
+  const { element, values, place, server } = source
   const { properties } = connectionOf(element)
   const setting = (...names: string[]): string =>
     names.map((name) => properties.text(name).trim()).find((text) => text !== '') ?? ''
-  const path = values.settled(setting('path', 'contextPath')).replace(/^\/*/, '/')
+  const written = setting('path', 'contextPath')
+  const path = (needsSteps(element) ? inUrl(values.parts(written, place)) : values.settled(written)).replace(
+    /^\/*/,
+    '/',
+  )
   if (server !== undefined) return `${server.replace(/^http/, 'ws').replace(/\/+$/, '')}${path}`
   const texts = [setting('server', 'serverAddress'), setting('port', 'serverPort')]
   const [host, port] = texts.map((text) => values.fixed(text)?.trim())
@@ -27,11 +29,23 @@ export function socketUrlOf(source: RequestSource): string {
   return `${isSecure ? 'wss' : 'ws'}://${host}${port === '' ? '' : `:${port}`}${path}`
 }
 
+/** Only the step that opens a WebSocket needs the query and the headers. */
+function addressOf(source: RequestSource): Pick<RequestSpec, 'url' | 'headers'> {
+  const { element } = source
+  const url = socketUrlOf(source)
+  if (!needsSteps(element)) return { url, headers: {} }
+  if (connectionOf(element) !== element) return { url: url.replace(/\?.*$/s, ''), headers: {} }
+  return { url, headers: headersOf(source, URL.parse(url)?.hostname ?? '').toRecord() }
+}
+
 export function socketRequestOf(source: RequestSource): RequestSpec {
   const { element, values, place } = source
   const { type, properties } = element
-  const request = { method: 'GET', url: socketUrlOf(source), headers: {} }
+  const request = { method: 'GET', ...addressOf(source) }
   if (isOpening(element)) return request
+  if (type.startsWith('Close')) return { ...request, close: true }
+  if (type.startsWith('SingleRead')) return { ...request, expect: 'any' }
+  if (type.startsWith('PingPong')) return { ...request, expect: 'pong' }
   const text = properties.text(properties.has('requestData') ? 'requestData' : 'requestPayload')
   const awaited = values.fixed(properties.text('responsePattern')) ?? ''
   return {

@@ -206,6 +206,30 @@ describe('a WebSocket sampler of a JMeter plan', () => {
     expect(skipped).toEqual([])
   })
 
+  it('is a step among HTTP requests, and can use their values', async () => {
+    const token = element('JSONPostProcessor', 'Token', {
+      'JSONPostProcessor.referenceNames': 'token',
+      'JSONPostProcessor.jsonPathExprs': '$.token',
+    })
+    const { spec, skipped } = await importGroup(
+      http('Login', 'POST /login', {}, token),
+      sampler('OpenWebSocketSampler', { server: 'chat.test', path: '/room?token=${token}' }),
+      sampler('SingleWriteWebSocketSampler', { requestData: 'hi' }),
+      sampler('SingleReadWebSocketSampler', {}),
+      sampler('PingPongSampler', {}),
+      close,
+    )
+    const url = 'ws://chat.test/room'
+    expect(spec.steps!.slice(1).map(({ request }) => request)).toMatchObject([
+      { url: `${url}?token={{step.token}}` },
+      { url, send: 'hi', expect: 'none' },
+      { url, expect: 'any' },
+      { url, expect: 'pong' },
+      { url, close: true },
+    ])
+    expect(skipped).toEqual([])
+  })
+
   it('only opens a connection if nothing is sent', async () => {
     const { spec, skipped } = await importGroup(open, close)
     expect(spec.request).toMatchObject({ url: 'wss://chat.test:8000/room' })
