@@ -33,6 +33,11 @@ describe('steps with WebSockets', () => {
     expect(parseTaskSpec(task(request))).toMatchObject({ problems: [{ path: `steps[0].request.${field}` }] })
   })
 
+  it('cannot expect a value before it is extracted', () => {
+    const steps = [{ request: { url, expect: 'contains {{step.id}}' }, extract: { id: '$.id' } }]
+    expect(parseTaskSpec({ load, steps })).toMatchObject({ problems: [{ path: 'steps[0].request.expect' }] })
+  })
+
   it('are needed for Socket.IO', () => {
     expect(parseTaskSpec({ load, request: { url, socketio: {} } }).ok).toBe(false)
   })

@@ -1,6 +1,7 @@
 import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/values.ts'
 import { parseCheck } from '../expressions/check.ts'
+import { mapExpectationTexts, parseExpectation } from '../expressions/expect.ts'
 import { parseExpressionText, textsOf } from '../expressions/expression-text.ts'
 import { parseExtraction } from '../expressions/extraction.ts'
 import { mapCheck, mapComparison, mapExtraction } from '../expressions/map-texts.ts'
@@ -15,9 +16,9 @@ import type { TaskSpec } from '../task.ts'
 import { conditionsIn } from './flow-problems.ts'
 import { loopValues } from './flow.ts'
 
-/** Finds and validates the variables in the checks, extractions and conditions of a task. */
+/** Finds and validates the variables in the checks, extractions, conditions and expectations of a task. */
 
-type Workload = { [Field in 'checks' | 'steps' | 'flow']?: TaskSpec[Field] | undefined }
+type Workload = { [Field in 'request' | 'checks' | 'steps' | 'flow']?: TaskSpec[Field] | undefined }
 
 interface PlacedText {
   path: string
@@ -30,8 +31,9 @@ interface PlacedText {
   needsValue?: boolean
 }
 
-function placedTexts({ checks = [], steps = [], flow = [] }: Workload): PlacedText[] {
-  const ofSteps = steps.flatMap(({ checks: own = [], extract = {} }, i) => [
+function placedTexts({ request, checks = [], steps = [], flow = [] }: Workload): PlacedText[] {
+  const ofSteps = steps.flatMap(({ request: sent, checks: own = [], extract = {} }, i) => [
+    ...textsOfExpect(sent, `steps[${i}].request.expect`, [i]),
     ...own.flatMap((check, k) => textsOfCheck(check, `steps[${i}].checks[${k}]`, [i])),
     ...Object.entries(extract).flatMap(([name, expression], k) => {
       const parsed = hasVariables(expression) ? parseExtraction(expression) : null
@@ -50,9 +52,17 @@ function placedTexts({ checks = [], steps = [], flow = [] }: Workload): PlacedTe
   })
   return [
     ...checks.flatMap((check, k) => textsOfCheck(check, `checks[${k}]`, [...steps.keys()])),
+    ...(steps.length === 0 ? textsOfExpect(request, 'request.expect', []) : []),
     ...ofSteps,
     ...ofFlow,
   ]
+}
+
+function textsOfExpect(request: Workload['request'], path: string, steps: number[]): PlacedText[] {
+  const expression = request?.expect ?? ''
+  const parsed = hasVariables(expression) ? parseExpectation(expression) : null
+  if (parsed?.ok !== true) return []
+  return textsOf(parsed.expectation, mapExpectationTexts).map(({ text }) => ({ path, text, steps, further: [] }))
 }
 
 function textsOfCheck(expression: string, path: string, steps: number[]): PlacedText[] {
