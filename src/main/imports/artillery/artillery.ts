@@ -12,7 +12,7 @@ import { member, record, text } from '../common/foreign.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from '../common/notes.ts'
 import { repaired, written } from '../common/repair.ts'
 import { labelIn, Selection } from '../common/selection.ts'
-import { asJson, capturedBy, withJsonValues, type Captured, capturesIn } from './captures.ts'
+import { asJson, capturedBy, EACH, withJsonValues, type Captured, capturesIn } from './captures.ts'
 import { ScriptData } from './data.ts'
 import { expectedOf, expectPluginOf, matchedOf, type TextOf } from './expectations.ts'
 import { namesIn, wholeNamesIn } from './expressions.ts'
@@ -247,7 +247,9 @@ class StepBuilder {
 
 function extractionOf({ name, expression, isStrict, isJson }: Captured, compared: ReadonlySet<string>): string {
   // A value in a condition gets no default, because the condition must see whether it is missing.
-  return isStrict || compared.has(name) ? expression! : `${expression} or ${JSON.stringify(isJson ? '""' : '')}`
+  return isStrict || compared.has(name) || name.includes(EACH)
+    ? expression!
+    : `${expression} or ${JSON.stringify(isJson ? '""' : '')}`
 }
 
 /**

@@ -29,13 +29,23 @@ export function capturedBy(request: Foreign, used: ReadonlySet<string>, isStrict
       .map((name) => {
         const expression = expressionOf(capture, name.slice(as.length))
         return {
-          name,
+          name: name.includes(EACH) ? asList(name) : name,
           expression: expression !== null && isValidExtraction(expression) ? expression : null,
           isText: capture['json'] === undefined,
           isStrict: isNeeded,
         }
       })
   })
+}
+
+/** Marks the current element of a loop in a name: `items[*].id`. */
+export const EACH = '[*]'
+/** A JSON path that can match several values. */
+export const SEVERAL = /\[\*\]|\.\.|\.\*|\[\?|\[[\d -]*[:,]/
+
+/** The name for the list of all values that a loop goes through. */
+export function asList(name: string): string {
+  return `${name} list`
 }
 
 /** The name for the JSON form of a captured value. It has a space, so no name in a script can be the same. */
@@ -71,8 +81,9 @@ function expressionOf(capture: Foreign, inside: string): string | null {
   const json = text(capture['json'])
   if (json !== undefined) {
     const path = `${plainPath(json)}${plainPath(inside)}`
+    if (inside.includes(EACH)) return jsonExtraction(path, ' all or "[]"')
     // If several values match, Artillery takes a random one.
-    return jsonExtraction(path, /\[\*\]|\.\.|\.\*|\[\?|\[[\d -]*[:,]/.test(path) ? ' random' : '')
+    return jsonExtraction(path, SEVERAL.test(path) ? ' random' : '')
   }
   if (inside !== '') return null
   const regexp = text(capture['regexp'])

@@ -1,9 +1,9 @@
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
-import { stepsIn } from '../../../shared/task/workload/flow.ts'
+import { MAX_LOOP_LIMIT, stepsIn } from '../../../shared/task/workload/flow.ts'
 import { list, member, record, text, type Foreign } from '../common/foreign.ts'
 import { StepNames } from '../common/names.ts'
 import type { ImportNotes } from '../common/notes.ts'
-import { capturesIn } from './captures.ts'
+import { asList, capturedPath, capturesIn, EACH, SEVERAL } from './captures.ts'
 import { readCondition } from './conditions.ts'
 import { namesIn, piecesOf, replaced, splitName, valueAt } from './expressions.ts'
 import { pauseOf, type Pause } from './pauses.ts'
@@ -180,11 +180,7 @@ export class FlowReader {
     const { body, index, element, place } = loop
     const { over } = step
     const lists = typeof over === 'string' ? listsIn(script.config['variables'], over) : undefined
-    if (typeof over === 'string' && lists === undefined) {
-      // The list comes from a response, so the loop runs once, with the first element.
-      notes.skip(`${place} over ${over}`, 'first-element')
-      return this.#repeated(1, withLoopValues(body, { [element]: `{{ ${over}[0] }}`, [index]: 0 }))
-    }
+    if (typeof over === 'string' && lists === undefined) return this.#loopOverCaptured(loop, over)
     if (step['whileTrue'] !== undefined) {
       notes.skip(`${place} whileTrue ${text(step['whileTrue'])}`, 'once-per-iteration')
       return this.#repeated(1, withLoopValues(body, { [element]: 0, [index]: 0 }))
@@ -192,6 +188,23 @@ export class FlowReader {
     if (lists !== undefined) return this.#loopOverOneOf(loop, lists)
     if (Array.isArray(over)) return this.#loopOverOneOf(loop, [over])
     return this.#countedLoop(loop, this.#countOf(step, values), null)
+  }
+
+  /** A `forEach` block has one value at a time. A loop that needs more runs once, with the first element. */
+  #loopOverCaptured({ body, index, element, place }: Loop, over: string): FlowPart[] {
+    const { notes, values } = this.#context
+    const [used, ...others] = [...namesIn(body)].map(splitName).filter(({ base }) => base === index || base === element)
+    const paths = this.calls.flatMap(({ request }) => capturedPath(request, splitName(over).base) ?? [])
+    const isList = paths.length > 0 && !paths.some((path) => SEVERAL.test(path)) && !over.includes(EACH)
+    if (!isList || used?.base !== element || others.length > 0 || this.#once !== undefined) {
+      notes.skip(`${place} over ${over}`, 'first-element')
+      return this.#repeated(1, withLoopValues(body, { [element]: `{{ ${over}[0] }}`, [index]: 0 }))
+    }
+    const name = `${over}${EACH}${used.path}`
+    const parts = this.#parts(withLoopValues(body, { [element]: `{{ ${over}${EACH} }}` }))
+    this.#last = 'loop'
+    const forEach = `step.${values.nameOf(asList(name))}`
+    return parts.length === 0 ? [] : [{ forEach, as: values.nameOf(name), limit: MAX_LOOP_LIMIT, do: parts }]
   }
 
   /** Each iteration goes through one of the lists, chosen at random. */

@@ -33,7 +33,8 @@ export function repaired(draft: Draft, notes: ImportNotes): Draft | null {
 export function written({ steps, flow, ...task }: Draft): object {
   const [first, ...others] = steps
   const { name: _, request, checks, onFailure: __, ...more } = first ?? { name: '', request: undefined }
-  const isAlone = others.length === 0 && Object.keys(more).length === 0 && task.cookies !== 'user'
+  const isAlone =
+    others.length === 0 && Object.keys(more).length === 0 && task.cookies !== 'user' && task.pacing === undefined
   if (isAlone && (flow === undefined || typeof flow[0] === 'string')) {
     const { cookies: ___, ...rest } = task
     return { ...rest, request, ...(checks === undefined ? {} : { checks }) }

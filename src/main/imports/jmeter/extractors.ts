@@ -18,8 +18,8 @@ export interface Extracted {
   element: PlanElement
 }
 
-/** JMeter numbers several matches, and the groups of an expression: `id_1`, `id_g1`. */
-const NUMBERED = /^(.*?)_(?:g(\d+)|(\d+))$/s
+/** JMeter numbers several matches, and the groups of an expression: `id_1`, `id_g1`. `id all` is the list of all. */
+const NUMBERED = /^(.*?)(?:_g(\d+)|_(\d+)| all)$/s
 
 /** The variables that a plan uses, grouped by the name that the extractor sets: `id` → `id`, `id_1`, `id_g1`. */
 export type UsedNames = ReadonlyMap<string, readonly string[]>
@@ -40,6 +40,7 @@ export function extractedBy(scope: readonly PlanElement[], values: PlanValues, u
       (used.get(rule.name) ?? []).map((name) => {
         const isWhole = name === rule.name
         const [, , group, number] = NUMBERED.exec(name) ?? []
+        if (name === `${rule.name} all`) return { name, element, expression: allMatches(rule) }
         const which = isWhole || number === undefined ? rule.which : Number(number)
         const written = rule.write(isWhole || group === undefined ? null : Number(group), whichSuffix(which))
         // A default value would hide that there are no matches.
@@ -76,6 +77,12 @@ interface Rule {
   /** The value if nothing is found. */
   otherwise?: string
   write: (group: number | null, which: string) => string | null
+}
+
+/** Without a match, JMeter skips the loop over them. */
+function allMatches(rule: Rule): string | null {
+  const written = rule.write(null, ' all')
+  return written?.endsWith(' all') === true && parseExtraction(written).ok ? `${written} or "[]"` : null
 }
 
 function whichSuffix(which: number): string {
@@ -133,7 +140,7 @@ function jsonRules(type: string, { text, defaultOf, which }: Fields): Rule[] | n
           name: text('VAR').trim(),
           which: 1,
           ...defaultOf('DEFAULT'),
-          write: () => (text('SUBJECT') === 'VAR' ? null : jsonExtraction(text('JSONPATH'), '')),
+          write: (_, suffix) => (text('SUBJECT') === 'VAR' ? null : jsonExtraction(text('JSONPATH'), suffix)),
         },
       ]
   }

@@ -1,10 +1,11 @@
-import { stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
+import { MAX_LOOP_LIMIT, stepsIn } from '../../../shared/task/workload/flow.ts'
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
 import type { ImportNotes, PlainReason } from '../common/notes.ts'
 import { StepNames } from '../common/names.ts'
 import { chosen, inRandomOrder, withJoinedShares } from './choices.ts'
 import { readCondition, type PlanCondition } from './conditions.ts'
 import { appliedIn, isKnown, isOnlyStep, isRequest, noteForeign } from './element-kinds.ts'
+import { firstOfLoop, listOfLoop } from './for-each.ts'
 import { aliasElement, type PlanElement } from './plan.ts'
 import type { PlanValues } from './values.ts'
 
@@ -41,8 +42,6 @@ const MAX_REPETITIONS = 1000
 const MAX_VALUES = 20
 /** Maximum number of elements that are executed in a random order. */
 const MAX_SHUFFLED = 10
-/** Maximum number of requests of a loop that waits for a value. */
-const MAX_WAITING = 200
 /** A condition on a counter, such as `${count} % 10 == 0`, also within a function that evaluates it. */
 const EVERY_NTH = /^(?:\$\{__\w+\()?\s*\$\{[^{}]+\}\s*%\s*(\d+)\s*===?\s*\d+\s*(?:,?\)\})?$/
 
@@ -185,13 +184,17 @@ export class FlowReader {
     return parts
   }
 
-  /**
-   * Unrolls a ForEach controller over the plan's `id_1`, `id_2`, …. If the values are extracted, uses only the first.
-   */
+  /** Converts a ForEach controller. A loop over variables that the plan defines is unrolled. */
   #forEach(element: PlanElement, scope: readonly PlanElement[]): FlowPart[] {
     const { values } = this.#parts
     const setting = (name: string): string => element.properties.text(`ForeachController.${name}`).trim()
-    const source = firstOfLoop(element, values)!
+    const list = listOfLoop(element, values)
+    if (list !== null && this.#parts.isExtracted(list)) {
+      const [forEach, as] = [`step.${values.nameOf(list)}`, values.nameOf(setting('returnVal'))]
+      const inside = this.read(element, [aliasElement(setting('returnVal'), setting('returnVal')), ...scope])
+      return inside.length === 0 ? [] : [{ forEach, as, limit: MAX_LOOP_LIMIT, do: inside }]
+    }
+    const source = firstOfLoop(element, values)
     const [, input = '', first] = /^(.*_)(\d+)$/s.exec(source)!
     const last = Math.min(Number(first) + MAX_VALUES - 1, values.number(setting('endIndex'), Infinity))
     const numbered = Array.from(
@@ -219,10 +222,8 @@ export class FlowReader {
     if (condition === false) return []
     const check = condition === null ? null : this.#conditionText(condition)
     if (check === null) return this.#noted(element, 'once-per-iteration', parts)
-    const requests = sumOfFlow(parts, 'max', () => 1)
-    const most = Math.max(1, Math.floor(MAX_WAITING / requests))
-    this.#parts.notes.skip(element.place, 'at-most', { most })
-    return [{ repeat: most, do: [{ if: check, do: parts }] }]
+    this.#parts.notes.skip(element.place, 'at-most', { most: MAX_REPETITIONS })
+    return [{ while: check, limit: MAX_REPETITIONS, do: parts }]
   }
 
   #readCondition(written: string): PlanCondition | null {
@@ -356,11 +357,4 @@ export class FlowReader {
     else this.#pauseMs += this.#parts.values.number(element.properties.text('ActionProcessor.duration'))
     return []
   }
-}
-
-/** The first variable of a loop over `id_1`, `id_2`, …; null for another element. */
-export function firstOfLoop({ type, properties }: PlanElement, values: PlanValues): string | null {
-  if (type !== 'ForeachController') return null
-  const before = values.number(properties.text('ForeachController.startIndex'), 0)
-  return `${properties.text('ForeachController.inputVal').trim()}_${before + 1}`
 }

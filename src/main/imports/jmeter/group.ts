@@ -1,4 +1,4 @@
-import { stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
+import { loopsIn, stepsIn, sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import { isClosed } from '../../../shared/task/load/load.ts'
 import { parseThinkTime } from '../../../shared/task/workload/steps.ts'
 import type { FlowPart, StepSpec } from '../../../shared/task/task.ts'
@@ -14,7 +14,7 @@ import { appliedIn } from './element-kinds.ts'
 import { FlowReader, type PlanParts, type Sampler } from './flow.ts'
 import { loadOf, type GroupLoad } from './load.ts'
 import type { PlanElement } from './plan.ts'
-import { timedRate } from './rates.ts'
+import { pacingOf, timedRate } from './rates.ts'
 import { GroupSteps } from './steps.ts'
 import { followsRedirects, timeChecks, transportOf } from './transport.ts'
 import type { PlanValues } from './values.ts'
@@ -23,6 +23,7 @@ import type { PlanValues } from './values.ts'
 
 /** For an estimate of how long a thread group takes. */
 const SECONDS_PER_REQUEST = 0.5
+const ESTIMATED_REPETITIONS = 10
 const LONGEST_ESTIMATE = 600
 
 interface Context {
@@ -80,7 +81,7 @@ export class GroupReader {
     const reader = new FlowReader({ ...parts, isExtracted: (name) => extracted.has(name) })
     const around = group === plan ? [] : appliedIn(plan)
     const flow = reader.read(group, around)
-    const load = loadOf(group, reader, values, timedRate(reader.samplers, flow, plan, values), notes)
+    const load = this.#loadOf(group, reader, flow)
     const once = beside.flatMap((other) => reader.readOnce(other, around))
     const userNumber = (): string => this.#context.data.userNumber(load, load.isOnce)
     const steps = new GroupSteps({ ...this.#context, plan: plan.name, group, size: load, userNumber }, reader.samplers)
@@ -94,9 +95,20 @@ export class GroupReader {
     }
   }
 
+  #loadOf(group: PlanElement, reader: FlowReader, flow: readonly FlowPart[]): GroupLoad {
+    const { plan, values, notes } = this.#context
+    const timed = timedRate(reader.samplers, flow, plan, values)
+    if (timed !== null && loopsIn(flow).length > 0) notes.skip(group.name, 'rate-with-loop')
+    const pacing = pacingOf(group, reader.samplers, flow, values)
+    const untimed = pacing === undefined ? null : loadOf(group, reader, values, null, notes)
+    return pacing !== undefined && untimed?.isOnce === false && isClosed(untimed.load)
+      ? { ...untimed, pacing }
+      : loadOf(group, reader, values, timed, notes)
+  }
+
   #build(
     group: PlanElement,
-    { load, delay, users, isOnce, isOneLoop }: GroupLoad,
+    { load, pacing, delay, users, isOnce, isOneLoop }: GroupLoad,
     groupSteps: GroupSteps,
     samplers: readonly Sampler[],
     parts: readonly FlowPart[],
@@ -129,6 +141,7 @@ export class GroupReader {
         }
       }),
       flow,
+      ...(pacing === undefined ? {} : { pacing }),
       ...limits,
       ...found.ofTask,
       ...cookiesOf(group, sent, hasUsers, isOneLoop),
@@ -208,12 +221,15 @@ function secondsOf({ stages, duration, requests, rate }: NonNullable<Draft['load
 }
 
 /** Estimates the duration of a load that is given as a number of iterations. */
-function estimatedSeconds({ load = {}, steps, flow }: Draft, users: number): number {
+function estimatedSeconds({ load = {}, steps, flow, pacing = '0s' }: Draft, users: number): number {
   const secondsFor = (name: string): number => {
     const pause = parseThinkTime(steps.find((step) => step.name === name)?.thinkTime ?? '0s')
     return (pause?.maxMs ?? 0) / 1000 + SECONDS_PER_REQUEST
   }
-  const ofIteration = sumOfFlow(flow ?? steps.map(({ name }) => name), 'max', secondsFor)
+  const ofIteration = Math.max(
+    parseFloat(pacing),
+    sumOfFlow(flow ?? steps.map(({ name }) => name), 'max', secondsFor, ESTIMATED_REPETITIONS),
+  )
   const seconds = parseFloat(load.ramp ?? '0') + ((load.requests ?? users) / users) * ofIteration
   return Math.min(LONGEST_ESTIMATE, Math.ceil(seconds))
 }

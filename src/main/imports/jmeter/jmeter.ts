@@ -12,7 +12,8 @@ import { labelIn, Selection } from '../common/selection.ts'
 import { PlanData } from './data.ts'
 import { usedNames } from './extractors.ts'
 import { isRequest, noteForeign } from './element-kinds.ts'
-import { firstOfLoop, type PlanParts } from './flow.ts'
+import type { PlanParts } from './flow.ts'
+import { usedByLoop } from './for-each.ts'
 import { GroupReader, type ReadGroup } from './group.ts'
 import { withIncluded } from './included.ts'
 import { inSeconds } from './load.ts'
@@ -61,7 +62,7 @@ export function parseJMeter(written: string, options: ImportOptions): Found {
   const used = usedNames([
     ...passed,
     ...[...text.matchAll(USED)].map(([, braces, script]) => (braces ?? script)!.trim()),
-    ...[...plan.all()].flatMap((element) => firstOfLoop(element, values) ?? []),
+    ...[...plan.all()].flatMap((element) => usedByLoop(element, values)),
   ])
   const reader = new GroupReader({
     plan,

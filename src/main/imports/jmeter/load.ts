@@ -16,7 +16,7 @@ import type { PlanValues } from './values.ts'
 /** The duration that is used if the load of the plan has no end. */
 const ENDLESS = '5m'
 /** The lowest rate of a task. A slower ramp-up is imported as virtual users instead. */
-const MIN_RATE = 0.1
+export const MIN_RATE = 0.1
 
 /** The highest rate of iterations that the timers allow. */
 export interface TimedRate {
@@ -28,6 +28,7 @@ export interface TimedRate {
 
 export interface GroupLoad extends GroupSize {
   load: LoadSpec
+  pacing?: string
   /** Each user sends its requests once. */
   isOnce: boolean
   /** Each user executes the thread group once, with a loop inside. */

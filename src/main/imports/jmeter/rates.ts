@@ -1,7 +1,8 @@
 import { sumOfFlow } from '../../../shared/task/workload/flow.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
+import { onlySteps } from '../common/flow-parts.ts'
 import type { Sampler } from './flow.ts'
-import type { TimedRate } from './load.ts'
+import { inSeconds, MIN_RATE, type TimedRate } from './load.ts'
 import type { PlanElement } from './plan.ts'
 import { RATE_TIMERS } from './timers.ts'
 import { rateStagesOf } from './user-stages.ts'
@@ -22,7 +23,7 @@ export function timedRate(
     const limited = new Set(samplers.filter(({ scope }) => scope.includes(timer)).map(({ name }) => name))
     const count = Math.max(
       1,
-      sumOfFlow(flow, 'max', (name) => (limited.has(name) ? 1 : 0)),
+      sumOfFlow(flow, 'max', (name) => (limited.has(name) ? 1 : 0), 1),
     )
     const { properties } = timer
     if (timer.type === 'VariableThroughputTimer')
@@ -31,8 +32,7 @@ export function timedRate(
     if (throughput <= 0) return []
     if (timer.type === 'PreciseThroughputTimer')
       return [throughput / Math.max(1, values.number(properties.text('throughputPeriod'), 3600)) / count]
-    const mode = properties.text('calcMode')
-    const isPerUser = mode === '' || mode === '0' || mode === 'calcMode.1' || /this thread only/i.test(mode)
+    const isPerUser = pacesEachUser(timer)
     const group = samplers.find(({ scope }) => scope.includes(timer))!.element
     const users = isPerUser ? Math.max(1, usersOf(group, values)) : 1
     const groups = plan.children.filter(({ type, isEnabled }) => isEnabled && /ThreadGroup$/.test(type)).length
@@ -47,6 +47,36 @@ export function timedRate(
       sumOfFlow(flow, 'max', (name) => (samplers.find((one) => one.name === name)!.scope.includes(timer) ? 1 : 0)) <= 1,
   )
   return rates.length === 0 ? null : { rate: Math.min(...(rates as number[])), isFirstFree }
+}
+
+function pacesEachUser({ type, properties }: PlanElement): boolean {
+  return (
+    type === 'ConstantThroughputTimer' && /^(?:0|calcMode\.1)?$|this thread only/i.test(properties.text('calcMode'))
+  )
+}
+
+/**
+ * The time per iteration that timers give each user, where a target rate cannot replace them: the timer belongs to a
+ * Flow Control Action, the users stay logged in, or the rate is too low.
+ */
+export function pacingOf(
+  group: PlanElement,
+  samplers: readonly Sampler[],
+  flow: readonly FlowPart[],
+  values: PlanValues,
+): string | undefined {
+  const repeated = samplers.filter(({ once }) => once === undefined)
+  const timed = timedRate(repeated, onlySteps(flow, new Set(repeated.map(({ name }) => name))), group, values)
+  if (timed === null) {
+    const actions = group.children.filter(({ type, isEnabled }) => isEnabled && type === 'TestAction')
+    const timer = actions.flatMap(({ children }) => children).find((one) => one.isEnabled && pacesEachUser(one))
+    const perMinute = values.number(timer?.properties.text('throughput') ?? '')
+    return perMinute > 0 ? inSeconds(60 / perMinute) : undefined
+  }
+  const timers = samplers.flatMap(({ scope }) => scope.filter(({ type }) => RATE_TIMERS.test(type)))
+  if (typeof timed.rate !== 'number' || !timers.every(pacesEachUser)) return undefined
+  const needsUsers = timed.rate < MIN_RATE || samplers.some(({ once }) => once === 'user')
+  return needsUsers ? inSeconds(Math.max(1, usersOf(group, values)) / timed.rate) : undefined
 }
 
 /** Virtual users of the thread group around an element. */

@@ -153,9 +153,9 @@ export class GroupSteps {
     const userIteration = (): string => data.userIteration(size)
     const { element, scope } = draft
     const variable = (written: string): string | null => {
-      const name = scriptedName(written, scope, values) ?? sourceOf(written, scope)
+      const name = scriptedName(written, scope, values) ?? sourceOf(written, scope) ?? written
       const ours = values.nameOf(name)
-      if (this.#extracted.has(name) && isKnown(ours)) return `step.${ours}`
+      if ((this.#extracted.has(name) || sourceOf(name, scope) === name) && isKnown(ours)) return `step.${ours}`
       return data.variable(name, scope, size) ?? (name === written ? null : values.reference(name, place))
     }
     const column = (path: string, at: number): string | null => data.column(path, at, size)
@@ -214,10 +214,10 @@ function converterOf(element: PlanElement): {
   return isSocketRequest(element) ? { url: socketUrlOf, request: socketRequestOf } : { url: urlOf, request: requestOf }
 }
 
-/** For a loop variable, the variable that it stands for; otherwise the name itself. */
-function sourceOf(name: string, scope: readonly PlanElement[]): string {
+/** For a loop variable, the variable that it stands for; otherwise undefined. */
+function sourceOf(name: string, scope: readonly PlanElement[]): string | undefined {
   const alias = scope.find(({ type, properties }) => type === 'Alias' && properties.text('variable') === name)
-  return alias?.properties.text('source') ?? name
+  return alias?.properties.text('source')
 }
 
 function onceOf(once: StepSpec['once']): Pick<StepSpec, 'once'> {

@@ -35,8 +35,16 @@ function blockOf(block: Foreign, scenario: Scenario): string[] {
     return [
       element('LoopController', `loop ${loop}`, { 'LoopController.loops': loop === 'forever' ? '-1' : loop }, inside()),
     ]
-  for (const [key, type] of Object.entries({ while: 'WhileController', foreach: 'ForeachController' }))
-    if (block[key] !== undefined) return [element(type, `${key} ${writtenOf(block[key])}`, {}, inside())]
+  if (block['while'] !== undefined) {
+    const written = writtenOf(block['while'])
+    return [element('WhileController', `while ${written}`, { 'WhileController.condition': written }, inside())]
+  }
+  if (block['foreach'] !== undefined) {
+    const written = writtenOf(block['foreach'])
+    const [item = '', list = ''] = written.split(' in ')
+    const settings = { 'ForeachController.inputVal': list, 'ForeachController.returnVal': item }
+    return [element('ForeachController', `foreach ${written}`, settings, inside())]
+  }
   if (block['transaction'] !== undefined)
     return [element('TransactionController', writtenOf(block['transaction']), {}, inside())]
   if (block['once'] !== undefined) return [element('OnceOnlyController', 'once', {}, inside('once'))]

@@ -198,7 +198,9 @@ export const imports = {
   'imports.skipped.after-error': 'After an error, only the iteration ends.',
   'imports.skipped.file-filter': 'This expression cannot be used, so all files of the page are requested.',
   'imports.skipped.cache': 'Only the files of pages are cached. The requests of the plan are always sent.',
-  'imports.skipped.at-most': 'It is repeated at most {most} times.',
+  'imports.skipped.at-most': 'The iteration fails if it needs more than {most} repetitions.',
+  'imports.skipped.rate-with-loop':
+    'The timer limits iterations here, and counts each While or ForEach loop once. More repetitions send more requests.',
   'imports.skipped.too-many-groups': 'A task can have at most {most} scenarios.',
   'imports.skipped.serial':
     'Its length depends on the responses. The next scenario begins after {length}, which is an estimate.',

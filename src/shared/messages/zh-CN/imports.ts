@@ -180,7 +180,9 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.after-error': '出错后只结束当前迭代。',
   'imports.skipped.file-filter': '此表达式无法使用，因此请求页面的所有文件。',
   'imports.skipped.cache': '只缓存页面的文件，计划中的请求总会发送。',
-  'imports.skipped.at-most': '最多重复 {most} 次。',
+  'imports.skipped.at-most': '需要重复超过 {most} 次时，迭代失败。',
+  'imports.skipped.rate-with-loop':
+    '此处定时器限制的是迭代，每个 While 或 ForEach 循环只按一次计算。重复次数更多时会发送更多请求。',
   'imports.skipped.too-many-groups': '一个任务最多可有 {most} 个场景。',
   'imports.skipped.serial': '其时长取决于响应。下一个场景在 {length} 后开始，该时长为估计值。',
   'imports.skipped.number-unknown': '其值只有执行时才知道；此处使用 {value}。',

@@ -143,17 +143,30 @@ describe('the flow of an Artillery scenario', () => {
     expect(skippedOf(imported)).toEqual({ 'scenario 1: loop': 'at-random' })
   })
 
+  it('goes through a captured list', async () => {
+    const { spec, skipped } = await importFlow([
+      login,
+      { loop: [{ get: '/orders/{{ $loopElement.id }}' }], over: 'ids' },
+    ])
+    expect(spec.steps).toMatchObject([
+      { extract: { ids_id_list: '$.ids[*].id all or "[]"' } },
+      { request: { url: 'http://shop.test/orders/{{step.ids_id}}' } },
+    ])
+    expect(spec.flow![1]).toMatchObject({ forEach: 'step.ids_id_list', as: 'ids_id' })
+    expect(skipped).toEqual([])
+  })
+
   it('reports loops that it cannot repeat exactly', async () => {
     const imported = await importFlow([
       login,
-      { loop: [{ get: '/orders/{{ $loopElement.id }}' }], over: 'ids' },
+      { loop: [{ get: '/orders/{{ $loopElement.id }}/{{ $loopCount }}' }], over: 'ids' },
       { loop: [{ get: '/pages/{{ $loopCount }}' }], count: 200 },
       { loop: [a], whileTrue: 'isWaiting' },
     ])
     expect(imported.spec.steps![0]!.extract).toEqual({ ids_0_id: '$.ids[0].id' })
     expect(Object.values(requestsOf(imported)).map(({ url }) => url)).toEqual([
       'http://shop.test/login',
-      'http://shop.test/orders/{{step.ids_0_id}}',
+      'http://shop.test/orders/{{step.ids_0_id}}/0',
       'http://shop.test/pages/{{int 0 199}}',
       'http://shop.test/a',
     ])

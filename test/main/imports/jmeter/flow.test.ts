@@ -133,10 +133,10 @@ describe('controllers of a JMeter plan', () => {
       element('WhileController', 'Wait', { 'WhileController.condition': condition }, http('job', 'GET /job', {}, state))
     const text = plan({ state: 'new' }, group({}, a, wait('${__jexl3("${state}" != "done")}')))
     const result = await importPlan(text)
-    expect(result.spec.flow).toEqual(['a', { repeat: 200, do: [{ if: 'step.state != "done"', do: ['job'] }] }])
+    expect(result.spec.flow).toEqual(['a', { while: 'step.state != "done"', limit: 1000, do: ['job'] }])
     expect(skippedOf(result)).toEqual({ 'Users / Wait': 'at-most' })
     const any = await importGroup(wait('${__groovy(${state_matchNr} <= 0)}'), a)
-    expect(any.spec.flow).toMatchObject([{ do: [{ if: 'step.state not exists' }] }, 'a'])
+    expect(any.spec.flow).toMatchObject([{ while: 'step.state not exists' }, 'a'])
   })
 
   it('requests before an endless loop or in a Once Only Controller are sent once per user', async () => {
@@ -274,9 +274,25 @@ describe('controllers of a JMeter plan', () => {
     const extracted = await importGroup(login, loop('role'))
     expect(extracted.spec.steps!.map(({ request }) => request.url)).toEqual([
       'http://shop.test:8080/login',
-      'http://shop.test:8080/{{step.role_1}}',
+      'http://shop.test:8080/{{step.colour}}',
     ])
-    expect(skippedOf(extracted)).toEqual({ 'Users / Each': 'once-per-iteration' })
+    expect(extracted.spec.steps![0]!.extract).toEqual({ role_all: '$.role all or "[]"' })
+    expect(extracted.spec.flow).toMatchObject(['login', { forEach: 'step.role_all', as: 'colour', do: ['get'] }])
+    expect(extracted.skipped).toEqual([])
+  })
+
+  it('a throughput timer for each user becomes pacing where a rate cannot replace it', async () => {
+    const timer = (throughput: string): string =>
+      element('ConstantThroughputTimer', 'Pace', { throughput, calcMode: '0' })
+    const endless = (...parts: string[]): string =>
+      element('LoopController', 'L', { 'LoopController.loops': '-1' }, ...parts)
+    const pacingOf = async (...parts: string[]) => (await importGroup(...parts)).spec.pacing
+    expect(await pacingOf(timer('12'), login, endless(a, b))).toBe('10s')
+    expect(await pacingOf(timer('0.1'), endless(a))).toBe('10m')
+    expect(await pacingOf(timer('600'), endless(a))).toBeUndefined()
+    const paced = group({}, element('TestAction', 'Wait', {}, timer('2')), endless(a))
+    const { scenarios } = (await importPlan(plan({}, paced, paced))).spec
+    expect(Object.values(scenarios!).map(({ pacing }) => pacing)).toEqual(['30s', '30s'])
   })
 
   it('a thread group beside the test plan is executed as well', async () => {

@@ -141,12 +141,20 @@ describe('a Taurus scenario', () => {
     const result = await imported({
       execution: { scenario: 'shop', concurrency: 2, 'hold-for': '1m' },
       scenarios: {
-        login: { requests: [{ url: `${SHOP}/login`, 'extract-jsonpath': { role: '$.role' } }] },
+        login: {
+          requests: [
+            {
+              url: `${SHOP}/login`,
+              'extract-jsonpath': { role: '$.role', xs: { jsonpath: '$.xs[*]', 'match-no': -1 } },
+            },
+          ],
+        },
         shop: {
           requests: [
             { 'include-scenario': 'login' },
             { transaction: 'buy', do: [`${SHOP}/cart`, { loop: 3, do: [`${SHOP}/pay`] }] },
             { if: '"${role}" == "admin"', then: [`${SHOP}/admin`], else: [`${SHOP}/home`] },
+            { while: '"${role}" == "new"', do: [`${SHOP}/wait`] },
             { foreach: 'x in xs', do: [`${SHOP}/x`] },
             { 'set-variables': { a: 1 } },
           ],
@@ -158,10 +166,11 @@ describe('a Taurus scenario', () => {
       { transaction: 'buy', do: [`${SHOP}/cart`, { repeat: 3, do: [`${SHOP}/pay`] }] },
       { if: 'step.role == "admin"', do: [`${SHOP}/admin`] },
       { if: 'step.role != "admin"', do: [`${SHOP}/home`] },
-      `${SHOP}/x`,
+      { while: 'step.role == "new"', limit: 1000, do: [`${SHOP}/wait`] },
+      { forEach: 'step.xs_all', as: 'x', limit: 10_000, do: [`${SHOP}/x`] },
     ])
     expect(skippedOf(result)).toEqual({
-      'shop / foreach x in xs': 'once-per-iteration',
+      'shop / while "${role}" == "new"': 'at-most',
       'shop / set-variables a': 'unsupported',
     })
   })
