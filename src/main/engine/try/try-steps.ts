@@ -1,6 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { texts } from '../../../shared/messages/message.ts'
 import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
+import { AppError } from '../../../shared/errors.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { checksOf } from '../../../shared/task/expressions/check.ts'
 import { MAX_STEPS, stepTasks } from '../../../shared/task/workload/steps.ts'
@@ -45,7 +46,9 @@ export async function trySteps(
   token: string,
   guards: Pick<IterationOptions, 'mayReach' | 'mayLoadFrom' | 'watch'>,
 ): Promise<TryResult> {
-  const spec = { ...given, steps: withSetup(given.steps) }
+  // The login is new, so a refused request is a failure.
+  const { relogin: _, ...task } = given
+  const spec = { ...task, steps: withSetup(given.steps) }
   const lanes = await decideStepLanes(spec)
   const prepared = prepareSteps(spec, { seed: randomInt(2 ** 32), data, token: () => token })
   const compiled = atOnce(prepared.compiled, spec.stepOrder === 'weighted')
@@ -83,6 +86,7 @@ export async function trySteps(
     clearInterval(timer)
     lane.close()
   }
+  addLoopFailure(seen, prepared.iterations[0]?.loopFailure ?? null)
   const steps = seen.map((one) => {
     const sent = one.sent && describeSent(one.sent, lanes.steps[one.step]!)
     return { ...stepResultOf(spec, one), ...(sent === undefined ? {} : { sent }) }
@@ -96,6 +100,14 @@ export async function trySteps(
     ...last
   } = steps.at(-1)!
   return { lane: lanes.choice, ...last, ok: steps.every(({ ok }) => ok), steps }
+}
+
+/** Shows the failure of a loop at the last step. Throws AppError `bad-input` if no step was executed. */
+function addLoopFailure(seen: readonly Seen[], message: Iteration['loopFailure']): void {
+  if (message === null) return
+  const last = seen.at(-1)
+  if (last === undefined) throw new AppError('bad-input', message)
+  last.failure ??= { kind: 'check', status: 0, message, hasNoResponse: false }
 }
 
 /** The steps of the setup come first, and those of the teardown are left out. */
