@@ -54,7 +54,7 @@ export interface TransportInput extends Partial<Omit<TransportSpec, 'timeout' | 
 interface SharedFields extends Partial<
   Omit<TaskSpec, 'load' | 'request' | 'steps' | 'scenarios' | 'transport' | 'auth' | 'tags' | 'vars' | 'env' | 'data'>
 > {
-  auth?: AuthInput
+  auth?: AuthInput | 'none'
   tags?: Record<string, Value>
   vars?: Record<string, Value>
   env?: Record<string, Value>
@@ -69,7 +69,7 @@ type AuthInput = AuthSpec extends infer Spec
     : never
   : never
 
-type StepInput = Omit<StepSpec, 'request'> & { request: RequestInput }
+type StepInput = Omit<StepSpec, 'request' | 'auth'> & { auth?: AuthInput | 'none'; request: RequestInput }
 
 /** A whole task, as in a task file. */
 export interface TaskInput extends SharedFields {

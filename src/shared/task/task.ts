@@ -246,6 +246,8 @@ export interface StepSpec {
    * them as `{{step.name}}`.
    */
   extract?: Record<string, string>
+  /** Replaces the authentication of the task for this step. */
+  auth?: AuthSpec | 'none'
   /** Checks of this step, in addition to those of the task. */
   checks?: string[]
   /**
@@ -342,10 +344,12 @@ export interface FlowChoice {
 export interface ScenarioSpec extends Partial<
   Pick<
     TaskSpec,
-    'request' | 'steps' | 'stepOrder' | 'flow' | 'cookies' | 'pacing' | 'relogin' | 'auth' | 'transport' | 'abortOnFail'
+    'request' | 'steps' | 'stepOrder' | 'flow' | 'cookies' | 'pacing' | 'relogin' | 'transport' | 'abortOnFail'
   >
 > {
   load: LoadSpec
+  /** Replaces the authentication of the task. */
+  auth?: AuthSpec | 'none'
   /** What this scenario executes of the task's script. */
   script?: Pick<ScriptSpec, 'exec' | 'env'>
   /** Added to the checks of the task. `vars`, `draw` and `tags` are added in the same way. */

@@ -66,6 +66,8 @@ export function preferFlags(raw: RawTask, set: { transport: readonly string[]; a
   const scenarios = Object.entries(raw['scenarios']).map(([name, scenario]) => {
     if (!isRecord(scenario)) return [name, scenario] as const
     const own = without(scenario, replaced)
+    // A scenario that is meant to be anonymous must not get the credentials.
+    if (scenario['auth'] === 'none') own['auth'] = 'none'
     for (const [field, keys] of Object.entries(flagged))
       if (isRecord(own[field])) own[field] = without(own[field], keys)
     return [name, own] as const

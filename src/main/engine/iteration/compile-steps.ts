@@ -1,15 +1,11 @@
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { checksOf } from '../../../shared/task/expressions/check.ts'
+import { valuesOfAuth } from '../../../shared/task/request/auth-texts.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { lastingValues, parseThinkTime, stepTasks } from '../../../shared/task/workload/steps.ts'
 import type { EmbeddedSpec, TaskSpec, StepSpec } from '../../../shared/task/task.ts'
-import {
-  stepsWithAuth,
-  valuesOfAuth,
-  variablesUsed,
-  typeNamesUsed,
-} from '../../../shared/task/workload/template-problems.ts'
+import { stepsWithAuth, variablesUsed, typeNamesUsed } from '../../../shared/task/workload/template-problems.ts'
 import { JsonReader } from '../json/json-reader.ts'
 import { Checks } from '../measure/checks.ts'
 import { compileRequest } from '../request/compile-request.ts'
@@ -184,7 +180,7 @@ function compileEachStep(
   const sources = { ...others, data: values.data }
   return spec.steps.map((step, i): CompiledStep => {
     const { auth: _auth, ...anonymous } = tasks[i]!
-    const task = withAuth[i] === 'never' ? anonymous : tasks[i]!
+    const task = withAuth[i] === 'never' && step.auth === undefined ? anonymous : tasks[i]!
     const own = seed ^ Math.imul(i, 0x85ebca6b)
     const json = new JsonReader()
     const compile = (from: TaskSpec): Pick<CompiledStep, 'request' | 'text'> => {

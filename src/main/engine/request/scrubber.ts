@@ -6,7 +6,7 @@ import { MASK } from '../../../shared/task/secrets/mask-spec.ts'
 import { maskNamed, maskHeader, secretsInBody } from '../../../shared/task/masking.ts'
 import { spellingsOf, type Spellings } from '../../../shared/task/secrets/secret-spellings.ts'
 import { secretValues, withNamedSecrets } from '../../../shared/task/secrets/secret-columns.ts'
-import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
+import type { TaskSpec, AuthSpec, StepSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { basicOf } from '../transport/common/compiled-request.ts'
 import { secretsOfScript, secretsOfSetup } from '../../../shared/task/secrets/script-secrets.ts'
 import { constantText, type ValueSources } from './variables.ts'
@@ -46,7 +46,12 @@ export function scrubberOfScript(script: Parameters<typeof secretsOfScript>[0]):
 
 /** Names of the extracted values that are secret, because of their own name or of the place where they are sent. */
 export function secretStepValues({ auth, steps = [] }: Pick<Sources, 'auth' | 'steps'>): Set<string> {
-  const places = [...authTexts(auth).map(({ text }) => text), ...steps.flatMap(({ request }) => namedIn(request))]
+  const places = [
+    ...authsOf(auth, steps)
+      .flatMap(authTexts)
+      .map(({ text }) => text),
+    ...steps.flatMap(({ request }) => namedIn(request)),
+  ]
   const sent = places.flatMap((text) => [...text.matchAll(/\bstep\.([\w-]+)/g)].map(([, name]) => name!))
   const extracted = steps.flatMap(({ extract = {} }) => Object.keys(extract))
   return new Set([...sent, ...extracted.filter((name) => maskNamed(name, '') === MASK)])
@@ -98,9 +103,6 @@ function secretsOf({
   setupValues,
 }: Sources): string[] {
   const constant = (text: string): string => constantText(text, { env, vars }) ?? ''
-  const of = (name: string): string => constant(authTexts(auth).find(({ path }) => path === `auth.${name}`)?.text ?? '')
-  const fields = auth === undefined ? [] : SECRET_FIELDS[auth.type].map(of)
-  const basic = auth?.type === 'basic' ? [Buffer.from(`${of('username')}:${of('password')}`).toString('base64')] : []
   const named = [
     ...Object.entries(vars)
       .filter(([name, value]) => maskNamed(name, value) === MASK)
@@ -113,11 +115,20 @@ function secretsOf({
     ...found.flatMap(({ certain, possible }) => [...certain, ...possible]),
     ...Object.values(data).map(withNamedSecrets).flatMap(secretValues).slice(0, MAX_OF_DATA),
     constant(transport.passphrase ?? ''),
-    ...fields,
-    ...basic,
+    ...authsOf(auth, steps).flatMap((one) => secretsOfAuth(one, constant)),
     ...proxySecrets(transport.proxy),
     ...named.filter(({ length }) => length >= MIN_NAMED),
   ]
+}
+
+function authsOf(ofTask: AuthSpec | undefined, steps: readonly StepSpec[]): AuthSpec[] {
+  return [ofTask, ...steps.map(({ auth }) => auth)].filter((auth) => typeof auth === 'object')
+}
+
+function secretsOfAuth(auth: AuthSpec, constant: (text: string) => string): string[] {
+  const of = (name: string): string => constant(authTexts(auth).find(({ path }) => path === `auth.${name}`)?.text ?? '')
+  const basic = auth.type === 'basic' ? [Buffer.from(`${of('username')}:${of('password')}`).toString('base64')] : []
+  return [...SECRET_FIELDS[auth.type].map(of), ...basic]
 }
 
 /** Values in headers, URL and body whose names say that they are secret. */

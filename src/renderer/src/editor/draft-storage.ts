@@ -1,5 +1,5 @@
 import { maskScript, unmaskedScript } from '../../../shared/task/secrets/mask-script.ts'
-import { maskProxy } from '../../../shared/task/secrets/mask-spec.ts'
+import { maskProxy, maskStep } from '../../../shared/task/secrets/mask-spec.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TransportSpec } from '../../../shared/task/task.ts'
 import { draftKey as keyOf } from '../stores/draft-key.ts'
@@ -77,10 +77,12 @@ export function withoutSecrets(form: TaskForm): TaskForm {
     script: form.script && maskScript(form.script),
     transport: withoutKeys(form.transport),
     auth: withoutAuthSecrets(form.auth),
+    steps: withoutStepSecrets(form),
     scenarios: form.scenarios.map((scenario) => ({
       ...scenario,
       transport: scenario.transport && withoutKeys(scenario.transport),
       auth: scenario.auth && withoutAuthSecrets(scenario.auth),
+      steps: withoutStepSecrets(scenario),
     })),
     env: form.env.map(({ name }) => ({ name, value: '' })),
     data: form.data.map((row) =>
@@ -113,6 +115,11 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
     env: draft.env.map(({ name, value }) => ({ name, value: value === '' ? valueOf(name) : value })),
     data: draft.data.map((row) => (row.content === null ? { ...row, content: contentOf(row.name) } : row)),
   }
+}
+
+/** Saving the task restores the masked secrets. */
+function withoutStepSecrets({ steps }: Pick<TaskForm, 'steps'>): TaskForm['steps'] {
+  return steps.map((step) => ({ ...step, rest: maskStep(step.rest) }))
 }
 
 function withoutKeys({ key: _, pfx: __, passphrase: ___, ...transport }: TransportSpec): TransportSpec {

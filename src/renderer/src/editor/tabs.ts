@@ -95,10 +95,7 @@ function selectionIn(form: TaskForm) {
   /** The requests and the load to edit: those of the selected scenario, or of the task. */
   const workload = computed(() => scenario.value ?? form)
   /** The selected scenario's own authentication, or null if it inherits the task's. */
-  const ownAuth = computed(() => {
-    const own = scenario.value?.auth ?? null
-    return own?.type === 'none' && form.auth.type !== 'none' ? null : own
-  })
+  const ownAuth = computed(() => scenario.value?.auth ?? null)
   const auth = computed(() => ownAuth.value ?? form.auth)
   const transport = computed(() => scenario.value?.transport ?? form.transport)
   /** Index of the selected step. */

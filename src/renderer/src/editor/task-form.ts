@@ -1,3 +1,4 @@
+import { defined } from '../../../shared/records.ts'
 import { MASK } from '../../../shared/task/masking.ts'
 import type { Imported } from '../../../shared/contract/contract.ts'
 import { protocolOf, type Protocol } from '../../../shared/task/protocol.ts'
@@ -55,13 +56,15 @@ export function taskForm(spec: TaskSpec): TaskForm {
 }
 
 /** @param spec a task or a scenario. A scenario of a script has no request. */
-function workloadForm(spec: Pick<TaskSpec, 'load'> & Partial<Omit<TaskSpec, 'script'>>): WorkloadForm {
+function workloadForm(spec: Pick<TaskSpec, 'load'> & Partial<Omit<TaskSpec, 'script' | 'auth'>>): WorkloadForm {
   return {
     steps: spec.steps?.map(stepForm) ?? [soleStep(spec.request ?? { method: 'GET', url: '', headers: {} })],
     stepwise: spec.steps !== undefined,
     stepOrder: spec.flow === undefined ? (spec.stepOrder ?? 'sequence') : 'flow',
     flow: flowText(spec.flow ?? []),
     cookies: cookiesForm(spec.cookies),
+    pacing: spec.pacing,
+    relogin: spec.relogin,
     load: loadForm(spec.load),
     checks: (spec.checks ?? []).map(checkRow),
     thresholds: (spec.thresholds ?? []).map(thresholdRow),
@@ -76,7 +79,7 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
     ...workloadForm(spec),
     abortOnFail: spec.abortOnFail ?? task.abortOnFail ?? false,
     startAfter: spec.load.startAfter ?? '',
-    auth: auth === undefined ? null : authForm(auth),
+    auth: auth === undefined ? null : authForm(auth === 'none' ? undefined : auth),
     transport: transport === undefined ? null : { ...transport },
     rest: { ...(vars && { vars }), ...(draw && { draw }), ...(tags && { tags }), ...(script && { script }) },
   }
@@ -105,9 +108,21 @@ export function importInto(
   }
   if (scenario !== undefined && imported.script === null && imported.scenarios.length === 0)
     return importIntoScenario(form, scenario, imported)
-  const { script, steps, stepwise, stepOrder, flow, cookies, auth, transport, scenarios } = imported
+  const { script, steps, stepwise, stepOrder, flow, cookies, pacing, relogin, auth, transport, scenarios } = imported
   const { vars, env, draw, data, load, checks, thresholds, abortOnFail } = imported
-  Object.assign(form, { script, steps, stepwise, stepOrder, flow, cookies, auth, transport, scenarios })
+  Object.assign(form, {
+    script,
+    steps,
+    stepwise,
+    stepOrder,
+    flow,
+    cookies,
+    pacing,
+    relogin,
+    auth,
+    transport,
+    scenarios,
+  })
   if (form.name.trim() === '') form.name = imported.name
   if (format === 'k6' || (format !== 'curl' && isNew)) {
     Object.assign(form, { load, checks })
@@ -121,8 +136,17 @@ export function importInto(
 
 /** Imports into one scenario. Variables and data are merged with those of the task, which other scenarios may use. */
 function importIntoScenario(form: TaskForm, scenario: ScenarioForm, imported: TaskForm): void {
-  const { steps, stepwise, stepOrder, flow, cookies, auth, transport } = imported
-  Object.assign(scenario, { steps, stepwise, stepOrder, flow, cookies, ...(auth.type === 'none' ? {} : { auth }) })
+  const { steps, stepwise, stepOrder, flow, cookies, pacing, relogin, auth, transport } = imported
+  Object.assign(scenario, {
+    steps,
+    stepwise,
+    stepOrder,
+    flow,
+    cookies,
+    pacing,
+    relogin,
+    ...(auth.type === 'none' ? {} : { auth }),
+  })
   const defaults = new Map(Object.entries(emptyForm().transport))
   const settings = Object.entries(transport).filter(([name, value]) => value !== defaults.get(name))
   if (settings.length > 0)
@@ -194,6 +218,8 @@ function scenariosInput(form: TaskForm): unknown {
     stepOrder: ____,
     flow: _____,
     cookies: ______,
+    pacing: _pacing,
+    relogin: _relogin,
     ...shared
   } = specInput({ ...form, scenarios: [] }) as Record<string, unknown>
   const isShared = !form.scenarios.some(
@@ -244,13 +270,21 @@ function scenarioInput(scenario: ScenarioForm, task: TaskForm): Record<string, u
     ...(checks.length === 0 ? {} : { checks: checks.map(checkText) }),
     ...(thresholds.length === 0 ? {} : { thresholds: thresholds.map(thresholdText) }),
     ...(abortOnFail === task.abortOnFail ? {} : { abortOnFail }),
-    ...(auth === null ? {} : authInput(auth)),
+    ...(auth === null ? {} : { auth: 'none', ...authInput(auth) }),
     ...(transport === null ? {} : { transport: { ...NO_HTTP, ...transportInput(transport, protocol) } }),
     ...rest,
   }
 }
 
-function requestsInput({ steps, stepwise, stepOrder, flow, cookies }: StepsForm): Record<string, unknown> {
+function requestsInput({
+  steps,
+  stepwise,
+  stepOrder,
+  flow,
+  cookies,
+  pacing,
+  relogin,
+}: StepsForm): Record<string, unknown> {
   const [first] = steps
   if (!stepwise && first !== undefined) return { request: requestInput(first.request) }
   return {
@@ -258,6 +292,7 @@ function requestsInput({ steps, stepwise, stepOrder, flow, cookies }: StepsForm)
     ...(stepOrder === 'weighted' ? { stepOrder } : {}),
     ...(stepOrder === 'flow' ? { flow: flowInput(flow) } : {}),
     ...cookiesInput(cookies),
+    ...defined<object>({ pacing, relogin }),
   }
 }
 

@@ -1,4 +1,5 @@
-import type { AuthSpec } from '../task.ts'
+import { variablesOf } from '../expressions/template-text.ts'
+import type { AuthSpec, TaskSpec } from '../task.ts'
 
 /** Secret fields of each type of auth; their values are masked. */
 export const SECRET_FIELDS: Record<AuthSpec['type'], readonly string[]> = {
@@ -8,9 +9,23 @@ export const SECRET_FIELDS: Record<AuthSpec['type'], readonly string[]> = {
   oauth2: ['clientSecret'],
 }
 
+/** A task with the authentication of one of its scenarios or steps. @param own undefined: that of the task applies. */
+export function withOwnAuth(task: TaskSpec, own: AuthSpec | 'none' | undefined): TaskSpec {
+  if (own === undefined) return task
+  const { auth: _, ...anonymous } = task
+  return own === 'none' ? anonymous : { ...task, auth: own }
+}
+
+/** The names of the extracted values that `auth` uses. */
+export function valuesOfAuth(auth: TaskSpec['auth']): string[] {
+  return authTexts(auth)
+    .flatMap(({ text }) => variablesOf(text))
+    .flatMap((variable) => (variable.kind === 'step' ? [variable.name] : []))
+}
+
 /** The text fields of an auth, each with its path in the task. */
-export function authTexts(auth: AuthSpec | undefined): { path: string; text: string }[] {
-  return Object.entries(auth ?? {})
+export function authTexts(auth: AuthSpec | 'none' | undefined): { path: string; text: string }[] {
+  return Object.entries(typeof auth === 'object' ? auth : {})
     .filter(([name]) => name !== 'type' && name !== 'in' && name !== 'credentialsIn')
     .map(([name, value]: [string, string]) => ({ path: `auth.${name}`, text: value }))
 }

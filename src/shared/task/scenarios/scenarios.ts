@@ -1,3 +1,4 @@
+import { valuesOfAuth, withOwnAuth } from '../request/auth-texts.ts'
 import { dataForScenario } from '../workload/large-texts.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
 
@@ -14,15 +15,26 @@ export function hasScenarios(spec: TaskSpec): spec is TaskSpec & { scenarios: Re
  * have `load.startAfter`. Returns an empty list for a task without scenarios.
  */
 export function scenarioTasks({ scenarios = {}, data, ...task }: TaskSpec): { name: string; spec: TaskSpec }[] {
+  const needed = valuesOfAuth(task.auth)
+  const logsIn = ({ steps = [] }: ScenarioSpec): boolean =>
+    steps.some(({ extract = {} }) => needed.some((name) => Object.hasOwn(extract, name)))
+  // Like the steps before a login, scenarios without one do not send its token.
+  const withoutLogin = Object.values(scenarios).some(logsIn) ? withOwnAuth(task, 'none') : task
   return Object.entries(scenarios).map(([name, scenario], i) => {
     const rows = dataForScenario(data, i)
-    return { name, spec: { ...scenarioTask(task, name, scenario), ...(rows === undefined ? {} : { data: rows }) } }
+    return {
+      name,
+      spec: {
+        ...scenarioTask(logsIn(scenario) ? task : withoutLogin, name, scenario),
+        ...(rows === undefined ? {} : { data: rows }),
+      },
+    }
   })
 }
 
-function scenarioTask(task: TaskSpec, name: string, { script, ...own }: ScenarioSpec): TaskSpec {
+function scenarioTask(task: TaskSpec, name: string, { script, auth, ...own }: ScenarioSpec): TaskSpec {
   return {
-    ...task,
+    ...withOwnAuth(task, auth),
     ...own,
     name: `${task.name}: ${name}`.slice(0, NAME_CHARACTERS).trimEnd().toWellFormed(),
     checks: [...(own.checks ?? []), ...task.checks],

@@ -4,12 +4,12 @@ import { joinPath } from '../../plain-input.ts'
 import { SECRET_FIELDS } from '../request/auth-texts.ts'
 import { dataPath } from '../data/data-text.ts'
 import { parseTemplate } from '../expressions/template-text.ts'
-import type { AuthSpec, DataSpec, TaskSpec, RequestSpec, ScenarioSpec, TransportSpec } from '../task.ts'
+import type { AuthSpec, DataSpec, TaskSpec, RequestSpec, ScenarioSpec, StepSpec, TransportSpec } from '../task.ts'
 import { maskScript, masksOfScript, unmaskedScript } from './mask-script.ts'
 import { maskAllValues, masksIn, objectOf, ofEach, unmaskedValues, type Plain } from './masked-values.ts'
 import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl, type IsVisible } from '../masking.ts'
 import { hasMasks, maskColumns, unmaskColumns, withNamedSecrets } from './secret-columns.ts'
-import { secretsOfScenario, secretsOfTask, type Secrets } from './stored-scenario.ts'
+import { authOfStep, secretsOfScenario, secretsOfTask, type Secrets } from './stored-scenario.ts'
 import { mapSocketIoTexts } from '../socket-io.ts'
 
 /**
@@ -24,7 +24,7 @@ export function maskSpec(spec: TaskSpec): TaskSpec {
   const { env, auth, transport, script, scenarios, data } = spec
   return {
     ...spec,
-    ...withoutValues(spec),
+    ...(spec.steps === undefined ? {} : { steps: spec.steps.map(maskStep) }),
     ...(data === undefined ? {} : { data: ofEach(data, maskColumns) }),
     transport: maskTransport(transport),
     ...(auth === undefined ? {} : { auth: maskAuth(auth) }),
@@ -38,18 +38,16 @@ function maskScenario(scenario: ScenarioSpec): ScenarioSpec {
   const { auth, transport, script } = scenario
   return {
     ...scenario,
-    ...withoutValues(scenario),
+    ...(scenario.steps === undefined ? {} : { steps: scenario.steps.map(maskStep) }),
     ...(transport === undefined ? {} : { transport: maskTransport(transport) }),
-    ...(auth === undefined ? {} : { auth: maskAuth(auth) }),
+    ...(typeof auth === 'object' ? { auth: maskAuth(auth) } : {}),
     ...(script?.env === undefined ? {} : { script: { ...script, env: maskAllValues(script.env) } }),
   }
 }
 
-/** Removes the values that the setup has extracted, because they are often tokens. */
-function withoutValues({ steps }: Pick<ScenarioSpec, 'steps'>): Pick<ScenarioSpec, 'steps'> {
-  return steps?.some(({ values }) => values !== undefined) === true
-    ? { steps: steps.map(({ values: _, ...step }) => step) }
-    : {}
+/** Also removes the values that the setup has extracted, because they are often tokens. */
+export function maskStep<Step extends Partial<StepSpec>>({ values: _, ...step }: Step): Omit<Step, 'values'> {
+  return typeof step.auth === 'object' ? { ...step, auth: maskAuth(step.auth) } : step
 }
 
 function maskTransport(transport: TransportSpec): TransportSpec {
@@ -69,6 +67,8 @@ function maskTransport(transport: TransportSpec): TransportSpec {
  */
 export function maskStored(spec: TaskSpec, stored: TaskSpec): TaskSpec {
   const choose = (shown: unknown, restored: unknown, real: unknown): unknown => {
+    if (Array.isArray(shown) && Array.isArray(restored) && Array.isArray(real))
+      return shown.map((item, i) => choose(item, restored[i], real[i]))
     const parts = objectOf(shown)
     if (parts === null) return typeof shown === 'string' && restored !== real ? real : shown
     return ofEach(parts, (part, name) => choose(part, objectOf(restored)?.[name], objectOf(real)?.[name]))
@@ -110,11 +110,17 @@ function unmaskedWorkload(given: Plain, stored: Secrets): Plain {
   return {
     ...given,
     ...(script === null ? {} : { script: unmaskedScript(script, stored.script) }),
-    ...(auth === null || stored.auth === undefined ? {} : { auth: unmaskedAuth(auth, stored.auth) }),
+    ...(auth === null || typeof stored.auth !== 'object' ? {} : { auth: unmaskedAuth(auth, stored.auth) }),
+    ...(Array.isArray(given['steps']) ? { steps: given['steps'].map((step) => unmaskedStep(step, stored.steps)) } : {}),
     ...(transport === null || stored.transport === undefined
       ? {}
       : { transport: unmaskedTransport(transport, stored.transport) }),
   }
+}
+
+function unmaskedStep(given: unknown, stored: readonly StepSpec[] = []): unknown {
+  const step = objectOf(given)
+  return step?.['auth'] === undefined ? given : unmaskedWorkload(step, { auth: authOfStep(step, stored) })
 }
 
 function unmaskedData(data: Plain, stored: readonly DataSpec[]): Plain {
@@ -135,14 +141,15 @@ export function maskProblems({ env = {}, scenarios = {}, data = {}, ...task }: T
   )
 }
 
-/** Paths of the masks in a task or scenario. */
+/** Paths of the masks in a task, scenario or step. */
 function masksOf({
+  steps = [],
   script,
   auth,
   transport = {},
-}: Pick<ScenarioSpec, 'script' | 'auth'> & { transport?: Partial<TransportSpec> }): string[] {
+}: Pick<ScenarioSpec, 'script' | 'auth' | 'steps'> & { transport?: Partial<TransportSpec> }): string[] {
   const fields =
-    auth === undefined
+    typeof auth !== 'object'
       ? []
       : SECRET_FIELDS[auth.type]
           .filter((field) => (auth as unknown as Plain)[field] === MASK)
@@ -155,7 +162,8 @@ function masksOf({
     ...keys,
     ...(transport.proxy?.includes(`:${MASK}@`) === true ? ['transport.proxy'] : []),
   ]
-  return [...masksOfScript(script), ...fields, ...ways]
+  const ofSteps = steps.flatMap((step, i) => masksOf(step).map((path) => `steps[${i}].${path}`))
+  return [...masksOfScript(script), ...ofSteps, ...fields, ...ways]
 }
 
 function maskAuth(auth: AuthSpec): AuthSpec {
@@ -224,13 +232,18 @@ export function shareableSpec(spec: TaskSpec): TaskSpec {
 /** The fields of a task or scenario that may contain secrets. */
 type FieldsWithSecrets = Pick<Partial<TaskSpec>, 'request' | 'steps' | 'auth' | 'transport' | 'vars' | 'draw'>
 
-function shareableWorkload({ request, steps, auth, transport, vars, draw }: FieldsWithSecrets): FieldsWithSecrets {
+function shareableWorkload({
+  request,
+  steps,
+  auth,
+  transport,
+  vars,
+  draw,
+}: Pick<ScenarioSpec, keyof FieldsWithSecrets>): FieldsWithSecrets {
   return {
     ...(request === undefined ? {} : { request: shareableRequest(request) }),
-    ...(steps === undefined
-      ? {}
-      : { steps: steps.map((step) => ({ ...step, request: shareableRequest(step.request) })) }),
-    ...(auth === undefined ? {} : { auth: shareableAuth(auth) }),
+    ...(steps === undefined ? {} : { steps: steps.map((step) => ({ ...step, ...shareableWorkload(step) })) }),
+    ...(typeof auth === 'object' ? { auth: shareableAuth(auth) } : {}),
     ...(transport === undefined
       ? {}
       : {
@@ -301,7 +314,7 @@ export function archivedSpec(spec: TaskSpec): TaskSpec {
   }
 }
 
-function archivedWorkload({ request, steps, vars, draw }: FieldsWithSecrets): FieldsWithSecrets {
+function archivedWorkload({ request, steps, vars, draw }: Omit<FieldsWithSecrets, 'auth'>): FieldsWithSecrets {
   const maskValue = (value: string, name: string): string => maskNamed(name, value, hasVariable)
   return {
     ...(request === undefined ? {} : { request: archivedRequest(request) }),

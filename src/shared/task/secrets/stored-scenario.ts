@@ -1,12 +1,12 @@
 import { isSame } from '../../plain-input.ts'
 import { objectOf, type Plain } from './masked-values.ts'
-import type { ScenarioSpec, TaskSpec } from '../task.ts'
+import type { ScenarioSpec, StepSpec, TaskSpec } from '../task.ts'
 
 /**
  * Finds a scenario's secrets in the stored task, even if the scenario was renamed or copied, or is the only one left.
  */
 
-export type Secrets = { [Name in 'auth' | 'transport' | 'script']?: ScenarioSpec[Name] | undefined }
+export type Secrets = { [Name in 'auth' | 'transport' | 'script' | 'steps']?: ScenarioSpec[Name] | undefined }
 
 /**
  * Finds the stored secrets of a scenario: by its name, or else by its first request. Returns none if several scenarios
@@ -32,6 +32,14 @@ export function secretsOfTask(given: Plain, stored: TaskSpec): Secrets {
   return alike.length === 0 ? stored : sharedSecrets(alike, stored)
 }
 
+/** The stored authentication of a step: by its name, or else by its request, unless that is ambiguous. */
+export function authOfStep(given: Plain, stored: readonly StepSpec[]): StepSpec['auth'] {
+  const named = stored.find(({ name }) => name === given['name'])
+  if (named !== undefined) return named.auth
+  const [first, ...others] = stored.filter(({ request }) => request.url === objectOf(given['request'])?.['url'])
+  return others.every(({ auth }) => isSame(auth, first?.auth)) ? first?.auth : undefined
+}
+
 function sendsSame(given: Plain, { request, script }: ScenarioSpec): boolean {
   return isSame(given['request'], request) && objectOf(given['script'])?.['exec'] === script?.exec
 }
@@ -41,6 +49,11 @@ function sharedSecrets(scenarios: readonly [string, ScenarioSpec][], task: TaskS
   return others.every((other) => isSame(other, first)) ? first : {}
 }
 
-function secretsOf({ auth, transport, script }: ScenarioSpec, task: TaskSpec): Secrets {
-  return { auth: auth ?? task.auth, transport: transport ?? task.transport, script }
+function secretsOf({ auth, transport, script, steps }: ScenarioSpec, task: TaskSpec): Secrets {
+  return {
+    auth: auth ?? task.auth,
+    transport: transport ?? task.transport,
+    script,
+    steps: steps?.filter((step) => typeof step.auth === 'object') ?? [],
+  }
 }

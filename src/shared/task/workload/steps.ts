@@ -1,6 +1,7 @@
 import { checksOf, formatCheck } from '../expressions/check.ts'
 import { parseDuration, formatDuration } from '../../duration.ts'
 import type { RateUnit } from '../../format.ts'
+import { withOwnAuth } from '../request/auth-texts.ts'
 import { sumOfFlow } from './flow.ts'
 import { isClosed } from '../load/load.ts'
 import { scenarioOptions, type ScriptSpec } from '../script.ts'
@@ -55,7 +56,7 @@ export function stepTasks(spec: TaskSpec): TaskSpec[] {
   return steps === undefined
     ? [spec]
     : steps.map((step) => ({
-        ...task,
+        ...withOwnAuth(task, step.auth),
         request: step.request,
         checks: [...(step.checks ?? []), ...spec.checks],
         ...(step.follow === false ? { transport: { ...spec.transport, follow: false } } : {}),

@@ -1,6 +1,6 @@
 import { msg } from '../../messages/en/task.ts'
 import { problem } from '../../errors.ts'
-import { authTexts } from '../request/auth-texts.ts'
+import { authTexts, valuesOfAuth } from '../request/auth-texts.ts'
 import { parseExtraction } from '../expressions/extraction.ts'
 import { valuesInFlow } from './flow-problems.ts'
 import { lastingValues } from './steps.ts'
@@ -39,7 +39,8 @@ export function templatesOf(request: RequestSpec): { path: string; text: string 
 
 /** Every variable that a task uses, with those of its scenarios. */
 export function variablesUsed(
-  spec: Pick<TaskSpec, 'request' | 'steps' | 'auth' | 'draw'> &
+  spec: Pick<TaskSpec, 'request' | 'steps' | 'draw'> &
+    Pick<StepSpec, 'auth'> &
     Pick<Partial<TaskSpec>, 'scenarios' | 'checks' | 'flow'>,
 ): Variable[] {
   const workloads = [spec, ...Object.values(spec.scenarios ?? {})]
@@ -50,6 +51,7 @@ export function variablesUsed(
       ),
       ...(steps ?? []).flatMap(extractTexts),
       ...authTexts(auth),
+      ...(steps ?? []).flatMap((step) => authTexts(step.auth)),
       ...drawTexts(draw),
     ])
     .flatMap(({ text }): Variable[] => variablesOf(text))
@@ -111,7 +113,11 @@ export function templateProblems(spec: TaskSpec): Problem[] {
   const known = knownNames(spec)
   const extracted = extractedBefore(spec)
   const ofRequests = requestsOf(spec).flatMap((request, i) => {
-    const problems = problemsOf(templatesOf(request), { ...known, ...extracted[i] }, request)
+    const problems = problemsOf(
+      [...templatesOf(request), ...authTexts(spec.steps?.[i]?.auth)],
+      { ...known, ...extracted[i] },
+      request,
+    )
     return spec.steps === undefined
       ? problems
       : problems.map((problem) => ({ ...problem, path: `steps[${i}].${problem.path}` }))
@@ -154,22 +160,16 @@ function drawProblems({ draw, ...spec }: TaskSpec): Problem[] {
 
 /**
  * For each step, whether the values that `auth` needs are available. Steps before the login that provides a token are
- * sent without `auth`.
+ * sent without `auth`, and so are steps with one of their own.
  */
 export function stepsWithAuth(spec: TaskSpec): ('always' | 'sometimes' | 'never')[] {
   const needed = valuesOfAuth(spec.auth).filter((name) => !Object.hasOwn(spec.setupValues ?? {}, name))
-  return extractedBefore(spec).map(({ step = [], maybe = [] }) => {
+  return extractedBefore(spec).map(({ step = [], maybe = [] }, i) => {
+    if (spec.steps?.[i]?.auth !== undefined) return 'never'
     const uncertain = needed.filter((name) => !step.includes(name))
     if (uncertain.length === 0) return 'always'
     return uncertain.every((name) => maybe.includes(name)) ? 'sometimes' : 'never'
   })
-}
-
-/** The names of the extracted values that `auth` uses. */
-export function valuesOfAuth(auth: TaskSpec['auth']): string[] {
-  return authTexts(auth)
-    .flatMap(({ text }) => variablesOf(text))
-    .flatMap((variable) => (variable.kind === 'step' ? [variable.name] : []))
 }
 
 function extractedIn(steps: readonly StepSpec[]): string[] {

@@ -151,6 +151,8 @@ test('a scenario without its own authentication shows the settings inherited fro
     requireTaskSpec({ auth: ORDINARY.auth, scenarios: { a: workload({ auth: { type: 'bearer', token: 'own' } }) } }),
   )
   form.scenarios[0]!.auth!.type = 'none'
+  expect(createSelection(form).auth.value.type).toBe('none')
+  form.scenarios[0]!.auth = null
   expect(createSelection(form).auth.value).toBe(form.auth)
 })
 

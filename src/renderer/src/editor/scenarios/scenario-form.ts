@@ -120,12 +120,14 @@ function workloadOf({
   stepOrder,
   flow,
   cookies,
+  pacing,
+  relogin,
   checks,
   thresholds,
   load,
   abortOnFail,
 }: WorkloadForm): WorkloadForm {
-  return { steps, stepwise, stepOrder, flow, cookies, checks, thresholds, load, abortOnFail }
+  return { steps, stepwise, stepOrder, flow, cookies, pacing, relogin, checks, thresholds, load, abortOnFail }
 }
 
 function sharedSettings(name: string): Pick<ScenarioForm, 'name' | 'startAfter' | 'auth' | 'transport' | 'rest'> {

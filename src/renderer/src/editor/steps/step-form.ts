@@ -49,6 +49,9 @@ export interface StepsForm {
   /** JSON text. It is used only with the order `flow`, but not cleared when another order is selected. */
   flow: string
   cookies: Cookies
+  /** The editor has no controls for these two, and keeps them as they are. */
+  pacing?: TaskSpec['pacing']
+  relogin?: TaskSpec['relogin']
   /** Checks of every response. */
   checks: CheckRow[]
   thresholds: ThresholdRow[]
