@@ -74,7 +74,7 @@ export class GroupReader {
 
   /** @param beside thread groups that are executed once before or after the run. */
   open(group: PlanElement, beside: readonly PlanElement[]): OpenGroup {
-    const { plan, values, notes, used, parts } = this.#context
+    const { plan, values, used, parts } = this.#context
     const extracted = new Set(
       extractedBy([...plan.all()], values, used).flatMap(({ name, expression }) => (expression === null ? [] : [name])),
     )
