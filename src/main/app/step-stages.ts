@@ -9,6 +9,7 @@ import { hasSteps, setupValues } from '../../shared/task/workload/steps.ts'
 import type { StepSpec, TaskSpec } from '../../shared/task/task.ts'
 import type { TryListener } from '../../shared/contract/try-event.ts'
 import type { NodeLog } from './request-log.ts'
+import { typeNamesUsed } from '../../shared/task/workload/template-problems.ts'
 
 type StepTask = TaskSpec & { steps: StepSpec[] }
 
@@ -115,7 +116,8 @@ export class StepStages {
     const { stepOrder: _, flow: __, ...task } = spec
     const { executeOnce } = await import('../engine/try/try-once.ts')
     const log = this.#requestLog?.target({ run: runId, scenario: scenario ?? null, stage })
-    const known = stage === 'setup' ? {} : { setupValues: setupValues(spec.steps) }
+    const types = Object.fromEntries(typeNamesUsed(spec).map((name) => [name, null]))
+    const known = { setupValues: stage === 'setup' ? types : setupValues(spec.steps) }
     const { steps: results = [] } = await executeOnce(
       { ...task, steps, ...known },
       await this.#allowedHosts(),

@@ -30,6 +30,7 @@ import { useAwakeClock } from '../system/awake-clock.ts'
 import type { ThreadLog } from './threads/thread-log.ts'
 import { useLocalIps } from '../system/local-ips.ts'
 import { watchLanes } from './transport/used-lanes.ts'
+import { requestValues } from './request/drawn-values.ts'
 
 /** Entry point of an engine thread: builds its parts, then executes the commands of the engine. */
 
@@ -134,8 +135,9 @@ async function laneForRequest(
   data: Map<string, DataCursor>,
   userPlan: UserPlan,
 ): Promise<RecordedLane> {
-  const request = compileRequest(spec, { seed, data, token: () => tokens[0]! })
-  const checks = new Checks(checksOf(spec))
+  const values = requestValues(spec, seed, data)
+  const request = compileRequest(spec, { ...values, token: () => tokens[0]! })
+  const checks = new Checks(checksOf(spec), undefined, values)
   const recorded = {
     checks,
     method: request.method,

@@ -42,6 +42,16 @@ describe('a JMeter plan', () => {
     expect(spec.steps![1]!.checks).toEqual([check])
   })
 
+  it.each([
+    ['"${id}" == "${salt}"', 'step.id == "pepper"'],
+    ['${__jexl3(${id} >= ${id})}', 'step.id >= "{{step.id}}"'],
+  ])('keeps the condition %s', async (written, condition) => {
+    const { spec } = await afterLogin(
+      element('IfController', 'If', { 'IfController.condition': written }, http('next', 'GET /')),
+    )
+    expect(spec.flow![1]).toMatchObject({ if: condition })
+  })
+
   it('hashes like __digest and __MD5', async () => {
     const { spec } = await afterLogin(
       http('next', 'POST /', rawBody('${__digest(SHA-256,a"b,${salt},true,)} ${__MD5(${salt})}')),

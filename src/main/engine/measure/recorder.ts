@@ -80,7 +80,15 @@ export class Recorder implements LaneSink {
   #startedAt = 0
   #warmupEndsAt = -Infinity
   /** Reused for all responses, so that checking allocates nothing. */
-  readonly #exchange: Exchange = { status: 0, head: null, body: null, bytesReceived: 0, responseTimeMs: 0, grpc: null }
+  readonly #exchange: Exchange = {
+    n: 0,
+    status: 0,
+    head: null,
+    body: null,
+    bytesReceived: 0,
+    responseTimeMs: 0,
+    grpc: null,
+  }
 
   constructor(options: RecorderOptions) {
     this.#options = options
@@ -195,6 +203,7 @@ export class Recorder implements LaneSink {
     grpc: GrpcOutcome | null = null,
   ): void {
     const exchange = this.#exchange
+    exchange.n = n
     exchange.status = status
     exchange.head = head
     exchange.body = body

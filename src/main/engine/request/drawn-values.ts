@@ -62,9 +62,7 @@ export function requestValues(spec: TaskSpec, seed: number, data: ValueSources['
   const hasTime = Object.values(spec.draw ?? {})
     .flatMap(variablesOf)
     .some(({ kind }) => kind === 'now' || kind === 'date')
-  const isReadLater = [...expressionVariables(spec), ...variablesOf(spec.request.expect ?? '')].some(
-    (variable) => variable.kind === 'data' && variable.data === DRAWN,
-  )
+  const isReadLater = expressionVariables(spec).some((variable) => variable.kind === 'data' && variable.data === DRAWN)
   return drawn && hasTime && isReadLater
     ? { ...sources, data: new Map([...data, [DRAWN, remembering(drawn)]]) }
     : sources

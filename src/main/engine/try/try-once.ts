@@ -3,7 +3,6 @@ import { texts } from '../../../shared/messages/message.ts'
 import type { TryResult } from '../../../shared/contract/contract.ts'
 import { parseDuration } from '../../../shared/duration.ts'
 import { checksOf } from '../../../shared/task/expressions/check.ts'
-import type { Check } from '../../../shared/task/expressions/check.ts'
 import { hasSteps } from '../../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { openData } from '../../data/open-data.ts'
@@ -12,7 +11,7 @@ import type { Exchange } from '../measure/checks.ts'
 import { ContentDecoder } from '../measure/content-decoder.ts'
 import { compileRequest } from '../request/compile-request.ts'
 import { mayLoadFor, mayReachFor } from '../request/destination.ts'
-import { withDrawn } from '../request/drawn-values.ts'
+import { withDrawn, requestValues } from '../request/drawn-values.ts'
 import { withDescriptor } from '../request/reflection.ts'
 import { withoutSecrets, scrubberOf, secretsOfRows } from '../request/scrubber.ts'
 import { cursorsOf, type ValueSources } from '../request/variables.ts'
@@ -101,9 +100,10 @@ async function attempt(
       watch,
     })
   const spec = await withDescriptor(given, token)
-  const request = compileRequest(spec, { seed: randomInt(2 ** 32), data, token: () => token })
+  const values = requestValues(spec, randomInt(2 ** 32), data)
+  const request = compileRequest(spec, { ...values, token: () => token })
   const choice = await decideLane(spec, request)
-  const checks = checksOf(spec)
+  const checks = new Checks(checksOf(spec), undefined, values)
   const phases: Pick<Timings, 'dnsMs' | 'connectMs' | 'tlsMs'> = { dnsMs: null, connectMs: null, tlsMs: null }
   const options = optionsOf(spec, checks)
   let sent: TryResult['sent']
@@ -125,9 +125,9 @@ async function attempt(
       },
     ),
     new ContentDecoder(options.maxBodyBytes),
-    new Checks(checks).readsBody,
+    checks.readsBody,
   )
-  const judged = exchange === null ? [] : judge(checks, exchange)
+  const judged = exchange === null ? [] : judge(checksOf(spec), exchange, checks.filled(FIRST))
   return {
     lane: choice,
     ok: error === null && judged.every((check) => check.ok),
@@ -143,12 +143,12 @@ async function attempt(
 
 function optionsOf(
   { transport }: TaskSpec,
-  checks: Check[],
+  checks: Checks,
 ): Pick<LaneOptions, 'timeoutMs' | 'keepAlive' | 'maxBodyBytes'> {
   return {
     timeoutMs: parseDuration(transport.timeout) ?? 10_000,
     keepAlive: transport.keepAlive,
-    maxBodyBytes: Math.max(SHOWN_BODY_BYTES + 1, new Checks(checks).maxBodyBytes),
+    maxBodyBytes: Math.max(SHOWN_BODY_BYTES + 1, checks.maxBodyBytes),
   }
 }
 

@@ -32,17 +32,19 @@ export function bodyOf(exchange: Exchange | null): Pick<TryResult, 'body' | 'bod
   return { body: body.toString('utf8', 0, SHOWN_BODY_BYTES), bodyBytes, truncated }
 }
 
-/** Returns the result of each check, with the value it found. */
-export function judge(checks: Check[], exchange: Exchange): TryResult['checks'] {
-  return checks.map((check) => {
+/** Returns the result of each check, with the value it found. @param filled see {@link Checks.filled}. */
+export function judge(
+  checks: Check[],
+  exchange: Exchange,
+  filled: readonly (Check | null)[] = checks,
+): TryResult['checks'] {
+  return filled.map((check, i) => {
+    const expression = formatCheck(checks[i]!)
+    if (check === null) return { expression, ok: false, actual: '' }
     const ok = new Checks([check]).judge(exchange, new Float64Array(1), new Float64Array(1)) === null
     const found = actualOf(check, exchange)
     const failsOnBody = !ok && examinesBody(check)
-    return {
-      expression: formatCheck(check),
-      ok,
-      ...texts({ actual: failsOnBody ? withBodyLimit(found, exchange) : found }),
-    }
+    return { expression, ok, ...texts({ actual: failsOnBody ? withBodyLimit(found, exchange) : found }) }
   })
 }
 

@@ -1,7 +1,8 @@
 import { piecesOf } from './expressions.ts'
 import type { PlanValues } from './values.ts'
+import { hasVariables } from '../../../shared/task/expressions/template-text.ts'
 
-/** Conditions of If and While controllers. Only comparisons of one variable with a fixed value are supported. */
+/** Conditions of If and While controllers. Only comparisons of one variable with a value are supported. */
 
 export type PlanCondition =
   /** `name` is the JMeter variable; `comparison` is the rest of the flow condition, such as `== 1`. */
@@ -10,7 +11,7 @@ export type PlanCondition =
 const LANGUAGES = new Set(['jexl2', 'jexl3', 'groovy', 'javaScript', 'BeanShell'])
 const VARIABLE = String.raw`(?:\$\{([^{}]+)\}|vars\.get\(\s*["']([^"']+)["']\s*\))`
 const COMPARISON = new RegExp(
-  String.raw`^\s*(["']?)${VARIABLE}\1\s*(===?|!==?|<=?|>=?)\s*(?:"([^"]*)"|'([^']*)'|(-?\d+(?:\.\d+)?|true|false|null))\s*;?\s*$`,
+  String.raw`^\s*(["']?)${VARIABLE}\1\s*(===?|!==?|<=?|>=?)\s*(?:"([^"]*)"|'([^']*)'|(-?\d+(?:\.\d+)?|true|false|null)|${VARIABLE})\s*;?\s*$`,
 )
 const EQUALS = new RegExp(String.raw`^\s*(!?)\s*(["']?)${VARIABLE}\2\.equals\(\s*["']([^"']*)["']\s*\)\s*$`)
 
@@ -29,7 +30,24 @@ export function readCondition(
   const compared = withoutCount(comparisonIn(text, language === 'javaScript'))
   if (compared === null) return null
   const known = isExtracted(compared.name) ? null : values.fixed(`\${${compared.name}}`)
+  if (typeof compared.value === 'string' && compared.value.includes('${')) {
+    const value = otherValue(compared.value, values, isExtracted)
+    if (value === null || (known !== null && hasVariables(value))) return null
+    compared.value = /^-?(?:0|[1-9]\d{0,14})(?:\.\d+)?$/.test(value) && known === null ? Number(value) : value
+  }
   return known === null ? { name: compared.name, comparison: comparisonText(compared) } : holds(known, compared)
+}
+
+/** Translates the right side of a comparison. Null unless all its variables are extracted or fixed. */
+function otherValue(text: string, values: PlanValues, isExtracted: (name: string) => boolean): string | null {
+  const texts = piecesOf(text).map((piece) => {
+    if (typeof piece === 'string') return piece
+    if ('call' in piece) return values.fixed(piece.written)
+    return isExtracted(piece.variable)
+      ? `{{step.${values.nameOf(piece.variable)}}}`
+      : values.fixed(`\${${piece.variable}}`)
+  })
+  return texts.includes(null) ? null : texts.join('')
 }
 
 interface Comparison {
@@ -63,13 +81,16 @@ function comparisonIn(text: string, isJavaScript: boolean): Comparison | null {
   }
   const match = COMPARISON.exec(text)
   if (match === null) return null
-  const [, quote, braces, get, operator = '', double, single, bare] = match
+  const [, quote, braces, get, operator = '', double, single, bare, otherBraces, otherGet] = match
+  const other = otherBraces ?? otherGet
+  if (other !== undefined)
+    return { name: (braces ?? get)!.trim(), operator: operator.slice(0, 2), value: `\${${other}}` }
   // JavaScript compares a string and a boolean as numbers: "0" == false.
   if (isJavaScript && quote !== '' && operator.length === 2 && (bare === 'true' || bare === 'false'))
     return { name: (braces ?? get)!.trim(), operator, value: Number(bare === 'true') }
   const value = double ?? single ?? (bare === 'null' ? null : bare === 'true' || bare === 'false' ? bare : Number(bare))
   // JMeter leaves an unset variable unexpanded, so a comparison with `${name}` tests for a missing value.
-  const isMissing = value === null || value === '' || (typeof value === 'string' && /^\$\{[^{}]+\}$/.test(value))
+  const isMissing = value === null || value === '' || String(value).replace(/^\\/, '') === `\${${braces ?? get}}`
   return { name: (braces ?? get)!.trim(), operator: operator.slice(0, 2), value: isMissing ? null : value }
 }
 
