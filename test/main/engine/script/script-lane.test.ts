@@ -9,6 +9,7 @@ import { certificates } from '../../../support/certificates.ts'
 import { closing, portOf } from '../../../support/closing.ts'
 import { get, runScript } from '../../../support/script-run.ts'
 import { TIMEOUT } from '../../../support/until.ts'
+import { MAX_SERVERS_PER_USER } from '../../../../src/main/engine/transport/common/user-connections.ts'
 
 /** Runs scripts on the script lane, against servers of node:http and node:http2 on loopback. */
 
@@ -34,18 +35,28 @@ const rate = (perSecond, requests) => ({ rate: perSecond, requests })
 const users = (connections, requests) => ({ connections, requests })
 
 describe('a script', () => {
-  it('keeps connections to a limited number of hosts, and can return to the others', async () => {
-    const { url, sockets, server } = await startServer()
-    server.keepAliveTimeout = 0
-    const to = (host) => get(url.replace('127.0.0.1', `h${host}.localhost`))
-    const { aggregate } = await runScript(users(1, 1), async (host) => {
-      for (let n = 0; n < MAX_LANES + 50; n++) await host.send(to(n))
-      await host.send(to(0))
-      await vi.waitFor(() => expect([...sockets].filter((one) => !one.destroyed)).toHaveLength(MAX_LANES), TIMEOUT)
-    })
-    expect(aggregate.errors()).toEqual([])
-    expect(sockets.size).toBe(MAX_LANES + 51)
-  })
+  it.each([
+    ['shared', MAX_LANES],
+    ['user', MAX_SERVERS_PER_USER],
+  ])(
+    'keeps connections to a limited number of hosts, and can return to the others (%s)',
+    async (connectionScope, most) => {
+      const { url, sockets, server } = await startServer()
+      server.keepAliveTimeout = 0
+      const to = (host) => get(url.replace('127.0.0.1', `h${host}.localhost`))
+      const { aggregate } = await runScript(
+        users(1, 1),
+        async (host) => {
+          for (let n = 0; n < most + 50; n++) await host.send(to(n))
+          await host.send(to(0))
+          await vi.waitFor(() => expect([...sockets].filter((one) => !one.destroyed)).toHaveLength(most), TIMEOUT)
+        },
+        { transport: { connectionScope } },
+      )
+      expect(aggregate.errors()).toEqual([])
+      expect(sockets.size).toBe(most + 51)
+    },
+  )
 
   it('is warned if a body is cut off', async () => {
     const { url } = await startServer((_, response) => response.end(Buffer.alloc(65 * 2 ** 20)))
