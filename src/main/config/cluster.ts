@@ -16,7 +16,7 @@ import {
   type Source,
   type ValueSources,
 } from './sources.ts'
-import { parseAddressRanges } from '../../shared/address-ranges.ts'
+import { parseAddressRanges } from '../../shared/task/request/address-ranges.ts'
 
 /** The cluster that this process joins, and its settings as a node. */
 export interface ClusterConfig {

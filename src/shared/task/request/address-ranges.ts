@@ -1,4 +1,4 @@
-import { bitsOf } from './task/request/allowed-hosts.ts'
+import { bitsOf } from './allowed-hosts.ts'
 
 /** Consecutive IP addresses. They are never listed, because an IPv6 network has too many. */
 export interface AddressRange {
