@@ -246,6 +246,14 @@ test('a warning names the limit of iterations in progress if arrivals were dropp
   )
 })
 
+test('a warning names a pool of users that is too small', () => {
+  const load = { rate: 100, duration: '1s', userPool: 5 }
+  const run = new RunAggregate(spec(load, []), compileLoad(load))
+  run.add('a', sample(0, { response: times(60, 2000), dropped: 40 }, { inFlight: 5 }))
+  run.closeSecond(0)
+  expect(summaryFor(run).ending.warnings[0].text).toMatch(/with 5 iterations in progress.*userPool/)
+})
+
 test('a warning names the target if it is so slow that the default limit of iterations is reached', () => {
   const load = { rate: 100, duration: '10s' }
   const run = new RunAggregate(spec(load, []), compileLoad(load))
