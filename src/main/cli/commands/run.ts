@@ -10,7 +10,6 @@ import { saveCompiledCode } from '../../system/code-cache.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { taskOf } from '../input/task.ts'
 import { isScript as namesScript } from '../input/task-source.ts'
-import type { RequestLogFlags } from '../input/request-log-flags.ts'
 import { EXIT, exitCodeOf, exitCodeOfSignal } from '../output/exit-codes.ts'
 import { openOutputs, type Outputs } from '../output/outputs.ts'
 import { languageOf, painter } from '../output/terminal.ts'
@@ -68,7 +67,7 @@ export async function executeTask(taskId: string, flags: RunFlags, entries: Entr
 }
 
 /** Runs the task, and repeats it if `--fail-on worse` needs more runs to decide. Resolves with the exit code. */
-async function follow(app: App, taskId: string, flags: RunFlags & RequestLogFlags, outputs: Outputs): Promise<number> {
+async function follow(app: App, taskId: string, flags: RunFlags, outputs: Outputs): Promise<number> {
   const language = languageOf(flags.lang)
   const { spec } = await app.api['task.get']({ id: taskId })
   if (app.address !== null && flags.requestLog !== undefined && flags.quiet !== true)

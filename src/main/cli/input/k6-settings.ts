@@ -6,6 +6,7 @@ import { lineFinder, optionProblems } from '../../app/script-options.ts'
 import { K6_SETTINGS, longFlag, type K6Flags, type K6Setting } from './k6-flags.ts'
 import { readBytes } from './named-files.ts'
 import { readYaml, savedText, type Fields } from './task-source.ts'
+import { msg } from '../../../shared/messages/en/imports.ts'
 
 /**
  * Combines the settings of a script in the order of k6. From highest to lowest priority: flags, environment variables,
@@ -30,7 +31,8 @@ export function k6SettingsOf(flags: K6Flags = {}, env: NodeJS.ProcessEnv, notes:
     const texts = flags[name] ?? [env[variable]?.trim() || []].flat()
     if (texts.length === 0) continue
     const source = flags[name] === undefined ? variable : longFlag(setting.flags!)
-    if (ignored === 'warning') notes.push({ path: source, message: 'This k6 setting has no effect here.' })
+    if (name === 'consoleOutput') notes.push({ path: source, message: msg('imports.skipped.debugging').text })
+    else if (ignored === 'warning') notes.push({ path: source, message: 'This k6 setting has no effect here.' })
     if (ignored !== undefined) continue
     settings.values[name] = valueOf(setting, texts, source)
     settings.sources[name] = source

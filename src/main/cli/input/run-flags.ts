@@ -4,12 +4,13 @@ import { addNodeFlags, collect, type NodeFlags } from './cluster-flags.ts'
 import type { DataFlags } from './data-flags.ts'
 import { addK6Flags, type K6Flags } from './k6-flags.ts'
 import { CLUSTER_GROUP, FLAG_GROUPS, type FlagRow } from './run-flag-groups.ts'
+import type { RequestLogFlags } from './request-log-flags.ts'
 
 /**
  * Flags of `run` and `demo` as commander returns them. They stay text, so that parseTaskSpec validates them like a task
  * file.
  */
-export interface RunFlags extends NodeFlags, DataFlags {
+export interface RunFlags extends NodeFlags, DataFlags, RequestLogFlags {
   rate?: string
   connections?: string
   duration?: string

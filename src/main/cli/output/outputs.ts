@@ -5,7 +5,6 @@ import type { RunView } from '../../../shared/results/run.ts'
 import type { Point } from '../../../shared/results/summary.ts'
 import { extensionOf } from '../../../shared/task/request/file-type.ts'
 import { comparisonOf, type ExportSource } from '../../report/exports.ts'
-import type { RequestLogFlags } from '../input/request-log-flags.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { formatOfFile } from './file-format.ts'
 import { OUTPUTS, STDOUT, summaryExportOutput, type Output } from './output-table.ts'
@@ -31,7 +30,7 @@ interface WantedOutput {
 }
 
 /** Opens one format on stdout and any number of other outputs. A bad path fails before the first request. */
-export function openOutputs(flags: RunFlags & RequestLogFlags): Outputs {
+export function openOutputs(flags: RunFlags): Outputs {
   const wanted = (flags.out ?? []).map(parseOutput)
   refuseFileOfLog(flags, [...wanted.map(({ target }) => target), flags.summaryExport])
   const printed = printedOutput(flags, wanted)
@@ -62,7 +61,7 @@ async function readableSummary(source: ExportSource, language: Language, color: 
   return renderSummary(source.summary, language, color, await comparisonOf(source), source.spec ?? {})
 }
 
-function refuseFileOfLog({ requestLog }: RequestLogFlags, targets: readonly (string | undefined)[]): void {
+function refuseFileOfLog({ requestLog }: RunFlags, targets: readonly (string | undefined)[]): void {
   if (
     requestLog !== undefined &&
     targets.some((target) => target !== undefined && resolve(target) === resolve(requestLog))
