@@ -1,4 +1,5 @@
 import { parseExtraction } from '../../../shared/task/expressions/extraction.ts'
+import { withVariables } from '../common/check-variables.ts'
 import { escaped, jsonExtraction, onlyGroup } from '../common/extractions.ts'
 import type { ImportNotes } from '../common/notes.ts'
 import { isValidExtraction } from '../common/selectors.ts'
@@ -62,6 +63,17 @@ export function keepingEarlier(extracted: Extracted, isShared: boolean): Extract
   return parsed?.ok === true && parsed.extraction.otherwise === undefined
     ? { ...extracted, expression: `${expression} or keep` }
     : extracted
+}
+
+/**
+ * Turns the variables of the plan in a selector or a JSON path into those of the task. Null if one has no value here.
+ * @param marked see `PlanValues.asserted`.
+ */
+export function withSelectorVariables(expression: string, marked: (text: string) => string | null): string | null {
+  if (!/^(?:css |xpath |\$).*\$\{/s.test(expression)) return expression
+  const pieces = expression.split(/(\$\{[^{}]*\})/).map((piece, i) => (i % 2 === 0 ? piece : marked(piece)))
+  const converted = pieces.includes(null) ? null : withVariables(pieces.join(''))
+  return converted !== null && isValidExtraction(converted) ? converted : null
 }
 
 /** Reports values that a task cannot extract. */

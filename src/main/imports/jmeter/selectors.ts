@@ -8,7 +8,7 @@ const JSOUP_PATTERN = /:matches\(|~=(?!\s*["']?[\w/-]+["']?\s*\])/
 
 /** Returns null if a task has no equivalent. jsoup ignores case in values and texts, and counts siblings from 0. */
 export function jsoupSelector(written: string, attribute: string): string | null {
-  if (attribute.startsWith('abs:') || JSOUP_PATTERN.test(written) || written.includes('${')) return null
+  if (attribute.startsWith('abs:') || JSOUP_PATTERN.test(written)) return null
   const plain = cssSelector(written, attribute)
   if (plain.startsWith('input ')) return plain
   const query = written
@@ -23,11 +23,7 @@ export function jsoupSelector(written: string, attribute: string): string | null
   return cssSelector(query, attribute)
 }
 
-/**
- * Returns null if a task has no equivalent.
- * @param isTidy the plan reads HTML with Tidy, which adds no `tbody` to tables as browsers do.
- */
-export function planXPath(query: string, aliases: string, isTidy: boolean): string | null {
-  if (query.includes('${')) return null
+/** @param isTidy the plan reads HTML with Tidy, which adds no `tbody` to tables as browsers do. */
+export function planXPath(query: string, aliases: string, isTidy: boolean): string {
   return xpathSelector(isTidy ? query.replace(/(\btable(?:\[[^\]]*\])*)\/tr\b/g, '$1/tbody/tr') : query, aliases)
 }

@@ -9,7 +9,14 @@ import type { GroupSize, PlanData } from './data.ts'
 import { isTcp } from './element-kinds.ts'
 import { embeddedIn } from './embedded.ts'
 import { piecesOf } from './expressions.ts'
-import { extractedBy, keepingEarlier, noteMissing, type Extracted, type UsedNames } from './extractors.ts'
+import {
+  extractedBy,
+  keepingEarlier,
+  noteMissing,
+  withSelectorVariables,
+  type Extracted,
+  type UsedNames,
+} from './extractors.ts'
 import type { Sampler } from './flow.ts'
 import { loginOf } from './logins.ts'
 import type { PlanElement } from './plan.ts'
@@ -110,7 +117,7 @@ export class GroupSteps {
       // JMeter pauses before a request, but a task pauses after it. So the pause before the first request is moved to
       // the last step.
       const next = drafts[i + 1] ?? drafts.find(({ name }) => !once.has(name))!
-      const extract = skeleton[i]!.extract!
+      const extract = this.#withVariables(skeleton[i]!.extract!, draft, certain[i]!)
       const asserted = this.#checksOf(draft, certain[i]!)
       const checks = isTcp(draft.element) ? tcpChecks(asserted, draft.element, notes) : asserted
       const thinkTime = thinkTimeOf(next.pause)
@@ -125,6 +132,21 @@ export class GroupSteps {
       }
     })
     return { steps, flow: order, auths: drafts.map((draft) => this.#authOf(draft)) }
+  }
+
+  #withVariables(
+    extract: Record<string, string>,
+    draft: Draft,
+    isKnown: (name: string) => boolean,
+  ): Record<string, string> {
+    const { values, notes } = this.#context
+    const { place } = this.#sourceOf(draft, isKnown)
+    const entries = Object.entries(extract).map(([name, written]): [string, string] => {
+      const expression = withSelectorVariables(written, (text) => values.asserted(text, place, () => false))
+      if (expression === null) notes.skip(`${draft.element.place}: ${name}`, 'extraction')
+      return [name, expression ?? written]
+    })
+    return Object.fromEntries(entries)
   }
 
   #checksOf(draft: Draft, isKnown: (name: string) => boolean): string[] {

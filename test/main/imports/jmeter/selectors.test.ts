@@ -47,6 +47,16 @@ describe('a selector of a JMeter plan', () => {
     expect(all!.find(page, null, 0)).toBe(JSON.stringify(expected))
   })
 
+  it('can use a value of an earlier request', async () => {
+    const { spec, skipped } = await importGroup(
+      http('A', 'GET /a', {}, css('a', 'id')),
+      http('B', 'GET /b', {}, xpath("//a[@id='${v}']")),
+      http('C', 'GET /c/${v}'),
+    )
+    expect(skipped).toEqual([])
+    expect(spec.steps![1]!.extract).toEqual({ v: `xpath "//a[@id='{{step.v}}']"` })
+  })
+
   it('becomes a check in an assertion', async () => {
     const { spec, skipped } = await importGroup(
       http(
@@ -69,11 +79,13 @@ describe('a selector of a JMeter plan', () => {
     ])
   })
 
-  it.each([css('a:matches(one)', 'href'), css('a', 'abs:href'), xpath("//a[matches(., 'o')]/@href")])(
-    'is reported if only the libraries of JMeter know it',
-    async (extractor) => {
-      const result = await importGroup(http('A', 'GET /a', {}, extractor), http('B', 'GET /b/${v}'))
-      expect(Object.values(skippedOf(result))).toContain('extraction')
-    },
-  )
+  it.each([
+    css('a:matches(one)', 'href'),
+    css('a', 'abs:href'),
+    css('a[id=${unknown}]', 'href'),
+    xpath("//a[matches(., 'o')]/@href"),
+  ])('is reported if a task cannot run it', async (extractor) => {
+    const result = await importGroup(http('A', 'GET /a', {}, extractor), http('B', 'GET /b/${v}'))
+    expect(Object.values(skippedOf(result))).toContain('extraction')
+  })
 })
