@@ -6,16 +6,19 @@ import type { DataSpec, TaskSpec } from '../../shared/task/task.ts'
 import { RowScanner } from './row-scanner.ts'
 import { RowIndex, type SharedRows } from './row-table.ts'
 import { keepScanned, scanFile, scannedBefore, type ScannedFile } from './scan-file.ts'
+import { uploadsOf } from '../../shared/task/request/uploads.ts'
+import { verifyUploads } from './upload-files.ts'
 
 /**
  * Prepares the data files of a task for reading rows by number, on the machine that sends the load. Throws AppError
- * `bad-input` for a file that is missing or differs from the one the task was created with.
+ * `bad-input` for a data file or an upload that is missing or differs from the one the task was created with.
  * @param onNote is called if a file was read in a way that its author may not expect, once per version of the file.
  */
 export async function openData(
-  { data = {} }: Pick<TaskSpec, 'data'>,
+  { data = {}, ...task }: Pick<Partial<TaskSpec>, 'data' | 'request' | 'steps'>,
   onNote: (note: Problem) => void = () => undefined,
 ): Promise<SharedRows[]> {
+  await verifyUploads(uploadsOf(task))
   const rows: SharedRows[] = []
   for (const [name, spec] of Object.entries(data)) rows.push(await openOne(name, spec, onNote))
   return rows

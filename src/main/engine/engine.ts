@@ -33,6 +33,7 @@ import type { LaneChoice, LaneName } from './transport/common/lane-choice.ts'
 import { localIps } from '../system/local-ips.ts'
 import { UsedLanes } from './transport/used-lanes.ts'
 import { withScopeOfRequest } from '../../shared/task/running/connection-scope.ts'
+import { uploadsOf } from '../../shared/task/request/uploads.ts'
 
 /**
  * If the start time has already passed, the run begins after this delay, so that every thread gets the command in time.
@@ -119,7 +120,9 @@ async function scriptOf(spec: TaskSpec): Promise<Pick<ThreadPlan, 'script'>> {
 
 /** Few tasks have data files, so the code for them is loaded on demand. */
 async function dataOf(spec: TaskSpec, onNote?: (note: Problem) => void): Promise<SharedRows[]> {
-  return spec.data === undefined ? [] : (await import('../data/open-data.ts')).openData(spec, onNote)
+  return spec.data === undefined && uploadsOf(spec).length === 0
+    ? []
+    : (await import('../data/open-data.ts')).openData(spec, onNote)
 }
 
 /** Resolves when the first access token has arrived; null for other authentication. */

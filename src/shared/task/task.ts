@@ -75,6 +75,8 @@ export interface RequestSpec {
   body?: string
   /** Binary body in base64. */
   bodyBase64?: string
+  /** A large file as the body. */
+  upload?: UploadSpec
   /** Fields of an `application/x-www-form-urlencoded` body, not yet encoded. A list sends the field several times. */
   form?: Record<string, string | string[]>
   /** Parts of a `multipart/form-data` body, in order. */
@@ -103,6 +105,14 @@ export interface RequestSpec {
   descriptor?: string
 }
 
+/** A file that is too large to be part of its task. Each node reads it from its own disk. */
+export interface UploadSpec {
+  path: string
+  bytes: number
+  /** SHA-256 of the content, in hex. */
+  hash: string
+}
+
 /** One part of a multipart form: text, or the contents of a file. */
 export interface PartSpec {
   name: string
@@ -110,6 +120,8 @@ export interface PartSpec {
   value?: string
   /** Contents of a file in base64. Files are part of the task, so every node has them. */
   base64?: string
+  /** Takes the place of `base64` for a large file. */
+  upload?: UploadSpec
   filename?: string
   /** Default: none for text, `application/octet-stream` for bytes. */
   contentType?: string

@@ -39,7 +39,7 @@ test('opens the step, the page and the tab that show a problem', () => {
 test('shows other tabs for each protocol', () => {
   expect(tabsOf('tcp', false)).toEqual(['message', 'checks'])
   expect(pagesOf('tcp')).not.toContain('auth')
-  expect(tabsOf('http', true)).not.toContain('answer')
+  expect(tabsOf('http', true)).toContain('answer')
   expect(tabOf('request.expect', 'http')).toBe('answer')
   expect(tabOf('request.expect', 'tcp')).toBe('message')
   expect([pageOf('load.rate'), pageOf('flow[0]'), pageOf('vars.shop'), pageOf('name')]).toEqual([

@@ -249,12 +249,6 @@ describe('a task with steps', () => {
       'Use the body field',
     ],
     [
-      'a stream in a step',
-      { steps: [{ name: 'a', request: { url: 'http://a.test/', stream: 'sse', expect: 'end' } }] },
-      'steps[0].request.stream',
-      'without steps',
-    ],
-    [
       'two bodies',
       { steps: [{ name: 'a', request: { url: 'http://a.test/', body: '', bodyBase64: '' } }] },
       'steps[0].request.bodyBase64',

@@ -14,6 +14,7 @@ import { readFormPart } from '../../imports/curl/form-part.ts'
 import type { RunFlags } from './run-flags.ts'
 import { reasonOf } from './named-files.ts'
 import { assignDefined, mapParts, type Fields, type RawTask } from './task-source.ts'
+import type { UploadSpec } from '../../../shared/task/task.ts'
 
 /** Flags override the request of the task file. */
 export async function applyRequestFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<void> {
@@ -126,7 +127,7 @@ async function applyBodyFlags(request: Fields, flags: RunFlags, problems: Proble
   for (const name of BODIES) delete request[name]
   assignDefined(request, { body: flags.data })
   if (flags.dataFile !== undefined)
-    Object.assign(request, bodyOf(await readBody(flags.dataFile, '--data-file', problems), request))
+    Object.assign(request, bodyOf(await readContent(flags.dataFile, '--data-file', problems), request))
   if (flags.dataUrlencode !== undefined) request['form'] = parseFields(flags.dataUrlencode, problems)
   if (flags.form !== undefined) {
     const parts = await parseParts(flags.form, problems)
@@ -134,7 +135,7 @@ async function applyBodyFlags(request: Fields, flags: RunFlags, problems: Proble
   }
 }
 
-const BODIES = ['body', 'bodyBase64', 'bodyFile', 'form', 'multipart']
+const BODIES = ['body', 'bodyBase64', 'bodyFile', 'upload', 'form', 'multipart']
 
 function parseFields(written: string[], problems: Problem[]): Record<string, string | string[]> {
   const fields: Record<string, string | string[]> = {}
@@ -170,12 +171,13 @@ async function partOf(written: string, problems: Problem[]): Promise<Fields | nu
   const { sign, content, ...given } = part
   if (sign === '') return { ...given, value: content }
   if (sign === '@') return partWithFile({ ...given, file: content }, '--form', process.cwd(), problems)
-  const bytes = await readBody(resolve(content), '--form', problems)
+  const bytes = await readContent(resolve(content), '--form', problems)
+  if (bytes !== null && !Buffer.isBuffer(bytes)) return { contentType: 'text/plain', ...given, upload: bytes }
   return { ...given, value: bytes?.toString('utf8') ?? '' }
 }
 
 /**
- * Reads the files named in the requests of a task. They are sent with the task, so that the nodes do not need them. A
+ * Reads the files named in the requests of a task. Small ones become part of it, so the nodes do not need them. A
  * file that cannot be read is reported with its path in the task.
  */
 export async function readRequestFiles(raw: RawTask, folder: string, problems: Problem[]): Promise<void> {
@@ -232,7 +234,7 @@ async function withFiles(written: Fields, at: string, folder: string, problems: 
   return {
     ...rest,
     ...parts,
-    ...bodyOf(await readBody(resolveWritten(folder, bodyFile), `${at}.bodyFile`, problems), rest),
+    ...bodyOf(await readContent(resolveWritten(folder, bodyFile), `${at}.bodyFile`, problems), rest),
   }
 }
 
@@ -240,37 +242,33 @@ async function partWithFile(part: unknown, at: string, folder: string, problems:
   const { file, ...rest } = part as Fields
   if (typeof part !== 'object' || part === null || typeof file !== 'string') return part as Fields
   const path = resolveWritten(folder, file)
-  const bytes = await readBody(path, at === '--form' ? at : `${at}.file`, problems)
+  const bytes = await readContent(path, at === '--form' ? at : `${at}.file`, problems)
   const type = mimeTypeOf(file)
   return {
     filename: basename(path),
     ...(type === undefined ? {} : { contentType: type }),
     ...rest,
-    base64: bytes?.toString('base64') ?? '',
+    ...(bytes === null || Buffer.isBuffer(bytes) ? { base64: bytes?.toString('base64') ?? '' } : { upload: bytes }),
   }
 }
 
 /** Converts a file to a body. Text stays text, so that variables in it are replaced; other bytes become base64. */
-function bodyOf(bytes: Buffer | null, { headers }: Fields): { body?: string; bodyBase64?: string } {
+function bodyOf(bytes: Buffer | UploadSpec | null, { headers }: Fields): Fields {
   if (bytes === null) return {}
+  if (!Buffer.isBuffer(bytes)) return { upload: bytes }
   const body = textOfFile(bytes, contentTypeOf(Object(headers) as Record<string, string>))
   return body === null ? { bodyBase64: bytes.toString('base64') } : { body }
 }
 
-/** Adds a problem and returns null for a file that cannot be read or is too large. */
-async function readBody(path: string, at: string, problems: Problem[]): Promise<Buffer | null> {
+/** Returns the bytes of a small file, and the description of a large one, which is read while it is sent. */
+async function readContent(path: string, at: string, problems: Problem[]): Promise<Buffer | UploadSpec | null> {
   try {
-    const { size } = await stat(path)
-    if (size <= MAX_BODY_BYTES) return await readFile(path)
-    problems.push({
-      path: at,
-      message: `${path} is too large: it is ${(size / 1024 / 1024).toFixed(1)} MiB, and a request body can be at most 4 MiB.`,
-      hint: 'Use a smaller file.',
-    })
+    if ((await stat(path)).size <= MAX_BODY_BYTES) return await readFile(path)
+    return await (await import('../../data/upload-files.ts')).describeUpload(resolve(path))
   } catch (cause) {
     problems.push({ path: at, message: `cannot read ${path}: ${reasonOf(cause)}.`, hint: 'Check the path.' })
+    return null
   }
-  return null
 }
 
 /**

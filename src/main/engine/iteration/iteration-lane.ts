@@ -18,6 +18,7 @@ import { StepResponses } from './step-responses.ts'
 import { ThinkQueue } from './think-queue.ts'
 import { VirtualUser } from './virtual-user.ts'
 import { stepTarget } from './step-target.ts'
+import { streamSinkOf } from './stream-steps.ts'
 
 /**
  * Limits for all steps together. They may change, so they are read on each use. `maxBodyBytes` is left out because the
@@ -208,6 +209,7 @@ export class IterationLane implements Lane {
       wantsContent: (status, slot) => this.#responses.wantsContent(iterations[slot]!, status),
       ...(this.#loader === null ? {} : { wantsBody: (slot) => iterations[slot]!.file?.canLoad !== false }),
       sent: (_, sentAt, bytes, slot) => this.#sent(iterations[slot]!, sentAt, bytes),
+      ...streamSinkOf(sink, iterations),
       resent: (_, bytes, slot) => sink.resent?.(iterations[slot]!, bytes),
       done: (_, __, headAt, now, status, bytes, head, body, slot) => {
         const iteration = iterations[slot]!

@@ -18,6 +18,7 @@ import type { IterationOptions, IterationLane } from './iteration-lane.ts'
 import type { IterationSink, Iteration, StepFailure } from './iteration.ts'
 import { isTimeout } from '../transport/common/failure.ts'
 import { connectionScopeOf } from '../../../shared/task/running/connection-scope.ts'
+import { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 
 export interface RecordedLaneParts {
   load: LoadPlan
@@ -50,6 +51,7 @@ export async function createRecordedLane(
     ],
     method: spec.request.method,
     url: spec.request.url,
+    streams: steps.some(({ request }) => request.stream !== undefined),
     warmupMs: load.warmupMs,
     scrub: scrubberOf(spec, tokens),
     scrubRows: rowScrubbers(spec, data),
@@ -111,6 +113,10 @@ class IterationRecorder implements IterationSink {
 
   extraReply(dueAt: number): void {
     this.#recorder.extraReply(dueAt)
+  }
+
+  streamTotals(iteration: Iteration): StreamTotal[] {
+    return [this.#recorder.tallyFor(iteration.dueAt).pieces!, (this.#tallyFor(iteration).pieces ??= new StreamTotal())]
   }
 
   judge(iteration: Iteration, exchange: Exchange): CheckFailure | null {

@@ -8,6 +8,7 @@ import type { FileRequest, PageLoad } from './page-load.ts'
 import type { ParallelStep, ParallelSteps } from './parallel-steps.ts'
 import { lacksResponse } from '../../../shared/results/counting/answers.ts'
 import type { VirtualUser } from './virtual-user.ts'
+import type { StreamTotal } from '../../../shared/results/counting/stream-total.ts'
 
 /** Why a step failed. `status` is 0 unless the status itself was wrong, see ErrorTally. */
 export interface StepFailure {
@@ -181,6 +182,8 @@ export interface IterationSink {
   resent?(iteration: Iteration, bytes: number): void
   /** See LaneSink.extraReply. */
   extraReply?(dueAt: number): void
+  /** Where the measurements of the step's stream are recorded. */
+  streamTotals?(iteration: Iteration): StreamTotal[]
   /** Checks the response of the step. Returns why it failed, or null. */
   judge(iteration: Iteration, exchange: Exchange): CheckFailure | null
   /** The step got a response, which passed or failed. Head and body are valid only during the call. */

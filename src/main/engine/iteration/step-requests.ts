@@ -4,6 +4,7 @@ import type { RequestSource, CompiledRequest } from '../transport/common/compile
 import type { CompiledStep } from './compile-steps.ts'
 import type { CookieJar } from '../../../shared/cookies.ts'
 import type { Iteration } from './iteration.ts'
+import { streamPlanFor } from '../transport/streams/stream-reader.ts'
 
 /**
  * Builds the request for an iteration's current step, with its extracted values and cookies. The caller identifies the
@@ -65,6 +66,15 @@ export class StepRequests implements RequestSource {
     if (cookies === '') return own
     const headers = headersWith(own.headers, utf8Of(cookies))
     return { ...own, headers, wire: wireOf(own.method, own.path, headers, own.body) }
+  }
+
+  get streamFor(): RequestSource['streamFor'] {
+    if (this.steps.every(({ request }) => request.stream === undefined)) return undefined
+    return (slot) => {
+      const iteration = this.#enter(slot)
+      const { stream } = this.#stepOf(iteration).request
+      return stream === undefined || iteration.file !== null ? undefined : streamPlanFor(stream, iteration.n)
+    }
   }
 
   isHead(slot: number): boolean {

@@ -5,6 +5,7 @@ import type { JsonLocation, JsonQuery } from '../../content/json-query.ts'
 import { compileJsonQuery } from '../../content/selectors.ts'
 import { NOT_JSON, QUOTE, OPEN_OBJECT, OPEN_ARRAY, TRUE, FALSE, NULL, BACKSLASH } from './json-skip.ts'
 import { JsonWalker, isWalkable, startOfJson, UNDECIDED } from './json-walker.ts'
+import { eventsIn } from './json-events.ts'
 
 const UNREAD = 0
 const WALKED = 1
@@ -31,6 +32,8 @@ export class JsonReader {
   #exactRoot: unknown
   /** The values of one path with all their digits, for {@link textOf}. */
   #exact: { place: number; values: unknown[] | null } | null = null
+  /** If the body is a stream: the text of each value that was selected last. */
+  #eventTexts: (string | null)[] = []
 
   /**
    * Adds a path, before any body is read. Returns its index, to pass to {@link values} and {@link count}. Throws
@@ -63,7 +66,8 @@ export class JsonReader {
 
   /** Returns the values in order; null: the body is not JSON. The first call after {@link turn} reads the body. */
   values(body: Buffer | null, place: number): unknown[] | null {
-    if (body === null || !this.#isJson(body)) return null
+    if (body === null) return null
+    if (!this.#isJson(body)) return this.#valuesInEvents(body, place)
     return this.#state === PARSED
       ? this.#select(this.#root, body, place)
       : this.#walked(body, this.#walker.spans[place]!)
@@ -76,6 +80,7 @@ export class JsonReader {
   textOf(body: Buffer, place: number, value: unknown, index: number): string | null {
     const text = textOfValue(value)
     if (typeof value === 'string' || text === null || !hasLongNumber(text)) return text
+    if (this.#state === REFUSED) return this.#eventTexts[index] ?? text
     if (this.#state === WALKED) {
       const spans = this.#walker.spans[place]!
       return textOfValue(parseExactly(body.toString('utf8', spans[2 * index], spans[2 * index + 1])))
@@ -89,6 +94,7 @@ export class JsonReader {
   writtenTextOf(body: Buffer, place: number, value: unknown, index: number): string | null {
     const text = textOfValue(value)
     if (typeof value === 'string' || text === null) return text
+    if (this.#state === REFUSED) return this.#eventTexts[index] ?? text
     if (this.#state === WALKED) {
       const spans = this.#walker.spans[place]!
       const written = body.toString('utf8', spans[2 * index], spans[2 * index + 1])
@@ -103,7 +109,8 @@ export class JsonReader {
 
   /** Returns the number of values, without creating them. */
   count(body: Buffer | null, place: number): number | null {
-    if (body === null || !this.#isJson(body)) return null
+    if (body === null) return null
+    if (!this.#isJson(body)) return this.#valuesInEvents(body, place)?.length ?? null
     return this.#state === PARSED
       ? (this.#select(this.#root, body, place)?.length ?? null)
       : this.#walker.spans[place]!.length / 2
@@ -115,6 +122,23 @@ export class JsonReader {
     if (query === undefined) return valuesAt(root, this.#paths[place]!)
     this.#exactRoot ??= withBigInts(body) ?? this.#root
     return query(this.#exactRoot)?.map((location) => valueAt(root, location)) ?? null
+  }
+
+  /** Applies a path to each event of a stream. Null if there is no event with JSON. */
+  #valuesInEvents(body: Buffer, place: number): unknown[] | null {
+    let values: unknown[] | null = null
+    this.#eventTexts = []
+    for (const event of eventsIn(body)) {
+      this.turn()
+      if (!this.#isJson(event)) continue
+      values ??= []
+      for (const [i, value] of (this.values(event, place) ?? []).entries()) {
+        values.push(value)
+        this.#eventTexts.push(this.writtenTextOf(event, place, value, i))
+      }
+    }
+    this.#state = REFUSED
+    return values
   }
 
   #isJson(body: Buffer): boolean {

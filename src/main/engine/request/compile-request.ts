@@ -5,7 +5,6 @@ import { protocolOf, isSecureUrl } from '../../../shared/task/protocol.ts'
 import type { TaskSpec, RequestSpec } from '../../../shared/task/task.ts'
 import { hostOf } from '../../../shared/task/request/url-host.ts'
 import { wireOf, basicOf, type CompiledRequest, type CompiledMessage } from '../transport/common/compiled-request.ts'
-import { compilePattern } from '../transport/common/pattern.ts'
 import { connectionOf } from './destination.ts'
 import { withDrawn } from './drawn-values.ts'
 import { compileGrpc } from './grpc-call.ts'
@@ -13,8 +12,9 @@ import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from './http-syntax.ts'
 import { bodyOf, type RequestBody } from './request-body.ts'
 import { markVariables, RequestTemplate } from './request-template.ts'
 import type { ValueSources } from './variables.ts'
-import { withExpectedValues } from './expected-text.ts'
+import { withExpectedValues, withStreamValues } from './expected-text.ts'
 import { compileSocketIo } from './socket-io-request.ts'
+import { sentLength } from '../transport/common/upload.ts'
 
 type Header = [name: string, value: string]
 
@@ -57,6 +57,7 @@ function compileTemplate(spec: TaskSpec, sources: ValueSources): CompiledRequest
 
 function compileFixed(spec: TaskSpec, sources: ValueSources): CompiledRequest {
   const fixed = protocolOf(spec.request.url) === 'tcp' ? compileTcp(spec) : compileHttp(spec, sources.seed)
+  if (fixed.stream !== undefined) return { ...fixed, stream: withStreamValues(fixed.stream, sources) }
   return fixed.message === null ? fixed : { ...fixed, message: withExpectedValues(fixed.message, sources) }
 }
 
@@ -96,7 +97,6 @@ function streamOf({ request }: TaskSpec): Pick<CompiledRequest, 'stream'> {
   if (request.stream === undefined) return {}
   const parsed = parseExpectation(request.expect ?? 'end')
   if (!parsed.ok) throw inputError([{ ...parsed.problem, path: 'request.expect' }])
-  if (parsed.expectation.answer === 'matches') compilePattern(parsed.expectation.text, 'request.expect')
   return { stream: { mode: request.stream, expect: parsed.expectation } }
 }
 
@@ -125,7 +125,7 @@ function implied(spec: TaskSpec, url: URL, body: RequestBody | null): Header[] {
   ]
   if (url.username !== '' || url.password !== '') headers.push(['Authorization', basicOf(url)])
   if (body !== null && body.contentType !== null) headers.push(['Content-Type', body.contentType])
-  if (body !== null) headers.push(['Content-Length', String(body.bytes.length)])
+  if (body !== null) headers.push(['Content-Length', String(sentLength(body.bytes))])
   else if (BODY_EXPECTED.has(spec.request.method)) headers.push(['Content-Length', '0'])
   if (!spec.transport.keepAlive) headers.push(['Connection', 'close'])
   return headers
@@ -159,11 +159,11 @@ function headerProblems([name, value]: Header, body: Buffer | null): Problem[] {
     return [problem(path, msg('template.headerControl', { name }), msg('template.oneLine'))]
   const field = name.toLowerCase()
   if (field === 'transfer-encoding') return [problem(path, msg('template.transferEncoding'), msg('hint.remove'))]
-  if (field === 'content-length' && value !== String(body?.length ?? 0)) {
+  if (field === 'content-length' && value !== String(sentLength(body ?? ''))) {
     return [
       problem(
         path,
-        msg('template.contentLength', { length: value, count: body?.length ?? 0 }),
+        msg('template.contentLength', { length: value, count: sentLength(body ?? '') }),
         msg('template.removeLength'),
       ),
     ]

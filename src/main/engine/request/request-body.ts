@@ -2,6 +2,7 @@ import { contentTypeOf } from '../../../shared/task/request/charset.ts'
 import { formText } from '../../../shared/task/request/form-text.ts'
 import type { RequestSpec, PartSpec } from '../../../shared/task/task.ts'
 import { fieldEncoder, partEncoder, textEncoder } from '../../content/encode-text.ts'
+import { placeholderFor } from '../transport/common/upload.ts'
 
 /** The body of a request. `contentType` is null when the kind of body does not imply one. */
 export interface RequestBody {
@@ -10,13 +11,17 @@ export interface RequestBody {
 }
 
 /** Returns null when there is no body. @param seed of the run: multipart boundaries are the same on every node. */
-export function bodyOf({ headers, body, bodyBase64, form, multipart }: RequestSpec, seed: number): RequestBody | null {
+export function bodyOf(
+  { headers, body, bodyBase64, upload, form, multipart }: RequestSpec,
+  seed: number,
+): RequestBody | null {
   const type = contentTypeOf(headers)
   if (form !== undefined)
     return {
       bytes: Buffer.from(formText(form, fieldEncoder(type) ?? encodeURIComponent), 'latin1'),
       contentType: 'application/x-www-form-urlencoded',
     }
+  if (upload !== undefined) return { bytes: placeholderFor(upload), contentType: null }
   if (multipart !== undefined) return multipartBody(multipart, seed)
   if (bodyBase64 !== undefined) return { bytes: Buffer.from(bodyBase64, 'base64'), contentType: null }
   return body === undefined
@@ -26,10 +31,12 @@ export function bodyOf({ headers, body, bodyBase64, form, multipart }: RequestSp
 
 /** Encodes multipart/form-data (RFC 7578). */
 function multipartBody(parts: readonly PartSpec[], seed: number): RequestBody {
-  const contents = parts.map(({ value = '', base64, contentType = '' }) =>
-    base64 === undefined
-      ? (partEncoder(contentType, value)?.(value) ?? Buffer.from(value, 'utf8'))
-      : Buffer.from(base64, 'base64'),
+  const contents = parts.map(({ value = '', base64, upload, contentType = '' }) =>
+    upload !== undefined
+      ? placeholderFor(upload)
+      : base64 === undefined
+        ? (partEncoder(contentType, value)?.(value) ?? Buffer.from(value, 'utf8'))
+        : Buffer.from(base64, 'base64'),
   )
   const boundary = boundaryFor(contents, seed)
   const bytes = Buffer.concat([
@@ -51,8 +58,8 @@ function boundaryFor(contents: readonly Buffer[], seed: number): string {
   }
 }
 
-function headOf({ name, base64, filename, contentType }: PartSpec): string {
-  const type = contentType ?? (base64 === undefined ? null : 'application/octet-stream')
+function headOf({ name, base64, upload, filename, contentType }: PartSpec): string {
+  const type = contentType ?? ((base64 ?? upload) === undefined ? null : 'application/octet-stream')
   return `Content-Disposition: form-data; name="${quoted(name)}"${filename === undefined ? '' : `; filename="${quoted(filename)}"`}\r\n${type === null ? '' : `Content-Type: ${type}\r\n`}`
 }
 

@@ -2,7 +2,7 @@ import { authTexts } from '../../../shared/task/request/auth-texts.ts'
 import { findHeader, writtenHeaderName } from '../../../shared/task/request/header-name.ts'
 import type { RequestSpec, AuthSpec } from '../../../shared/task/task.ts'
 import { templatesOf } from '../../../shared/task/workload/template-problems.ts'
-import { hasVariables, parseTemplate } from '../../../shared/task/expressions/template-text.ts'
+import { hasVariables, parseTemplate, variablesIn } from '../../../shared/task/expressions/template-text.ts'
 import type { Variable } from '../../../shared/task/expressions/template-text.ts'
 import { textEncoder } from '../../content/encode-text.ts'
 import { wireOf } from '../transport/common/compiled-request.ts'
@@ -24,6 +24,10 @@ import { constantOf, valueOf } from './variables.ts'
 import type { Credential, ValueSources } from './variables.ts'
 import { SignedValues } from './signing.ts'
 import { typeNameOf } from '../../../shared/task/expressions/value-types.ts'
+import { sentLength } from '../transport/common/upload.ts'
+import { uploadsOf } from '../../../shared/task/request/uploads.ts'
+import { inputError, problem } from '../../../shared/errors.ts'
+import { msg } from '../../../shared/messages/en/data.ts'
 
 /**
  * A request in which every variable is replaced by a unique placeholder, called a mark. It is compiled like any other
@@ -201,7 +205,7 @@ export class RequestTemplate implements RequestSource {
     this.#signed?.next()
     if (this.#body === null) return this.#beforeLength.render(n) + this.#fixedBody
     const body = this.#body.render(n)
-    return this.#beforeLength.render(n) + String(body.length) + this.#afterLength.render(n) + body
+    return this.#beforeLength.render(n) + String(sentLength(body)) + this.#afterLength.render(n) + body
   }
 
   isHead(): boolean {
@@ -234,19 +238,21 @@ export class RequestTemplate implements RequestSource {
     const body = this.#body === null ? fixed.body : Buffer.from(this.#body.render(n), 'latin1')
     const headers = this.#headers.map(({ name, value, isLength }): [string, string] => [
       name,
-      isLength ? String(body?.length ?? 0) : utf8Of(value.render(n)),
+      isLength ? String(sentLength(body ?? '')) : utf8Of(value.render(n)),
     ])
     const path = this.#path.render(n)
     return { ...fixed, path, headers, body, wire: wireOf(fixed.method, path, headers, body) }
   }
 }
 
-function signedValuesOf({ variables }: MarkedRequest, sent: SignedValues['sent']): SignedValues | null {
+function signedValuesOf({ variables, request }: MarkedRequest, sent: SignedValues['sent']): SignedValues | null {
   const digests = variables
     .flatMap((variable): (Variable | Credential | string)[] =>
       variable.kind === 'basic' ? variable.parts : [variable],
     )
     .filter((part) => typeof part === 'object' && 'algorithm' in part)
+  if (uploadsOf({ request }).length > 0 && variablesIn(digests).some(({ kind }) => kind === 'body'))
+    throw inputError([problem('request', msg('upload.signed'), msg('upload.hashBefore'))])
   return digests.length === 0 ? null : new SignedValues(digests, sent)
 }
 

@@ -39,9 +39,9 @@ export function pagesOf(protocol: Protocol): PageName[] {
   return (Object.keys(PAGES) as PageName[]).filter((page) => page !== 'auth' || protocol !== 'tcp')
 }
 
-/** @param stepwise whether the task has steps. Steps cannot stream responses, so they have no Streaming tab. */
+/** @param stepwise whether the task has steps. */
 export function tabsOf(protocol: Protocol, stepwise: boolean): TabName[] {
-  return stepwise ? [...REQUEST_TABS[protocol].filter((tab) => tab !== 'answer'), 'step'] : [...REQUEST_TABS[protocol]]
+  return stepwise ? [...REQUEST_TABS[protocol], 'step'] : [...REQUEST_TABS[protocol]]
 }
 
 /** Returns the parts of the task that a page shows. */

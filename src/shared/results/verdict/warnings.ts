@@ -145,7 +145,8 @@ export function unmeasuredThresholds(thresholds: readonly JudgedThreshold[]): Me
 /** By default, streams count as successful as soon as they end, even if they delivered nothing. */
 function emptyStreams({ spec, results: { stream, ledger } }: WarningInput): Message | null {
   if (spec.scenarios !== undefined || stream?.chunks !== 0 || ledger.completed === ledger.failed) return null
-  return msg(`remark.empty.${spec.request.stream ?? 'grpc'}`)
+  const mode = (spec.steps ?? [spec]).find(({ request }) => request.stream !== undefined)?.request.stream
+  return msg(`remark.empty.${mode ?? 'grpc'}`)
 }
 
 /** If more messages match than were waited for, it is unknown which of them were the replies. */

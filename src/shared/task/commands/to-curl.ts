@@ -88,20 +88,20 @@ function withoutNul(request: RequestSpec): RequestSpec {
  * Sets the method only if curl would choose another one. HEAD needs -I: with -X HEAD, curl would wait for a response
  * body.
  */
-function methodFlag({ method, body, bodyBase64, form, multipart }: RequestSpec): string {
-  const bare = (body ?? bodyBase64 ?? form ?? multipart) === undefined
+function methodFlag({ method, body, bodyBase64, upload, form, multipart }: RequestSpec): string {
+  const bare = (body ?? bodyBase64 ?? upload ?? form ?? multipart) === undefined
   if (method === 'HEAD' && bare) return ' -I'
   const natural = bare ? 'GET' : 'POST'
   return method === natural ? '' : ` -X ${method}`
 }
 
-function headerFlags({ headers, body, bodyBase64 }: RequestSpec): string[] {
+function headerFlags({ headers, body, bodyBase64, upload }: RequestSpec): string[] {
   const lines = Object.entries(headers).flatMap(([name, value]) =>
     [value].flat().map((one) => (one === '' ? `${name};` : `${name}: ${one}`)),
   )
   const typed = writtenHeaderName(headers, 'content-type') !== undefined
   // By default curl sends a body with the content type of a form; "Name:" without a value removes the header.
-  return [...lines, ...((body ?? bodyBase64) === undefined || typed ? [] : ['Content-Type:'])].map(
+  return [...lines, ...((body ?? bodyBase64 ?? upload) === undefined || typed ? [] : ['Content-Type:'])].map(
     (line) => `-H ${quote(line)}`,
   )
 }
@@ -126,7 +126,8 @@ function withKey(url: string, auth: AuthSpec | undefined): string {
   return `${base}${base.includes('?') ? '&' : '?'}${encodeURIComponent(auth.name.toWellFormed())}=${encodeURIComponent(auth.value.toWellFormed())}${fragment}`
 }
 
-function bodyFlags({ body, bodyBase64, form, multipart }: RequestSpec): string[] {
+function bodyFlags({ body, bodyBase64, upload, form, multipart }: RequestSpec): string[] {
+  if (upload !== undefined) return [`--data-binary ${quote(`@${upload.path}`)}`]
   // Encoded here, because versions of curl encode spaces differently.
   if (form !== undefined) return [`--data-raw ${quote(formText(form))}`]
   if (multipart !== undefined)

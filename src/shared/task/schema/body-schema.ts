@@ -1,3 +1,4 @@
+import { z } from 'zod'
 import { msg } from '../../messages/en/request.ts'
 import { problem } from '../../errors.ts'
 import { headerValueProblem } from '../request/header-rules.ts'
@@ -6,19 +7,30 @@ import { show } from '../../suggest.ts'
 import { field } from './task-fields.ts'
 import type { Problem } from '../../errors.ts'
 import type { Refuse } from './task-fields.ts'
-import type { PartSpec, RequestSpec } from '../task.ts'
+import type { PartSpec, RequestSpec, UploadSpec } from '../task.ts'
 import { defined, isRecord } from '../../records.ts'
 import { writtenHeaderName } from '../request/header-name.ts'
+import { msg as dataMsg } from '../../messages/en/data.ts'
 
 /** Reads request bodies other than plain text: forms, multipart forms and files. */
 
 export const MAX_BODY_BYTES = 4 * 1024 * 1024
-const BODIES = ['body', 'bodyBase64', 'bodyFile', 'form', 'multipart'] as const
+const BODIES = ['body', 'bodyBase64', 'bodyFile', 'upload', 'form', 'multipart'] as const
 const MAX_FIELDS = 1000
 const FORM_EXAMPLE = msg('form.example')
 const PART_EXAMPLE = msg('multipart.example')
-const PART_KEYS = ['name', 'value', 'base64', 'file', 'filename', 'contentType']
+const PART_KEYS = ['name', 'value', 'base64', 'file', 'upload', 'filename', 'contentType']
 const TOO_LARGE = msg('body.sendSmaller')
+
+const uploadObject = z.strictObject({
+  path: z.string().min(1).max(4096),
+  bytes: z.int().min(1),
+  hash: z.string().regex(/^[0-9a-f]{64}$/),
+})
+const UPLOAD_META = {
+  type: 'object',
+  description: 'Set automatically for a file larger than 4 MiB: its path, bytes and hash.',
+} as const
 
 const partSchema = {
   type: 'object',
@@ -27,6 +39,7 @@ const partSchema = {
     value: { type: 'string' },
     file: { type: 'string', description: 'In a task file: path of the file to send.' },
     base64: { type: 'string', contentEncoding: 'base64' },
+    upload: UPLOAD_META,
     filename: { type: 'string' },
     contentType: { type: 'string' },
   },
@@ -37,8 +50,9 @@ const partSchema = {
 export const bodyShape = {
   bodyFile: field(readUnread, {
     type: 'string',
-    description: 'In a task file: path of a file to send as the body, at most 4 MiB.',
+    description: 'In a task file: path of a file to send as the body.',
   }).optional(),
+  upload: field(readUpload, UPLOAD_META).optional(),
   form: field(readForm, {
     type: 'object',
     description: 'Form fields, sent as application/x-www-form-urlencoded.',
@@ -52,8 +66,8 @@ export const bodyShape = {
 }
 
 /** Whether the request has a body. */
-export function hasBody({ body, bodyBase64, form, multipart }: Partial<RequestSpec>): boolean {
-  return (body ?? bodyBase64 ?? form ?? multipart) !== undefined
+export function hasBody({ body, bodyBase64, upload, form, multipart }: Partial<RequestSpec>): boolean {
+  return (body ?? bodyBase64 ?? upload ?? form ?? multipart) !== undefined
 }
 
 /**
@@ -75,6 +89,10 @@ export function bodyConflicts(request: Record<string, unknown>, at = 'request'):
 
 function readUnread(_: unknown, refuse: Refuse): undefined {
   return refuse(msg('body.filesNotRead'), msg('body.sendBytes'))
+}
+
+function readUpload(value: unknown, refuse: Refuse): UploadSpec | undefined {
+  return uploadObject.safeParse(value).data ?? refuse(dataMsg('upload.invalid'), dataMsg('upload.useFile'))
 }
 
 function readForm(value: unknown, refuse: Refuse): Record<string, string | string[]> | undefined {
@@ -133,7 +151,9 @@ function readPart(part: unknown, refuse: Refuse): PartSpec | undefined {
   const text =
     typeof part['value'] === 'number' || typeof part['value'] === 'boolean' ? String(part['value']) : part['value']
   if (typeof name !== 'string' || name === '') return refuse(msg('multipart.nameMissing'), PART_EXAMPLE, ['name'])
-  if ((text === undefined) === (base64 === undefined))
+  const upload = part['upload'] === undefined ? undefined : readUpload(part['upload'], refuse)
+  if (upload === undefined && part['upload'] !== undefined) return undefined
+  if ([text, base64, upload].filter((content) => content !== undefined).length !== 1)
     return refuse(
       text === undefined ? msg('multipart.partEmpty', { name: show(name) }) : msg('multipart.valueOrBase64'),
       msg('multipart.giveOne'),
@@ -151,7 +171,7 @@ function readPart(part: unknown, refuse: Refuse): PartSpec | undefined {
           : { message: msg('field.notText', { name: key, value: show(line) }), hint: msg('hint.quote') }
     if (wrong !== null) return refuse(wrong.message, wrong.hint, [key])
   }
-  return defined<object>({ name, value: text, base64, filename, contentType }) as PartSpec
+  return defined<object>({ name, value: text, base64, upload, filename, contentType }) as PartSpec
 }
 
 function isBase64(value: unknown): boolean {

@@ -135,8 +135,6 @@ export function stepProblems({ steps, stepOrder, flow, cookies, load }: TaskSpec
       twin < i && problem(`${at}.name`, msg('step.nameTwice', { name: show(step.name) }), msg('step.uniqueNames')),
       !['http', 'websocket'].includes(protocolOf(step.request.url)) &&
         problem(`${at}.request.url`, socketMsg('socketStep.protocol'), socketMsg('socketStep.schemes')),
-      step.request.stream !== undefined &&
-        problem(`${at}.request.stream`, msg('step.noStream'), msg('step.streamTask')),
       step.weight !== undefined &&
         stepOrder !== 'weighted' &&
         (flow === undefined

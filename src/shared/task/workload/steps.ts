@@ -59,7 +59,9 @@ export function stepTasks(spec: TaskSpec): TaskSpec[] {
         ...withOwnAuth(task, step.auth),
         request: step.request,
         checks: [...(step.checks ?? []), ...spec.checks],
-        ...(step.follow === false ? { transport: { ...spec.transport, follow: false } } : {}),
+        ...(step.follow === false || step.request.stream !== undefined
+          ? { transport: { ...spec.transport, follow: false } }
+          : {}),
       }))
 }
 

@@ -178,16 +178,13 @@ describe('body flags and files', () => {
     ).toMatchObject({ form: { a: '1' } })
   })
 
-  it('report files that cannot be read or are too large', async () => {
+  it('report files that cannot be read, and leave large ones on the disk', async () => {
     const large = file('large.bin', Buffer.alloc(4 * 1024 * 1024 + 1))
-    expect(await problems({ dataFile: large })).toEqual([
-      expect.stringMatching(
-        /^--data-file: .*large.bin is too large: it is 4.0 MiB, and a request body can be at most 4 MiB. Use a smaller file/,
-      ),
-    ])
+    const upload = { path: large, bytes: 4 * 1024 * 1024 + 1 }
+    expect((await read({ dataFile: large })).request).toMatchObject({ method: 'POST', upload })
+    expect((await read({ form: [`f=@${large}`] })).request.multipart).toMatchObject([{ filename: 'large.bin', upload }])
     expect(await problems({ form: [`f=@${large}`, 'nothing', 'x=@/nowhere'] })).toEqual(
       expect.arrayContaining([
-        expect.stringContaining('large.bin is too large: it is 4.0 MiB'),
         expect.stringContaining('--form: cannot read /nowhere'),
         expect.stringContaining('--form: "nothing" is not a valid form field'),
       ]),

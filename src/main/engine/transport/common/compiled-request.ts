@@ -1,5 +1,6 @@
 import type { Expectation } from '../../../../shared/task/expressions/expect.ts'
 import type { TransportSpec } from '../../../../shared/task/task.ts'
+import type { Pattern } from './pattern.ts'
 
 /** A request prepared once, so that sending it costs one write. Made by `compile-request.ts`, used by every lane. */
 export interface CompiledRequest {
@@ -52,7 +53,9 @@ export interface CompiledRequest {
 export interface StreamPlan {
   mode: 'sse' | 'chunks'
   expect: Expectation
-  /** Set if `expect` has variables. Returns null if their values make it unusable; it is then taken as written. */
+  /** The compiled expression of `matches`. */
+  pattern?: Pattern
+  /** Set if `expect` has variables. Returns null if their values make it unusable; nothing matches then. */
   withValues?: (n: number) => StreamPlan | null
 }
 

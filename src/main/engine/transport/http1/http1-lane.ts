@@ -16,6 +16,8 @@ import { HeadMemo } from './http1-head.ts'
 import { Http1Parser } from './http1-parser.ts'
 import type { ParserHandler } from './http1-parser.ts'
 import { streamReaders, type StreamReader } from '../streams/stream-reader.ts'
+import { uploadIn } from '../common/upload.ts'
+import { UploadWriter } from './upload-writer.ts'
 
 /**
  * The raw HTTP/1.1 lane: TCP or TLS, one request at a time per connection. Throws AppError `bad-input` for an unusable
@@ -78,6 +80,7 @@ class Http1Connection extends SerialSocket implements ParserHandler {
   private endTimer: NodeJS.Timeout | undefined
   /** The text of the request in flight. Used only if requests differ between iterations. */
   private text = ''
+  private writer: UploadWriter | null = null
   private delaysWriteErrors = false
 
   constructor(
@@ -122,7 +125,8 @@ class Http1Connection extends SerialSocket implements ParserHandler {
 
   onResponse(status: number, reusable: boolean): void {
     this.text = ''
-    const isReusable = reusable && (this.length < LARGE_WIRE_BYTES || this.socket.writableLength === 0)
+    const isReusable =
+      this.writer?.stop() !== false && reusable && (this.length < LARGE_WIRE_BYTES || this.socket.writableLength === 0)
     if (this.stoppedAt !== 0) return this.completeStream(isReusable)
     if (this.reader !== null) this.failure = this.reader.end()
     this.completed(status, isReusable)
@@ -135,19 +139,22 @@ class Http1Connection extends SerialSocket implements ParserHandler {
 
   protected send(): number {
     this.reader?.start(this.dueAt, this.sentAt, this.n)
-    if (this.source === null) {
-      this.prepareForEarlyResponse()
-      this.socket.write(this.wire)
-      return this.wire.length
-    }
+    if (this.source === null) return this.write(this.wire)
     // A resent request must be identical: an idempotency key in it must not change.
     const text = this.text === '' ? this.source.textFor(this.n) : this.text
     this.text = text
     this.parser.headOnly = this.source.isHead(this.n)
-    this.length = text.length
+    return this.write(text)
+  }
+
+  /** Returns the size of the request. */
+  private write(message: Buffer | string): number {
+    const upload = uploadIn(message)
+    this.length = upload === null ? message.length : upload.length
     this.prepareForEarlyResponse()
-    this.socket.write(text, 'latin1')
-    return text.length
+    if (upload === null) this.socket.write(message, 'latin1')
+    else this.writer = new UploadWriter(this.socket, upload)
+    return this.length
   }
 
   private prepareForEarlyResponse(): void {

@@ -37,7 +37,9 @@ export class Http2Sender {
     if (this.mustAnnounceNoTable) this.announceNoTable(stream)
     const { wire, headLength, body } = stream.request
     stream.window = this.firstWindow
-    const whole = body.length <= Math.min(MAX_FRAME_BYTES, this.window, this.firstWindow)
+    const whole =
+      body.length <= Math.min(MAX_FRAME_BYTES, this.window, this.firstWindow) &&
+      (body.length === 0 || wire.length > headLength)
     this.copy(stream, whole ? wire.length : headLength)
     if (whole) {
       this.window -= body.length
@@ -130,7 +132,13 @@ export class Http2Sender {
     stream.window -= length
     this.window -= length
     writeFrameHead(bytes, at, length, DATA, stream.unsent === 0 ? END_STREAM : 0, stream.id)
-    body.copy(bytes, at + FRAME_HEAD_BYTES, from, from + length)
+    try {
+      body.copy(bytes, at + FRAME_HEAD_BYTES, from, from + length)
+    } catch (error) {
+      // A file cannot be read any more, and its frame is already begun.
+      stream.unsent = 0
+      this.outbox.fail(error as Error)
+    }
   }
 }
 
@@ -186,6 +194,10 @@ export class Outbox {
   add(bytes: Uint8Array): void {
     const at = this.reserve(bytes.length)
     this.chunk!.set(bytes, at)
+  }
+
+  fail(error: Error): void {
+    this.attempt.socket.destroy(error)
   }
 
   flush(): void {

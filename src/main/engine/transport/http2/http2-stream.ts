@@ -13,6 +13,7 @@ import {
   HEADERS,
   CONTINUATION,
 } from './http2-frames.ts'
+import { uploadIn, type Upload } from '../common/upload.ts'
 
 /** One iteration sent over HTTP/2. The lane reuses these objects, also for other connections. */
 export class Http2Stream<Connection = unknown> implements Watched {
@@ -96,7 +97,7 @@ export interface Http2Request {
   headLength: number
   /** Offsets in `wire` of the stream ids. */
   idsAt: number[]
-  body: Buffer
+  body: Buffer | Upload
   /** Bytes sent in total, with all frames of the body. */
   totalBytes: number
   /** Responses to HEAD have no content, whatever their content length. */
@@ -134,7 +135,7 @@ export class Http2RequestEncoder {
     const body = request.body ?? NOTHING
     if (request.headers !== this.headers || request.path !== this.path || this.bodiless !== (body.length === 0))
       this.encodeHead(request, body.length === 0)
-    return assembled(this.head, this.idsAt, body, request)
+    return assembled(this.head, this.idsAt, uploadIn(body) ?? body, request)
   }
 
   private encodeHead(request: CompiledRequest, bodiless: boolean): void {
@@ -155,8 +156,8 @@ export function withoutTable({ wire, headLength, idsAt, body, from }: Http2Reque
   return assembled(Buffer.concat(frames), idsOf(frames), body, from)
 }
 
-function assembled(head: Buffer, idsAt: number[], body: Buffer, from: Http2Request['from']): Http2Request {
-  const small = body.length > 0 && body.length <= MAX_FRAME_BYTES
+function assembled(head: Buffer, idsAt: number[], body: Buffer | Upload, from: Http2Request['from']): Http2Request {
+  const small = body.length > 0 && body.length <= MAX_FRAME_BYTES && Buffer.isBuffer(body)
   return {
     wire: small ? Buffer.concat([head, frame(DATA, END_STREAM, 0, body)]) : head,
     headLength: head.length,

@@ -2,13 +2,13 @@ import { msg } from '../../../../shared/messages/en/lanes.ts'
 import type { CompiledRequest, StreamPlan } from '../common/compiled-request.ts'
 import type { Failure } from '../common/failure.ts'
 import type { LaneSink } from '../common/lane.ts'
-import { compilePattern, DelimiterFinder, INCOMPLETE, type Pattern } from '../common/pattern.ts'
+import { DelimiterFinder, INCOMPLETE } from '../common/pattern.ts'
 import type { ResponseReader } from '../common/response-reader.ts'
 import { EventParser, MAX_DATA_BYTES } from './event-parser.ts'
 import { JsonLines } from './json-lines.ts'
 import { ModelEvents } from './model-events.ts'
 
-type StreamSink = Pick<LaneSink, 'pieceReceived' | 'answerMeasured'>
+export type StreamSink = Pick<LaneSink, 'pieceReceived' | 'answerMeasured'>
 
 /** Returns a function that creates readers for the responses of a lane; null if none of them is a stream. */
 export function streamReaders({ stream, source }: CompiledRequest, sink: StreamSink): (() => StreamReader) | null {
@@ -67,8 +67,6 @@ export class StreamReader implements ResponseReader {
     return null
   }
 }
-
-const patterns = new WeakMap<StreamPlan, Pattern>()
 
 /** Records when the events or chunks of one response arrive, and whether the expected content is among them. */
 class StreamedResponse {
@@ -147,9 +145,7 @@ class StreamedResponse {
   #isExpected(text: string, isCut: boolean): boolean {
     const plan = this.#plan
     if (plan.expect.answer === 'contains') return text.includes(plan.expect.text)
-    if (plan.expect.answer !== 'matches') return false
-    if (!patterns.has(plan)) patterns.set(plan, compilePattern(plan.expect.text, 'request.expect'))
-    return patterns.get(plan)!.test(text, isCut)
+    return plan.pattern?.test(text, isCut) === true
   }
 
   /** The first text is reported at once, so that it also counts if the stream times out later. */

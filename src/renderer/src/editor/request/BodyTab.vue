@@ -113,6 +113,9 @@ async function read([file]: File[]): Promise<void> {
         <span v-if="request.bodyBase64 !== null"
           >{{ fileName || t('body.bytes') }} <small class="dim">{{ bytes(bytesIn(request.bodyBase64)) }}</small></span
         >
+        <span v-else-if="request.upload"
+          >{{ request.upload.path }} <small class="dim">{{ bytes(request.upload.bytes) }}</small></span
+        >
         <span v-else class="dim">{{ t('body.noFile') }}</span>
         <button type="button" class="link" data-path="request.bodyBase64" @click="picker?.open()">
           {{ t('pem.choose') }}

@@ -41,7 +41,7 @@ async function addFiles(files: File[]): Promise<void> {
         :placeholder="t('body.field')"
       />
       <TextField
-        v-if="part.base64 === null"
+        v-if="part.base64 === null && !part.upload"
         v-model="part.value"
         hide-label
         mono
@@ -51,7 +51,8 @@ async function addFiles(files: File[]): Promise<void> {
         :placeholder="t('editor.value')"
       />
       <span v-else class="bytes truncate" :title="part.filename"
-        >{{ part.filename }} <small class="dim">{{ bytes(bytesIn(part.base64)) }}</small></span
+        >{{ part.filename }}
+        <small class="dim">{{ bytes(part.upload?.bytes ?? bytesIn(part.base64 ?? '')) }}</small></span
       >
       <TextField
         v-model="part.contentType"

@@ -13,6 +13,8 @@ export interface RequestForm {
   body: string
   /** Content of a file. */
   bodyBase64: string | null
+  /** A large file of a task file. It is sent unless another file is chosen. */
+  upload?: RequestSpec['upload']
   form: Pair[]
   parts: PartRow[]
   /** For WebSocket and TCP. */
@@ -41,6 +43,7 @@ export interface PartRow {
   name: string
   value: string
   base64: string | null
+  upload?: RequestSpec['upload']
   filename: string
   /** The part has `filename=""`, as browsers send it if no file is chosen. */
   hasEmptyFilename?: boolean
@@ -57,11 +60,13 @@ export function requestForm(spec: RequestSpec): RequestForm {
     bodyKind: bodyKindOf(spec),
     body: spec.body ?? '',
     bodyBase64: spec.bodyBase64 ?? null,
+    upload: spec.upload,
     form: pairsOf(spec.form),
-    parts: (spec.multipart ?? []).map(({ name, value = '', base64 = null, filename, contentType = '' }) => ({
+    parts: (spec.multipart ?? []).map(({ name, value = '', base64 = null, upload, filename, contentType = '' }) => ({
       name,
       value,
       base64,
+      upload,
       filename: filename ?? '',
       hasEmptyFilename: filename === '',
       contentType,
@@ -80,7 +85,7 @@ export function requestForm(spec: RequestSpec): RequestForm {
 function bodyKindOf(spec: RequestSpec): BodyKind {
   if (spec.form !== undefined) return 'form'
   if (spec.multipart !== undefined) return 'multipart'
-  return spec.bodyBase64 === undefined ? 'text' : 'file'
+  return (spec.bodyBase64 ?? spec.upload) === undefined ? 'text' : 'file'
 }
 
 /** Returns the input for the parser: only the fields of the URL's protocol. */
@@ -153,12 +158,12 @@ function valuesByName(rows: readonly Pair[]): Record<string, string | string[]> 
   return Object.fromEntries(values)
 }
 
-function bodyOf({ bodyKind, body, bodyBase64, form, parts }: RequestForm): Record<string, unknown> {
+function bodyOf({ bodyKind, body, bodyBase64, upload, form, parts }: RequestForm): Record<string, unknown> {
   switch (bodyKind) {
     case 'text':
       return body === '' ? {} : { body }
     case 'file':
-      return bodyBase64 === null ? {} : { bodyBase64 }
+      return bodyBase64 === null ? defined({ upload }) : { bodyBase64 }
     case 'form':
       return form.length === 0 ? {} : { form: valuesByName(form) }
     case 'multipart':
@@ -166,10 +171,18 @@ function bodyOf({ bodyKind, body, bodyBase64, form, parts }: RequestForm): Recor
   }
 }
 
-function partOf({ name, value, base64, filename, hasEmptyFilename, contentType }: PartRow): Record<string, string> {
+function partOf({
+  name,
+  value,
+  base64,
+  upload,
+  filename,
+  hasEmptyFilename,
+  contentType,
+}: PartRow): Record<string, unknown> {
   return {
     name,
-    ...(base64 === null ? { value } : { base64 }),
+    ...(upload !== undefined ? { upload } : base64 === null ? { value } : { base64 }),
     ...(hasEmptyFilename === true ? { filename } : {}),
     ...filled({ filename, contentType }),
   }

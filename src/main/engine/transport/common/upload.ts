@@ -1,0 +1,83 @@
+import { closeSync, openSync, readSync } from 'node:fs'
+import { basename } from 'node:path'
+import type { UploadSpec } from '../../../../shared/task/task.ts'
+
+/**
+ * A large file is never in memory. The body of its request holds a short placeholder, so variables, cookies and
+ * redirects cost what they cost without it. The lane replaces the placeholder with the file while it sends.
+ */
+
+const BLOCK_BYTES = 131_072
+const PLACEHOLDER = /(<file of \d+ bytes, [\da-f-]{36}>)/
+
+/** The files of this thread by their placeholders. These are random, so that no value can stand for a file. */
+const files = new Map<string, UploadSpec>()
+
+export function placeholderFor(file: UploadSpec): Buffer {
+  const known = [...files].find(([, { path, bytes }]) => path === file.path && bytes === file.bytes)?.[0]
+  const placeholder = known ?? `<file of ${file.bytes} bytes, ${crypto.randomUUID()}>`
+  files.set(placeholder, file)
+  return Buffer.from(placeholder)
+}
+
+/** Returns null if there is no placeholder. @param content bytes, or a text with one character per byte. */
+export function uploadIn(content: Buffer | string): Upload | null {
+  if (files.size === 0 || !content.includes('<file of ')) return null
+  const text = typeof content === 'string' ? content : content.toString('latin1')
+  return new Upload(text.split(PLACEHOLDER).map((piece) => files.get(piece) ?? Buffer.from(piece, 'latin1')))
+}
+
+/** The size of a body with its files. */
+export function sentLength(content: Buffer | string): number {
+  return (uploadIn(content) ?? content).length
+}
+
+/** Bytes and files, one after the other. */
+export class Upload {
+  readonly length: number
+  readonly #parts: readonly (Buffer | UploadSpec)[]
+
+  constructor(parts: readonly (Buffer | UploadSpec)[]) {
+    this.#parts = parts
+    this.length = parts.reduce((sum, part) => sum + sizeOf(part), 0)
+  }
+
+  /** Like `Buffer.copy`. Throws if a file was removed or shortened. */
+  copy(target: Buffer, at: number, start: number, end: number): void {
+    let offset = 0
+    for (const part of this.#parts) {
+      const [from, to] = [Math.max(start, offset), Math.min(end, offset + sizeOf(part))]
+      if (from < to) {
+        const into = target.subarray(at + from - start, at + to - start)
+        if (Buffer.isBuffer(part)) part.copy(into, 0, from - offset)
+        else readInto(into, part.path, from - offset)
+      }
+      offset += sizeOf(part)
+    }
+  }
+
+  /** Returns the content in blocks. Each block is valid until the next one is taken. Throws like {@link copy}. */
+  *blocks(): Generator<Buffer, undefined> {
+    const block = Buffer.allocUnsafeSlow(BLOCK_BYTES)
+    for (let start = 0; start < this.length; start += BLOCK_BYTES) {
+      const end = Math.min(this.length, start + BLOCK_BYTES)
+      this.copy(block, 0, start, end)
+      yield block.subarray(0, end - start)
+    }
+  }
+}
+
+function sizeOf(part: Buffer | UploadSpec): number {
+  return Buffer.isBuffer(part) ? part.length : part.bytes
+}
+
+/** Opens the file each time, so that nothing is left to close when a request is given up. */
+function readInto(target: Buffer, path: string, position: number): void {
+  const file = openSync(path, 'r')
+  try {
+    if (readSync(file, target, 0, target.length, position) < target.length)
+      throw new Error(`${basename(path)} has become shorter`)
+  } finally {
+    closeSync(file)
+  }
+}
