@@ -1,4 +1,4 @@
-import { copyFileSync, writeFileSync } from 'node:fs'
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
@@ -13,6 +13,7 @@ import { startNghttpd, type Nghttpd } from '../support/nghttpd.ts'
 import { startRedis, type RedisServer } from '../support/redis.ts'
 import { startChatApp } from '../support/chat-app.ts'
 import { closing } from '../support/closing.ts'
+import { manualExample } from '../support/manual-example.ts'
 
 /** Runs every protocol from flags and from a task file, against independent server implementations. */
 const folder = temporaryFolder()
@@ -65,6 +66,17 @@ function file(name: string, text: string): string {
 const chatUrl = (): string => `ws://127.0.0.1:${(chat.address() as { port: number }).port}/`
 
 describe('run', () => {
+  test.each(['welcome', 'socketio'])('logs a line for each WebSocket step, without the tokens: %s', async (text) => {
+    const app = closing(await startChatApp())
+    const task = { ...manualExample('websocket-steps.md', text, app.url), load: { connections: 3, requests: 6 } }
+    const path = join(folder.path, `${text}.jsonl`)
+    const summary = await run(file(`${text}.json`, JSON.stringify(task)), '--request-log', path)
+    expect(summary.ledger).toMatchObject({ completed: 6, failed: 0 })
+    const log = readFileSync(path, 'utf8')
+    expect(log.trim().split('\n')).toHaveLength(app.log.length)
+    for (const { token } of app.log) expect(log).not.toContain(token)
+  })
+
   test('warns if expect cannot tell replies from the broadcasts of a chat room', async () => {
     const room = closing(await startChatApp())
     const warnings = async (text: string): Promise<string[]> => {
