@@ -18,11 +18,13 @@ import { expectedOf, expectPluginOf, matchedOf, type TextOf } from './expectatio
 import { namesIn, wholeNamesIn } from './expressions.ts'
 import { FlowReader, type Call } from './flow.ts'
 import { loadOf } from './load.ts'
-import { requestOf, urlOf } from './request.ts'
+import { urlOf } from './request.ts'
 import { readScript, type Script } from './script.ts'
 import { thresholdsOf } from './thresholds.ts'
 import { followsRedirects, transportOf } from './transport.ts'
 import { ScriptValues } from './values.ts'
+import { socketActionOf } from './socket-flow.ts'
+import { stepRequestOf } from './socket-request.ts'
 
 /**
  * Converts a test script of Artillery. Each arrival of a virtual user is an iteration, which executes one of the
@@ -172,7 +174,7 @@ class StepBuilder {
       const own = capturedNames(calls[i]!)
       texts[i] = (written) =>
         [...namesIn([written])].some((name) => own.includes(name)) ? null : values.compared(written, isCertain)
-      return requestOf({
+      return stepRequestOf({
         call: calls[i]!,
         config: script.config,
         values,
@@ -217,10 +219,13 @@ class StepBuilder {
   ): { checks: string[]; continues: boolean }[] {
     const { script, notes, limitsErrors } = this.#context
     const plugin = expectPluginOf(script.config)
-    const expected = calls.map((call, i) => expectedOf(call, plugin, texts[i]!, notes))
+    const expected = calls.map((call, i) =>
+      expectedOf(call, socketActionOf(call) === null ? plugin : null, texts[i]!, notes),
+    )
     this.hasExpectations = expected.some((checks) => checks.length > 0)
     return calls.map((call, i) => {
       const checks = [...new Set([...expected[i]!, ...matchedOf(call, texts[i]!, notes)])]
+      if (socketActionOf(call) !== null) return { checks, continues: false }
       const isExpected = expected[i]!.length > 0
       // Like Artillery, the step continues after an error status, unless a value that it must capture is missing.
       const isLenient = !captured[i]!.some(({ isStrict }) => isStrict) && call.once === undefined

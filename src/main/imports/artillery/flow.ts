@@ -9,6 +9,7 @@ import { namesIn, piecesOf, replaced, splitName, valueAt } from './expressions.t
 import { pauseOf, type Pause } from './pauses.ts'
 import type { Scenario, Script } from './script.ts'
 import { listsIn, type ScriptValues } from './values.ts'
+import { isSocketEngine, SocketFlow } from './socket-flow.ts'
 
 /** Reads the steps of scenarios: which requests an iteration sends, and in which order. */
 
@@ -63,6 +64,7 @@ export class FlowReader {
   /** Names a pause that was left out after a loop. It is reported only if another request follows. */
   #lostPause: string | null = null
   #scenario = ''
+  #socket: SocketFlow | null = null
   #cookies: Foreign = {}
   #once: StepSpec['once'] = undefined
 
@@ -75,12 +77,14 @@ export class FlowReader {
     const { notes } = this.#context
     ;[this.#scenario, this.#once, this.#last, this.#cookies] = [scenario.name, once, null, {}]
     this.#lostPause = null
-    if (scenario.engine !== 'http') {
+    this.#socket = isSocketEngine(scenario.engine) ? new SocketFlow(scenario, this.#context.script.config) : null
+    if (scenario.engine !== 'http' && this.#socket === null) {
       notes.skip(`${scenario.name}: ${scenario.engine}`, 'not-http')
       return []
     }
     for (const name of scenario.functions) notes.skip(`${scenario.name}: ${name}`, 'script')
-    const parts = this.#parts(scenario.flow)
+    for (const name of this.#socket?.unsupported ?? []) notes.skip(`${scenario.name}: ${name}`, 'unsupported')
+    const parts = this.#parts(this.#socket?.steps ?? scenario.flow)
     this.#endWithoutPause()
     return parts
   }
@@ -115,6 +119,8 @@ export class FlowReader {
     }
     // `log` only prints a text.
     if (step['log'] !== undefined) return []
+    const onSocket = this.#socket?.requestOf(step) ?? null
+    if (onSocket !== null) return this.#request('ws', onSocket)
     const [method = ''] = Object.keys(step)
     if (METHODS.has(method.toLowerCase())) return this.#request(method, step[method])
     if (method !== '') this.#context.notes.skip(`${this.#scenario}: ${method}`, 'unsupported')

@@ -55,7 +55,7 @@ export function urlOf(source: Omit<RequestSource, 'files'>): string {
       : [inUrl(parts.slice(1)).replace(/^\//, '')]
     return `${isLink ? baseOf(source) : hostOf(source, written)}/${rest.join('')}${query}`
   }
-  const [, base, path = ''] = /^(https?:\/\/[^/?#]*)([^]*)$/i.exec(first) ?? []
+  const [, base, path = ''] = /^((?:http|ws)s?:\/\/[^/?#]*)([^]*)$/i.exec(first) ?? []
   if (base === undefined) return `${baseOf(source)}${first.startsWith('/') ? '' : '/'}${inUrl(parts)}${query}`
   return moveUrl(`${base}${inUrl([path, ...parts.slice(1)])}${query}`, server)
 }
@@ -66,7 +66,8 @@ function withFixedStart(parts: readonly Part[]): Part[] {
   const fixed = parts.slice(0, end === -1 ? parts.length : end)
   const start = fixed.map((part) => (typeof part === 'string' ? part : part.value)).join('')
   const isHost =
-    typeof parts[0] === 'object' || (/^https?:\/\//i.test(start) && !/^https?:\/\/[^/]*\//i.test(parts[0] ?? ''))
+    typeof parts[0] === 'object' ||
+    (/^(?:http|ws)s?:\/\//i.test(start) && !/^(?:http|ws)s?:\/\/[^/]*\//i.test(parts[0] ?? ''))
   return isHost && fixed.length > 0 ? [start, ...parts.slice(fixed.length)] : [...parts]
 }
 
@@ -77,7 +78,9 @@ function baseOf(source: Omit<RequestSource, 'files'>): string {
   const written = text(config['target']) ?? ''
   const target = values.fixed(written)?.trim() ?? ''
   const url = /^[\w.-]+(?::\d+)?(?:\/|$)/.test(target) && /[.:]|^localhost/.test(target) ? `http://${target}` : target
-  return /^https?:\/\//i.test(url) && URL.canParse(url) ? url.replace(/[?#].*$|\/+$/gs, '') : hostOf(source, written)
+  return /^(?:http|ws)s?:\/\//i.test(url) && URL.canParse(url)
+    ? url.replace(/[?#].*$|\/+$/gs, '')
+    : hostOf(source, written)
 }
 
 /** Returns a substitute for a host that is missing or only known during the run. */
@@ -100,7 +103,7 @@ function queryOf({ call, values, isKnown }: Omit<RequestSource, 'files'>, hasQue
 }
 
 /** The headers of the request replace those of the script. */
-function headersOf({ call, config, values, notes, isKnown }: RequestSource): ImportHeaders {
+export function headersOf({ call, config, values, notes, isKnown }: RequestSource): ImportHeaders {
   const headers = new ImportHeaders(notes)
   const defaults = [member(config['http'], 'defaults'), config['defaults']].map(record)
   const common = defaults.map((one) => record(one['headers'])).find((one) => Object.keys(one).length > 0) ?? {}

@@ -26,6 +26,8 @@ export interface Scenario {
   weight: number
   flow: readonly unknown[]
   engine: string
+  /** Options of Socket.IO that replace those of the script. */
+  socketio: Foreign
   /** Names of functions that are executed around the scenario or its requests. */
   functions: string[]
 }
@@ -94,6 +96,7 @@ function readScenario(scenario: Foreign, config: Foreign, otherwise: string): Sc
     // YAML references may have inserted nested lists.
     flow: Array.isArray(flow) ? (flow as unknown[]).flat(5) : flow === undefined || flow === null ? [] : [flow],
     engine: text(scenario['engine']) ?? (testFunction === undefined ? text(config['engine']) : undefined) ?? 'http',
+    socketio: record(scenario['socketio']),
     functions: HOOKS.flatMap((hook) => [scenario[hook]].flat().flatMap((name) => text(name) ?? [])),
   }
 }

@@ -21,14 +21,14 @@ describe('the scenarios of an Artillery script', () => {
         { name: 'Buy', weight: 3, flow: [a, b] },
         { name: 'Browse', flow: [c] },
         { name: 'Old', weight: 0, flow: [c] },
-        { name: 'Chat', engine: 'ws', flow: [{ send: 'hello' }] },
+        { name: 'Chat', engine: 'kafka', flow: [{ send: 'hello' }] },
         { name: 'Visit', engine: 'playwright', testFunction: 'visit' },
       ],
     })
     expect(imported.spec.flow).toEqual([
       { choose: [{ weight: 3, do: [{ transaction: 'Buy', do: ['a', 'b'] }] }, { do: ['c'] }] },
     ])
-    expect(skippedOf(imported)).toEqual({ Old: 'disabled', 'Chat: ws': 'not-http', 'Visit: playwright': 'not-http' })
+    expect(skippedOf(imported)).toEqual({ Old: 'disabled', 'Chat: kafka': 'not-http', 'Visit: playwright': 'not-http' })
   })
 
   it('can use what is extracted before the test', async () => {
@@ -224,8 +224,8 @@ describe('the flow of an Artillery scenario', () => {
   })
 
   it('refuses a script without a request that can be sent', async () => {
-    await expect(importScript({ scenarios: [{ name: 'Chat', engine: 'ws', flow: [] }] })).rejects.toMatchObject({
-      hint: expect.stringContaining('Chat: ws') as string,
+    await expect(importScript({ scenarios: [{ name: 'Chat', engine: 'kafka', flow: [] }] })).rejects.toMatchObject({
+      hint: expect.stringContaining('Chat: kafka') as string,
     })
     await expect(importScript({ config: { phases: [{ duration: 1 }] } })).rejects.toMatchObject({
       message: 'This Artillery file contains no scenarios.',
