@@ -26,7 +26,7 @@ type Fields = Record<string, unknown>
 /** The default timeout of a request in k6. */
 const TIMEOUT = '60s'
 /** Options that change what k6 sends, but have no effect here. */
-const WITHOUT_EFFECT = ['dns', 'executionSegment', 'httpDebug', 'localIPs', 'tlsCipherSuites', 'tlsVersion']
+const WITHOUT_EFFECT = ['dns', 'executionSegment', 'localIPs', 'tlsCipherSuites', 'tlsVersion']
 
 /** Throws AppError `bad-input` with the places of wrong options. */
 export function checkOptions({ script, options, metrics }: ReadScript): void {
@@ -62,6 +62,7 @@ export function taskOfScript(
         : names.length > 1
           ? severalScenarios(read, scenarios, notes)
           : singleScenario(read, scenarios, names[0], notes)
+  if (isSet(options['httpDebug'])) notes.skip('httpDebug', 'debugging')
   for (const option of WITHOUT_EFFECT) if (isSet(options[option])) notes.skip(option, 'unsupported')
   const transport = { timeout: TIMEOUT, ...k6Transport(options, notes), follow: false }
   return { task: { name, ...workload, transport }, notes }

@@ -49,14 +49,39 @@ export const LOG_FORMATS: Record<LogFormatName, LogFormat> = {
   jsonl: { extensions: ['jsonl', 'ndjson', 'json'], header: '', write: (line) => `${JSON.stringify(line)}\n` },
 }
 
+/** `join` writes null as an empty cell, and makes one string where `+` would leave forty pieces to collect. */
 function csvLine(line: RequestLine): string {
-  return (
-    `${line.time},${line.run},${cell(line.scenario)},${line.user ?? ''},${line.iteration ?? ''},${cell(line.step)},` +
-    `${cell(line.method)},${cell(line.url)},${line.status ?? ''},${line.total_ms},${line.blocked_ms},` +
-    `${line.dns_ms ?? ''},${line.connect_ms ?? ''},${line.tls_ms ?? ''},${line.waiting_ms ?? ''},` +
-    `${line.receiving_ms ?? ''},${line.bytes_sent ?? ''},${line.bytes_received ?? ''},${line.error_kind ?? ''},` +
-    `${cell(line.error)}\n`
-  )
+  return [
+    line.time,
+    line.run,
+    cell(line.scenario),
+    line.user,
+    line.iteration,
+    cell(line.step),
+    cell(line.method),
+    cell(line.url),
+    line.status,
+    decimal(line.total_ms),
+    decimal(line.blocked_ms),
+    line.dns_ms,
+    line.connect_ms,
+    line.tls_ms,
+    decimal(line.waiting_ms),
+    decimal(line.receiving_ms),
+    line.bytes_sent,
+    line.bytes_received,
+    line.error_kind,
+    `${cell(line.error)}\n`,
+  ].join(',')
+}
+
+const FRACTIONS = Array.from({ length: 1000 }, (_, thousandths) => String(thousandths / 1000).slice(1))
+
+/** Like `String` for a number with at most three decimals, but faster. */
+function decimal(ms: number | null): string {
+  if (ms === null) return ''
+  const whole = Math.floor(ms)
+  return whole + FRACTIONS[Math.round((ms - whole) * 1000)]!
 }
 
 /** A text may come from the server, so one that a spreadsheet would execute as a formula gets an apostrophe. */
