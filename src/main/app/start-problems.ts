@@ -2,7 +2,7 @@ import type { Problem } from '../../shared/errors.ts'
 import { protocolOf } from '../../shared/task/protocol.ts'
 import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
-import { selectorProblems } from './selector-problems.ts'
+import { selectorProblems } from '../engine/request/selector-problems.ts'
 
 /** Mistakes in a task that its schema cannot find: invalid selectors, and gRPC calls that do not fit their service. */
 export async function startProblems(task: TaskSpec): Promise<Problem[]> {
