@@ -132,7 +132,7 @@ export const imports = {
   'imports.skipped.auth-kind': 'Authorization of this kind is not supported.',
   'imports.skipped.interactive': 'It needs a person to sign in; add the token as an Authorization header.',
   'imports.skipped.auth-for-all':
-    'A task has only one authorization. It is used for every request that does not have its own.',
+    'A task has only one OAuth 2.0 client. The first one is used for all requests that need one.',
   'imports.skipped.auth-value': 'It has no value yet; add the authorization to the task.',
   'imports.skipped.second-auth': 'It needs more than one authorization, but a task has only one.',
   'imports.skipped.external-ref':

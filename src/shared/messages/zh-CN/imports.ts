@@ -124,7 +124,7 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.unreadable': '无法读取文件：{why}。',
   'imports.skipped.auth-kind': '不支持此类认证。',
   'imports.skipped.interactive': '需要人工登录；请在 Authorization 请求头中提供令牌。',
-  'imports.skipped.auth-for-all': '一个任务只有一种认证：除自带认证的请求外，所有请求都会携带。',
+  'imports.skipped.auth-for-all': '一个任务只有一个 OAuth 2.0 客户端：所有需要它的请求都使用第一个。',
   'imports.skipped.auth-value': '尚无取值；请在任务中添加认证。',
   'imports.skipped.second-auth': '需要多种认证；一个任务只有一种。',
   'imports.skipped.external-ref': '位于其他文件。命令行会读取文档旁的文件；其他文件请先合并到文档中。',

@@ -1,6 +1,8 @@
 import { msg } from '../../messages/en/task.ts'
 import { problem, type Problem } from '../../errors.ts'
 import { z } from 'zod'
+import { msg as flowMsg } from '../../messages/en/flow.ts'
+import { authField } from './auth-schema.ts'
 import { checkList } from './expressions-schema.ts'
 import { formatExtraction, parseExtraction } from '../expressions/extraction.ts'
 import { keepsUsers } from '../data/user-rows.ts'
@@ -66,6 +68,7 @@ export const stepObject = z.strictObject({
     description:
       'Values of the response that later steps use as {{step.NAME}}: $.path, css "selector" [@attribute], xpath "path", body "regex", header NAME ["regex"], input NAME, meta NAME, cookie NAME or status. A number, last or random after it selects another match than the first.',
   }).optional(),
+  auth: authField.optional(),
   checks: checkList,
   thinkTime: field(readThinkTime, {
     type: ['string', 'number'],
@@ -135,6 +138,9 @@ export function stepProblems({ steps, stepOrder, flow, cookies, load }: TaskSpec
       twin < i && problem(`${at}.name`, msg('step.nameTwice', { name: show(step.name) }), msg('step.uniqueNames')),
       !['http', 'websocket'].includes(protocolOf(step.request.url)) &&
         problem(`${at}.request.url`, socketMsg('socketStep.protocol'), socketMsg('socketStep.schemes')),
+      typeof step.auth === 'object' &&
+        step.auth.type === 'oauth2' &&
+        problem(`${at}.auth`, flowMsg('auth.oauthInStep'), flowMsg('auth.moveToTask')),
       step.weight !== undefined &&
         stepOrder !== 'weighted' &&
         (flow === undefined

@@ -263,7 +263,7 @@ function canonical(task: Parsed): TaskSpec {
 
 /** @param own the fields that the scenario itself contains. */
 function canonicalScenario(spec: TaskSpec, own: z.output<typeof scenarioObject>): ScenarioSpec {
-  const { load, request, steps, stepOrder, flow, cookies, pacing, relogin, auth, transport } = spec
+  const { load, request, steps, stepOrder, flow, cookies, pacing, relogin, transport } = spec
   return {
     load,
     ...(spec.script === undefined
@@ -271,7 +271,7 @@ function canonicalScenario(spec: TaskSpec, own: z.output<typeof scenarioObject>)
       : own.script === undefined
         ? {}
         : { script: defined<NonNullable<ScenarioSpec['script']>>(own.script) }),
-    ...(own.auth === undefined || auth === undefined ? {} : { auth }),
+    ...(own.auth === undefined ? {} : { auth: own.auth }),
     ...(own.transport === undefined ? {} : { transport }),
     ...(own.checks === undefined || own.checks.length === 0 ? {} : { checks: own.checks }),
     ...(own.thresholds === undefined || own.thresholds.length === 0 ? {} : { thresholds: own.thresholds }),
@@ -303,7 +303,7 @@ function canonicalWorkload(task: Parsed): TaskSpec {
       pacing: task.pacing,
       relogin: task.relogin && defined<ReloginSpec>(task.relogin),
     }),
-    ...(task.auth === undefined ? {} : { auth: task.auth }),
+    ...(task.auth === undefined || task.auth === 'none' ? {} : { auth: task.auth }),
     checks: task.checks ?? [],
     thresholds: task.thresholds ?? [],
     ...(task.abortOnFail === true ? { abortOnFail: true } : {}),
