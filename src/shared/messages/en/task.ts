@@ -64,8 +64,6 @@ export const task = {
   'step.addStepsOrHeader': 'Add steps, or remove cookies; a Cookie header is sent as written.',
   'step.nameTwice': 'Two steps are named {name}.',
   'step.uniqueNames': 'Give each step its own name; the results use it.',
-  'step.httpOnly': 'A step must be an HTTP request.',
-  'step.useHttp': 'Use http:// or https://. For other protocols, use a task without steps.',
   'step.weightInSequence': 'weight has no effect here, because every step is executed in order.',
   'step.weightedOrder': 'Remove it, or add stepOrder: weighted.',
   'step.weightInFlow': 'A weight has no effect, because flow determines which steps are executed.',

@@ -61,8 +61,6 @@ export const task: Record<keyof typeof english, string> = {
   'step.addStepsOrHeader': '请添加步骤，或删除 cookies；Cookie 请求头会按原样发送。',
   'step.nameTwice': '有两个步骤都叫{name}。',
   'step.uniqueNames': '结果按名称区分，请分别命名。',
-  'step.httpOnly': '步骤须为 HTTP 请求。',
-  'step.useHttp': '请使用 http:// 或 https://；其他协议请用于没有步骤的任务。',
   'step.weightInSequence': 'weight 在此处不起作用，因为每个步骤都会按顺序执行。',
   'step.weightedOrder': '请删除，或添加 stepOrder: weighted。',
   'step.weightInFlow': 'flow 已决定执行哪些步骤，权重没有意义。',
