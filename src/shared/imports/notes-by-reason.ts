@@ -16,7 +16,9 @@ export function notesByReason(
   )
   return [...groups.values()].map((items) => {
     const names = items.map((item) => translateField(language, item, 'what'))
-    const more = names.length > MAX_LISTED ? `, +${names.length - MAX_LISTED}` : ''
+    // An item such as `+75` stands for that many others.
+    const others = names.slice(MAX_LISTED).reduce((sum, name) => sum + (/^\+\d+$/.test(name) ? Number(name) : 1), 0)
+    const more = others > 0 ? `, +${others}` : ''
     return { what: names.slice(0, MAX_LISTED).join(', ') + more, sentence: translate(language, items[0]!.sentence) }
   })
 }

@@ -1,4 +1,5 @@
-import { existsSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { existsSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import type { Imported, ImportInput } from '../../../shared/contract/contract.ts'
 import { AppError, type Problem } from '../../../shared/errors.ts'
@@ -10,7 +11,7 @@ import { resolveWritten } from '../../data/written-path.ts'
 import type { ReadFile } from '../../imports/common/notes.ts'
 import { flaggedData, type DataFlags, type FlaggedData } from './data-flags.ts'
 import { isUrl, partsOf, readSource } from './import-source.ts'
-import { readNamed } from './named-files.ts'
+import { readNamed, reasonOf } from './named-files.ts'
 import { environmentValue } from './windows.ts'
 
 /**
@@ -67,6 +68,7 @@ export async function importedFrom(
   const found = await importText(input, readFile, {
     config: config === undefined ? undefined : await readSource(config),
     readData: data && (() => headerOf(data)),
+    saveRows: isUrl(source) || source === '-' ? undefined : (csv) => saveBeside(source, csv),
     readPart: partsOf(source),
     location,
   })
@@ -176,6 +178,20 @@ function requireServer({ skipped, format }: Imported): void {
   throw new AppError('bad-input', `Nothing was sent. The file does not name the server (${found.what}).`, {
     hint: `Add the server: --server URL${environment}`,
   })
+}
+
+/** The name depends on the content, so that no other file is overwritten. */
+function saveBeside(source: string, csv: string): string {
+  const path = `${source}.${createHash('sha256').update(csv).digest('hex').slice(0, 8)}.csv`
+  try {
+    writeFileSync(path, csv, { mode: 0o600 })
+    return path
+  } catch (cause) {
+    throw new AppError('bad-input', `The requests of the list cannot be saved as ${path}: ${reasonOf(cause)}.`, {
+      hint: 'Copy the list to a folder in which you can write.',
+      cause,
+    })
+  }
 }
 
 function readerBeside(source: string): ReadFile {

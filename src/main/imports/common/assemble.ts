@@ -16,7 +16,7 @@ import { labelIn, Selection } from './selection.ts'
 const MAX_REQUESTS = 2 * MAX_STEPS
 const MAX_NAME = 100
 /** Default load for several steps; low, because nothing is known about the target. */
-const FLOW_LOAD = { rate: 10, duration: '30s' }
+export const FLOW_LOAD = { rate: 10, duration: '30s' }
 
 export interface FoundRequest extends Pick<StepSpec, 'extract' | 'checks' | 'onFailure' | 'follow'> {
   name: string

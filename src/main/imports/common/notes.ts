@@ -33,6 +33,8 @@ export interface ImportOptions {
   readFile?: ReadFile | undefined
   /** Like `readFile`, for the other files of an OpenAPI document. The path is relative to the document. */
   readPart?: ReadPart | undefined
+  /** Saves CSV that is too large for a task, and returns the path of the file. */
+  saveRows?: ((csv: string) => string) | undefined
   /** The URL that serves an OpenAPI document. Its servers may be relative to it. */
   location?: string | undefined
 }

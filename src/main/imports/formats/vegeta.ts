@@ -1,19 +1,22 @@
 import { msg } from '../../../shared/messages/en/imports.ts'
-import type { RequestSpec } from '../../../shared/task/task.ts'
+import type { RequestSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { assemble, type FoundRequest } from '../common/assemble.ts'
 import { bodyOfBytes } from '../common/bodies.ts'
 import { literally, moveUrl, record, text } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, shorten, type Found, type ImportOptions } from '../common/notes.ts'
 import { Selection } from '../common/selection.ts'
+import { isAccessLog, isRequestList, loggedRequestIn, targetIn } from '../../../shared/imports/request-lines.ts'
+import { MAX_STEPS } from '../../../shared/task/workload/steps.ts'
+import { taskOfLongList } from './long-list.ts'
 
 /**
- * Converts vegeta targets in the http and the JSON format (`vegeta attack -format`). vegeta sends one target after the
- * other; here every iteration chooses one at random, weighted by how often it is listed.
+ * Converts vegeta targets in the http and the JSON format (`vegeta attack -format`), plain URLs and access logs. In a
+ * short list each request is a step, chosen at random by how often it is listed. For others see `long-list.ts`.
  */
 
-const MAX_TARGETS = 100_000
-const METHOD_LINE = /^([A-Z]+)\s+(https?:\/\/\S+)\s*$/
+const MAX_TARGETS = 500_000
+const NO_HOST = 'http://127.0.0.1:8080'
 
 interface Target {
   method: string
@@ -26,13 +29,7 @@ interface Target {
 
 /** Whether a text begins like a list of vegeta targets. */
 export function isVegetaTargets(content: string): boolean {
-  if (content.startsWith('{')) return isJsonTarget(content)
-  const first = content
-    .slice(0, 65_536)
-    .split('\n')
-    .map((line) => line.trim())
-    .find((line) => line !== '' && !line.startsWith('#'))
-  return first !== undefined && METHOD_LINE.test(first)
+  return content.startsWith('{') ? isJsonTarget(content) : isRequestList(content)
 }
 
 /** vegeta writes one object per line. Other single-line JSON documents have different keys. */
@@ -48,16 +45,11 @@ function isJsonTarget(content: string): boolean {
 /** Throws AppError `bad-input`. */
 export async function parseVegeta(content: string, options: ImportOptions): Promise<Found> {
   const lines = content.split(/\r?\n/)
-  const targets =
-    lines
-      .find((line) => line.trim() !== '')
-      ?.trim()
-      .startsWith('{') === true
-      ? jsonTargets(lines)
-      : httpTargets(lines)
+  const notes = new ImportNotes()
+  const read = content.trimStart().startsWith('{') ? jsonTargets : httpTargets
+  const targets = isAccessLog(content) ? loggedTargets(lines, options, notes) : read(lines)
   if (targets.length > MAX_TARGETS)
     throw refusal(msg('vegeta.tooMany', { most: MAX_TARGETS.toLocaleString('en') }), msg('vegeta.useData'))
-  const notes = new ImportNotes()
   const selection = new Selection(options.select)
   const known = targets.map((target) => ({
     ...target,
@@ -68,18 +60,37 @@ export async function parseVegeta(content: string, options: ImportOptions): Prom
   const isKept = known.map((one) => keepsTarget(selection.takes(one), one.name, notes))
   const kept = targets.filter((_, index) => isKept[index])
   selection.requireMatches(known)
-  const found: FoundRequest[] = []
-  for (const [target, weight] of counted(kept)) {
-    const request = requestOf(target, options, notes)
-    if (request !== null)
-      found.push({ name: `${target.method} ${pathOf(target)}`, request, ...(weight === 1 ? {} : { weight }) })
-  }
   return {
-    spec: assemble(found, { stepOrder: 'weighted' }, notes),
+    spec: taskOf(kept, options, notes),
     notes,
     requests: known.map(({ name }) => name),
     chosen: known.filter((_, index) => isKept[index]).map(({ name }) => name),
   }
+}
+
+function taskOf(targets: readonly Target[], options: ImportOptions, notes: ImportNotes): TaskSpec {
+  const distinct = counted(targets)
+  const requests =
+    distinct.length > MAX_STEPS ? targets.flatMap((target) => requestOf(target, options, notes) ?? []) : []
+  if (requests.length > 0) return taskOfLongList(requests, options, notes)
+  const found: FoundRequest[] = []
+  for (const [target, weight] of distinct) {
+    const request = requestOf(target, options, notes)
+    if (request !== null)
+      found.push({ name: `${target.method} ${pathOf(target)}`, request, ...(weight === 1 ? {} : { weight }) })
+  }
+  return assemble(found, { stepOrder: 'weighted' }, notes)
+}
+
+function loggedTargets(lines: readonly string[], { server }: ImportOptions, notes: ImportNotes): Target[] {
+  if (server === undefined) notes.skip('access log', 'no-host', { server: NO_HOST })
+  return lines.flatMap((line, index) => {
+    const { method = '', path } = loggedRequestIn(line.trim()) ?? {}
+    if (/^(GET|HEAD|OPTIONS)$/.test(method))
+      return { method, url: `${NO_HOST}${path}`, headers: [], bodyBase64: '', file: null }
+    if (line.trim() !== '') notes.skip(`#${index + 1} ${method}`, method === '' ? 'log-line' : 'log-method')
+    return []
+  })
 }
 
 function pathOf({ url }: Target): string {
@@ -97,12 +108,11 @@ function httpTargets(lines: readonly string[]): Target[] {
   let target: Target | null = null
   lines.forEach((raw, index) => {
     const line = raw.trim()
-    const head = METHOD_LINE.exec(line)
+    const head = targetIn(line)
     if (line.startsWith('#')) return
     if (line === '') target = null
-    else if (head !== null)
-      targets.push((target = { method: head[1] ?? '', url: head[2] ?? '', headers: [], bodyBase64: '', file: null }))
-    else if (target === null)
+    else if (head !== null) targets.push((target = { ...head, headers: [], bodyBase64: '', file: null }))
+    else if (target === null || /^https?:\/\//.test(line))
       throw refusal(msg('vegeta.targetInvalid', { line: index + 1, text: shorten(line) }), msg('vegeta.targetExample'))
     else if (line.startsWith('@')) target.file = line.slice(1).trim()
     else target.headers.push(headerOf(line, index))
