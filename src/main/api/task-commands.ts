@@ -1,12 +1,10 @@
 import { msg } from '../../shared/messages/en/api.ts'
 import { msg as clusterMsg } from '../../shared/messages/en/cluster.ts'
 import { msg as scriptMsg } from '../../shared/messages/en/script.ts'
-import { isFirstRelease } from '../../shared/cluster/first-release.ts'
 import type { Api, TaskRow } from '../../shared/contract/contract.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
 import { endedWithoutResponse, outcomeOf } from '../../shared/results/verdict/outcome.ts'
 import { maskProblems, masked, unmasked } from '../../shared/task/secrets/mask-spec.ts'
-import { newerFeatureOf, newerThresholdOf, statusThresholdOf } from '../../shared/task/running/newer-features.ts'
 import { parseTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import { rateChangeOf, unknownScenario } from '../../shared/task/scenarios/scenario-rates.ts'
 import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
@@ -17,6 +15,7 @@ import type { TaskStore } from '../backend/task-store.ts'
 import type { ApiParts } from './parts.ts'
 import type { Stops } from './stops.ts'
 import { withWriter } from './written-json.ts'
+import { unsupportedByMaster } from '../../shared/task/running/unsupported.ts'
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
@@ -119,9 +118,7 @@ async function checkMasterVersion(cluster: Parts['cluster'], spec: TaskSpec): Pr
   const lease = await cluster.master()
   const master = lease === null ? null : await cluster.node(lease.nodeId)
   if (master === null) return
-  const feature =
-    (isFirstRelease(master) ? (newerFeatureOf(spec) ?? newerThresholdOf(spec)) : null) ??
-    (master.protocol.minor < 2 ? statusThresholdOf(spec) : null)
+  const feature = unsupportedByMaster(spec, master.protocol.minor)
   if (feature !== null)
     throw new AppError('cannot-start', clusterMsg('run.masterTooOld', { name: master.name, feature }), {
       hint: clusterMsg('run.replaceMaster'),

@@ -1,7 +1,7 @@
 import type { Share } from '../../shared/cluster/cluster.ts'
 import { common, union, without } from '../../shared/cluster/share.ts'
 import { measure, subdivide, split } from '../../shared/cluster/split.ts'
-import { isCounted, userCount } from '../../shared/cluster/user-progress.ts'
+import { reportsProgress, userCount } from '../../shared/cluster/user-progress.ts'
 import type { Sample } from '../../shared/results/sample.ts'
 import { hasUserRows } from '../../shared/task/data/user-rows.ts'
 import type { ClosedLoad, OpenLoad, LoadPlan } from '../../shared/task/load/load.ts'
@@ -71,7 +71,7 @@ export function threadPlans(
 
 /** Whether a thread knows something about its users that another would not: their progress, or their login. */
 export function usersStayOnThreads({ spec, load }: EnginePlan): boolean {
-  return isCounted(load) || spec.load.userPool !== undefined || hasUserRows(spec)
+  return reportsProgress(load) || spec.load.userPool !== undefined || hasUserRows(spec)
 }
 
 /**

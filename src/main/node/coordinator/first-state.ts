@@ -1,8 +1,6 @@
-import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
 import { distinctNames } from '../../../shared/cluster/node-names.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/cluster.ts'
-import { newerFeatureOf } from '../../../shared/task/running/newer-features.ts'
 import type { TaskPart } from '../../../shared/task/scenarios/scenario-parts.ts'
 import { fractionOf, openedRun, participantOf, runEvent, type ActiveRunState } from '../run/active-run-state.ts'
 import type { Round } from '../run/round.ts'
@@ -17,18 +15,17 @@ export function firstStateOf({ scenario, task }: TaskPart, wholeId: string, roun
   const required = task.requiredWorkers?.runId === wholeId ? { requiredWorkers: task.requiredWorkers } : {}
   const state = { ...opened, ...required, run: { ...opened.run, ...scenarioOf } }
   const nodes = round.usableFor(task.spec)
-  const oldNodes = round.usable().filter(isFirstRelease)
-  const feature = oldNodes.length > 0 ? newerFeatureOf(task.spec) : null
-  if (feature !== null && nodes.length === 0) throw new AppError('bad-input', msg('run.nodesTooOld', { feature }))
+  const tooOld = [...round.tooOldFor(task.spec)]
+  if (tooOld.length > 0 && nodes.length === 0)
+    throw new AppError('bad-input', msg('run.nodesTooOld', { feature: tooOld[0]![1] }))
   const shares = round.firstShares(nodes, state)
   const names = distinctNames(nodes)
   const participants = nodes
     .map(({ id, boot }, index) => participantOf({ id, boot, name: names.get(id)! }, shares[index] ?? [], round.now))
     .filter((participant) => fractionOf(participant) > 0)
   if (participants.length === 0) throw new AppError('bad-input', msg('run.noCapacity'))
-  const events =
-    feature === null
-      ? []
-      : oldNodes.map(({ name }) => runEvent(0, 'node-lost', { node: name, share: 0 }, msg('node.tooOld', { feature })))
+  const events = tooOld.map(([{ name }, feature]) =>
+    runEvent(0, 'node-lost', { node: name, share: 0 }, msg('node.tooOld', { feature })),
+  )
   return { ...state, participants, dividedAmong: participants.length, events: [...state.events, ...events] }
 }

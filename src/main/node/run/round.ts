@@ -1,8 +1,6 @@
 import type { NodeInfo, Share } from '../../../shared/cluster/cluster.ts'
-import { isFirstRelease } from '../../../shared/cluster/first-release.ts'
 import { isCounted, userCount } from '../../../shared/cluster/user-progress.ts'
 import { instantOf, peakRate, profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
-import { newerFeatureOf } from '../../../shared/task/running/newer-features.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { Rebalance } from '../common/driver.ts'
 import { bootKey } from '../common/process.ts'
@@ -13,6 +11,8 @@ import type { Stamp } from '../shares/assignments.ts'
 import { firstShares } from '../shares/sharing.ts'
 import type { Strategy } from '../shares/strategies.ts'
 import { elapsedOf, fractionOf, type ActiveRunState, type Participant } from './active-run-state.ts'
+import { unsupportedByWorker } from '../../../shared/task/running/unsupported.ts'
+import { PROTOCOL } from '../common/process.ts'
 
 interface RoundView {
   /** Cluster clock, ms. */
@@ -67,12 +67,21 @@ export class Round {
     return (this.#usable ??= this.nodes.usable().filter(({ id, boot }) => !settings.of(id, boot).drained))
   }
 
-  /** Usable nodes that can execute this task. Nodes on the first release are left out if it uses a newer feature. */
+  /** Usable nodes that are too old for this task, each with a feature that it lacks. */
+  tooOldFor(spec: TaskSpec): Map<NodeInfo, string> {
+    const older = this.usable().filter(({ protocol }) => protocol.minor < PROTOCOL.minor)
+    return new Map(
+      [...Map.groupBy(older, ({ protocol }) => protocol.minor)].flatMap(([minor, nodes]) => {
+        const feature = unsupportedByWorker(spec, minor)
+        return feature === null ? [] : nodes.map((node) => [node, feature] as const)
+      }),
+    )
+  }
+
+  /** Usable nodes that can execute this task. */
   usableFor(spec: TaskSpec): NodeInfo[] {
-    const nodes = this.usable()
-    return nodes.some(isFirstRelease) && newerFeatureOf(spec) !== null
-      ? nodes.filter((node) => !isFirstRelease(node))
-      : nodes
+    const tooOld = this.tooOldFor(spec)
+    return this.usable().filter((node) => !tooOld.has(node))
   }
 
   /** Usable nodes that have not taken part in this run yet. A restarted node counts as new. */

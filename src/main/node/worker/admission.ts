@@ -8,6 +8,8 @@ import { hashesIn } from '../../../shared/task/workload/large-texts.ts'
 import { profileDuration, type LoadPlan } from '../../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { NodeLimits } from '../common/driver.ts'
+import { unknownField } from '../../../shared/task/running/known-fields.ts'
+import { PROTOCOL } from '../common/process.ts'
 
 export interface Admission {
   /** Display name of the node. */
@@ -26,6 +28,8 @@ export async function admitRun(
   { runId, spec, load, share }: Pick<Assignment, 'runId' | 'spec' | 'load' | 'share'>,
 ): Promise<void> {
   try {
+    const feature = unknownField(spec, PROTOCOL.minor)
+    if (feature !== undefined) throw new AppError('conflict', msg('node.tooOld', { feature }))
     checkScriptsAllowed(limits, spec)
     checkDuration(limits, load)
     checkUsers(limits, load, share)

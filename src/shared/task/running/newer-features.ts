@@ -8,6 +8,7 @@ import type { DataSpec, LoadSpec, StepSpec, TaskSpec } from '../task.ts'
 import { templatesOf } from '../workload/template-problems.ts'
 import { hasVariables, parseTemplate, type TemplatePart } from '../expressions/template-text.ts'
 import { parseThreshold } from '../thresholds/threshold-parser.ts'
+import { unknownField } from './known-fields.ts'
 
 /**
  * Returns a field or expression of the task that the first release of Stampede does not know, or null. A node of that
@@ -20,13 +21,11 @@ export function newerFeatureOf(spec: TaskSpec): string | null {
   const steps = spec.steps ?? []
   const requests = spec.steps?.map(({ request }) => request) ?? [spec.request]
   return (
-    otherField(spec, TASK_FIELDS) ??
+    unknownField(spec, 0) ??
     (spec.cookies === 'user' ? 'cookies: user' : undefined) ??
     newerInLoad(spec.load) ??
-    otherField(spec.transport, TRANSPORT_FIELDS) ??
     firstOf(steps, newerInStep) ??
     firstOf(Object.values(spec.data ?? {}), newerInData) ??
-    firstOf(requests, (request) => otherField(request, REQUEST_FIELDS)) ??
     [...spec.checks, ...steps.flatMap(({ checks = [] }) => checks)].find(isNewerCheck) ??
     firstOf([...requests.flatMap(templatesOf), ...authTexts(spec.auth)], ({ text }) => newerVariableIn(text)) ??
     null
@@ -38,27 +37,6 @@ export function newerThresholdOf({ thresholds }: TaskSpec): string | null {
   return thresholds.find(isNewerThreshold) ?? null
 }
 
-/** A threshold by status in the task or one of its scenarios, or null. A master needs protocol 1.2 to judge it. */
-export function statusThresholdOf({ thresholds, scenarios = {} }: TaskSpec): string | null {
-  const all = [...thresholds, ...Object.values(scenarios).flatMap((scenario) => scenario.thresholds ?? [])]
-  return (
-    all.find((expression) => {
-      const parsed = parseThreshold(expression)
-      return parsed.ok && parsed.threshold.status !== undefined
-    }) ?? null
-  )
-}
-
-const TASK_FIELDS = words(
-  'schema name load request steps stepOrder cookies auth checks thresholds abortOnFail transport tags vars env data',
-)
-const LOAD_FIELDS = words('rate stages connections duration requests ramp warmup arrivals maxInFlight')
-const REQUEST_FIELDS = words(
-  'method url headers body bodyBase64 form multipart send sendBase64 sendHex stream expect message proto descriptor',
-)
-const TRANSPORT_FIELDS = words('protocol timeout keepAlive insecure follow proxy cert key cacert sni resolve connectTo')
-const STEP_FIELDS = words('name request extract checks thinkTime weight onFailure')
-const DATA_FIELDS = words('csv jsonl mode delimiter encoding columns rows bytes hash content')
 const ENCODINGS = words('utf-8 utf-16le utf-16be windows-1252 gbk')
 const VARIABLES = words('data vars env step int now seq uuid')
 const THRESHOLD_METRICS = words('response service lag errors rate checks')
@@ -69,17 +47,17 @@ const EXTRACTION_FIELDS = words('source path pattern name which')
 function newerInLoad(load: LoadSpec): string | undefined {
   if (load.stages?.some((stage) => 'users' in stage) === true) return 'stages: users'
   const hasUsers = load.rate === undefined && load.stages === undefined
-  return hasUsers && load.ramp !== undefined ? 'ramp' : otherField(load, LOAD_FIELDS)
+  return hasUsers && load.ramp !== undefined ? 'ramp' : undefined
 }
 
 function newerInStep(step: StepSpec): string | undefined {
   if (step.onFailure === 'fail-at-end') return 'onFailure: fail-at-end'
-  return otherField(step, STEP_FIELDS) ?? Object.values(step.extract ?? {}).find(isNewerExtraction)
+  return Object.values(step.extract ?? {}).find(isNewerExtraction)
 }
 
 function newerInData(data: DataSpec): string | undefined {
   const { encoding = 'utf-8' } = data
-  return ENCODINGS.has(encoding) ? otherField(data, DATA_FIELDS) : `encoding: ${encoding}`
+  return ENCODINGS.has(encoding) ? undefined : `encoding: ${encoding}`
 }
 
 function isNewerCheck(expression: string): boolean {
@@ -130,7 +108,7 @@ function newerKindOf(part: TemplatePart): string | undefined {
   return 'raw' in part ? 'raw' : 'json' in part ? 'json' : undefined
 }
 
-function firstOf<T>(items: readonly T[], find: (item: T) => string | undefined): string | undefined {
+export function firstOf<T>(items: readonly T[], find: (item: T) => string | undefined): string | undefined {
   return items.map(find).find((found) => found !== undefined)
 }
 

@@ -19,13 +19,15 @@ export function maxRequestsOf(name: string, parts: readonly FlowPart[]): number 
 }
 
 function transactionBlocks(parts: readonly FlowPart[]): Extract<FlowBlock, { transaction: string }>[] {
-  return parts.flatMap((part) => {
-    if (typeof part === 'string') return []
-    return [...('transaction' in part ? [part] : []), ...listsIn(part).flatMap(transactionBlocks)]
-  })
+  return blocksIn(parts).filter((block) => 'transaction' in block)
 }
 
-function listsIn(block: FlowBlock): FlowPart[][] {
+/** All blocks of a flow, also those inside others. */
+export function blocksIn(parts: readonly FlowPart[] = []): FlowBlock[] {
+  return parts.flatMap((part) => (typeof part === 'string' ? [] : [part, ...listsIn(part).flatMap(blocksIn)]))
+}
+
+export function listsIn(block: FlowBlock): FlowPart[][] {
   if ('choose' in block) return block.choose.map((choice) => choice.do)
   if ('parallel' in block) return [block.parallel]
   return 'if' in block ? [block.do, block.else ?? []] : [block.do]

@@ -17,6 +17,8 @@ interface Missing extends DataSpec {
   usesOf?: string[][]
   /** Set if the script has a `teardown()`. */
   teardown?: true
+  /** Set if the script reads the numbers of its iterations. */
+  numbers?: true
 }
 
 type Fields = Record<string, unknown>
@@ -64,6 +66,7 @@ export function lightSpec(spec: TaskSpec, keep: (text: string) => string): TaskS
     hash: 'none',
     parts,
     uses: dataUsed(spec),
+    ...(readsIterationNumbers(spec) ? { numbers: true } : {}),
     ...(hasTeardownFunction(spec) ? { teardown: true } : {}),
     ...(spec.scenarios === undefined ? {} : { usesOf: dataOfScenarios(spec) }),
   }
@@ -140,6 +143,19 @@ function hasTeardownFunction(spec: TaskSpec): boolean {
   const { script } = spec
   if (script === undefined || script.options?.['noTeardown'] === true) return false
   return Object.hasOwn(script, 'modules') ? mentions(script, TEARDOWN) : missingIn(spec)?.teardown === true
+}
+
+/** Whether the script of a whole or light task reads `__ITER` or a similar number. */
+export function readsIterationNumbers({ script, data }: Pick<TaskSpec, 'script' | 'data'>): boolean {
+  if (script === undefined) return false
+  return Object.hasOwn(script, 'modules')
+    ? mentions(script, /__ITER|iterationIn[A-Z]/)
+    : missingIn({ data })?.numbers === true
+}
+
+/** The data of a whole or light task, without the entry for its missing parts. */
+export function dataFilesOf({ data: { [ENTRY]: _, ...files } = {} }: Pick<TaskSpec, 'data'>): DataSpec[] {
+  return Object.values(files)
 }
 
 function missingIn({ data }: { data?: TaskSpec['data'] | undefined }): Missing | null {

@@ -9,11 +9,11 @@ import {
   withRate,
 } from '../load/load.ts'
 import { parseDuration } from '../../duration.ts'
-import { dataUsed } from './large-texts.ts'
+import { readsIterationNumbers, dataUsed } from './large-texts.ts'
 import { longestThinkMs } from './steps.ts'
 import type { LoadPlan, LoadProfile, OpenLoad } from '../load/load.ts'
 import type { TaskSpec } from '../task.ts'
-import { mentions, scenarioOptions, type ScriptSpec } from '../script.ts'
+import { scenarioOptions } from '../script.ts'
 
 /** The data in `unique` mode that runs out first. */
 export interface LimitingData {
@@ -40,7 +40,7 @@ export function taskLoad(
   },
 ): { load: LoadPlan; endsWith: LimitingData | null } {
   const load = compileLoad(spec.load, parseDuration(spec.transport.timeout) ?? undefined, longestThinkMs(spec))
-  if (load.model === 'closed' && spec.script !== undefined && reliesOnNumbers(spec.script)) load.keepsNumbers = true
+  if (load.model === 'closed' && reliesOnNumbers(spec)) load.keepsNumbers = true
   const limiting = limitingData(spec)
   if (limiting === null) return { load, endsWith: null }
   if (load.model === 'closed')
@@ -52,8 +52,10 @@ export function taskLoad(
     : { load: { ...load, profile: endAfter(load.profile, limiting.rows) }, endsWith: limiting }
 }
 
-function reliesOnNumbers(script: ScriptSpec): boolean {
-  return scenarioOptions(script)['executor'] === 'per-vu-iterations' || mentions(script, /__ITER|iterationIn[A-Z]/)
+function reliesOnNumbers(spec: Pick<TaskSpec, 'script' | 'data'>): boolean {
+  const { script } = spec
+  if (script === undefined) return false
+  return scenarioOptions(script)['executor'] === 'per-vu-iterations' || readsIterationNumbers(spec)
 }
 
 /**

@@ -4,7 +4,7 @@ import { compileScript } from '../../../../src/main/script/compile/compile-scrip
 import { ScriptedHost } from './scripted-host.ts'
 
 /** Creates two virtual users, and returns the value of `expression` or the error in the first iteration of each. */
-async function valuesOf(init, expression, library = '') {
+async function valuesOf(init, expression, library = '', ofUser = 0) {
   const files = {
     'lib.js': library,
     'a.js': `import http from 'k6/http'; import './lib.js'; ${init}
@@ -18,7 +18,7 @@ async function valuesOf(init, expression, library = '') {
   const host = new ScriptedHost()
   const values = []
   for (const user of [await program.createUser(1, host), await program.createUser(2, host)]) {
-    const { error } = await user.iterate({ ofUser: 0, ofRun: 0 })
+    const { error } = await user.iterate({ ofUser, ofRun: 0 })
     values.push(error ?? host.events.at(-1).replace('info: ', ''))
   }
   return values
@@ -73,4 +73,9 @@ test.each(['tokn', 'tokn = 1', 'tokn++', 'tokn()'])('the misspelled name in `%s`
 test('a script that assigns to a Node global cannot read the original value', async () => {
   const [types] = await valuesOf('if (!__VU) globalThis.process = 1', '[typeof process, typeof (process ??= 1)]')
   expect(types).toBe('undefined,number')
+})
+
+test('a user that has moved keeps its __ITER, and passes the test for its first iteration again', async () => {
+  const [value] = await valuesOf('', '[__ITER, __ITER === 0, !__ITER, __ITER > 0, __ITER % 2 === 0]', '', 7)
+  expect(value).toBe('7,true,true,false,false')
 })
