@@ -106,7 +106,8 @@ function unsentRequest(
     timeoutMs: 0,
     needsBody: false,
     isExpected: user.isExpected,
-    flaw: withoutCredentials(error.message),
+    // Results quote it within sentences.
+    flaw: withoutCredentials(error.message).replace(/\.$/, ''),
   }
 }
 
