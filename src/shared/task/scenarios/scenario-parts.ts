@@ -1,4 +1,4 @@
-import { withRowOffsets } from '../data/user-rows.ts'
+import { withRowOffsets } from '../workload/user-rows.ts'
 import { userOffsets } from './scenario-users.ts'
 import { hasScenarios, scenarioTasks } from './scenarios.ts'
 import type { Task, TaskSpec } from '../task.ts'

@@ -12,8 +12,8 @@ import { isSame, plainInput } from '../../plain-input.ts'
 import { protocolOf } from '../protocol.ts'
 import { protocolProblems } from './protocol-rules.ts'
 import { canonicalRequest, requestObject } from './request-schema.ts'
-import { poolProblems, userRowProblems, userRowWarnings } from '../data/user-row-problems.ts'
-import { withUserModes } from '../data/user-rows.ts'
+import { poolProblems, userRowProblems, userRowWarnings } from '../workload/user-row-problems.ts'
+import { withUserModes } from '../workload/user-rows.ts'
 import { uniqueDataProblems } from '../scenarios/scenario-data.ts'
 import {
   placedInScenario,

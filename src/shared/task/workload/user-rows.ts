@@ -1,8 +1,8 @@
 import { DRAWN, variablesOf, type Variable } from '../expressions/template-text.ts'
 import { isClosed, userStages } from '../load/load.ts'
 import type { DataSpec, LoadSpec, StepSpec, TaskSpec } from '../task.ts'
-import { dataUsed } from '../workload/large-texts.ts'
-import { variablesUsed } from '../workload/template-problems.ts'
+import { dataUsed } from './large-texts.ts'
+import { variablesUsed } from './template-problems.ts'
 
 /** Which data files give each virtual user a row of its own. `workloads` are the scenarios of a task, or the task. */
 

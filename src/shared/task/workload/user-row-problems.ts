@@ -2,7 +2,7 @@ import { problem, type Problem } from '../../errors.ts'
 import { msg } from '../../messages/en/data.ts'
 import type { Text } from '../../messages/message.ts'
 import type { DataSpec, TaskSpec } from '../task.ts'
-import { dataUsed } from '../workload/large-texts.ts'
+import { dataUsed } from './large-texts.ts'
 import { dataPath } from '../data/data-text.ts'
 import { isReadAtLogin, isReadInIterations, keepsUsers, usersReading } from './user-rows.ts'
 
