@@ -205,9 +205,9 @@ describe('the command warns', () => {
       /The step a has "once: user", but the flow/,
     ],
     [
-      'that variables are not replaced in checks and in vars',
+      'that variables are not replaced in vars',
       `${ONCE}\n${request}\nvars: { a: '{{env.A}}' }\nchecks: ['body not contains "{{vars.a}}"']`,
-      /checks\[0\].*\{\{vars\.a\}\} is used as text[^]*vars\.a.*\{\{env\.A\}\} is used as text/,
+      /vars\.a.*\{\{env\.A\}\} is used as text/,
     ],
     [
       'that variables are not replaced in the names of fields',
@@ -215,9 +215,9 @@ describe('the command warns', () => {
       /request\.form.*\{\{seq\}\} is used as text/,
     ],
     [
-      'of a variable in expect, and of a line break that is sent as a backslash and a letter',
-      `request: { url: 'tcp://127.0.0.1:1', send: 'PING\\r\\n', expect: 'until "{{seq}}"' }`,
-      /not with a line break[^]*request\.expect.*\{\{seq\}\} is used as text/,
+      'of an unknown variable in expect, and of a line break that is sent as a backslash and a letter',
+      `request: { url: 'tcp://127.0.0.1:1', send: 'PING\\r\\n', expect: 'until "{{id}}"' }`,
+      /not with a line break[^]*request\.expect.*\{\{id\}\} is not a value/,
       ['--explain'],
     ],
     [

@@ -44,7 +44,7 @@ describe('a JMeter plan', () => {
 
   it.each([
     ['"${id}" == "${salt}"', 'step.id == "pepper"'],
-    ['${__jexl3(${id} >= ${id})}', 'step.id >= "{{step.id}}"'],
+    ['${__jexl3(${code} >= ${id})}', 'users.code >= "{{step.id}}"'],
   ])('keeps the condition %s', async (written, condition) => {
     const { spec } = await afterLogin(
       element('IfController', 'If', { 'IfController.condition': written }, http('next', 'GET /')),

@@ -9,6 +9,8 @@ import { compileRequest } from './compile-request.ts'
 import { scrubberOf } from './scrubber.ts'
 import { constantText } from './variables.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
+import { EXPRESSIONS } from '../../../shared/task/masking.ts'
+import { inUrl } from './variable-places.ts'
 
 /** An access token issued by an authorization server. */
 export interface AccessToken {
@@ -79,7 +81,12 @@ function tokenTask(spec: TaskSpec, auth: OAuth2Spec): TaskSpec {
     schema: spec.schema,
     name: spec.name,
     load: {},
-    request: { method: 'POST', url: auth.tokenUrl, headers, body },
+    request: {
+      method: 'POST',
+      url: auth.tokenUrl.replace(EXPRESSIONS, (variable) => inUrl(constantText(variable, spec) ?? '')),
+      headers,
+      body,
+    },
     checks: [],
     thresholds: [],
     transport: { ...transport, protocol: 'http1', follow: false },

@@ -3,7 +3,7 @@ import { texts } from '../../../shared/messages/message.ts'
 import type { TryResult, TryStep } from '../../../shared/contract/contract.ts'
 import { AppError } from '../../../shared/errors.ts'
 import { parseDuration } from '../../../shared/duration.ts'
-import { checksOf } from '../../../shared/task/expressions/check.ts'
+import { checksOf, type Check } from '../../../shared/task/expressions/check.ts'
 import { MAX_STEPS, stepTasks } from '../../../shared/task/workload/steps.ts'
 import type { TaskSpec, StepSpec } from '../../../shared/task/task.ts'
 import { decideStepLanes } from '../iteration/choose-step-lanes.ts'
@@ -17,6 +17,7 @@ import type { ValueSources } from '../request/variables.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { describeSent, urlOf, watchRequests } from './sent-request.ts'
 import { SHOWN_BODY_BYTES, added, judge, bodyOf } from './try-report.ts'
+import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 
 const TICK_MS = 20
 
@@ -24,6 +25,8 @@ type Phases = Pick<TryResult['timings'], 'dnsMs' | 'connectMs' | 'tlsMs'>
 
 /** The result of one step. */
 interface Seen {
+  /** The checks of the step, with the values that they had. */
+  filled: (Check | null)[]
   step: number
   exchange: Exchange | null
   failure: StepFailure | null
@@ -135,6 +138,7 @@ function watch({ compiled, requests }: PreparedSteps, seen: Seen[], over: () => 
   watchRequests(requests, (slot, parts) => built.set(slot, parts))
   const decoder = new ContentDecoder(SHOWN_BODY_BYTES + 1)
   let phases: Phases = { dnsMs: null, connectMs: null, tlsMs: null }
+  let filled: Seen['filled'] = []
   const see = (iteration: Iteration, exchange: Exchange | null, now: number): void => {
     const { step, failure, stepSentAt, stepHeadAt, stepDueAt } = iteration
     const timings = {
@@ -143,6 +147,7 @@ function watch({ compiled, requests }: PreparedSteps, seen: Seen[], over: () => 
       totalMs: now - stepDueAt,
     }
     seen.push({
+      filled,
       step,
       exchange,
       failure,
@@ -161,6 +166,7 @@ function watch({ compiled, requests }: PreparedSteps, seen: Seen[], over: () => 
       sent.set(slot, request?.message == null ? { ...compiled.steps[step]!.request, ...built.get(slot) } : request),
     judge: (iteration, exchange) => {
       const { checks } = compiled.steps[iteration.step]!
+      filled = checks.filled(iteration.n)
       return checks.judge(exchange, new Float64Array(checks.count), new Float64Array(checks.count))
     },
     responded: (iteration, exchange, now) => {
@@ -182,12 +188,16 @@ function watch({ compiled, requests }: PreparedSteps, seen: Seen[], over: () => 
     dropped: over,
     idle: () => {},
     connected: (dnsMs, connectMs, tlsMs) => {
-      phases = {
-        dnsMs: added(phases.dnsMs, dnsMs),
-        connectMs: added(phases.connectMs, connectMs),
-        tlsMs: added(phases.tlsMs, tlsMs),
-      }
+      phases = withConnection(phases, dnsMs, connectMs, tlsMs)
     },
+  }
+}
+
+function withConnection(phases: Phases, dnsMs: number, connectMs: number, tlsMs: number): Phases {
+  return {
+    dnsMs: added(phases.dnsMs, dnsMs),
+    connectMs: added(phases.connectMs, connectMs),
+    tlsMs: added(phases.tlsMs, tlsMs),
   }
 }
 
@@ -206,9 +216,9 @@ function extractedBy(compiled: CompiledSteps, { step, values }: Iteration): Reco
 
 function stepResultOf(
   spec: TaskSpec & { steps: StepSpec[] },
-  { step, exchange, failure, method, url, extracted, cookieNames, timings }: Seen,
+  { step, filled, exchange, failure, method, url, extracted, cookieNames, timings }: Seen,
 ): TryStep {
-  const checks = exchange === null ? [] : judge(checksOf(stepTasks(spec)[step]!), exchange)
+  const checks = exchange === null ? [] : judge(checksOf(stepTasks(spec)[step]!), exchange, filled)
   const failed = checks.some(({ ok }) => !ok)
   return {
     name: spec.steps[step]!.name,
@@ -220,7 +230,10 @@ function stepResultOf(
     ...bodyOf(exchange),
     timings,
     checks,
-    extracted,
+    // Types are only of use to the setup, which asks for them.
+    extracted: Object.fromEntries(
+      Object.entries(extracted).filter(([name]) => valueNameOf(name) === name || name in (spec.setupValues ?? {})),
+    ),
     ...(cookieNames.length === 0 ? {} : { cookieNames }),
     error: failure === null || failed ? null : { kind: failure.kind, ...texts({ message: failure.message }) },
   }

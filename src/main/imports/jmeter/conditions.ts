@@ -17,35 +17,34 @@ const EQUALS = new RegExp(String.raw`^\s*(!?)\s*(["']?)${VARIABLE}\2\.equals\(\s
 
 /**
  * Returns null if a task cannot express the condition.
- * @param isExtracted whether a request changes a variable. If so, the value in the plan is only its initial value.
+ * @param variableOf translates a variable that a request or a data set changes. The plan has only its initial value.
  */
 export function readCondition(
   written: string,
   values: PlanValues,
-  isExtracted: (name: string) => boolean,
+  variableOf: (name: string) => string | null,
 ): PlanCondition | null {
   const { text, language } = unwrapped(written.trim())
   const fixed = values.fixed(text)?.trim()
   if (fixed === 'true' || fixed === 'false') return fixed === 'true'
   const compared = withoutCount(comparisonIn(text, language === 'javaScript'))
   if (compared === null) return null
-  const known = isExtracted(compared.name) ? null : values.fixed(`\${${compared.name}}`)
+  const known = variableOf(compared.name) !== null ? null : values.fixed(`\${${compared.name}}`)
   if (typeof compared.value === 'string' && compared.value.includes('${')) {
-    const value = otherValue(compared.value, values, isExtracted)
+    const value = otherValue(compared.value, values, variableOf)
     if (value === null || (known !== null && hasVariables(value))) return null
     compared.value = /^-?(?:0|[1-9]\d{0,14})(?:\.\d+)?$/.test(value) && known === null ? Number(value) : value
   }
   return known === null ? { name: compared.name, comparison: comparisonText(compared) } : holds(known, compared)
 }
 
-/** Translates the right side of a comparison. Null unless all its variables are extracted or fixed. */
-function otherValue(text: string, values: PlanValues, isExtracted: (name: string) => boolean): string | null {
+/** Translates the right side of a comparison. Null if one of its variables is unknown. */
+function otherValue(text: string, values: PlanValues, variableOf: (name: string) => string | null): string | null {
   const texts = piecesOf(text).map((piece) => {
     if (typeof piece === 'string') return piece
     if ('call' in piece) return values.fixed(piece.written)
-    return isExtracted(piece.variable)
-      ? `{{step.${values.nameOf(piece.variable)}}}`
-      : values.fixed(`\${${piece.variable}}`)
+    const variable = variableOf(piece.variable)
+    return variable !== null ? `{{${variable}}}` : values.fixed(`\${${piece.variable}}`)
   })
   return texts.includes(null) ? null : texts.join('')
 }

@@ -63,6 +63,14 @@ export class PlanData {
     return null
   }
 
+  /** Whether the element is a data set whose file has this column. Unlike {@link variable}, it adds nothing to the task. */
+  hasColumn(element: PlanElement, name: string): boolean {
+    if (element.type !== 'CSVDataSet') return false
+    const columns = namesIn(element.properties.text('variableNames'))
+    if (columns.length === 0) return this.#headerOf(element).includes(name)
+    return columns.includes(name) && columns.indexOf(name) < this.#widthOf(element)
+  }
+
   /** A column of a file, which `${__CSVRead(users.csv,0)}` reads without a data set. Null if the file cannot be read. */
   column(filename: string, place: number, size: GroupSize): string | null {
     const width = headerIn(this.#files.startOf(filename), ',').length

@@ -35,6 +35,8 @@ export interface PlanParts {
   elementAt: (path: readonly string[]) => PlanElement | null
   /** Whether a request extracts this variable. */
   isExtracted: (name: string) => boolean
+  /** What stands for a column of a data set in a condition; null if there is no such column. */
+  columnOf: (name: string) => string | null
 }
 
 const MAX_REPETITIONS = 1000
@@ -220,19 +222,25 @@ export class FlowReader {
     }
     if (condition === true) return this.#endless(element, parts)
     if (condition === false) return []
-    const check = condition === null ? null : this.#conditionText(condition)
+    // A row does not change within an iteration, so a loop that waits for that would never end.
+    const check = condition !== null && this.#parts.isExtracted(condition.name) ? this.#conditionText(condition) : null
     if (check === null) return this.#noted(element, 'once-per-iteration', parts)
     this.#parts.notes.skip(element.place, 'at-most', { most: MAX_REPETITIONS })
     return [{ while: check, limit: MAX_REPETITIONS, do: parts }]
   }
 
   #readCondition(written: string): PlanCondition | null {
-    return readCondition(written, this.#parts.values, this.#parts.isExtracted)
+    return readCondition(written, this.#parts.values, (name) => this.#variableOf(name))
   }
 
-  /** Null if no request extracts the value that a condition compares. */
+  #variableOf(name: string): string | null {
+    return this.#parts.isExtracted(name) ? `step.${this.#parts.values.nameOf(name)}` : this.#parts.columnOf(name)
+  }
+
+  /** Null if the task does not have the value that a condition compares. */
   #conditionText({ name, comparison }: Exclude<PlanCondition, boolean>): string | null {
-    return this.#parts.isExtracted(name) ? `step.${this.#parts.values.nameOf(name)} ${comparison}` : null
+    const variable = this.#variableOf(name)
+    return variable === null ? null : `${variable} ${comparison}`
   }
 
   #once(kind: StepSpec['once'], inside: () => FlowPart[]): FlowPart[] {

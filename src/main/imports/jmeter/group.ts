@@ -18,6 +18,7 @@ import { pacingOf, timedRate } from './rates.ts'
 import { GroupSteps } from './steps.ts'
 import { followsRedirects, timeChecks, transportOf } from './transport.ts'
 import type { PlanValues } from './values.ts'
+import { ConditionColumns } from './condition-columns.ts'
 
 /** Converts a thread group to a task of its own. */
 
@@ -34,7 +35,7 @@ interface Context {
   notes: ImportNotes
   options: ImportOptions
   used: UsedNames
-  parts: Omit<PlanParts, 'isExtracted'>
+  parts: Omit<PlanParts, 'isExtracted' | 'columnOf'>
 }
 
 /** A request that can be selected. */
@@ -78,8 +79,13 @@ export class GroupReader {
     const extracted = new Set(
       extractedBy([...plan.all()], values, used).flatMap(({ name, expression }) => (expression === null ? [] : [name])),
     )
-    const reader = new FlowReader({ ...parts, isExtracted: (name) => extracted.has(name) })
     const around = group === plan ? [] : appliedIn(plan)
+    const columns = new ConditionColumns(this.#context.data, [...appliedIn(group), ...around])
+    const reader = new FlowReader({
+      ...parts,
+      isExtracted: (name) => extracted.has(name),
+      columnOf: (name) => columns.mark(name),
+    })
     const flow = reader.read(group, around)
     const load = this.#loadOf(group, reader, flow)
     const once = beside.flatMap((other) => reader.readOnce(other, around))
@@ -91,7 +97,14 @@ export class GroupReader {
     })
     return {
       requests,
-      build: (selected) => this.#build(group, load, steps, reader.samplers, onlySteps([...flow, ...once], selected)),
+      build: (selected) =>
+        this.#build(
+          group,
+          load,
+          steps,
+          reader.samplers,
+          columns.resolve(onlySteps([...flow, ...once], selected), load),
+        ),
     }
   }
 

@@ -186,7 +186,7 @@ function planParts(
   top: readonly PlanElement[],
   values: PlanValues,
   notes: ImportNotes,
-): Omit<PlanParts, 'isExtracted'> {
+): Omit<PlanParts, 'isExtracted' | 'columnOf'> {
   const paths = new Map<string, PlanElement>()
   const visit = (element: PlanElement, above: readonly string[]): void => {
     const path = [...above, element.name]

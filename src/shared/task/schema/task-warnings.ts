@@ -13,6 +13,8 @@ import { taskLoad, type LimitingData } from '../workload/task-load.ts'
 import { maskVariables } from '../masking.ts'
 import type { RequestSpec, TaskSpec } from '../task.ts'
 import { broadcastWarnings } from './socket-schema.ts'
+import { variableWarnings } from './variable-warnings.ts'
+import { msg as valuesMsg } from '../../messages/en/values.ts'
 
 /** Warnings about settings that are allowed but probably not intended. */
 export function warningsOf(spec: TaskSpec, writtenUrls: readonly string[]): Problem[] {
@@ -42,39 +44,6 @@ function repeatedOnceWarnings({ steps = [], flow = [] }: TaskSpec): Problem[] {
     .map(({ name }) => problem('flow', msg('warning.onceInFlow', { name }), msg('warning.removeFromFlow')))
 }
 
-const VARIABLE = /\{\{\s*(?:(?:vars|env|step|draw)\.[\w-]+|seq|uuid)\s*\}\}/
-
-/** Warns of variables in places where they are not replaced. */
-function variableWarnings({ request, checks, steps = [], vars = {} }: TaskSpec): Problem[] {
-  const texts = [
-    ['request.expect', request.expect ?? ''] as const,
-    ...(steps.length === 0
-      ? fixedTexts(request, 'request')
-      : steps.flatMap((step, s) => fixedTexts(step.request, `steps[${s}].request`))),
-    ...checks.map((text, i) => [`checks[${i}]`, text] as const),
-    ...steps.flatMap((step, s) => (step.checks ?? []).map((text, i) => [`steps[${s}].checks[${i}]`, text] as const)),
-    ...Object.entries(vars).map(([name, text]) => [`vars.${name}`, text] as const),
-  ]
-  return texts.flatMap(([path, text]) => {
-    const [variable] = VARIABLE.exec(text) ?? []
-    const hint = path.startsWith('vars.') ? msg('warning.useDraw') : msg('warning.writeValue')
-    return variable === undefined ? [] : [problem(path, msg('warning.notReplaced', { variable }), hint)]
-  })
-}
-
-/** The texts of a request in which variables are not replaced, each with its path. */
-function fixedTexts(
-  { form = {}, multipart = [], bodyBase64 = '' }: RequestSpec,
-  path: string,
-): (readonly [string, string])[] {
-  return [
-    // A file in a charset that it does not declare is sent as bytes.
-    [`${path}.bodyBase64`, atob(/^(?:[A-Za-z\d+/]{4}){0,16384}/.exec(bodyBase64)![0])] as const,
-    ...Object.keys(form).map((name) => [`${path}.form`, name] as const),
-    ...multipart.map(({ name, filename = '' }, i) => [`${path}.multipart[${i}]`, `${name} ${filename}`] as const),
-  ]
-}
-
 function requestWarnings(request: RequestSpec, writtenUrl: string): Problem[] {
   const url = readTaskUrl(maskVariables(writtenUrl).text)
   const rare = likelyMethod(request.method)
@@ -100,6 +69,7 @@ function requestWarnings(request: RequestSpec, writtenUrl: string): Problem[] {
       /\\[rn]$/.test(request.send ?? '') &&
       problem('request.send', msg('warning.backslash'), msg('warning.writeLineBreak')),
     jsonWarning(request),
+    formWarning(request),
   ]
   return warnings.filter((warning) => warning !== false)
 }
@@ -126,6 +96,15 @@ function endOf(spec: TaskSpec): { load: LoadPlan | null; endsWith: LimitingData 
   } catch {
     return { load: null, endsWith: null } // A load that never ends is reported as a problem elsewhere.
   }
+}
+
+/** Warns about a body such as `user=ada&page=1` without a content type. Base64, which can end with `=`, is no form. */
+function formWarning({ headers, body = '' }: RequestSpec): Problem | false {
+  return (
+    findHeader(Object.entries(headers), 'content-type') === undefined &&
+    /^[\p{L}\p{N}_.%$[\]-]+=[^=\r\n][^\r\n]*\r?\n?$/u.test(body.slice(0, 4096)) &&
+    problem('request.headers', valuesMsg('warning.formWithoutType'), valuesMsg('warning.useForm'))
+  )
 }
 
 /** Warns about JSON without a content type, and about a body that is declared as JSON but does not parse. */
