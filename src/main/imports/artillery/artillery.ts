@@ -200,7 +200,7 @@ class StepBuilder {
       const { checks, continues } = judged[i]!
       return {
         ...step,
-        request: found.authorized(built[i]!, i),
+        ...found.authorized(built[i]!, i),
         ...(Object.keys(extract).length === 0 ? {} : { extract }),
         ...(checks.length === 0 ? {} : { checks }),
         ...(call.pause.maxMs === 0 ? {} : { thinkTime: formatThinkTime(call.pause) }),

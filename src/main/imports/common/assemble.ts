@@ -18,7 +18,7 @@ const MAX_NAME = 100
 /** Default load for several steps; low, because nothing is known about the target. */
 export const FLOW_LOAD = { rate: 10, duration: '30s' }
 
-export interface FoundRequest extends Pick<StepSpec, 'extract' | 'checks' | 'onFailure' | 'follow'> {
+export interface FoundRequest extends Pick<StepSpec, 'extract' | 'checks' | 'onFailure' | 'follow' | 'auth'> {
   name: string
   request: RequestSpec
   /** Pause before the next request. */
@@ -42,8 +42,8 @@ export function assemble(found: readonly FoundRequest[], around: Around, notes: 
   if (first === undefined) throw nothingLeft(notes)
   noteTaken(first.request, more.length + 1, notes)
   if (more.length === 0) {
-    const { request, checks = [] } = first
-    return requireTaskSpec({ load: defaultTaskSpec('').load, ...rest, request, checks })
+    const { request, checks = [], auth = rest.auth } = first
+    return requireTaskSpec({ load: defaultTaskSpec('').load, ...rest, request, checks, auth })
   }
   const weighted = stepOrder === 'weighted'
   const steps = [first, ...more].map(({ weight, ...step }) =>
@@ -94,13 +94,13 @@ const EXTRACTED = /\{\{(?:(?:raw |json )?step\.[\w-]+|base64[^{}]*)\}\}/g
 
 /** Whether a task can hold this request. An invalid one is left out, so that the others are still imported. */
 export function isSound(
-  { name, request }: Pick<FoundRequest, 'name' | 'request'>,
+  { name, request, auth }: Pick<FoundRequest, 'name' | 'request' | 'auth'>,
   around: Omit<Around, 'stepOrder' | 'cookies'>,
   notes: ImportNotes,
 ): boolean {
   // The request is validated alone, where extracted values do not exist, so they are replaced by 0.
   const alone = JSON.parse(JSON.stringify(request).replace(EXTRACTED, '0')) as RequestSpec
-  const parsed = parseTaskSpec({ load: FLOW_LOAD, ...around, request: alone })
+  const parsed = parseTaskSpec({ load: FLOW_LOAD, ...around, auth: auth ?? around.auth, request: alone })
   const wrong = parsed.ok ? undefined : parsed.problems.find(({ path }) => path.startsWith('request'))
   // Problems outside the request are reported when the whole task is parsed.
   if (wrong === undefined) return true
@@ -199,7 +199,7 @@ export function taskOfCopied(
     name,
     ...(stops === true ? {} : { onFailure: 'fail-at-end' as const }),
     ...(follow === undefined ? {} : { follow }),
-    request: auths.authorized(moveRequest(request, server), index),
+    ...auths.authorized(moveRequest(request, server), index),
   }))
   return {
     spec: assemble(found, { ...around, ...auths.ofTask }, notes),

@@ -1,5 +1,5 @@
 import { writtenHeaderName } from '../../../shared/task/request/header-name.ts'
-import type { AuthSpec, RequestSpec } from '../../../shared/task/task.ts'
+import type { AuthSpec, RequestSpec, StepSpec } from '../../../shared/task/task.ts'
 import { encodeUrlText, percentEncoded } from './foreign.ts'
 import type { ImportNotes } from './notes.ts'
 import { encoded, templateOf, type Part } from './template-parts.ts'
@@ -7,12 +7,14 @@ import { encoded, templateOf, type Part } from './template-parts.ts'
 /**
  * Combines the authentication of several requests. If all use the same, it becomes a setting of the task; otherwise
  * each request gets a header. Two kinds cannot be written as a header: OAuth 2.0, because its token must be fetched
- * first, and Basic with a generated value, because `{{base64 …}}` does not accept generated values.
+ * first, and Basic with a generated value, because `{{base64 …}}` does not accept generated values. The
+ * first of these becomes the setting of the task, and the other requests replace it with their own.
  */
 export class FoundAuth {
   /** The authentication to set on the task as a whole, if any. */
   readonly ofTask: { auth?: AuthSpec }
-  readonly #ofRequests: readonly (AuthSpec | null)[]
+  /** Undefined: the request uses the authentication of the task. */
+  readonly #ofRequests: readonly (AuthSpec | null | undefined)[]
   readonly #translate: (text: string) => string
   readonly #resolve: (text: string) => string
   readonly #notes: ImportNotes
@@ -33,28 +35,35 @@ export class FoundAuth {
     this.#notes = notes
     const kinds = new Map(auths.flatMap((auth) => (auth === null ? [] : [[JSON.stringify(auth), auth] as const])))
     const [first] = kinds.values()
-    const only = [...kinds.values()].find((auth) => this.#onlyOfTask(auth))
+    const clients = [...kinds.values()].filter(({ type }) => type === 'oauth2')
+    const only = clients[0] ?? [...kinds.values()].find((auth) => this.#onlyOfTask(auth))
     const common = only ?? (kinds.size === 1 && first !== undefined && !auths.includes(null) ? first : undefined)
-    if (common !== undefined && (auths.includes(null) || kinds.size > 1)) notes.skip(common.type, 'auth-for-all')
+    if (clients.length > 1) notes.skip('oauth2', 'auth-for-all')
     if (first !== undefined)
       notes.take('auth-kind', { kind: [...new Set([...kinds.values()].map(({ type }) => type))].join(', ') })
     this.ofTask = common === undefined ? {} : { auth: this.#translated(common) }
     this.#ofRequests = auths.map((auth) =>
-      auth === null ||
-      JSON.stringify(auth) === JSON.stringify(common) ||
-      (common !== undefined && headerOf(auth) === headerOf(common))
-        ? null
-        : auth,
+      auth?.type === 'oauth2' || JSON.stringify(auth) === JSON.stringify(common) ? undefined : auth,
     )
   }
 
-  /** Adds the authentication to a request, unless the task has it or the request has its own. */
-  authorized(request: RequestSpec, index: number): RequestSpec {
-    const auth = this.#ofRequests[index] ?? null
+  /** The fields of the step that sends a request with its authentication. */
+  authorized(request: RequestSpec, index: number): Pick<StepSpec, 'request' | 'auth'> {
+    const auth = this.#ofRequests[index]
+    const common = this.ofTask.auth
+    if (common === undefined) return { request: this.#withCredentials(request, auth ?? null) }
+    if (auth === undefined) return { request: withoutHeaderOf(common, request, this.#notes) }
+    return auth !== null && this.#onlyOfTask(auth)
+      ? { request, auth: this.#translated(auth) }
+      : { request: this.#withCredentials(request, auth), auth: 'none' }
+  }
+
+  /** A header that the request already has is kept. */
+  #withCredentials(request: RequestSpec, auth: AuthSpec | null): RequestSpec {
     switch (auth?.type) {
       case undefined:
       case 'oauth2':
-        return this.ofTask.auth === undefined ? request : withoutHeaderOf(this.ofTask.auth, request, this.#notes)
+        return request
       case 'bearer':
         return withHeader(request, 'Authorization', `Bearer ${this.#translate(auth.token)}`)
       case 'basic':

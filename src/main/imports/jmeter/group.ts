@@ -147,7 +147,7 @@ export class GroupReader {
         const checks = [...(step.checks ?? []), ...timeChecks(sampler, sent, values)]
         return {
           ...(hasUsers ? step : withoutUsers(step)),
-          request: found.authorized(step.request, i),
+          ...found.authorized(step.request, i),
           ...(checks.length === 0 ? {} : { checks }),
           ...(endsAfterError(sampler, notes) ? {} : onFailure),
           ...(follow && !followsRedirects(sampler) ? { follow: false } : {}),

@@ -44,7 +44,7 @@ export async function parseOpenApi(document: unknown, options: ImportOptions): P
   const found = kept.map((one, index): FoundRequest => {
     const parts = { document: open, samples, security, notes, name: one.name }
     const request = requestOf(one, servers.baseUrl(one.operation, one.item), secured[index]!, parts)
-    return { name: one.name, request: auths.authorized(request, index) }
+    return { name: one.name, ...auths.authorized(request, index) }
   })
   noteRest(open.root, kept, notes)
   const spec = assemble(

@@ -85,7 +85,7 @@ export function parsePostman(document: unknown, options: ImportOptions): Found {
   const found = steps.map(({ auth: _, followsRedirects, ...step }, index) => ({
     ...step,
     ...(follow && !followsRedirects ? { follow: false as const } : {}),
-    request: auths.authorized(step.request, index),
+    ...auths.authorized(step.request, index),
     ...(steps.length === 1 ? {} : { onFailure: 'continue' as const }),
   }))
   const shared = sharedSettings(limited, notes)
@@ -142,7 +142,7 @@ function sharedSettings(leaves: readonly Leaf[], notes: ImportNotes): Set<string
   return shared
 }
 
-interface Step extends FoundRequest {
+interface Step extends Omit<FoundRequest, 'auth'> {
   /** Authentication whose values do not change during an iteration. */
   auth: AuthSpec | null
   /** Postman follows redirects unless that is switched off. */

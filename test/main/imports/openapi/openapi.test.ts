@@ -62,7 +62,6 @@ describe('an OpenAPI document', () => {
       'DELETE /animals/{animalId}': 'deprecated',
       '{{env.ANIMALS_AUTH_CLIENT_ID}}': 'no-property',
       '{{env.ANIMALS_AUTH_CLIENT_SECRET}}': 'no-property',
-      oauth2: 'auth-for-all',
       'GET /animals ?debug': 'optional',
       'PUT /animals/{animalId}/photo {animalId}': 'path-value',
       'PUT /animals/{animalId}/photo: image/png': 'placeholder-file',

@@ -13,6 +13,24 @@ function collection(...item: object[]): object {
   return { info: { name: 'C', schema: 'https://schema.getpostman.com/json/collection/v2.1.0/collection.json' }, item }
 }
 
+it('requests beside an OAuth 2.0 client keep their own authentication', async () => {
+  const auth = (type: string, fields: object = {}): object => ({
+    type,
+    [type]: Object.entries(fields).map(([key, value]) => ({ key, value })),
+  })
+  const client = { grant_type: 'client_credentials', accessTokenUrl: `${SHOP}/token`, clientId: 'a', clientSecret: 'b' }
+  const auths = [auth('oauth2', client), auth('noauth'), auth('bearer', { token: 'own' })]
+  const { spec } = await imported(
+    collection(...auths.map((one) => ({ name: 'get', request: { url: SHOP, auth: one } }))),
+  )
+  expect(spec.auth?.type).toBe('oauth2')
+  expect(spec.steps!.map((step) => [step.auth, step.request.headers['Authorization']])).toEqual([
+    [undefined, undefined],
+    ['none', undefined],
+    ['none', 'Bearer own'],
+  ])
+})
+
 describe('settings for certificates and cookies in a Postman collection', () => {
   const protocolProfileBehavior = { strictSSL: false, disableCookies: true }
   const [a, b] = ['a', 'b'].map((name) => ({ name, request: `${SHOP}/${name}` }))
