@@ -1,4 +1,4 @@
-import type { RareCounts } from './counting/rare-counts.ts'
+import type { RareCounts } from './rare-counts.ts'
 import type { MessageData, Translatable } from '../messages/message.ts'
 import type { ErrorKind } from '../errors.ts'
 import type { HealthRange } from './health-ranges.ts'

@@ -1,4 +1,4 @@
-import { rareCounts } from '../../../shared/results/counting/rare-counts.ts'
+import { rareCounts } from '../../../shared/results/rare-counts.ts'
 import { msg } from '../../../shared/messages/en/engine.ts'
 import { english, texts, type Text } from '../../../shared/messages/message.ts'
 import type { ErrorKind } from '../../../shared/errors.ts'

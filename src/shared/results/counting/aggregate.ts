@@ -1,4 +1,4 @@
-import type { RareCounts } from './rare-counts.ts'
+import type { RareCounts } from '../rare-counts.ts'
 import { msg } from '../../messages/en/results.ts'
 import { bytesFromJson, bytesToJson } from '../../base64.ts'
 import type { RunTotals } from '../run.ts'

@@ -1,4 +1,4 @@
-import type { RareCounts } from './rare-counts.ts'
+import type { RareCounts } from '../rare-counts.ts'
 import type { LoadPlan } from '../../task/load/load.ts'
 import type { HealthRange } from '../health-ranges.ts'
 import type { Histogram } from '../histogram.ts'

@@ -1,4 +1,4 @@
-import { rareCounts, type RareCounts } from './rare-counts.ts'
+import { rareCounts, type RareCounts } from '../rare-counts.ts'
 import { FoundNames } from './found-names.ts'
 import { Histogram, readCells, type Cells } from '../histogram.ts'
 import { MetricTotals, verifyMetrics } from './metric-totals.ts'

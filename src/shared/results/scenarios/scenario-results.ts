@@ -1,4 +1,4 @@
-import type { RareCounts } from '../counting/rare-counts.ts'
+import type { RareCounts } from '../rare-counts.ts'
 import { roundedRate } from '../../format.ts'
 import { msg } from '../../messages/en/results.ts'
 import { AppError } from '../../errors.ts'
