@@ -1,6 +1,6 @@
 import { AppError, type Problem } from '../../../shared/errors.ts'
 import { checksOf } from '../../../shared/task/expressions/check.ts'
-import { valuesOfAuth } from '../../../shared/task/request/auth-texts.ts'
+import { valuesOfAuth } from '../../../shared/task/workload/auth-values.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
 import { lastingValues, parseThinkTime, stepTasks } from '../../../shared/task/workload/steps.ts'

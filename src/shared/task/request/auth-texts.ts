@@ -1,4 +1,3 @@
-import { variablesOf } from '../expressions/template-text.ts'
 import type { AuthSpec, TaskSpec } from '../task.ts'
 
 /** Secret fields of each type of auth; their values are masked. */
@@ -14,13 +13,6 @@ export function withOwnAuth(task: TaskSpec, own: AuthSpec | 'none' | undefined):
   if (own === undefined) return task
   const { auth: _, ...anonymous } = task
   return own === 'none' ? anonymous : { ...task, auth: own }
-}
-
-/** The names of the extracted values that `auth` uses. */
-export function valuesOfAuth(auth: TaskSpec['auth']): string[] {
-  return authTexts(auth)
-    .flatMap(({ text }) => variablesOf(text))
-    .flatMap((variable) => (variable.kind === 'step' ? [variable.name] : []))
 }
 
 /** The text fields of an auth, each with its path in the task. */

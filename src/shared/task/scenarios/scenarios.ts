@@ -1,4 +1,5 @@
-import { valuesOfAuth, withOwnAuth } from '../request/auth-texts.ts'
+import { valuesOfAuth } from '../workload/auth-values.ts'
+import { withOwnAuth } from '../request/auth-texts.ts'
 import { dataForScenario } from '../workload/large-texts.ts'
 import type { ScenarioSpec, TaskSpec } from '../task.ts'
 

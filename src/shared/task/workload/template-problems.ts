@@ -1,6 +1,7 @@
 import { msg } from '../../messages/en/task.ts'
 import { problem } from '../../errors.ts'
-import { authTexts, valuesOfAuth } from '../request/auth-texts.ts'
+import { valuesOfAuth } from './auth-values.ts'
+import { authTexts } from '../request/auth-texts.ts'
 import { parseExtraction } from '../expressions/extraction.ts'
 import { valuesInFlow } from './flow-problems.ts'
 import { lastingValues } from './steps.ts'
