@@ -10,9 +10,12 @@ import { runCommand } from '../support/command.ts'
 
 const TOKEN = 'abc123def456ghi789'
 const seen: string[] = []
+let firstPollAt: number | undefined
 const server = createServer(({ url }, response) => {
   seen.push(url!)
   if (url === '/broken') response.writeHead(500).end('the database\nis \u001b[2Jdown')
+  else if (url === '/time')
+    response.end(JSON.stringify({ ms: performance.now() - (firstPollAt ??= performance.now()) }))
   else response.end(JSON.stringify(url === '/login' ? { t: TOKEN, id: 7 } : { items: 3 }))
 }).listen(0, '127.0.0.1')
 new WebSocketServer({ server }).on('connection', (socket) => socket.on('message', () => socket.send('welcome')))
@@ -80,6 +83,15 @@ test('tries each scenario of a script, with its checks, messages and errors', as
     /Setup.*Iteration: buy.*< HTTP\/1.1 200 OK.*✓ full.*Iteration: chat.*> hello.*< welcome.*✕ .*oops/s,
   )
   expect(code).toBe(99)
+})
+
+test('keeps the pauses of a loop that waits, and fills the variables of checks', async () => {
+  const poll = { name: 'poll', request: { url: `${base}/time` }, extract: { ms: '$.ms' }, thinkTime: '300ms' }
+  const cart = { name: 'cart', request: { url: base }, checks: ['$.items > {{seq}}'] }
+  const flow = [{ until: 'step.ms > 200', limit: 2, do: ['poll'] }, 'cart']
+  const { code, stdout } = await tried('job.json', JSON.stringify({ steps: [poll, cart], flow }))
+  expect(stdout).not.toContain('✕')
+  expect(code).toBe(0)
 })
 
 test('refuses the flags of a load', async () => {

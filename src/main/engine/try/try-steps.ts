@@ -18,6 +18,7 @@ import type { CompiledRequest } from '../transport/common/compiled-request.ts'
 import { describeSent, urlOf, watchRequests } from './sent-request.ts'
 import { SHOWN_BODY_BYTES, added, judge, bodyOf } from './try-report.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
+import { blocksIn, stepsIn } from '../../../shared/task/workload/flow.ts'
 
 const TICK_MS = 20
 
@@ -54,7 +55,7 @@ export async function trySteps(
   const spec = { ...task, steps: withSetup(given.steps) }
   const lanes = await decideStepLanes(spec)
   const prepared = prepareSteps(spec, { seed: randomInt(2 ** 32), data, token: () => token })
-  const compiled = atOnce(prepared.compiled, spec.stepOrder === 'weighted')
+  const compiled = atOnce(prepared.compiled, spec)
   const seen: Seen[] = []
   const lastOfSetup = given.steps.filter(({ once }) => once === 'setup').length - 1
   const next = (iteration: Iteration): number => {
@@ -121,10 +122,13 @@ function withSetup(steps: readonly StepSpec[]): StepSpec[] {
   ]
 }
 
-function atOnce(compiled: CompiledSteps, each: boolean): CompiledSteps {
-  const steps = compiled.steps.map((step) => ({
+/** Removes the pauses, except in loops that wait for a condition: they would reach their limit at once. */
+function atOnce(compiled: CompiledSteps, spec: TaskSpec & { steps: StepSpec[] }): CompiledSteps {
+  const each = spec.stepOrder === 'weighted'
+  const waiting = new Set(stepsIn(blocksIn(spec.flow).filter((block) => 'until' in block || 'while' in block)))
+  const steps = compiled.steps.map((step, index) => ({
     ...step,
-    thinkMs: () => 0,
+    thinkMs: (n: number) => (waiting.has(spec.steps[index]!.name) ? step.thinkMs(n) : 0),
     stopsIteration: step.stopsIteration && !each,
   }))
   return each ? { ...compiled, steps, ...inSequence([...steps.keys()]) } : { ...compiled, steps }

@@ -54,6 +54,7 @@ function newInVersion2(spec: TaskSpec): string | undefined {
   const requests = [spec, ...steps].map(({ request }) => request)
   const templates = [...requests.flatMap(templatesOf), ...authTexts(spec.auth)].map(({ text }) => text)
   if (Object.values(data).some(({ mode }) => mode === 'user')) return 'mode: user'
+  if (spec.auth?.type === 'oauth2' && hasVariables(spec.auth.tokenUrl)) return 'tokenUrl: {{…}}'
   // Older nodes guess the type of an extracted value.
   if (templates.some((text) => /\{\{\s*json\s+step\./.test(text))) return '{{json step.…}}'
   if ([...templates, ...Object.values(draw)].some(hasHash)) return '{{sha256 …}}'
@@ -63,7 +64,7 @@ function newInVersion2(spec: TaskSpec): string | undefined {
     [spec, ...steps].flatMap(({ checks = [] }) => checks).find(isNewCheck) ??
     blocksIn(spec.flow)
       .flatMap((block) => ('if' in block ? [block.if] : []))
-      .find(hasVariables) ??
+      .find((condition) => !condition.startsWith('step.') || hasVariables(condition)) ??
     thresholdWith(spec, 'stream')
   )
 }
@@ -88,7 +89,7 @@ function isNewCheck(expression: string): boolean {
 
 function isNewExtraction(expression: string): boolean {
   const parsed = parseExtraction(expression)
-  if (!parsed.ok || hasVariables(expression)) return true
+  if (!parsed.ok || hasVariables(expression) || /\b(?:before|after) step\./.test(expression)) return true
   const { extraction } = parsed
   if ('which' in extraction && extraction.which === 'all') return true
   return extraction.source === 'markup' || (extraction.source === 'json' && extraction.path.query !== undefined)
