@@ -145,9 +145,9 @@ describe('parseTaskSpec with scenarios', () => {
     ['a wrong check', { checks: ['stats == 1'] }, 'scenarios.buy.checks[0]', 'cannot be checked'],
     [
       'a step of another protocol',
-      { request: undefined, steps: [{ request: { url: 'ws://a/' } }] },
+      { request: undefined, steps: [{ request: { url: 'tcp://a:1' } }] },
       'scenarios.buy.steps[0].request.url',
-      'must be an HTTP request',
+      'HTTP',
     ],
     [
       'a key without its certificate',

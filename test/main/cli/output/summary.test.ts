@@ -142,7 +142,14 @@ test('the summary of a run that sent nothing has no lines about the generator', 
 
 test('the summary shows a long error in full on one line, and counts the errors that it leaves out', () => {
   const message = 'tests/load/scenarios/checkout/pay-with-card.js:12: TypeError:\n  token is undefined'
-  const errors = Array.from({ length: 10 }, () => ({ kind: 'script', status: 0, message, count: 7, firstAtMs: 0 }))
+  const errors = Array.from({ length: 10 }, () => ({
+    kind: 'script',
+    status: 0,
+    message,
+    count: 7,
+    firstAtMs: 0,
+    samples: [],
+  }))
   expect(rowsOf({ errors }).join('\n')).toMatch(/card\.js:12: TypeError: token is undefined {2}7 +first 00:00\n +\+2\n/)
 })
 

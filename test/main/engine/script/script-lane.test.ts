@@ -364,7 +364,7 @@ describe('a script', () => {
     const { url, requests } = await startServer()
     let maySend = true
     const { aggregate, ids } = await runScript(
-      rate(100, 30),
+      { connections: 1, requests: 30 },
       async (host, { ofRun }) => {
         await host.send(get(`${url}/${ofRun}`))
         if (ofRun !== 9) return
@@ -378,7 +378,7 @@ describe('a script', () => {
     expect(aggregate.ledger().cancelled).toBeGreaterThanOrEqual(1)
     expect(aggregate.ledger()).toMatchObject({ started: 30, failed: 0 })
     // The new user takes the number of the cancelled one.
-    expect(new Set(ids).size).toBeLessThan(ids.length)
+    expect(ids.slice(0, 2)).toEqual([1, 1])
   })
 
   it('can end the run', async () => {
