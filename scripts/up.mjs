@@ -29,6 +29,7 @@ const modes = {
       join(root, 'test', 'cluster', ...(args.includes('--processes') ? ['processes', 'chaos'] : []), 'chaos.ts'),
       ...args,
     ]),
+  'test:k6': () => child(modernNode(), [join(root, 'test', 'k6', 'run.ts'), ...args]),
   'test:windows': () => child(modernNode(), [join(root, 'test', 'windows', 'run.ts'), ...args]),
   check: () => runChecks({ complete: true }),
   /** Builds packages for this system, or as the flags of electron-builder say. */
