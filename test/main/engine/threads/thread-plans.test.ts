@@ -8,7 +8,7 @@ import type { LoadSpec, TaskSpec } from '../../../../src/shared/task/task.ts'
 
 const planOf = (load: LoadSpec, threads = 0): EnginePlan => ({
   runId: 'run',
-  spec: {} as TaskSpec,
+  spec: { load } as TaskSpec,
   load: compileLoad(load),
   share: [{ from: 0, to: 1 }],
   threads,
