@@ -154,9 +154,7 @@ test('each request of a script is logged, and the flags of k6 for debugging poin
     export function setup() { http.get('${url}/old'); ws.connect('${url.replace('http', 'ws')}/chat', (s) => s.close()) }
     export default function () { http.get('${url}/who/' + __VU) }`
   const flags = '-u 20 -i 160 --console-output rows.log --http-debug --request-log script.jsonl'.split(' ')
-  const { stderr } = await run(file('each.js', script), ...flags)
-  expect(stderr).toMatch(/--console-output: .*stampede try.*--request-log/)
-  expect(stderr).toMatch(/httpDebug: .*stampede try.*--request-log/)
+  await run(file('each.js', script), ...flags)
   const lines = linesOf('script.jsonl')
   expectAsServer(lines)
   expect(lines.filter((line) => line.url === `${url}/who/${line.user}`)).toHaveLength(160)

@@ -62,7 +62,6 @@ export function taskOfScript(
         : names.length > 1
           ? severalScenarios(read, scenarios, notes)
           : singleScenario(read, scenarios, names[0], notes)
-  if (isSet(options['httpDebug'])) notes.skip('httpDebug', 'debugging')
   for (const option of WITHOUT_EFFECT) if (isSet(options[option])) notes.skip(option, 'unsupported')
   const transport = { timeout: TIMEOUT, ...k6Transport(options, notes), follow: false }
   return { task: { name, ...workload, transport }, notes }

@@ -1,5 +1,5 @@
-import type { TryEvent, TryListener } from '../../shared/contract/try-event.ts'
-import { mapText, type Text } from '../../shared/messages/message.ts'
+import type { TryListener } from '../../shared/contract/try-event.ts'
+import type { Text } from '../../shared/messages/message.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
@@ -9,13 +9,13 @@ import {
   scrubberOfScript,
   scrubberOfValues,
   secretStepValues,
-  stepWithoutSecrets,
   type Scrub,
 } from '../engine/request/scrubber.ts'
 import { tryOnce } from '../engine/try/try-once.ts'
 import { inScriptProcess } from './script-process.ts'
 import { ScriptStages } from './script-stages.ts'
 import { StepStages } from './step-stages.ts'
+import { scrubbedEvent } from '../engine/try/scrubbed-event.ts'
 
 export interface TryOptions {
   /** Entry of the process that executes scripts. */
@@ -94,21 +94,6 @@ function withoutSecrets(task: TaskSpec, { listener, showsTokens }: TryOptions): 
   return (event) => {
     const found = event.type === 'request' ? tokens.flatMap((name) => event.step.extracted[name] ?? []) : []
     if (found.length > 0) scrubbers.push(scrubberOfValues(found))
-    listener(scrubbed(event, scrub))
-  }
-}
-
-function scrubbed(event: TryEvent, scrub: Scrub): TryEvent {
-  switch (event.type) {
-    case 'stage':
-      return event
-    case 'request':
-      return { ...event, step: stepWithoutSecrets(event.step, scrub) }
-    case 'check':
-      return { ...event, name: scrub(event.name) }
-    case 'message':
-      return { ...event, text: scrub(event.text, true) }
-    case 'error':
-      return { ...event, message: mapText(event.message, scrub) }
+    listener(scrubbedEvent(event, scrub))
   }
 }

@@ -1,5 +1,6 @@
 import type { Text } from '../../shared/messages/message.ts'
 import type { ErrorKind } from '../../shared/errors.ts'
+import type { LogLevel, LogSource } from '../../shared/contract/script-log.ts'
 
 /**
  * The interfaces between a script and the engine. A thread compiles its script once (`compile/`), creates one
@@ -54,7 +55,7 @@ export interface ScriptHost {
   /** A group begins or ends. Groups can be nested; what happens in between belongs to them. */
   enter(group: string): void
   leave(): void
-  log(level: 'debug' | 'info' | 'warn' | 'error', text: string): void
+  log(level: LogLevel, text: string, source?: LogSource): void
 }
 
 /** The tags that a script attaches to a measured value. A threshold can apply to values with certain tags. */

@@ -6,6 +6,7 @@ import { msg } from '../../shared/messages/en/engine.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import { programFolder, rights } from './rights.ts'
 import { localIps } from './local-ips.ts'
+import { currentLogPipes, LOG_PIPE_VARIABLE } from './log-pipe.ts'
 
 /**
  * Starts a part of the program in a separate process with minimal permissions, for untrusted code. The process can only
@@ -79,14 +80,22 @@ class NodeProcess<Sent, Received> implements RestrictedProcess<Sent, Received> {
       threads ? '--allow-worker' : `--max-old-space-size=${heapMb}`,
       '--no-warnings',
     ]
+    const logs = currentLogPipes()
     this.#child = spawn(process.execPath, [...flags, fileURLToPath(entry)], {
       // Threads may always read the working directory (see `threadRights`).
       cwd: program,
-      env: { ...passedOn(process.env), ...env, STAMPEDE_LOCAL_IPS: localIps(), ELECTRON_RUN_AS_NODE: '1' },
-      stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      env: {
+        ...passedOn(process.env),
+        ...env,
+        STAMPEDE_LOCAL_IPS: localIps(),
+        ...(logs && { [LOG_PIPE_VARIABLE]: '1' }),
+        ELECTRON_RUN_AS_NODE: '1',
+      },
+      stdio: ['ignore', logs === null ? 'ignore' : 'pipe', 'pipe', 'ipc'],
       serialization: 'advanced',
       windowsHide: true,
     })
+    logs?.read(this.#child.stdout!)
     let output = ''
     this.#child.stderr!.setEncoding('utf8').on('data', (text: string) => {
       output = (output + text).slice(-MAX_OUTPUT_CHARS)

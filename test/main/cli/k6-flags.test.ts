@@ -210,8 +210,6 @@ test.each([
   [['--blacklist-ip', '10.0.0.0/8,10.1'], {}, 2, '--blacklist-ip: blacklistIPs cannot be "10.1".'],
   [['--config', 'k6.json'], {}, 2, 'k6.json:2: duration cannot be "soon".'],
   [['--config', 'none.json'], {}, 2, 'there is no such file'],
-  [['--log-output=none'], {}, 0, 'warning: --log-output: This k6 setting has no effect here.'],
-  [['--http-debug=full'], {}, 0, 'warning: httpDebug: This k6 setting has no effect here. To see the requests'],
   [['--var', 'a=b'], {}, 0, 'warning: --var: A script cannot read this variable.'],
 ])('%j with the variables %j ends with %i and a message', async (flags, env, code, message) => {
   const path = written({ 'a.js': 'export default () => {}', 'k6.json': '{\n"duration": "soon"\n}' })

@@ -6,6 +6,7 @@ import { EXIT } from '../output/exit-codes.ts'
 import { languageOf, painter } from '../output/terminal.ts'
 import { eventLines, resultLine } from '../output/try-text.ts'
 import { permissionsFor, type Entries } from './open-app.ts'
+import { withScriptLog } from '../output/with-script-log.ts'
 
 export interface TryFlags extends RunFlags {
   full?: boolean
@@ -14,6 +15,10 @@ export interface TryFlags extends RunFlags {
 
 /** `stampede try`: executes one iteration on this machine and prints all of it. Resolves with the exit code. */
 export async function tryCommand(target: string | undefined, flags: TryFlags, entries: Entries): Promise<number> {
+  return withScriptLog(flags, () => tryOnce(target, flags, entries))
+}
+
+async function tryOnce(target: string | undefined, flags: TryFlags, entries: Entries): Promise<number> {
   const spec = await taskOf(target, flags, entries)
   const language = languageOf(flags.lang)
   const showsTokens = flags.showTokens === true

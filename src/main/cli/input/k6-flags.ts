@@ -16,7 +16,7 @@ export interface K6Setting {
   kind: 'switch' | 'number' | 'text' | 'list'
   flags?: string
   variable?: string
-  /** Set if Stampede ignores the setting. `warning` is for those that users would miss, such as a log file. */
+  /** Set if Stampede ignores the setting. `warning` is for those that users would miss. */
   ignored?: 'silently' | 'warning'
 }
 
@@ -33,7 +33,7 @@ export const K6_SETTINGS: readonly K6Setting[] = [
     variable: 'K6_DISCARD_RESPONSE_BODIES',
   },
   { name: 'dns', kind: 'text', flags: '--dns', variable: 'K6_DNS' },
-  { name: 'httpDebug', kind: 'switch', flags: '--http-debug' },
+  { name: 'httpDebug', kind: 'switch', flags: '--http-debug', variable: 'K6_HTTP_DEBUG' },
   {
     name: 'includeSystemEnvVars',
     kind: 'switch',
@@ -74,13 +74,13 @@ export const K6_SETTINGS: readonly K6Setting[] = [
   { name: 'userAgent', kind: 'text', flags: '--user-agent', variable: 'K6_USER_AGENT' },
   { name: 'address', kind: 'text', flags: '-a, --address', ignored: 'warning' },
   { name: 'compatibilityMode', kind: 'text', flags: '--compatibility-mode', ignored: 'silently' },
-  { name: 'consoleOutput', kind: 'text', flags: '--console-output', variable: 'K6_CONSOLE_OUTPUT', ignored: 'warning' },
-  { name: 'logFormat', kind: 'text', flags: '--log-format', ignored: 'warning' },
-  { name: 'logOutput', kind: 'text', flags: '--log-output', ignored: 'warning' },
+  { name: 'consoleOutput', kind: 'text', flags: '--console-output', variable: 'K6_CONSOLE_OUTPUT' },
+  { name: 'logFormat', kind: 'text', flags: '--log-format', variable: 'K6_LOG_FORMAT' },
+  { name: 'logOutput', kind: 'text', flags: '--log-output', variable: 'K6_LOG_OUTPUT' },
   { name: 'noUsageReport', kind: 'switch', flags: '--no-usage-report', ignored: 'silently' },
   { name: 'out', kind: 'text', variable: 'K6_OUT', ignored: 'warning' },
   { name: 'systemTags', kind: 'list', flags: '--system-tags', ignored: 'silently' },
-  { name: 'verbose', kind: 'switch', flags: '-v, --verbose', ignored: 'silently' },
+  { name: 'verbose', kind: 'switch', flags: '-v, --verbose' },
 ]
 
 /** A hidden flag that adds its value to `RunFlags.k6`. */
@@ -106,7 +106,7 @@ export function addK6Flags(command: Command): void {
     // Add `--flag=value` as separate flags. With an optional value, commander would consume the next argument, which is
     // often the script.
     for (const value of kind !== 'switch' ? [] : name === 'httpDebug' ? ['headers', 'full'] : ['true', 'false'])
-      command.addOption(new K6Option(`${longFlag(flags)}=${value}`, name, String(value !== 'false')))
+      command.addOption(new K6Option(`${longFlag(flags)}=${value}`, name, value))
   }
 }
 

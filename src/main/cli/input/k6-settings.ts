@@ -6,7 +6,6 @@ import { lineFinder, optionProblems } from '../../app/script-options.ts'
 import { K6_SETTINGS, longFlag, type K6Flags, type K6Setting } from './k6-flags.ts'
 import { readBytes } from './named-files.ts'
 import { readYaml, savedText, type Fields } from './task-source.ts'
-import { msg } from '../../../shared/messages/en/imports.ts'
 
 /**
  * Combines the settings of a script in the order of k6. From highest to lowest priority: flags, environment variables,
@@ -31,8 +30,7 @@ export function k6SettingsOf(flags: K6Flags = {}, env: NodeJS.ProcessEnv, notes:
     const texts = flags[name] ?? [env[variable]?.trim() || []].flat()
     if (texts.length === 0) continue
     const source = flags[name] === undefined ? variable : longFlag(setting.flags!)
-    if (name === 'consoleOutput') notes.push({ path: source, message: msg('imports.skipped.debugging').text })
-    else if (ignored === 'warning') notes.push({ path: source, message: 'This k6 setting has no effect here.' })
+    if (ignored === 'warning') notes.push({ path: source, message: 'This k6 setting has no effect here.' })
     if (ignored !== undefined) continue
     settings.values[name] = valueOf(setting, texts, source)
     settings.sources[name] = source
@@ -41,10 +39,11 @@ export function k6SettingsOf(flags: K6Flags = {}, env: NodeJS.ProcessEnv, notes:
   return settings
 }
 
-function valueOf({ kind }: K6Setting, texts: readonly string[], source: string): unknown {
+function valueOf({ name, kind }: K6Setting, texts: readonly string[], source: string): unknown {
   const text = texts.at(-1)!
   const refusal = (hint: string): AppError =>
     new AppError('bad-input', `${source}: "${text}" is not a valid value.`, { hint })
+  if (name === 'httpDebug') return text === 'full' ? text : /^(false|0)$/i.test(text) ? '' : 'headers'
   switch (kind) {
     case 'switch':
       if (!/^(true|false|1|0)$/i.test(text)) throw refusal('Write true or false.')

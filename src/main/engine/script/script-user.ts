@@ -138,7 +138,7 @@ export class ScriptUser implements ScriptHost {
     if (group !== undefined && this.isActive) this.#services.groupEnded(this, group)
   }
 
-  log(level: 'debug' | 'info' | 'warn' | 'error', text: string): void {
-    this.#services.log(level, text)
+  log(...line: Parameters<ScriptHost['log']>): void {
+    this.#services.log(...line)
   }
 }

@@ -12,5 +12,5 @@ export const createConsole = createModule<User>({
 })
 
 function logAs(level: 'debug' | 'info' | 'warn' | 'error'): (user: User, ...values: unknown[]) => void {
-  return (user, ...values) => user.host.log(level, values.map(inspectValue).join(' '))
+  return (user, ...values) => user.host.log(level, values.map(inspectValue).join(' '), 'console')
 }
