@@ -1,9 +1,10 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
 import { inRepository, type Bench } from './bench-context.ts'
 import { cpu } from './groups/cpu.ts'
 import { fleet } from './groups/fleet.ts'
 import { idle } from './groups/idle.ts'
+import { k6 } from './groups/k6.ts'
 import { lag } from './groups/lag.ts'
 import { lanes } from './groups/lanes.ts'
 import { memory } from './groups/memory.ts'
@@ -19,13 +20,14 @@ import { chooseCores, describeMachine, idleNoise } from './machine.ts'
 import { formatNoise } from './noise.ts'
 import { HELP, isComplete, parseOptions, shownCommand, type GroupName, type Options } from './options.ts'
 import { haveNeeded } from './peers/programs.ts'
-import { markdownOf, rowLine, updatedMarkdown, type GroupResult } from './report.ts'
+import { markdownOf, rowLine, type GroupResult } from './report.ts'
 import { emptyRow, outcomeOf, type Outcome, type Row } from './row.ts'
 import { endAllAtExit } from './started.ts'
 import { startNginx } from './targets/nginx.ts'
 
 /** `npm run bench`: measures the performance goals, next to other load testing tools, and writes the table. */
 const MEASURE: Record<GroupName, (bench: Bench) => Promise<Row[]>> = {
+  k6,
   cpu,
   open,
   pace,
@@ -86,17 +88,14 @@ async function measureGroup(bench: Bench, group: GroupName): Promise<GroupResult
 }
 
 function write(options: Options, results: GroupResult[]): void {
-  const path = options.out ?? inRepository(isComplete(options) || options.update ? 'docs' : '.bench', 'benchmarks.md')
+  const path = options.out ?? inRepository(isComplete(options) ? 'docs' : '.bench', 'benchmarks.md')
   const measured = results.filter(({ rows }) => rows.length > 0)
-  const machine = describeMachine(chooseCores())
+  const machine = describeMachine(chooseCores(), options.groups)
   const command = shownCommand(process.argv.slice(2))
   mkdirSync(dirname(path), { recursive: true })
-  writeFileSync(
-    path,
-    options.update && existsSync(path)
-      ? updatedMarkdown(readFileSync(path, 'utf8'), measured, machine, command)
-      : markdownOf(measured, machine, command),
-  )
+  const page = markdownOf(measured, machine, command)
+  writeFileSync(path, page)
+  say(`\n${page}`)
   const outcomes = results.flatMap(({ rows }) => rows.map(outcomeOf))
   const count = (outcome: Outcome): number => outcomes.filter((found) => found === outcome).length
   say(

@@ -4,10 +4,19 @@ import { availableParallelism, cpus, loadavg, release, totalmem } from 'node:os'
 import { nodeCommand } from '../scripts/node-snapshot.mjs'
 import { inRepository } from './bench-context.ts'
 import { isLoud, watchNoise, type Noise } from './noise.ts'
+import type { GroupName } from './options.ts'
+import { findProgram } from './peers/programs.ts'
 import { setTimeout as sleep } from 'node:timers/promises'
 
 /** The conditions of the measurement, as pairs for a list. */
-export function describeMachine(cores: { server: number; client: number }): [string, string][] {
+export function describeMachine(
+  cores: { server: number; client: number },
+  groups: readonly GroupName[] = [],
+): [string, string][] {
+  const peers: [string, string][] = []
+  if (groups.includes('k6'))
+    peers.push(['k6', firstLine(findProgram('k6', 'K6') ?? 'k6', ['version']).replace(/^k6 v?(\S+).*$/, '$1')])
+  if (groups.includes('cpu')) peers.push(['autocannon', autocannonVersion()])
   return [
     [
       'machine',
@@ -18,7 +27,7 @@ export function describeMachine(cores: { server: number; client: number }): [str
     ['stampede', ownVersion()],
     ['nginx', firstLine('nginx', ['-v']).replace(/^.*nginx\//, '')],
     ['wrk', firstLine('wrk', ['-v']).replace(/^wrk (\S+).*$/, '$1')],
-    ['autocannon', autocannonVersion()],
+    ...peers,
     ['load average', `${loadavg()[2]?.toFixed(1)} over the last 15 minutes; the benchmark itself causes 1 to 3`],
     ['date', new Date().toISOString().slice(0, 16).replace('T', ' ') + ' UTC'],
   ]

@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util'
 
 export const GROUPS = [
+  'k6',
   'cpu',
   'open',
   'pace',
@@ -18,9 +19,25 @@ export const GROUPS = [
 ] as const
 export type GroupName = (typeof GROUPS)[number]
 
+/** The parts of the group `k6`. `http2` is measured only if it is named. */
+const WORKLOADS = [
+  'tiny',
+  'shop',
+  'thinking',
+  'html',
+  'large',
+  'handshakes',
+  'small',
+  'bundle',
+  'scenarios',
+  'http2',
+] as const
+export type WorkloadName = (typeof WORKLOADS)[number]
+
 export interface Options {
   /** In the order of {@link GROUPS}. */
   groups: GroupName[]
+  workloads: WorkloadName[]
   /** One or two short rounds, to check that everything works; the figures are not reliable. */
   quick: boolean
   /** Number of rounds of each repeated measurement. Null: each group has its own number. */
@@ -33,19 +50,17 @@ export interface Options {
   against: string | null
   /** File for the table. Null: docs/benchmarks.md for a complete run, otherwise .bench/benchmarks.md. */
   out: string | null
-  /** Replaces only the tables of the measured groups in docs/benchmarks.md, or in `out`. */
-  update: boolean
 }
 
 export const HELP = `npm run bench -- [groups] [flags]
-  groups    ${GROUPS.join(' ')}  (default: all, 15 to 40 minutes)
+  groups    ${GROUPS.join(' ')}  (default: all, 25 to 50 minutes)
   --quick   short rounds, to see that everything works
   --rounds N  rounds per measurement; use 15 or more if a ratio is within 10 % of its goal
   --long    memory over 10 minutes
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
   --against DIR  the group release compares this build with that of another checkout
   --out F   where the table goes
-  --update  replace only the tables of these groups in docs/benchmarks.md
+  --workloads A,B  parts of the group k6: ${WORKLOADS.join(' ')}  (default: all but http2)
 Environment: K6, VEGETA, BOMBARDIER, GST (go-stress-testing), WRK2 name programs that are not on PATH;
 SERVER_CORE, CLIENT_CORE (default 0 and 1) name the cores.`
 
@@ -61,7 +76,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
       peers: { type: 'boolean' },
       against: { type: 'string' },
       out: { type: 'string' },
-      update: { type: 'boolean' },
+      workloads: { type: 'string' },
       help: { type: 'boolean', short: 'h' },
     },
   })
@@ -69,8 +84,6 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
   if (unknown !== undefined) throw new Error(`There is no group "${unknown}". Known: ${GROUPS.join(', ')}.`)
   if (positionals.includes('release') && values.against === undefined)
     throw new Error('The group "release" needs --against with the folder of another checkout.')
-  if (values.update === true && values.quick === true)
-    throw new Error('--update cannot be used with --quick, whose figures are not reliable.')
   if (values.rounds !== undefined && !/^[1-9]\d*$/.test(values.rounds))
     throw new Error(`--rounds must be a whole number above 0, not "${values.rounds}".`)
   const groups = positionals.length === 0 ? [...GROUPS] : GROUPS.filter((name) => positionals.includes(name))
@@ -82,9 +95,18 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
     peers: values.peers === true,
     against: values.against ?? null,
     out: values.out ?? null,
-    update: values.update === true,
+    workloads: parseWorkloads(values.workloads),
     help: values.help === true,
   }
+}
+
+function parseWorkloads(list: string | undefined): WorkloadName[] {
+  if (list === undefined) return WORKLOADS.filter((name) => name !== 'http2')
+  return list.split(',').map((name) => {
+    const known = WORKLOADS.find((workload) => workload === name)
+    if (known === undefined) throw new Error(`There is no workload "${name}". Known: ${WORKLOADS.join(', ')}.`)
+    return known
+  })
 }
 
 /** How many rounds to measure: the number from `--rounds`, otherwise `usual`, or `ifQuick` with `--quick`. */
@@ -92,9 +114,9 @@ export function roundCount({ rounds, quick }: Options, usual: number, ifQuick = 
   return rounds ?? (quick ? ifQuick : usual)
 }
 
-/** Only a complete run may replace all of docs/benchmarks.md. */
-export function isComplete({ groups, quick }: Options): boolean {
-  return groups.length === GROUPS.length && !quick
+/** Without `--out`, only a complete run replaces docs/benchmarks.md. The page has no comparison with other builds. */
+export function isComplete({ groups, quick, against }: Options): boolean {
+  return groups.length === GROUPS.length && !quick && against === null
 }
 
 /** The command as the page of results shows it. Absolute paths differ between machines, so only their last part is kept. */

@@ -1,6 +1,6 @@
 import { LOUD } from './noise.ts'
 import { outcomeOf, type Row } from './row.ts'
-import type { GroupName } from './options.ts'
+import { GROUPS, type GroupName } from './options.ts'
 
 /** Rows of one group, in the order measured. */
 export interface GroupResult {
@@ -9,6 +9,7 @@ export interface GroupResult {
 }
 
 const TITLES: Record<GroupName, string> = {
+  k6: 'Compared with k6',
   cpu: 'CPU per request, closed loop over 50 connections',
   open: 'CPU per request at a constant rate, start-up excluded',
   pace: 'Constant rate, measured at the target',
@@ -62,40 +63,25 @@ export function markdownOf(
     ...machineLines(machine),
     '',
     ...METHOD,
-    ...results.flatMap(({ group, rows }) => ['', `## ${TITLES[group]}`, '', ...markdownTable(rows)]),
+    ...results.flatMap(({ group, rows }) => ['', `## ${TITLES[group]}`, ...(NOTES[group] ?? []), ...tablesOf(rows)]),
+    ...otherGroups(results),
     '',
   ].join('\n')
 }
 
-/**
- * Replaces the tables of these groups in an existing page. Above each, it notes the command, commit and date. A group
- * without any figure keeps its table.
- */
-export function updatedMarkdown(
-  page: string,
-  results: readonly GroupResult[],
-  machine: readonly [string, string][],
-  command: string,
-): string {
-  const sections = page.trimEnd().split(/\n\n(?=## )/)
-  const top = new Set(sections[0]!.split('\n'))
-  const differences = machineLines(machine).filter((line) => !top.has(line))
-  for (const { group, rows } of results) {
-    if (rows.every((row) => outcomeOf(row) === 'not measured')) continue
-    const heading = `## ${TITLES[group]}`
-    const index = sections.findIndex((section) => section.startsWith(`${heading}\n`))
-    const lines = [
-      heading,
-      '',
-      `This table was measured separately, by \`${command}\`:`,
-      '',
-      ...differences,
-      '',
-      ...markdownTable(rows),
-    ]
-    sections[index === -1 ? sections.length : index] = lines.join('\n')
-  }
-  return `${sections.join('\n\n')}\n`
+function tablesOf(rows: readonly Row[]): string[] {
+  return [...Map.groupBy(rows, ({ table }) => table)].flatMap(([table, own]) => [
+    ...(table === undefined ? [] : ['', `### ${table}`]),
+    '',
+    ...markdownTable(own),
+  ])
+}
+
+function otherGroups(results: readonly GroupResult[]): string[] {
+  const others = GROUPS.filter((name) => name !== 'release' && !results.some(({ group }) => group === name))
+  if (others.length === 0) return []
+  const lines = others.map((name) => `| \`npm run bench -- ${name}\` | ${TITLES[name]} |`)
+  return ['', '## Other benchmarks', '', '| command | measures |', '|---|---|', ...lines]
 }
 
 function machineLines(machine: readonly [string, string][]): string[] {
@@ -120,18 +106,34 @@ function tableLine(row: Row): string {
   const remarks = [
     quiet ? '' : 'busy machine',
     discarded > 0 ? `${discarded} disturbed ${discarded === 1 ? 'round' : 'rounds'} discarded` : '',
-    note,
+    note.replace(/[\s|]+/g, ' '),
   ].filter((remark) => remark !== '')
   return `| ${[what, goal === null ? '' : `≤ ${withUnit(goal)}`, withUnit(spread.median), range, spread.n, outcome === 'not met' ? '**not met**' : outcome, remarks.join('; ')].join(' | ')} |`
 }
 
 const METHOD = [
-  'How to read it: everything runs on loopback, the server on one core, the clients on another. Contestants run in',
-  'interleaved rounds, and ratios are calculated within each round. The table shows the median, the minimum and the',
-  'maximum of the rounds, and their number. CPU is the user and system time of all processes of the client, divided by',
-  'the number of requests that the *server* counted. Rounds are discarded and repeated if other programs used more than',
-  `${LOUD.foreignPercent} % of a core, or the hypervisor more than ${LOUD.stealPercent} %; rows without enough quiet rounds are marked "busy machine". "Start-up`,
-  'excluded" is the difference between two instants of the same run. A goal is met if the median meets it. Lanes alone',
-  'are measured for two seconds, after a warm-up of two seconds; of h2load, the whole run counts. "A / B" is A divided',
-  'by B; a commit such as 00ce4e26 stands for the same figure of that build. "n" is the number of rounds.',
+  'Everything runs on loopback, the server on one core, the client on another. The tools run in interleaved rounds, and',
+  'ratios ("A / B") are calculated within each round. The tables show the median, the minimum and the maximum of "n"',
+  'rounds. A goal is met if the median meets it. CPU is the user and system time of all processes of the client, divided',
+  `by the number of requests that the *server* counted. A round is discarded if other programs used more than ${LOUD.foreignPercent} % of a`,
+  `core, or the hypervisor more than ${LOUD.stealPercent} %; rows without enough quiet rounds are marked "busy machine".`,
 ]
+
+const NOTES: Partial<Record<GroupName, string[]>> = {
+  k6: [
+    '',
+    '"script" is a k6 script in Stampede, "k6" the same file in k6, and "task" the same requests as a task file. Below',
+    '1 ×, Stampede needs less. Start-up is included. A run with a failed request or check gives no result. k6 must be on',
+    '`PATH`, or be named by the variable `K6`.',
+    '',
+    '- 50 users send to nginx for 8 s, over HTTP/1.1 unless the row names HTTP/2. Certificates are not verified.',
+    '- Users who think run for 15 s, and pause for 1 to 3 s after each order.',
+    '- The list and the page have 150 items, and each page has a new token. Scripts parse the whole body; tasks extract',
+    '  only the value that they need.',
+    '- The script with the 1 MB response does not set `discardResponseBodies`, so both tools keep the body for it.',
+    '- The bundle is lodash. Its rows show the time from launch to exit.',
+    '- RSS is the highest sum over all processes, so pages that they share count more than once.',
+  ],
+  cpu: ['', '"Start-up excluded" is the difference between two instants of the same run.'],
+  lanes: ['', 'Lanes are measured for two seconds, after a warm-up of two seconds; of h2load, the whole run counts.'],
+}

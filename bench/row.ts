@@ -14,6 +14,8 @@ export interface Row {
   quiet: boolean
   /** A remark for the reader, for example why nothing was measured. */
   note: string
+  /** Heading of its table, in a group with several. */
+  table?: string
 }
 
 export type Outcome = 'met' | 'not met' | 'not measured' | ''

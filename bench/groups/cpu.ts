@@ -3,7 +3,6 @@ import { measure, type Measured } from '../measure.ts'
 import { roundCount } from '../options.ts'
 import { autocannon, namedPeers, otherPeers, ours, wrk, type Contestant } from '../peers/contestants.ts'
 import { haveAutocannon } from '../peers/programs.ts'
-import { recordedTimesWrk } from '../peers/recorded.ts'
 import { costOf, SETTLED, steadyBetween, type Steady } from '../probes.ts'
 import { interleave, type Rounds } from '../rounds.ts'
 import { rowOf, type Row } from '../row.ts'
@@ -16,16 +15,14 @@ import { rowOf, type Row } from '../row.ts'
 export async function cpu(bench: Bench): Promise<Row[]> {
   const peer = haveAutocannon(bench.say)
   if (peer === null)
-    bench.say(
-      'autocannon cannot be installed, because the npm registry cannot be reached: its rows show recorded figures',
-    )
+    bench.say('autocannon cannot be installed, because the npm registry cannot be reached: its rows are left out')
   const named = [wrk(bench), ...(peer === null ? [] : [autocannon(bench, peer.script)])]
   const rows: Row[] = []
   for (const target of TARGETS) {
     bench.say(`cpu, ${target.name}:`)
     rows.push(...(await compare(bench, target, [ours(bench), ...named])))
   }
-  return [...rows, ...(await others(bench, rows))]
+  return [...rows, ...(await others(bench))]
 }
 
 interface Target {
@@ -48,7 +45,7 @@ const SMALL = TARGETS[0]!
 const WHOLE_RUN_GOAL = 1.15
 
 /** Highest allowed ratio of our CPU time to that of another tool, with a small body. */
-const GOALS: Record<string, number> = { autocannon: 0.55, 'go-stress-testing': 0.4, k6: 0.15 }
+const GOALS: Record<string, number> = { autocannon: 0.55, 'go-stress-testing': 0.4 }
 
 /** The result of one contestant in one round. */
 interface Loop extends Measured<Steady> {
@@ -127,40 +124,19 @@ function whole(loop: Loop | undefined): number {
   return loop === undefined ? NaN : (loop.cpuSeconds / loop.served) * 1e6
 }
 
-/** Tools that are installed are measured. For other tools with a goal, recorded figures are used. */
-async function others(bench: Bench, rows: Row[]): Promise<Row[]> {
-  const here = [...namedPeers(bench), ...(bench.options.peers ? otherPeers() : [])]
-  const againstWrk = rows.filter(({ what }) => what === `${SMALL.name}: stampede / wrk`)
-  const absent = Object.keys(GOALS).filter(
-    (name) => !here.some((peer) => peer.name === name) && !rows.some(({ what }) => what.endsWith(`/ ${name}`)),
-  )
-  const recorded = againstWrk.flatMap((row) => absent.map((name) => recordedRow(name, row)))
-  if (here.length === 0) return recorded
+/** Measures the other tools that are installed. */
+async function others(bench: Bench): Promise<Row[]> {
+  const here = [...namedPeers(), ...(bench.options.peers ? otherPeers() : [])]
+  if (here.length === 0) return []
   bench.say(`cpu, ${SMALL.name}, ${here.map(({ name }) => name).join(', ')}:`)
   const rounds = await race(bench, SMALL, [ours(bench), ...here], roundCount(bench.options, 3))
-  return [
-    ...here.map(({ name }, i) =>
-      rowOf(
-        `${SMALL.name}: stampede / ${name}`,
-        '×',
-        GOALS[name] ?? null,
-        rounds,
-        (round) => whole(round[0]) / whole(round[i + 1]),
-      ),
+  return here.map(({ name }, i) =>
+    rowOf(
+      `${SMALL.name}: stampede / ${name}`,
+      '×',
+      GOALS[name] ?? null,
+      rounds,
+      (round) => whole(round[0]) / whole(round[i + 1]),
     ),
-    ...recorded,
-  ]
-}
-
-/** Combines our ratio to wrk on this machine with the recorded ratio of the other tool to wrk. */
-function recordedRow(name: string, { spread, ...againstWrk }: Row): Row {
-  const scaled = (value: number): number => value / recordedTimesWrk(name)
-  const { median, min, max, n } = spread
-  return {
-    ...againstWrk,
-    what: againstWrk.what.replace('wrk', name),
-    goal: GOALS[name] ?? null,
-    spread: { median: scaled(median), min: scaled(min), max: scaled(max), n },
-    note: 'recorded, not run here',
-  }
+  )
 }

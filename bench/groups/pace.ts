@@ -1,8 +1,8 @@
 import { punctualityOf, type Punctuality } from '../arrivals.ts'
 import type { Bench } from '../bench-context.ts'
-import { noProbe, type Measured } from '../measure.ts'
+import { noProbe } from '../measure.ts'
 import { roundCount } from '../options.ts'
-import { runOurs } from '../our-cli.ts'
+import { runOurs, type OurRun } from '../our-cli.ts'
 import { interleave } from '../rounds.ts'
 import { rowOf, type Row } from '../row.ts'
 import { startRecordingTarget, type RecordingTarget } from '../targets/start-recording.ts'
@@ -59,6 +59,9 @@ async function atRate(bench: Bench, target: RecordingTarget, rate: number): Prom
       rounds,
       ([run]) => run?.cvAnyBorder ?? NaN,
     ),
+    rowOf(`${name}: schedule lag p50`, 'ms', 0.1, rounds, ([run]) => run?.summary.scheduleLag.p50 ?? NaN),
+    rowOf(`${name}: schedule lag p99`, 'ms', 1, rounds, ([run]) => run?.summary.scheduleLag.p99 ?? NaN),
+    rowOf(`${name}: peak RSS`, 'MB', 110, rounds, ([run]) => run?.peakMb ?? NaN),
   ]
 }
 
@@ -67,8 +70,15 @@ async function oneRun(
   target: RecordingTarget,
   rate: number,
   seconds: number,
-): Promise<Punctuality & Pick<Measured<null>, 'noise'>> {
-  const { noise, summary } = await runOurs(bench, target.url, ['-r', String(rate)], seconds, [target.pid], noProbe)
+): Promise<Punctuality & Pick<OurRun<null>, 'noise' | 'summary' | 'peakMb'>> {
+  const { noise, summary, peakMb } = await runOurs(
+    bench,
+    target.url,
+    ['-r', String(rate)],
+    seconds,
+    [target.pid],
+    noProbe,
+  )
   const { arrivals, count } = await target.take()
   if (summary.requests.sent !== count)
     throw new Error(`we report ${summary.requests.sent} requests, the target counted ${count}`)
@@ -76,5 +86,5 @@ async function oneRun(
   bench.say(
     `  off ${found.totalOff.toFixed(3)} %, worst second ${found.worstSecondOff.toFixed(2)} %, CV ${found.cv.toFixed(3)} (any border ${found.cvAnyBorder.toFixed(3)})`,
   )
-  return { ...found, noise }
+  return { ...found, noise, summary, peakMb }
 }

@@ -1,12 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CONNECTIONS, type Bench } from '../bench-context.ts'
+import { withOrphans } from '../k6/process-tree.ts'
 import { measure, noProbe } from '../measure.ts'
 import type { Noise } from '../noise.ts'
 import { roundCount } from '../options.ts'
 import { ourCommand } from '../our-cli.ts'
-import { recordedTimesWrk } from '../peers/recorded.ts'
-import { wrk } from '../peers/contestants.ts'
 import { interleave } from '../rounds.ts'
 import { rowOf, type Row } from '../row.ts'
 
@@ -39,24 +38,15 @@ async function perRequest(bench: Bench): Promise<Row[]> {
   const contestants = [
     (seconds: number) => ourCommand(bench, script, [...closed, '-d', `${seconds}s`]),
     (seconds: number) => ourCommand(bench, url, [...closed, '-d', `${seconds}s`]),
-    (seconds: number) => wrk(bench).argv({ url, seconds, post: false }),
   ]
   const rounds = await interleave(
     contestants.map((argv) => () => costOf(bench, argv)),
     { rounds: roundCount(bench.options, 5), say: bench.say },
   )
-  const ratio = (round: Cost[], to: number): number => (round[0]?.cpu ?? NaN) / (round[to]?.cpu ?? NaN)
+  const ratio = (round: Cost[]): number => (round[0]?.cpu ?? NaN) / (round[1]?.cpu ?? NaN)
   return [
     rowOf('script', 'µs/request', null, rounds, ([one]) => one?.cpu ?? NaN),
-    rowOf('script / the same load without a script', '×', 1.4, rounds, (round) => ratio(round, 1)),
-    rowOf(
-      'script / k6',
-      '×',
-      0.25,
-      rounds,
-      (round) => ratio(round, 2) / recordedTimesWrk('k6'),
-      'recorded, not run here',
-    ),
+    rowOf('script / the same load without a script', '×', 1.4, rounds, ratio),
   ]
 }
 
@@ -137,7 +127,7 @@ export default function () {
 
 async function run(bench: Bench, argv: readonly string[], seconds: number) {
   const result = await measure({
-    argv,
+    argv: withOrphans(argv),
     core: bench.cores.client,
     servers: bench.nginx.pids,
     limitSeconds: seconds + 60,

@@ -98,7 +98,7 @@ export function autocannon(bench: Bench, script: string): Contestant {
 }
 
 /** Installed tools that have a goal, besides wrk and autocannon. */
-export function namedPeers(bench: Bench): Contestant[] {
+export function namedPeers(): Contestant[] {
   const users = String(CONNECTIONS)
   return [
     present('go-stress-testing', findProgram('go-stress-testing', 'GST'), (program, { url, seconds }) => [
@@ -116,21 +116,6 @@ export function namedPeers(bench: Bench): Contestant[] {
       '1',
       '-u',
       url,
-    ]),
-    present('k6', findProgram('k6', 'K6'), (program, { url, seconds }) => [
-      program,
-      'run',
-      '-q',
-      '--no-usage-report',
-      '--summary-export',
-      join(bench.folder, 'k6.json'),
-      '-e',
-      `URL=${url}`,
-      '-e',
-      `USERS=${users}`,
-      '-e',
-      `SECONDS=${seconds}`,
-      inRepository('bench', 'peers', 'k6.js'),
     ]),
   ].flatMap((found) => found ?? [])
 }

@@ -9,6 +9,7 @@ const NEEDED = {
   nginx: 'nginx-light',
   taskset: 'util-linux',
   time: 'time',
+  perl: 'perl-base',
   openssl: 'openssl',
   h2load: 'nghttp2-client',
 }

@@ -7,11 +7,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { childrenOf } from '../proc.ts'
 import { end, startOn } from '../started.ts'
 import { freePorts } from './free-ports.ts'
+import { shopFiles } from './shop-files.ts'
 
 export interface Nginx {
   /**
    * HTTP, without a slash at the end. `/` returns 100 bytes, `/10k` 10,240 bytes; `/login` sets a cookie and returns a
-   * token.
+   * token. `/items` is a gzipped JSON list, `/page` an HTML page, and `/1m` has 1 MiB.
    */
   url: string
   tlsUrl: string
@@ -91,6 +92,7 @@ function prepare(folder: string, ports: readonly number[]): void {
   })
   mkdirSync(join(folder, 'html'))
   writeFileSync(join(folder, 'html', '10k'), 'x'.repeat(10_240))
+  for (const [name, content] of Object.entries(shopFiles())) writeFileSync(join(folder, 'html', name), content)
   writeFileSync(join(folder, 'nginx.conf'), configuration(ports))
 }
 
@@ -121,6 +123,9 @@ http {
     location / { default_type application/json; return 200 '{"ok":true,"pad":"0123456789012345678901234567890123456789012345678901234567890123456789012345678"}\\n'; }
     location = /login { default_type application/json; add_header Set-Cookie "sid=0123456789abcdef; Path=/; HttpOnly"; return 200 '{"user":{"id":7,"name":"Ada"},"token":"0123456789abcdef0123456789abcdef"}'; }
     location = /10k { root html; output_buffers 1 32k; }
+    location = /items { root html; default_type application/json; add_header Content-Encoding gzip; }
+    location = /page { root html; default_type text/html; ssi on; }
+    location = /1m { root html; }
     location = /status { stub_status; }
   }
 }`

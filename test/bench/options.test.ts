@@ -19,9 +19,9 @@ describe('parseOptions', () => {
     expect(() => parseOptions(['release'])).toThrow('needs --against')
   })
 
-  test('does not update the page with quick rounds', () => {
-    expect(parseOptions(['open', '--update']).update).toBe(true)
-    expect(() => parseOptions(['open', '--update', '--quick'])).toThrow('cannot be used with --quick')
+  test('--workloads selects parts of the group k6', () => {
+    expect(parseOptions(['k6', '--workloads', 'large,http2']).workloads).toEqual(['large', 'http2'])
+    expect(() => parseOptions(['k6', '--workloads', 'huge'])).toThrow('no workload "huge"')
   })
 
   test('--rounds replaces the number of rounds of a group', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import { formatFigure, markdownOf, rowLine, updatedMarkdown } from '../../bench/report.ts'
+import { formatFigure, markdownOf, rowLine } from '../../bench/report.ts'
 import { emptyRow, outcomeOf, plainRow, type Row } from '../../bench/row.ts'
 
 const row = (goal: number | null, ...values: number[]): Row => plainRow('stampede / wrk', '×', goal, values)
@@ -16,39 +16,10 @@ describe('outcomeOf', () => {
   })
 })
 
-describe('updatedMarkdown', () => {
-  const machine = (date: string): [string, string][] => [
-    ['Node', '24'],
-    ['date', date],
-  ]
-  const page = markdownOf(
-    [
-      { group: 'cpu', rows: [row(1, 11)] },
-      { group: 'open', rows: [row(1, 22)] },
-      { group: 'pace', rows: [row(1, 33)] },
-    ],
-    machine('Monday'),
-    'first',
-  )
-  const medians = (text: string) => [...text.matchAll(/≤ 1 × \| (\d+)/g)].map(([, median]) => Number(median))
-
-  test('replaces only the measured tables, and names what differs from the top of the page', () => {
-    const once = updatedMarkdown(page, [{ group: 'open', rows: [row(1, 44)] }], machine('Tuesday'), 'second')
-    const twice = updatedMarkdown(once, [{ group: 'open', rows: [row(1, 55)] }], machine('Friday'), 'third')
-    expect(medians(twice)).toEqual([11, 55, 33])
-    expect(twice).toContain('This table was measured separately, by `third`:\n\n- date: Friday\n\n| what')
-    expect(twice).not.toContain('Tuesday')
-  })
-
-  test('keeps the table of a group that has failed', () => {
-    const failed = { group: 'open' as const, rows: [emptyRow('open', '', null, 'nginx did not start')] }
-    expect(updatedMarkdown(page, [failed], machine('Tuesday'), 'second')).toBe(page)
-  })
-
-  test('adds a table that the page does not have', () => {
-    const updated = updatedMarkdown(page, [{ group: 'idle', rows: [row(1, 44)] }], machine('Tuesday'), 'second')
-    expect(medians(updated)).toEqual([11, 22, 33, 44])
-  })
+test('markdownOf sorts the rows of a group into their tables', () => {
+  const rows = ['CPU', 'Memory', 'CPU'].map((table, i) => ({ ...row(null, 11 * (i + 1)), table }))
+  const page = markdownOf([{ group: 'k6', rows }], [], 'npm run bench')
+  expect(page.match(/### \w+|\d\d ×/g)).toEqual(['### CPU', '11 ×', '33 ×', '### Memory', '22 ×'])
 })
 
 describe('formatFigure', () => {
