@@ -19,5 +19,5 @@ test('a script that is started in the root folder runs, and reads its files', as
 
 test.skipIf(process.platform === 'win32')('starting in / does not let a script read outside of its own folder', () => {
   const { folders } = foldersOf('/tests/a.js', '/')
-  expect(() => readScriptFile(folders, 'other/a.txt')).toThrow('outside of the folder of the script')
+  expect(() => readScriptFile(folders, 'other/a.txt')).toThrow("outside of the script's project")
 })

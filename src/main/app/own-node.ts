@@ -15,6 +15,8 @@ import { createVitals } from '../system/vitals.ts'
 import { VERSION } from '../version.ts'
 import type { NodeLog } from './request-log.ts'
 import { useLocalIps } from '../system/local-ips.ts'
+import type { Engine } from '../engine/plan.ts'
+import { withLocalEnv } from './local-scripts.ts'
 
 export interface OwnNodeOptions {
   entries: EngineEntries
@@ -62,7 +64,7 @@ export async function startOwnNode(options: OwnNodeOptions, parts: OwnNodeParts)
   const vitals = createVitals(options.stays === true ? {} : { detailAfterMs: Infinity })
   // Only node lists show the event-loop delay. A local `stampede run` is in no list, so it measures less often.
   const isListed = options.stays === true || backend.mode !== 'local'
-  const engine = createEngine(options.entries, options.ahead, allowedHosts)
+  const engine = withLocalScripts(createEngine(options.entries, options.ahead, allowedHosts))
   const node = startNode({
     cluster: backend.cluster,
     tasks,
@@ -117,4 +119,12 @@ async function idOf(
     onNotice: (notice) => onNotice({ id: 'node-id', ...notice }),
   })
   return { id, release: () => nodeId.release() }
+}
+
+/** Gives the scripts that this process has read the variables that are not part of their tasks. */
+function withLocalScripts(engine: Engine): Engine {
+  return {
+    ...engine,
+    prepare: (plan, ...others) => engine.prepare({ ...plan, spec: withLocalEnv(plan.spec) }, ...others),
+  }
 }

@@ -6,6 +6,10 @@ import { RemoteModules } from '../script/load/remote-modules.ts'
 import { foldersOf } from '../script/load/script-folders.ts'
 import { fetchWithSystemTrust } from '../system/tls.ts'
 import { inScriptProcess } from './script-process.ts'
+import type { Problem } from '../../shared/errors.ts'
+import { withheldNames } from '../script/api/environment.ts'
+import type { LocalParts } from './local-scripts.ts'
+import { divideVariables } from '../script/load/used-variables.ts'
 
 /** Init code only declares things, so it needs little time. */
 const INIT_LIMIT_MS = 60_000
@@ -15,7 +19,7 @@ export interface ScriptReading {
   process: URL
   /** The data folder, in which modules from the web are cached. */
   dataDir: string
-  /** Values of `__ENV` that the user has set. From `environment`, the script gets only the variables that it names. */
+  /** Values of `__ENV` that the user has set. From `environment`, the task gets only the variables that it uses. */
   env: Record<string, string>
   environment: NodeJS.ProcessEnv
   /** The source of the script, if it was read already. */
@@ -27,40 +31,35 @@ export interface ReadScript extends ScriptExports {
 }
 
 /** Reads a k6 script with the modules and files it needs, and finds its exports. Throws AppError `bad-input`. */
-export async function readScript(path: string, options: ScriptReading): Promise<ReadScript> {
+export async function readScript(
+  path: string,
+  options: ScriptReading,
+): Promise<ReadScript & { local: LocalParts; refused: Problem[] }> {
   const { folders, file } = foldersOf(path)
   const remote = new RemoteModules(join(options.dataDir, 'modules'), fetchWithSystemTrust)
-  const { script, modules } = await collectModules(file, folders, remote, options.text)
-  const env = { ...namedVariables(modules, options.environment), ...options.env }
-  const { exports, files } = await inScriptProcess(
+  const { script, modules, refused: refusedModules } = await collectModules(file, folders, remote, options.text)
+  const { named, others: localEnv } = divideVariables(modules, options.environment)
+  const env = { ...named, ...options.env }
+  const { exports, files, variables, refused } = await inScriptProcess(
     options.process,
-    { type: 'inspect', script, modules, folders, env },
+    { type: 'inspect', script, modules, folders, localEnv, env },
     'inspected',
     { limitMs: INIT_LIMIT_MS, readable: folders.readable },
   )
+  for (const [name, value] of Object.entries(localEnv)) if (variables.includes(name)) env[name] ??= value
+  const withheld = Object.keys(localEnv).filter((name) => !Object.hasOwn(env, name))
   return {
     ...exports,
+    local: { env: localEnv, project: folders.project },
+    refused: [...refusedModules, ...refused],
     script: {
       file,
       modules,
       ...(Object.keys(files).length === 0 ? {} : { files: inBase64(files) }),
       ...(Object.keys(env).length === 0 ? {} : { env }),
+      ...(withheld.length === 0 ? {} : { withheldEnv: withheldNames(withheld) }),
     },
   }
-}
-
-/** The environment variables whose names occur in a module that uses `__ENV`. k6 gives a script all of them. */
-function namedVariables(modules: Record<string, string>, environment: NodeJS.ProcessEnv): Record<string, string> {
-  const words = new Set(
-    Object.values(modules)
-      .filter((text) => text.includes('__ENV'))
-      .flatMap((text) => text.match(/[A-Za-z_]\w*/g) ?? []),
-  )
-  return Object.fromEntries(
-    Object.entries(environment).flatMap(([name, value]) =>
-      words.has(name) && value !== undefined ? [[name, value]] : [],
-    ),
-  )
 }
 
 function inBase64(files: Record<string, Uint8Array>): Record<string, string> {

@@ -6,11 +6,13 @@ import type { ScriptCommand, ScriptReport } from '../engine/process-messages.ts'
 import { restrictedProcess } from '../system/restricted-process.ts'
 import { AwakeClock } from '../system/awake-clock.ts'
 import type { TryListener } from '../../shared/contract/try-event.ts'
+import { withLocalEnv } from './local-scripts.ts'
+import type { InspectedScript } from '../engine/script/call-script.ts'
 
 /** How often the time limit is checked, ms. */
 const CHECK_MS = 50
 
-type Answer<T> = Extract<ScriptReport, { type: T }>
+type Answer<T> = T extends 'inspected' ? InspectedScript : Extract<ScriptReport, { type: T }>
 
 export interface ScriptProcessOptions {
   /** A pause of this machine does not count. */
@@ -56,7 +58,7 @@ export async function inScriptProcess<T extends 'inspected' | 'read' | 'generate
     if (clock.now() >= deadline) result.reject(new AppError(lateCode, tooLong, { hint: msg('script.checkLoops') }))
   }, CHECK_MS)
   try {
-    process.send(command)
+    process.send('spec' in command ? { ...command, spec: withLocalEnv(command.spec) } : command)
     return await result.promise
   } finally {
     clearInterval(timer)

@@ -8,6 +8,13 @@ export interface ScriptSpec {
   files?: Record<string, string>
   /** Values of `__ENV`. */
   env?: Record<string, string>
+  /**
+   * For a script that computes the names of variables: hashes of the names of those that were set, but are not in `env`.
+   * With them, a node notices that it lacks a variable.
+   */
+  withheldEnv?: string
+  /** The values of these variables. Set only on the way to a script process, by the process that has read the script. */
+  localEnv?: Record<string, string>
   /** The options of the run: those that the script exports, changed by flags. */
   options?: Record<string, unknown>
   /** Which of `options.scenarios` is executed. */

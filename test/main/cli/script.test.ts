@@ -155,7 +155,7 @@ describe('stampede run script.js', () => {
     ['an unknown module', "\nimport x from './x.js'", 'a.js:2: There is no file x.js.'],
     ['a module that is not available', "import { browser } from 'k6/browser'", 'a.js:1: Scripts cannot use k6/browser'],
     ['an error in the init code', '\n\nJSON.parse("{")', 'a.js:3: SyntaxError', 107],
-    ['a file outside of the folder', "open('../x')", 'is outside of the folder of the script', 107],
+    ['a file outside of the project', "open('../../x')", "outside of the script's project", 107],
     ['a wrong option', "export const options = {\n  duration: 'abc',\n}", 'a.js:2: duration cannot be "abc".'],
     ['a wrong network', "export const options = {\n  blacklistIPs: ['10.0.0.1'],\n}", 'a.js:2: blacklistIPs cannot be'],
     ['a missing function', 'export const other = () => 1', 'does not export a function called default'],

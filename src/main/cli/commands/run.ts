@@ -21,6 +21,8 @@ import { outcomeOf } from '../../../shared/results/verdict/outcome.ts'
 import { decideEnding, judgedBy } from '../../../shared/results/verdict/decide-ending.ts'
 import { withRequestLog } from '../output/request-log.ts'
 import { msg as storeMsg } from '../../../shared/messages/en/store.ts'
+import type { ScriptSpec } from '../../../shared/task/script.ts'
+import { msg as scriptMsg } from '../../../shared/messages/en/script.ts'
 
 /**
  * `stampede run`: runs one task, on this machine or on a cluster. The result goes to stdout, progress to stderr.
@@ -72,6 +74,10 @@ async function follow(app: App, taskId: string, flags: RunFlags, outputs: Output
   const { spec } = await app.api['task.get']({ id: taskId })
   if (app.address !== null && flags.requestLog !== undefined && flags.quiet !== true)
     process.stderr.write(`${translate(language, storeMsg('requestLog.ownOnly'))}\n`)
+  if (app.address !== null && spec.script?.withheldEnv !== undefined) {
+    const names = Object.keys(spec.script.env ?? {}).join(', ') || '–'
+    process.stderr.write(`${translate(language, scriptMsg('script.variablesSent', { names }))}\n`)
+  }
   // Read first, so that an unknown baseline fails before anything is sent.
   const baseline =
     flags.baseline === undefined
@@ -93,7 +99,7 @@ async function follow(app: App, taskId: string, flags: RunFlags, outputs: Output
         summary = { ...summary, ...decideEnding(judgedBy(summary), { baseline: result }) }
       }
       if ((signal ?? signals.received()) === null && gate?.needsAnotherRun(summary) === true) continue
-      const printed = hasScript(spec) ? await summaryOfScript(app, runId, summary) : null
+      const printed = hasScript(spec) ? await summaryOfScript(app, spec.script, runId, summary) : null
       const isWritten = await outputs.summary({ summary, spec, baseline }, language, flags.color, printed)
       if (printed !== null) await printProblems(summary, language)
       gate?.explain()
@@ -177,14 +183,22 @@ async function runOnce(
 }
 
 /** Calls `handleSummary()`. Returns the text to print instead of the summary, or null to print the usual one. */
-async function summaryOfScript(app: App, runId: string, summary: Summary): Promise<string | null> {
-  const [{ k6DataOf }, { writeScriptSummary }] = await Promise.all([
+async function summaryOfScript(app: App, script: ScriptSpec, runId: string, summary: Summary): Promise<string | null> {
+  const [{ k6DataOf }, { writeScriptSummary }, { localPartsOf }] = await Promise.all([
     import('../../report/k6-data.ts'),
     import('../output/script-summary.ts'),
+    import('../../app/local-scripts.ts'),
   ])
   try {
     const texts = await app.scripts.handleSummary(runId, k6DataOf(summary))
-    return texts === null ? null : await writeScriptSummary(texts, process.cwd(), await app.scripts.scrubberOf(runId))
+    return texts === null
+      ? null
+      : await writeScriptSummary(
+          texts,
+          process.cwd(),
+          await app.scripts.scrubberOf(runId),
+          localPartsOf(script)?.project,
+        )
   } catch (error) {
     process.stderr.write(`${english(reasonOf(error))}\n`)
     return null

@@ -22,6 +22,7 @@ import {
   type RawTask,
   type ScriptEntries,
 } from './task-source.ts'
+import { keepLocalParts } from '../../app/local-scripts.ts'
 
 /**
  * Reads the k6 script that a task names. Its options become the load, thresholds and connection settings, unless the
@@ -54,6 +55,8 @@ export async function readScriptTask(
   const options = withFlaggedOptions(combined, replaced, flags.tag)
   const onServer = <T>(values: T): T => placed?.movedValues(values) ?? values
   const read = { ...written, options: onServer(options), script: placed?.script ?? written.script }
+  keepLocalParts(read.script, written.local)
+  notes.push(...written.refused)
   const scenarios = isRecord(task['scenarios']) ? task['scenarios'] : null
   const scenario = scenarios === null ? knownScenario(read.options, flags.scenario) : undefined
   const hasSeveral = scenario === undefined && Object.keys(Object(read.options['scenarios']) as object).length > 1

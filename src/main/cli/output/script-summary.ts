@@ -8,30 +8,31 @@ const SETTINGS =
 
 /**
  * Writes the result of `handleSummary()`, whose keys are file paths, `stdout` or `stderr`. Returns the text for stdout.
- * @param folder the script may only write into this folder.
+ * @param folder base of the paths. The script may only write into this folder and into `project`.
  * @param scrub masks secrets in error messages.
  */
 export async function writeScriptSummary(
   texts: Record<string, unknown>,
   folder = process.cwd(),
   scrub = (text: string): string => text,
+  project: string | null = null,
 ): Promise<string> {
   const { stdout, stderr, ...files } = texts
   if (stderr !== undefined) process.stderr.write(contentOf(stderr))
   for (const [path, content] of Object.entries(files)) {
-    const problem = isAllowed(path, folder)
+    const problem = [folder, project ?? folder].some((allowed) => isAllowed(resolve(folder, path), allowed))
       ? await writeFile(resolve(folder, path), contentOf(content)).then(
           () => null,
           (error: Error) => error.message,
         )
-      : 'handleSummary() may only write results, such as summary.json or report.html, to the current folder'
+      : 'handleSummary() may only write results, such as summary.json or report.html, to the current folder and to its project'
     if (problem !== null) process.stderr.write(scrub(`cannot write ${path}: ${problem}\n`))
   }
   return stdout === undefined ? '' : contentOf(stdout).toString()
 }
 
 function isAllowed(path: string, folder: string): boolean {
-  const way = relative(folder, resolve(folder, path))
+  const way = relative(folder, path)
   const isVisible = !isAbsolute(way) && way.split(sep).every((part) => !part.startsWith('.'))
   return isVisible && RESULT.test(way) && !SETTINGS.test(basename(way))
 }

@@ -8,7 +8,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import { createProgram, type CallEnd, type ScriptExports } from '../../script/api/program.ts'
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'
 import type { ScriptHost } from '../../script/host.ts'
-import { readScriptFile, type ScriptFolders } from '../../script/load/script-folders.ts'
+import { readScriptFile, RefusedRead, type ScriptFolders } from '../../script/load/script-folders.ts'
 import { compileSpec, programOf } from '../../script/load/script-program.ts'
 import { mayReachFor } from '../request/destination.ts'
 import { scrubberOf, scrubberOfScript, type Scrub } from '../request/scrubber.ts'
@@ -17,6 +17,8 @@ import { never } from './script-user.ts'
 import { withoutScenarioTags } from './threshold-metrics.ts'
 import { RequestLog, type LogSettings, type WriteLines } from '../measure/log/request-log.ts'
 import { loggedScript } from './logged-script.ts'
+import { VariableReads } from '../../script/load/used-variables.ts'
+import { AppError, problem, reasonOf, type Problem } from '../../../shared/errors.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 
@@ -29,18 +31,49 @@ export interface ScriptInspection {
   modules: ScriptSpec['modules']
   folders: ScriptFolders
   env: Record<string, string>
+  localEnv: Record<string, string>
+}
+
+export interface InspectedScript {
+  exports: ScriptExports
+  files: Record<string, Uint8Array>
+  /** The names in `localEnv` that the init code has used. */
+  variables: string[]
+  /** The files that it was not allowed to read. */
+  refused: Problem[]
 }
 
 /** Executes the init code. Returns what the script exports, and the files that it has opened. */
 export async function inspectScript(
-  { script, modules, folders, env }: ScriptInspection,
+  { script, modules, folders, localEnv, env }: ScriptInspection,
   log: ScriptHost['log'],
-): Promise<{ exports: ScriptExports; files: Record<string, Uint8Array> }> {
-  const scrub = scrubberOfScript({ env, modules })
+): Promise<InspectedScript> {
+  const scrub = scrubberOfScript({ env, localEnv, modules })
   const files: Record<string, Uint8Array> = {}
-  const readFile = (path: string): Uint8Array => (files[path] ??= readScriptFile(folders, path))
-  const program = await createProgram(script, { readFile, env, options: {} })
-  return { exports: await program.readExports((level, text) => log(level, scrub(text))), files }
+  const refused = new Map<string, Problem>()
+  const readFile = (path: string): Uint8Array => {
+    try {
+      return (files[path] ??= readScriptFile(folders, path))
+    } catch (error) {
+      if (error instanceof RefusedRead) refused.set(path, problem('open()', scrub(error.message)))
+      throw error
+    }
+  }
+  const envWatcher = new VariableReads(Object.keys(localEnv))
+  const program = await createProgram(script, { readFile, env, localEnv, envWatcher, options: {} })
+  try {
+    const exports = await program.readExports((level, text) => log(level, scrub(text)))
+    return { exports, files, variables: envWatcher.used(), refused: [...refused.values()] }
+  } catch (error) {
+    if (!(error instanceof AppError)) throw error
+    // A refusal that the script has caught is often the cause of its error.
+    const caught = [...refused.values()].filter(
+      (one) => !error.problems.some(({ message }) => message.includes(one.message)),
+    )
+    throw caught.length === 0
+      ? error
+      : new AppError(error.code, reasonOf(error), { problems: [...error.problems, ...caught] })
+  }
 }
 
 export interface ScriptCall {

@@ -4,10 +4,10 @@ import { createWebCrypto } from '../library/web-crypto.ts'
 import { createConsole } from './modules/console.ts'
 import { cached } from './user/cached.ts'
 import type { User } from './user/virtual-user.ts'
+import { envFactory, type EnvSource } from './environment.ts'
 
 /** What the global names need from the program. */
-export interface GlobalSource {
-  env: Readonly<Record<string, string>>
+export interface GlobalSource extends EnvSource {
   /** Returns the bytes of a file; the path is as in {@link resolvePath}. */
   readFile(path: string): Uint8Array
 }
@@ -16,11 +16,6 @@ export type GlobalValue = (user: User, file: string) => unknown
 
 /** Node globals that k6 lacks. They are hidden, because libraries would conclude that they run in Node or a browser. */
 const HIDDEN = ['process', 'Buffer', 'fetch', 'WebSocket', 'EventSource', 'navigator', 'setImmediate', 'clearImmediate']
-
-/** As in k6, `__ENV.ID = 5` stores the text `'5'`. */
-const STORES_TEXTS: ProxyHandler<Record<string, string>> = {
-  set: (env, name, value: string | number | null) => Reflect.set(env, name, String(value ?? '')),
-}
 
 /** Maps each global name of a script to a function that returns its value for a given user and file. */
 export function globalNames(source: GlobalSource): Readonly<Record<string, GlobalValue>> {
@@ -34,6 +29,7 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
       ? cached(buffers, place, () => new Uint8Array(source.readFile(place)).buffer)
       : cached(texts, place, () => Buffer.from(source.readFile(place)).toString())
   }
+  const createEnv = envFactory(source)
   const timer =
     (name: string): GlobalValue =>
     (user) =>
@@ -41,7 +37,7 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
   const names: Record<string, GlobalValue> = {
     console: (user) => createConsole(user),
     crypto: (user) => createWebCrypto(user),
-    __ENV: (user) => (user.ownEnv ??= new Proxy({ ...source.env }, STORES_TEXTS)),
+    __ENV: (user) => (user.ownEnv ??= createEnv(user)),
     __VU: (user) => user.id,
     open: (user, file) => open.bind(null, user, file),
     setTimeout: timer('setTimeout'),

@@ -15,6 +15,7 @@ import { describeError } from './user/script-error.ts'
 import { RunAborted } from '../user-context.ts'
 import type { SharedState } from './user/shared-state.ts'
 import { User } from './user/virtual-user.ts'
+import type { EnvSource } from './environment.ts'
 
 /** A script that was compiled for a thread. Its virtual users share the code, opened files and shared arrays. */
 export interface ScriptProgram {
@@ -43,13 +44,11 @@ export interface CallEnd extends IterationEnd {
 }
 
 /** The inputs of a {@link ScriptProgram}, apart from the script itself. */
-export interface ProgramInput {
+export interface ProgramInput extends EnvSource {
   /** Returns the bytes of a file that the script opens. The path has the same base folder as the script's own path. */
   readFile(path: string): Uint8Array
   /** Timeout of HTTP requests that do not set their own. The default is that of k6. */
   timeoutMs?: number
-  /** Values of `__ENV`. */
-  env: Record<string, string>
   /** Name of the exported function that an iteration calls. Default: `default`. */
   exec?: string
   /** What `setup()` returned, as JSON text. */

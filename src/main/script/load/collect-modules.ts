@@ -1,15 +1,17 @@
-import { AppError, reasonOf } from '../../../shared/errors.ts'
+import { AppError, problem, reasonOf, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import type { CompiledScript } from '../compile/compiled-script.ts'
 import { compileScript } from '../compile/compile-script.ts'
 import type { RemoteModules } from './remote-modules.ts'
 import { isRemote, readingFrom } from './read-modules.ts'
-import { readScriptFile, type ScriptFolders } from './script-folders.ts'
+import { readScriptFile, RefusedRead, type ScriptFolders } from './script-folders.ts'
 
 export interface CollectedModules {
   script: CompiledScript
   /** Source texts by path or URL, as in a `ScriptSpec`. */
   modules: Record<string, string>
+  /** The optional modules that the script was not allowed to read. */
+  refused: Problem[]
 }
 
 /**
@@ -23,9 +25,15 @@ export async function collectModules(
   remote: RemoteModules,
   text?: string,
 ): Promise<CollectedModules> {
+  const refusals = new Map<string, Problem>()
   const read = (module: string): string => {
     if (module === file && text !== undefined) return text
-    return isRemote(module) ? remote.read(module) : textOf(readScriptFile(folders, module))
+    try {
+      return isRemote(module) ? remote.read(module) : textOf(readScriptFile(folders, module))
+    } catch (error) {
+      if (error instanceof RefusedRead) refusals.set(module, problem('require()', error.message))
+      throw error
+    }
   }
   for (;;) {
     const modules: Record<string, string> = {}
@@ -39,7 +47,7 @@ export async function collectModules(
     }
     if (await remote.loadMissing()) continue
     if (script === null) throw refused(refusal)
-    return { script, modules }
+    return { script, modules, refused: [...refusals.values()] }
   }
 }
 

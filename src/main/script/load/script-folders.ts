@@ -1,26 +1,41 @@
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
-import { dirname, extname, isAbsolute, relative, resolve, sep } from 'node:path'
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { dirname, extname, relative, resolve, sep } from 'node:path'
 import { MAX_FILE_BYTES } from '../../../shared/task/script.ts'
+import { containsHome, isWithin, PRIVATE_ENTRY, projectOf, realPathOf } from './project-folder.ts'
 
 /** Where the files of a script are. Plain data, so that it can be sent to another process. */
 export interface ScriptFolders {
   /** Paths of files are relative to this folder. */
   root: string
-  /** The script may read the files in these folders: its own and the current one. */
+  /** The script may read the files in these folders: that of its project, and the current one. */
   readable: string[]
+  project: string | null
+  home: string
 }
+
+/** A file that k6 would read. The user must be told, even if the script catches the error. */
+export class RefusedRead extends Error {}
 
 /**
  * Returns the folders of a script, and its path in them.
  * @param path of the script, as the user wrote it.
  */
-export function foldersOf(path: string, current = process.cwd()): { folders: ScriptFolders; file: string } {
+export function foldersOf(
+  path: string,
+  current = process.cwd(),
+  home = homedir(),
+): { folders: ScriptFolders; file: string } {
   const script = throughFolder(current, resolve(current, path))
   const own = dirname(script)
   const root = isWithin(script, current) ? current : own
-  // Containers and services start in `/` without anybody choosing it, so it does not open the whole disk to a script.
-  const readable = current === '/' ? [own] : [...new Set([own, current])]
-  return { folders: { root, readable }, file: relative(root, script).split(sep).join('/') }
+  const project = projectOf(own, home)
+  // Containers start in `/` and terminals in the home folder, without anybody choosing that.
+  const readable = [...new Set([project ?? own, ...(containsHome(current, home) ? [] : [current])])]
+  return {
+    folders: { root, readable, project, home: realPathOf(home) },
+    file: relative(root, script).split(sep).join('/'),
+  }
 }
 
 /**
@@ -38,33 +53,31 @@ function throughFolder(folder: string, path: string): string {
   return found
 }
 
-function realPathOf(path: string): string {
-  try {
-    return realpathSync(path)
-  } catch {
-    return path
-  }
-}
-
 /**
  * Reads a file of the script. The message of the error says why it cannot be read.
  * @param file its path with `/`: relative to the root, or absolute.
  */
-export function readScriptFile({ root, readable }: ScriptFolders, file: string): Buffer {
+export function readScriptFile({ root, readable, home }: ScriptFolders, file: string): Buffer {
   const path = resolve(root, file)
-  if (!readable.some((folder) => isWithin(path, folder)))
-    throw new Error(
-      `${file} is outside of the folder of the script and of the current folder. Start Stampede in a folder that contains both${root === '/' ? ', other than /' : ''}.`,
+  const around = readable.filter((folder) => isWithin(path, folder))
+  if (around.length === 0)
+    throw new RefusedRead(
+      `${file} is outside of the script's project and of the current folder. Start Stampede in a folder that contains the file, other than / and your home folder.`,
     )
-  // Within reach of a script whose own folder is `/`. They show the environment variables of other processes.
+  // Within reach of a script that lies directly in the home folder.
+  const real = realPathOf(path)
   if (
-    /^\/(?:proc|sys|dev(?!\/shm\/))\//.test(path) &&
-    !readable.some((folder) => folder !== '/' && isWithin(path, folder))
+    isWithin(real, home) &&
+    PRIVATE_ENTRY.test(relative(home, real).split(sep)[0]!) &&
+    around.every((folder) => containsHome(folder, home))
   )
-    throw new Error(`${file} belongs to the operating system. Scripts cannot read it.`)
+    throw new RefusedRead(`${file} belongs to the settings in your home folder. Copy it to the folder of the script.`)
+  // Within reach of a script whose own folder is `/`. They show the environment variables of other processes.
+  if (/^\/(?:proc|sys|dev(?!\/shm\/))\//.test(path) && around.every((folder) => folder === '/'))
+    throw new RefusedRead(`${file} belongs to the operating system. Scripts cannot read it.`)
   const size = statSync(path, { throwIfNoEntry: false })?.size
   if (size === undefined) throw new Error(`There is no file ${file}.${suggestion(path)}`)
-  if (size > MAX_FILE_BYTES) throw new Error(`${file} is larger than 6 MiB. Keep only what the script needs.`)
+  if (size > MAX_FILE_BYTES) throw new RefusedRead(`${file} is larger than 6 MiB. Keep only what the script needs.`)
   return readFileSync(path)
 }
 
@@ -72,9 +85,4 @@ export function readScriptFile({ root, readable }: ScriptFolders, file: string):
 function suggestion(path: string): string {
   const missing = extname(path) === '' ? ['.js', '.ts'].find((extension) => existsSync(path + extension)) : undefined
   return missing === undefined ? '' : ` Add the extension ${missing}.`
-}
-
-function isWithin(path: string, folder: string): boolean {
-  const way = relative(folder, path)
-  return way !== '..' && !way.startsWith(`..${sep}`) && !isAbsolute(way)
 }

@@ -31,6 +31,8 @@ export async function programOf(
   const input: Omit<ProgramInput, 'options'> = {
     readFile: (path) => Buffer.from(entryOf(files, path), 'base64'),
     env,
+    localEnv: task.script.localEnv,
+    withheldEnv: task.script.withheldEnv,
     sharedArrays,
     usesPromises: mentions(task.script, /\b(?:async|Promise)\b|\.then\b/),
     ...(timeoutMs === null ? {} : { timeoutMs }),

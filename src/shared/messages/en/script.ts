@@ -11,6 +11,8 @@ export const script = {
   'script.optionsWrong': 'Nothing was sent. The script has invalid options:',
   'script.notGiven':
     'The file {file} is missing. Drop it together with the script, or use stampede run on the command line.',
+  'script.variablesSent':
+    'The script copies __ENV or computes names of variables. Other machines get only these: {names}. Pass others with -e NAME=value.',
   'script.stageFailed': '{name}() failed: {reason}',
   'script.needsNode': 'The script has a setup() or teardown(), which this command cannot execute.',
   'script.startElsewhere': 'Start the task in the console, or run the script with stampede run.',

@@ -8,6 +8,8 @@ export const script: Record<keyof typeof english, string> = {
   'script.hasErrors': '未发送任何请求。脚本有错误：',
   'script.optionsWrong': '未发送任何请求。脚本的选项有误：',
   'script.notGiven': '缺少文件{file}。请将它与脚本一起拖入，或在命令行使用 stampede run。',
+  'script.variablesSent':
+    '脚本会复制 __ENV 或动态计算变量名。其他机器只会收到这些变量：{names}。其余变量请用 -e NAME=value 传入。',
   'script.stageFailed': '{name}() 失败：{reason}',
   'script.needsNode': '脚本包含 setup() 或 teardown()，此命令无法执行它们。',
   'script.startElsewhere': '请在控制台启动该任务，或用 stampede run 运行脚本。',

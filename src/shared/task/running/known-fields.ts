@@ -56,10 +56,10 @@ const BLOCK: Versions<Spec.FlowBlock> = {
   ...since(2, 'until while forEach as limit'),
 }
 const PART: Versions<Spec.PartSpec> = { ...since(0, 'name value base64 filename contentType'), ...since(2, 'upload') }
-const SCRIPT: Versions<ScriptSpec> = since(
-  1,
-  'file modules files env options scenario exec setupData sharedArrays wholeThresholds userOffset',
-)
+const SCRIPT: Versions<ScriptSpec> = {
+  ...since(1, 'file modules files env options scenario exec setupData sharedArrays wholeThresholds userOffset'),
+  ...since(2, 'withheldEnv localEnv'),
+}
 const AUTH: Versions<Spec.AuthSpec> = since(
   0,
   'type username password token name in value tokenUrl clientId clientSecret scope audience credentialsIn',

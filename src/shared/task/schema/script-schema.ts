@@ -19,7 +19,18 @@ const MAX_ENTRIES = 1000
 const MAX_VALUE_CHARACTERS = 65_536
 const MAX_SETUP_CHARACTERS = 1024 * 1024
 const EXAMPLE = msg('script.example')
-const KEYS = ['file', 'modules', 'files', 'env', 'options', 'scenario', 'exec', 'setupData', 'sharedArrays']
+const KEYS = [
+  'file',
+  'modules',
+  'files',
+  'env',
+  'withheldEnv',
+  'options',
+  'scenario',
+  'exec',
+  'setupData',
+  'sharedArrays',
+]
 /** Task fields that cannot be combined with a script, which does these things itself. Each maps to a hint. */
 const OF_REQUESTS: Record<string, Text> = {
   request: msg('hint.remove'),
@@ -47,6 +58,10 @@ export const scriptField = field(readScript, {
     modules: texts('Source texts by path or URL: the script and the modules that it imports.'),
     files: texts('Files that the script opens, in base64, by path.'),
     env: texts('Values of __ENV.'),
+    withheldEnv: {
+      type: 'string',
+      description: 'Hashed names of the environment variables that are not in env. Set when the script is read.',
+    },
     options: { type: 'object', description: 'The options that the script exports.' },
     scenario: { type: 'string', description: 'Which of its scenarios is executed.' },
     exec: { type: 'string', description: 'Exported function that an iteration calls. Default: default.' },
@@ -92,7 +107,7 @@ function readScript(script: unknown, refuse: Refuse): ScriptSpec | undefined {
       msg('hint.known', { known: KEYS.join(', ') }),
       [strange],
     )
-  const { file, options = {}, scenario, exec, setupData } = script
+  const { file, options = {}, scenario, exec, setupData, withheldEnv } = script
   const modules = readTexts(script['modules'], 'modules', refuse)
   const files = readTexts(script['files'] ?? {}, 'files', refuse)
   const env = readTexts(script['env'] ?? {}, 'env', refuse)
@@ -103,6 +118,10 @@ function readScript(script: unknown, refuse: Refuse): ScriptSpec | undefined {
     return refuse(msg('field.invalid', { name: 'options', value: show(options) }), msg('hint.remove'), ['options'])
   if (scenario !== undefined && typeof scenario !== 'string')
     return refuse(msg('field.notText', { name: 'scenario', value: show(scenario) }), msg('hint.remove'), ['scenario'])
+  if (withheldEnv !== undefined && typeof withheldEnv !== 'string')
+    return refuse(msg('field.notText', { name: 'withheldEnv', value: show(withheldEnv) }), msg('hint.remove'), [
+      'withheldEnv',
+    ])
   const functionName =
     exec === undefined ? 'default' : readFunctionName(exec, (message, hint) => refuse(message, hint, ['exec']))
   if (functionName === undefined) return undefined
@@ -114,6 +133,7 @@ function readScript(script: unknown, refuse: Refuse): ScriptSpec | undefined {
     modules,
     ...(Object.keys(files).length === 0 ? {} : { files }),
     ...(Object.keys(env).length === 0 ? {} : { env }),
+    ...(withheldEnv === undefined ? {} : { withheldEnv }),
     ...(Object.keys(options).length === 0 ? {} : { options }),
     ...(scenario === undefined ? {} : { scenario }),
     ...(functionName === 'default' ? {} : { exec: functionName }),

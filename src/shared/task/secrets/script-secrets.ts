@@ -24,9 +24,10 @@ const TOKEN = /^(?=.*\d)(?=.*[a-z])\S{16,}$/i
 
 export function secretsOfScript({
   env = {},
+  localEnv = {},
   modules = {},
   setupData = 'null',
-}: Partial<Pick<ScriptSpec, 'env' | 'modules' | 'setupData'>>): FoundSecrets {
+}: Partial<Pick<ScriptSpec, 'env' | 'localEnv' | 'modules' | 'setupData'>>): FoundSecrets {
   const read = namesReadAsSecrets(modules)
   const variables = Object.entries(env)
   const others = variables.filter((one) => !isAddress(one))
@@ -35,10 +36,18 @@ export function secretsOfScript({
     certain: [
       ...variables.flatMap(([name, value]) => (read.has(name) ? [value] : secretsOfUrl(value))),
       ...others.filter(isNamedAsSecret).map(([, value]) => value),
+      ...secretsOfMachine(localEnv),
       ...ofSetup.certain,
     ],
     possible: [...others.map(([, value]) => value), ...ofSetup.possible],
   }
+}
+
+/** Most variables of a machine are harmless, so only the names decide. `PWD` is the current folder, not a password. */
+function secretsOfMachine({ PWD: _, OLDPWD: __, ...variables }: Record<string, string>): string[] {
+  return Object.entries(variables).flatMap((one) =>
+    !isAddress(one) && isNamedAsSecret(one) ? [one[1]] : secretsOfUrl(one[1]),
+  )
 }
 
 /** @param data what the setup of a script or of steps has produced. */

@@ -78,7 +78,7 @@ export default function () { return b + c + d.e }`,
     ['http', 'http://cdn.test/x.js', 'is not loaded, because it is not sent over https'],
     ['a package', 'lodash', 'There is no module lodash.'],
     ['a missing extension', './b', 'There is no file b. Add the extension .js.'],
-    ['a file outside', '../b.js', 'is outside of the folder of the script and of the current folder'],
+    ['a file outside', '../../b.js', "outside of the script's project"],
   ])('names the line of an import that cannot be loaded: %s', async (_, specifier, message) => {
     const files = { 'a.js': `\nimport x from '${specifier}'`, 'b.js': '' }
     await expect(collect(files, webWith({ 'https://cdn.test/page': '<html>' }))).rejects.toMatchObject({
@@ -98,7 +98,7 @@ describe('the files of a script', () => {
     const elsewhere = foldersOf('../shop/load/a.js', join(folder, 'other'))
     expect(elsewhere.file).toBe('a.js')
     expect(readScriptFile(elsewhere.folders, '../../other/b.csv').toString()).toBe('')
-    expect(() => readScriptFile(elsewhere.folders, '../users.csv')).toThrow('outside')
+    expect(() => readScriptFile(elsewhere.folders, '../../users.csv')).toThrow('outside')
   })
 })
 
