@@ -11,13 +11,17 @@ import { LOG_FORMATS, type LogFormatName } from '../engine/measure/log/formats.t
 import type { LogSettings, LogTarget } from '../engine/measure/log/request-log.ts'
 import type { Engine, EnginePlan } from '../engine/plan.ts'
 import { RequestLogFile, type Omission } from './request-log-file.ts'
+import { declaredIn } from '../engine/measure/log/k6-formats.ts'
+import { fileOfBatch } from '../engine/measure/log/log-batch.ts'
+import { LoggedUsers } from './logged-users.ts'
 
 /** Set by whoever starts the process. A task or another node cannot set any of it. */
 export interface RequestLogOptions {
   file: string
   format?: string | undefined
   failedOnly?: boolean | undefined
-  limit?: string | undefined
+  /** Null: no limit. */
+  limit?: string | null | undefined
 }
 
 /** The request log of a node, for all its runs. */
@@ -26,20 +30,80 @@ export interface NodeLog {
   logging(engine: Engine, tasks: Pick<TaskStore, 'run'>): Engine
   target(of: Pick<LogSettings, 'run' | 'scenario' | 'stage'>): LogTarget
   /** @param keepsOld if nothing was logged, an existing file stays as it is. */
-  close(keepsOld: boolean): Promise<{ written: Message; warnings: Message[]; hasFailed: boolean }>
+  close(keepsOld: boolean): Promise<ClosedLog>
 }
 
+interface ClosedLog {
+  /** One for each file. */
+  written: Message[]
+  warnings: Message[]
+  hasFailed: boolean
+}
+
+interface OpenFile extends Pick<NodeLog, 'close'>, Pick<RequestLogFile, 'begin' | 'write'> {
+  format: LogFormatName
+}
+
+const MAX_DECLARED = 10_000
 const COMPRESSED = /\.gz$/i
 
 /**
  * Throws AppError `bad-input` for a wrong option, or a file that cannot be written.
  * @param warn is told when the log begins to leave out lines.
+ * @param further more files, which get all requests.
  */
-export async function openRequestLog(options: RequestLogOptions, warn: (text: Message) => void): Promise<NodeLog> {
-  const { file: path, failedOnly = false, limit = '1GB' } = options
+export async function openRequestLog(
+  options: RequestLogOptions,
+  warn: (text: Message) => void,
+  further: readonly RequestLogOptions[] = [],
+): Promise<NodeLog> {
+  const files: OpenFile[] = []
+  try {
+    for (const one of [options, ...further]) files.push(await openFile(one, warn))
+  } catch (error) {
+    for (const file of files) await file.close(true)
+    throw error
+  }
+  const write = (batch: unknown): void => {
+    // The lines may come from the process of a script, which can send anything.
+    if (typeof batch !== 'string') return
+    const { file, lines } = fileOfBatch(batch)
+    files[file]?.write(lines)
+  }
+  const [format, ...others] = files.map((file) => file.format)
+  const settings = {
+    format: format!,
+    failedOnly: options.failedOnly === true,
+    ...(others.length > 0 && { further: others }),
+  }
+  const target: NodeLog['target'] = (of) => ({ settings: { ...settings, ...of }, write })
+  const users = new LoggedUsers()
+  return {
+    target,
+    logging: (engine, tasks) => ({
+      async prepare(plan, ...rest) {
+        const requestLog = target(await runOf(plan, tasks))
+        const run = await engine.prepare({ ...plan, requestLog }, ...rest)
+        for (const file of files) file.begin()
+        return users.watch(run, plan, requestLog)
+      },
+    }),
+    async close(keepsOld) {
+      const closed = await Promise.all(files.map((file) => file.close(keepsOld)))
+      return {
+        written: closed.flatMap(({ written }) => written),
+        warnings: closed.flatMap(({ warnings }) => warnings),
+        hasFailed: closed.some(({ hasFailed }) => hasFailed),
+      }
+    },
+  }
+}
+
+async function openFile(options: RequestLogOptions, warn: (text: Message) => void): Promise<OpenFile> {
+  const { file: path, limit = '1GB' } = options
   const format = formatOf(options)
-  const maxBytes = parseBytes(limit)
-  if (!maxBytes) throw new AppError('bad-input', msg('requestLog.limitInvalid', { limit }))
+  const maxBytes = limit === null ? Infinity : parseBytes(limit)
+  if (!maxBytes) throw new AppError('bad-input', msg('requestLog.limitInvalid', { limit: limit! }))
   if (path === '' || path === '-') throw new AppError('bad-input', msg('requestLog.noFile'))
   const handle = await open(path, constants.O_WRONLY | constants.O_CREAT).catch((error: unknown) => {
     throw new AppError('bad-input', msg('requestLog.unwritable', { path, reason: reasonOf(error) }), {
@@ -58,18 +122,15 @@ export async function openRequestLog(options: RequestLogOptions, warn: (text: Me
     compresses: COMPRESSED.test(path),
     onOmission: (reason, error) => warn(explain(reason, error)),
   })
-  // The lines may come from the process of a script, which can send anything.
-  const write = (lines: unknown): void => void (typeof lines === 'string' && file.write(lines))
-  const target: NodeLog['target'] = (of) => ({ settings: { format, failedOnly, ...of }, write })
+  const declared = new Set<string>()
   return {
-    target,
-    logging: (engine, tasks) => ({
-      async prepare(plan, onNote, signal) {
-        const run = await engine.prepare({ ...plan, requestLog: target(await runOf(plan, tasks)) }, onNote, signal)
-        file.begin()
-        return run
-      },
-    }),
+    format,
+    begin: () => file.begin(),
+    write(lines) {
+      const metric = declaredIn(lines)
+      if (metric === undefined || !declared.has(metric)) file.write(lines)
+      if (metric !== undefined && declared.size < MAX_DECLARED) declared.add(metric)
+    },
     async close(keepsOld) {
       if (!keepsOld) file.begin()
       const { written, leftOut, error } = await file.close()
@@ -77,7 +138,12 @@ export async function openRequestLog(options: RequestLogOptions, warn: (text: Me
         .filter((reason) => leftOut[reason] > 0 || (reason === 'failed' && error !== null))
         .map((reason) => msg('requestLog.leftOut', { reason: explain(reason, error), lines: count(leftOut[reason]) }))
       return {
-        written: msg('requestLog.written', { path, lines: count(written) }),
+        written: [
+          msg(LOG_FORMATS[format].write ? 'requestLog.written' : 'requestLog.measured', {
+            path,
+            lines: count(written - declared.size),
+          }),
+        ],
         warnings,
         hasFailed: error !== null,
       }

@@ -121,7 +121,9 @@ export interface RunOptions {
    * Writes a line for each request of this machine to a file: `.csv` or `.jsonl`, also with `.gz`. `limit` is a size
    * before compression, by default `1GB`. Lines that are left out cause a warning of the process.
    */
-  requestLog?: string | { file: string; failedOnly?: boolean; format?: 'csv' | 'jsonl'; limit?: string }
+  requestLog?:
+    | string
+    | { file: string; failedOnly?: boolean; format?: 'csv' | 'jsonl' | 'k6-json' | 'k6-csv'; limit?: string }
 }
 
 /** A run that was started. */

@@ -9,6 +9,8 @@ import {
   type ResourceMetrics,
 } from '@opentelemetry/sdk-metrics'
 import { trustSystemAuthorities } from '../../system/tls.ts'
+import { exportOverGrpc } from './otlp-grpc.ts'
+import type { Collector } from './otlp-settings.ts'
 
 /** Timeout of an export, including retries. An unreachable collector delays the end of a run by at most this long. */
 const TIMEOUT_MS = 3000
@@ -17,20 +19,28 @@ const UNREADABLE = [400, 415, 422, 500]
 
 /**
  * Sends OTLP over HTTP as JSON, or as Protobuf if the environment asks for it. Some receivers know only one of them, so
- * after a refusal the other is tried, and kept if it works.
+ * after a refusal the other is tried, and kept if it works. The variables of k6 can also ask for gRPC.
  */
 export class CollectorExporter implements PushMetricExporter {
   /** Why the last export failed. The library is not told, because it would log every failure. */
   problem: string | null = null
   #encodings: [preferred: OTLPMetricExporterBase, other: OTLPMetricExporterBase]
   #hasSucceeded = false
+  readonly #grpc: Collector | null
 
-  constructor(url: URL) {
+  constructor(url: URL, settings: Omit<Collector, 'address'> = {}) {
+    const { protocol, headers, tls } = settings
+    this.#grpc = protocol === 'grpc' ? { ...settings, address: url.href } : null
     if (url.protocol === 'https:') trustSystemAuthorities()
-    const options = { url: url.href, timeoutMillis: TIMEOUT_MS }
+    const options = {
+      url: url.href,
+      timeoutMillis: TIMEOUT_MS,
+      ...(headers && { headers }),
+      ...(tls && { httpAgentOptions: tls }),
+    }
     const [json, protobuf] = [new OTLPMetricExporter(options), protobufExporter(options)]
     const wanted = process.env['OTEL_EXPORTER_OTLP_METRICS_PROTOCOL'] || process.env['OTEL_EXPORTER_OTLP_PROTOCOL']
-    this.#encodings = wanted?.trim() === 'http/protobuf' ? [protobuf, json] : [json, protobuf]
+    this.#encodings = (protocol ?? wanted?.trim()) === 'http/protobuf' ? [protobuf, json] : [json, protobuf]
   }
 
   export(metrics: ResourceMetrics, done: Parameters<PushMetricExporter['export']>[1]): void {
@@ -39,6 +49,10 @@ export class CollectorExporter implements PushMetricExporter {
       this.problem = error?.message ?? null
       this.#hasSucceeded ||= error === undefined
       done({ code: 0 })
+    }
+    if (this.#grpc !== null) {
+      const message = ProtobufMetricsSerializer.serializeRequest(metrics)!
+      return void exportOverGrpc(this.#grpc, message, TIMEOUT_MS).then(() => finish(), finish)
     }
     preferred.export(metrics, ({ error }) => {
       const isUnreadable = error instanceof OTLPExporterError && UNREADABLE.includes(error.code ?? 0)

@@ -4,6 +4,7 @@ import type { RunTotals, RunView } from '../../../shared/results/run.ts'
 import { labelsOf, QUANTILES, RUN_COUNTERS, RUN_GAUGES } from '../../api/http/metrics.ts'
 import { VERSION } from '../../version.ts'
 import { CollectorExporter } from './otlp-exporter.ts'
+import type { Collector } from './otlp-settings.ts'
 
 const SEND_EVERY_MS = 5000
 
@@ -19,21 +20,22 @@ export interface MetricsSender {
  * The metrics have the same names and values as on `/metrics`. The last values of the gauges cover the whole run.
  * @param address URL of the collector. If it has no path, `/v1/metrics` is added.
  */
-export function sendMetrics(address: string): MetricsSender {
+export function sendMetrics(address: string, settings: Omit<Collector, 'address'> = {}): MetricsSender {
+  const { prefix = '', resource = {}, intervalMs = SEND_EVERY_MS } = settings
   const views = new Map<string, RunView>()
   const url = new URL(address)
   if (url.pathname === '/') url.pathname = '/v1/metrics'
-  const exporter = new CollectorExporter(url)
+  const exporter = new CollectorExporter(url, settings)
   const provider = new MeterProvider({
-    resource: resourceFromAttributes({ 'service.name': 'stampede', 'service.version': VERSION }).merge(
-      detectResources({ detectors: [envDetector] }),
-    ),
-    readers: [new PeriodicExportingMetricReader({ exporter, exportIntervalMillis: SEND_EVERY_MS })],
+    resource: resourceFromAttributes({ 'service.name': 'stampede', 'service.version': VERSION })
+      .merge(detectResources({ detectors: [envDetector] }))
+      .merge(resourceFromAttributes(resource)),
+    readers: [new PeriodicExportingMetricReader({ exporter, exportIntervalMillis: intervalMs })],
   })
   const meter = provider.getMeter('stampede', VERSION)
   for (const { name, help, value } of RUN_COUNTERS)
     meter
-      .createObservableCounter(`stampede.${name.replace(/_total$/, '')}`, { description: help })
+      .createObservableCounter(`${prefix}stampede.${name.replace(/_total$/, '')}`, { description: help })
       .addCallback((result) => {
         for (const view of views.values()) result.observe(value(view.totals) ?? 0, labelsOf(view))
       })
@@ -44,7 +46,7 @@ export function sendMetrics(address: string): MetricsSender {
   ): void => {
     const isTime = name.endsWith('_seconds')
     meter
-      .createObservableGauge(`stampede.${name.replace(/_seconds$/, '')}`, {
+      .createObservableGauge(`${prefix}stampede.${name.replace(/_seconds$/, '')}`, {
         description: `${help} After the end: the whole run.`,
         ...(isTime ? { unit: 's' } : {}),
       })

@@ -6,6 +6,7 @@ import type { Point } from '../../../shared/results/summary.ts'
 import { exportRun, type ExportSource } from '../../report/exports.ts'
 import type { MetricsSender } from './otlp.ts'
 import { ResultFile } from './result-file.ts'
+import { collectorOfK6, type Collector } from './otlp-settings.ts'
 
 /** A place that the results of a run go to. */
 export interface Output {
@@ -32,7 +33,8 @@ export const OUTPUTS: ReadonlyMap<string, OpenOutput> = new Map([
     format,
     textOutput({ end: async (source, language) => exportRun(format, source, { language }) }),
   ]),
-  ['otlp', collectorOutput],
+  ['otlp', (address) => collectorOutput({ address })],
+  ['opentelemetry', () => collectorOutput(collectorOfK6(process.env))],
 ])
 
 /** `--summary-export`, as in k6. */
@@ -83,7 +85,8 @@ function fileOutput(path: string, format: TextFormat): Output {
 }
 
 /** Sends the metrics over OTLP while the run goes on. If that fails, the exit code does not change. */
-function collectorOutput(address: string): Output {
+function collectorOutput(collector: Collector): Output {
+  const { address } = collector
   if (!/^https?:$/.test(URL.parse(address)?.protocol ?? ''))
     throw new AppError('bad-input', `--out: "${address}" is not a valid OpenTelemetry collector address.`, {
       hint: 'For example, write otlp=http://collector:4318.',
@@ -92,7 +95,7 @@ function collectorOutput(address: string): Output {
   return {
     view(view) {
       // Loaded after the start, so that it does not delay the first request.
-      sender ??= import('./otlp.ts').then(({ sendMetrics }) => sendMetrics(address))
+      sender ??= import('./otlp.ts').then(({ sendMetrics }) => sendMetrics(address, collector))
       void sender.then((loaded) => loaded.show(view))
     },
     async end() {

@@ -8,6 +8,9 @@ import { comparisonOf, type ExportSource } from '../../report/exports.ts'
 import type { RunFlags } from '../input/run-flags.ts'
 import { formatOfFile } from './file-format.ts'
 import { OUTPUTS, STDOUT, summaryExportOutput, type Output } from './output-table.ts'
+import { translate } from '../../../shared/locales/translate.ts'
+import { withK6Outputs } from '../input/k6-outputs.ts'
+import { languageOf } from './terminal.ts'
 
 /** The outputs of a run. */
 export interface Outputs {
@@ -27,6 +30,13 @@ interface WantedOutput {
   /** A key of {@link OUTPUTS}. */
   name: string
   target: string
+}
+
+/** Applies the outputs of k6 to the flags, and prints the warnings about them. */
+export function withAllOutputs(given: RunFlags, isScript: boolean): RunFlags {
+  const { flags, warnings } = withK6Outputs(given, process.env, isScript)
+  for (const text of warnings) process.stderr.write(`warning: ${translate(languageOf(flags.lang), text)}\n`)
+  return flags
 }
 
 /** Opens one format on stdout and any number of other outputs. A bad path fails before the first request. */
@@ -61,11 +71,12 @@ async function readableSummary(source: ExportSource, language: Language, color: 
   return renderSummary(source.summary, language, color, await comparisonOf(source), source.spec ?? {})
 }
 
-function refuseFileOfLog({ requestLog }: RunFlags, targets: readonly (string | undefined)[]): void {
-  if (
-    requestLog !== undefined &&
-    targets.some((target) => target !== undefined && resolve(target) === resolve(requestLog))
+function refuseFileOfLog(flags: RunFlags, targets: readonly (string | undefined)[]): void {
+  const logs = [flags.requestLog ?? [], (flags.measurementLogs ?? []).map(({ file }) => file)].flat()
+  const requestLog = logs.find((log, i) =>
+    [...targets, ...logs.slice(0, i)].some((target) => target !== undefined && resolve(target) === resolve(log)),
   )
+  if (requestLog !== undefined)
     throw new AppError('bad-input', `The request log and a result cannot both be written to ${requestLog}.`, {
       hint: 'Give each output its own file.',
     })
@@ -98,6 +109,6 @@ function parseOutput(output: string): WantedOutput {
   const target = rest.join('=')
   if (OUTPUTS.has(name) && target !== '') return { name, target }
   throw new AppError('bad-input', `--out: "${output}" is not a valid output.`, {
-    hint: `Write a file such as report.html, or format=file, such as k6=summary.json. The formats are ${[...OUTPUTS.keys()].join(', ')}. To send metrics during the run, write otlp=http://collector:4318.`,
+    hint: `Write a file such as report.html, or format=file, such as k6=summary.json. The formats are ${[...OUTPUTS.keys(), 'k6-json', 'k6-csv'].join(', ')}. To send metrics during the run, write otlp=http://collector:4318.`,
   })
 }

@@ -17,22 +17,26 @@ export async function withRequestLog(
   { stays = false } = {},
 ): Promise<number> {
   const { requestLog: file, requestLogFailed: failedOnly, requestLogFormat: format, requestLogLimit: limit } = flags
-  if (file === undefined) {
-    if ((failedOnly ?? format ?? limit) === undefined) return command(undefined)
+  const [first, ...further] = [
+    ...(file === undefined ? [] : [{ file, failedOnly, format, limit }]),
+    ...(flags.measurementLogs ?? []).map((one) => ({ ...one, limit: limit ?? null })),
+  ]
+  if (file === undefined && (failedOnly ?? format ?? (first === undefined ? limit : undefined)) !== undefined) {
     throw new AppError('bad-input', 'The request log has options, but no file.', {
       hint: 'Add --request-log requests.csv.',
     })
   }
+  if (first === undefined) return command(undefined)
   const print = (text: Message, prefix = 'warning: '): void =>
     void process.stderr.write(`${prefix}${translate(languageOf(flags.lang), text)}\n`)
   const { openRequestLog } = await import('../../app/request-log.ts')
-  const log = await openRequestLog({ file, failedOnly, format, limit }, (text) => stays && print(text))
+  const log = await openRequestLog(first, (text) => stays && print(text), further)
   const code = await command(log).catch(async (error: unknown) => {
     for (const warning of (await log.close(true)).warnings) print(warning)
     throw error
   })
   const { written, warnings, hasFailed } = await log.close(stays)
-  if (flags.quiet !== true) print(written, '')
+  if (flags.quiet !== true) for (const text of written) print(text, '')
   for (const warning of warnings) print(warning)
   return hasFailed && code === EXIT.passed ? EXIT.outputFailed : code
 }

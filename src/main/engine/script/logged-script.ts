@@ -5,6 +5,7 @@ import { scrubberOfScript } from '../request/scrubber.ts'
 import type { ScriptWatcher } from './script-recorder.ts'
 import type { ScriptExchange } from './script-requests.ts'
 import type { ScriptUser } from './script-user.ts'
+import { LoggedMeasurements } from './logged-measurements.ts'
 
 type Exchange = ScriptExchange<ScriptUser>
 
@@ -12,6 +13,7 @@ type Exchange = ScriptExchange<ScriptUser>
 export function loggedScript(log: RequestLog, script: ScriptSpec): ScriptWatcher {
   const inFlight = log.inFlight<Exchange>()
   const cleanName = cached(scrubberOfScript(script))
+  const measurements = log.hasMeasurements ? new LoggedMeasurements(log, script) : undefined
   const begin = (exchange: Exchange): LoggedRequest => {
     // Exchanges are reused. If this one is still known, its earlier request has never ended.
     const earlier = inFlight.get(exchange)
@@ -26,9 +28,11 @@ export function loggedScript(log: RequestLog, script: ScriptSpec): ScriptWatcher
     request.dueAt = exchange.dueAt
     request.sentAt = exchange.sentAt
     request.opening = exchange.opening
+    request.tags = measurements?.tagsOf(user!, [exchange.request.tags, { name: exchange.request.name }]) ?? null
     return request
   }
   return {
+    measurements,
     sent(exchange, bytes) {
       const request = begin(exchange)
       // WebSockets and gRPC count their bytes per connection.
@@ -36,10 +40,12 @@ export function loggedScript(log: RequestLog, script: ScriptSpec): ScriptWatcher
       inFlight.set(exchange, request)
     },
     resent: (exchange, bytes) => log.resent(inFlight.get(exchange)!, bytes),
-    ended(exchange, status, failure) {
+    ended(exchange, status, failure, head) {
       const request = exchange.sentAt === 0 ? begin(exchange) : inFlight.get(exchange)
       if (request === undefined) return
       inFlight.delete(exchange)
+      if (request.tags !== null && head != null)
+        request.tags['proto'] = head.toString('latin1', 0, 8).replace(/^HTTP\/2.*/, 'HTTP/2.0')
       request.headAt = exchange.headAt
       request.status = status || null
       request.bytesReceived = request.bytesSent === null ? null : exchange.received

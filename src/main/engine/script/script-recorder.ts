@@ -12,13 +12,15 @@ import { shortName } from './request-name.ts'
 import type { ScriptExchange, ScriptRequestSink } from './script-requests.ts'
 import type { OpenGroup, ScriptUser } from './script-user.ts'
 import type { ThresholdMetrics } from './threshold-metrics.ts'
+import type { LoggedMeasurements } from './logged-measurements.ts'
 
 type Exchange = ScriptExchange<ScriptUser>
 
 /** Is told about each request, for the request log. */
 export interface ScriptWatcher extends Pick<ScriptRequestSink<ScriptUser>, 'sent' | 'resent'> {
   /** @param status 0 without a response. */
-  ended(exchange: Exchange, status: number, failure: Failure | null): void
+  ended(exchange: Exchange, status: number, failure: Failure | null, head?: Buffer | null): void
+  measurements?: LoggedMeasurements | undefined
 }
 
 /**
@@ -82,7 +84,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     head: Buffer | null = null,
     body: Buffer | null = null,
   ): void {
-    this.watcher?.ended(exchange, status, failure)
+    this.watcher?.ended(exchange, status, failure, head)
     const { user, sentAt, headAt } = exchange
     if (!user!.isActive) return
     const { tally } = user!
@@ -104,6 +106,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
 
   /** Counts the bytes that a user has sent and received, over any protocol. */
   transferred(user: ScriptUser, sent: number, received: number): void {
+    this.watcher?.measurements?.transferred(user, sent, received)
     user.tally.bytesSent += sent
     user.tally.bytesReceived += received
     if (this.#limited.isEmpty) return
@@ -183,7 +186,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     return english(this.#recorder.cleaned(reason))
   }
 
-  /** Records a value in the metrics that exist only for thresholds. @param kind set for a script's own metric. */
+  /** Records a value for the request log and for thresholds. @param kind set for a script's own metric. */
   #limit(
     user: ScriptUser,
     metric: string,
@@ -192,6 +195,7 @@ export class ScriptRecorder implements ScriptRequestSink<ScriptUser> {
     tags: readonly (ScriptTags | null)[] = [],
     kind?: ScriptMetric,
   ): void {
+    this.watcher?.measurements?.add(user, kind ?? metric, value, now, tags)
     if (!this.#limited.has(metric)) return
     const atMs = this.#recorder.runMs(now)
     this.#limited.forEach(metric, [{ group: pathOf(user) }, ...tags], (limited) =>

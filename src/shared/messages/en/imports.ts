@@ -73,8 +73,6 @@ export const imports = {
   'imports.skipped.socks': 'SOCKS proxies are not supported; requests are sent directly.',
   'imports.skipped.connect-timeout': 'The timeout of the whole request includes connecting.',
   'imports.skipped.unsupported': 'There is no equivalent here.',
-  'imports.skipped.debugging':
-    'This k6 setting has no effect here. To see the requests and responses of one iteration, use "stampede try FILE". To log each request of a run, add --request-log requests.csv.',
   'imports.skipped.unknown': 'curl does not have this flag.',
   'imports.skipped.value': 'Its value cannot be used: {value}.',
   'imports.skipped.overridden': 'A later or more specific setting replaces it.',

@@ -26,6 +26,22 @@ export const store = {
   'store.unavailable': 'The task store {path} is not available: {reason}.',
   'store.closeOtherProgram': 'Close the program that is writing to it, or use another data folder.',
   'store.freeSpace': 'Free some space, or make the data folder writable.',
+  'requestLog.measured': 'Measurements logged in {path}: {lines}',
+  'output.ownFormat':
+    '--out {name}={file} writes the results in the format of Stampede. For one line per measurement, as in k6, write --out k6-{name}={file}.',
+  'output.unknown': '--out: Stampede has no output {name}.',
+  'output.ignored': 'K6_OUT: The output {name} has no effect here. {hint}',
+  'output.replaced': 'K6_OUT has no effect, because --out replaces it.',
+  'output.useOtlp':
+    'Send the metrics over OTLP. For Prometheus with --web.enable-otlp-receiver, write --out otlp=http://prometheus:9090/api/v1/otlp/v1/metrics. For InfluxDB and others, use an OpenTelemetry collector: --out otlp=http://collector:4318.',
+  'output.noDashboard':
+    'K6_WEB_DASHBOARD: This command serves no dashboard. For a report, set K6_WEB_DASHBOARD_EXPORT=report.html. For live charts, use "stampede serve".',
+  'output.variableInvalid': 'The value of {name} is not valid. For example, write {example}.',
+  'output.unreadable': 'The file of {name} cannot be read: {reason}.',
+  'secretSource.invalid': '--secret-source: Write file=PATH or mock=KEY=VALUE. Other sources are not supported.',
+  'secretSource.twice':
+    '--secret-source: Two sources have the name "{name}". Give each its own, as in file=name=one,filename=one.txt.',
+  'secretSource.line': '--secret-source: Line {line} of {path} is not KEY=VALUE.',
   'requestLog.noFile': 'The request log needs the name of a file, such as requests.csv.',
   'requestLog.limitInvalid': '"{limit}" is not a valid size for the request log. For example, write 500MB or 2GB.',
   'requestLog.formatInvalid': '"{format}" is not a format of the request log. The formats are {formats}.',

@@ -71,8 +71,6 @@ export const imports: Record<keyof typeof english, string> = {
   'imports.skipped.socks': '不支持 SOCKS 代理；请求将直接发送。',
   'imports.skipped.connect-timeout': '整个请求的超时已包含建立连接的时间。',
   'imports.skipped.unsupported': '此处没有对应的功能。',
-  'imports.skipped.debugging':
-    '此k6设置在这里不起作用。要查看一次迭代的请求和响应，请使用“stampede try FILE”。要记录运行中的每个请求，请添加--request-log requests.csv。',
   'imports.skipped.unknown': 'curl 没有这个参数。',
   'imports.skipped.value': '无法使用其值：{value}。',
   'imports.skipped.overridden': '已被后面或更明确的设置取代。',

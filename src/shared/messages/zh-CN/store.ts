@@ -22,6 +22,21 @@ export const store: Record<keyof typeof english, string> = {
   'store.unavailable': '任务存储{path}不可用：{reason}。',
   'store.closeOtherProgram': '请关闭正在写入它的程序，或使用其他数据文件夹。',
   'store.freeSpace': '请释放空间，或将数据文件夹设为可写。',
+  'requestLog.measured': '{path}中记录的测量值数：{lines}',
+  'output.ownFormat':
+    '--out {name}={file}以Stampede的格式写入结果。要像k6一样每个测量值写一行，请写--out k6-{name}={file}。',
+  'output.unknown': '--out：Stampede没有{name}输出。',
+  'output.ignored': 'K6_OUT：输出{name}在这里不起作用。{hint}',
+  'output.replaced': 'K6_OUT不起作用，因为--out取代了它。',
+  'output.useOtlp':
+    '请通过OTLP发送指标。对于启用了--web.enable-otlp-receiver的Prometheus，请写--out otlp=http://prometheus:9090/api/v1/otlp/v1/metrics。对于InfluxDB等，请使用OpenTelemetry收集器：--out otlp=http://collector:4318。',
+  'output.noDashboard':
+    'K6_WEB_DASHBOARD：此命令不提供仪表板。要生成报告，请设置K6_WEB_DASHBOARD_EXPORT=report.html。要查看实时图表，请使用“stampede serve”。',
+  'output.variableInvalid': '{name}的值无效。例如，可写{example}。',
+  'output.unreadable': '无法读取{name}的文件：{reason}。',
+  'secretSource.invalid': '--secret-source：请写file=PATH或mock=KEY=VALUE。不支持其他来源。',
+  'secretSource.twice': '--secret-source：有两个来源都名为“{name}”。请分别命名，例如file=name=one,filename=one.txt。',
+  'secretSource.line': '--secret-source：{path}的第{line}行不是KEY=VALUE。',
   'requestLog.noFile': '请求日志需要一个文件名，例如requests.csv。',
   'requestLog.limitInvalid': '“{limit}”不是有效的请求日志大小。例如，可写500MB或2GB。',
   'requestLog.formatInvalid': '“{format}”不是请求日志的格式。可用格式：{formats}。',

@@ -1,4 +1,6 @@
 import type { ErrorKind } from '../../../../shared/errors.ts'
+import { cell } from './csv-cell.ts'
+import { K6_CSV, K6_CSV_HEADER, K6_JSON, type MeasurementFormat } from './k6-formats.ts'
 
 /** `resent`: the server closed the connection or refused the stream. The next attempt has a line of its own. */
 export type LoggedErrorKind = ErrorKind | 'cancelled' | 'resent'
@@ -33,10 +35,12 @@ export interface LogFormat {
   extensions: readonly string[]
   header: string
   /** Returns whole lines. Line breaks in values must be escaped or replaced. */
-  write: (line: RequestLine) => string
+  write?: (line: RequestLine) => string
+  /** Instead of `write`, for a format with a line for each measured value. */
+  measurements?: MeasurementFormat
 }
 
-export type LogFormatName = 'csv' | 'jsonl'
+export type LogFormatName = 'csv' | 'jsonl' | 'k6-json' | 'k6-csv'
 
 export const LOG_FORMATS: Record<LogFormatName, LogFormat> = {
   csv: {
@@ -47,6 +51,8 @@ export const LOG_FORMATS: Record<LogFormatName, LogFormat> = {
     write: csvLine,
   },
   jsonl: { extensions: ['jsonl', 'ndjson', 'json'], header: '', write: (line) => `${JSON.stringify(line)}\n` },
+  'k6-json': { extensions: [], header: '', measurements: K6_JSON },
+  'k6-csv': { extensions: [], header: K6_CSV_HEADER, measurements: K6_CSV },
 }
 
 /** `join` writes null as an empty cell, and makes one string where `+` would leave forty pieces to collect. */
@@ -82,14 +88,4 @@ function decimal(ms: number | null): string {
   if (ms === null) return ''
   const whole = Math.floor(ms)
   return whole + FRACTIONS[Math.round((ms - whole) * 1000)]!
-}
-
-/** A text may come from the server, so one that a spreadsheet would execute as a formula gets an apostrophe. */
-function cell(text: string | null): string {
-  if (text === null) return ''
-  if (!/^[=+@\t-]|[",\r\n]/.test(text)) return text
-  return `"${text
-    .replace(/^[=+@\t-]/, "'$&")
-    .replace(/[\r\n]+/g, ' ')
-    .replaceAll('"', '""')}"`
 }

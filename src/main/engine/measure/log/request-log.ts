@@ -1,12 +1,17 @@
 import { english, type Text } from '../../../../shared/messages/message.ts'
 import type { Scrub } from '../../request/scrubber.ts'
-import { LOG_FORMATS, type LogFormatName, type LoggedErrorKind, type RequestLine } from './formats.ts'
+import type { LogFormatName, LoggedErrorKind, RequestLine } from './formats.ts'
 import { LogMasking } from './log-masking.ts'
+import type { Measurement, Tags } from './k6-formats.ts'
+import { measurementOf } from './k6-measurements.ts'
+import { LogBatch } from './log-batch.ts'
 
 /** What a node asks its engine to log. It has no path: only the node itself knows the file. */
 export interface LogSettings {
   format: LogFormatName
   failedOnly: boolean
+  /** The formats of further files. `failedOnly` does not apply to them. */
+  further?: LogFormatName[]
   run: string
   scenario: string | null
   /** Set for requests before or after the load, such as `setup`. They have no user and no iteration. */
@@ -30,8 +35,7 @@ const NO_SECRETS: readonly string[] = []
 const CANCELLED: LoggedFailure = { kind: 'cancelled', message: '' }
 const RESENT: LoggedFailure = { kind: 'resent', message: '' }
 
-/** Lines are passed on when they have this many characters, or when the first of them is this old. */
-const BATCH_CHARACTERS = 100_000
+/** Lines are passed on at the latest when the first of them is this old. */
 const BATCH_MS = 500
 
 /** A request until its line is written. Instants are `performance.now()`; 0: it has not happened. */
@@ -43,6 +47,8 @@ export class LoggedRequest {
   url = ''
   /** Secrets that only this iteration knows. */
   secrets: readonly string[] = NO_SECRETS
+  /** Set by a script, for the formats of k6. */
+  tags: Tags | null = null
   status: number | null = null
   dueAt = 0
   sentAt = 0
@@ -57,11 +63,15 @@ export class LoggedRequest {
 export class RequestLog {
   /** Why the recorder has refused the response that is being reported. */
   refusal: LoggedFailure | null = null
-  readonly #target: LogTarget
+  /** As in the options of a script. k6's JSON lists them with each metric. */
+  thresholds: unknown
+  onClose: (() => void) | undefined
+  readonly settings: LogSettings
+  /** Whether a file has a format of k6. */
+  readonly hasMeasurements: boolean
   readonly #masking: LogMasking
-  readonly #format: (line: RequestLine) => string
+  readonly #batches: LogBatch[]
   readonly #inFlight: Map<unknown, LoggedRequest>[] = []
-  #batch = ''
   #timer: NodeJS.Timeout | undefined
   /** Converts instants to the time of day. Read for each batch, because the thread's clock stops during a pause. */
   #origin = 0
@@ -69,10 +79,12 @@ export class RequestLog {
   #second = { start: 0, text: '' }
   #isClosed = false
 
-  constructor(target: LogTarget, scrub: Scrub) {
-    this.#target = target
+  constructor({ settings, write }: LogTarget, scrub: Scrub) {
+    const { format, failedOnly, further = [] } = settings
+    this.settings = settings
     this.#masking = new LogMasking(scrub)
-    this.#format = LOG_FORMATS[target.settings.format].write
+    this.#batches = [format, ...further].map((name, file) => new LogBatch(file, name, failedOnly && file === 0, write))
+    this.hasMeasurements = this.#batches.some((batch) => batch.format.measurements !== undefined)
   }
 
   /** Returns a map for requests in flight. Those that are still in it at the end are logged as cancelled. */
@@ -83,13 +95,28 @@ export class RequestLog {
   }
 
   ended(request: LoggedRequest, now: number, failure: LoggedFailure | null): void {
-    if (this.#isClosed || (failure === null && this.#target.settings.failedOnly)) return
-    if (this.#batch === '') {
-      this.#origin = Date.now() - performance.now()
-      this.#timer = setTimeout(() => this.#flush(), BATCH_MS)
+    if (this.#isClosed) return
+    let line: RequestLine | undefined
+    for (const batch of this.#batches) {
+      if (failure === null && batch.failedOnly) continue
+      this.#beginBatch()
+      line ??= this.#lineOf(request, now, failure)
+      if (batch.format.write !== undefined) batch.add(batch.format.write(line))
+      // The WebSockets and gRPC calls of a script have metrics of their own.
+      else if (request.tags === null || !/^(ws|grpc)s?:/i.test(request.url)) {
+        const measurement = measurementOf(line, request.tags)
+        if (measurement !== null) batch.measure({ ...measurement, time: this.#timeOf(now) }, this.thresholds)
+      }
     }
-    this.#batch += this.#format(this.#lineOf(request, now, failure))
-    if (this.#batch.length >= BATCH_CHARACTERS) this.#flush()
+  }
+
+  /** Logs values that belong to no request. @param tags without secrets. */
+  measured(values: Measurement['values'], tags: Tags, now: number): void {
+    if (this.#isClosed) return
+    this.#beginBatch()
+    for (const batch of this.#batches)
+      if (batch.format.measurements !== undefined && !batch.failedOnly)
+        batch.measure({ time: this.#timeOf(now), values, tags }, this.thresholds)
   }
 
   cancelled(request: LoggedRequest): void {
@@ -107,18 +134,25 @@ export class RequestLog {
 
   close(): void {
     for (const requests of this.#inFlight) for (const request of requests.values()) this.cancelled(request)
-    this.#flush()
+    this.onClose?.()
+    this.flush()
     this.#isClosed = true
   }
 
-  #flush(): void {
+  flush(): void {
     clearTimeout(this.#timer)
-    if (this.#batch !== '') this.#target.write(this.#batch)
-    this.#batch = ''
+    this.#timer = undefined
+    for (const batch of this.#batches) batch.flush()
+  }
+
+  #beginBatch(): void {
+    if (this.#timer !== undefined) return
+    this.#origin = Date.now() - performance.now()
+    this.#timer = setTimeout(() => this.flush(), BATCH_MS)
   }
 
   #lineOf(request: LoggedRequest, now: number, failure: LoggedFailure | null): RequestLine {
-    const { run, scenario, stage } = this.#target.settings
+    const { run, scenario, stage } = this.settings
     const { step, dueAt, sentAt, headAt, opening, secrets } = request
     return {
       time: this.#timeOf(sentAt || dueAt),
