@@ -4,7 +4,7 @@ import type { ScriptHost } from '../script/host.ts'
 import { connectToParent } from '../system/parent-link.ts'
 import { threadRights } from '../system/rights.ts'
 import { createThreadEngine } from './engine.ts'
-import type { EnginePlan, EngineRun } from './plan.ts'
+import type { Engine, EnginePlan, EngineRun } from './plan.ts'
 import { clockLead } from './process-messages.ts'
 import type { ProcessCommand, ProcessInput, ProcessReport, ScriptCommand, ScriptReport } from './process-messages.ts'
 import { scrubberOfScript, type Scrub } from './request/scrubber.ts'
@@ -13,10 +13,13 @@ import { ThreadSupply } from './threads/thread-supply.ts'
 import { askForFineClock } from './threads/ticker-clock.ts'
 import { useAwakeClock } from '../system/awake-clock.ts'
 import { useLocalIps } from '../system/local-ips.ts'
+import { CommonParts } from './threads/common-parts.ts'
+import { SharedThreads } from './threads/shared-threads.ts'
+import type { OfRun } from './threads/thread-messages.ts'
 
 /**
- * Entry point of the process for tasks with a script. The process executes either one run, controlled by
- * `process-engine.ts`, or a part of a script outside of a run.
+ * Entry point of the process for tasks with a script. The process executes either the scenarios of one run,
+ * controlled by `process-engine.ts`, or a part of a script outside of a run.
  */
 
 const MEMORY_CHECK_MS = 250
@@ -27,16 +30,34 @@ const MAX_ERROR_CHARS = 2000
 
 useLocalIps(process.env['STAMPEDE_LOCAL_IPS'])
 
-const node = connectToParent<ProcessReport | ScriptReport, ProcessCommand | ScriptCommand>()
-let run: EngineRun | null = null
+const node = connectToParent<(ProcessReport & OfRun) | ScriptReport, (ProcessCommand & OfRun) | ScriptCommand>()
+const runs = new Map<OfRun['run'], EngineRun>()
+const commonParts = new CommonParts()
+let engine: Engine | undefined
 /** Difference between the monotonic clocks of this process and the node, ms. */
 let clockDifference = 0
 let siblingsPercent = 0
 /** Removes the secrets of the script from its errors. */
 let scrub: Scrub = (text) => text
 
-async function prepare(plan: EnginePlan, given: ProcessInput): Promise<void> {
-  scrub = scrubberOfScript(plan.spec.script ?? {})
+async function executeRun(plan: EnginePlan, given: ProcessInput, index: OfRun['run']): Promise<void> {
+  const send = (report: ProcessReport): void => node.send({ ...report, run: index })
+  try {
+    engine ??= engineOf(given)
+    if (given.requestLog !== undefined)
+      plan.requestLog = { settings: given.requestLog, write: (lines) => send({ type: 'requests', lines }) }
+    plan.onUsers = (users) => send({ type: 'users', users })
+    const run = await engine.prepare(plan, (note) => send({ type: 'note', note }))
+    runs.set(index, run)
+    send({ type: 'ready', lane: run.lane, threads: run.threads })
+    for await (const sample of run.samples()) send({ type: 'sample', sample })
+  } catch (error) {
+    scrub = scrubberOfScript(plan.spec.script ?? {})
+    fail(error, index)
+  }
+}
+
+function engineOf(given: ProcessInput): Engine {
   clockDifference = clockLead() - given.clockLead
   // It lasts until the process ends. The ticker threads cannot ask for it, because they may not load addons.
   askForFineClock(given.clockAddon)
@@ -46,16 +67,12 @@ async function prepare(plan: EnginePlan, given: ProcessInput): Promise<void> {
     heapMb: given.heapMb,
     youngMb: YOUNG_GENERATION_MB,
   })
-  const engine = createThreadEngine(
-    supply,
+  limitMemory(given.memoryMb)
+  return createThreadEngine(
+    new SharedThreads(supply, given.cores),
     async () => given.allowedHosts,
     () => siblingsPercent,
   )
-  limitMemory(given.memoryMb)
-  if (given.requestLog !== undefined) plan.requestLog = { settings: given.requestLog, write: sendRequests }
-  run = await engine.prepare(plan, (note) => node.send({ type: 'note', note }))
-  node.send({ type: 'ready', lane: run.lane, threads: run.threads })
-  for await (const sample of run.samples()) node.send({ type: 'sample', sample })
 }
 
 function sendRequests(lines: string): void {
@@ -112,7 +129,8 @@ function scrubberOf(command: ScriptCommand): Scrub {
   return scrubberOfScript(command.type === 'read' ? command.script : command.spec.script)
 }
 
-function execute(command: Exclude<ProcessCommand, { type: 'plan' }>): void {
+function execute(command: Exclude<ProcessCommand, { type: 'plan' }> & OfRun): void {
+  const run = runs.get(command.run)
   switch (command.type) {
     case 'begin':
       return run?.begin(command.startAt + clockDifference, command.fromMs)
@@ -124,14 +142,17 @@ function execute(command: Exclude<ProcessCommand, { type: 'plan' }>): void {
       return run?.setShare(command.share, command.fromMs, command.progress)
     case 'stop':
       return run?.stop(command.atMs, command.graceMs)
+    case 'kill':
+      return void run?.kill()
     case 'siblings':
       siblingsPercent = command.cpuPercent
   }
 }
 
-function fail(error: unknown): void {
+/** Without `run`, all runs of the process fail. */
+function fail(error: unknown, run?: number): void {
   const known = error instanceof AppError ? error : new AppError('cannot-start', reasonOf(error))
-  node.send({ type: 'failed', error: known.mapMessages((text) => scrub(text).slice(0, MAX_ERROR_CHARS)).toJSON() })
+  node.send({ type: 'failed', run, error: known.mapMessages((text) => scrub(text).slice(0, MAX_ERROR_CHARS)).toJSON() })
 }
 
 function isForScript(command: ProcessCommand | ScriptCommand): command is ScriptCommand {
@@ -139,7 +160,7 @@ function isForScript(command: ProcessCommand | ScriptCommand): command is Script
 }
 
 node.onMessage((command) => {
-  if (command.type === 'plan') prepare(command.plan, command.given).catch(fail)
+  if (command.type === 'plan') void executeRun(commonParts.putBack(command.plan), command.given, command.run)
   else if (isForScript(command)) executeScript(command).catch(fail)
   else execute(command)
 })

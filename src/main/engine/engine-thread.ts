@@ -19,7 +19,7 @@ import type { DataCursor } from './request/variables.ts'
 import type { LaneUsers, UserPlan } from './schedule/user-pool.ts'
 import { warmConnections } from './thread-plans.ts'
 import { SharedLease } from './threads/run-lease.ts'
-import type { ThreadPlan, ThreadCommand, ThreadReport } from './threads/thread-messages.ts'
+import type { OfRun, ThreadPlan, ThreadCommand, ThreadReport } from './threads/thread-messages.ts'
 import { ThreadRun, HOUSEKEEPING_MS } from './threads/thread-run.ts'
 import { LinkedTicker } from './threads/ticker.ts'
 import { VitalsMeter } from './threads/vitals.ts'
@@ -31,8 +31,13 @@ import type { ThreadLog } from './threads/thread-log.ts'
 import { useLocalIps } from '../system/local-ips.ts'
 import { watchLanes } from './transport/used-lanes.ts'
 import { requestValues } from './request/drawn-values.ts'
+import { CommonParts } from './threads/common-parts.ts'
+import { SharedTicker, type ReadyTicker } from './threads/shared-ticker.ts'
 
-/** Entry point of an engine thread: builds its parts, then executes the commands of the engine. */
+/**
+ * Entry point of an engine thread: builds the parts of a run, then executes the commands of the engine. The scenarios of
+ * a script can share a thread (`shared-threads.ts`).
+ */
 
 const CONNECTS_PER_TURN = 8
 
@@ -41,22 +46,37 @@ const port = parentPort!
 // Node provides `performance` through a getter. A plain value saves 1 % of the CPU time of a request.
 Object.defineProperty(globalThis, 'performance', { value: performance, writable: true })
 
-/** The origin of the clock before any pause. */
-const { timeOrigin } = performance
-
 /** The current OAuth 2.0 access token, then earlier ones, which slow responses may still contain. */
 let tokens: readonly string[] = ['']
 const KEPT_TOKENS = 4
 
-let requestLog: ThreadLog | undefined
+/** One run in this thread. */
+interface Hosted {
+  send: (report: ThreadReport) => void
+  isShared: boolean
+  lease: SharedLease
+  /** The origin of the clock before any pause of this run. */
+  timeOrigin: number
+  requestLog?: ThreadLog | undefined
+  /** Missing until it is ready. */
+  run?: ThreadRun
+}
 
-async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun> {
+const hostedRuns = new Map<OfRun['run'], Hosted>()
+const pausesOfRuns: RunPauses[] = []
+const commonParts = new CommonParts()
+let sharedTicker: SharedTicker | undefined
+let restricted: Promise<void> | undefined
+
+async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   const { spec } = plan
-  if (spec.script !== undefined) (await import('./script/prepare-thread.ts')).prepareThread()
+  const { send, lease } = hosted
+  if (spec.script !== undefined)
+    await (restricted ??= import('./script/prepare-thread.ts').then(({ prepareThread }) => prepareThread()))
   const userPlan = userPlanOf(plan)
   const data = cursorsOf(plan.data, plan.seed, userPlan.userOfIteration)
-  requestLog = await requestLogOf(plan, data)
-  const ticker = plan.ticker === null ? null : new LinkedTicker(plan.ticker)
+  const requestLog = (hosted.requestLog = await requestLogOf(plan, data, hosted))
+  const ticker = tickerOf(plan)
   const options: CommonOptions = {
     maxConnections: plan.maxConnections,
     maxInFlight: plan.maxInFlight,
@@ -70,12 +90,10 @@ async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun>
   }
   if (spec.transport.follow || spec.steps?.some(({ embedded }) => embedded !== undefined) === true) prepareTls(spec)
   const { lane, recorder, users } = await (hasScript(spec)
-    ? laneForScript(spec, plan, options)
+    ? laneForScript(spec, plan, options, hosted)
     : hasSteps(spec)
-      ? laneForSteps(spec, plan, options, data, userPlan)
-      : laneForRequest(plan, options, data, userPlan))
-  const pauses = new RunPauses()
-  useAwakeClock((pause) => pauses.add(pause))
+      ? laneForSteps(spec, plan, options, data, userPlan, hosted)
+      : laneForRequest(plan, options, data, userPlan, hosted))
   const vitals = new VitalsMeter(HOUSEKEEPING_MS)
   const run = new ThreadRun({
     plan,
@@ -83,7 +101,7 @@ async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun>
     users,
     limits: options,
     lease,
-    pauses,
+    pauses: watchPauses(hosted),
     recorder,
     ticker,
     vitals,
@@ -94,13 +112,26 @@ async function prepare(plan: ThreadPlan, lease: SharedLease): Promise<ThreadRun>
       if (second.last) requestLog?.close()
       send({ type: 'second', second })
       // Deferred, because the last iteration may have ended within a callback of the lane.
-      if (second.last) setImmediate(() => close(plan, lane, ticker))
+      if (second.last) setImmediate(() => close(plan, lane, ticker, hosted))
     },
   })
   // These lanes need one unused connection to find out whether the server sends a greeting first.
   const fewest = plan.lane === 'tcp' || plan.lane === 'websocket' ? 1 : 0
   await Promise.all([ticker?.ready, atMost(WARM_LIMIT_MS, lane.warm(Math.max(fewest, warmConnections(plan))))])
   return run
+}
+
+function tickerOf({ ticker, load }: ThreadPlan): ReadyTicker | null {
+  if (load.model === 'closed') return null
+  return ticker === null ? sharedTicker!.join() : new LinkedTicker(ticker)
+}
+
+function watchPauses(hosted: Hosted): RunPauses {
+  if (pausesOfRuns.length === 0) useAwakeClock((pause) => pausesOfRuns.forEach((pauses) => pauses.add(pause)))
+  hosted.timeOrigin = performance.timeOrigin
+  const pauses = new RunPauses()
+  pausesOfRuns.push(pauses)
+  return pauses
 }
 
 function connectionAgeOf({ transport }: TaskSpec): Pick<LaneOptions, 'connectionAgeMs'> {
@@ -115,6 +146,7 @@ function userPlanOf({ spec, load, share }: ThreadPlan): UserPlan {
 async function requestLogOf(
   { requestLog: settings, spec }: ThreadPlan,
   data: Map<string, DataCursor>,
+  { send }: Hosted,
 ): Promise<ThreadLog | undefined> {
   if (settings === undefined) return undefined
   const { openThreadLog } = await import('./threads/thread-log.ts')
@@ -134,6 +166,7 @@ async function laneForRequest(
   common: CommonOptions,
   data: Map<string, DataCursor>,
   userPlan: UserPlan,
+  { requestLog }: Hosted,
 ): Promise<RecordedLane> {
   const values = requestValues(spec, seed, data)
   const request = compileRequest(spec, { ...values, token: () => tokens[0]! })
@@ -172,6 +205,7 @@ async function laneForSteps(
   common: CommonOptions,
   data: Map<string, DataCursor>,
   userPlan: UserPlan,
+  { send }: Hosted,
 ): Promise<RecordedLane> {
   const { createRecordedLane } = await import('./iteration/iteration-recorder.ts')
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
@@ -184,7 +218,7 @@ async function laneForSteps(
     data,
     userPlan,
     tokens: () => tokens,
-    log: sendLog,
+    log: (text) => send(logReport(text)),
   })
 }
 
@@ -192,6 +226,7 @@ async function laneForScript(
   spec: TaskSpec & { script: ScriptSpec },
   plan: ThreadPlan,
   options: CommonOptions,
+  { send, requestLog }: Hosted,
 ): Promise<RecordedLane> {
   const { load, share, script, allowedHosts } = plan
   const { createInitialUsers } = await import('./initial-users.ts')
@@ -210,12 +245,17 @@ async function laneForScript(
     createUser: (id, host) => program.createUser(id + (spec.script.userOffset ?? 0), host),
     log,
   })
-  const warning = await createInitialUsers(recorded.lane, plan)
-  if (warning !== null) sendLog(warning)
+  const warning = await createInitialUsers(recorded.lane, plan, (created) => send({ type: 'users', created }))
+  if (warning !== null) send(logReport(warning))
   return recorded
 }
 
-function execute(run: ThreadRun, command: Exclude<ThreadCommand, { type: 'plan' | 'token' | 'lease' }>): void {
+function execute(
+  { run, lease, timeOrigin }: Hosted,
+  command: Exclude<ThreadCommand, { type: 'plan' | 'token' | 'ticker' }>,
+): void {
+  if (command.type === 'lease') return lease.receive(command.end)
+  if (run === undefined) return
   switch (command.type) {
     case 'begin':
       return run.begin(command.at - timeOrigin, command.fromMs)
@@ -228,19 +268,16 @@ function execute(run: ThreadRun, command: Exclude<ThreadCommand, { type: 'plan' 
   }
 }
 
-function close({ load }: ThreadPlan, lane: Lane, ticker: LinkedTicker | null): void {
+function close({ load }: ThreadPlan, lane: Lane, ticker: ReadyTicker | null, { isShared }: Hosted): void {
   lane.close()
   ticker?.close()
+  if (isShared) return
   saveCompiledCode(load.model)
   port.close()
 }
 
-function send(report: ThreadReport): void {
-  port.postMessage(report)
-}
-
-function sendLog(text: Text): void {
-  send({ type: 'log', ...texts({ text }) })
+function logReport(text: Text): ThreadReport {
+  return { type: 'log', ...texts({ text }) }
 }
 
 async function atMost(ms: number, promise: Promise<void>): Promise<void> {
@@ -253,27 +290,26 @@ async function atMost(ms: number, promise: Promise<void>): Promise<void> {
 // Most plans use the HTTP/1.1 lane, so load it while the plan is still being made.
 void import('./transport/http1/http1-lane.ts')
 
-const planned = Promise.withResolvers<ThreadPlan>()
-let lease: SharedLease | null = null
-let run: ThreadRun | null = null
-port.on('message', (command: ThreadCommand) => {
-  if (command.type === 'plan') {
-    tokens = [command.plan.token]
-    planned.resolve(command.plan)
-  } else if (command.type === 'token') tokens = [...new Set([command.token, ...tokens])].slice(0, KEPT_TOKENS)
-  else if (command.type === 'lease') lease?.receive(command.end)
-  else if (run !== null) execute(run, command)
-})
-
-try {
-  const plan = await planned.promise
-  useLocalIps(plan.localIps?.list, plan.localIps?.thread, plan.localIps?.threads)
-  watchLanes((lane) => send({ type: 'lane', lane }))
-  lease = new SharedLease(plan.lease)
-  run = await prepare(plan, lease)
-  send({ type: 'ready' })
-} catch (error) {
-  const refusal = error instanceof AppError ? error : new AppError('cannot-start', reasonOf(error))
-  send({ type: 'refused', error: refusal.toJSON() })
-  port.close()
+async function host(plan: ThreadPlan, run: OfRun['run']): Promise<void> {
+  const send = (report: ThreadReport): void => port.postMessage({ ...report, run })
+  const hosted: Hosted = { send, isShared: run !== undefined, lease: new SharedLease(plan.lease), timeOrigin: 0 }
+  hostedRuns.set(run, hosted)
+  tokens = [plan.token]
+  try {
+    useLocalIps(plan.localIps?.list, plan.localIps?.thread, plan.localIps?.threads)
+    watchLanes((lane) => send({ type: 'lane', lane }), hasScript(plan.spec) ? plan.spec : undefined)
+    hosted.run = await prepare(plan, hosted)
+    send({ type: 'ready' })
+  } catch (error) {
+    const refusal = error instanceof AppError ? error : new AppError('cannot-start', reasonOf(error))
+    send({ type: 'refused', error: refusal.toJSON() })
+    if (!hosted.isShared) port.close()
+  }
 }
+
+port.on('message', (command: ThreadCommand & OfRun) => {
+  if (command.type === 'plan') void host(commonParts.putBack(command.plan), command.run)
+  else if (command.type === 'ticker') sharedTicker = new SharedTicker(new LinkedTicker(command.link))
+  else if (command.type === 'token') tokens = [...new Set([command.token, ...tokens])].slice(0, KEPT_TOKENS)
+  else execute(hostedRuns.get(command.run)!, command)
+})

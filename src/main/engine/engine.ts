@@ -19,14 +19,14 @@ import type { Engine, EngineRun, EnginePlan } from './plan.ts'
 import type { TokenRenewer } from './request/access-token.ts'
 import { compileRequest } from './request/compile-request.ts'
 import { keepingUsers, usersStayOnThreads, reachedLimit, threadsFor, threadPlans } from './thread-plans.ts'
-import type { ThreadPart } from './thread-plans.ts'
+import { expectedLoad, initialUserCount, type ThreadPart } from './thread-plans.ts'
 import { leaseMemory, extendLease } from './threads/run-lease.ts'
 import type { Limits } from './threads/share-limits.ts'
 import { SilenceWatch, WATCH_MS } from './threads/silence-watch.ts'
 import { ThreadMerger, SampleStream } from './threads/thread-merger.ts'
 import type { ThreadPlan, ThreadCommand, ThreadReport } from './threads/thread-messages.ts'
 import { ThreadSupply } from './threads/thread-supply.ts'
-import type { EngineEntries } from './threads/thread-supply.ts'
+import type { EngineEntries, RunThread, ThreadSource } from './threads/thread-supply.ts'
 import { processCpuMeter, otherProgramsMeter } from './threads/vitals.ts'
 import { decideLane } from './transport/choose-lane.ts'
 import type { LaneChoice, LaneName } from './transport/common/lane-choice.ts'
@@ -54,6 +54,7 @@ export function createEngine(
   let inProcesses: Engine | undefined
   return {
     async prepare(plan, onNote, signal) {
+      plan.onUsers?.({ created: 0, wanted: 0 })
       if (plan.spec.script === undefined) return inThreads.prepare(plan, onNote)
       supply.close()
       const { createProcessEngine } = await import('./process-engine.ts')
@@ -68,7 +69,7 @@ export function createEngine(
  * @param siblingsPercent see {@link otherProgramsMeter}.
  */
 export function createThreadEngine(
-  supply: ThreadSupply,
+  supply: ThreadSource,
   allowedHosts: (runId: string) => Promise<readonly string[]>,
   siblingsPercent?: () => number,
 ): Engine {
@@ -111,11 +112,15 @@ async function lanesOf(spec: TaskSpec): Promise<Lanes> {
   return { choice: await decideLane(spec, compileRequest(spec)) }
 }
 
-/** Compiles the script once for all threads. Throws AppError `bad-input` with the lines that cannot be executed. */
+const compiledScripts = new WeakMap<object, CompiledScript>()
+
+/** Compiles the script once for all scenarios. Throws AppError `bad-input` with the lines that cannot be executed. */
 async function scriptOf(spec: TaskSpec): Promise<Pick<ThreadPlan, 'script'>> {
   if (!hasScript(spec)) return {}
   const { compileSpec } = await import('../script/load/script-program.ts')
-  return { script: compileSpec(spec.script) }
+  const script = compiledScripts.get(spec.script.modules) ?? compileSpec(spec.script)
+  compiledScripts.set(spec.script.modules, script)
+  return { script }
 }
 
 /** Few tasks have data files, so the code for them is loaded on demand. */
@@ -156,7 +161,8 @@ class ThreadedRun implements EngineRun {
   readonly #stepLanes: LaneName[] | undefined
   readonly #usedLanes: UsedLanes
   readonly #lease = leaseMemory()
-  readonly #workers: Worker[]
+  readonly #workers: RunThread[]
+  readonly #users = { created: [] as number[], wanted: 0 }
   readonly #tickers: Worker[] = []
   readonly #merger: ThreadMerger
   readonly #stream = new SampleStream()
@@ -178,7 +184,7 @@ class ThreadedRun implements EngineRun {
     lanes: Lanes,
     given: SharedPlan,
     tokens: TokenRenewer | null,
-    supply: ThreadSupply,
+    supply: ThreadSource,
     othersCpu: () => number | null,
   ) {
     this.#plan = plan
@@ -200,6 +206,7 @@ class ThreadedRun implements EngineRun {
     this.#workers = threadPlans(plan, this.threads, this.lane.lane, this.#shares).map((part, index) =>
       this.#start(supply, { ...part, ...given, token: tokens?.text ?? '' }, index),
     )
+    this.#noteUsers(0, 0)
     tokens?.watch(
       (token) => this.#send({ type: 'token', token }),
       (error) => this.#fail(new AppError('cannot-start', msg('engine.tokenExpired', { reason: reasonOf(error) }))),
@@ -271,8 +278,10 @@ class ThreadedRun implements EngineRun {
     await this.#terminate()
   }
 
-  #start(supply: ThreadSupply, part: ThreadPart & SharedPlan & Pick<ThreadPlan, 'token'>, index: number): Worker {
-    const { worker, ticker } = supply.provide(part.load.model === 'open')
+  #start(supply: ThreadSource, part: ThreadPart & SharedPlan & Pick<ThreadPlan, 'token'>, index: number): RunThread {
+    const need = { runId: this.#plan.runId, load: expectedLoad(part) }
+    const { worker, ticker } = supply.provide(part.load.model === 'open', need)
+    this.#users.wanted += initialUserCount(part)
     if (ticker !== null) this.#tickers.push(ticker.worker)
     worker.on('message', (report: ThreadReport) => this.#receive(index, report))
     // Read the limit now, because it is no longer available after the thread has ended.
@@ -299,6 +308,8 @@ class ThreadedRun implements EngineRun {
     switch (report.type) {
       case 'ready':
         return this.#readiness[index]!.resolve()
+      case 'users':
+        return this.#noteUsers(index, report.created)
       case 'lane':
         return this.#usedLanes.add(report.lane)
       case 'refused':
@@ -319,6 +330,12 @@ class ThreadedRun implements EngineRun {
           clearInterval(this.#watch?.timer)
         }
     }
+  }
+
+  #noteUsers(index: number, count: number): void {
+    const { created, wanted } = this.#users
+    created[index] = count
+    this.#plan.onUsers?.({ created: created.reduce((sum, each) => sum + each), wanted })
   }
 
   /** Fails the run if a thread stops reporting. A thread whose script loops endlessly cannot react to commands. */

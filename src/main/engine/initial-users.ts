@@ -1,12 +1,8 @@
 import { getHeapStatistics } from 'node:v8'
 import { resourceLimits } from 'node:worker_threads'
-import { measure } from '../../shared/cluster/split.ts'
-import { userCount } from '../../shared/cluster/user-progress.ts'
 import { msg } from '../../shared/messages/en/engine.ts'
 import type { Text } from '../../shared/messages/message.ts'
-import { scenarioOptions } from '../../shared/task/script.ts'
-import { warmConnections } from './thread-plans.ts'
-import type { ThreadPlan } from './threads/thread-messages.ts'
+import { initialUserCount, type ThreadPart } from './thread-plans.ts'
 import type { ScriptLane } from './script/script-lane.ts'
 
 /**
@@ -14,15 +10,7 @@ import type { ScriptLane } from './script/script-lane.ts'
  * would delay the requests of all other users of its thread.
  */
 
-type Plan = Pick<ThreadPlan, 'spec' | 'load' | 'share' | 'maxConnections' | 'maxInFlight'>
-
-/**
- * No more users are created once the script's process has run this long. A master waits only 20 s for a node to get
- * ready.
- */
-const LIMIT_SECONDS = 15
-/** Users are created for at least this long, even if the process was slow to start. */
-const MIN_SECONDS = 2
+const REPORT_MS = 200
 /**
  * No more users are created once this share of the thread's memory is used. So a ramp can start even if there is not
  * enough memory for its peak.
@@ -30,33 +18,28 @@ const MIN_SECONDS = 2
 const MAX_MEMORY_SHARE = 0.5
 
 /**
- * Returns a warning if time or memory ran out. The lane then creates the other users when it needs them. Throws if the
+ * Returns a warning if memory ran out. The lane then creates the other users when it needs them. Throws if the
  * script's init code fails.
  */
 export async function createInitialUsers(
   lane: ScriptLane,
-  plan: Plan,
+  plan: ThreadPart,
+  onCreated: (count: number) => void,
   memoryShare: () => number = usedMemoryShare,
 ): Promise<Text | null> {
   const wanted = initialUserCount(plan)
-  const deadline = Math.max(LIMIT_SECONDS, process.uptime() + MIN_SECONDS)
-  const hasTime = (): boolean => process.uptime() < deadline
-  const created = await lane.createUsers(wanted, () => hasTime() && memoryShare() < MAX_MEMORY_SHARE)
-  if (created === wanted) return null
-  return hasTime()
-    ? msg('users.tooLarge', { created, wanted })
-    : msg('users.tooSlow', { created, wanted, seconds: LIMIT_SECONDS })
-}
-
-/**
- * Closed model: all users of this thread. Open model: its share of `preAllocatedVUs`, but at least as many as the rate
- * is expected to need.
- */
-function initialUserCount(plan: Plan): number {
-  const { spec, load, share, maxInFlight } = plan
-  if (load.model === 'closed') return userCount(load, share)
-  const preAllocated = Number(spec.script && scenarioOptions(spec.script)['preAllocatedVUs']) || 0
-  return Math.max(warmConnections(plan), Math.min(maxInFlight, Math.ceil(preAllocated * measure(share))))
+  let reportedAt = performance.now()
+  let done = 0
+  const created = await lane.createUsers(wanted, () => {
+    if (performance.now() - reportedAt >= REPORT_MS) {
+      reportedAt = performance.now()
+      onCreated(done)
+    }
+    done++
+    return memoryShare() < MAX_MEMORY_SHARE
+  })
+  onCreated(created)
+  return created === wanted ? null : msg('users.tooLarge', { created, wanted })
 }
 
 function usedMemoryShare(): number {

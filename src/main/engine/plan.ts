@@ -5,6 +5,7 @@ import type { LoadPlan, LoadProfile } from '../../shared/task/load/load.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { LaneChoice } from './transport/common/lane-choice.ts'
 import type { LogTarget } from './measure/log/request-log.ts'
+import type { InitialUsers } from '../../shared/results/run.ts'
 
 /**
  * The interface of the engine. It makes load and does not depend on nodes, task states, Redis or Electron. Usage:
@@ -24,6 +25,8 @@ export interface EnginePlan {
   seed: number
   /** Set if the node keeps a request log. All lines arrive before the last sample. */
   requestLog?: LogTarget
+  /** Receives the progress of the preparation. Only a script has users to create. */
+  onUsers?: (users: InitialUsers) => void
 }
 
 export interface Engine {

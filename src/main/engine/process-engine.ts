@@ -1,21 +1,15 @@
-import { steadyNow } from '../../shared/clock.ts'
-import type { Share } from '../../shared/cluster/cluster.ts'
-import { AppError } from '../../shared/errors.ts'
-import type { Problem } from '../../shared/errors.ts'
-import { msg } from '../../shared/messages/en/engine.ts'
-import type { Sample, UserProgress } from '../../shared/results/sample.ts'
-import type { LoadProfile } from '../../shared/task/load/load.ts'
-import { memoryLimit } from '../system/container.ts'
+import { AppError, reasonOf } from '../../shared/errors.ts'
+import { wholeOf } from '../../shared/task/scenarios/scenario-parts.ts'
+import { Container, memoryLimit } from '../system/container.ts'
 import { restrictedProcess } from '../system/restricted-process.ts'
-import type { RestrictedProcess } from '../system/restricted-process.ts'
-import type { Engine, EngineRun } from './plan.ts'
-import { clockLead } from './process-messages.ts'
-import type { ProcessCommand, ProcessReport } from './process-messages.ts'
+import { initLimitMs } from './init-limit.ts'
+import type { Engine } from './plan.ts'
+import { clockLead, type ProcessInput } from './process-messages.ts'
+import { RunProcess } from './run-process.ts'
 import { threadsFor } from './thread-plans.ts'
-import { SampleStream } from './threads/thread-merger.ts'
+import { UNSHARED_THREADS } from './threads/shared-threads.ts'
 import type { EngineEntries } from './threads/thread-supply.ts'
 import { findClockAddon } from './threads/ticker-clock.ts'
-import type { LaneChoice } from './transport/common/lane-choice.ts'
 
 /** The fraction of this machine's memory that a run may use; the rest is left for the node and other programs. */
 const MEMORY_SHARE = 0.5
@@ -34,154 +28,69 @@ export function threadHeapMb(memoryMb: number, threads: number): number {
 }
 
 /**
- * Executes each run in a restricted process of its own, because its script is untrusted code.
+ * Executes each run in a restricted process of its own, because its script is untrusted code. Its scenarios share it.
  * @param allowedHosts see `createEngine`.
+ * @param initMs replaces the time limit of the init code.
  */
 export function createProcessEngine(
   entries: EngineEntries,
   allowedHosts: (runId: string) => Promise<readonly string[]>,
+  initMs?: number,
 ): Engine {
-  const running = new Set<ProcessRun>()
+  /** Each with the id of its run. */
+  const processes = new Map<RunProcess, string>()
   return {
-    async prepare({ requestLog, ...plan }, onNote = () => undefined, signal) {
+    async prepare({ requestLog, onUsers, ...plan }, onNote = () => undefined, signal) {
       const hosts = await allowedHosts(plan.runId)
       signal?.throwIfAborted()
-      const clockAddon = plan.load.model === 'open' ? findClockAddon(entries.ticker.href) : undefined
-      const process = restrictedProcess<ProcessCommand, ProcessReport>({
-        entry: entries.process,
-        threads: true,
-        addon: clockAddon,
-      })
-      process.onMessage((report) => report.type === 'requests' && requestLog?.write(report.lines))
-      const run = new ProcessRun(process, onNote, running)
-      // Computed here, because the restricted process cannot read the limits of its container.
+      const runId = wholeOf(plan.runId)?.id ?? plan.runId
+      const isScenario = runId !== plan.runId
+      const clockAddon = isScenario || plan.load.model === 'open' ? findClockAddon(entries.ticker.href) : undefined
+      const process =
+        [...processes].find(([one, id]) => isScenario && id === runId && one.takesRuns)?.[0] ??
+        new RunProcess(
+          restrictedProcess({ entry: entries.process, threads: true, addon: clockAddon }),
+          initLimitMs(plan.spec.script?.modules, initMs),
+          () => reportSiblings(processes),
+        )
+      processes.set(process, runId)
       const threads = threadsFor(plan)
-      const memoryMb = Math.round((memoryLimit() * MEMORY_SHARE) / 2 ** 20)
-      process.send({
-        type: 'plan',
-        plan: { ...plan, threads },
-        given: {
-          thread: entries.thread.href,
-          ticker: entries.ticker.href,
-          clockAddon,
-          allowedHosts: hosts,
-          heapMb: threadHeapMb(memoryMb, threads),
-          memoryMb,
-          clockLead: clockLead(),
-          requestLog: requestLog?.settings,
-        },
+      const given: ProcessInput = {
+        thread: entries.thread.href,
+        ticker: entries.ticker.href,
+        clockAddon,
+        allowedHosts: hosts,
+        ...limitsOf(threads, isScenario),
+        clockLead: clockLead(),
+        requestLog: requestLog?.settings,
+      }
+      const run = process.add({ ...plan, threads }, given, (report) => {
+        if (report.type === 'requests') requestLog?.write(report.lines)
+        else if (report.type === 'note') onNote(report.note)
+        // The numbers go into heartbeats, so they must be numbers whatever the process sends.
+        else if (report.type === 'users')
+          onUsers?.({ created: report.users?.created >>> 0, wanted: report.users?.wanted >>> 0 })
       })
-      const cancel = (): void => process.kill()
+      const cancel = (): void => run.fail(new AppError('cannot-start', reasonOf(signal?.reason)))
       signal?.addEventListener('abort', cancel)
-      await run.ready.finally(() => signal?.removeEventListener('abort', cancel))
+      await run.readiness.promise.finally(() => signal?.removeEventListener('abort', cancel))
       return run
     },
   }
 }
 
-/** The node's handle on a run that executes in a restricted process. */
-class ProcessRun implements EngineRun {
-  /** Known when the run is ready. */
-  lane!: LaneChoice
-  threads!: number
-  readonly ready: Promise<void>
-  readonly #process: RestrictedProcess<ProcessCommand, ProcessReport>
-  readonly #readiness = Promise.withResolvers<void>()
-  readonly #stream = new SampleStream()
-  /** All runs of this node that have begun and not ended. */
-  readonly #running: Set<ProcessRun>
-  #startAt = Infinity
-  /** From the latest sample, % of one core. */
-  #cpuPercent: number | null = null
-  #prepared = false
-  #over = false
+/** Computed here, because the restricted process cannot read the limits of its container. */
+function limitsOf(threads: number, isScenario: boolean): Pick<ProcessInput, 'heapMb' | 'memoryMb' | 'cores'> {
+  const container = new Container()
+  const cores = Math.ceil(container.cores)
+  const memoryMb = Math.round((memoryLimit(container) * MEMORY_SHARE) / 2 ** 20)
+  const expected = isScenario ? Math.max(threads, Math.min(cores, UNSHARED_THREADS)) : threads
+  return { heapMb: threadHeapMb(memoryMb, expected), memoryMb, cores }
+}
 
-  constructor(
-    process: RestrictedProcess<ProcessCommand, ProcessReport>,
-    onNote: (note: Problem) => void,
-    running: Set<ProcessRun>,
-  ) {
-    this.#running = running
-    this.#process = process
-    this.ready = this.#readiness.promise
-    process.onMessage((report) => (report.type === 'note' ? onNote(report.note) : this.#receive(report)))
-    void process.ended.then((problem) =>
-      this.#fail(new AppError(this.#prepared ? 'internal' : 'cannot-start', msg('process.problem', { problem }))),
-    )
-  }
-
-  begin(startAt: number, fromMs?: number): void {
-    this.#process.send({ type: 'begin', startAt, fromMs })
-    this.#startAt = startAt + (fromMs ?? 0)
-    if (!this.#over) this.#running.add(this)
-    for (const run of this.#running) run.#reportSiblings()
-  }
-
-  extendLease(untilMs: number): void {
-    this.#process.send({ type: 'lease', untilMs })
-  }
-
-  setProfile(profile: LoadProfile): void {
-    this.#process.send({ type: 'profile', profile })
-  }
-
-  setShare(share: Share, fromMs: number, progress: UserProgress[] = []): void {
-    this.#process.send({ type: 'share', share, fromMs, progress })
-  }
-
-  stop(atMs: number, graceMs: number): void {
-    this.#process.send({ type: 'stop', atMs, graceMs })
-  }
-
-  samples(): AsyncIterable<Sample> {
-    return this.#stream
-  }
-
-  async kill(): Promise<void> {
-    this.#end()
-    this.#stream.end()
-    await this.#process.ended
-  }
-
-  #receive(report: Exclude<ProcessReport, { type: 'note' }>): void {
-    if (this.#over || report.type === 'requests') return
-    switch (report.type) {
-      case 'ready':
-        this.lane = report.lane
-        this.threads = report.threads
-        this.#prepared = true
-        return this.#readiness.resolve()
-      case 'sample':
-        this.#stream.push(report.sample)
-        this.#cpuPercent = report.sample.vitals.processCpuPercent
-        return report.sample.last ? this.#end() : this.#reportSiblings()
-      case 'failed':
-        return this.#fail(AppError.from(report.error))
-    }
-  }
-
-  /**
-   * Sends a script process the expected CPU use of the other scenarios' processes for the next second. It would
-   * otherwise count them as "other programs". A process without a sample is assumed to be busy.
-   */
-  #reportSiblings(): void {
-    const secondEnd = Math.max(steadyNow(), this.#startAt) + 1000
-    const cpuPercent = [...this.#running]
-      .filter((run) => run !== this && run.#startAt < secondEnd)
-      .reduce((sum, run) => sum + (run.#cpuPercent ?? 100 * run.threads), 0)
-    this.#process.send({ type: 'siblings', cpuPercent })
-  }
-
-  #fail(error: AppError): void {
-    if (this.#over) return
-    this.#end()
-    this.#readiness.reject(error)
-    this.#stream.fail(error)
-  }
-
-  #end(): void {
-    this.#over = true
-    this.#running.delete(this)
-    this.#process.kill()
-  }
+/** Forgets the processes that have ended, and tells each of the others how much CPU the rest uses. */
+function reportSiblings(processes: Map<RunProcess, string>): void {
+  for (const process of processes.keys()) if (process.isOver) processes.delete(process)
+  const total = [...processes.keys()].reduce((sum, { cpuPercent }) => sum + cpuPercent, 0)
+  for (const process of processes.keys()) process.setSiblings(total - process.cpuPercent)
 }

@@ -11,11 +11,12 @@ import type { CalledScript, ScriptCall, ScriptInspection } from './script/call-s
 import type { EnginePlan, EngineRun } from './plan.ts'
 import type { TryEvent } from '../../shared/contract/try-event.ts'
 import type { LogSettings } from './measure/log/request-log.ts'
+import type { InitialUsers } from '../../shared/results/run.ts'
 
 /** Messages between a node and the process that executes a run for it: the calls of `EngineRun`, and their results. */
 
 export type ProcessCommand =
-  /** Sent first, and only once. */
+  /** Sent first, once for each scenario. */
   | { type: 'plan'; plan: EnginePlan; given: ProcessInput }
   /** Instants are those of the node's monotonic clock. */
   | { type: 'begin'; startAt: number; fromMs: number | undefined }
@@ -23,6 +24,7 @@ export type ProcessCommand =
   | { type: 'profile'; profile: LoadProfile }
   | { type: 'share'; share: Share; fromMs: number; progress: UserProgress[] }
   | { type: 'stop'; atMs: number; graceMs: number }
+  | { type: 'kill' }
   /** CPU use of the node's other script processes, % of one core. */
   | { type: 'siblings'; cpuPercent: number }
 
@@ -37,6 +39,7 @@ export interface ProcessInput {
   /** Memory limit of each engine thread and of the whole process, MB. */
   heapMb: number
   memoryMb: number
+  cores: number
   /** See {@link clockLead}. */
   clockLead: number
   requestLog?: LogSettings | undefined
@@ -49,6 +52,7 @@ export type ProcessReport =
   | LoggedRequests
   | { type: 'note'; note: Problem }
   | ({ type: 'ready' } & Pick<EngineRun, 'lane' | 'threads'>)
+  | { type: 'users'; users: InitialUsers }
   | { type: 'sample'; sample: Sample }
   /** The plan was refused, or the run cannot go on. */
   | { type: 'failed'; error: WireError }
@@ -66,6 +70,8 @@ export type ScriptReport =
   | LoggedRequests
   | { type: 'generated'; sharedArrays: Record<string, string> }
   | { type: 'log'; level: Parameters<ScriptHost['log']>[0]; text: string }
+  /** The init code has ended, and the function is called. */
+  | { type: 'calling' }
   | { type: 'seen'; event: TryEvent }
   | { type: 'inspected'; exports: ScriptExports; files: Record<string, Uint8Array> }
   | ({ type: 'read' } & GivenScript)

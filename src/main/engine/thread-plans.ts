@@ -11,9 +11,12 @@ import { ActiveUsers } from './schedule/virtual-users.ts'
 import type { Limits } from './threads/share-limits.ts'
 import type { ThreadPlan } from './threads/thread-messages.ts'
 import type { LaneName } from './transport/common/lane-choice.ts'
+import { scenarioOptions } from '../../shared/task/script.ts'
 
 /** What one engine thread can send per second, with some reserve. */
 const RATE_PER_THREAD = 25_000
+/** The same for iterations of a script, which often have many requests. */
+const SCRIPT_RATE_PER_THREAD = 100
 /** Virtual users of the closed model that keep one thread busy. */
 const USERS_PER_THREAD = 50
 
@@ -100,6 +103,25 @@ export function warmConnections({
       ? new ActiveUsers(load, share).at(0)
       : Math.max(1, Math.ceil(peakRate(load) * measure(share) * EXPECTED_SERVICE_SECONDS))
   return Math.min(wanted, maxConnections, maxInFlight, MAX_WARM_CONNECTIONS)
+}
+
+/**
+ * How many users of a script a thread creates before the start. Closed model: all of its users. Open model: its share
+ * of `preAllocatedVUs`, but at least as many as the rate is expected to need.
+ */
+export function initialUserCount(plan: ThreadPart): number {
+  const { spec, load, share, maxInFlight } = plan
+  if (spec.script === undefined) return 0
+  if (load.model === 'closed') return userCount(load, share)
+  const preAllocated = Number(scenarioOptions(spec.script)['preAllocatedVUs']) || 0
+  return Math.max(warmConnections(plan), Math.min(maxInFlight, Math.ceil(preAllocated * measure(share))))
+}
+
+/** The share of a thread that a script is expected to use. */
+export function expectedLoad({ load, share }: ThreadPart): number {
+  return load.model === 'closed'
+    ? userCount(load, share) / USERS_PER_THREAD
+    : (peakRate(load) * measure(share)) / SCRIPT_RATE_PER_THREAD
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Translatable } from '../messages/message.ts'
 import type { WireError } from '../errors.ts'
 import type { LoadPlan } from '../task/load/load.ts'
-import type { AssignmentPhase } from '../results/run.ts'
+import type { AssignmentPhase, InitialUsers } from '../results/run.ts'
 import type { Sample, UserProgress } from '../results/sample.ts'
 import type { TaskSpec } from '../task/task.ts'
 
@@ -83,6 +83,11 @@ export interface WorkReport {
    * it, or runs an older release.
    */
   users?: UserProgress[]
+  /**
+   * Progress of the preparation, until the run begins. A node that reports it ends an endless script by itself, so the
+   * master can wait for it without a time limit.
+   */
+  initialUsers?: InitialUsers
   /** The transport implementation that the engine chose, and why. Available from the phase `armed` on. */
   lane?: { lane: string; reason: string } & Translatable
   threads?: number

@@ -85,7 +85,13 @@ export interface RunView {
   /** Only if the task has streamed responses. */
   stream?: NonNullable<Summary['stream']>
   /** A pending command, the nodes that have not confirmed it yet, and the total number of nodes. */
-  pending: { order: 'start' | 'rate' | 'stop'; waitingFor: string[]; of: number; toRate?: number } | null
+  pending: {
+    order: 'start' | 'rate' | 'stop'
+    waitingFor: string[]
+    of: number
+    toRate?: number
+    users?: InitialUsers
+  } | null
   events: RunEvent[]
   /** Every node that takes part or took part, in the order in which they joined. */
   nodes: RunNode[]
@@ -149,4 +155,10 @@ export interface RunTotals {
   lagP99: number | null
   inFlight: number
   bytesReceived: number
+}
+
+/** The virtual users of a script that are created before its load starts. */
+export interface InitialUsers {
+  created: number
+  wanted: number
 }

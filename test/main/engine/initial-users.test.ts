@@ -9,15 +9,15 @@ import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 afterEach(() => vi.restoreAllMocks())
 
 /** Creates the initial users of the first of two threads. Each takes `msPerUser` and `memoryPerUser` of all memory. */
-async function create(load, { preAllocatedVUs = 0, startMs = 0, msPerUser = 0, memoryPerUser = 0 } = {}) {
+async function create(load, { preAllocatedVUs = 0, msPerUser = 0, memoryPerUser = 0, onCreated = () => {} } = {}) {
   const options = { scenarios: { buy: { preAllocatedVUs } } }
   const spec = requireTaskSpec({ load, script: { file: 'a.js', modules: { 'a.js': '' }, options } })
   const [plan] = threadPlans({ spec, load: taskLoad(spec).load, share: [{ from: 0, to: 1 }], seed: 1 }, 2, 'http1')
   let users = 0
-  vi.spyOn(process, 'uptime').mockImplementation(() => (startMs + users * msPerUser) / 1000)
+  vi.spyOn(performance, 'now').mockImplementation(() => users * msPerUser)
   const { lane } = createScriptLane(spec, { ...plan, options: plan, createUser: async () => ({ id: ++users }) })
   onTestFinished(() => lane.close())
-  const warning = await createInitialUsers(lane, plan, () => users * memoryPerUser)
+  const warning = await createInitialUsers(lane, plan, onCreated, () => users * memoryPerUser)
   return { users, warning: warning && english(warning) }
 }
 
@@ -33,11 +33,14 @@ test.each([
   expect(await create(load, { preAllocatedVUs })).toEqual({ users, warning: null })
 })
 
-test.each([
-  [{ msPerUser: 100 }, 150, 'Only 150 of 500 virtual users were created in 15 s.'],
-  [{ msPerUser: 100, startMs: 10_000 }, 50, 'Only 50 of 500'],
-  [{ msPerUser: 100, startMs: 16_000 }, 20, 'Only 20 of 500'],
-  [{ memoryPerUser: 0.01 }, 50, 'The first 50 of 500 virtual users fill half'],
-])('with %j, it stops early and warns', async (cost, users, text) => {
-  expect(await create(USERS, cost)).toEqual({ users, warning: expect.stringContaining(text) })
+test('a thread creates all users however long that takes, and reports its progress', async () => {
+  const counts = []
+  const onCreated = (count) => counts.push(count)
+  expect(await create(USERS, { msPerUser: 100, onCreated })).toEqual({ users: 500, warning: null })
+  expect([...counts.slice(0, 3), counts.at(-1)]).toEqual([2, 4, 6, 500])
+})
+
+test('a thread stops early and warns if its users fill half of its memory', async () => {
+  const warning = expect.stringContaining('The first 50 of 500 virtual users fill half')
+  expect(await create(USERS, { memoryPerUser: 0.01 })).toEqual({ users: 50, warning })
 })

@@ -118,6 +118,39 @@ describe('a run in a restricted process', () => {
   })
 })
 
+describe('the scenarios of a script', () => {
+  function scenarioOf(runId, load, init = '') {
+    const plan = planOf(load)
+    const code = `import http from 'k6/http'\n${init}\nexport default () => { http.get(__ENV.URL) }`
+    const script = { file: 'a.js', modules: { 'a.js': code }, env: { URL: plan.spec.request.url } }
+    return { plan: { ...plan, runId, spec: requireTaskSpec({ load, script }) }, arrived: () => arrived(plan) }
+  }
+
+  test('share one process, keep their own counts, and go on when one of them is killed', async () => {
+    const counts = Array.from({ length: 20 }, (_, i) => i + 1)
+    const scenarios = counts.map((n) =>
+      scenarioOf(`run.${n}`, n % 3 === 0 ? { connections: 2, requests: n } : { rate: n, duration: '1s' }),
+    )
+    const endless = scenarioOf('run.21', { rate: 10, duration: '600s' })
+    const [killed, ...runs] = await Promise.all([endless, ...scenarios].map(({ plan }) => engine.prepare(plan)))
+    expect(processesOf(process.pid)).toHaveLength(1)
+    for (const run of [killed, ...runs]) run.begin(steadyNow())
+    await killed.kill()
+    const samples = await Promise.all(runs.map(samplesOf))
+    expect(samples.map((each) => sum(each, 'completed'))).toEqual(counts)
+    expect(samples.map((each) => each.at(-1).lanes)).toEqual(counts.map(() => ['http1']))
+    for (const [i, scenario] of scenarios.entries()) expect(await scenario.arrived()).toBe(counts[i])
+    await vi.waitFor(() => expect(processesOf(process.pid)).toEqual([]), TIMEOUT)
+  })
+
+  test('end if the init code of a user never does', async () => {
+    const { plan } = scenarioOf('run.1', { connections: 2, requests: 2 }, 'while (__VU === 2);')
+    const impatient = createProcessEngine(entries, async () => [], 1000)
+    await expect(impatient.prepare(plan)).rejects.toThrow('The script was stopped after 1s.')
+    await vi.waitFor(() => expect(processesOf(process.pid)).toEqual([]), TIMEOUT)
+  })
+})
+
 describe('too much memory', () => {
   /** Prepares a plan with these limits, and resolves with the report that ends the preparation or the run. */
   function reportOf(plan, limits, types = ['failed']) {

@@ -34,7 +34,16 @@ export const nodeShape = z.looseObject({
   drained: z.boolean(),
   parked: z.boolean(),
   maxEpoch: whole,
-  work: z.array(z.looseObject({ taskId: text, runId: text, epoch: whole, revision: whole, phase })),
+  work: z.array(
+    z.looseObject({
+      taskId: text,
+      runId: text,
+      epoch: whole,
+      revision: whole,
+      phase,
+      initialUsers: z.looseObject({ created: whole, wanted: whole }).optional(),
+    }),
+  ),
 })
 
 export const manifestShape = z.looseObject({

@@ -54,7 +54,9 @@ export function startNotices(report: (notice: Notice) => void): { update(view: R
   const timer = setInterval(check, SLOW_START_MS).unref()
   return {
     update({ run, pending }) {
-      waitingFor = run.status === 'starting' && pending?.order === 'start' ? pending.waitingFor : []
+      // On one machine, the progress of its users says more than its name.
+      const showsUsers = pending?.users !== undefined && pending.of === 1
+      waitingFor = run.status === 'starting' && pending?.order === 'start' && !showsUsers ? pending.waitingFor : []
       if (run.status !== 'starting') clearInterval(timer)
     },
     close: () => clearInterval(timer),

@@ -29,6 +29,9 @@ export async function openProgress(
   return isInBackground() ? plainProgress(options.language) : new LiveView(process.stderr, process.stdin, options)
 }
 
+/** Time between two lines about the users that are created before the start. */
+const START_LINE_MS = 3000
+
 const SILENT: Progress = { show() {}, point() {}, notice() {}, close() {} }
 
 const OF_NODES: ReadonlySet<RunEvent['kind']> = new Set([
@@ -43,9 +46,13 @@ const OF_NODES: ReadonlySet<RunEvent['kind']> = new Set([
 /** For logs: one line every 5 s, one for each notice, and one for each event that concerns the nodes. */
 function plainProgress(language: Language): Progress {
   let view: RunView | null = null
+  let startShownAt = performance.now()
   return {
     show: (next) => {
       view = next
+      if (view.pending?.users === undefined || performance.now() - startShownAt < START_LINE_MS) return
+      startShownAt = performance.now()
+      process.stderr.write(`${translate(language, view.sentence)}\n`)
     },
     point(point, events) {
       for (const event of events)

@@ -140,7 +140,7 @@ export class ScriptChannels {
           ? null
           : { ...request.tls, ...tls, ...(name === null || isIP(name) !== 0 ? {} : { servername: name }) },
     }
-    noteLane('grpc')
+    noteLane('grpc', spec)
     const opener = new SocketOpener(
       { ...origin, alpn: ['h2'] },
       { timeoutMs, mayReach, forbidden: hostForbidden },

@@ -94,7 +94,7 @@ export class ScriptSockets {
     if (known !== undefined) return known
     const { spec, mayReach, recorder } = this.#parts
     const target = compileRequest(specOfTarget(spec, url.origin))
-    noteLane('websocket')
+    noteLane('websocket', spec)
     const opener = new SocketOpener(
       { ...target, alpn: ['http/1.1'] },
       { timeoutMs, mayReach, forbidden: hostForbidden },

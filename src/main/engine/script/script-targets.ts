@@ -16,6 +16,7 @@ import type { Origin, ResponseHead } from './script-reply.ts'
 import { inBackground } from './in-background.ts'
 import { connectionScopeOf } from '../../../shared/task/running/connection-scope.ts'
 import type { UserConnections } from '../transport/common/user-connections.ts'
+import { noteLane } from '../transport/used-lanes.ts'
 
 /** A server to which the script sends requests. If users share connections, it has a target for each range of timeouts. */
 export interface ScriptTarget extends RequestTarget, Origin {
@@ -143,7 +144,9 @@ export class ScriptTargets {
       const spec = specOfTarget(this.#parts.spec, target.origin)
       const request = compileRequest(spec)
       await checkPermission(request, { mayReach, forbidden: hostForbidden })
-      const createLane = await loadLane((await decideLane(spec, request)).lane)
+      const { lane } = await decideLane(spec, request)
+      const createLane = await loadLane(lane)
+      noteLane(lane, this.#parts.spec)
       target.request = request
       target.lane = createLane({ ...request, source }, this.#optionsFor(target.timeoutMs), sinkFor(target))
       this.#lanes.set(target, target.lane)

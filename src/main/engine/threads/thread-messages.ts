@@ -41,7 +41,7 @@ export interface ThreadPlan {
   /** Limits of open connections and of iterations, for this thread. */
   maxConnections: number
   maxInFlight: number
-  /** Null for virtual users, which have no schedule. */
+  /** Null for virtual users, which have no schedule, and in a shared thread. */
   ticker: TickerLink | null
   /** The source addresses of this machine, and which of the threads this one is. */
   localIps?: { list: string | undefined; thread: number; threads: number }
@@ -50,7 +50,14 @@ export interface ThreadPlan {
   requestLog?: LogSettings | undefined
 }
 
+/** Where several runs share a thread or a process, each message has the number of its run. */
+export interface OfRun {
+  run?: number | undefined
+}
+
 export type ThreadCommand =
+  /** The ticker for all runs of a shared thread. */
+  | { type: 'ticker'; link: TickerLink }
   /** Sent first, and only once. */
   | { type: 'plan'; plan: ThreadPlan }
   /**
@@ -75,6 +82,8 @@ export type ThreadCommand =
 
 export type ThreadReport =
   | { type: 'ready' }
+  /** So many of the initial users exist. */
+  | { type: 'users'; created: number }
   /** The thread uses this lane for the first time. */
   | { type: 'lane'; lane: LaneName }
   /** Lines of the request log. */

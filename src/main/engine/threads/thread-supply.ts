@@ -1,6 +1,8 @@
-import { Worker } from 'node:worker_threads'
+import type { EventEmitter } from 'node:events'
+import { Worker, type MessagePort } from 'node:worker_threads'
 import { threadEnvironment, startTicker } from './ticker.ts'
 import type { TickerLink } from './ticker.ts'
+import type { ThreadCommand } from './thread-messages.ts'
 
 /** The entry files of the threads. Their location differs between the source tree and the build. */
 export interface EngineEntries {
@@ -24,6 +26,23 @@ export interface EngineThread {
   worker: Worker
   /** Null for virtual users, which have no schedule. */
   ticker: { worker: Worker; link: TickerLink } | null
+}
+
+/** What a run uses of a thread, which it may share with other runs. */
+export interface RunThread extends Pick<Worker, 'threadId' | 'resourceLimits'> {
+  on(event: 'message' | 'error' | 'exit', listener: Parameters<EventEmitter['on']>[1]): unknown
+  postMessage(command: ThreadCommand, transfer?: MessagePort[]): void
+  terminate(): Promise<unknown>
+}
+
+export interface ThreadNeed {
+  runId: string
+  /** The share of a thread that the run is expected to use. */
+  load: number
+}
+
+export interface ThreadSource {
+  provide(withTicker: boolean, need: ThreadNeed): { worker: RunThread; ticker: EngineThread['ticker'] }
 }
 
 /** Heap limit, so that a thread that leaks memory ends the run before the machine runs out of memory. */
@@ -64,7 +83,7 @@ export class ThreadSupply {
     if (spare === null) return this.#start(withTicker)
     this.#spare = null
     spare.worker.ref()
-    if (withTicker) return spare.ticker === null ? { ...spare, ticker: this.#startTicker() } : spare
+    if (withTicker) return spare.ticker === null ? { ...spare, ticker: this.startTicker() } : spare
     void spare.ticker?.worker.terminate()
     return { ...spare, ticker: null }
   }
@@ -77,7 +96,7 @@ export class ThreadSupply {
   }
 
   #start(withTicker: boolean): EngineThread {
-    const ticker = withTicker ? this.#startTicker() : null
+    const ticker = withTicker ? this.startTicker() : null
     const { heapMb = HEAP_MB, youngMb = YOUNG_GENERATION_MB, ...flags } = this.#options
     const worker = new Worker(this.#entries.thread, {
       env: threadEnvironment(),
@@ -89,7 +108,7 @@ export class ThreadSupply {
     return { worker, ticker }
   }
 
-  #startTicker(): EngineThread['ticker'] {
+  startTicker(): NonNullable<EngineThread['ticker']> {
     const ticker = startTicker(this.#entries.ticker, this.#options.execArgv)
     // The engine thread notices when the link closes: before the start it refuses the run, later it continues with timers.
     ticker.worker.on('error', () => undefined)

@@ -3,18 +3,21 @@ import type { LaneName } from './common/lane-choice.ts'
 
 /** Finds out which protocols a run uses. Scripts, redirects and the files of pages choose theirs while it runs. */
 
-const noted = new Set<LaneName>()
-let listener: (lane: LaneName) => void = () => {}
+const watchers = new Map<object | undefined, { noted: Set<LaneName>; onFirstUse: (lane: LaneName) => void }>()
 
-/** Calls `onFirstUse` once for each lane that this thread uses. */
-export function watchLanes(onFirstUse: (lane: LaneName) => void): void {
-  listener = onFirstUse
+/**
+ * Calls `onFirstUse` once for each lane that this thread uses.
+ * @param task of a script, whose thread may execute other scenarios too. Only the lanes noted for it count then.
+ */
+export function watchLanes(onFirstUse: (lane: LaneName) => void, task?: object): void {
+  watchers.set(task, { noted: new Set(), onFirstUse })
 }
 
-export function noteLane(lane: LaneName): void {
-  if (noted.has(lane)) return
-  noted.add(lane)
-  listener(lane)
+export function noteLane(lane: LaneName, task?: object): void {
+  const watcher = watchers.get(task)
+  if (watcher === undefined || watcher.noted.has(lane)) return
+  watcher.noted.add(lane)
+  watcher.onFirstUse(lane)
 }
 
 /** The lanes that all threads of a run have used. */

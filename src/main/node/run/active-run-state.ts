@@ -282,6 +282,11 @@ export function isReady({ report }: Participant): boolean {
   return report?.phase === 'armed'
 }
 
+/** Whether the node is getting ready, and may take as long as it needs; see `WorkReport.initialUsers`. */
+export function isPreparing({ report }: Participant): boolean {
+  return report?.phase === 'prepare' && report.initialUsers !== undefined && !hasProblem(report)
+}
+
 /** Whether the node cannot execute the run. */
 export function hasProblem(report: WorkReport | null): boolean {
   return report?.problem !== undefined
@@ -290,13 +295,14 @@ export function hasProblem(report: WorkReport | null): boolean {
 /** Whether a report contains anything new. */
 export function hasChanged(
   { report: known }: Participant,
-  { epoch, revision, phase, lane, problem }: WorkReport,
+  { epoch, revision, phase, lane, problem, initialUsers }: WorkReport,
 ): boolean {
   return (
     known === null ||
     known.epoch !== epoch ||
     known.revision !== revision ||
     known.phase !== phase ||
+    (phase === 'prepare' && JSON.stringify(known.initialUsers) !== JSON.stringify(initialUsers)) ||
     (known.lane === undefined) !== (lane === undefined) ||
     known.problem?.message !== problem?.message
   )

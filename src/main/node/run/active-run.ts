@@ -48,6 +48,7 @@ import {
   hasProblem,
   isBack,
   isDone,
+  isPreparing,
   hasChanged,
   joiningParticipantOf,
   mayFollowOldManifest,
@@ -92,6 +93,7 @@ export class ActiveRun {
   /** Number of samples counted from all nodes, and when that number last changed. */
   #progress = { samples: 0, at: -Infinity }
   #checkedAt = Infinity
+  #preparingAt = -Infinity
 
   /**
    * `onChange`: called after each change that screens should show and the next master should know. `runLeaseMs`: how
@@ -150,6 +152,12 @@ export class ActiveRun {
     })
     this.#report(0, 'node-lost', { node: participant.name, share: goal }, msg('node.joinsLater'))
     this.#changed()
+  }
+
+  /** Starts the time limits for getting ready again: that of the run, and those of the nodes that are still at work. */
+  keepWaiting(now: number): void {
+    this.#preparingAt = now
+    for (const participant of this.#state.participants.filter(isPreparing)) this.#set(participant, { invitedAt: now })
   }
 
   /** Lets a run fail instead of beginning. The nodes stop without having sent anything. */
@@ -489,7 +497,7 @@ export class ActiveRun {
   /** When the last response must have arrived, cluster clock, ms; Infinity for loads without a planned end. */
   #lastSampleDueAt(): number {
     const { openedAt, startAt, run, load, stopAtMs } = this.#state
-    if (!hasBegun(this.#state)) return openedAt + PREPARE_LIMIT_MS - OVERDUE_MS
+    if (!hasBegun(this.#state)) return Math.max(openedAt, this.#preparingAt) + PREPARE_LIMIT_MS - OVERDUE_MS
     const planned = sendingEndMs(load, null) + longestIterationMs(run.spec)
     return startAt + Math.min(planned, stopAtMs === null ? Infinity : stopAtMs + graceOf(run.spec))
   }

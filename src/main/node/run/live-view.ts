@@ -15,6 +15,7 @@ import {
 import type { ActiveRun } from './active-run.ts'
 import type { RunResults } from './run-results.ts'
 import { laneOfRun } from './lane-of-run.ts'
+import { startingSentence, sumOfUsers } from '../../../shared/results/initial-users.ts'
 
 /**
  * How many events are saved with a run's state and view, which are written each second. All events are in a separate
@@ -43,9 +44,10 @@ export function liveViewOf(
 ): RunView {
   const { state } = run
   const nodes = state.participants.map(nodeOf)
+  const pending = pendingOf(run, epoch)
   const verdict = hasBegun(state)
     ? judgeLive(aggregate, { nodes, events }, queued)
-    : { sentence: { key: 'verdict.starting', params: {} }, tone: 'pending' as const }
+    : { sentence: startingSentence(pending?.users), tone: 'pending' as const }
   return {
     run: state.run,
     ...planOf(state.load),
@@ -53,7 +55,7 @@ export function liveViewOf(
     lane: laneOfRun(state.participants),
     ...verdict,
     ...resultsSoFar(aggregate),
-    pending: pendingOf(run, epoch),
+    pending,
     events: latestEvents(events).events,
     nodes,
     deficitPerSecond: perSecond(state, state.deficit, now),
@@ -77,7 +79,9 @@ function pendingOf(run: ActiveRun, epoch: number): RunView['pending'] {
     phase === 'prepare'
       ? activeParticipants(run.state).filter((participant) => !isReady(participant))
       : run.waitingFor(epoch)
+  const users = sumOfUsers(activeParticipants(run.state).map(({ report }) => report?.initialUsers))
   return {
+    ...(phase === 'prepare' && users.wanted > 0 ? { users } : {}),
     order: command.kind,
     waitingFor: late.map(({ name }) => name),
     of: participants.filter(({ status }) => status === 'in').length,

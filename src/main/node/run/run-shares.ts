@@ -65,6 +65,7 @@ export class RunShares {
    */
   #inviteNodes(run: ActiveRun, round: Round): void {
     const { state } = run
+    if (state.run.spec.script !== undefined) run.keepWaiting(round.now)
     for (const participant of state.participants)
       if (
         participant.status === 'joining' &&

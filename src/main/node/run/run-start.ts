@@ -5,6 +5,7 @@ import {
   awaitsNodes,
   hasBegun,
   hasProblem,
+  isPreparing,
   isReady,
   type ActiveRunState,
   type Participant,
@@ -15,13 +16,14 @@ import type { Round } from './round.ts'
 
 /**
  * How long the others wait for a node that has not reported yet, ms. If it reports that it is getting ready,
- * `READY_WITHIN_MS` applies.
+ * `READY_WITHIN_MS` applies. There is no limit while it creates the users of a script.
  */
 const REPORTS_WITHIN_MS = 10_000
 const READY_WITHIN_MS = 20_000
 
 /** Starts a run when all nodes are ready, see {@link getReady}. */
 export function prepareStart(run: ActiveRun, round: Round): void {
+  waitWhilePreparing([run], round)
   if (getReady(run, round)) run.begin(round.now, round.leadTimes(run.state).startMs)
 }
 
@@ -34,6 +36,7 @@ export function prepareStart(run: ActiveRun, round: Round): void {
 export function startTogether(runs: readonly ActiveRun[], scenarios: number, round: Round): void {
   if (runs.some(({ state }) => state.refusal !== undefined)) return
   const waiting = runs.filter(({ state }) => state.phase === 'prepare')
+  waitWhilePreparing(waiting, round)
   const ready = waiting.filter((run) => getReady(run, round))
   if (ready.length < waiting.length || runs.length < scenarios) return
   // Some nodes may have begun already, if the previous master started the run but could not save that. The others then
@@ -43,6 +46,11 @@ export function startTogether(runs: readonly ActiveRun[], scenarios: number, rou
   for (const run of ready)
     if (begun === undefined) run.begin(round.now, leadMs)
     else run.begin(begun.startAt, 0, begun.run.startedAt)
+}
+
+function waitWhilePreparing(runs: readonly ActiveRun[], { now }: Round): void {
+  if (runs.some(({ state }) => activeParticipants(state).some(isPreparing)))
+    for (const run of runs) run.keepWaiting(now)
 }
 
 /**
@@ -93,6 +101,7 @@ function removeUnable(run: ActiveRun, round: Round): void {
 function isLate(state: ActiveRunState, participant: Participant, { now }: Round): boolean {
   return (
     !isReady(participant) &&
+    !(state.run.spec.script !== undefined && isPreparing(participant)) &&
     now - state.openedAt >= (participant.report === null ? REPORTS_WITHIN_MS : READY_WITHIN_MS) &&
     activeParticipants(state).some(isReady)
   )
@@ -110,5 +119,12 @@ function divideAgain(run: ActiveRun, round: Round): void {
  * have started the run since.
  */
 function isReadyNow(participant: Participant, { stamp }: Round): boolean {
-  return isReady(participant) && participant.report?.epoch === stamp.epoch
+  return isReady(participant) && participant.report?.epoch === stamp.epoch && hasUsersOfShare(participant)
+}
+
+/** If the load was divided again, the users that a node has created are those of its old share. */
+function hasUsersOfShare({ report, shareAssignments }: Participant): boolean {
+  if (!report?.initialUsers?.wanted) return true
+  const writtenIn = shareAssignments.at(-1)?.writtenIn ?? null
+  return writtenIn !== null && (report.epoch > writtenIn.epoch || report.revision >= writtenIn.revision)
 }

@@ -1,7 +1,7 @@
 import { msg } from '../../../shared/messages/en/cluster.ts'
 import { textOf, texts } from '../../../shared/messages/message.ts'
 import type { Assignment, WorkReport } from '../../../shared/cluster/cluster.ts'
-import type { AssignmentPhase } from '../../../shared/results/run.ts'
+import type { AssignmentPhase, InitialUsers } from '../../../shared/results/run.ts'
 import { AppError, detailedReasonOf, type Problem, reasonOf } from '../../../shared/errors.ts'
 import { cumulative, instantOf, type LoadProfile } from '../../../shared/task/load/load.ts'
 import type { Sample } from '../../../shared/results/sample.ts'
@@ -52,7 +52,8 @@ export class WorkRun {
   readonly ring: SampleRing
   readonly #deps: WorkRunDeps
   readonly #users: UserHandover
-  readonly #preparation = new AbortController()
+  #preparation = new AbortController()
+  #initialUsers: InitialUsers | undefined
   #assignment: Assignment
   #stamp: Applied
   #engineRun: EngineRun | null = null
@@ -99,6 +100,7 @@ export class WorkRun {
       ...(this.#users.stamp ?? this.#stamp),
       phase: this.#complete && this.ring.allAccepted ? 'stop' : this.#phase,
       ...this.#timing,
+      ...(this.#initialUsers === undefined || this.#begun ? {} : { initialUsers: this.#initialUsers }),
       ...(this.#knowsUsers ? { users: this.#users.progress } : {}),
       ...(this.#cutShort && this.#problem === undefined ? { samples: this.ring.lastSeq } : {}),
       ...(engine === null ? {} : { lane: engine.lane, threads: engine.threads }),
@@ -147,7 +149,25 @@ export class WorkRun {
     const previous = this.#stamp
     this.#assignment = assignment
     this.#stamp = stamp
-    this.#apply(previous)
+    if (this.#needsOtherUsers) this.#prepareAgain()
+    else this.#apply(previous)
+  }
+
+  /** Whether the load of a script was divided again before the start, because a node has come or gone. */
+  get #needsOtherUsers(): boolean {
+    const { spec, phase, share } = this.#assignment
+    if (spec.script === undefined || this.#initialUsers === undefined || this.#begun || this.#complete) return false
+    return phase === 'prepare' && measure(share) > 0 && JSON.stringify(share) !== this.#inForce.share
+  }
+
+  #prepareAgain(): void {
+    this.#preparation.abort()
+    this.#preparation = new AbortController()
+    void this.#engineRun?.kill()
+    this.#engineRun = null
+    this.#phase = 'prepare'
+    this.#noteInForce(this.#assignment)
+    void this.#prepare()
   }
 
   /** Until when load may be sent, by the steady clock. */
@@ -206,12 +226,14 @@ export class WorkRun {
   }
 
   async #prepare(): Promise<void> {
+    const { signal } = this.#preparation
+    let engine: EngineRun
     try {
       await this.#deps.admit(this.#assignment)
       const spec = await this.#deps.whole(this.#assignment.spec)
       const { runId, load, share } = this.#assignment
       this.#noteInForce(this.#assignment)
-      this.#engineRun = await this.#deps.engine.prepare(
+      engine = await this.#deps.engine.prepare(
         {
           runId,
           spec,
@@ -220,14 +242,18 @@ export class WorkRun {
           threads: this.#deps.threads,
           maxInFlight: this.#deps.maxInFlight(),
           seed: seedOf(runId),
+          onUsers: (users) => {
+            if (!signal.aborted) this.#initialUsers = users
+          },
         },
         this.#deps.onNote,
-        this.#preparation.signal,
+        signal,
       )
     } catch (error) {
-      return this.#fail(error)
+      return signal.aborted ? undefined : this.#fail(error)
     }
-    if (this.#stopped) return void this.#engineRun.kill()
+    if (this.#stopped || signal.aborted) return void engine.kill()
+    this.#engineRun = engine
     this.extendLease(this.#leaseUntilMs)
     if (this.#phase === 'prepare') this.#phase = 'armed'
     this.#apply()

@@ -11,8 +11,6 @@ export const engine = {
   'script.unprotected': 'This version of Node cannot restrict script permissions, so scripts are not executed.',
   'script.saveMemory':
     'Each virtual user has its own copy of the script’s data. Put large data in a SharedArray, or use more threads (--threads) or machines.',
-  'users.tooSlow':
-    'Only {created} of {wanted} virtual users were created in {seconds} s. Creating the others during the run can delay requests. Put large data in a SharedArray.',
   'users.tooLarge':
     'The first {created} of {wanted} virtual users fill half of their thread’s memory. Creating the others during the run can delay requests. Put large data in a SharedArray.',
   'process.problem': 'The process that executes the script {problem}.',

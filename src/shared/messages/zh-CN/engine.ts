@@ -9,8 +9,6 @@ export const engine: Record<keyof typeof english, string> = {
   'script.unprotected': '此版本的 Node 无法限制脚本的权限，因此不执行任何脚本。',
   'script.saveMemory':
     '每个虚拟用户都有一份脚本数据的副本。请把大量数据放入 SharedArray，或使用更多线程（--threads）或机器。',
-  'users.tooSlow':
-    '{seconds} 秒内只创建了 {wanted} 个虚拟用户中的 {created} 个。在运行期间创建其余用户可能延迟请求。请把大量数据放入 SharedArray。',
   'users.tooLarge':
     '{wanted} 个虚拟用户中的前 {created} 个已占用其线程的一半内存。在运行期间创建其余用户可能延迟请求。请把大量数据放入 SharedArray。',
   'process.problem': '执行脚本的进程{problem}。',

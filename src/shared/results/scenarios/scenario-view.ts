@@ -1,4 +1,3 @@
-import { msg } from '../../messages/en/results.ts'
 import { rateAt } from '../../task/load/load.ts'
 import type { AssignmentPhase, Run, RunNode, RunView, ScenarioView } from '../run.ts'
 import { planOf } from '../views/run-view.ts'
@@ -10,6 +9,7 @@ import { decisiveThresholds, judgeLiveWhole, messageOf } from './whole-verdict.t
 import type { LiveVerdict } from '../verdict/verdict.ts'
 import { isSuccess } from '../verdict/decide-ending.ts'
 import { joinLanes } from '../lane-names.ts'
+import { startingSentence, sumOfUsers } from '../initial-users.ts'
 
 /** The view of a scenario run, which may have ended. */
 export interface ViewedScenario {
@@ -62,7 +62,7 @@ function judge(
   meta: { nodes: RunNode[]; events: readonly RunEvent[] },
 ): LiveVerdict {
   if (scenarios.every(({ view }) => view.run.status === 'starting'))
-    return { sentence: msg('verdict.starting'), tone: 'pending' }
+    return { sentence: startingSentence(sumOfUsers(scenarios.map(({ view }) => view.pending?.users))), tone: 'pending' }
   const judged = scenarios.map(({ name, view: { run, cause, sentence, tone, thresholds } }) => ({
     name,
     ...(cause === undefined ? {} : { cause }),
@@ -92,7 +92,9 @@ function pendingOf(results: ScenarioResults, views: readonly RunView[]): RunView
   const rates = results.scenarios.map(({ aggregate: { load } }, i) =>
     load.model === 'closed' ? 0 : (views[i]?.pending?.toRate ?? rateAt(load.profile, views[i]?.elapsedMs ?? 0)),
   )
+  const users = sumOfUsers(pending.map((each) => each.users))
   return {
+    ...(users.wanted > 0 ? { users } : {}),
     order: first.order,
     waitingFor: [...new Set(pending.flatMap(({ waitingFor }) => waitingFor))],
     of: Math.max(...pending.map(({ of }) => of)),

@@ -119,3 +119,38 @@ describe('a run before its start', () => {
     expect([part('b').goal, part('c').goal]).toEqual([0.5, 0.25])
   })
 })
+
+describe('a run whose nodes create the users of a script', () => {
+  const users = (created: number) => ({ initialUsers: { created, wanted: 250 } })
+  beforeEach(() => {
+    const state = runOf({ a: [{ from: 0, to: 0.5 }], b: [{ from: 0.5, to: 1 }] }, 0)
+    const spec = { ...state.run.spec, script: { file: 'a.js', modules: {} } }
+    run = new ActiveRun({ ...state, run: { ...state.run, spec } })
+    run.markWritten(STAMP)
+    report('a', users(250))
+  })
+
+  test('waits for the slowest node without a time limit', () => {
+    for (let second = 0; second < 250; second++) {
+      report('b', { phase: 'prepare', ...users(second) })
+      prepareAt(second * 1000, ['a', 'b'])
+      run.giveUpOverdue(second * 1000)
+    }
+    expect([run.state.phase, part('a').status, part('b').status]).toEqual(['prepare', 'in', 'in'])
+    expect(part('b').report).toMatchObject(users(249))
+    report('b', users(250))
+    prepareAt(250_000, ['a', 'b'])
+    expect(run.state.phase).toBe('run')
+  })
+
+  test('waits until a node has created the users that it takes over from another', () => {
+    report('b', { phase: 'stop', problem: { code: 'cannot-start', message: 'No scripts.' } })
+    prepareAt(1000, ['a', 'b'])
+    run.markWritten({ ...STAMP, revision: 8 })
+    prepareAt(2000, ['a', 'b'])
+    expect(run.state.phase).toBe('prepare')
+    report('a', { revision: 8, initialUsers: { created: 500, wanted: 500 } })
+    prepareAt(3000, ['a', 'b'])
+    expect(run.state.phase).toBe('run')
+  })
+})
