@@ -89,8 +89,10 @@ export interface ScriptReply {
   statusText: string
   /** In the order of the response, with names as received. */
   headers: [name: string, value: string][]
-  /** Decoded, if the response was compressed. Null if the script does not need it. */
+  /** Decoded, if the response was compressed. Null if the script does not need it. Replies may share these bytes. */
   body: Uint8Array | null
+  /** The body as UTF-8, from a host that has it at a lower cost than the bytes. */
+  text?: string | undefined
   protocol: 'HTTP/1.1' | 'HTTP/2.0'
   error: { kind: ErrorKind; message: Text } | null
   /** In ms; 0 for a phase that did not occur, e.g. connecting on a reused connection. */

@@ -14,7 +14,7 @@ interface Coding {
 
 const { Z_SYNC_FLUSH, Z_FINISH, BROTLI_OPERATION_FLUSH, BROTLI_OPERATION_FINISH, ZSTD_e_flush, ZSTD_e_end } =
   zlib.constants
-const GZIP: Coding = { decode: zlib.gunzipSync, end: Z_FINISH, flush: Z_SYNC_FLUSH }
+const GZIP: Coding = { decode: gunzip, end: Z_FINISH, flush: Z_SYNC_FLUSH }
 const ZLIB: Coding = { decode: zlib.inflateSync, end: Z_FINISH, flush: Z_SYNC_FLUSH }
 const RAW_DEFLATE: Coding = { decode: zlib.inflateRawSync, end: Z_FINISH, flush: Z_SYNC_FLUSH }
 const BROTLI: Coding = {
@@ -129,6 +129,17 @@ export class ContentDecoder {
     }
     return found
   }
+}
+
+const MIN_CHUNK_BYTES = 1024
+const MAX_CHUNK_BYTES = 2 ** 20
+
+/** The last four bytes of gzip give the size of the content. It then fits into one buffer, and needs no copy. */
+function gunzip(bytes: Buffer, options: zlib.ZlibOptions): Buffer {
+  const claimed = bytes.length < 4 ? 0 : bytes.readUInt32LE(bytes.length - 4)
+  // Node takes another buffer as soon as one is full.
+  const chunkSize = Math.min(MAX_CHUNK_BYTES, Math.max(MIN_CHUNK_BYTES, bytes.length, claimed + 1))
+  return zlib.gunzipSync(bytes, { ...options, chunkSize })
 }
 
 const KNOWN = new Set(['gzip', 'x-gzip', 'deflate', 'br', 'zstd'])

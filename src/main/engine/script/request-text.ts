@@ -3,7 +3,6 @@ import type { ScriptRequest } from '../../script/host.ts'
 import { BODY_EXPECTED, FORBIDDEN_IN_VALUE, TOKEN } from '../request/http-syntax.ts'
 import { binary } from '../request/variable-places.ts'
 import type { CompiledRequest } from '../transport/common/compiled-request.ts'
-import { wireOf } from '../transport/common/compiled-request.ts'
 import type { Failure } from '../transport/common/failure.ts'
 
 /** What all requests to a target have in common. */
@@ -70,7 +69,10 @@ export function textOfRequest(
   return `${method} ${path} HTTP/1.1\r\nHost: ${host ?? authority}\r\n${fields}${length}${close}\r\n${body}`
 }
 
-/** The request in parts, for lanes that encode it themselves, such as HTTP/2. @param to describes the target. */
+/**
+ * The request in parts, for lanes that encode it themselves, such as HTTP/2. They do not read `wire`, so it is not built.
+ * @param to describes the target.
+ */
 export function compiledOf(
   request: ScriptRequest,
   path: string,
@@ -86,7 +88,7 @@ export function compiledOf(
   ]
   if (body !== null || BODY_EXPECTED.has(method)) headers.push(['Content-Length', String(body?.length ?? 0)])
   if (!target.keepAlive) headers.push(['Connection', 'close'])
-  return { ...to, method, path, headers, body, wire: wireOf(method, path, headers, body) }
+  return { ...to, method, path, headers, body }
 }
 
 function bodyText({ body }: ScriptRequest): string {

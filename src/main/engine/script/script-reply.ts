@@ -1,6 +1,7 @@
 import type { ScriptReply } from '../../script/host.ts'
 import { utf8Of } from '../request/variable-places.ts'
 import type { Failure } from '../transport/common/failure.ts'
+import { keepBody, type KeptBody } from './kept-body.ts'
 
 /** How long it took to open the connection of a request, ms. */
 export interface OpeningTimes {
@@ -71,27 +72,35 @@ function contentOf(head: string): { statusLine: string; fields: ScriptReply['hea
 /** The reply to a script. Most scripts look only at the status, so the rest is computed when it is needed. */
 export class Reply implements ScriptReply {
   readonly status: number
-  readonly body: Uint8Array | null
   readonly error: Failure | null
+  private readonly kept: KeptBody | null
   private readonly head: ResponseHead
   private readonly times: ReplyTimes
   private readonly origin: Origin
 
-  /** @param head null without a response. */
+  /** @param head null without a response. @param body is copied. */
   constructor(
     status: number,
     head: ResponseHead | null,
-    body: Uint8Array | null,
+    body: Buffer | null,
     error: Failure | null,
     times: ReplyTimes,
     origin: Origin,
   ) {
     this.status = status
     this.head = head ?? NO_HEAD
-    this.body = body
+    this.kept = body === null ? null : keepBody(body)
     this.error = error
     this.times = times
     this.origin = origin
+  }
+
+  get body(): Uint8Array | null {
+    return typeof this.kept === 'string' ? Buffer.from(this.kept) : this.kept
+  }
+
+  get text(): string | undefined {
+    return this.kept?.toString()
   }
 
   get statusText(): string {

@@ -235,7 +235,7 @@ export class ScriptRequests<User extends { readonly connections: UserConnections
       response.body = content
       const wrong = this.#decoder.decode(response)
       if (wrong !== null) return this.#fail(exchange, { kind: 'protocol', message: wrong }, now)
-      content = Buffer.from(response.body)
+      content = response.body
       if (content.length === MAX_BODY_BYTES)
         this.#log('warn', `${exchange.name}: a script gets only the first ${MAX_BODY_BYTES / 2 ** 20} MiB of a body.`)
     }

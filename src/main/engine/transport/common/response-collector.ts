@@ -1,3 +1,5 @@
+import { SpareBuffers } from './spare-buffers.ts'
+
 /** Limit of a collected head, bytes. The parsers accept no larger one. */
 export const MAX_COLLECTED_HEAD = 65_536
 
@@ -7,6 +9,8 @@ const FIRST_HEAD_BYTES = 2048
 const FIRST_BODY_BYTES = 4096
 const KEPT_BODY_BYTES = 262_144
 const KEPT_COLLECTORS = 64
+/** Buffers for bodies above `KEPT_BODY_BYTES`, for all lanes of a thread. */
+const largeBuffers = new SpareBuffers(64 * 2 ** 20)
 
 /**
  * Collects head and body of one response up to their limits. Reused, so the returned views are valid only until it is
@@ -15,7 +19,9 @@ const KEPT_COLLECTORS = 64
 export class ResponseCollector {
   private readonly maxBodyBytes: number
   private headBytes = Buffer.allocUnsafeSlow(FIRST_HEAD_BYTES)
-  private bodyBytes = Buffer.alloc(0)
+  private ownBytes: Buffer = Buffer.alloc(0)
+  /** `ownBytes`, or a large buffer that is borrowed for one response. */
+  private bodyBytes = this.ownBytes
   private headLength = 0
   private bodyLength = 0
   /** False: the body is not needed. */
@@ -65,7 +71,8 @@ export class ResponseCollector {
   clear(): void {
     this.headLength = 0
     this.bodyLength = 0
-    if (this.bodyBytes.length > KEPT_BODY_BYTES) this.bodyBytes = Buffer.alloc(0)
+    if (this.bodyBytes !== this.ownBytes) largeBuffers.giveBack(this.bodyBytes)
+    this.bodyBytes = this.ownBytes
   }
 
   private growHead(needed: number): void {
@@ -76,8 +83,8 @@ export class ResponseCollector {
 
   private reserve(needed: number): void {
     if (needed <= this.bodyBytes.length) return
-    const size = Math.min(this.maxBodyBytes, Math.max(FIRST_BODY_BYTES, needed, this.bodyBytes.length * 2))
-    const larger = Buffer.allocUnsafeSlow(size)
+    const size = Math.min(this.maxBodyBytes, Math.max(FIRST_BODY_BYTES, 2 ** Math.ceil(Math.log2(needed))))
+    const larger = size > KEPT_BODY_BYTES ? largeBuffers.take(size) : (this.ownBytes = Buffer.allocUnsafeSlow(size))
     this.bodyBytes.copy(larger, 0, 0, this.bodyLength)
     this.bodyBytes = larger
   }

@@ -129,14 +129,21 @@ export function huffmanLength(text: Uint8Array): number {
 }
 
 export function encodeHuffman(text: Uint8Array): Buffer {
-  const encoded = Buffer.alloc(huffmanLength(text), 0xff)
+  const encoded = Buffer.allocUnsafe(huffmanLength(text))
   const table = codeTable()
   let at = 0
+  let pending = 0
+  let bits = 0
   for (const byte of text) {
-    for (let bit = CODE_LENGTHS[byte]! - 1; bit >= 0; bit--, at++) {
-      if (((table[byte]! >>> bit) & 1) === 0) encoded[at >> 3]! &= ~(0x80 >> (at & 7))
+    // Codes have up to 30 bits. They are added in parts, so that the pending bits fit into an integer.
+    for (let left = CODE_LENGTHS[byte]!; left > 0;) {
+      const part = Math.min(left, 16)
+      left -= part
+      pending = (pending << part) | ((table[byte]! >>> left) & ((1 << part) - 1))
+      for (bits += part; bits >= 8; bits -= 8) encoded[at++] = pending >>> (bits - 8)
     }
   }
+  if (bits > 0) encoded[at] = (pending << (8 - bits)) | (0xff >> bits)
   return encoded
 }
 

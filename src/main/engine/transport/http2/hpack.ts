@@ -214,7 +214,24 @@ const names = new Map([...STATIC_TABLE.entries()].reverse().map(([i, [name]]) =>
  * @param fields names in lower case. Values are encoded as UTF-8.
  */
 export function encodeHeaderBlock(fields: readonly (readonly [name: string, value: string])[]): Buffer {
-  return Buffer.concat(fields.map(([name, value]) => encodeField(name, value)))
+  let block = ''
+  for (const [name, value] of fields) block += knownField(name, value)
+  return Buffer.from(block, 'latin1')
+}
+
+/** Encoded fields by their values, one character per byte. Requests that differ still have most fields in common. */
+const knownFields = new Map<string, { name: string; encoded: string }>()
+const MAX_KNOWN_FIELDS = 2048
+const MAX_KNOWN_LENGTH = 2048
+
+function knownField(name: string, value: string): string {
+  const known = knownFields.get(value)
+  if (known?.name === name) return known.encoded
+  const encoded = encodeField(name, value).toString('latin1')
+  if (knownFields.size === MAX_KNOWN_FIELDS) knownFields.clear()
+  // The key is a copy, because a value that was cut out of a response would keep all of it in memory.
+  if (value.length <= MAX_KNOWN_LENGTH) knownFields.set(Buffer.from(value).toString(), { name, encoded })
+  return encoded
 }
 
 function encodeField(name: string, value: string): Buffer {

@@ -119,33 +119,39 @@ export const NOT_IN_HTTP2 = new Set([
 
 const NOTHING = Buffer.alloc(0)
 
-/**
- * Encodes the requests of one task. Requests with the same list of headers differ only in their bodies and share an
- * encoded head.
- */
+interface EncodedHead extends Pick<CompiledRequest, 'method' | 'headers'> {
+  bodiless: boolean
+  bytes: Buffer
+  /** Offsets of the stream ids. */
+  idsAt: number[]
+}
+
+const MAX_HEADS = 64
+
+/** Encodes the requests to one server. It keeps the last head of each path, because steps and scripts repeat them. */
 export class Http2RequestEncoder {
-  private headers: CompiledRequest['headers'] | null = null
-  private path = ''
-  private bodiless = false
-  private head: Buffer = NOTHING
-  /** Offsets in the head of the stream ids. */
-  private idsAt: number[] = []
+  private readonly heads = new Map<string, EncodedHead>()
 
   encode(request: CompiledRequest): Http2Request {
     const body = request.body ?? NOTHING
-    if (request.headers !== this.headers || request.path !== this.path || this.bodiless !== (body.length === 0))
-      this.encodeHead(request, body.length === 0)
-    return assembled(this.head, this.idsAt, uploadIn(body) ?? body, request)
+    const { bytes, idsAt } = this.headOf(request, body.length === 0)
+    return assembled(bytes, idsAt, uploadIn(body) ?? body, request)
   }
 
-  private encodeHead(request: CompiledRequest, bodiless: boolean): void {
+  private headOf(request: CompiledRequest, bodiless: boolean): EncodedHead {
+    const { method, path, headers } = request
+    const known = this.heads.get(path)
+    if (known?.method === method && known.bodiless === bodiless && areEqual(known.headers, headers)) return known
     const frames = headFrames(encodeHeaderBlock(fieldsOf(request)), bodiless)
-    this.headers = request.headers
-    this.path = request.path
-    this.bodiless = bodiless
-    this.head = Buffer.concat(frames)
-    this.idsAt = idsOf(frames)
+    const head = { method, headers, bodiless, bytes: Buffer.concat(frames), idsAt: idsOf(frames) }
+    if (this.heads.size === MAX_HEADS) this.heads.clear()
+    this.heads.set(path, head)
+    return head
   }
+}
+
+function areEqual(a: CompiledRequest['headers'], b: CompiledRequest['headers']): boolean {
+  return a === b || (a.length === b.length && a.every((field, i) => field[0] === b[i]![0] && field[1] === b[i]![1]))
 }
 
 /** The same request with a header block that first announces that the sender uses no dynamic table (RFC 7541 §4.2). */

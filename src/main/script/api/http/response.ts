@@ -217,8 +217,10 @@ interface LinkOptions {
   params?: unknown
 }
 
-function decodeBody({ body, status }: ScriptReply, type: ResponseType): string | ArrayBuffer | null {
-  if (body === null || type === 'none' || status === 204 || status === 304) return null
+function decodeBody(reply: ScriptReply, type: ResponseType): string | ArrayBuffer | null {
+  if (type === 'none' || reply.status === 204 || reply.status === 304) return null
+  const body = (type === 'text' ? reply.text : undefined) ?? reply.body
+  if (body === null || typeof body === 'string') return body
   if (type === 'text') return Buffer.from(body.buffer, body.byteOffset, body.byteLength).toString()
   return new Uint8Array(body).buffer
 }
