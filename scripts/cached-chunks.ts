@@ -9,7 +9,7 @@ import type { Plugin } from 'vite'
 import { visitAll } from '../src/main/script/compile/syntax-tree.ts'
 
 /** See `start-chunks.ts`. */
-const START_CHUNK = /^chunks\/(engine|command|app)-parts-/
+const START_CHUNK = /^chunks\/(engine|process|command|app|script)-parts-/
 
 export function cachedChunks(): Plugin {
   return {
@@ -79,6 +79,9 @@ function builtinImport({ source, specifiers }: ImportDeclaration): string {
   return specifiers
     .map((specifier) => {
       const member = specifier.type === 'ImportSpecifier' ? `.${nameOf(specifier.imported)}` : ''
+      // Loading node:crypto takes 10 ms, and most threads never call it.
+      if (source.value === 'node:crypto' && /^\.(?:create|random)/.test(member))
+        return `const ${specifier.local.name} = ((load) => (...args) => load(${source.raw})${member}(...args))(process.getBuiltinModule);`
       return `const ${specifier.local.name} = process.getBuiltinModule(${source.raw})${member};`
     })
     .join(' ')

@@ -3,6 +3,9 @@ import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { Rolldown } from 'vite'
 
+/** These modules are not joined. Scripts use some of them, but other tasks must not load the file for scripts. */
+const OWN_FILES = ''
+
 /**
  * The modules of each output file. Their static imports are included, unless an earlier file contains them. The ticker
  * thread has its own file, because it shares little with the others and loading theirs would cost it 8 MB. The process
@@ -21,6 +24,18 @@ const FILES: Record<string, string[]> = {
   ],
   'command-parts': ['cli/program.ts', 'cli/commands/run.ts', 'ahead.ts'],
   'app-parts': ['app/app.ts', 'cli/output/progress.ts'],
+  [OWN_FILES]: [
+    'engine/iteration/iteration-recorder.ts',
+    'engine/iteration/socket-lane.ts',
+    'engine/threads/thread-log.ts',
+    'engine/transport/grpc-lane.ts',
+  ],
+  'script-parts': [
+    'engine/script/call-script.ts',
+    'engine/script/preload.ts',
+    'engine/initial-users.ts',
+    'script/load/read-modules.ts',
+  ],
 }
 
 /** A group for the option `codeSplitting` of the bundler. Throws if a module was moved and is not found any more. */
@@ -31,7 +46,7 @@ export function startChunks(): Rolldown.CodeSplittingGroup {
   if (missing.length > 0)
     throw new Error(`scripts/start-chunks.ts names modules that do not exist: ${missing.join(', ')}`)
   let files: Map<string, string> | null = null
-  return { name: (id, graph) => (files ??= assign(graph)).get(id) ?? null, includeDependenciesRecursively: false }
+  return { name: (id, graph) => (files ??= assign(graph)).get(id) || null, includeDependenciesRecursively: false }
 }
 
 function assign(graph: Rolldown.ChunkingContext): Map<string, string> {

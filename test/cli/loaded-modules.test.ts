@@ -76,8 +76,8 @@ test.each(['given-script', 'call-script', 'create-script-lane'])(
 )
 
 test('the files that a run loads at its start are ASCII, which V8 keeps at one byte per character', () => {
-  const files = readdirSync(CHUNKS).filter((file) => /^(engine|command|app)-parts-/.test(file))
-  expect(files).toHaveLength(6)
+  const files = readdirSync(CHUNKS).filter((file) => /^(engine|process|command|app|script)-parts-/.test(file))
+  expect(files).toHaveLength(10)
   for (const file of files)
     expect(readFileSync(join(CHUNKS, file), 'utf8').match(/^.*\P{ASCII}.*$/gmu) ?? [], file).toEqual([])
 })
@@ -106,6 +106,17 @@ test('a run saves the code that its threads have compiled, and the next run reus
     'command.main: load run',
     'engine.main: load run',
     'engine.thread: load closed',
+    'process.main: load run',
   ])
   expect(second).toEqual(first)
+})
+
+test('the threads of a script do not load the compiler, and those of steps nothing for scripts', () => {
+  const loadedWith = (name: string): string[] =>
+    readdirSync(CHUNKS)
+      .filter((file) => file.startsWith(name) && file.endsWith('.js'))
+      .flatMap(importedBy)
+  expect(loadedWith('compile-spec-').join()).toContain('acorn')
+  expect(loadedWith('script-parts-').join()).not.toContain('acorn')
+  expect(loadedWith('iteration-recorder-').join()).not.toContain('script-parts')
 })

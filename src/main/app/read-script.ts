@@ -10,6 +10,8 @@ import type { Problem } from '../../shared/errors.ts'
 import { withheldNames } from '../script/api/environment.ts'
 import type { LocalParts } from './local-scripts.ts'
 import { divideVariables } from '../script/load/used-variables.ts'
+import { CompileCache } from '../script/load/compile-cache.ts'
+import { rememberCompiled } from '../script/load/compiled-scripts.ts'
 
 /** Init code only declares things, so it needs little time. */
 const INIT_LIMIT_MS = 60_000
@@ -17,7 +19,7 @@ const INIT_LIMIT_MS = 60_000
 export interface ScriptReading {
   /** Entry of the process that executes the init code: `engine-process.ts`. */
   process: URL
-  /** The data folder, in which modules from the web are cached. */
+  /** The data folder, in which modules from the web and compiled scripts are cached. */
   dataDir: string
   /** Values of `__ENV` that the user has set. From `environment`, the task gets only the variables that it uses. */
   env: Record<string, string>
@@ -37,7 +39,9 @@ export async function readScript(
 ): Promise<ReadScript & { local: LocalParts; refused: Problem[] }> {
   const { folders, file } = foldersOf(path)
   const remote = new RemoteModules(join(options.dataDir, 'modules'), fetchWithSystemTrust)
-  const { script, modules, refused: refusedModules } = await collectModules(file, folders, remote, options.text)
+  const cache = cacheOf(options.dataDir, folders.root, file)
+  const { script, modules, refused: refusedModules } = await collectModules(file, folders, remote, options.text, cache)
+  rememberCompiled({ file, modules }, script)
   const { named, others: localEnv } = divideVariables(modules, options.environment)
   const env = { ...named, ...options.env }
   const { exports, files, variables, refused } = await inScriptProcess(
@@ -60,6 +64,15 @@ export async function readScript(
       ...(withheld.length === 0 ? {} : { withheldEnv: withheldNames(withheld) }),
     },
   }
+}
+
+/**
+ * The name of a built file has a hash of all code that it can load, so it changes with the compiler. Without a build
+ * there is no cache. Scripts cannot write to it: `handleSummary()` only writes files with the extension of a report.
+ */
+function cacheOf(dataDir: string, root: string, file: string): CompileCache | undefined {
+  if (import.meta.url.endsWith('.ts')) return undefined
+  return new CompileCache(join(dataDir, 'compiled'), [import.meta.url, process.version, root, file])
 }
 
 function inBase64(files: Record<string, Uint8Array>): Record<string, string> {

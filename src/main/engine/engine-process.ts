@@ -16,6 +16,10 @@ import { useLocalIps } from '../system/local-ips.ts'
 import { CommonParts } from './threads/common-parts.ts'
 import { SharedThreads } from './threads/shared-threads.ts'
 import type { OfRun } from './threads/thread-messages.ts'
+import type { ScriptSpec } from '../../shared/task/script.ts'
+import type { CompiledScript } from '../script/compile/compiled-script.ts'
+import { compiledOf, rememberCompiled } from '../script/load/compiled-scripts.ts'
+import type { CompiledMessage } from './share-compiled.ts'
 
 /**
  * Entry point of the process for tasks with a script. The process executes either the scenarios of one run,
@@ -30,9 +34,14 @@ const MAX_ERROR_CHARS = 2000
 
 useLocalIps(process.env['STAMPEDE_LOCAL_IPS'])
 
-const node = connectToParent<(ProcessReport & OfRun) | ScriptReport, (ProcessCommand & OfRun) | ScriptCommand>()
+const node = connectToParent<
+  (ProcessReport & OfRun) | ScriptReport | CompiledMessage,
+  (ProcessCommand & OfRun) | ScriptCommand | CompiledMessage
+>()
 const runs = new Map<OfRun['run'], EngineRun>()
 const commonParts = new CommonParts()
+let compiledByNode: CompiledScript | undefined
+let compiling: Promise<void> | undefined
 let engine: Engine | undefined
 /** Difference between the monotonic clocks of this process and the node, ms. */
 let clockDifference = 0
@@ -44,6 +53,7 @@ async function executeRun(plan: EnginePlan, given: ProcessInput, index: OfRun['r
   const send = (report: ProcessReport): void => node.send({ ...report, run: index })
   try {
     engine ??= engineOf(given)
+    if (plan.spec.script !== undefined) await (compiling ??= compile(plan.spec.script))
     if (given.requestLog !== undefined)
       plan.requestLog = { settings: given.requestLog, write: (lines) => send({ type: 'requests', lines }) }
     plan.onUsers = (users) => send({ type: 'users', users })
@@ -55,6 +65,12 @@ async function executeRun(plan: EnginePlan, given: ProcessInput, index: OfRun['r
     scrub = scrubberOfScript(plan.spec.script ?? {})
     fail(error, index)
   }
+}
+
+/** See `share-compiled.ts`. */
+async function compile(script: ScriptSpec): Promise<void> {
+  if (compiledByNode !== undefined) rememberCompiled(script, compiledByNode)
+  else node.send({ type: 'compiled', compiled: await compiledOf(script) })
 }
 
 function engineOf(given: ProcessInput): Engine {
@@ -97,6 +113,7 @@ function usedBytes(): number {
 
 async function executeScript(command: ScriptCommand): Promise<void> {
   scrub = scrubberOf(command)
+  if ('spec' in command) await compile(command.spec.script)
   const log: ScriptHost['log'] = (level, text) => node.send({ type: 'log', level, text })
   if (command.type === 'read') {
     const { readGivenScript } = await import('../script/load/given-script.ts')
@@ -115,7 +132,9 @@ async function executeScript(command: ScriptCommand): Promise<void> {
   else
     node.send({
       type: 'called',
-      end: await callScript(command, log, sendRequests, command.isWatched ? await watcher() : undefined),
+      end: await callScript(command, log, sendRequests, command.isWatched ? await watcher() : undefined, () =>
+        node.send({ type: 'calling' }),
+      ),
     })
 }
 
@@ -160,7 +179,8 @@ function isForScript(command: ProcessCommand | ScriptCommand): command is Script
 }
 
 node.onMessage((command) => {
-  if (command.type === 'plan') void executeRun(commonParts.putBack(command.plan), command.given, command.run)
+  if (command.type === 'compiled') compiledByNode = command.compiled
+  else if (command.type === 'plan') void executeRun(commonParts.putBack(command.plan), command.given, command.run)
   else if (isForScript(command)) executeScript(command).catch(fail)
   else execute(command)
 })

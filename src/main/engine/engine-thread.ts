@@ -65,14 +65,14 @@ interface Hosted {
 const hostedRuns = new Map<OfRun['run'], Hosted>()
 const pausesOfRuns: RunPauses[] = []
 const commonParts = new CommonParts()
+const scriptData = { files: new Map<string, Uint8Array>(), arrays: new Map<string, readonly unknown[]>() }
 let sharedTicker: SharedTicker | undefined
 let restricted: Promise<void> | undefined
 
 async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   const { spec } = plan
   const { send, lease } = hosted
-  if (spec.script !== undefined)
-    await (restricted ??= import('./script/prepare-thread.ts').then(({ prepareThread }) => prepareThread()))
+  if (spec.script !== undefined) await (restricted ??= restrict())
   const userPlan = userPlanOf(plan)
   const data = cursorsOf(plan.data, plan.seed, userPlan.userOfIteration)
   const requestLog = (hosted.requestLog = await requestLogOf(plan, data, hosted))
@@ -119,6 +119,15 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
   const fewest = plan.lane === 'tcp' || plan.lane === 'websocket' ? 1 : 0
   await Promise.all([ticker?.ready, atMost(WARM_LIMIT_MS, lane.warm(Math.max(fewest, warmConnections(plan))))])
   return run
+}
+
+/** The code for scripts is loaded first, because loading it needs functions that a restricted thread lacks. */
+async function restrict(): Promise<void> {
+  const [{ prepareThread }] = await Promise.all([
+    import('./script/prepare-thread.ts'),
+    import('./script/create-script-lane.ts'),
+  ])
+  prepareThread()
 }
 
 function tickerOf({ ticker, load }: ThreadPlan): ReadyTicker | null {
@@ -235,7 +244,7 @@ async function laneForScript(
   const { programOf } = await import('../script/load/script-program.ts')
   const log = limitedLog(scrubberOfScript(spec.script), (text) => send({ type: 'log', text }))
   const { preload } = await import('./script/preload.ts')
-  const [program] = await Promise.all([programOf(spec, script!, log), preload(spec)])
+  const [program] = await Promise.all([programOf(spec, script!, log, scriptData), preload(spec)])
   const recorded = createScriptLane(spec, {
     load,
     share,

@@ -34,6 +34,7 @@ import { localIps } from '../system/local-ips.ts'
 import { UsedLanes } from './transport/used-lanes.ts'
 import { withScopeOfRequest } from '../../shared/task/running/connection-scope.ts'
 import { uploadsOf } from '../../shared/task/request/uploads.ts'
+import { compiledOf } from '../script/load/compiled-scripts.ts'
 
 /**
  * If the start time has already passed, the run begins after this delay, so that every thread gets the command in time.
@@ -85,7 +86,7 @@ export function createThreadEngine(
           data,
           allowedHosts:
             spec.transport.follow || hasScript(spec) || loadsFiles(spec) ? await allowedHosts(plan.runId) : [],
-          ...(await scriptOf(spec)),
+          ...(hasScript(spec) ? { script: await compiledOf(spec.script) } : {}),
         },
         tokens,
         supply,
@@ -110,17 +111,6 @@ async function lanesOf(spec: TaskSpec): Promise<Lanes> {
   if (hasScript(spec)) return { choice: { lane: 'http1', ...texts({ reason: msg('lane.script') }) } }
   if (hasSteps(spec)) return (await import('./iteration/choose-step-lanes.ts')).decideStepLanes(spec)
   return { choice: await decideLane(spec, compileRequest(spec)) }
-}
-
-const compiledScripts = new WeakMap<object, CompiledScript>()
-
-/** Compiles the script once for all scenarios. Throws AppError `bad-input` with the lines that cannot be executed. */
-async function scriptOf(spec: TaskSpec): Promise<Pick<ThreadPlan, 'script'>> {
-  if (!hasScript(spec)) return {}
-  const { compileSpec } = await import('../script/load/script-program.ts')
-  const script = compiledScripts.get(spec.script.modules) ?? compileSpec(spec.script)
-  compiledScripts.set(spec.script.modules, script)
-  return { script }
 }
 
 /** Few tasks have data files, so the code for them is loaded on demand. */

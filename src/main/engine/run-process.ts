@@ -8,8 +8,9 @@ import type { ProcessCommand, ProcessInput, ProcessReport } from './process-mess
 import { ProcessRun } from './process-run.ts'
 import { CommonParts } from './threads/common-parts.ts'
 import type { OfRun } from './threads/thread-messages.ts'
+import { shareCompiled, type CompiledMessage } from './share-compiled.ts'
 
-type Process = RestrictedProcess<ProcessCommand & OfRun, ProcessReport & OfRun>
+type Process = RestrictedProcess<(ProcessCommand & OfRun) | CompiledMessage, ProcessReport & OfRun>
 
 /** The restricted process that executes all scenarios of one run on this node. It ends with the last of them. */
 export class RunProcess {
@@ -57,6 +58,7 @@ export class RunProcess {
 
   add(plan: EnginePlan, given: ProcessInput, listener: (report: ProcessReport) => void): ProcessRun {
     const index = this.#runs.length
+    if (index === 0 && plan.spec.script !== undefined) shareCompiled(this.#process, plan.spec.script)
     const send = (command: ProcessCommand): void => this.#process.send({ ...command, run: index })
     const run = new ProcessRun({
       send,

@@ -9,7 +9,8 @@ import type { Script } from 'node:vm'
  */
 
 // Not `import`, which would also load the optional parts of these modules in each thread.
-const { readFileSync, renameSync, rmSync, writeFileSync } = process.getBuiltinModule('node:fs')
+const { existsSync, mkdirSync, readFileSync, realpathSync, renameSync, rmSync, writeFileSync } =
+  process.getBuiltinModule('node:fs')
 const paths = process.getBuiltinModule('node:path')
 const vm = process.getBuiltinModule('node:vm')
 const { isMainThread, threadId } = process.getBuiltinModule('node:worker_threads')
@@ -19,12 +20,30 @@ const EXPORT = 'module.exports = '
 
 const loaded: CachedFile[] = []
 
+/** A restricted process reads the cache of the program that has started it. It cannot write to it. */
+const givenFolder = process.permission === undefined ? undefined : process.env['STAMPEDE_CODE_CACHE']
+
+/** The folder that holds this cache and nothing else, or undefined if there is no cache. */
+export function codeCacheFolder(): string | undefined {
+  const parent = getCompileCacheDir()
+  if (parent === undefined) return givenFolder
+  try {
+    const folder = paths.join(realpathSync.native(parent), 'stampede')
+    mkdirSync(folder, { recursive: true, mode: 0o700 })
+    return folder
+  } catch {
+    return undefined
+  }
+}
+
 /** Returns the function that a CommonJS file exports. The file must consist of `module.exports = (function …)`. */
 export function loadWithCache(path: string): unknown {
-  const folder = getCompileCacheDir()
+  const folder = codeCacheFolder()
   // Jest runs modules in a context of its own, which only its `require` can reach.
   if (folder === undefined || vm.runInThisContext('globalThis') !== globalThis) return createRequire(path)(path)
-  const file = new CachedFile(path, paths.join(folder, `${paths.basename(path)}.${isMainThread ? 'main' : 'thread'}`))
+  const base = paths.join(folder, paths.basename(path))
+  const isOfThread = !isMainThread && (givenFolder === undefined || existsSync(`${base}.thread`))
+  const file = new CachedFile(path, `${base}.${isOfThread ? 'thread' : 'main'}`)
   loaded.push(file)
   return file.run()
 }
@@ -63,7 +82,7 @@ export class CachedFile {
   }
 
   save(purpose: string): void {
-    if (this.#purposes.includes(purpose)) return
+    if (givenFolder !== undefined || this.#purposes.includes(purpose)) return
     const data = this.#script.createCachedData()
     // In a long run, V8 discards the start-up code. Keep the larger cache, which still contains that code.
     if (data.length < this.#savedBytes) return

@@ -4,9 +4,10 @@ import { delimiter, dirname, resolve as absolutePath } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { msg } from '../../shared/messages/en/engine.ts'
 import type { Text } from '../../shared/messages/message.ts'
-import { programFolder, rights } from './rights.ts'
+import { codeFolders, programFolder, rights } from './rights.ts'
 import { localIps } from './local-ips.ts'
 import { currentLogPipes, LOG_PIPE_VARIABLE } from './log-pipe.ts'
+import { codeCacheFolder } from './code-cache.ts'
 
 /**
  * Starts a part of the program in a separate process with minimal permissions, for untrusted code. The process can only
@@ -75,7 +76,10 @@ class NodeProcess<Sent, Received> implements RestrictedProcess<Sent, Received> {
   constructor({ entry, readable = [], env = {}, threads = false, addon, heapMb = HEAP_MB }: RestrictedOptions) {
     const program = programFolder(entry)
     const flags = [
-      ...rights([program, ...readable, ...(addon === undefined ? [] : [dirname(addon)])], addon !== undefined),
+      ...rights(
+        [...codeFolders(entry), ...readable, ...(addon === undefined ? [] : [dirname(addon)])],
+        addon !== undefined,
+      ),
       // A heap limit for the process would override the limits that its threads are started with.
       threads ? '--allow-worker' : `--max-old-space-size=${heapMb}`,
       '--no-warnings',
@@ -87,6 +91,7 @@ class NodeProcess<Sent, Received> implements RestrictedProcess<Sent, Received> {
       env: {
         ...passedOn(process.env),
         ...env,
+        STAMPEDE_CODE_CACHE: codeCacheFolder(),
         STAMPEDE_LOCAL_IPS: localIps(),
         ...(logs && { [LOG_PIPE_VARIABLE]: '1' }),
         ELECTRON_RUN_AS_NODE: '1',

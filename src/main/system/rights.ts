@@ -1,13 +1,20 @@
 import { existsSync, realpathSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { codeCacheFolder } from './code-cache.ts'
 
 /**
  * Flags for `execArgv` of a thread within a restricted process. The thread may read the built program and the working
  * directory, but not start threads. Without these flags it could start threads with unlimited permissions.
  */
 export function threadRights(entry: URL): string[] {
-  return rights([programFolder(entry)])
+  return rights(codeFolders(entry))
+}
+
+/** The folders of the built program and of its compiled code. */
+export function codeFolders(entry: URL): string[] {
+  const cache = codeCacheFolder()
+  return [programFolder(entry), ...(cache === undefined ? [] : [cache])]
 }
 
 /**

@@ -9,7 +9,7 @@ import { createProgram, type CallEnd, type ScriptExports } from '../../script/ap
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'
 import type { ScriptHost } from '../../script/host.ts'
 import { readScriptFile, RefusedRead, type ScriptFolders } from '../../script/load/script-folders.ts'
-import { compileSpec, programOf } from '../../script/load/script-program.ts'
+import { programOf } from '../../script/load/script-program.ts'
 import { mayReachFor } from '../request/destination.ts'
 import { scrubberOf, scrubberOfScript, type Scrub } from '../request/scrubber.ts'
 import { createScriptLane } from './create-script-lane.ts'
@@ -19,6 +19,7 @@ import { RequestLog, type LogSettings, type WriteLines } from '../measure/log/re
 import { loggedScript } from './logged-script.ts'
 import { VariableReads } from '../../script/load/used-variables.ts'
 import { AppError, problem, reasonOf, type Problem } from '../../../shared/errors.ts'
+import { compiledOf } from '../../script/load/compiled-scripts.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 
@@ -107,10 +108,11 @@ export async function callScript(
   write: ScriptHost['log'],
   writeRequests: WriteLines = () => {},
   wrap = (host: ScriptHost): ScriptHost => host,
+  onCall = (): void => {},
 ): Promise<CalledScript | null> {
   const scrub = scrubberOfScript(spec.script)
   const log: ScriptHost['log'] = (level, text) => write(level, scrub(text))
-  const program = await programOf(spec, compileSpec(spec.script), log)
+  const program = await programOf(spec, await compiledOf(spec.script), log)
   const { functions } = await program.readExports(() => undefined)
   if (name !== null && !functions.includes(name)) return null
   const call = async (host: ScriptHost): Promise<CallEnd> => {
@@ -145,6 +147,7 @@ export async function callScript(
   })
   const timer = setInterval(() => lane.tick(performance.now()), TICK_MS)
   try {
+    onCall()
     lane.send(performance.now())
     const { failsRun, ...end } = await ended.promise
     const results = resultsIn(recorder.drain().tally)

@@ -55,6 +55,8 @@ export interface ProgramInput extends EnvSource {
   setupData?: string
   /** Precomputed shared arrays as JSON, keyed by name. The script's functions for these arrays are not called. */
   sharedArrays?: Record<string, string>
+  /** Opened files and shared arrays, if other scenarios use the same ones. */
+  data?: { files: Map<string, Uint8Array>; arrays: SharedState['arrays'] } | undefined
   /** The options of the run: those of the script, changed by flags. */
   options: Record<string, unknown>
   /** Name of the scenario in `options.scenarios`. Default: the only one, or `default`. */
@@ -71,7 +73,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
   // Only names that the script uses: each one costs time and memory for every user.
   const used = Object.keys(globals).filter((name) => isUsed(name, script))
   const prepared = prepareScript(script, used)
-  const opened = new Map<string, Uint8Array>()
+  const opened = input.data?.files ?? new Map<string, Uint8Array>()
   const shared: SharedState = {
     ...stateOf(input),
     files,
@@ -163,9 +165,12 @@ function stateOf({
   options,
   scenario: chosen,
   sharedArrays = {},
+  data,
   timeoutMs,
   usesPromises = false,
 }: ProgramInput): Omit<SharedState, 'files' | 'modules' | 'readFile' | 'globalsOf'> {
+  const arrays = data?.arrays ?? new Map<string, readonly unknown[]>()
+  for (const [name, json] of Object.entries(sharedArrays)) cached(arrays, name, () => frozenArray(json))
   const seen = testOptions(options)
   const scenarios = seen.scenarios as Record<string, Record<string, unknown>>
   const scenario = scenarioName({ options, scenario: chosen })
@@ -176,7 +181,7 @@ function stateOf({
     keepsCookies: options.noCookiesReset === true,
     usesPromises,
     metrics: new Map(),
-    arrays: new Map(Object.entries(sharedArrays).map(([name, json]) => [name, frozenArray(json)])),
+    arrays,
     startedAt: 0,
     scenario: { name: scenario, settings: scenarios[scenario] ?? {} },
     counts: { users: 0, active: 0, completed: 0, interrupted: 0 },

@@ -1,7 +1,7 @@
 import { AppError, problem, reasonOf, type Problem } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/script.ts'
 import type { CompiledScript } from '../compile/compiled-script.ts'
-import { compileScript } from '../compile/compile-script.ts'
+import type { CompileCache, ReadModule } from './compile-cache.ts'
 import type { RemoteModules } from './remote-modules.ts'
 import { isRemote, readingFrom } from './read-modules.ts'
 import { readScriptFile, RefusedRead, type ScriptFolders } from './script-folders.ts'
@@ -24,6 +24,7 @@ export async function collectModules(
   folders: ScriptFolders,
   remote: RemoteModules,
   text?: string,
+  cache?: CompileCache,
 ): Promise<CollectedModules> {
   const refusals = new Map<string, Problem>()
   const read = (module: string): string => {
@@ -37,11 +38,12 @@ export async function collectModules(
   }
   for (;;) {
     const modules: Record<string, string> = {}
-    const source = readingFrom((module) => (modules[module] = read(module)))
-    let script: CompiledScript | null = null
+    const collect: ReadModule = (module) => (modules[module] = read(module))
+    let script = cache?.find(collect) ?? null
+    if (await remote.loadMissing()) continue
     let refusal: unknown
     try {
-      script = compileScript(file, source)
+      script ??= await compile(file, collect, cache)
     } catch (error) {
       refusal = error
     }
@@ -49,6 +51,12 @@ export async function collectModules(
     if (script === null) throw refused(refusal)
     return { script, modules, refused: [...refusals.values()] }
   }
+}
+
+async function compile(file: string, read: ReadModule, cache: CompileCache | undefined): Promise<CompiledScript> {
+  const { compileScript } = await import('../compile/compile-script.ts')
+  const compileFrom = (source: ReadModule): CompiledScript => compileScript(file, readingFrom(source))
+  return cache?.fill(read, compileFrom) ?? compileFrom(read)
 }
 
 function refused(error: unknown): AppError {

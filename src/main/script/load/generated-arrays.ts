@@ -1,7 +1,8 @@
 import { MAX_ARRAYS_CHARACTERS, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { ScriptHost } from '../host.ts'
-import { compileSpec, programOf } from './script-program.ts'
+import { programOf } from './script-program.ts'
+import { compiledOf } from './compiled-scripts.ts'
 
 /**
  * In k6, a SharedArray is created only once. So `setup()` can register random accounts from it, and the iterations can
@@ -20,7 +21,7 @@ export async function generatedArrays(
   task: Pick<TaskSpec, 'transport'> & { script: ScriptSpec },
   log: ScriptHost['log'],
 ): Promise<Record<string, string>> {
-  const script = compileSpec(task.script)
+  const script = await compiledOf(task.script)
   const create = async (): Promise<Map<string, string>> => (await programOf(task, script, () => {})).readArrays()
   const first = await create()
   const second = await withShiftedClock(create)

@@ -4,27 +4,19 @@ import { AppError } from '../../../shared/errors.ts'
 import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { createProgram, type ProgramInput, type ScriptProgram } from '../api/program.ts'
-import { compileScript } from '../compile/compile-script.ts'
 import type { CompiledScript } from '../compile/compiled-script.ts'
 import type { ScriptHost } from '../host.ts'
-import { readingFrom } from './read-modules.ts'
-
-/** Compiles the script of a task. The result can be sent to threads. Throws AppError `bad-input`. */
-export function compileSpec({ file, modules }: ScriptSpec): CompiledScript {
-  return compileScript(
-    file,
-    readingFrom((module) => entryOf(modules, module)),
-  )
-}
 
 /**
  * Prepares the script of a task for the virtual users of a thread. Throws AppError `bad-input` if its init code fails.
  * @param log receives what the init code prints.
+ * @param data of the thread, if several scenarios may use it.
  */
 export async function programOf(
   task: Pick<TaskSpec, 'transport'> & { script: ScriptSpec },
   script: CompiledScript,
   log: ScriptHost['log'],
+  data?: ProgramInput['data'],
 ): Promise<ScriptProgram> {
   const { files = {}, env = {}, exec, setupData, sharedArrays = {}, options, scenario } = task.script
   const timeoutMs = parseDuration(task.transport.timeout)
@@ -34,6 +26,7 @@ export async function programOf(
     localEnv: task.script.localEnv,
     withheldEnv: task.script.withheldEnv,
     sharedArrays,
+    data,
     usesPromises: mentions(task.script, /\b(?:async|Promise)\b|\.then\b/),
     ...(timeoutMs === null ? {} : { timeoutMs }),
     ...(exec === undefined ? {} : { exec }),
@@ -45,7 +38,8 @@ export async function programOf(
   return createProgram(script, { ...input, options: options ?? (await exported()) })
 }
 
-function entryOf(texts: Record<string, string>, path: string): string {
+/** A module or a file of a task. Throws AppError `bad-input` if the task does not have it. */
+export function entryOf(texts: Record<string, string>, path: string): string {
   const text = Object.hasOwn(texts, path) ? texts[path] : undefined
   if (text === undefined) throw new AppError('bad-input', msg('script.fileUnknown', { path }))
   return text

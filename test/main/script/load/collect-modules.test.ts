@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { collectModules } from '../../../../src/main/script/load/collect-modules.ts'
 import { RemoteModules } from '../../../../src/main/script/load/remote-modules.ts'
-import { compileSpec } from '../../../../src/main/script/load/script-program.ts'
+import { compileSpec } from '../../../../src/main/script/load/compile-spec.ts'
 import { foldersOf, readScriptFile } from '../../../../src/main/script/load/script-folders.ts'
 
 function folderWith(files: Record<string, string>): string {

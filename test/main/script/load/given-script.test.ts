@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { readGivenScript } from '../../../../src/main/script/load/given-script.ts'
-import { compileSpec } from '../../../../src/main/script/load/script-program.ts'
+import { compileSpec } from '../../../../src/main/script/load/compile-spec.ts'
 
 const read = (modules: Record<string, string>, files: Record<string, string> = {}) =>
   readGivenScript({ file: 'a.js', modules, files })
