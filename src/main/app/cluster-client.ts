@@ -6,7 +6,8 @@ import { QUIET_MS } from '../../shared/cluster/timings.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
 import { msg as taskMsg } from '../../shared/messages/en/task.ts'
-import { mentions, withoutRunData } from '../../shared/task/script.ts'
+import { mentions } from '../../shared/task/script.ts'
+import { withPlannedUsers } from './planned-users.ts'
 import { hasStageSteps } from '../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { ConnectionStep } from '../../shared/contract/contract.ts'
@@ -69,7 +70,7 @@ function withoutStages(spec: TaskSpec): TaskSpec {
   if (spec.script === undefined) return spec
   if (mentions(spec.script, /\b(?:setup|teardown)\b/))
     throw new AppError('conflict', msg('script.needsNode'), { hint: msg('script.startElsewhere') })
-  return { ...spec, script: withoutRunData(spec.script) }
+  return { ...spec, script: withPlannedUsers(spec, spec.script) }
 }
 
 /**

@@ -1,11 +1,12 @@
 import { parseDuration } from '../../shared/duration.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
-import { mentions, withoutRunData, type ScriptSpec } from '../../shared/task/script.ts'
+import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
 import { hasScript } from '../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import type { Scrub } from '../engine/request/scrubber.ts'
 import type { CalledScript, StageResults } from '../engine/script/call-script.ts'
+import { withPlannedUsers } from './planned-users.ts'
 import { NO_RESULTS, type Stages } from './stage-results.ts'
 import type { TryListener } from '../../shared/contract/try-event.ts'
 import type { NodeLog } from './request-log.ts'
@@ -70,7 +71,7 @@ export class ScriptStages {
   async setUp(spec: TaskSpec, runId: string): Promise<TaskSpec> {
     if (!hasScript(spec)) return spec
     for (const [id, { teardown }] of this.#runs) if (teardown !== null) this.#runs.delete(id)
-    const script = await this.#withArrays({ ...spec, script: withoutRunData(spec.script) })
+    const script = await this.#withArrays({ ...spec, script: withPlannedUsers(spec, spec.script) })
     const called = await this.#execute('setup', runId, { ...spec, script })
     refuseFailed('setup', called)
     const setupData = JSON.stringify(called?.value)

@@ -25,6 +25,8 @@ export interface ScriptSpec {
   setupData?: string
   /** The shared arrays that were generated for this run, as JSON texts by name. */
   sharedArrays?: Record<string, string>
+  /** `exec.instance.vusInitialized`: the users of all scenarios. Set when the run starts, if the script reads it. */
+  plannedUsers?: number
   /** Only while a scenario of a task runs: thresholds of the whole task, whose metrics must be measured as well. */
   wholeThresholds?: string[]
   /** Set only while a scenario runs. It is added to `__VU`, so that scenarios do not share numbers. */
@@ -32,7 +34,12 @@ export interface ScriptSpec {
 }
 
 /** Removes the values that were created for one run. They often contain tokens and passwords. */
-export function withoutRunData({ setupData: _, sharedArrays: __, ...script }: ScriptSpec): ScriptSpec {
+export function withoutRunData({
+  setupData: _,
+  sharedArrays: __,
+  plannedUsers: ___,
+  ...script
+}: ScriptSpec): ScriptSpec {
   return script
 }
 

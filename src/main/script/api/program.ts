@@ -61,6 +61,8 @@ export interface ProgramInput extends EnvSource {
   options: Record<string, unknown>
   /** Name of the scenario in `options.scenarios`. Default: the only one, or `default`. */
   scenario?: string
+  /** See {@link SharedState.plannedUsers}. */
+  plannedUsers?: number | undefined
   /** See {@link SharedState.usesPromises}. */
   usesPromises?: boolean
 }
@@ -165,6 +167,7 @@ function stateOf({
   options,
   scenario: chosen,
   sharedArrays = {},
+  plannedUsers = 0,
   data,
   timeoutMs,
   usesPromises = false,
@@ -183,6 +186,7 @@ function stateOf({
     metrics: new Map(),
     arrays,
     startedAt: 0,
+    plannedUsers,
     scenario: { name: scenario, settings: scenarios[scenario] ?? {} },
     counts: { users: 0, active: 0, completed: 0, interrupted: 0 },
   }

@@ -26,6 +26,7 @@ export async function programOf(
     localEnv: task.script.localEnv,
     withheldEnv: task.script.withheldEnv,
     sharedArrays,
+    plannedUsers: task.script.plannedUsers,
     data,
     usesPromises: mentions(task.script, /\b(?:async|Promise)\b|\.then\b/),
     ...(timeoutMs === null ? {} : { timeoutMs }),

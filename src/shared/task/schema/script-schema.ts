@@ -30,6 +30,7 @@ const KEYS = [
   'exec',
   'setupData',
   'sharedArrays',
+  'plannedUsers',
 ]
 /** Task fields that cannot be combined with a script, which does these things itself. Each maps to a hint. */
 const OF_REQUESTS: Record<string, Text> = {

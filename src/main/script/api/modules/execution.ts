@@ -43,15 +43,17 @@ class Execution {
     }
   }
 
-  /** `exec.instance`. Its figures cover only this thread. */
+  /** `exec.instance`. Iterations and active users are those of this scenario in this thread. */
   get instance(): object {
-    const { counts, startedAt } = this.#started('exec.instance').shared
+    const user = this.#started('exec.instance')
+    const { counts, startedAt, plannedUsers, scenario } = user.shared
+    const delayMs = parseDuration((scenario.settings.startTime ?? 0) as string) ?? 0
     return {
-      currentTestRunDuration: Date.now() - startedAt,
+      currentTestRunDuration: startedAt === 0 ? 0 : delayMs + Date.now() - startedAt,
       iterationsCompleted: counts.completed,
       iterationsInterrupted: counts.interrupted,
-      vusActive: counts.active,
-      vusInitialized: counts.users,
+      vusActive: user.runsAlone ? 0 : counts.active,
+      vusInitialized: Math.max(plannedUsers, counts.users),
     }
   }
 

@@ -21,6 +21,8 @@ export interface SharedState {
   startedAt: number
   /** The scenario with its settings from the options. */
   readonly scenario: { name: string; settings: Readonly<Record<string, unknown>> }
+  /** How many users the whole test starts with; 0: unknown. */
+  readonly plannedUsers: number
   /** Users and iterations of this thread. */
   readonly counts: { users: number; active: number; completed: number; interrupted: number }
   /** Returns the bytes of a file; the path is relative to the script. */

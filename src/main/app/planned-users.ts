@@ -1,0 +1,23 @@
+import { compileLoad } from '../../shared/task/load/load.ts'
+import { userOffsets } from '../../shared/task/scenarios/scenario-users.ts'
+import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
+import { mentions, scenarioOptions, withoutRunData, type ScriptSpec } from '../../shared/task/script.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+
+/**
+ * The script for a new run: without the data of an earlier run, and with the number of users if the script reads it.
+ * Scripts create that many accounts in `setup()` and choose one by `__VU`, so it is the highest number of a user.
+ */
+export function withPlannedUsers(spec: TaskSpec, given: ScriptSpec): ScriptSpec {
+  const script = withoutRunData(given)
+  if (!mentions(script, 'vusInitialized')) return script
+  const parts = hasScenarios(spec) ? scenarioTasks(spec).map((part) => part.spec) : [spec]
+  const offsets = userOffsets(parts.map(({ load }) => load))
+  return { ...script, plannedUsers: Math.max(...parts.map((part, i) => offsets[i]! + usersAtStart(part))) }
+}
+
+function usersAtStart(spec: TaskSpec): number {
+  const load = compileLoad(spec.load)
+  if (load.model === 'closed') return load.connections
+  return Math.min(load.maxInFlight, Number(scenarioOptions(spec.script!)['preAllocatedVUs']) || 1)
+}
