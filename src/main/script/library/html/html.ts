@@ -1,18 +1,10 @@
 import type { Document } from 'domhandler'
-import { parse } from 'parse5'
-import { adapter } from 'parse5-htmlparser2-tree-adapter'
 import type { HtmlModule, ModuleFactory } from '../../user-context.ts'
+import { parsePage } from './parse-page.ts'
 import { Selection } from './selection.ts'
 
 /** `k6/html`. Pages are read as browsers do, so missing tags such as `<tbody>` are added. */
 export const createHtml: ModuleFactory = () => MODULE
-
-/** Makes the content of a `<template>` its ordinary children, as for other elements. */
-const treeAdapter: typeof adapter = {
-  ...adapter,
-  getTemplateContent: (template) => template as never,
-  setTemplateContent() {},
-}
 
 /**
  * The page that was parsed last. Scripts often call `response.html()` several times, and parsing is slow.
@@ -22,7 +14,7 @@ let last: { source: string; document: Document } | null = null
 
 function parseHTML(text: string | null | undefined, url = ''): Selection {
   const source = String(text ?? '')
-  if (last?.source !== source) last = { source, document: parse(source, { treeAdapter }) }
+  if (last?.source !== source) last = { source, document: parsePage(source) }
   return new Selection([last.document], url)
 }
 
