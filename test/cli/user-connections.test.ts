@@ -34,6 +34,12 @@ test('--local-ips spreads the connections of a single request', async () => {
   expect(used().map(({ source }) => source)).toEqual(['127.0.1.1', '127.0.1.2', '127.0.1.1', '127.0.1.2'])
 })
 
+test('with --tls-resumption, only the first connection of a user has a full handshake', async () => {
+  const { url, used } = await connectionLog()
+  await run([script({ iterations: 3, noConnectionReuse: true }, `http.get('${url}')`), '--tls-resumption'])
+  expect(used().map(({ isResumed }) => isResumed)).toEqual([false, true, true])
+})
+
 test('an invalid list of source addresses is refused', async () => {
   const { url } = await connectionLog()
   expect(await run([url, '--local-ips', 'eth0'])).toMatchObject({

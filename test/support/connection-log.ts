@@ -9,6 +9,7 @@ interface LoggedConnection {
   source: string
   target: string
   paths: string[]
+  isResumed: boolean
   socket: TLSSocket
 }
 
@@ -44,7 +45,7 @@ export async function connectionLog(addresses = ['127.0.0.1'], atOnce = 1): Prom
       if (count + held.length >= atOnce) for (const respond of held.splice(0)) respond()
     })
     Object.assign(server, { keepAliveTimeout: 0 }).prependListener('secureConnection', (socket: TLSSocket) => {
-      all.push({ source: socket.remoteAddress!, target, paths: [], socket })
+      all.push({ source: socket.remoteAddress!, target, paths: [], isResumed: socket.isSessionReused(), socket })
       byPeer.set(peerOf(socket), all.at(-1)!)
     })
     await once(server.listen(port, target), 'listening')

@@ -82,6 +82,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     maxInFlight: plan.maxInFlight,
     timeoutMs: parseDuration(spec.transport.timeout) ?? 10_000,
     keepAlive: spec.transport.keepAlive,
+    resumesTls: spec.transport.tlsResumption,
     ...connectionAgeOf(spec),
     connectsPerTurn: CONNECTS_PER_TURN,
     maySend: (now) => lease.holds(now),

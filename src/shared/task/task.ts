@@ -167,6 +167,8 @@ export interface TransportSpec {
   connectionAge?: string
   /** Who owns a connection. Default: `user` with steps or a script, otherwise `shared`. */
   connectionScope?: 'shared' | 'user' | 'iteration'
+  /** New connections of a virtual user resume its TLS session. By default each has a full handshake. */
+  tlsResumption?: boolean
   /** Accept any server certificate. */
   insecure: boolean
   /** Follow redirects, at most 10. */

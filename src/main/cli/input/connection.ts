@@ -22,6 +22,7 @@ export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, proble
     timeout: flags.timeout,
     connectionAge: flags.connectionAge,
     connectionScope: flags.connectionScope,
+    tlsResumption: flags.tlsResumption,
     insecure: flags.insecure,
     follow: flags.follow,
     proxy: flags.proxy === 'env' ? undefined : flags.proxy,

@@ -143,6 +143,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     { flags: '--no-keepalive', text: 'open a new connection for every request' },
     { flags: '--connection-age <time>', text: 'replace connections older than this, with a new DNS lookup' },
     { flags: '--connection-scope <scope>', text: 'who owns a connection: shared, user or iteration' },
+    { flags: '--tls-resumption', text: 'new connections of a user resume its TLS session' },
     { flags: '--proxy <url>', text: 'HTTP proxy; env uses HTTP_PROXY, HTTPS_PROXY or ALL_PROXY' },
     {
       flags: '--resolve <host:port:address>',

@@ -51,6 +51,7 @@ export interface RunFlags extends NodeFlags, DataFlags, RequestLogFlags {
   keepalive: boolean
   connectionAge?: string
   connectionScope?: string
+  tlsResumption?: boolean
   follow?: boolean
   proxy?: string
   resolve?: string[]

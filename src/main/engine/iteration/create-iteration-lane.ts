@@ -135,7 +135,7 @@ function laneOptions(
   { maxBodyBytes }: CompiledSteps,
   { perUser = 1, targets = 1 }: { perUser?: number; targets?: number },
 ): LaneOptions {
-  const { timeoutMs, keepAlive, connectionAgeMs, connectsPerTurn, maySend } = whole
+  const { timeoutMs, keepAlive, resumesTls, connectionAgeMs, connectsPerTurn, maySend } = whole
   return {
     get maxConnections() {
       return Math.max(1, Math.floor((whole.maxConnections * perUser) / targets))
@@ -143,6 +143,7 @@ function laneOptions(
     maxInFlight: Infinity,
     timeoutMs,
     keepAlive,
+    resumesTls,
     connectsPerTurn,
     maxBodyBytes,
     ...(connectionAgeMs === undefined ? {} : { connectionAgeMs }),

@@ -83,7 +83,9 @@ export class ScriptTargets {
 
   constructor(parts: ScriptTargetsParts) {
     this.#parts = parts
-    this.#isPerUser = parts.options.keepAlive && connectionScopeOf(parts.spec) !== 'shared'
+    this.#isPerUser =
+      (parts.options.keepAlive || parts.spec.transport.tlsResumption === true) &&
+      connectionScopeOf(parts.spec) !== 'shared'
   }
 
   get lanes(): Lane[] {
@@ -176,6 +178,7 @@ export class ScriptTargets {
       maxInFlight: Infinity,
       timeoutMs,
       keepAlive,
+      resumesTls: spec.transport.tlsResumption,
       connectsPerTurn,
       maxBodyBytes: MAX_BODY_BYTES,
       mayReach,

@@ -122,6 +122,11 @@ export const requestText = {
   'transport.passphrase': { en: 'Key passphrase', 'zh-CN': '私钥口令' },
   'transport.age': { en: 'Reconnect after', 'zh-CN': '多久后重建连接' },
   'transport.ageNone': { en: 'never; e.g. 30s', 'zh-CN': '从不；例如 30s' },
+  'transport.tlsResumption': { en: 'Resume TLS sessions', 'zh-CN': '恢复 TLS 会话' },
+  'transport.tlsResumptionNote': {
+    en: 'As in a browser: later connections of a user skip the full handshake.',
+    'zh-CN': '与浏览器一致：同一用户的后续连接无需完整握手。',
+  },
   'transport.sni': { en: 'Server name (SNI)', 'zh-CN': '服务器名称（SNI）' },
   'transport.sniNone': { en: 'host of the URL', 'zh-CN': 'URL 中的主机' },
   'pem.set': { en: '1 certificate | {n} certificates', 'zh-CN': '{n} 个证书' },

@@ -8,6 +8,7 @@ import type { RequestSpec, TaskSpec } from '../task.ts'
 const SWITCHES = [
   ['insecure', '-k'],
   ['follow', '--follow'],
+  ['tlsResumption', '--tls-resumption'],
 ] as const
 
 /** The fields that a command can express. A task with any other field gets no command, so that nothing is lost. */
@@ -19,7 +20,7 @@ const SUPPORTED = {
   request: new Set('method url headers body form multipart send sendHex stream expect'.split(' ')),
   load: new Set('rate stages connections duration requests ramp warmup arrivals maxInFlight'.split(' ')),
   transport: new Set(
-    'protocol timeout keepAlive connectionAge connectionScope insecure follow proxy noProxy sni resolve connectTo'.split(
+    'protocol timeout keepAlive connectionAge connectionScope tlsResumption insecure follow proxy noProxy sni resolve connectTo'.split(
       ' ',
     ),
   ),

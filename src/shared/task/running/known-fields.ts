@@ -39,7 +39,7 @@ const REQUEST: Versions<Spec.RequestSpec> = {
 const TRANSPORT: Versions<Spec.TransportSpec> = {
   ...since(0, 'protocol timeout keepAlive insecure follow proxy cert key cacert sni resolve connectTo'),
   ...since(1, 'connectionAge noProxy pfx passphrase'),
-  ...since(2, 'connectionScope'),
+  ...since(2, 'connectionScope tlsResumption'),
 }
 const STEP: Versions<Spec.StepSpec> = {
   ...since(0, 'name request extract checks thinkTime weight onFailure'),

@@ -49,6 +49,12 @@ export const transportObject = z
           'Who owns a connection. user (the default with steps or a script): each virtual user has its own. iteration: they are also closed after each iteration. shared (the default for a single request): any request can use any connection.',
       })
       .optional(),
+    tlsResumption: z
+      .boolean()
+      .meta({
+        description: 'New connections of a virtual user resume its TLS session, as in a browser. Default: false.',
+      })
+      .optional(),
     insecure: z.boolean().meta({ description: 'Accept any certificate.' }).optional(),
     follow: z.boolean().meta({ description: 'Follow redirects, at most 10.' }).optional(),
     proxy: field(readProxy, {

@@ -29,6 +29,7 @@ export interface Pooled extends Stackable, Watched {
 export class ConnectionPool<C extends Pooled & { above: C | null; below: C | null }> {
   /** Connections that are established and accept requests. */
   open = 0
+  onAssigned: ((connection: C, user: LaneUser<C>) => void) | null = null
 
   private readonly timeoutMs: number
   private readonly idle = new IdleStack<C>()
@@ -82,6 +83,7 @@ export class ConnectionPool<C extends Pooled & { above: C | null; below: C | nul
     connection.user = user
     // Unlike push(), concat() reserves no room for more, which adds up with many users.
     user.connections = user.connections.concat(connection)
+    this.onAssigned?.(connection, user)
   }
 
   private takeUnused(): C | null {

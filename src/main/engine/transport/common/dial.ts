@@ -43,6 +43,13 @@ export interface DialEvents {
   failed(failure: Failure, error: NodeJS.ErrnoException): void
   /** Receives the bytes of each read, which are only valid during the call. Without it, the socket is a normal stream. */
   read?: (count: number, bytes: Uint8Array) => boolean
+  /** The session with the target that the connection tries to resume. It receives the new tickets of the server. */
+  session?: TlsSession
+}
+
+export interface TlsSession {
+  /** Undefined until the server has sent one. */
+  ticket: Buffer | undefined
 }
 
 /** Starts connecting to one address of the {@link firstHopOf first hop}. */
@@ -138,7 +145,7 @@ export class Attempt {
     const callback = tunnel === null ? events.read : undefined
     const onread = callback === undefined ? undefined : { buffer: readBuffer, callback }
     const options = { host: address, port, onread, localAddress: nextLocalIp(address) }
-    this.socket = firstTls === null ? net.connect(options) : loadTls().connect({ ...options, ...firstTls })
+    this.socket = firstTls === null ? net.connect(options) : this.secure({ ...options, ...firstTls })
     // In Node 22, tls.connect() ignores the options for these settings.
     this.socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS)
     if (firstTls !== null) this.socket.once('connect', () => (this.connectedAt = performance.now()))
@@ -159,6 +166,13 @@ export class Attempt {
     this.socket.destroy()
   }
 
+  private secure(options: ConnectionOptions): TLSSocket {
+    const { session } = this.events
+    if (session === undefined || this.isAtProxy) return loadTls().connect(options)
+    const socket = loadTls().connect({ ...options, session: session.ticket })
+    return socket.on('session', (ticket: Buffer) => (session.ticket = ticket))
+  }
+
   private waitFor(event: 'connect' | 'secureConnect', then: () => void): void {
     this.socket.once(event, then).on('error', this.ended).on('close', this.ended)
   }
@@ -175,7 +189,7 @@ export class Attempt {
     this.isAtProxy = false
     if (tunnelTls === null) return this.open(false)
     this.connectedAt = performance.now()
-    this.socket = loadTls().connect({ ...tunnelTls, socket: this.socket })
+    this.socket = this.secure({ ...tunnelTls, socket: this.socket })
     this.waitFor('secureConnect', () => this.open(true))
   }
 
@@ -204,6 +218,8 @@ export class Attempt {
   private fail(failure: Failure, error: NodeJS.ErrnoException = new Error('not opened')): void {
     if (this.isOver) return
     this.destroy()
+    // A server that fails because of a ticket would do so again.
+    if (this.events.session !== undefined) this.events.session.ticket = undefined
     this.events.failed(failure, error)
   }
 }

@@ -99,6 +99,15 @@ export class IterationQueue implements ConnectorOwner {
     return this.byUser?.has(user) === true
   }
 
+  /** Users with the number of new connections that each needs. @param stranded numbers of the stranded iterations. */
+  *waitingUsers(stranded: readonly number[]): Generator<[LaneUser, number]> {
+    if (this.byUser === null) return
+    const lost = Map.groupBy(stranded, this.owner.userOf!)
+    for (const [user, { length }] of lost) yield [user, Math.ceil(length / this.perConnection)]
+    for (const [user, { length }] of this.byUser.requests)
+      yield [user, Math.ceil((length + (lost.get(user)?.length ?? 0)) / this.perConnection)]
+  }
+
   /** Makes the oldest iteration of a user the first one. Returns false if none is waiting. */
   promote(user: LaneUser): boolean {
     return this.byUser?.promote(user) === true

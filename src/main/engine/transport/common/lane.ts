@@ -142,6 +142,8 @@ export interface LaneOptions {
    * its user, unless `maxConnections` is too low for all users. By default all iterations share the connections.
    */
   connectionsOf?: ((n: number) => UserConnections) | undefined
+  /** New connections resume the TLS session of their user, or that of the lane if connections are shared. */
+  resumesTls?: boolean | undefined
   /** HTTP/2 and gRPC: limit of concurrent requests on a connection. */
   maxStreams?: number
   /**

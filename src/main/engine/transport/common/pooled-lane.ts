@@ -8,6 +8,7 @@ import type { Lane, LaneOptions, LaneSink } from './lane.ts'
 import type { Address } from './resolver.ts'
 import { CollectorPool } from './response-collector.ts'
 import type { ResponseCollector } from './response-collector.ts'
+import { TlsSessions } from './tls-sessions.ts'
 import type { LaneUser, UserLane } from './user-connections.ts'
 
 /** What the lane needs of a connection, apart from exchanges. */
@@ -33,15 +34,19 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
   protected closed = false
   /** Time of the read being handled, reused for the first request that it triggers; 0 otherwise. */
   protected readAt = 0
+  private readonly sessions: TlsSessions<C> | null
 
   constructor(destination: Destination, options: LaneOptions, sink: LaneSink) {
     this.options = options
     this.sink = sink
-    const { connectionsOf, keepAlive } = options
-    this.userOf = connectionsOf === undefined || !keepAlive ? null : (n) => connectionsOf(n).on(this)
+    const { connectionsOf, keepAlive, resumesTls = false } = options
+    this.userOf = connectionsOf === undefined || !(keepAlive || resumesTls) ? null : (n) => connectionsOf(n).on(this)
     this.pool = new ConnectionPool(options.watchMs ?? options.timeoutMs)
     this.queue = new IterationQueue(this, destination, options, sink)
     this.collectors = new CollectorPool(options.maxBodyBytes)
+    const sessions = resumesTls && destination.tls !== null ? new TlsSessions<C>(this.userOf === null) : null
+    this.sessions = sessions
+    if (sessions !== null) this.pool.onAssigned = (connection, user) => sessions.assigned(connection, user)
   }
 
   get queued(): number {
@@ -75,8 +80,13 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
   abstract cancel(): void
   abstract close(): void
   abstract disconnect(user: LaneUser<C>): void
-  abstract connect(dial: Dial, address: Address, now: number, deadline: number): void
   abstract failStranded(failure: Failure, now: number): void
+
+  connect(dial: Dial, address: Address, now: number, deadline: number): void {
+    const create = (withDial: Dial): C => this.newConnection(withDial, address, deadline)
+    const resuming = this.sessions?.open(dial, this.queue.waitingUsers(this.strandedIterations()), create)
+    this.pool.watch(resuming ?? create(dial), now)
+  }
 
   notOpened(connection: C, failure: Failure, error: NodeJS.ErrnoException): void {
     this.pool.discard(connection)
@@ -87,10 +97,19 @@ export abstract class PooledLane<C extends LaneConnection & { above: C | null; b
     return this.sink.wantsContent(status, n) ? this.collectors.acquire(this.sink.wantsBody?.(n)) : null
   }
 
+  protected abstract newConnection(dial: Dial, address: Address, deadline: number): C
+  protected abstract strandedIterations(): number[]
   /** Removes and returns a connection that accepts another iteration. @param user null if connections are shared. */
   protected abstract nextConnection(user: LaneUser<C> | null, now: number): C | null
   /** @param since when the iteration was given to the lane; its timeout counts from there. */
   protected abstract start(connection: C, dueAt: number, n: number, since: number, now: number): void
+
+  /** Counts a connection as open. If it has the TLS session of a user, it belongs to that user. */
+  protected admit(connection: C): void {
+    this.pool.open++
+    const user = this.sessions?.userOf(connection) ?? null
+    if (user !== null) this.pool.assign(connection, user)
+  }
 
   /** Takes an idle connection of a user. If the limit allows no further connection, takes one of another user. */
   protected acquireFor(user: LaneUser<C>): C | null {

@@ -141,17 +141,15 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     this.queue.mayOpen()
   }
 
-  connect(dial: Dial, address: Address, now: number, deadline: number): void {
-    this.pool.watch(this.make(this, dial, address, deadline), now)
-  }
-
   opened(connection: SerialConnection, connectMs: number, tlsMs: number): void {
-    this.pool.open++
+    this.admit(connection)
     connection.renewAt = renewalAt(this.options, performance.now())
     this.queue.opened(connection.address, connectMs, tlsMs)
-    if (this.unfinished.length + this.queue.size === 0) this.pool.keepUnused(connection)
+    if (connection.user === null && this.unfinished.length + this.queue.size === 0) this.pool.keepUnused(connection)
     else if (this.unfinished.length === 0 || !this.resume(connection)) this.free(connection)
     if (connection.phase === 'idle') connection.wasIdle = true
+    // Its user needs it no more, but others may still wait.
+    if (connection.phase === 'idle' && connection.user !== null) this.queue.mayOpen()
     this.queue.checkWarm()
   }
 
@@ -209,6 +207,14 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     this.pool.discard(connection)
   }
 
+  protected newConnection(dial: Dial, address: Address, deadline: number): LinkedConnection {
+    return this.make(this, dial, address, deadline)
+  }
+
+  protected strandedIterations(): number[] {
+    return this.unfinished.map(({ n }) => n)
+  }
+
   protected nextConnection(user: LaneUser<LinkedConnection> | null, now: number): LinkedConnection | null {
     for (;;) {
       const connection = user === null ? this.pool.acquire() : this.acquireFor(user)
@@ -239,15 +245,18 @@ export class SerialLane extends PooledLane<LinkedConnection> implements SerialOw
     this.start(connection, dueAt, n, since, now)
   }
 
-  /** Resends a request on a new connection. Returns false when nothing may be sent any more. */
+  /** Resends a request on a new connection. Returns false if its user has none, or nothing may be sent any more. */
   private resume(connection: SerialConnection): boolean {
     const now = performance.now()
     if (this.options.maySend?.(now) === false) {
       this.cancelUnfinished()
       return false
     }
-    const lost = this.unfinished.shift()!
-    if (this.userOf !== null) this.pool.assign(connection, this.userOf(lost.n))
+    const { user } = connection
+    const index = this.unfinished.findIndex(({ n }) => user === null || this.userOf!(n) === user)
+    if (index < 0) return false
+    const lost = this.unfinished.splice(index, 1)[0]!
+    if (this.userOf !== null && user === null) this.pool.assign(connection, this.userOf(lost.n))
     const bytes = connection.resume(lost)
     this.pool.reschedule(connection, now)
     this.sink.resent?.(lost.dueAt, bytes, lost.n)

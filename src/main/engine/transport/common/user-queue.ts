@@ -46,6 +46,11 @@ export class UserQueue {
     return this.#first?.n ?? NaN
   }
 
+  /** The waiting requests of each user. */
+  get requests(): ReadonlyMap<LaneUser, readonly unknown[]> {
+    return this.#byUser
+  }
+
   has(user: LaneUser): boolean {
     return this.#byUser.has(user)
   }

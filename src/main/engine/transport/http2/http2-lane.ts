@@ -91,7 +91,7 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   get strandedUsers(): number {
     const { userOf, returnedStreams } = this
     if (userOf === null || returnedStreams.size === 0) return returnedStreams.size
-    return new Set([...returnedStreams].map(({ n }) => userOf(n))).size
+    return new Set(this.strandedIterations().map(userOf)).size
   }
 
   tick(now: number): void {
@@ -133,15 +133,11 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
     this.queue.mayOpen()
   }
 
-  connect(dial: Dial, address: Address, now: number, deadline: number): void {
-    this.pool.watch(new Http2Connection(this, dial, address, this.traits, deadline), now)
-  }
-
   opened(connection: Http2Connection, connectMs: number, tlsMs: number): void {
     connection.phase = 'busy'
     connection.deadline = Infinity
     connection.renewAt = renewalAt(this.options, performance.now())
-    this.pool.open++
+    this.admit(connection)
     this.queue.opened(connection.address, connectMs, tlsMs)
     this.spread?.opened()
     this.changed(connection)
@@ -221,6 +217,14 @@ class Http2Lane extends PooledLane<Http2Connection> implements Http2Owner {
   failStranded(failure: Failure, now: number): void {
     const [stream] = this.returnedStreams
     if (stream !== undefined) this.failReturned(stream, now, failure)
+  }
+
+  protected newConnection(dial: Dial, address: Address, deadline: number): Http2Connection {
+    return new Http2Connection(this, dial, address, this.traits, deadline)
+  }
+
+  protected strandedIterations(): number[] {
+    return [...this.returnedStreams].map(({ n }) => n)
   }
 
   protected nextConnection(user: User | null): Http2Connection | null {

@@ -27,6 +27,11 @@ const [proxy, age, passphrase, sni] = [
   optional('passphrase'),
   optional('sni'),
 ]
+const resumes = computed({
+  get: () => props.transport.tlsResumption === true,
+  // Without the field, nodes of earlier releases can run the task.
+  set: (on: boolean) => (on ? (props.transport.tlsResumption = true) : delete props.transport.tlsResumption),
+})
 
 /** Binds a text field to an optional setting. The field is empty if the task lacks the setting. */
 function optional(name: 'proxy' | 'connectionAge' | 'passphrase' | 'sni') {
@@ -89,6 +94,7 @@ function optional(name: 'proxy' | 'connectionAge' | 'passphrase' | 'sni') {
     <section>
       <SectionTitle class="title" title="TLS" :note="isSecureUrl(url) ? undefined : t('transport.plain')" />
       <SwitchField v-model="transport.insecure" :label="t('editor.insecure')" :note="t('editor.insecureNote')" />
+      <SwitchField v-model="resumes" :label="t('transport.tlsResumption')" :note="t('transport.tlsResumptionNote')" />
       <PemField
         v-model="transport.cacert"
         path="transport.cacert"
