@@ -14,6 +14,7 @@ import { mayReachFor } from '../request/destination.ts'
 import { scrubberOf, scrubberOfScript, type Scrub } from '../request/scrubber.ts'
 import { createScriptLane } from './create-script-lane.ts'
 import { never } from './script-user.ts'
+import { plainSetupData } from './setup-data.ts'
 import { withoutScenarioTags } from './threshold-metrics.ts'
 import { RequestLog, type LogSettings, type WriteLines } from '../measure/log/request-log.ts'
 import { loggedScript } from './logged-script.ts'
@@ -167,8 +168,7 @@ export async function callScript(
 function withPlainValue(name: string | null, end: CallEnd): CallEnd {
   if (name === 'handleSummary') return end
   try {
-    const text = name === 'setup' ? JSON.stringify(end.value) : undefined
-    return { ...end, value: text === undefined ? undefined : JSON.parse(text) }
+    return { ...end, value: name === 'setup' ? plainSetupData(end.value) : undefined }
   } catch (error) {
     return { ...end, value: undefined, error: end.error ?? (error as Error).message }
   }

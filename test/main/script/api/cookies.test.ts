@@ -73,3 +73,15 @@ describe('cookies', () => {
     expect((await execute(code)).value).toEqual([{ lang: ['en'], theme: ['dark'] }, { theme: ['dark'] }, {}])
   })
 })
+
+test.each([
+  [`http.cookieJar().cookiesForURL(${URL})`, 'sid=1'],
+  [`{ ids: ['1', '2'] }`, 'ids="1,2"'],
+  [`{ sid: { Value: '2' } }`, 'sid=2'],
+])('params.cookies can be %s', async (cookies, expected) => {
+  const { host } = await execute(
+    `await http.get(${URL}); await http.get('http://b.test/', { cookies: ${cookies} })`,
+    shop(),
+  )
+  expect(cookiesSent(host)).toEqual([undefined, expected])
+})

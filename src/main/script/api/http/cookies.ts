@@ -66,8 +66,9 @@ export interface RequestCookie {
 export function readRequestCookies(cookies: unknown): RequestCookie[] {
   return Object.entries((cookies ?? {}) as Record<string, unknown>).flatMap(([name, cookie]): RequestCookie[] => {
     if (cookie === null || cookie === undefined) return []
-    const given = typeof cookie === 'object' ? cookie : { value: cookie }
-    const { value = '', replace } = given as { value?: unknown; replace?: unknown }
+    // An array is a value too: `cookiesForURL()` returns one for each name.
+    const given = typeof cookie === 'object' && !Array.isArray(cookie) ? cookie : { value: cookie }
+    const { Value = '', value = Value, Replace, replace = Replace } = given as Record<string, unknown>
     return [{ name, value: String(value), replace: Boolean(replace) }]
   })
 }
