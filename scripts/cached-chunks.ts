@@ -11,6 +11,9 @@ import { visitAll } from '../src/main/script/compile/syntax-tree.ts'
 /** See `start-chunks.ts`. */
 const START_CHUNK = /^chunks\/(engine|process|command|app|script)-parts-/
 
+/** Functions of modules that take up to 10 ms to load, and that many threads never call. */
+const LOADED_AT_FIRST_CALL = /^node:(?:crypto\.(?:create|random)|v8\.get|stream\/consumers\.)/
+
 export function cachedChunks(): Plugin {
   return {
     name: 'cached-chunks',
@@ -79,8 +82,7 @@ function builtinImport({ source, specifiers }: ImportDeclaration): string {
   return specifiers
     .map((specifier) => {
       const member = specifier.type === 'ImportSpecifier' ? `.${nameOf(specifier.imported)}` : ''
-      // Loading node:crypto takes 10 ms, and most threads never call it.
-      if (source.value === 'node:crypto' && /^\.(?:create|random)/.test(member))
+      if (LOADED_AT_FIRST_CALL.test(`${source.value}${member}`))
         return `const ${specifier.local.name} = ((load) => (...args) => load(${source.raw})${member}(...args))(process.getBuiltinModule);`
       return `const ${specifier.local.name} = process.getBuiltinModule(${source.raw})${member};`
     })

@@ -36,7 +36,7 @@ import { SharedTicker, type ReadyTicker } from './threads/shared-ticker.ts'
 
 /**
  * Entry point of an engine thread: builds the parts of a run, then executes the commands of the engine. The scenarios of
- * a script can share a thread (`shared-threads.ts`).
+ * a task can share a thread (`shared-threads.ts`).
  */
 
 const CONNECTS_PER_TURN = 8
@@ -46,14 +46,14 @@ const port = parentPort!
 // Node provides `performance` through a getter. A plain value saves 1 % of the CPU time of a request.
 Object.defineProperty(globalThis, 'performance', { value: performance, writable: true })
 
-/** The current OAuth 2.0 access token, then earlier ones, which slow responses may still contain. */
-let tokens: readonly string[] = ['']
 const KEPT_TOKENS = 4
 
 /** One run in this thread. */
 interface Hosted {
   send: (report: ThreadReport) => void
   isShared: boolean
+  /** The current OAuth 2.0 access token, then earlier ones, which slow responses may still contain. */
+  tokens: string[]
   lease: SharedLease
   /** The origin of the clock before any pause of this run. */
   timeOrigin: number
@@ -65,7 +65,7 @@ interface Hosted {
 const hostedRuns = new Map<OfRun['run'], Hosted>()
 const pausesOfRuns: RunPauses[] = []
 const commonParts = new CommonParts()
-const scriptData = { files: new Map<string, Uint8Array>(), arrays: new Map<string, readonly unknown[]>() }
+const scriptData = { files: new Map(), texts: new Map(), buffers: new Map(), arrays: new Map() }
 let sharedTicker: SharedTicker | undefined
 let restricted: Promise<void> | undefined
 
@@ -86,6 +86,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
     ...connectionAgeOf(spec),
     connectsPerTurn: CONNECTS_PER_TURN,
     maySend: (now) => lease.holds(now),
+    noteLane: watchLanes((lane) => send({ type: 'lane', lane })),
     ...(requestLog === undefined ? {} : { watch: requestLog.steps }),
     ...(spec.transport.follow ? { mayReach: mayReachFor(spec, plan.allowedHosts) } : {}),
   }
@@ -156,7 +157,7 @@ function userPlanOf({ spec, load, share }: ThreadPlan): UserPlan {
 async function requestLogOf(
   { requestLog: settings, spec }: ThreadPlan,
   data: Map<string, DataCursor>,
-  { send }: Hosted,
+  { send, tokens }: Hosted,
 ): Promise<ThreadLog | undefined> {
   if (settings === undefined) return undefined
   const { openThreadLog } = await import('./threads/thread-log.ts')
@@ -176,7 +177,7 @@ async function laneForRequest(
   common: CommonOptions,
   data: Map<string, DataCursor>,
   userPlan: UserPlan,
-  { requestLog }: Hosted,
+  { requestLog, tokens }: Hosted,
 ): Promise<RecordedLane> {
   const values = requestValues(spec, seed, data)
   const request = compileRequest(spec, { ...values, token: () => tokens[0]! })
@@ -215,7 +216,7 @@ async function laneForSteps(
   common: CommonOptions,
   data: Map<string, DataCursor>,
   userPlan: UserPlan,
-  { send }: Hosted,
+  { send, tokens }: Hosted,
 ): Promise<RecordedLane> {
   const { createRecordedLane } = await import('./iteration/iteration-recorder.ts')
   // The run changes the limits in this object and the lane must see the changes, so the object is not copied.
@@ -261,10 +262,12 @@ async function laneForScript(
 }
 
 function execute(
-  { run, lease, timeOrigin }: Hosted,
-  command: Exclude<ThreadCommand, { type: 'plan' | 'token' | 'ticker' }>,
+  { run, lease, timeOrigin, tokens }: Hosted,
+  command: Exclude<ThreadCommand, { type: 'plan' | 'ticker' }>,
 ): void {
   if (command.type === 'lease') return lease.receive(command.end)
+  if (command.type === 'token')
+    return void tokens.splice(0, Infinity, ...[...new Set([command.token, ...tokens])].slice(0, KEPT_TOKENS))
   if (run === undefined) return
   switch (command.type) {
     case 'begin':
@@ -302,12 +305,16 @@ void import('./transport/http1/http1-lane.ts')
 
 async function host(plan: ThreadPlan, run: OfRun['run']): Promise<void> {
   const send = (report: ThreadReport): void => port.postMessage({ ...report, run })
-  const hosted: Hosted = { send, isShared: run !== undefined, lease: new SharedLease(plan.lease), timeOrigin: 0 }
+  const hosted: Hosted = {
+    send,
+    isShared: run !== undefined,
+    lease: new SharedLease(plan.lease),
+    timeOrigin: 0,
+    tokens: [plan.token],
+  }
   hostedRuns.set(run, hosted)
-  tokens = [plan.token]
   try {
     useLocalIps(plan.localIps?.list, plan.localIps?.thread, plan.localIps?.threads)
-    watchLanes((lane) => send({ type: 'lane', lane }), hasScript(plan.spec) ? plan.spec : undefined)
     hosted.run = await prepare(plan, hosted)
     send({ type: 'ready' })
   } catch (error) {
@@ -320,6 +327,5 @@ async function host(plan: ThreadPlan, run: OfRun['run']): Promise<void> {
 port.on('message', (command: ThreadCommand & OfRun) => {
   if (command.type === 'plan') void host(commonParts.putBack(command.plan), command.run)
   else if (command.type === 'ticker') sharedTicker = new SharedTicker(new LinkedTicker(command.link))
-  else if (command.type === 'token') tokens = [...new Set([command.token, ...tokens])].slice(0, KEPT_TOKENS)
   else execute(hostedRuns.get(command.run)!, command)
 })

@@ -35,6 +35,7 @@ import { UsedLanes } from './transport/used-lanes.ts'
 import { withScopeOfRequest } from '../../shared/task/running/connection-scope.ts'
 import { uploadsOf } from '../../shared/task/request/uploads.ts'
 import { compiledOf } from '../script/load/compiled-scripts.ts'
+import { threadsOfTasks } from './threads/shared-threads.ts'
 
 /**
  * If the start time has already passed, the run begins after this delay, so that every thread gets the command in time.
@@ -51,7 +52,7 @@ export function createEngine(
   supply: ThreadSupply = new ThreadSupply(entries),
   allowedHosts: (runId: string) => Promise<readonly string[]> = async () => [],
 ): Engine {
-  const inThreads = createThreadEngine(supply, allowedHosts)
+  const inThreads = createThreadEngine(threadsOfTasks(supply), allowedHosts)
   let inProcesses: Engine | undefined
   return {
     async prepare(plan, onNote, signal) {

@@ -15,8 +15,8 @@ import { scenarioOptions } from '../../shared/task/script.ts'
 
 /** What one engine thread can send per second, with some reserve. */
 const RATE_PER_THREAD = 25_000
-/** The same for iterations of a script, which often have many requests. */
-const SCRIPT_RATE_PER_THREAD = 100
+/** The rate at which a scenario gets a thread of its own. It is low, because iterations can have many requests. */
+const SCENARIO_RATE_PER_THREAD = 100
 /** Virtual users of the closed model that keep one thread busy. */
 const USERS_PER_THREAD = 50
 
@@ -117,11 +117,11 @@ export function initialUserCount(plan: ThreadPart): number {
   return Math.max(warmConnections(plan), Math.min(maxInFlight, Math.ceil(preAllocated * measure(share))))
 }
 
-/** The share of a thread that a script is expected to use. */
+/** The share of a thread that a scenario is expected to use. */
 export function expectedLoad({ load, share }: ThreadPart): number {
   return load.model === 'closed'
     ? userCount(load, share) / USERS_PER_THREAD
-    : (peakRate(load) * measure(share)) / SCRIPT_RATE_PER_THREAD
+    : (peakRate(load) * measure(share)) / SCENARIO_RATE_PER_THREAD
 }
 
 /**

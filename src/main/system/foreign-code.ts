@@ -27,7 +27,11 @@ export function prepareForForeignCode(readable: readonly string[] = []): void {
     [process, OF_PROCESS],
     [globalThis, GLOBAL],
   ] as const)
-    for (const name of names) Object.defineProperty(owner, name, { value: undefined })
+    for (const name of names) {
+      // Changing a property in place would make Node load the module behind it.
+      Reflect.deleteProperty(owner, name)
+      Object.defineProperty(owner, name, { value: undefined, writable: true, configurable: true })
+    }
 }
 
 /** Tries it with a missing file, because `process.permission` does not know about --no-addons. */

@@ -9,6 +9,8 @@ import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 import { startCountingTarget } from '../../support/counting-target.ts'
 import { entries, PATIENT } from '../../support/entries.ts'
 import { until, TIMEOUT } from '../../support/until.ts'
+import { createEngine } from '../../../src/main/engine/engine.ts'
+import { ThreadSupply } from '../../../src/main/engine/threads/thread-supply.ts'
 
 const engine = createProcessEngine(entries, async () => [])
 let target
@@ -149,6 +151,20 @@ describe('the scenarios of a script', () => {
     await expect(impatient.prepare(plan)).rejects.toThrow('The script was stopped after 1s.')
     await vi.waitFor(() => expect(processesOf(process.pid)).toEqual([]), TIMEOUT)
   })
+})
+
+test('the scenarios of a task without a script share threads too, which end with them', async () => {
+  const supply = new ThreadSupply(entries)
+  const provide = vi.spyOn(supply, 'provide')
+  const inThreads = createEngine(entries, supply)
+  const counts = [5, 6, 7, 8, 9, 10, 11, 12]
+  const scenarios = counts.map((n) => ({ ...planOf({ rate: n, duration: '1s' }), runId: `run.${n}` }))
+  const runs = await Promise.all(scenarios.map((plan) => inThreads.prepare(plan)))
+  const exits = provide.mock.results.map(({ value }) => once(value.worker, 'exit'))
+  expect(exits.length).toBeLessThanOrEqual(4)
+  for (const run of runs) run.begin(steadyNow())
+  expect((await Promise.all(runs.map(samplesOf))).map((each) => sum(each, 'completed'))).toEqual(counts)
+  await Promise.all(exits)
 })
 
 describe('too much memory', () => {

@@ -147,6 +147,7 @@ function laneOptions(
     connectsPerTurn,
     maxBodyBytes,
     ...(connectionAgeMs === undefined ? {} : { connectionAgeMs }),
+    noteLane: whole.noteLane,
     ...(maySend === undefined ? {} : { maySend }),
   }
 }

@@ -6,7 +6,6 @@ import type { Lane, LaneOptions, LaneSink } from '../transport/common/lane.ts'
 import { SEARCHED_BODY_BYTES } from '../transport/common/response-collector.ts'
 import type { CreateLane } from '../transport/load-lane.ts'
 import { SocketOpener } from '../transport/socket-opener.ts'
-import { noteLane } from '../transport/used-lanes.ts'
 import { UserSocket, type Exchange, type SocketOwner } from '../transport/websocket/user-socket.ts'
 import type { Refusal } from '../transport/websocket/websocket-client.ts'
 import { SWITCHING } from '../transport/websocket/websocket-upgrade.ts'
@@ -41,7 +40,7 @@ export function socketLanes(parts: SocketLaneParts): { create: CreateLane; itera
   return {
     create: (target, options, sink) => {
       const lane = new SocketLane(parts, target, options, sink)
-      noteLane('websocket')
+      options.noteLane?.('websocket')
       lanes.push(lane)
       return lane
     },

@@ -14,11 +14,10 @@ import { ScriptExchange } from './script-requests.ts'
 import { specOfTarget, type ScriptTargetsParts } from './script-targets.ts'
 import type { ScriptUser } from './script-user.ts'
 import { DEADLINE_EXCEEDED } from './grpc-status.ts'
-import { noteLane } from '../transport/used-lanes.ts'
 
 const HTTP_OK = 200
 
-export interface ScriptChannelsParts extends Pick<ScriptTargetsParts, 'spec' | 'mayReach'> {
+export interface ScriptChannelsParts extends Pick<ScriptTargetsParts, 'spec' | 'options' | 'mayReach'> {
   recorder: ScriptRecorder
   /**
    * Called before each call. Returns when it was due, in `performance.now()` ms, or null if the user may not send any
@@ -140,7 +139,7 @@ export class ScriptChannels {
           ? null
           : { ...request.tls, ...tls, ...(name === null || isIP(name) !== 0 ? {} : { servername: name }) },
     }
-    noteLane('grpc', spec)
+    this.#parts.options.noteLane?.('grpc')
     const opener = new SocketOpener(
       { ...origin, alpn: ['h2'] },
       { timeoutMs, mayReach, forbidden: hostForbidden },

@@ -15,11 +15,10 @@ import type { ScriptTargetsParts } from './script-targets.ts'
 import { never } from './script-user.ts'
 import type { ScriptUser } from './script-user.ts'
 import { EngineSocket, HandshakeFailure } from './engine-socket.ts'
-import { noteLane } from '../transport/used-lanes.ts'
 
 const SWITCHING = 101
 
-export interface ScriptSocketsParts extends Pick<ScriptTargetsParts, 'spec' | 'mayReach'> {
+export interface ScriptSocketsParts extends Pick<ScriptTargetsParts, 'spec' | 'options' | 'mayReach'> {
   recorder: ScriptRecorder
 }
 
@@ -94,7 +93,7 @@ export class ScriptSockets {
     if (known !== undefined) return known
     const { spec, mayReach, recorder } = this.#parts
     const target = compileRequest(specOfTarget(spec, url.origin))
-    noteLane('websocket', spec)
+    this.#parts.options.noteLane?.('websocket')
     const opener = new SocketOpener(
       { ...target, alpn: ['http/1.1'] },
       { timeoutMs, mayReach, forbidden: hostForbidden },

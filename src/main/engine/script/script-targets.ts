@@ -16,7 +16,6 @@ import type { Origin, ResponseHead } from './script-reply.ts'
 import { inBackground } from './in-background.ts'
 import { connectionScopeOf } from '../../../shared/task/running/connection-scope.ts'
 import type { UserConnections } from '../transport/common/user-connections.ts'
-import { noteLane } from '../transport/used-lanes.ts'
 
 /** A server to which the script sends requests. If users share connections, it has a target for each range of timeouts. */
 export interface ScriptTarget extends RequestTarget, Origin {
@@ -146,9 +145,7 @@ export class ScriptTargets {
       const spec = specOfTarget(this.#parts.spec, target.origin)
       const request = compileRequest(spec)
       await checkPermission(request, { mayReach, forbidden: hostForbidden })
-      const { lane } = await decideLane(spec, request)
-      const createLane = await loadLane(lane)
-      noteLane(lane, this.#parts.spec)
+      const createLane = await loadLane((await decideLane(spec, request)).lane)
       target.request = request
       target.lane = createLane({ ...request, source }, this.#optionsFor(target.timeoutMs), sinkFor(target))
       this.#lanes.set(target, target.lane)
@@ -185,6 +182,7 @@ export class ScriptTargets {
       forbidden: hostForbidden,
       ...(this.#isPerUser ? { connectionsOf, watchMs: WATCH_MS } : {}),
       ...(connectionAgeMs === undefined ? {} : { connectionAgeMs }),
+      noteLane: options.noteLane,
       ...(maySend === undefined ? {} : { maySend }),
     }
   }

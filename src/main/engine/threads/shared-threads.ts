@@ -1,36 +1,42 @@
 import { EventEmitter } from 'node:events'
-import type { ResourceLimits, Worker } from 'node:worker_threads'
+import type { Worker } from 'node:worker_threads'
 import { CommonParts } from './common-parts.ts'
 import type { OfRun, ThreadCommand, ThreadReport } from './thread-messages.ts'
-import type { RunThread, ThreadNeed, ThreadSource, ThreadSupply } from './thread-supply.ts'
-import type { TickerLink } from './ticker.ts'
+import type { EngineThread, RunThread, ThreadNeed, ThreadSource, ThreadSupply } from './thread-supply.ts'
+import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
+import { Container } from '../../system/container.ts'
 
 /** Up to this many threads, scenarios do not share one, however small their load is. */
 export const UNSHARED_THREADS = 4
 
 /**
- * The threads of a script's process. A thread takes about 25 MB, so scenarios share threads if their load is small or
- * there are no more cores. The threads end with the process.
+ * The threads for the scenarios of one run. A thread takes about 25 MB, so scenarios share threads if their load is
+ * small or there are no more cores. A thread ends with the last of its scenarios.
  */
 export class SharedThreads implements ThreadSource {
   readonly #supply: ThreadSupply
   readonly #cores: number
-  readonly #threads: SharedThread[] = []
+  #threads: SharedThread[] = []
 
   constructor(supply: ThreadSupply, cores: number) {
     this.#supply = supply
     this.#cores = cores
   }
 
+  get hasEnded(): boolean {
+    return this.#threads.every(({ hasEnded }) => hasEnded)
+  }
+
   provide(withTicker: boolean, { runId, load }: ThreadNeed): ReturnType<ThreadSource['provide']> {
     const thread = this.#choose({ runId, load })
     thread.load += load
     thread.runIds.add(runId)
-    if (withTicker && !thread.hasTicker) thread.addTicker(this.#supply.startTicker().link)
+    if (withTicker && thread.ticker === null) thread.addTicker(this.#supply.startTicker())
     return { worker: thread.join(), ticker: null }
   }
 
   #choose({ runId, load }: ThreadNeed): SharedThread {
+    this.#threads = this.#threads.filter(({ hasEnded }) => !hasEnded)
     const count = this.#threads.length
     const [idlest] = this.#threads.filter(({ runIds }) => !runIds.has(runId)).sort((a, b) => a.load - b.load)
     if (idlest !== undefined && (count >= this.#cores || (count >= UNSHARED_THREADS && idlest.load + load <= 1)))
@@ -43,54 +49,68 @@ export class SharedThreads implements ThreadSource {
 
 class SharedThread {
   load = 0
-  hasTicker = false
+  ticker: Worker | null = null
+  hasEnded = false
   readonly runIds = new Set<string>()
   readonly #worker: Worker
   readonly #common = new CommonParts()
-  readonly #links: ThreadLink[] = []
-  #hasEnded = false
+  readonly #links: EventEmitter[] = []
+  readonly #unfinished = new Set<number>()
 
   constructor(worker: Worker) {
     this.#worker = worker
-    worker.on('message', (report: ThreadReport & OfRun) => this.#links[report.run ?? 0]?.emit('message', report))
+    worker.on('message', (report: ThreadReport & OfRun) => {
+      const { run = 0 } = report
+      this.#links[run]?.emit('message', report)
+      if (report.type === 'second' && report.second.last) void this.#leave(run)
+    })
     worker.on('error', (error) => this.#links.forEach((link) => link.emit('error', error)))
     worker.on('exit', () => {
-      this.#hasEnded = true
+      this.hasEnded = true
       for (const link of this.#links) link.emit('exit')
     })
   }
 
-  addTicker(link: TickerLink): void {
-    this.hasTicker = true
+  addTicker({ worker, link }: NonNullable<EngineThread['ticker']>): void {
+    this.ticker = worker
     this.#worker.postMessage({ type: 'ticker', link } satisfies ThreadCommand, [link.port])
   }
 
+  /** Returns the thread as one more run sees it. */
   join(): RunThread {
-    const run = this.#links.length
-    const link = new ThreadLink(this.#worker, (command) => {
+    const link = new EventEmitter()
+    const run = this.#links.push(link) - 1
+    this.#unfinished.add(run)
+    const { threadId, resourceLimits } = this.#worker
+    const postMessage = (command: ThreadCommand): void => {
       const plan = command.type === 'plan' ? { plan: this.#common.leaveOut(command.plan) } : {}
       this.#worker.postMessage({ ...command, ...plan, run })
-    })
-    this.#links.push(link)
-    if (this.#hasEnded) setImmediate(() => link.emit('exit'))
-    return link
+    }
+    const terminate = (): Promise<void> => {
+      postMessage({ type: 'stop', atMs: 0, graceMs: 0 })
+      return this.#leave(run)
+    }
+    return Object.assign(link, { threadId, resourceLimits, postMessage, terminate })
+  }
+
+  async #leave(run: number): Promise<void> {
+    if (!this.#unfinished.delete(run) || this.#unfinished.size > 0) return
+    this.hasEnded = true
+    await Promise.all([this.#worker.terminate(), this.ticker?.terminate()])
   }
 }
 
-/** A shared thread as one of its runs sees it. */
-class ThreadLink extends EventEmitter implements RunThread {
-  readonly threadId: number
-  readonly resourceLimits: ResourceLimits | undefined
-  readonly postMessage: (command: ThreadCommand) => void
-
-  constructor(worker: Worker, send: (command: ThreadCommand) => void) {
-    super()
-    this.threadId = worker.threadId
-    this.resourceLimits = worker.resourceLimits
-    this.postMessage = send
-  }
-
-  async terminate(): Promise<void> {
-    this.postMessage({ type: 'stop', atMs: 0, graceMs: 0 })
+/** For tasks without a script: the first scenarios of a run have their own threads, and further ones share theirs. */
+export function threadsOfTasks(supply: ThreadSupply): ThreadSource {
+  const ofRuns = new Map<string, SharedThreads>()
+  return {
+    provide(withTicker, need) {
+      for (const [id, threads] of ofRuns) if (threads.hasEnded) ofRuns.delete(id)
+      const whole = wholeOf(need.runId)
+      if (whole === null || whole.index < UNSHARED_THREADS) return supply.provide(withTicker)
+      const threads = ofRuns.get(whole.id) ?? new SharedThreads(supply, Math.ceil(new Container().cores))
+      ofRuns.set(whole.id, threads)
+      return threads.provide(withTicker, need)
+    },
   }
 }

@@ -1,7 +1,6 @@
 import type { CompiledRequest } from './common/compiled-request.ts'
 import type { LaneName } from './common/lane-choice.ts'
 import type { Lane, LaneOptions, LaneSink } from './common/lane.ts'
-import { noteLane } from './used-lanes.ts'
 
 /**
  * Creates a lane that sends a request to its target. Throws AppError `bad-input` for an unusable certificate.
@@ -13,7 +12,7 @@ export type CreateLane = (request: CompiledRequest, options: LaneOptions, sink: 
 export async function loadLane(name: LaneName): Promise<CreateLane> {
   const create = await importLane(name)
   return (request, options, sink) => {
-    noteLane(name)
+    options.noteLane?.(name)
     return create(request, options, sink)
   }
 }

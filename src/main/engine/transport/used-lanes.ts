@@ -3,21 +3,13 @@ import type { LaneName } from './common/lane-choice.ts'
 
 /** Finds out which protocols a run uses. Scripts, redirects and the files of pages choose theirs while it runs. */
 
-const watchers = new Map<object | undefined, { noted: Set<LaneName>; onFirstUse: (lane: LaneName) => void }>()
-
-/**
- * Calls `onFirstUse` once for each lane that this thread uses.
- * @param task of a script, whose thread may execute other scenarios too. Only the lanes noted for it count then.
- */
-export function watchLanes(onFirstUse: (lane: LaneName) => void, task?: object): void {
-  watchers.set(task, { noted: new Set(), onFirstUse })
-}
-
-export function noteLane(lane: LaneName, task?: object): void {
-  const watcher = watchers.get(task)
-  if (watcher === undefined || watcher.noted.has(lane)) return
-  watcher.noted.add(lane)
-  watcher.onFirstUse(lane)
+/** Returns a function for `LaneOptions.noteLane` that calls `onFirstUse` once for each lane. */
+export function watchLanes(onFirstUse: (lane: LaneName) => void): (lane: LaneName) => void {
+  const noted = new Set<LaneName>()
+  return (lane) => {
+    if (!noted.has(lane)) onFirstUse(lane)
+    noted.add(lane)
+  }
 }
 
 /** The lanes that all threads of a run have used. */

@@ -10,6 +10,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { NodeLimits } from '../common/driver.ts'
 import { unknownField } from '../../../shared/task/running/known-fields.ts'
 import { PROTOCOL } from '../common/process.ts'
+import type { ScriptSpec } from '../../../shared/task/script.ts'
 
 export interface Admission {
   /** Display name of the node. */
@@ -85,9 +86,35 @@ const ATTEMPTS = 80
 /** Adds the large parts that an assignment leaves out. Throws AppError if one of them cannot be read. */
 export async function wholeTask(spec: TaskSpec, whole: (spec: TaskSpec) => Promise<TaskSpec>): Promise<TaskSpec> {
   if (hashesIn(spec).length === 0) return spec
-  const found = await withRetries(() => whole(spec))
+  const found = await (spec.script === undefined
+    ? withRetries(() => whole(spec))
+    : wholeScript(spec, spec.script, whole))
   if (hashesIn(found).length === 0) return found
   throw new AppError('not-found', msg('task.partMissing'), { hint: msg('task.saveAgain') })
+}
+
+/** The large parts of scripts that are being read, by the `data` that lists their hashes. */
+const reading = new Map<string, Promise<{ data: TaskSpec['data']; parts: object }>>()
+
+/** The scenarios of a script are prepared at the same time, and get the same copy of its modules and files. */
+async function wholeScript(
+  spec: TaskSpec,
+  script: ScriptSpec,
+  whole: (spec: TaskSpec) => Promise<TaskSpec>,
+): Promise<TaskSpec> {
+  const { data: listed, ...rest } = spec
+  const key = JSON.stringify(listed)
+  const read =
+    reading.get(key) ??
+    withRetries(() => whole(spec))
+      .then((found) => ({
+        data: found.data,
+        parts: Object.fromEntries(Object.entries(found.script ?? {}).filter(([name]) => !(name in script))),
+      }))
+      .finally(() => reading.delete(key))
+  reading.set(key, read)
+  const { data, parts } = await read
+  return { ...rest, ...(data === undefined ? {} : { data }), script: { ...script, ...parts } }
 }
 
 async function withRetries<T>(ask: () => Promise<T>): Promise<T> {

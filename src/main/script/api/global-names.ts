@@ -5,11 +5,14 @@ import { createConsole } from './modules/console.ts'
 import { cached } from './user/cached.ts'
 import type { User } from './user/virtual-user.ts'
 import { envFactory, type EnvSource } from './environment.ts'
+import { builtInGlobals } from './built-in-globals.ts'
 
 /** What the global names need from the program. */
 export interface GlobalSource extends EnvSource {
   /** Returns the bytes of a file; the path is as in {@link resolvePath}. */
   readFile(path: string): Uint8Array
+  /** What `open()` has returned, if other scenarios use the same files. */
+  data?: { texts: Map<string, string>; buffers: Map<string, ArrayBuffer> } | undefined
 }
 
 export type GlobalValue = (user: User, file: string) => unknown
@@ -20,8 +23,8 @@ const HIDDEN = ['process', 'Buffer', 'fetch', 'WebSocket', 'EventSource', 'navig
 /** Maps each global name of a script to a function that returns its value for a given user and file. */
 export function globalNames(source: GlobalSource): Readonly<Record<string, GlobalValue>> {
   // Users share the contents of files.
-  const texts = new Map<string, string>()
-  const buffers = new Map<string, ArrayBuffer>()
+  const texts = source.data?.texts ?? new Map<string, string>()
+  const buffers = source.data?.buffers ?? new Map<string, ArrayBuffer>()
   const open = (user: User, file: string, path: string, mode?: string): string | ArrayBuffer => {
     if (user.isStarted) throw new Error('open() can only be used outside of functions.')
     const place = resolvePath(file, String(path))
@@ -73,16 +76,13 @@ export function resolvePath(from: string, path: string): string {
 }
 
 /** JavaScript's built-in globals, which every user's `globalThis` starts with. */
-const BUILT_IN = Object.fromEntries(
-  Object.entries(Object.getOwnPropertyDescriptors(globalThis)).filter(
-    ([name, { value }]) => value !== undefined && ![...HIDDEN, 'global', 'globalThis'].includes(name),
-  ),
-)
+let startingGlobals: PropertyDescriptorMap | undefined
 
 /** Each user has a global object of its own, because scripts store their state there. */
 function globalObject(names: Record<string, GlobalValue>, user: User, file: string): object {
   const own = Object.entries(names).map(([name, valueOf]) => [name, valueOf(user, file)] as const)
-  const global = Object.create(Object.prototype, BUILT_IN) as object
+  startingGlobals ??= builtInGlobals([...HIDDEN, 'global', 'globalThis', 'BroadcastChannel'])
+  const global = Object.create(Object.prototype, startingGlobals) as object
   Object.defineProperties(global, {
     __ITER: { get: () => user.iteration, set: () => undefined, configurable: true },
     global: { value: global, writable: true, configurable: true },

@@ -4,7 +4,7 @@ import { scenarioName } from '../../../shared/task/script.ts'
 import type { CompiledScript } from '../compile/compiled-script.ts'
 import { prepareScript, type ModuleExports } from '../compile/run-modules.ts'
 import type { IterationEnd, ScriptHost, VirtualUser } from '../host.ts'
-import { globalNames, resolvePath } from './global-names.ts'
+import { globalNames, resolvePath, type GlobalSource } from './global-names.ts'
 import { frozenArray } from './modules/data.ts'
 import { isBuiltInModule, loadModules } from './modules/registry.ts'
 import { withUsualNames } from '../../../shared/task/k6-option-names.ts'
@@ -56,7 +56,7 @@ export interface ProgramInput extends EnvSource {
   /** Precomputed shared arrays as JSON, keyed by name. The script's functions for these arrays are not called. */
   sharedArrays?: Record<string, string>
   /** Opened files and shared arrays, if other scenarios use the same ones. */
-  data?: { files: Map<string, Uint8Array>; arrays: SharedState['arrays'] } | undefined
+  data?: (GlobalSource['data'] & { files: Map<string, Uint8Array>; arrays: SharedState['arrays'] }) | undefined
   /** The options of the run: those of the script, changed by flags. */
   options: Record<string, unknown>
   /** Name of the scenario in `options.scenarios`. Default: the only one, or `default`. */

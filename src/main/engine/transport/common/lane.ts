@@ -7,6 +7,7 @@ import type { GrpcOutcome } from './response-reader.ts'
 import type { UserConnections } from './user-connections.ts'
 import type { UserIterations } from '../../schedule/user-iterations.ts'
 import type { ModelAnswer } from '../../../../shared/results/counting/stream-total.ts'
+import type { LaneName } from './lane-choice.ts'
 
 /**
  * A lane is one way to send iterations over the network, such as raw HTTP/1.1 or WebSocket. It lives in one engine
@@ -158,6 +159,8 @@ export interface LaneOptions {
    * waits is `dropped`. By default sending is allowed.
    */
   maySend?: (now: number) => boolean
+  /** Is told which protocols the run uses. */
+  noteLane?: ((lane: LaneName) => void) | undefined
   /**
    * For targets that became known during the run: called before the first connection is opened, and again whenever the
    * name is looked up. By default every host is allowed.
