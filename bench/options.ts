@@ -19,8 +19,8 @@ export const GROUPS = [
 ] as const
 export type GroupName = (typeof GROUPS)[number]
 
-/** The parts of the group `k6`. `http2` is measured only if it is named. */
-const WORKLOADS = [
+/** The parts of the group `k6`. */
+const USUAL_WORKLOADS = [
   'tiny',
   'shop',
   'thinking',
@@ -30,8 +30,8 @@ const WORKLOADS = [
   'small',
   'bundle',
   'scenarios',
-  'http2',
 ] as const
+const WORKLOADS = [...USUAL_WORKLOADS, 'changing', 'resumed', 'http2'] as const
 export type WorkloadName = (typeof WORKLOADS)[number]
 
 export interface Options {
@@ -60,7 +60,7 @@ export const HELP = `npm run bench -- [groups] [flags]
   --peers   also measure hey, ab, h2load, siege, bombardier, vegeta; installs those that Debian has
   --against DIR  the group release compares this build with that of another checkout
   --out F   where the table goes
-  --workloads A,B  parts of the group k6: ${WORKLOADS.join(' ')}  (default: all but http2)
+  --workloads A,B  parts of the group k6: ${WORKLOADS.join(' ')}  (default: all but the last three)
 Environment: K6, VEGETA, BOMBARDIER, GST (go-stress-testing), WRK2 name programs that are not on PATH;
 SERVER_CORE, CLIENT_CORE (default 0 and 1) name the cores.`
 
@@ -101,7 +101,7 @@ export function parseOptions(argv: readonly string[]): Options & { help: boolean
 }
 
 function parseWorkloads(list: string | undefined): WorkloadName[] {
-  if (list === undefined) return WORKLOADS.filter((name) => name !== 'http2')
+  if (list === undefined) return [...USUAL_WORKLOADS]
   return list.split(',').map((name) => {
     const known = WORKLOADS.find((workload) => workload === name)
     if (known === undefined) throw new Error(`There is no workload "${name}". Known: ${WORKLOADS.join(', ')}.`)

@@ -29,8 +29,16 @@ export function workloadsOf({ url, tlsUrl, http2Url }: Nginx): Workload[] {
     { name: 'shop', title: 'HTTPS: login, gzipped JSON list, order', goal: 0.4, ...shop(tlsUrl, false) },
     { name: 'thinking', title: 'the same, 300 users who think', goal: 0.6, ...shop(tlsUrl, true) },
     { name: 'html', title: 'HTML page, one input found', goal: 0.3, ...page(`${url}/page`) },
-    { name: 'large', title: '1 MB over HTTPS, body not read', goal: 0.9, ...get(`${tlsUrl}/1m`) },
+    { name: 'large', title: 'a file of 1 MB over HTTPS, body not read', goal: 0.9, ...get(`${tlsUrl}/1m`) },
     { name: 'handshakes', title: 'a new TLS 1.3 connection per request', goal: 1.5, ...unkept },
+    { name: 'changing', title: '1 MB that differs each time, not read', goal: null, ...get(`${tlsUrl}/changing`) },
+    {
+      name: 'resumed',
+      title: 'new TLS connections, which only Stampede resumes',
+      goal: null,
+      ...unkept,
+      flags: [...unkept.flags, '--tls-resumption'],
+    },
     { name: 'http2', title: 'HTTP/2: login, gzipped JSON list, order', goal: null, ...shop(http2Url, false) },
   ]
 }

@@ -12,7 +12,7 @@ import { shopFiles } from './shop-files.ts'
 export interface Nginx {
   /**
    * HTTP, without a slash at the end. `/` returns 100 bytes, `/10k` 10,240 bytes; `/login` sets a cookie and returns a
-   * token. `/items` is a gzipped JSON list, `/page` an HTML page, and `/1m` has 1 MiB.
+   * token. `/items` is a gzipped JSON list, `/page` an HTML page, `/1m` and `/changing` have 1 MiB.
    */
   url: string
   tlsUrl: string
@@ -125,6 +125,7 @@ http {
     location = /10k { root html; output_buffers 1 32k; }
     location = /items { root html; default_type application/json; add_header Content-Encoding gzip; }
     location = /page { root html; default_type text/html; ssi on; }
+    location = /changing { root html; default_type text/html; ssi on; }
     location = /1m { root html; }
     location = /status { stub_status; }
   }

@@ -23,6 +23,7 @@ export function shopFiles(): Record<string, string | Buffer> {
   return {
     items: gzipSync(JSON.stringify({ items })),
     page: `<!doctype html><html><head><title>Shop</title></head><body><ul>${cards.join('\n')}</ul>${form}</body></html>`,
+    changing: CSRF_TOKEN + 'x'.repeat(2 ** 20),
     '1m': 'x'.repeat(2 ** 20),
   }
 }
