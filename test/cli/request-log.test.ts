@@ -148,13 +148,18 @@ test('each gRPC call has a line', async () => {
   expect(lines.filter((line) => line.url === `${grpc.url}Add` && line.error === null)).toHaveLength(6)
 })
 
-test('each request of a script is logged, and the flags of k6 for debugging point to the log', async () => {
+test('each request of a script is logged, printed by --http-debug, and has its line in --console-output', async () => {
   const script = `import http from 'k6/http'
     import ws from 'k6/ws'
     export function setup() { http.get('${url}/old'); ws.connect('${url.replace('http', 'ws')}/chat', (s) => s.close()) }
-    export default function () { http.get('${url}/who/' + __VU) }`
+    export default function () { http.get('${url}/who/' + __VU); console.log('ROW,' + __VU) }`
   const flags = '-u 20 -i 160 --console-output rows.log --http-debug --request-log script.jsonl'.split(' ')
-  await run(file('each.js', script), ...flags)
+  const { stderr } = await run(file('each.js', script), ...flags)
+  const rows = readFileSync(join(folder.path, 'rows.log'), 'utf8')
+  expect(rows.match(/^time="\S+" level=info msg="ROW,\d+"$/gm)).toHaveLength(160)
+  expect(stderr.match(/> GET \S+\/who\//g)).toHaveLength(160)
+  expect(stderr).toContain('< location: /page')
+  expect(stderr).not.toMatch(/ROW|access_token/)
   const lines = linesOf('script.jsonl')
   expectAsServer(lines)
   expect(lines.filter((line) => line.url === `${url}/who/${line.user}`)).toHaveLength(160)

@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import type { ScriptSpec } from '../../shared/task/script.ts'
+import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
 import type { ScriptExports } from '../script/api/program.ts'
 import { collectModules } from '../script/load/collect-modules.ts'
 import { RemoteModules } from '../script/load/remote-modules.ts'
@@ -12,6 +12,7 @@ import type { LocalParts } from './local-scripts.ts'
 import { divideVariables } from '../script/load/used-variables.ts'
 import { CompileCache } from '../script/load/compile-cache.ts'
 import { rememberCompiled } from '../script/load/compiled-scripts.ts'
+import { withSourceMaps } from '../script/load/source-map-files.ts'
 
 /** Init code only declares things, so it needs little time. */
 const INIT_LIMIT_MS = 60_000
@@ -24,6 +25,8 @@ export interface ScriptReading {
   /** Values of `__ENV` that the user has set. From `environment`, the task gets only the variables that it uses. */
   env: Record<string, string>
   environment: NodeJS.ProcessEnv
+  /** From `--secret-source`. Only a script that imports `k6/secrets` gets them. */
+  secrets?: Record<string, string>
   /** The source of the script, if it was read already. */
   text?: string | undefined
 }
@@ -43,14 +46,20 @@ export async function readScript(
   const { script, modules, refused: refusedModules } = await collectModules(file, folders, remote, options.text, cache)
   rememberCompiled({ file, modules }, script)
   const { named, others: localEnv } = divideVariables(modules, options.environment)
-  const env = { ...named, ...options.env }
-  const { exports, files, variables, refused } = await inScriptProcess(
+  const env = { ...named, ...options.env, ...(mentions({ file, modules }, 'k6/secrets') && options.secrets) }
+  const {
+    exports,
+    files: opened,
+    variables,
+    refused,
+  } = await inScriptProcess(
     options.process,
     { type: 'inspect', script, modules, folders, localEnv, env },
     'inspected',
     { limitMs: INIT_LIMIT_MS, readable: folders.readable },
   )
   for (const [name, value] of Object.entries(localEnv)) if (variables.includes(name)) env[name] ??= value
+  const files = withSourceMaps(opened, modules, folders)
   const withheld = Object.keys(localEnv).filter((name) => !Object.hasOwn(env, name))
   return {
     ...exports,

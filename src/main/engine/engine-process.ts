@@ -20,6 +20,8 @@ import type { ScriptSpec } from '../../shared/task/script.ts'
 import type { CompiledScript } from '../script/compile/compiled-script.ts'
 import { compiledOf, rememberCompiled } from '../script/load/compiled-scripts.ts'
 import type { CompiledMessage } from './share-compiled.ts'
+import { pipedLog } from './script/piped-log.ts'
+import { httpDebugOf } from './try/http-debug.ts'
 
 /**
  * Entry point of the process for tasks with a script. The process executes either the scenarios of one run,
@@ -114,7 +116,7 @@ function usedBytes(): number {
 async function executeScript(command: ScriptCommand): Promise<void> {
   scrub = scrubberOf(command)
   if ('spec' in command) await compile(command.spec.script)
-  const log: ScriptHost['log'] = (level, text) => node.send({ type: 'log', level, text })
+  const log = pipedLog(scrub, (level, text) => node.send({ type: 'log', level, text }))
   if (command.type === 'read') {
     const { readGivenScript } = await import('../script/load/given-script.ts')
     prepareThread()
@@ -132,8 +134,12 @@ async function executeScript(command: ScriptCommand): Promise<void> {
   else
     node.send({
       type: 'called',
-      end: await callScript(command, log, sendRequests, command.isWatched ? await watcher() : undefined, () =>
-        node.send({ type: 'calling' }),
+      end: await callScript(
+        command,
+        log,
+        sendRequests,
+        command.isWatched ? await watcher() : await httpDebugOf(command.spec.script),
+        () => node.send({ type: 'calling' }),
       ),
     })
 }

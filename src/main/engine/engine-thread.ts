@@ -244,7 +244,14 @@ async function laneForScript(
   const { createScriptLane } = await import('./script/create-script-lane.ts')
   const { limitedLog } = await import('./script/limited-log.ts')
   const { programOf } = await import('../script/load/script-program.ts')
-  const log = limitedLog(scrubberOfScript(spec.script), (text) => send({ type: 'log', text }))
+  const { pipedLog } = await import('./script/piped-log.ts')
+  const debugged = await (await import('./try/http-debug.ts')).httpDebugOf(spec.script)
+  const scrub = scrubberOfScript(spec.script)
+  const log = pipedLog(
+    scrub,
+    limitedLog(scrub, (text) => send({ type: 'log', text })),
+  )
+  const { userOffset = 0 } = spec.script
   const { preload } = await import('./script/preload.ts')
   const [program] = await Promise.all([programOf(spec, script!, log, scriptData), preload(spec)])
   const recorded = createScriptLane(spec, {
@@ -253,7 +260,7 @@ async function laneForScript(
     options,
     mayReach: mayReachFor(spec, allowedHosts),
     watcher: requestLog?.script(),
-    createUser: (id, host) => program.createUser(id + (spec.script.userOffset ?? 0), host),
+    createUser: (id, host) => program.createUser(id + userOffset, debugged(host, id + userOffset)),
     log,
   })
   const warning = await createInitialUsers(recorded.lane, plan, (created) => send({ type: 'users', created }))

@@ -11,7 +11,7 @@ import type { RunFlags } from '../input/run-flags.ts'
 import { taskOf } from '../input/task.ts'
 import { isScript as namesScript } from '../input/task-source.ts'
 import { EXIT, exitCodeOf, exitCodeOfSignal } from '../output/exit-codes.ts'
-import { openOutputs, type Outputs } from '../output/outputs.ts'
+import { openOutputs, withAllOutputs, type Outputs } from '../output/outputs.ts'
 import { languageOf, painter } from '../output/terminal.ts'
 import { withApp, type Entries } from './open-app.ts'
 import { RunWatch } from './run-watch.ts'
@@ -23,6 +23,7 @@ import { withRequestLog } from '../output/request-log.ts'
 import { msg as storeMsg } from '../../../shared/messages/en/store.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { msg as scriptMsg } from '../../../shared/messages/en/script.ts'
+import { withScriptLog } from '../output/with-script-log.ts'
 
 /**
  * `stampede run`: runs one task, on this machine or on a cluster. The result goes to stdout, progress to stderr.
@@ -35,13 +36,14 @@ export async function run(target: string | undefined, flags: RunFlags, entries: 
 /** Reads a task and runs it to its end. Also used by `demo`. */
 export async function execute(
   read: () => Promise<TaskSpec>,
-  flags: RunFlags,
+  given: RunFlags,
   entries: Entries,
   isScript = false,
 ): Promise<number> {
+  const flags = withAllOutputs(given, isScript)
   const outputs = openOutputs(flags)
   try {
-    return await withRequestLog(flags, (requestLog) =>
+    return await withLogs(flags, (requestLog) =>
       withApp(
         flags,
         entries,
@@ -56,8 +58,9 @@ export async function execute(
 }
 
 /** Runs a stored task to its end. */
-export async function executeTask(taskId: string, flags: RunFlags, entries: Entries): Promise<number> {
-  return withRequestLog(flags, (requestLog) =>
+export async function executeTask(taskId: string, given: RunFlags, entries: Entries): Promise<number> {
+  const flags = withAllOutputs(given, false)
+  return withLogs(flags, (requestLog) =>
     withApp(
       flags,
       entries,
@@ -68,11 +71,15 @@ export async function executeTask(taskId: string, flags: RunFlags, entries: Entr
   )
 }
 
+function withLogs(flags: RunFlags, command: Parameters<typeof withRequestLog>[1]): Promise<number> {
+  return withRequestLog(flags, (log) => withScriptLog(flags, () => command(log)))
+}
+
 /** Runs the task, and repeats it if `--fail-on worse` needs more runs to decide. Resolves with the exit code. */
 async function follow(app: App, taskId: string, flags: RunFlags, outputs: Outputs): Promise<number> {
   const language = languageOf(flags.lang)
   const { spec } = await app.api['task.get']({ id: taskId })
-  if (app.address !== null && flags.requestLog !== undefined && flags.quiet !== true)
+  if (app.address !== null && (flags.requestLog ?? flags.measurementLogs?.[0]) !== undefined && flags.quiet !== true)
     process.stderr.write(`${translate(language, storeMsg('requestLog.ownOnly'))}\n`)
   if (app.address !== null && spec.script?.withheldEnv !== undefined) {
     const names = Object.keys(spec.script.env ?? {}).join(', ') || '–'

@@ -78,7 +78,8 @@ export const K6_SETTINGS: readonly K6Setting[] = [
   { name: 'logFormat', kind: 'text', flags: '--log-format', variable: 'K6_LOG_FORMAT' },
   { name: 'logOutput', kind: 'text', flags: '--log-output', variable: 'K6_LOG_OUTPUT' },
   { name: 'noUsageReport', kind: 'switch', flags: '--no-usage-report', ignored: 'silently' },
-  { name: 'out', kind: 'text', variable: 'K6_OUT', ignored: 'warning' },
+  { name: 'out', kind: 'text', variable: 'K6_OUT' },
+  { name: 'secretSource', kind: 'text', flags: '--secret-source', variable: 'K6_SECRET_SOURCE' },
   { name: 'systemTags', kind: 'list', flags: '--system-tags', ignored: 'silently' },
   { name: 'verbose', kind: 'switch', flags: '-v, --verbose' },
 ]

@@ -1,6 +1,7 @@
 import { AppError } from '../../../shared/errors.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { movedText, movedUrl, placeOf, type Place } from './target.ts'
+import { withoutSourceSecrets } from '../../../shared/task/secret-sources.ts'
 
 /**
  * `--target URL` for k6 scripts. Their requests are only known while they run, so the addresses in their source text and
@@ -32,7 +33,7 @@ export function moveScript(script: ScriptSpec, to: URL): MovedScript | null {
   const { TARGET: _, ...env } = script.env ?? {}
   const urls = [
     ...texts.flatMap(([, text]) => text.match(SERVERS) ?? []),
-    ...Object.values(env).filter((value) => /^(?:https?|wss?):\/\//i.test(value)),
+    ...Object.values(withoutSourceSecrets(env)).filter((value) => /^(?:https?|wss?):\/\//i.test(value)),
     ...texts.flatMap(([, text]) => grpcServers(text)).map((address) => `tcp://${address}`),
   ]
   const from = onlyPlace(urls.map(placeOf))

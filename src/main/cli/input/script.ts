@@ -23,6 +23,7 @@ import {
   type ScriptEntries,
 } from './task-source.ts'
 import { keepLocalParts } from '../../app/local-scripts.ts'
+import { readSecretSources } from './secret-sources.ts'
 
 /**
  * Reads the k6 script that a task names. Its options become the load, thresholds and connection settings, unless the
@@ -46,6 +47,7 @@ export async function readScriptTask(
     dataDir: dataDirOf(flags.dataDir),
     text: task[SCRIPT_TEXT],
     env: { ...given, ...(server === null ? {} : { TARGET: serverText(server) }) },
+    secrets: await readSecretSources(flags.k6?.['secretSource'] ?? [process.env['K6_SECRET_SOURCE'] || []].flat()),
     environment: settings.values['includeSystemEnvVars'] === false ? {} : process.env,
   })
   checkOptions(written)

@@ -64,7 +64,7 @@ export async function inspectScript(
   const envWatcher = new VariableReads(Object.keys(localEnv))
   const program = await createProgram(script, { readFile, env, localEnv, envWatcher, options: {} })
   try {
-    const exports = await program.readExports((level, text) => log(level, scrub(text)))
+    const exports = await program.readExports((level, text, source) => log(level, scrub(text), source))
     return { exports, files, variables: envWatcher.used(), refused: [...refused.values()] }
   } catch (error) {
     if (!(error instanceof AppError)) throw error
@@ -112,7 +112,7 @@ export async function callScript(
   onCall = (): void => {},
 ): Promise<CalledScript | null> {
   const scrub = scrubberOfScript(spec.script)
-  const log: ScriptHost['log'] = (level, text) => write(level, scrub(text))
+  const log: ScriptHost['log'] = (level, text, source) => write(level, scrub(text), source)
   const program = await programOf(spec, await compiledOf(spec.script), log)
   const { functions } = await program.readExports(() => undefined)
   if (name !== null && !functions.includes(name)) return null

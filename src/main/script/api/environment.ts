@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { cached } from './user/cached.ts'
 import type { User } from './user/virtual-user.ts'
+import { withoutSourceSecrets } from '../../../shared/task/secret-sources.ts'
 
 type Variables = Record<string, string>
 
@@ -27,7 +28,7 @@ const MAX_CACHED_NAMES = 10_000
 
 /** Returns a function that creates the `__ENV` of a user. */
 export function envFactory({ env, localEnv, withheldEnv, envWatcher }: EnvSource): (user: User) => Variables {
-  const values = { ...localEnv, ...env }
+  const values = { ...localEnv, ...withoutSourceSecrets(env) }
   const isIncomplete = withheldEnv !== undefined && localEnv === undefined
   const watcher = isIncomplete ? withheldGuard(withheldEnv, env) : envWatcher
   return (user) => new Proxy({ ...values }, watcher === undefined ? STORES_TEXTS : watching(watcher, user))

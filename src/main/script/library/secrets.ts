@@ -1,16 +1,20 @@
 import type { ModuleFactory } from '../user-context.ts'
+import { DEFAULT_SOURCE, isSecretOfSource, secretName } from '../../../shared/task/secret-sources.ts'
 
-/** `k6/secrets`: reads secrets from the test's environment variables, whichever secret source the script asks for. */
+/** `k6/secrets`: reads secrets from `--secret-source`, or without any source from the test's environment variables. */
 export const createSecrets: ModuleFactory = ({ env }) => {
-  const source = {
+  const hasSources = Object.keys(env).some(isSecretOfSource)
+  const source = (from: string): { get(key: string): Promise<string> } => ({
     // Errors are rejections, as in k6.
-    async get(name: string): Promise<string> {
-      const value = Object.hasOwn(env, name) ? env[name] : undefined
-      if (value === undefined) {
-        throw new Error(`The secret "${name}" is missing. Give it as an environment variable: -e ${name}=VALUE`)
-      }
-      return await Promise.resolve(value)
+    async get(key) {
+      const name = hasSources ? secretName(from, key) : key
+      if (Object.hasOwn(env, name)) return await Promise.resolve(env[name]!)
+      throw new Error(
+        hasSources
+          ? `The secret "${key}" is missing in the source "${from}" of --secret-source.`
+          : `The secret "${key}" is missing. Give it as an environment variable: -e ${key}=VALUE`,
+      )
     },
-  }
-  return { default: { ...source, source: () => source } }
+  })
+  return { default: { ...source(DEFAULT_SOURCE), source } }
 }

@@ -1,5 +1,6 @@
 import type { ScriptSpec } from '../script.ts'
 import { isSecretParameter } from '../secret-names.ts'
+import { isSecretOfSource } from '../secret-sources.ts'
 
 /**
  * Finds the secrets among the values that a script gets from its environment and its `setup()`. Many of these are
@@ -34,7 +35,9 @@ export function secretsOfScript({
   const ofSetup = secretsOfSetup(JSON.parse(setupData))
   return {
     certain: [
-      ...variables.flatMap(([name, value]) => (read.has(name) ? [value] : secretsOfUrl(value))),
+      ...variables.flatMap(([name, value]) =>
+        read.has(name) || isSecretOfSource(name) ? [value] : secretsOfUrl(value),
+      ),
       ...others.filter(isNamedAsSecret).map(([, value]) => value),
       ...secretsOfMachine(localEnv),
       ...ofSetup.certain,
