@@ -4,7 +4,7 @@ import { msg } from '../../shared/messages/en/script.ts'
 import type { Text } from '../../shared/messages/message.ts'
 import { didYouMean, show } from '../../shared/suggest.ts'
 import { K6_METRICS } from '../../shared/task/thresholds/k6-metrics.ts'
-import { k6Duration } from '../imports/formats/k6-options.ts'
+import { k6Duration } from '../../shared/task/k6-duration.ts'
 
 /** Checks the options of a k6 script, as far as Stampede uses them. */
 

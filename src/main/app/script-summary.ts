@@ -2,7 +2,7 @@ import type { ScriptSpec } from '../../shared/task/script.ts'
 import { record, text } from '../imports/common/foreign.ts'
 import { ImportNotes } from '../imports/common/notes.ts'
 import { k6Thresholds } from '../imports/formats/k6-options.ts'
-import { withoutScenario } from './scenario-thresholds.ts'
+import { withoutScenario } from '../../shared/task/thresholds/scenario-thresholds.ts'
 
 type Fields = Record<string, unknown>
 

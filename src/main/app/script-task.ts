@@ -6,18 +6,11 @@ import { scenarioName, type ScriptSpec } from '../../shared/task/script.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
 import { scrubberOfScript } from '../engine/request/scrubber.ts'
 import { ImportNotes } from '../imports/common/notes.ts'
-import {
-  isSet,
-  k6Duration,
-  k6Load,
-  k6Tags,
-  k6Thresholds,
-  k6Transport,
-  noteThresholds,
-} from '../imports/formats/k6-options.ts'
+import { isSet, k6Load, k6Tags, k6Thresholds, k6Transport, noteThresholds } from '../imports/formats/k6-options.ts'
 import type { ReadScript } from './read-script.ts'
 import { lineFinder, optionProblems } from './script-options.ts'
-import { divideThresholds, joinThresholds } from './scenario-thresholds.ts'
+import { divideThresholds, joinThresholds } from '../../shared/task/thresholds/scenario-thresholds.ts'
+import { k6Duration } from '../../shared/task/k6-duration.ts'
 
 /** Turns a k6 script into a task. Its options become the load, thresholds, connection settings and tags. */
 
@@ -129,7 +122,7 @@ function severalScenarios(
   scenarios: Record<string, Fields>,
   notes: ImportNotes,
 ): Fields {
-  const { whole, ofScenarios } = divideThresholds(options['thresholds'], Object.keys(scenarios))
+  const { whole, ofScenarios } = divideThresholds(options['thresholds'], Object.keys(scenarios), true)
   const ofWhole = thresholdsOf(whole, notes)
   if (typeof options['rps'] === 'number' && options['rps'] > 0) notes.skip('rps', 'unsupported')
   const scenarioOf = ([name, scenario]: [string, Fields]): [string, Fields] => {

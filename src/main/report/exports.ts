@@ -41,7 +41,7 @@ export async function exportRun(format: ExportFormat, source: ExportSource, opti
     case 'json':
       return `${JSON.stringify(summary)}\n`
     case 'k6':
-      return (await import('./k6-data.ts')).k6SummaryOf(summary)
+      return (await import('./k6-data.ts')).k6SummaryOf(summary, source.spec)
     case 'hgrm':
       return (await import('./tool-formats.ts')).hgrmOf(summary)
   }

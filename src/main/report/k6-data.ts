@@ -1,11 +1,16 @@
 import { measuredMs } from '../../shared/results/run-length.ts'
 import type { Distribution, MetricResult, StepResult, Summary } from '../../shared/results/summary.ts'
 import { ITERATION_DURATION } from '../../shared/results/counting/iterations.ts'
-import { SCRIPT_METHOD } from '../../shared/task/script.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+import { scenarioName, SCRIPT_METHOD } from '../../shared/task/script.ts'
 import type { Threshold } from '../../shared/task/thresholds/threshold.ts'
 import { parseThreshold } from '../../shared/task/thresholds/threshold-parser.ts'
 import { checkGroupsOf, exportedGroup, type CheckGroup } from './check-groups.ts'
 import { responsesWithStatus } from './k6-statuses.ts'
+import { withScriptValues, withWrittenNames, type K6Metric } from './k6-script-data.ts'
+import { withoutScenario, withScenario } from '../../shared/task/thresholds/scenario-thresholds.ts'
+import { initialGauges, usersIn } from '../../shared/results/counting/user-gauges.ts'
+import { parseTaggedMetric } from '../../shared/task/thresholds/tagged-metric.ts'
 
 /** The results of a run or of one of its scenarios. */
 type Results = Omit<Summary, 'schema' | 'version' | 'points' | 'nodes'>
@@ -18,33 +23,46 @@ const NO_TIMES = { unit: 'ms', ...Object.fromEntries(PERCENTILES.map((name) => [
  * Response times are measured from the due time, so they are stricter than in k6. Service times correspond to those of
  * k6.
  */
-export function k6DataOf(summary: Summary): K6Data {
+export function k6DataOf(summary: Summary, spec: TaskSpec | null = null): K6Data {
+  const { summaryTrendStats, summaryTimeUnit = '', thresholds } = spec?.script?.options ?? {}
+  const stats = Array.isArray(summaryTrendStats) ? summaryTrendStats.map(String) : undefined
+  const named = new Set(
+    Object.keys(Object(thresholds) as object).map((name) => parseTaggedMetric(withoutScenario(name).metric)?.name),
+  )
+  const valuesOf = (results: Results): K6Data['metrics'] =>
+    summary.run.method === SCRIPT_METHOD
+      ? withScriptValues(metricsOf(results, named), results, measuredMs(summary) / 1000, stats)
+      : metricsOf(results)
+  const metrics = withScenarios(valuesOf, summary)
+  for (const [name, gauge] of Object.entries(usersOf(summary, spec))) metrics[name] = { ...metrics[name], ...gauge }
+  const only = summary.scenarios === undefined ? scenarioName(spec?.script ?? {}) : null
   return {
     root_group: checkGroupsOf(summary.scenarios === undefined ? summary : withoutScenarios(summary)),
     options: {
-      summaryTrendStats: ['avg', 'min', 'med', 'max', 'p(90)', 'p(95)', 'p(99)'],
-      summaryTimeUnit: '',
+      summaryTrendStats: stats ?? ['avg', 'min', 'med', 'max', 'p(90)', 'p(95)', 'p(99)'],
+      summaryTimeUnit,
       noColor: true,
     },
     state: { isStdOutTTY: false, isStdErrTTY: false, testRunDurationMs: summary.run.durationMs },
-    metrics: { ...withScenarios(metricsOf(summary), summary), ...usersOf(summary) },
+    metrics: withWrittenNames(metrics, thresholds, only),
   }
 }
 
 /**
- * The gauges `vus` and `vus_max`, from the iterations in progress at the end of each second. As in k6, a run that is
+ * The gauges `vus` and `vus_max`, from the users at the end of each second. As in k6, a run that is
  * shorter than a second has none.
  */
-function usersOf({ points }: Summary): K6Data['metrics'] {
-  const users = points.map(({ inFlight, queued }) => inFlight + queued)
+function usersOf({ points }: Summary, spec: TaskSpec | null): K6Data['metrics'] {
+  const users = points.map(usersIn)
   // The last point ends after the run.
   if (users.at(-1) === 0) users.pop()
   if (users.length === 0) return {}
   const [min, max] = [users.reduce((a, b) => Math.min(a, b)), users.reduce((a, b) => Math.max(a, b))]
+  const created = Math.max(max, (spec && initialGauges(spec))?.vus_max ?? 0)
   const gauge = { type: 'gauge', contains: 'default' }
   return {
     vus: { ...gauge, values: { value: users.at(-1)!, min, max } },
-    vus_max: { ...gauge, values: { value: max, min: max, max } },
+    vus_max: { ...gauge, values: { value: created, min: created, max: created } },
   }
 }
 
@@ -66,10 +84,10 @@ function withoutScenarios({ run, scenarios = [] }: Summary): Parameters<typeof c
 }
 
 /** Adds the scenario metrics that have a threshold, such as `http_req_duration{scenario:browse}`. */
-function withScenarios(metrics: K6Data['metrics'], { scenarios = [] }: Summary): K6Data['metrics'] {
-  const all = { ...metrics }
-  for (const scenario of scenarios) {
-    for (const [metric, result] of Object.entries(metricsOf(scenario))) {
+function withScenarios(valuesOf: (results: Results) => K6Data['metrics'], summary: Summary): K6Data['metrics'] {
+  const all = valuesOf(summary)
+  for (const scenario of summary.scenarios ?? []) {
+    for (const [metric, result] of Object.entries(valuesOf(scenario))) {
       if (result.thresholds === undefined) continue
       const name = withScenario(metric, scenario.name)
       all[name] = { ...result, thresholds: { ...all[name]?.thresholds, ...result.thresholds } }
@@ -78,11 +96,8 @@ function withScenarios(metrics: K6Data['metrics'], { scenarios = [] }: Summary):
   return all
 }
 
-function withScenario(metric: string, scenario: string): string {
-  return metric.endsWith('}') ? `${metric.slice(0, -1)},scenario:${scenario}}` : `${metric}{scenario:${scenario}}`
-}
-
-function metricsOf(summary: Results): K6Data['metrics'] {
+/** @param named the metrics that the thresholds of the script name, without the tag `scenario`. */
+function metricsOf(summary: Results, named: ReadonlySet<string | undefined> = new Set()): K6Data['metrics'] {
   const { ledger, requests, bytes, run, checks } = summary
   const seconds = measuredMs(summary) / 1000
   const counter = (count: number, contains = 'default'): object => ({
@@ -121,18 +136,14 @@ function metricsOf(summary: Results): K6Data['metrics'] {
     const { step } = parsed.threshold
     const base = metricOf(parsed.threshold)
     const isOfStep = summary.steps.some((one) => one.name === step)
-    if (run.method === SCRIPT_METHOD && !isOfStep && (step !== undefined || base === 'checks'))
+    const ofRequest = `${base}{name:${step}}`
+    if (!isOfStep && named.has(ofRequest)) metrics[ofRequest] ??= base === 'http_reqs' ? counter(0) : trend(NO_TIMES, 0)
+    else if (run.method === SCRIPT_METHOD && !isOfStep && (step !== undefined || base === 'checks'))
       metrics[step ?? base] ??= emptyMetric(parsed.threshold)
     const scenario = summary.scenarios?.find((one) => one.name === step)
     const isOwn = step !== undefined && Object.hasOwn(metrics, step)
-    const name =
-      scenario !== undefined
-        ? withScenario(base, scenario.name)
-        : step === undefined
-          ? base
-          : isOwn
-            ? step
-            : `${base}{name:${step}}`
+    const plain = step === undefined ? base : isOwn ? step : ofRequest
+    const name = scenario === undefined ? plain : withScenario(base, scenario.name)
     const result = summary.steps.find((one) => one.name === step)
     if (scenario !== undefined) metrics[name] ??= metricsOf(scenario)[base] ?? {}
     else if (result !== undefined) metrics[name] ??= stepMetric(parsed.threshold.metric, result)
@@ -179,8 +190,8 @@ function statusMetric(metric: Threshold['metric'], filter: string, summary: Resu
 }
 
 /** The data of `k6DataOf` as the text of a JSON file. */
-export function k6SummaryOf(summary: Summary): string {
-  return `${JSON.stringify(k6DataOf(summary), null, 2)}\n`
+export function k6SummaryOf(summary: Summary, spec: TaskSpec | null = null): string {
+  return `${JSON.stringify(k6DataOf(summary, spec), null, 2)}\n`
 }
 
 /** The share of failed requests. Counted from iterations, or from steps if an iteration can send several requests. */
@@ -222,8 +233,8 @@ function ownMetric(metric: MetricResult): object {
 }
 
 /** The results in the format of `k6 run --summary-export`, in which `false` marks a threshold that was met. */
-export function k6ExportOf(summary: Summary): string {
-  const { root_group: root, metrics } = k6DataOf(summary)
+export function k6ExportOf(summary: Summary, spec: TaskSpec | null = null): string {
+  const { root_group: root, metrics } = k6DataOf(summary, spec)
   const flat = Object.entries(metrics).map(([name, { type, values, thresholds }]) => {
     const { rate, ...others } = values
     const judged = Object.entries(thresholds ?? {}).map(([expression, { ok }]): [string, boolean] => [expression, !ok])
@@ -237,10 +248,7 @@ interface K6Data {
   root_group: CheckGroup
   options: object
   state: object
-  metrics: Record<
-    string,
-    { type: string; values: Record<string, number>; thresholds?: Record<string, { ok: boolean }> }
-  >
+  metrics: Record<string, K6Metric>
 }
 
 interface Share {

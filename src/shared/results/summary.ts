@@ -243,8 +243,8 @@ export type MetricResult = { name: string } & (
   /** `passed`: how many values were not 0. */
   | { type: 'rate'; passed: number; total: number }
   /**
-   * `histogram`: all values (`encode` in `value-histogram.ts`, as base64). Only for a script with `setup()` or
-   * `teardown()`, whose values are added after the run.
+   * `histogram`: all values (`encode` in `value-histogram.ts`, as base64). Only for a script, to add the values
+   * of `setup()` and `teardown()` after the run, and to compute other percentiles.
    */
   | ({ type: 'trend'; unit: 'ms' | ''; count: number; histogram?: string } & Pick<
       Distribution,
@@ -253,6 +253,17 @@ export type MetricResult = { name: string } & (
       // Missing in runs stored by older versions.
       Partial<Pick<Distribution, 'p75' | 'p99.9' | 'p99.99'>>)
 )
+
+/**
+ * The requests of a script under the names of k6's metrics, such as `http_reqs{name:login}`. Those of `setup()` and
+ * `teardown()` can be added after the run, and any percentile can be computed.
+ */
+export interface RequestMetrics {
+  /** `http_req_failed` counts the failed ones of all `ended` requests. */
+  counts: Record<string, number>
+  /** Histograms (`encode` in `histogram.ts`, as base64). */
+  times: Record<string, string>
+}
 
 /** Accounts for every iteration: planned = started + dropped + lost, and started = completed + cancelled. */
 export interface Ledger {
@@ -338,6 +349,8 @@ export interface Summary {
   steps: StepResult[]
   /** Only for a task with steps or a script. */
   metrics?: MetricResult[]
+  /** Only for a script. Unlike the other fields, it includes the requests of `setup()` and `teardown()`. */
+  requestMetrics?: RequestMetrics
   nodes: {
     id: string
     name: string

@@ -76,12 +76,12 @@ describe('stampede run script.js', () => {
   test('passes metrics without values to handleSummary() if they have a threshold', async () => {
     const script = `import { Counter, Rate, Trend } from 'k6/metrics'
       new Counter('errors'), new Rate('late'), new Trend('wait')
-      const thresholds = { errors: ['count<1'], late: ['rate<1'], wait: ['p(95)<1'], checks: ['rate>0'], vus: ['value>0'] }
+      const thresholds = { errors: ['count<1'], late: ['rate<1'], wait: ['p(95)<1'], checks: ['rate>0'], vus: ['value<2'] }
       export const options = { thresholds }
       export default () => {}
       export const handleSummary = ({ metrics }) => ({ stdout: JSON.stringify(metrics) })`
     const { code, stdout, stderr } = await run(script, ['--allow-saturated'])
-    expect([code, stderr]).toEqual([0, expect.stringContaining('warning: vus: value>0')])
+    expect([code, stderr]).toEqual([0, expect.stringContaining('Nothing was measured')])
     expect(JSON.parse(stdout)).toMatchObject({
       errors: { type: 'counter', values: { count: 0 }, thresholds: { 'count<1': { ok: true } } },
       late: { type: 'rate', values: { rate: 0, passes: 0 } },

@@ -1,4 +1,10 @@
-import { FAILED_REQUESTS, isK6Metric, ITERATION_DURATION } from '../../../shared/task/thresholds/k6-metrics.ts'
+import {
+  FAILED_REQUESTS,
+  isK6Metric,
+  ITERATION_DURATION,
+  SUMMARY_METRICS,
+  typeOfK6Metric,
+} from '../../../shared/task/thresholds/k6-metrics.ts'
 import { ofEach } from '../../../shared/task/secrets/masked-values.ts'
 import { MASK } from '../../../shared/task/masking.ts'
 import { scenarioName, scenarioOptions } from '../../../shared/task/script.ts'
@@ -6,23 +12,10 @@ import { parseTaggedMetric, type TaggedMetric } from '../../../shared/task/thres
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
 import type { ScriptMetric, ScriptTags } from '../../script/host.ts'
+import { writtenThresholds } from '../../../shared/task/thresholds/written-thresholds.ts'
 
-/** Metrics of k6 that are rates. Those that match `COUNTER` are counters, and all others are trends of times. */
-const TYPES: Readonly<Record<string, ScriptMetric['type']>> = { checks: 'rate', http_req_failed: 'rate' }
-const COUNTER =
-  /^(http_reqs|(dropped_)?iterations|data_sent|data_received|ws_sessions|grpc_streams|\w+_msgs_(sent|received))$/
 /** These are always measured, also without a threshold. */
-const KNOWN = new Set([FAILED_REQUESTS, ITERATION_DURATION])
-/**
- * k6 always passes these to `handleSummary()`. Measuring them costs time, so we do it only if the script mentions them.
- */
-const FOR_SUMMARY = [
-  'http_req_blocked',
-  'http_req_sending',
-  'http_req_receiving',
-  'http_req_duration{expected_response:true}',
-  'group_duration',
-]
+const KNOWN = new Set([FAILED_REQUESTS, ITERATION_DURATION, 'vus', 'vus_max'])
 
 /**
  * Metrics that are only measured because a threshold or `handleSummary()` names them: those with tags, such as
@@ -40,8 +33,13 @@ export class ThresholdMetrics {
       const named = parsed.ok && parsed.threshold.step !== undefined ? parseTaggedMetric(parsed.threshold.step) : null
       if (named !== null) this.#add(named)
     }
+    for (const [written, conditions] of writtenThresholds(script?.options?.['thresholds'])) {
+      const named = conditions.length === 0 ? parseTaggedMetric(written) : null
+      if (named !== null && (named.tags.length > 0 || SUMMARY_METRICS.includes(named.name))) this.#add(named)
+    }
     const mentions = (word: string): boolean => Object.values(script?.modules ?? {}).some((text) => text.includes(word))
-    if (mentions('handleSummary')) for (const name of FOR_SUMMARY.filter(mentions)) this.#add(parseTaggedMetric(name)!)
+    if (mentions('handleSummary'))
+      for (const name of SUMMARY_METRICS.filter(mentions)) this.#add(parseTaggedMetric(name)!)
   }
 
   /** Most runs need none of these metrics. */
@@ -75,7 +73,7 @@ export class ThresholdMetrics {
     const isOwn = !isK6Metric(metric)
     // Metrics without tags that the script records itself are measured anyway.
     if (tags.length === 0 && (isOwn || KNOWN.has(metric) || /^(ws|grpc)_/.test(metric))) return
-    const type = TYPES[metric] ?? (COUNTER.test(metric) ? 'counter' : 'trend')
+    const type = typeOfK6Metric(metric)
     const wanted = this.#byMetric.get(metric) ?? []
     if (wanted.some(({ kind }) => kind.name === name)) return
     this.#byMetric.set(metric, [...wanted, { kind: { name, type, isTime: type === 'trend' }, tags }])

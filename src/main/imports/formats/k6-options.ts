@@ -4,13 +4,13 @@ import { exact } from '../../../shared/quantity.ts'
 import { parseK6Threshold } from '../../../shared/task/thresholds/k6-threshold.ts'
 import { isClosed, userStages } from '../../../shared/task/load/load.ts'
 import type { LoadSpec, StageSpec, TransportSpec } from '../../../shared/task/task.ts'
-import { isK6Metric, ITERATION_DURATION } from '../../../shared/task/thresholds/k6-metrics.ts'
-import { formatThreshold, type ParsedThreshold } from '../../../shared/task/thresholds/threshold.ts'
-import { isStatusClass } from '../../../shared/task/thresholds/status-filter.ts'
-import { parseTaggedMetric } from '../../../shared/task/thresholds/tagged-metric.ts'
-import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
+import { ITERATION_DURATION } from '../../../shared/task/thresholds/k6-metrics.ts'
+import { formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
 import { list, number, record, text, type Foreign } from '../common/foreign.ts'
 import type { ImportNotes } from '../common/notes.ts'
+import { k6Duration } from '../../../shared/task/k6-duration.ts'
+import { scriptThresholds } from '../../../shared/task/thresholds/written-thresholds.ts'
+import { rulesIn } from '../../../shared/task/thresholds/abort-rules.ts'
 
 /** Converts k6 options, from a script or from JSON, to the load, thresholds and connection settings of a task. */
 
@@ -139,19 +139,9 @@ function stagesOf(value: unknown): StageSpec[] {
     .map(({ duration, target }) => ({ duration: k6Duration(duration) ?? '0s', target: number(target) ?? 0 }))
 }
 
-/** k6 allows days and fractions as in Go; a number is in milliseconds. */
-export function k6Duration(value: unknown): string | undefined {
-  if (typeof value === 'number' && value > 0) return formatDuration(value)
-  const written = typeof value === 'string' ? /^(?:(\d+(?:\.\d+)?)d)?([^]*)$/.exec(value.trim()) : null
-  if (written === null) return undefined
-  const rest = written[2] === '' ? 0 : parseDuration((written[2] ?? '').replace(/(\d)(?:\.\d+)?[uµn]s$/, '$1ms'))
-  const ms = rest === null ? null : rest + Number(written[1] ?? 0) * 86_400_000
-  return ms === null || ms === 0 ? undefined : formatDuration(ms)
-}
-
 /**
  * Converts k6 thresholds (`http_req_duration: ['p(95)<500']`). Metrics without an equivalent are reported. So is
- * `abortOnFail` if only some thresholds have it, because in Stampede it applies to all or none.
+ * `abortOnFail` if only some thresholds have it, because in a task without a script it applies to all or none.
  * @param ofScript whether the task runs the script. If not, thresholds on a single request, a group or a custom metric
  * are reported too, because the task has none of these.
  */
@@ -179,10 +169,12 @@ export function k6Thresholds(
         for (const threshold of equivalents) taken.add(formatThreshold(threshold))
         if (record(condition)['abortOnFail'] === true)
           for (const threshold of equivalents) aborting.set(formatThreshold(threshold), shown)
-        if (isSet(record(condition)['delayAbortEval'])) notes.skip(`${shown} delayAbortEval`, 'unsupported')
+        if (!ofScript && isSet(record(condition)['delayAbortEval']))
+          notes.skip(`${shown} delayAbortEval`, 'unsupported')
       }
     }
   }
+  if (ofScript && rulesIn(thresholds).isDetailed) return { thresholds: [...taken] }
   if (aborting.size > 0 && aborting.size === taken.size) return { thresholds: [...taken], abortOnFail: true }
   for (const shown of new Set(aborting.values())) notes.skip(`${shown} abortOnFail`, 'abort')
   return { thresholds: [...taken] }
@@ -191,37 +183,6 @@ export function k6Thresholds(
 /** Reports how many thresholds were read. */
 export function noteThresholds(n: number, notes: ImportNotes): void {
   if (n > 0) notes.take(n === 1 ? 'threshold' : 'thresholds', { n })
-}
-
-/**
- * k6 metrics that only exist in scripts, or that mean something else in a task without a script. This includes metrics
- * whose `name` tag is a URL: k6 names requests by their URL, while a task lists them by method and path.
- */
-const OF_SCRIPT = /^(http_req_failed|group_duration\{.*|(grpc|ws)_\w+|\w+\s*\{\s*name\s*:\s*https?:\/\/.*)$/
-
-/**
- * Converts a threshold, even if Stampede has no built-in metric for it. In that case the result keeps the k6 metric
- * name and tags, and the metric is measured just for the threshold. `==` becomes a lower and an upper limit.
- */
-function scriptThresholds(written: string, expression: string): (ParsedThreshold | null)[] {
-  if (!OF_SCRIPT.test(written) && isK6Metric(written.replace(/\{.*/s, '').trim())) {
-    const parsed = parseK6Threshold(`${written}:${expression}`)
-    // A single status stays a tag, so that it includes `setup()` and works on older nodes. k6 has no classes.
-    const status = parsed?.ok === true ? parsed.threshold.status : undefined
-    if (parsed?.ok === true && (status === undefined || isStatusClass(status))) return [parsed]
-  }
-  const metric = parseTaggedMetric(written)
-  // The numbers of users are not measured as metrics, so their thresholds would be judged as 0.
-  if (metric === null || /^vus(_max)?$/.test(metric.metric)) return [null]
-  return boundsOf(expression).map((condition) => parseThreshold(`"${metric.name}": ${condition}`))
-}
-
-function boundsOf(expression: string): string[] {
-  if (/^(count|rate)!=0$/.test(expression)) return [expression.replace('!=', '>')]
-  const [, figure = '', value = ''] = /^([^=<>!]+)={2,3}([^=<>!]+)$/.exec(expression) ?? []
-  if (figure === '') return [expression]
-  if (value === '0') return [`${figure}<=0`]
-  return figure === 'rate' && value === '1' ? ['rate>=1'] : [`${figure}<=${value}`, `${figure}>=${value}`]
 }
 
 export function k6Transport(options: Foreign, notes: ImportNotes): Partial<TransportSpec> {

@@ -25,6 +25,7 @@ import { prepareStart } from './run-start.ts'
 import { fromStored, toStored, type StoredState } from './stored-state.ts'
 import type { ScenarioRun } from './whole-run.ts'
 import { laneOfRun } from './lane-of-run.ts'
+import { mayAbort } from '../../../shared/task/thresholds/abort-rules.ts'
 
 /**
  * A node that has not received a manifest within this time has stopped sending, ms. It is more than twice the default
@@ -250,7 +251,7 @@ export class RunManager implements ScenarioRun {
   #checkThresholds(): boolean {
     const { spec, stoppedBy } = this.run.state.run
     if (stoppedBy !== undefined) return true
-    const failing = spec.abortOnFail === true ? this.aggregate.failingThreshold : null
+    const failing = mayAbort(spec) ? this.aggregate.failingThreshold : null
     if (failing !== null) this.run.failThreshold(failing)
     return failing !== null
   }

@@ -21,6 +21,7 @@ import type { Round } from './round.ts'
 import type { RunArchive } from './run-archive.ts'
 import { RunCommits, type RunSnapshot } from './run-commits.ts'
 import { startTogether } from './run-start.ts'
+import { mayAbort } from '../../../shared/task/thresholds/abort-rules.ts'
 
 /** What the parent run needs from the run of one scenario. `RunManager` implements it. */
 export interface ScenarioRun {
@@ -148,7 +149,7 @@ export class WholeRun {
     if (active.every(({ run }) => run?.state.phase === 'stop')) return false
     const { spec, stoppedBy } = this.#run
     if (stoppedBy !== undefined || this.#scenarios.some(({ summary }) => summary?.status === 'failed')) return true
-    const failing = spec.abortOnFail === true ? this.#results.failingThreshold : null
+    const failing = mayAbort(spec) ? this.#results.failingThreshold : null
     if (failing !== null) this.#run = { ...this.#run, stoppedBy: failing }
     return failing !== null
   }

@@ -59,6 +59,7 @@ import {
 } from './without-delay.ts'
 import { durationTrend } from '../../task/load/duration-trend.ts'
 import { answeredIn } from './answers.ts'
+import { gaugesAfter, initialGauges, withGauges, type UserGauges } from './user-gauges.ts'
 
 const RECENT_SECONDS = 5
 /** During a run, this many iterations can be in progress by chance, without the target falling behind. */
@@ -83,6 +84,7 @@ interface Saved extends SavedComparison, SavedLimits {
   errors: ErrorGroup[]
   health: HealthRange[]
   failingSinceMs: (number | null)[]
+  userGauges?: UserGauges | undefined
   nodes: [string, NodeTotal][]
   open: [number, SavedSecond][]
   recent: MergedSecond[]
@@ -103,6 +105,8 @@ interface Saved extends SavedComparison, SavedLimits {
  * that arrive later are added to the totals only. Each sample must be added once; the collector discards repeated ones.
  */
 export class RunAggregate implements MeasuredRun {
+  readonly #spec: TaskSpec
+  #users: UserGauges | undefined
   /** Labels of the checks; null for a script, whose tallies contain the names of its checks and steps. */
   readonly #expressions: string[] | null
   readonly #parts: MeasuredPart[] | null
@@ -137,6 +141,8 @@ export class RunAggregate implements MeasuredRun {
   constructor(task: TaskSpec, load: LoadPlan) {
     const spec = iterationSpec(task)
     const isScript = hasScript(spec)
+    this.#spec = spec
+    this.#users = initialGauges(spec)
     this.#total = new TallyTotal(namedInThresholds(spec))
     this.#expressions = isScript ? null : checkLabels(spec)
     this.#parts = isScript ? null : measuredParts(spec)
@@ -183,6 +189,7 @@ export class RunAggregate implements MeasuredRun {
     const merged = this.#open.close({ second, warmup, target: roundedRate(target) })
     this.#next = Math.max(this.#next, second + 1)
     this.#closed.push(merged)
+    this.#users &&= gaugesAfter(this.#users, merged.point)
     this.#dropClosed()
     if (!warmup) this.#events.push(...this.#watch.judge(this.#figures(), merged.point.atMs))
     if (!warmup) this.#limits.addPoint(merged.point, this.#load)
@@ -400,7 +407,7 @@ export class RunAggregate implements MeasuredRun {
 
   /** The failing threshold that stops the run if `abortOnFail` is set, or null. */
   get failingThreshold(): string | null {
-    return this.#watch.isFailing ? stoppingThreshold(this.thresholds(), this.atMs - this.load.warmupMs) : null
+    return stoppingThreshold(this.#spec, this, this.#watch.isFailing)
   }
 
   /** How much of the response times may be delay caused by the generators. */
@@ -498,6 +505,7 @@ export class RunAggregate implements MeasuredRun {
       errors: this.#errors.list(),
       health: this.#health.list(),
       failingSinceMs: this.#watch.save(),
+      userGauges: this.#users,
       nodes: [...this.#nodes],
       open: this.#open.save(),
       ...this.#comparison.save(),
@@ -533,6 +541,7 @@ export class RunAggregate implements MeasuredRun {
     this.#open = OpenSeconds.restore(saved.open)
     this.#comparison = this.#newComparison(spec, saved)
     this.#closed = saved.recent
+    this.#users = saved.userGauges ?? this.#users
     this.#next = saved.next
     this.#late = saved.late
     this.#stopAtMs = saved.stopAtMs
@@ -587,11 +596,8 @@ export class RunAggregate implements MeasuredRun {
     const due = dueRate(basis)
     const achieved = achievedRate(basis)
     const ofTarget = due === null || due === 0 || isRateUnknown(basis) ? null : achieved / due
-    return figuresOf(
-      this.#total,
-      { ofTarget, achieved, seconds: this.#judgedSeconds, hasSteps: !this.isSingleRequest, isScript: this.isScript },
-      this.#measured,
-    )
+    const rates = { ofTarget, achieved, seconds: this.#judgedSeconds, hasSteps: !this.isSingleRequest }
+    return withGauges(this.#users, figuresOf(this.#total, { ...rates, isScript: this.isScript }, this.#measured))
   }
 }
 

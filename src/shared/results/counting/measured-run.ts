@@ -7,6 +7,7 @@ import type { HoldingLimits } from './reached-limits.ts'
 import type { RunTotals } from '../run.ts'
 import type { ScriptFailure } from '../sample.ts'
 import type { ErrorGroup, Ledger, MetricResult, StepResult, Summary, ThresholdResult } from '../summary.ts'
+import type { MeasuredPart } from './measured-parts.ts'
 import type { TallyTotal, TimeName } from './tally-total.ts'
 import type { PercentileDelays } from './without-delay.ts'
 
@@ -51,7 +52,10 @@ export interface MeasuredRun {
   /** Metrics that a script has created, and `iteration_duration`; empty if every iteration is a single request. */
   metrics(): MetricResult[]
   /** The values that {@link metrics} and the times by status are computed from. */
-  measured(): { total: Pick<TallyTotal, 'metrics' | 'times' | 'unreported'> }
+  measured(): {
+    total: Pick<TallyTotal, 'metrics' | 'times' | 'unreported' | 'counts' | 'steps'>
+    parts: readonly MeasuredPart[]
+  }
   readonly isScript: boolean
   /** Set when the script has marked the run as failed. */
   readonly scriptFailure: ScriptFailure | null

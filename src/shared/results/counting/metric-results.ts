@@ -2,7 +2,7 @@ import { significant } from '../../format.ts'
 import type { MetricFigures, Stat } from '../../task/thresholds/threshold.ts'
 import type { MetricTotal } from './metric-totals.ts'
 import type { MetricResult } from '../summary.ts'
-import type { ValueHistogram } from '../value-histogram.ts'
+import { K6_METRICS } from '../../task/thresholds/k6-metrics.ts'
 
 /** The result of a metric that a script has created. @param seconds duration of the run without the warm-up. */
 export function metricResult(metric: MetricTotal, seconds: number): MetricResult {
@@ -16,10 +16,7 @@ export function metricResult(metric: MetricTotal, seconds: number): MetricResult
       return { name, type, passed, total }
     case 'trend': {
       const values = metric.values!
-      const shown = (stat: Stat): number | null => {
-        const value = statOf(values, stat)
-        return value === null || !isTime ? exactly(value) : significant(value)
-      }
+      const shown = (stat: Stat): number | null => shownStat(metric, stat)
       return {
         name,
         type,
@@ -42,10 +39,10 @@ export function metricResult(metric: MetricTotal, seconds: number): MetricResult
 
 /** The unrounded values of a metric, for thresholds. */
 export function metricFigures(metric: MetricTotal, seconds: number): MetricFigures {
-  const { type, isTime, sum, last, passed, total, values } = metric
+  const { type, isTime, sum, last, passed, total } = metric
   return {
     unit: type === 'trend' && isTime ? 'ms' : '',
-    stat: (stat) => (values === null ? null : statOf(values, stat)),
+    stat: (stat) => statOf(metric, stat),
     figure(name) {
       if (name === 'value') return type === 'gauge' ? last : null
       if (name === 'count') return type === 'counter' ? sum : null
@@ -55,8 +52,24 @@ export function metricFigures(metric: MetricTotal, seconds: number): MetricFigur
   }
 }
 
-function statOf(values: ValueHistogram, stat: Stat): number | null {
-  return typeof stat === 'number' ? values.percentile(stat) : values[stat]
+/** A statistic of a trend, rounded for display. */
+export function shownStat(metric: Pick<MetricTotal, 'name' | 'isTime' | 'values'>, stat: Stat): number | null {
+  const value = statOf(metric, stat)
+  return metric.isTime ? significant(value) : exactly(value)
+}
+
+/**
+ * As in k6, a percentile of a script's own trend is interpolated between two values. Built-in metrics use the nearest
+ * rank, so that they agree with the response times in the results.
+ */
+function statOf({ name, values }: Pick<MetricTotal, 'name' | 'values'>, stat: Stat): number | null {
+  if (values === null || values.count === 0) return null
+  if (typeof stat !== 'number') return values[stat]
+  if ((K6_METRICS as readonly string[]).includes(name.split('{')[0]!)) return values.percentile(stat)
+  const place = (stat / 100) * (values.count - 1)
+  const at = (index: number): number => values.percentile(((index + 1) * 100) / values.count)!
+  const below = at(Math.floor(place))
+  return below + (at(Math.ceil(place)) - below) * (place % 1)
 }
 
 /** Rounds away floating-point errors. Keeps 9 digits, because sizes and prices need more than times do. */

@@ -1,5 +1,8 @@
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
+import type { TaskSpec } from '../../task/task.ts'
 import type { ThresholdResult } from '../summary.ts'
+import { abortRulesOf } from '../../task/thresholds/abort-rules.ts'
+import { canonical } from '../../task/thresholds/written-thresholds.ts'
 
 /** Decides when a failing threshold stops a run that has `abortOnFail` set. */
 
@@ -9,14 +12,25 @@ import type { ThresholdResult } from '../summary.ts'
  */
 const RATE_SETTLES_MS = 10_000
 
+interface JudgedRun {
+  atMs: number
+  load: { warmupMs: number }
+  thresholds(): ThresholdResult[]
+}
+
 /**
  * Returns the first threshold that currently fails, and would also fail without the delay caused by the generators.
- * @param measuredMs time since the end of the warm-up.
  */
-export function stoppingThreshold(thresholds: readonly ThresholdResult[], measuredMs: number): string | null {
-  const failing = thresholds.find(
-    ({ ok, withoutDelay, expression }) => !ok && withoutDelay === undefined && mayStop(expression, measuredMs),
-  )
+export function stoppingThreshold(spec: TaskSpec, run: JudgedRun, isFailing: boolean): string | null {
+  const { afterMs, isDetailed } = abortRulesOf(spec)
+  if (!isFailing && afterMs.size === 0) return null
+  const failing = run.thresholds().find(({ ok, pending, value, withoutDelay, expression }) => {
+    if (withoutDelay !== undefined || (ok && pending !== true)) return false
+    const fromMs = afterMs.get(canonical(expression))
+    // As in k6, a minimum that is not reached by then stops a script too, once its metric has values.
+    if (fromMs !== undefined) return run.atMs >= fromMs && (!ok || (value ?? 0) > 0)
+    return !ok && (spec.abortOnFail === true || !isDetailed) && mayStop(expression, run.atMs - run.load.warmupMs)
+  })
   return failing?.expression ?? null
 }
 

@@ -41,6 +41,7 @@ import { mergeSeconds } from './merged-second.ts'
 import { mergeTotals, type MergedTotal } from './merged-total.ts'
 import { wholeLoad } from '../../task/load/whole-load.ts'
 import { stoppingThreshold } from '../counting/threshold-stop.ts'
+import { gaugesAfter, initialGauges, withGauges, type UserGauges } from '../counting/user-gauges.ts'
 
 /**
  * How the master computes the results of the whole run from the scenario runs:
@@ -62,6 +63,7 @@ export interface MeasuredScenario {
 interface Saved {
   next: number
   failingSinceMs: (number | null)[]
+  userGauges?: UserGauges | undefined
   events: RunEvent[]
 }
 
@@ -75,6 +77,8 @@ const RECENT_SECONDS = 5
  * the whole run. The run has ended when all scenario runs have.
  */
 export class ScenarioResults implements MeasuredRun {
+  readonly #spec: TaskSpec
+  #users: UserGauges | undefined
   readonly #scenarios: readonly MeasuredScenario[]
   readonly #watch: ThresholdWatch
   /** Names of steps and metrics in the thresholds on the whole run. */
@@ -91,8 +95,10 @@ export class ScenarioResults implements MeasuredRun {
    * @param saved written by {@link serialize}. Throws AppError `bad-input` for another text.
    */
   constructor(spec: TaskSpec, scenarios: readonly MeasuredScenario[], saved?: string) {
-    const { next, failingSinceMs, events } = saved === undefined ? NEW : parsed(saved)
+    const { next, failingSinceMs, events, userGauges } = saved === undefined ? NEW : parsed(saved)
     this.#scenarios = scenarios
+    this.#spec = spec
+    this.#users = userGauges ?? initialGauges(spec)
     this.#named = namedInThresholds(spec)
     this.#watch = new ThresholdWatch(spec.thresholds, { isScript: this.isScript, failingSinceMs })
     this.#events = [...events]
@@ -125,6 +131,7 @@ export class ScenarioResults implements MeasuredRun {
     return JSON.stringify({
       next: this.#next,
       failingSinceMs: this.#watch.save(),
+      userGauges: this.#users,
       events: this.#events,
     } satisfies Saved)
   }
@@ -298,7 +305,7 @@ export class ScenarioResults implements MeasuredRun {
 
   /** The failing threshold on the whole run that stops the run if `abortOnFail` is set, or null. */
   get failingThreshold(): string | null {
-    return this.#watch.isFailing ? stoppingThreshold(this.thresholds(), this.atMs - this.load.warmupMs) : null
+    return stoppingThreshold(this.#spec, this, this.#watch.isFailing)
   }
 
   get isScript(): boolean {
@@ -365,6 +372,7 @@ export class ScenarioResults implements MeasuredRun {
     this.#keep(merged)
     this.#next = second + 1
     const { point } = merged
+    this.#users &&= gaugesAfter(this.#users, point)
     if (!point.warmup) this.#events.push(...this.#watch.judge(this.#figures(this.#ofScenarios()), point.atMs))
     return point
   }
@@ -420,7 +428,7 @@ export class ScenarioResults implements MeasuredRun {
       hasSteps: this.#hasSteps,
       isScript: this.isScript,
     }
-    return this.#withScenarios(figuresOf(total, rates, parts), (i) => measured[i]!.figures)
+    return this.#withScenarios(withGauges(this.#users, figuresOf(total, rates, parts)), (i) => measured[i]!.figures)
   }
 
   #figuresWithoutDelay(measured: readonly Measured[]): ThresholdFigures {

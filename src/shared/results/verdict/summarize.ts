@@ -9,9 +9,7 @@ import { significant } from '../../format.ts'
 import { english, texts, type Text } from '../../messages/message.ts'
 import { arrivalsBetween } from '../../task/load/load.ts'
 import { isSingleRequest } from '../../task/workload/steps.ts'
-import { mentions } from '../../task/script.ts'
 import type { TaskSpec } from '../../task/task.ts'
-import { ITERATION_DURATION } from '../counting/iterations.ts'
 import { statusTimesOf } from '../counting/status-results.ts'
 import { imbalanceOf } from '../counting/node-total.ts'
 import type { Ledger, Point, RunEvent, Summary } from '../summary.ts'
@@ -22,6 +20,8 @@ import { warningsOn, type WarningInput } from './warnings.ts'
 import type { RunView } from '../run.ts'
 import { liveVerdict, verdictOf, type LiveVerdict } from './verdict.ts'
 import { decideEnding, type Judged } from './decide-ending.ts'
+import { requestMetricsOf } from '../counting/request-metrics.ts'
+import { namedInThresholds } from '../counting/found-names.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -97,7 +97,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
     checks: aggregate.checks(),
     thresholds: aggregate.thresholds(),
     ...streamOf(aggregate),
-    ...(mayHaveScriptStages(run.spec) ? metricsWithValues(aggregate) : metricsOf(aggregate)),
+    ...(aggregate.isScript ? metricsWithValues(aggregate, run.spec) : metricsOf(aggregate)),
     steps: isSingleRequest(run.spec)
       ? [
           {
@@ -281,23 +281,17 @@ export function metricsOf(aggregate: MeasuredRun): Pick<Summary, 'metrics'> {
   return metrics.length === 0 ? {} : { metrics }
 }
 
-/**
- * Whether a script may have `setup()` or `teardown()`. Also true if its source is stored separately (`large-texts.ts`)
- * and so cannot be searched.
- */
-function mayHaveScriptStages({ script }: TaskSpec): boolean {
-  if (script === undefined) return false
-  return !Object.hasOwn(script, 'modules') || mentions(script, 'setup') || mentions(script, 'teardown')
-}
-
-/** Trends keep their histograms, so that the values of `setup()` and `teardown()` can be added later. */
-function metricsWithValues(aggregate: MeasuredRun): Pick<Summary, 'metrics'> {
-  const { metrics: totals } = aggregate.measured().total
+/** A script keeps its histograms, for the values of `setup()` and `teardown()` and for the percentiles of its summary. */
+function metricsWithValues(aggregate: MeasuredRun, spec: TaskSpec): Pick<Summary, 'metrics' | 'requestMetrics'> {
+  const { total, parts } = aggregate.measured()
   const metrics = aggregate.metrics().map((metric) => {
-    const values = metric.name === ITERATION_DURATION.name ? null : totals.get(metric.name)?.values
+    const values = total.metrics.get(metric.name)?.values
     return values == null ? metric : { ...metric, histogram: toBase64(values.encode()) }
   })
-  return metrics.length === 0 ? {} : { metrics }
+  return {
+    ...(metrics.length === 0 ? {} : { metrics }),
+    requestMetrics: requestMetricsOf(total, parts, namedInThresholds(spec)),
+  }
 }
 
 function nodesOf(aggregate: MeasuredRun, { nodes }: SummaryMeta): Summary['nodes'] {

@@ -11,6 +11,7 @@ import { templatesOf } from '../workload/template-problems.ts'
 import { unknownField } from './known-fields.ts'
 import { firstOf, newerFeatureOf, newerThresholdOf } from './newer-features.ts'
 import { blocksIn } from '../workload/flow.ts'
+import { abortRulesOf } from '../thresholds/abort-rules.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
@@ -32,7 +33,9 @@ export function unsupportedByMaster(spec: TaskSpec, minor: number): string | nul
   const feature = unsupportedByWorker(spec, minor) ?? (minor < 1 ? newerThresholdOf(spec) : null)
   if (feature !== null || minor >= 2) return feature
   if (Object.values(spec.scenarios ?? {}).some(({ auth }) => auth === 'none')) return 'auth: none'
-  return thresholdWith(spec, 'status') ?? null
+  if (workloadsOf(spec).some((one) => abortRulesOf(one).isDetailed)) return 'abortOnFail, delayAbortEval'
+  const ofUsers = spec.script && spec.thresholds.find((expression) => /^"vus(_max)?"/.test(expression))
+  return ofUsers ?? thresholdWith(spec, 'status') ?? null
 }
 
 function workloadsOf(spec: TaskSpec): TaskSpec[] {

@@ -32,6 +32,14 @@ export function userOffsets(loads: readonly LoadSpec[]): number[] {
   return all.map((users) => offsets.get(users)!)
 }
 
+/** The most users that the scenarios have at the same time. */
+export function mostUsers(loads: readonly LoadSpec[]): number {
+  const all = loads.map(usersOf)
+  const at = (ms: number): number =>
+    all.reduce((sum, { count, fromMs, toMs }) => sum + (fromMs <= ms && ms < toMs ? count : 0), 0)
+  return Math.max(...all.map(({ fromMs }) => at(fromMs)))
+}
+
 function usersOf(spec: LoadSpec): Users {
   const load = compileLoad(spec)
   const fromMs = parseDuration(spec.startAfter ?? '') ?? 0

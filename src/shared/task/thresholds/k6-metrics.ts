@@ -38,5 +38,22 @@ export function isK6Metric(name: string): boolean {
   return name !== ITERATION_DURATION && (K6_METRICS as readonly string[]).includes(name)
 }
 
+const COUNTER =
+  /^(http_reqs|(dropped_)?iterations|data_sent|data_received|ws_sessions|grpc_streams|\w+_msgs_(sent|received))$/
+
+/** The type of a built-in metric that iterations record. All trends are times. */
+export function typeOfK6Metric(name: string): 'rate' | 'counter' | 'trend' {
+  return name === 'checks' || name === FAILED_REQUESTS ? 'rate' : COUNTER.test(name) ? 'counter' : 'trend'
+}
+
+/** Every summary of k6 has these. Measuring them costs time, so we do it only if they are asked for. */
+export const SUMMARY_METRICS: readonly string[] = [
+  'http_req_blocked',
+  'http_req_sending',
+  'http_req_receiving',
+  'http_req_duration{expected_response:true}',
+  'group_duration',
+]
+
 /** The share of failed requests. It differs from `errors`, which for a script counts failed iterations. */
 export const FAILED_REQUESTS = 'http_req_failed'

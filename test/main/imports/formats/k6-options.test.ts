@@ -28,7 +28,7 @@ test('thresholds of a script limit its requests, groups, iterations and own metr
     'basket: mean<40ms',
     '"basket{region:eu}": mean<40ms',
   ])
-  expect(notes.skipped.map(({ what }) => what)).toEqual(['basket: avg<40 abortOnFail'])
+  expect(notes.skipped.map(({ what }) => what)).toEqual([])
 })
 
 test('thresholds of a script can filter by tags, and use metrics that are only measured for thresholds', () => {

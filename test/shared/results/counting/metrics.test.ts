@@ -107,7 +107,7 @@ describe('metrics of a script', () => {
         mean: 1500000750,
       }),
       { name: 'stock', type: 'gauge', value: 7, min: 4, max: 9 },
-      expect.objectContaining({ name: 'waiting', type: 'trend', unit: 'ms', count: 2, p50: 12, p95: 20 }),
+      expect.objectContaining({ name: 'waiting', type: 'trend', unit: 'ms', count: 2, p50: 16, p95: 19.6 }),
     ])
     expect(run.metrics().map(metricText)).toEqual([
       '7 (4 – 9)',
@@ -131,7 +131,7 @@ describe('metrics of a script', () => {
     )
     const results = run.thresholds()
     expect(results.map(({ expression, value, ok }) => [expression, value, ok])).toEqual([
-      ['waiting: p95<30ms', 20, true],
+      ['waiting: p95<30ms', 19.6, true],
       ['size: max<=2000', 3e9, false],
       ['orders: count>2', 2.5, true],
       ['orders: rate>2', 1.25, false],
@@ -144,7 +144,7 @@ describe('metrics of a script', () => {
     expect(
       results.slice(0, 5).map((result) => `${thresholdLabel(result.expression, t)}: ${thresholdValue(result)}`),
     ).toEqual([
-      'waiting: p95 < 30 ms: 20.0 ms',
+      'waiting: p95 < 30 ms: 19.6 ms',
       'size: max ≤ 2000: 3,000,000,000',
       'orders: count > 2: 2.5',
       'orders: rate > 2: 1.25',
@@ -162,7 +162,7 @@ describe('metrics of a script', () => {
       orders: { type: 'counter', values: { count: 2.5, rate: 1.25 }, thresholds: { 'orders: count>2': { ok: true } } },
       stock: { type: 'gauge', values: { value: 7 } },
       logins: { type: 'rate', values: { rate: 0.75, passes: 3, fails: 1 } },
-      waiting: { type: 'trend', contains: 'time', values: { med: 12 } },
+      waiting: { type: 'trend', contains: 'time', values: { med: 16 } },
     })
   })
 

@@ -1,3 +1,5 @@
+import { readCondition } from './written-thresholds.ts'
+
 /**
  * Divides the thresholds of a k6 script among its scenarios. In k6 the measurements of a scenario have its name as a tag,
  * so `http_req_duration{scenario:buy}` limits only that scenario.
@@ -11,16 +13,32 @@ export interface DividedThresholds {
   ofScenarios: Record<string, Thresholds>
 }
 
-export function divideThresholds(thresholds: unknown, scenarios: readonly string[]): DividedThresholds {
+/** @param areSeveral whether several scenarios run. Their rates per second then refer to the whole run, as in k6. */
+export function divideThresholds(
+  thresholds: unknown,
+  scenarios: readonly string[],
+  areSeveral = false,
+): DividedThresholds {
   const divided: DividedThresholds = { whole: {}, ofScenarios: {} }
   for (const [written, value] of Object.entries(Object(thresholds) as Record<string, unknown>)) {
     const { metric, scenario } = withoutScenario(written)
-    const isKnown = scenario !== null && scenarios.includes(scenario)
-    const place = isKnown ? (divided.ofScenarios[scenario] ??= {}) : divided.whole
-    const name = isKnown ? metric : written
-    place[name] = [...(place[name] ?? []), ...[value].flat()]
+    for (const condition of [value ?? []].flat()) {
+      const isOwn =
+        scenario !== null && scenarios.includes(scenario) && !(areSeveral && mayBePerSecond(metric, condition))
+      const place = isOwn ? (divided.ofScenarios[scenario] ??= {}) : divided.whole
+      const name = isOwn ? metric : written
+      place[name] = [...(place[name] ?? []), condition]
+    }
   }
   return divided
+}
+
+function mayBePerSecond(metric: string, condition: unknown): boolean {
+  return /^\s*rate/.test(readCondition(condition).expression) && !/^(checks|http_req_failed)\b/.test(metric)
+}
+
+export function withScenario(metric: string, scenario: string): string {
+  return metric.endsWith('}') ? `${metric.slice(0, -1)},scenario:${scenario}}` : `${metric}{scenario:${scenario}}`
 }
 
 /** Merges two sets of thresholds. */

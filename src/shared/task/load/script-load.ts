@@ -1,0 +1,33 @@
+import { k6DurationMs } from '../k6-duration.ts'
+import { userStages, type LoadPlan } from './load.ts'
+import { scenarioOptions, type ScriptSpec } from '../script.ts'
+import type { TaskSpec } from '../task.ts'
+
+/** The options of a k6 script that limit its load, and that the `load` of its task does not contain. */
+
+/** The defaults of k6. */
+const GRACEFUL_RAMP_DOWN_MS = 30_000
+const MAX_DURATION_MS = 600_000
+
+/** The most HTTP requests per second of the whole run; null without a limit. */
+export function rpsOf(script: Pick<ScriptSpec, 'options'> | undefined): number | null {
+  const rps = script?.options?.['rps']
+  return typeof rps === 'number' && rps > 0 ? rps : null
+}
+
+/** How long a user that a stage has stopped may go on with its iteration, ms. Null without stages of users. */
+export function gracefulRampDownMs({ script, load }: Pick<TaskSpec, 'script' | 'load'>): number | null {
+  if (script === undefined || userStages(load).length === 0) return null
+  return k6DurationMs(scenarioOptions(script)['gracefulRampDown'] ?? GRACEFUL_RAMP_DOWN_MS)
+}
+
+/**
+ * Applies the default of `maxDuration` if the number of iterations comes from the options of the script. It is not part
+ * of the task, because screens would show it as the length of the run.
+ */
+export function withMaxDuration({ script }: Pick<TaskSpec, 'script'>, load: LoadPlan): LoadPlan {
+  if (script === undefined || load.model !== 'closed' || load.durationMs !== null) return load
+  const { executor, iterations = script.options?.['iterations'] ?? 1 } = scenarioOptions(script)
+  const written = Number(iterations) * (executor === 'per-vu-iterations' ? load.connections : 1)
+  return load.requests === written ? { ...load, durationMs: load.warmupMs + MAX_DURATION_MS } : load
+}
