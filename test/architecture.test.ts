@@ -73,7 +73,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
 /** Folders in order: each may import those before it. '' stands for the files beside the folders. */
 const LAYERS: Record<string, string[]> = {
   'main/engine/': ['json', 'schedule', 'transport', 'request', 'measure', 'iteration', 'script', 'threads', 'try', ''],
-  'main/script/': ['', 'compile', 'library', 'api', 'load'],
+  'main/script/': ['', 'waiting', 'compile', 'library', 'api', 'load'],
   'main/script/api/': ['user', 'http', 'sockets', 'grpc', 'modules', ''],
   'main/engine/transport/': ['common', 'streams', 'http1', 'http2', 'websocket', ''],
   'main/backend/': ['', 'memory', 'sqlite', 'redis', 'open'],

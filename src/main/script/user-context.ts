@@ -47,6 +47,8 @@ export interface K6Module {
 export interface HttpModule {
   /** Sends a request and follows redirects. A failure is part of the response. */
   request(method: string, url: unknown, body?: unknown, params?: unknown): Promise<HttpResponse>
+  /** The same, without blocking the script. */
+  asyncRequest: HttpModule['request']
   /** Sends requests at the same time. The responses are in an array or an object, like the requests. */
   batch(requests: unknown): Promise<HttpResponse[] | Record<string, HttpResponse>>
 }

@@ -18,7 +18,7 @@ export interface CompiledModule {
   file: string
   /** A function body that takes the parameters listed in `run-modules.ts`. Its line numbers match the source file. */
   code: string
-  /** Whether the top-level code waits. */
+  /** Whether the top-level code may wait. */
   isAsync: boolean
   dependencies: ModuleDependency[]
 }
@@ -30,3 +30,6 @@ export interface ModuleDependency {
   /** Position among the modules of the script. Built-in modules are numbered after them. */
   index: number
 }
+
+/** The body of a function `visit` that may wait is a function of its own, with this prefix before `visit`. */
+export const BODY_PREFIX = '$_in_'

@@ -1,6 +1,7 @@
-import type { AnyNode, CallExpression, Program } from 'acorn'
+import type { AnyNode, CallExpression } from 'acorn'
 import type MagicString from 'magic-string'
-import { memberName, visitAll } from './syntax-tree.ts'
+import { memberName, parentOf } from './syntax-tree.ts'
+import { wrap } from './text-edits.ts'
 
 /** Functions of `Object` that see only the own properties of their arguments. */
 const LISTING = new Set(['assign', 'entries', 'getOwnPropertyNames', 'hasOwn', 'keys', 'values'])
@@ -8,23 +9,21 @@ const LISTING = new Set(['assign', 'entries', 'getOwnPropertyNames', 'hasOwn', '
 const PLAIN = new Set(['Literal', 'ObjectExpression', 'ArrayExpression', 'SpreadElement'])
 
 /** Finds the expressions whose fields a module lists or copies, such as `x` in `{ ...x }` and `Object.keys(x)`. */
-export function copiedValues(program: Program): AnyNode[] {
+export function copiedValues(nodes: readonly AnyNode[]): AnyNode[] {
   const found: AnyNode[] = []
-  visitAll(program, (node, parent) => {
-    if (node.type === 'SpreadElement' && parent.type === 'ObjectExpression') found.push(node.argument)
+  for (const node of nodes) {
+    if (node.type === 'SpreadElement' && parentOf(node).type === 'ObjectExpression') found.push(node.argument)
     else if (node.type === 'ForInStatement') found.push(node.right)
     else if (node.type === 'VariableDeclarator' && node.init && hasRest(node.id)) found.push(node.init)
     else if (node.type === 'AssignmentExpression' && hasRest(node.left)) found.push(node.right)
     else if (node.type === 'CallExpression') found.push(...listedBy(node))
-  })
+  }
   return found.filter(({ type }) => !PLAIN.has(type))
 }
 
 /** Makes the fields of a response ordinary properties, if the expression is one. See `lazy-fields.ts`. */
-export function printCopy(code: MagicString, { type, start, end }: AnyNode): void {
-  const isList = type === 'SequenceExpression'
-  code.appendRight(start, isList ? ' $support.withOwnFields((' : ' $support.withOwnFields(')
-  code.prependLeft(end, isList ? '))' : ')')
+export function printCopy(code: MagicString, node: AnyNode): void {
+  wrap(code, node, ' $support.withOwnFields(', ')')
 }
 
 function hasRest(pattern: AnyNode): boolean {

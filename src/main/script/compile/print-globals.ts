@@ -3,6 +3,7 @@ import type { Reference, Scope } from 'eslint-scope'
 import type MagicString from 'magic-string'
 import { requiredModule, type SourceModule } from './source-module.ts'
 import { memberName, parentOf, propertyName } from './syntax-tree.ts'
+import { wrap } from './text-edits.ts'
 
 /**
  * In k6, each virtual user has a JavaScript runtime of its own. Here the users of a thread share one, and each has an
@@ -64,12 +65,18 @@ export function printGlobals(code: MagicString, module: SourceModule, variables:
  * Whether this is a test such as `__ITER === 0`, with which scripts log in. A user that has moved to another machine has
  * lost its variables and cookies, so the test must hold again there.
  */
-function testsForFirst(node: Identifier): boolean {
+function testsForFirst(node: AnyNode): boolean {
   const parent = parentOf(node)
   if (parent.type === 'UnaryExpression') return parent.operator === '!'
   if (parent.type !== 'BinaryExpression') return false
   const side = (one: AnyNode): string => (one === node ? 'i' : one.type === 'Literal' ? String(one.value) : '?')
   return /^(?:i[=!]==?0|0[=!]==?i|i<1|i>0)$/.test(side(parent.left) + parent.operator + side(parent.right))
+}
+
+/** Does for `exec.vu.iterationInScenario` what {@link testsForFirst} describes. */
+export function printFirstIteration(code: MagicString, node: AnyNode): void {
+  if (node.type !== 'MemberExpression' || memberName(node) !== 'iterationInScenario') return
+  if (node.object.type !== 'Super' && testsForFirst(node)) wrap(code, node.object, ' $support.countedHere(', ')')
 }
 
 /**

@@ -3,8 +3,9 @@ import MagicString from 'magic-string'
 import type { CompiledModule } from './compiled-script.ts'
 import { urlOfFile } from './file-url.ts'
 import { copiedValues, printCopy } from './print-copies.ts'
-import { printGlobals, replaceName } from './print-globals.ts'
-import { printCall, printFunction } from './print-waits.ts'
+import { ASYNC_BODY, hoistRedeclared } from './print-functions.ts'
+import { printFirstIteration, printGlobals, replaceName } from './print-globals.ts'
+import { printWaits } from './print-waits.ts'
 import type { SourceModule } from './source-module.ts'
 import { declaredNames, exportName, lineBreaksIn, visitAll } from './syntax-tree.ts'
 import type { Waits } from './waits.ts'
@@ -24,22 +25,24 @@ export function printModule(
 ): CompiledModule {
   const code = new MagicString(module.text)
   const own = `$modules[${positions.get(module)!}]`
-  const isAsync =
-    module.awaits || [...waits.functions].some((value) => value.kind === 'module' && value.module === module)
+  const mayWait = waits.functions.has(module.program)
+  const isAsync = module.awaits || mayWait
+  const [before, after] = mayWait ? ASYNC_BODY : ['', '']
 
   if (module.text.startsWith('#!')) code.update(0, 2, '//')
-  printExpressions(code, module, waits)
   printImportedNames(code, module, positions)
   const globals = printGlobals(code, module, globalVariables)
+  printExpressions(code, module, waits)
   const exports = module.isCommonJs ? [] : printExports(code, module, positions)
   for (const position of module.missingSemicolons) code.appendLeft(position, ';')
 
   const isStrict = !module.isCommonJs || startsWithUseStrict(module)
   const start = [isStrict ? '"use strict";' : '', globals, isAsync ? 'return (async () => {' : '{']
+  start.push(before, hoistRedeclared(code, module.program, module))
   if (!module.isCommonJs) start.push(`${own} = {${exports.join(', ')}};`)
   return {
     file: module.file,
-    code: `${start.join('')} ${code.toString()}\n}${isAsync ? ')()' : ''}`,
+    code: `${start.join('')} ${code.toString()}\n${after}}${isAsync ? ')()' : ''}`,
     isAsync,
     dependencies: [...module.imports].map(([specifier, imported]) => ({
       specifier,
@@ -51,17 +54,13 @@ export function printModule(
 
 /** Edits outer expressions before inner ones, because several can start or end at the same position. */
 function printExpressions(code: MagicString, module: SourceModule, waits: Waits): void {
-  const edits: { node: AnyNode; print: () => void }[] = []
-  // Add the `withOwnFields()` wrappers first, because they must enclose an `await` of the same expression.
-  for (const node of copiedValues(module.program)) edits.push({ node, print: () => printCopy(code, node) })
-  for (const [site, kind] of waits.calls) {
-    if (site.module === module) edits.push({ node: site.node, print: () => printCall(code, site, kind) })
+  const copied = new Set(copiedValues(module.nodes))
+  for (const node of module.nodes) {
+    // `withOwnFields()` comes first, because it must enclose an `await` of the same expression.
+    if (copied.has(node)) printCopy(code, node)
+    printWaits(code, node, module, waits)
+    printFirstIteration(code, node)
   }
-  for (const value of waits.functions) {
-    if (value.module === module) edits.push({ node: value.node, print: () => printFunction(code, value) })
-  }
-  edits.sort((a, b) => a.node.start - b.node.start || b.node.end - a.node.end)
-  for (const { print } of edits) print()
 }
 
 /** Removes the `import` statements, and replaces imported names and `import.meta`. */
@@ -107,7 +106,7 @@ function printExports(code: MagicString, module: SourceModule, positions: Positi
     if (node.type === 'ExportDefaultDeclaration') add('default', printDefault(code, node, module.text))
     else if (node.type === 'ExportNamedDeclaration') {
       if (node.declaration) {
-        code.remove(node.start, node.start + 'export'.length)
+        code.update(node.start, node.start + 'export'.length, ' ')
         for (const { name } of declaredNames(node.declaration)) add(name, name)
       } else {
         code.update(node.start, node.end, `;${lineBreaksIn(module.text.slice(node.start, node.end))}`)

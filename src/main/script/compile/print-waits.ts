@@ -1,107 +1,88 @@
-import type { AnyNode, CallExpression } from 'acorn'
+import type { AnyNode, CallExpression, ForOfStatement, MemberExpression, PropertyDefinition } from 'acorn'
 import type MagicString from 'magic-string'
-import type { CallSite } from './call-site.ts'
-import { functionAround, parentOf, visitAll } from './syntax-tree.ts'
-import type { FunctionValue } from './values.ts'
-import type { WaitingCall } from './waits.ts'
+import { printControlFlow, printFunction } from './print-functions.ts'
+import type { SourceModule } from './source-module.ts'
+import { isFunction, memberName, parentOf } from './syntax-tree.ts'
+import { findToken, withLabels, wrap } from './text-edits.ts'
+import { ownerOf } from './wait-places.ts'
+import type { Waits } from './waits.ts'
 
-/**
- * Makes a call wait by inserting code around it, without changing line numbers. Inserted words start with a space,
- * because minified code may have none after `return`.
- */
-export function printCall(code: MagicString, { node, module: { text } }: CallSite, kind: WaitingCall): void {
-  if (node.type === 'ClassDeclaration' || node.type === 'ClassExpression') return
-  if (kind === 'guard') {
-    code.appendRight(node.start, ' $support.now(').prependLeft(node.end, ')')
-    return
-  }
-  if (kind === 'promise') {
-    const { callee } = node as CallExpression
-    code.update(node.start, callee.end, '$support.promise')
-    return
-  }
+/** Inserts what a node needs in order to wait, without changing line numbers. Outer nodes must be printed first. */
+export function printWaits(code: MagicString, node: AnyNode, module: SourceModule, waits: Waits): void {
+  if (waits.iterated.has(node)) printIterated(code, node)
+  if (waits.checks.has(node)) printCheck(code, node)
+  if (waits.callbacks.has(node)) printCallback(code, node as CallExpression)
+  if (isFunction(node) && waits.functions.has(node)) printFunction(code, node, module)
+  if (node.type === 'PropertyDefinition') printField(code, node)
+  if (node.type === 'ChainExpression') keepShortCircuit(code, node.expression, waits)
+  printControlFlow(code, node, waits.functions)
+}
+
+/** Returns the code before and after an expression that may wait. `$_frame` is the `Frame` of its function. */
+function checkAround(node: AnyNode): [before: string, after: string] {
+  const owner = ownerOf(node)!
+  return isFunction(owner) && owner.generator && !owner.async
+    ? ['($_value=', ',$support.isWaiting()?yield $_value:$_value)']
+    : ['($_frame.waits(', ')?$_frame.resume(await $_frame.value):$_frame.value)']
+}
+
+function printCheck(code: MagicString, node: AnyNode): void {
+  wrap(code, node, ...checkAround(node))
+  if (node.type === 'NewExpression') wrap(code, node, '$support.constructed(', ')')
+  else if (node.type === 'AssignmentExpression') wrap(code, node, '$support.assigned(', ')')
+  else if (node.type === 'CallExpression' && node.callee.type === 'Super') wrap(code, node, '$support.inherited(', ')')
+}
+
+/** Turns `list.map(visit)` into `$support.awaiting(list, "map").map(visit)`. */
+function printCallback(code: MagicString, { callee }: CallExpression): void {
+  const member = callee as MemberExpression
+  wrap(code, member.object, ' $support.awaiting(', `,"${memberName(member)}")`)
+}
+
+function printIterated(code: MagicString, node: AnyNode): void {
   const parent = parentOf(node)
-  const needsParentheses = isLeftOf(parent, node)
-  code.appendRight(node.start, needsParentheses ? '(await ' : ' await ')
-  if (needsParentheses) {
-    code.prependLeft(node.end, ')')
-    // `a?.b().c` short-circuits if `a` is undefined, but `(await a?.b()).c` would not.
-    if (hasOptionalPart(node) && continuesChain(parent, node)) makeOptional(code, parent, node, text)
-  }
-  if (kind === 'callback') printCallback(code, node as CallExpression, text)
-}
-
-/** Turns `list.map(visit)` into `$support.awaiting(list).map(visit)`. */
-function printCallback(code: MagicString, { callee }: CallExpression, text: string): void {
-  if (callee.type !== 'MemberExpression' || callee.object.type === 'Super') return
-  const { object } = callee
-  const isList = object.type === 'SequenceExpression'
-  code.appendRight(object.start, isList ? '$support.awaiting((' : '$support.awaiting(')
-  code.prependLeft(object.end, isList ? '))' : ')')
-  if (hasOptionalPart(object) && !callee.optional) makeOptional(code, callee, object, text)
-}
-
-/** Whether `await` needs parentheses, because what follows would be read as a part of the awaited expression. */
-function isLeftOf(parent: AnyNode, node: AnyNode): boolean {
-  switch (parent.type) {
-    case 'MemberExpression':
-      return parent.object === node
-    case 'CallExpression':
-    case 'NewExpression':
-      return parent.callee === node
-    case 'TaggedTemplateExpression':
-      return parent.tag === node
-    case 'BinaryExpression':
-      return parent.operator === '**' && parent.left === node
-    case 'ChainExpression':
-      return isLeftOf(parentOf(parent), parent)
-    default:
-      return 'superClass' in parent && parent.superClass === node
-  }
-}
-
-function continuesChain(parent: AnyNode, node: AnyNode): boolean {
-  if (parent.type === 'MemberExpression') return parent.object === node && !parent.optional
-  return parent.type === 'CallExpression' && parent.callee === node && !parent.optional
-}
-
-/** Whether an expression has `?.` in its chain of properties and calls. */
-function hasOptionalPart(node: AnyNode): boolean {
-  if (node.type === 'MemberExpression') return node.optional || hasOptionalPart(node.object)
-  return node.type === 'CallExpression' && (node.optional || hasOptionalPart(node.callee))
-}
-
-function makeOptional(code: MagicString, parent: AnyNode, node: AnyNode, text: string): void {
-  if (parent.type === 'MemberExpression' && !parent.computed) {
-    code.appendRight(text.lastIndexOf('.', parent.property.start), '?')
-  } else code.appendRight(text.indexOf(parent.type === 'MemberExpression' ? '[' : '(', node.end), '?.')
-}
-
-/** Makes a function async, so that it can wait. */
-export function printFunction(code: MagicString, value: FunctionValue): void {
-  const { node, kind, isConstructor, isAsync, module } = value
-  if (kind === 'module' || isAsync || !('body' in node) || !('params' in node)) return
-  const { body } = node
-  if (kind === 'getter' || (isConstructor && node.type !== 'ArrowFunctionExpression')) {
-    // Getters and constructors cannot be async, but they can return a promise.
-    code.appendLeft(body.start + 1, ' return (async () => {')
-    code.prependRight(body.end - 1, isConstructor ? '; return this })() ' : ' })() ')
-    if (isConstructor) returnThis(code, node)
+  if (parent.type === 'ForOfStatement') return printLoop(code, parent)
+  if (parent.type === 'YieldExpression') {
+    const owner = ownerOf(node)!
+    if (isFunction(owner) && !owner.async) wrap(code, node, ' $support.WaitingGenerator.delegate(', ')')
     return
   }
-  const parent = parentOf(node)
-  const isMethod = kind === 'method' && (parent.type === 'MethodDefinition' || parent.type === 'Property')
-  if (!isMethod) code.appendRight(node.start, ' async ')
-  else {
-    const { key, computed } = parent
-    code.appendRight(computed ? module.text.lastIndexOf('[', key.start) : key.start, ' async ')
+  const targets = parent.type === 'VariableDeclarator' && parent.id.type === 'ArrayPattern' ? parent.id.elements : null
+  const limit = targets === null || targets.at(-1)?.type === 'RestElement' ? '' : `,${targets.length}`
+  const [before, after] = checkAround(node)
+  wrap(code, node, `${before}$support.listOf(`, `${limit})${after}`)
+}
+
+/** See `Loop`. */
+function printLoop(code: MagicString, loop: ForOfStatement): void {
+  const [before, after] = checkAround(loop)
+  code.appendRight(withLabels(loop).start, 'for(const $_loop=new $support.Loop();$_loop.goesOn();)')
+  wrap(code, loop.right, ' $_loop.isNew?$_loop.over(', `):$_loop.continueWith(${before}$_loop.pending${after})`)
+}
+
+/** Fields get their values when the constructor of the superclass returns. That is too early if it waits. */
+function printField(code: MagicString, field: PropertyDefinition): void {
+  const { value } = field
+  const owner = parentOf(parentOf(field))
+  if (!value || field.static || !('superClass' in owner && owner.superClass)) return
+  const isConstant = isFunction(value) || value.type === 'Literal' || value.end - value.start === '[]'.length
+  if (!isConstant) wrap(code, value, '($support.expectNoWait(),', ')')
+}
+
+/** `a?.b().c` ends early if `a` is undefined. With parentheses around `a?.b()`, the rest needs a `?.` of its own. */
+function keepShortCircuit(code: MagicString, chain: AnyNode, { checks, callbacks }: Waits): void {
+  const links: (MemberExpression | CallExpression)[] = []
+  for (let link = chain; link.type === 'MemberExpression' || link.type === 'CallExpression'; link = leftOf(link))
+    links.unshift(link)
+  for (const link of links.slice(links.findIndex(({ optional }) => optional))) {
+    const left = leftOf(link)
+    const isWrapped = checks.has(left) || (link !== chain && callbacks.has(parentOf(link)))
+    if (link.optional || !isWrapped) continue
+    const token = link.type === 'CallExpression' ? '(' : link.computed ? '[' : '.'
+    code.appendRight(findToken(code.original, token, left.end), token === '.' ? '?' : '?.')
   }
 }
 
-/** Turns a bare `return` in a constructor into `return this`, so that the result is still the new object. */
-function returnThis(code: MagicString, constructor: AnyNode): void {
-  visitAll(constructor, (node) => {
-    if (node.type !== 'ReturnStatement' || node.argument || functionAround(node) !== constructor) return
-    code.appendLeft(node.start + 'return'.length, ' this')
-  })
+function leftOf(link: MemberExpression | CallExpression): AnyNode {
+  return link.type === 'MemberExpression' ? link.object : link.callee
 }

@@ -1,11 +1,14 @@
 import { compileFunction } from 'node:vm'
 import type { CompiledModule, CompiledScript } from './compiled-script.ts'
-import * as support from './support.ts'
+import * as supportModule from './support.ts'
+
+/** A copy, because the properties of a bundled module are getters, which are slower. */
+const support = { ...supportModule }
 
 /**
  * Executes the modules of a compiled script. The code is prepared once per thread; each virtual user executes it again
  * and so has its own variables.
- * If a callback of the script waits for responses, it is compiled to an async function. Built-in functions that run
+ * If a callback of the script waits for responses, it returns a promise. Built-in functions that run
  * callbacks (`group`, `check`) must then wait for it and return a promise.
  */
 export interface PreparedScript {

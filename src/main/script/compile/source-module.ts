@@ -5,8 +5,9 @@ import { inputError, problem, reasonOf } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/compile.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import type { ScriptSource } from './compiled-script.ts'
+import { inlineEval } from './inline-eval.ts'
 import { stripTypes } from './strip-types.ts'
-import { parseText, visitAll } from './syntax-tree.ts'
+import { constantText, parentOf, parseText } from './syntax-tree.ts'
 
 /** A module of a script, read and parsed, with its names resolved. */
 export interface SourceModule {
@@ -18,7 +19,8 @@ export interface SourceModule {
   program: Program
   isCommonJs: boolean
   missingSemicolons: readonly number[]
-  getterNames: ReadonlySet<string>
+  /** All nodes of the program, each before its children. */
+  nodes: readonly AnyNode[]
   awaits: boolean
   /** The imported modules, keyed by the path in the `import`. For a built-in module, the value is just its name. */
   imports: Map<string, SourceModule | string>
@@ -63,7 +65,7 @@ function refusal(module: SourceModule, node: AnyNode, message: Text, hint: Text)
 }
 
 /** Returns the file and line of a node, e.g. `lib/cart.js:12`. */
-export function placeOf({ name, text }: SourceModule, { start }: { start: number }): string {
+function placeOf({ name, text }: SourceModule, { start }: { start: number }): string {
   return `${name}:${text.slice(0, start).split('\n').length}`
 }
 
@@ -73,7 +75,9 @@ function readModule(file: string, entry: string, source: ScriptSource): SourceMo
   let text = source.read(file)
   try {
     if (/\.[cm]?ts$/.test(file)) text = stripTypes(text)
-    const parsed = parseText(text)
+    let parsed = parseText(text)
+    const inlined = inlineEval(text, parsed.nodes)
+    if (inlined !== null) parsed = parseText((text = inlined))
     return { file, name, text, ...parsed, imports: new Map(), ...resolveNames(parsed.program, parsed.isCommonJs) }
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
@@ -126,14 +130,21 @@ function importsOf(module: SourceModule): ImportPlace[] {
     if (node.type === 'ImportDeclaration' && importsOnlyTypes(node, module)) continue
     if ('source' in node && node.source) found.push({ specifier: String(node.source.value), node, isOptional: false })
   }
-  if (/\b(require|import)\s*\(/.test(module.text)) {
-    visitAll(module.program, (node) => {
-      if (node.type === 'ImportExpression') {
-        throw refusal(module, node, msg('compile.dynamicImport'), msg('compile.importAtTop'))
-      }
-      const specifier = requiredModule(node, module)
-      if (specifier !== undefined) found.push({ specifier, node, isOptional: !specifier.startsWith('k6') })
-    })
+  // After `const load = require`, any call with the name of a module may load it.
+  const hasAlias = module.globalReferences.some(
+    ({ identifier }) => identifier.name === 'require' && !requiredModule(parentOf(identifier as AnyNode), module),
+  )
+  for (const node of module.nodes) {
+    if (node.type === 'ImportExpression') {
+      throw refusal(module, node, msg('compile.dynamicImport'), msg('compile.importAtTop'))
+    }
+    const specifier = requiredModule(node, module)
+    if (specifier !== undefined) found.push({ specifier, node, isOptional: !specifier.startsWith('k6') })
+    else if (hasAlias && node.type === 'CallExpression' && node.callee.type === 'Identifier') {
+      const text = constantText(node.arguments[0]) ?? ''
+      if (/^(?:k6(?:\/|$)|https:\/\/jslib\.k6\.io\/)/.test(text))
+        found.push({ specifier: text, node, isOptional: true })
+    }
   }
   return found
 }
@@ -152,11 +163,11 @@ export function requiredModule(node: AnyNode, module: SourceModule): string | un
   if (node.type !== 'CallExpression' || node.callee.type !== 'Identifier' || node.callee.name !== 'require') return
   const [specifier] = node.arguments
   const isGlobal = !module.variables.has(node.callee)
-  return isGlobal && specifier?.type === 'Literal' ? String(specifier.value) : undefined
+  return isGlobal ? constantText(specifier) : undefined
 }
 
 /** TypeScript leaves out imports whose names are only used as types. */
-export function importsOnlyTypes({ specifiers }: ImportDeclaration, module: SourceModule): boolean {
+function importsOnlyTypes({ specifiers }: ImportDeclaration, module: SourceModule): boolean {
   return (
     /\.[cm]?ts$/.test(module.file) &&
     specifiers.length > 0 &&

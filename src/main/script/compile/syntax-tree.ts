@@ -6,8 +6,8 @@ export interface ParsedText {
   isCommonJs: boolean
   /** Where the text leaves out a semicolon. */
   missingSemicolons: number[]
-  /** The names of properties with a getter. */
-  getterNames: Set<string>
+  /** All nodes of the program, each before its children. */
+  nodes: AnyNode[]
   /** There is an `await` outside of functions. */
   awaits: boolean
 }
@@ -33,30 +33,32 @@ export function parseText(text: string): ParsedText {
     program = parse(text, { ...options, sourceType: 'script' })
     isCommonJs = true
   }
-  const getterNames = new Set<string>()
+  const nodes: AnyNode[] = []
   let awaits = false
   visitAll(program, (node, parent) => {
     ;(node as Linked).parent = parent
-    const isGetter = (node.type === 'Property' || node.type === 'MethodDefinition') && node.kind === 'get'
-    if (isGetter) getterNames.add(propertyName(node) ?? '')
+    nodes.push(node)
     const isAwait = node.type === 'AwaitExpression' || (node.type === 'ForOfStatement' && node.await)
     if (isAwait && functionAround(node) === undefined) awaits = true
   })
-  return { program, isCommonJs, missingSemicolons, getterNames, awaits }
+  return { program, isCommonJs, missingSemicolons, nodes, awaits }
 }
 
 type Linked = AnyNode & { parent?: AnyNode }
 
-/** Calls `visit` for all descendants of `root`. */
+/** Calls `visit` for all descendants of `root`, each before its children. */
 export function visitAll(root: AnyNode, visit: (node: AnyNode, parent: AnyNode) => void): void {
-  const nodes = [root]
-  for (let parent = nodes.pop(); parent !== undefined; parent = nodes.pop()) {
-    const current = parent
-    forEachChild(current, (child) => {
-      visit(child, current)
-      nodes.push(child)
-    })
-  }
+  forEachChild(root, (child) => {
+    visit(child, root)
+    visitAll(child, visit)
+  })
+}
+
+export type FunctionNode = Extract<AnyNode, { params: unknown }>
+
+export function isFunction(node: AnyNode): node is FunctionNode {
+  const { type } = node
+  return type === 'FunctionExpression' || type === 'ArrowFunctionExpression' || type === 'FunctionDeclaration'
 }
 
 export function parentOf(node: AnyNode): AnyNode {
@@ -66,7 +68,7 @@ export function parentOf(node: AnyNode): AnyNode {
 /** Returns the function that contains a node. */
 export function functionAround(node: AnyNode): AnyNode | undefined {
   let around: AnyNode | undefined = parentOf(node)
-  while (around !== undefined && !('params' in around)) around = parentOf(around)
+  while (around !== undefined && !isFunction(around)) around = parentOf(around)
   return around
 }
 
@@ -76,11 +78,11 @@ export function lineBreaksIn(text: string): string {
 }
 
 /** Calls the function for the direct children of a node, in the order of the text. */
-export function forEachChild(node: AnyNode, visit: (child: AnyNode) => void): void {
+function forEachChild(node: AnyNode, visit: (child: AnyNode) => void): void {
   // Much faster than Object.entries().
   for (const key in node) {
     const value: unknown = node[key as keyof AnyNode]
-    if (typeof value !== 'object' || value === null || key === 'parent') continue
+    if (typeof value !== 'object' || value === null || key === 'parent' || key === 'range') continue
     if (Array.isArray(value)) {
       for (const item of value) if (isNode(item)) visit(item)
     } else if (isNode(value)) visit(value)

@@ -1,280 +1,128 @@
-import type { AnyNode } from 'acorn'
-import type { CallSite } from './call-site.ts'
-import type { ScriptValues } from './flow-context.ts'
-import { definitionOf, type SourceModule } from './source-module.ts'
-import { AWAITING_METHODS } from './support.ts'
-import { memberName, parentOf, propertyName } from './syntax-tree.ts'
-import { BuiltInFunction, FunctionValue, ObjectValue, type Value, type ValueSet } from './values.ts'
+import type { AnyNode, CallExpression, MemberExpression, NewExpression } from 'acorn'
+import { CALLBACK_POSITIONS } from '../waiting/callbacks.ts'
+import { builtInMethods, callsBuiltIn, isData, knownFunction } from './plain-calls.ts'
+import type { SourceModule } from './source-module.ts'
+import { constantText, functionAround, isFunction, memberName, parentOf, propertyName } from './syntax-tree.ts'
+import { canBeRead, isIterated, isTailCall, ownerOf } from './wait-places.ts'
 
-/** Which functions and calls wait for responses. */
+/** Where the compiled script checks whether it has to wait. That is everywhere, unless it clearly cannot. */
 export interface Waits {
-  functions: Set<FunctionValue>
-  calls: Map<CallSite, WaitingCall>
-  /** Calls that have to wait where this is impossible. */
-  refused: { site: CallSite; obstacle: Obstacle }[]
-  /** Libraries whose code was not analysed, but that are passed a function that waits. */
-  concernedLibraries: SourceModule[]
-  /** Whether a function that waits is stored under a computed key. */
-  dependsOnComputedKeys: boolean
+  /** Functions and modules that can be suspended. */
+  functions: Set<AnyNode>
+  /** Calls, reads of getters and assignments to setters that are followed by a check. */
+  checks: Set<AnyNode>
+  /** Calls such as `list.map(visit)`, which may need a variant of a built-in method. */
+  callbacks: Set<AnyNode>
+  /** Expressions whose iterator may wait, such as `pages` in `[...pages]`. */
+  iterated: Set<AnyNode>
 }
 
-/**
- * How a call is rewritten:
- * - `await`: the call is awaited.
- * - `callback`: a built-in JavaScript method gets a callback that waits, so `$support.awaiting` replaces the method.
- * - `promise`: the callback of `new Promise` waits.
- * - `guard`: the call might wait in a place where `await` is impossible. `$support.now` throws an error if it does.
- */
-export type WaitingCall = 'await' | 'callback' | 'promise' | 'guard'
+/** What a check depends on: a function, the accessors of a name (`get token`), or `iterator` for all iterators. */
+type Cause = AnyNode | string
 
-/** Why `await` is not possible at a place. `name` names the method, or the caller of a callback, such as `sort`. */
-export interface Obstacle {
-  place: 'generator' | 'setter' | 'conversion' | 'callback' | 'parameter' | 'field' | 'pattern' | 'superclass'
-  name: string
-}
-
-/** `certain`: the called function waits. `possible`: it may wait, e.g. because a function of the same name does. */
-type Certainty = 'certain' | 'possible'
-
-/** Built-in functions that cannot wait for their callback, each with the position of the callback among its arguments. */
-const SYNCHRONOUS_FUNCTIONS = new Map([
-  ['sort', 0],
-  ['toSorted', 0],
-  ['replace', 1],
-  ['replaceAll', 1],
-  ['parse', 1],
-  ['stringify', 1],
-  ['groupBy', 1],
-])
-
-const CONVERSIONS = /^(toJSON|toString|valueOf|Symbol\.\w+)$/
-
-/** Functions that call back later, and ignore the result or accept a promise. */
-const LATER = new Set(
-  'then catch finally on once addEventListener setTimeout setInterval queueMicrotask bind push unshift set add'.split(
-    ' ',
-  ),
-)
-
-export function findWaits(script: ScriptValues): Waits {
-  return new WaitFinder(script).find()
+export function findWaits(modules: readonly SourceModule[]): Waits {
+  const finder = new WaitFinder(builtInMethods(modules))
+  for (const module of modules) for (const node of module.nodes) finder.examine(node, module)
+  return finder.finish()
 }
 
 class WaitFinder {
-  private readonly waiting = new Map<FunctionValue, Certainty>()
-  private readonly calls = new Map<CallSite, WaitingCall>()
-  private readonly refused = new Map<CallSite, Obstacle>()
-  private readonly obstacles = new Map<FunctionValue, Obstacle>()
-  private readonly sitesOf = new Map<Value, CallSite[]>()
-  private readonly changed: Value[] = []
-  private readonly script: ScriptValues
+  readonly #waits: Waits = { functions: new Set(), checks: new Set(), callbacks: new Set(), iterated: new Set() }
+  readonly #methods: ReadonlySet<string>
+  readonly #mayWait = new Set<Cause>()
+  readonly #effects = new Map<Cause, (() => void)[]>()
 
-  constructor(script: ScriptValues) {
-    this.script = script
-    for (const value of script.functions) {
-      const obstacle = obstacleOf(value)
-      if (obstacle !== undefined) this.obstacles.set(value, obstacle)
-    }
-    for (const site of script.sites) {
-      this.noteSynchronousCallbacks(site)
-      for (const value of functionsAt(site)) {
-        const sites = this.sitesOf.get(value)
-        if (sites === undefined) this.sitesOf.set(value, [site])
-        else sites.push(site)
-        if (value instanceof BuiltInFunction && sites === undefined) this.changed.push(value)
-      }
-    }
+  constructor(methods: ReadonlySet<string>) {
+    this.#methods = methods
   }
 
-  /** Finds all functions that wait. It starts from those of k6, and works backwards through their callers. */
-  find(): Waits {
-    for (let value = this.changed.pop(); value !== undefined; value = this.changed.pop()) {
-      for (const site of this.sitesOf.get(value) ?? []) this.examine(site)
-    }
-    const refused = [...this.refused].map(([site, obstacle]) => ({ site, obstacle }))
-    const concernedLibraries = this.script.libraries
-      .filter(({ received }) => this.waitsSomewhereIn(received.values))
-      .map(({ module }) => module)
-    const dependsOnComputedKeys = this.waitsSomewhereIn(this.script.underComputedKeys.values)
-    return {
-      functions: new Set(this.waiting.keys()),
-      calls: this.calls,
-      refused,
-      concernedLibraries,
-      dependsOnComputedKeys,
-    }
+  examine(node: AnyNode, module: SourceModule): void {
+    if (node.type === 'CallExpression' || node.type === 'NewExpression') this.#examineCall(node, module)
+    else if (node.type === 'TaggedTemplateExpression') this.#add(node)
+    else if (node.type === 'MemberExpression') this.#examineMember(node)
+    if (isIterated(node)) this.#when('iterator', () => this.#add(node, this.#waits.iterated))
   }
 
-  /** Whether one of the values waits, or an object among them contains a function that does, however deep. */
-  private waitsSomewhereIn(values: readonly Value[]): boolean {
-    const all = new Set(values)
-    for (const value of all) {
-      if (
-        value instanceof BuiltInFunction
-          ? value.kind === 'waits'
-          : value instanceof FunctionValue && this.waiting.has(value)
-      ) {
-        return true
-      }
-      if (value instanceof ObjectValue) for (const inner of value.contents.values) all.add(inner)
+  finish(): Waits {
+    // The set grows while it is read.
+    for (const cause of this.#mayWait) {
+      if (typeof cause !== 'string') for (const role of rolesOf(cause)) this.#mayWait.add(role)
+      for (const effect of this.#effects.get(cause) ?? []) effect()
     }
-    return false
+    const { functions, checks } = this.#waits
+    for (const node of checks) if (!functions.has(ownerOf(node)!)) checks.delete(node)
+    return this.#waits
   }
 
-  private noteSynchronousCallbacks(site: CallSite): void {
-    const name = synchronousFunction(site)
-    // In `text.replace('x', value)`, the value is usually text. If it is a function that waits, the call fails at run time.
-    if (name === undefined || !hasPlainCallback(site)) return
-    for (const value of valuesIn(callbacksOf(site), false)) {
-      if (value instanceof FunctionValue) this.obstacles.set(value, { place: 'callback', name })
+  #examineCall(node: CallExpression | NewExpression, module: SourceModule): void {
+    const { callee } = node
+    if (!callsBuiltIn(node, module, this.#methods)) this.#when(knownFunction(callee, module), () => this.#add(node))
+    if (node.type === 'NewExpression' || callee.type !== 'MemberExpression' || callee.object.type === 'Super') return
+    const useVariant = (): void => {
+      this.#waits.callbacks.add(node)
+      this.#add(node)
+    }
+    const name = memberName(callee) ?? ''
+    if (name === 'from') this.#when('iterator', useVariant)
+    if (/^(?:call|apply|bind)$/.test(name) && knownFunction(callee.object, module) === undefined) useVariant()
+    const position = CALLBACK_POSITIONS.get(name)
+    if (position === undefined) return
+    for (const [i, given] of node.arguments.entries()) {
+      const mayBeCallback = i === position || name === 'then' || given.type === 'SpreadElement'
+      if (mayBeCallback && !isData(given)) this.#when(knownFunction(given, module), useVariant)
     }
   }
 
-  private examine(site: CallSite): void {
-    const callback = this.certaintyOfCallbacks(site)
-    if (callback !== undefined && site.method === 'Promise') {
-      this.calls.set(site, 'promise')
-      return
-    }
-    const certainty = stronger(callback, this.certaintyOfCall(site))
-    if (certainty === undefined) return
-    const obstacle = site.place === 'body' ? this.obstacles.get(site.caller) : { place: site.place, name: '' }
-    if (obstacle === undefined) {
-      this.calls.set(site, callback === undefined ? 'await' : 'callback')
-      this.mark(site.caller, certainty)
-    } else if (certainty === 'certain' || callback !== undefined) this.refused.set(site, obstacle)
-    else if (site.place !== 'pattern') this.calls.set(site, 'guard')
+  #examineMember(node: MemberExpression): void {
+    const name = memberName(node)
+    if (name === undefined) return
+    const parent = parentOf(node)
+    if (parent.type === 'AssignmentExpression' && parent.left === node) {
+      if (parent.operator === '=') this.#when(`set ${name}`, () => this.#add(parent))
+    } else if (canBeRead(node)) this.#when(`get ${name}`, () => this.#add(node))
   }
 
-  private mark(caller: FunctionValue, certainty: Certainty): void {
-    const known = this.waiting.get(caller)
-    if (known === 'certain' || known === certainty) return
-    this.waiting.set(caller, certainty)
-    this.changed.push(caller)
+  /** Has the effect if the cause may wait. An unknown cause always may. */
+  #when(cause: Cause | undefined, effect: () => void): void {
+    if (cause === undefined) return effect()
+    const effects = this.#effects.get(cause)
+    if (effects === undefined) this.#effects.set(cause, [effect])
+    else effects.push(effect)
   }
 
-  /** Whether the called function waits. */
-  private certaintyOfCall(site: CallSite): Certainty | undefined {
-    const promiseIsUnused = isPromiseUnused(site.node)
-    const ofTargets = this.certaintyOf(site.targets?.values ?? [], promiseIsUnused)
-    if (ofTargets === 'certain') return 'certain'
-    const ofCallbacks = callsBack(site) ? this.certaintyOf(valuesIn(site.arguments, true), false) : undefined
-    const ofSameName = isNative(site.object)
-      ? undefined
-      : this.certaintyOf(site.sameNamed?.values ?? [], promiseIsUnused)
-    return stronger(ofTargets ?? ofCallbacks, ofSameName && 'possible')
-  }
-
-  /** Whether a callback that is passed to a built-in JavaScript function waits. */
-  private certaintyOfCallbacks(site: CallSite): Certainty | undefined {
-    const { node, method, targets } = site
-    if (method === undefined || LATER.has(method) || hasFunction(targets)) return undefined
-    const isMethod = node.type === 'CallExpression' && node.callee.type === 'MemberExpression'
-    if (!isMethod && method !== 'Promise') return undefined
-    const certainty = this.certaintyOf(valuesIn(callbacksOf(site), false), method === 'forEach')
-    return certainty && (AWAITING_METHODS.has(method) ? certainty : 'possible')
-  }
-
-  private certaintyOf(values: readonly Value[], promiseIsUnused: boolean): Certainty | undefined {
-    let certainty: Certainty | undefined
-    for (const value of values) {
-      if (value instanceof BuiltInFunction && value.kind === 'waits') return 'certain'
-      if (!(value instanceof FunctionValue)) continue
-      // Calls of async functions are not awaited, because the script handles their promise. The exception is an async
-      // function that has no `await` and whose promise is unused: k6 runs it to its end before the caller continues.
-      if (value.isAsync && (value.awaits || !promiseIsUnused)) continue
-      certainty = stronger(certainty, this.waiting.get(value))
-    }
-    return certainty
+  #add(node: AnyNode, kind = this.#waits.checks): void {
+    const around = functionAround(node)
+    if (around !== undefined) this.#mayWait.add(around)
+    const owner = ownerOf(node)
+    if (owner === undefined) return
+    kind.add(node)
+    // A function that only returns the result of a call leaves the waiting to its caller.
+    if (!isTailCall(node, owner)) this.#waits.functions.add(owner)
   }
 }
 
-/** Returns the name of a function that needs the result of its callback at once. */
-function synchronousFunction({ method, targets, sameNamed, object }: CallSite): string | undefined {
-  for (const value of targets?.values ?? []) {
-    if (value instanceof BuiltInFunction && value.kind === 'callsAtOnce') return value.name
-  }
-  if (method === undefined || !SYNCHRONOUS_FUNCTIONS.has(method) || hasFunction(targets)) return undefined
-  return hasFunction(sameNamed) && !isNative(object) ? undefined : method
-}
-
-/** Returns the arguments that a built-in function may call. For example, `JSON.stringify()` does not call its first. */
-function callbacksOf(site: CallSite): CallSite['arguments'] {
-  const position = SYNCHRONOUS_FUNCTIONS.get(site.method ?? '')
-  return position !== undefined && synchronousFunction(site) !== undefined ? [site.arguments[position]] : site.arguments
-}
-
-/** Whether the callback is an inline function, or a name that is declared as a function. */
-function hasPlainCallback({ node, method, module }: CallSite): boolean {
-  const position = SYNCHRONOUS_FUNCTIONS.get(method ?? '')
-  if (position === undefined || node.type !== 'CallExpression') return true
-  const argument = node.arguments[position]
-  const written = argument?.type === 'Identifier' ? definitionOf(argument, module) : argument
-  return written?.type.includes('Function') ?? false
-}
-
-function stronger(first: Certainty | undefined, second: Certainty | undefined): Certainty | undefined {
-  return first === 'certain' || second === 'certain' ? 'certain' : (first ?? second)
-}
-
-/** Returns why a function cannot wait, judging by its kind. */
-function obstacleOf({ node, kind, isAsync, isBundledModule }: FunctionValue): Obstacle | undefined {
-  if (isBundledModule) return { place: 'conversion', name: 'require' }
-  if ('generator' in node && node.generator && !isAsync) return { place: 'generator', name: '' }
-  if (kind === 'setter') return { place: 'setter', name: '' }
-  const parent = kind === 'module' ? undefined : parentOf(node)
-  if (parent?.type !== 'Property' && parent?.type !== 'MethodDefinition') return undefined
-  // JavaScript calls these methods by itself, for example JSON.stringify() calls toJSON().
-  const name = propertyName(parent) ?? symbolName(parent.key)
-  return name !== undefined && CONVERSIONS.test(name) ? { place: 'conversion', name } : undefined
-}
-
-/** Returns the name of a well-known symbol, e.g. `Symbol.iterator`. */
-function symbolName(key: AnyNode): string | undefined {
-  if (key.type !== 'MemberExpression' || key.object.type !== 'Identifier') return undefined
-  return key.object.name === 'Symbol' ? `Symbol.${memberName(key)}` : undefined
-}
-
-/** Returns all functions that a call may execute. */
-function functionsAt(site: CallSite): Set<Value> {
-  const values = valuesIn([site.targets, site.sameNamed], false).concat(valuesIn(site.arguments, callsBack(site)))
-  return new Set(values.filter((value) => !(value instanceof ObjectValue) || value instanceof FunctionValue))
-}
-
-function callsBack(site: CallSite): boolean {
-  return site.targets?.values.some((value) => value instanceof BuiltInFunction && value.kind === 'callsBack') === true
-}
-
-/**
- * Returns the values of sets. Optionally includes the properties of objects, such as the functions passed to `check`.
- */
-function valuesIn(sets: readonly (ValueSet | undefined)[], withContents: boolean): Value[] {
-  const values = sets.flatMap((set) => set?.values ?? [])
-  if (!withContents) return values
-  return values.concat(values.flatMap((value) => (value instanceof ObjectValue ? value.contents.values : [])))
-}
-
-function hasFunction(values: ValueSet | undefined): boolean {
-  return values?.values.some((value) => value instanceof FunctionValue || value instanceof BuiltInFunction) === true
-}
-
-/** Whether an object is certain to be an array, a Map or the like. */
-function isNative(object: ValueSet | undefined): boolean {
-  const values = object?.values ?? []
-  return values.length > 0 && values.every((value) => value instanceof ObjectValue && value.isNative)
-}
-
-/** Whether the script does not look at the promise that a call returns, or only waits for it in `Promise.all([…])`. */
-function isPromiseUnused(node: AnyNode): boolean {
+/** Returns how JavaScript may call a function without a call in the source: as a getter, a setter or an iterator. */
+function rolesOf(node: AnyNode): string[] {
+  if (isFunction(node) && node.generator) return ['iterator']
   const parent = parentOf(node)
-  // Minifiers join statements into expressions such as `login(), visit()` and `isNew && login()`.
-  if (parent.type === 'SequenceExpression') return parent.expressions.at(-1) !== node || isPromiseUnused(parent)
-  if (parent.type === 'UnaryExpression') return isPromiseUnused(parent)
-  if (parent.type === 'LogicalExpression') return parent.right === node && isPromiseUnused(parent)
-  if (parent.type === 'ConditionalExpression') return parent.test !== node && isPromiseUnused(parent)
-  if (parent.type !== 'ArrayExpression') return parent.type === 'ExpressionStatement'
-  const call = parentOf(parent)
-  if (call.type !== 'CallExpression' || call.callee.type !== 'MemberExpression') return false
-  const { object } = call.callee
-  return object.type === 'Identifier' && object.name === 'Promise'
+  if (parent.type === 'AssignmentExpression' && parent.left.type === 'MemberExpression')
+    return memberName(parent.left) === 'next' ? ['iterator'] : []
+  if (parent.type !== 'Property' && parent.type !== 'MethodDefinition') return []
+  const name = propertyName(parent)
+  if (parent.kind === 'get' || parent.kind === 'set') return [`${parent.kind} ${name}`]
+  if (name === 'next' || parent.computed) return ['iterator']
+  return name === 'get' || name === 'set' ? describedNames(parentOf(parent)).map((one) => `${name} ${one}`) : []
+}
+
+/** Returns the texts in and beside a property descriptor. One of them is usually the name of the property. */
+function describedNames(descriptor: AnyNode): string[] {
+  if (descriptor.type !== 'ObjectExpression') return []
+  const outer = parentOf(descriptor)
+  return [
+    ...descriptor.properties.map((property) =>
+      property.type === 'Property' ? constantText(property.value) : undefined,
+    ),
+    ...(outer.type === 'CallExpression' ? outer.arguments.map(constantText) : []),
+    outer.type === 'Property' ? propertyName(outer) : undefined,
+  ].filter((name) => name !== undefined)
 }

@@ -24,6 +24,7 @@ interface NamedUrl {
   name: string
 }
 
+type Sending = 'request' | 'asyncRequest'
 type Condition = (response: HttpResponse) => boolean
 
 interface SessionOptions extends Params {
@@ -80,11 +81,22 @@ class Session {
     delete this.k6params.tags[name]
   }
 
-  async request(method: string, url: string | NamedUrl, body?: unknown, params?: Params): Promise<HttpResponse> {
+  request(method: string, url: string | NamedUrl, body?: unknown, params?: Params): Promise<HttpResponse> {
+    return this.#send('request', method, url, body, params)
+  }
+
+  async #send(
+    how: Sending,
+    method: string,
+    url: string | NamedUrl,
+    body: unknown,
+    params?: Params,
+  ): Promise<HttpResponse> {
     const merged = merge(this.k6params, params)
     const start = Date.now()
-    const response = await this.#user.use('k6/http').request(method, this.#addressOf(url, merged), body, merged)
-    this.postRequestHook(response, merged, start, Date.now())
+    const response = await this.#user.use('k6/http')[how](method, this.#addressOf(url, merged), body, merged)
+    // The script's own hook may send requests.
+    await Promise.resolve(this.postRequestHook(response, merged, start, Date.now()))
     return response
   }
 
@@ -96,7 +108,7 @@ class Session {
   }
 
   asyncRequest(method: string, url: string | NamedUrl, body?: unknown, params?: Params): Promise<HttpResponse> {
-    return this.request(method, url, body, params)
+    return this.#send('asyncRequest', method, url, body, params)
   }
 
   execute({ method, url, body, params }: PreparedRequest): Promise<HttpResponse> {
@@ -166,12 +178,13 @@ class PreparedRequest {
 
 const METHODS = ['Get', 'Head', 'Post', 'Put', 'Patch', 'Delete', 'Options', 'Connect', 'Trace']
 
-/** `session.get(…)` and `session.asyncGet(…)` are the same function. The compiler adds an `await` to `get`. */
+/** `session.get(…)`, `session.asyncGet(…)` and so on. */
 for (const name of METHODS) {
-  const send = function (this: Session, url: string | NamedUrl, body?: unknown, params?: Params) {
-    return this.request(name.toUpperCase(), url, body, params)
-  }
-  Object.assign(Session.prototype, { [name.toLowerCase()]: send, [`async${name}`]: send })
+  const send = (how: Sending) =>
+    function (this: Session, url: string | NamedUrl, body?: unknown, params?: Params) {
+      return this[how](name.toUpperCase(), url, body, params)
+    }
+  Object.assign(Session.prototype, { [name.toLowerCase()]: send('request'), [`async${name}`]: send('asyncRequest') })
 }
 
 /** `new Get(url, params)` and so on. */

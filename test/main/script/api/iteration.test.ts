@@ -6,7 +6,9 @@ const URL = `'http://a.test/'`
 
 describe('an iteration', () => {
   test('runs blocking calls one at a time', async () => {
-    const { host } = await execute(`await Promise.all([sleep(1), http.get(${URL}), sleep(2)])`)
+    const { host } = await execute(
+      `await Promise.all([() => sleep(1), () => http.get(${URL}), () => sleep(2)].map((call) => Promise.resolve().then(call)))`,
+    )
     expect(host.events).toEqual(['pause 1000', 'end of pause', 'GET http://a.test/', 'pause 2000', 'end of pause'])
   })
 

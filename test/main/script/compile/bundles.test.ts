@@ -1,15 +1,8 @@
 import { fileURLToPath } from 'node:url'
 import { build } from 'vite'
 import { describe, expect, test } from 'vitest'
-import { followValues } from '../../../../src/main/script/compile/flow.ts'
-import { followSkipped } from '../../../../src/main/script/compile/skipped-functions.ts'
-import { loadModules } from '../../../../src/main/script/compile/source-module.ts'
-import { findWaits } from '../../../../src/main/script/compile/waits.ts'
 import { CONSTRUCTS, IMPORTS } from './constructs.ts'
-import { filesOf, runAsWritten, runCompiled, sourceOf } from './run-both-ways.ts'
-
-/** A long line makes a small script count as a bundle. */
-const PADDING = `\n//${'-'.repeat(100_000)}`
+import { runAsWritten, runCompiled } from './run-both-ways.ts'
 
 /** Bundles a script with its packages into one minified CommonJS file. */
 async function bundle(script) {
@@ -32,16 +25,21 @@ async function bundle(script) {
 async function expectSameAsInK6(text) {
   const expected = await runAsWritten(text)
   expect(expected.filter((event) => Array.isArray(event) && event[0] !== 'threw').length).toBeGreaterThan(1)
-  expect(await runCompiled(text + PADDING)).toEqual(expected)
-  expect(await runCompiled(text + PADDING, { analysis: { skipsFunctions: true } })).toEqual(expected)
+  expect(await runCompiled(text)).toEqual(expected)
 }
 
 describe('a minified bundle does the same as in k6:', () => {
   test.each(CONSTRUCTS)('%s', async (_, script) => expectSameAsInK6(await bundle(script)))
 
-  test('with packages that are too large to analyse as a whole', async () => {
+  test('with large packages', async () => {
     const script = `${IMPORTS}; import { z } from 'zod'; import Papa from 'papaparse'
       export default () => console.log(z.number().parse(http.get(BASE).status), Papa.parse('a,b').data)`
+    await expectSameAsInK6(await bundle(script))
+  })
+
+  test('with a function that sends requests and is passed to lodash', async () => {
+    const script = `${IMPORTS}; import _ from 'lodash'; const visit = (i) => http.get(BASE + i).number
+      export default () => console.log(_.times(3, visit), _([1, 2]).map(_.memoize(visit)).sortBy(_.flow(visit, (n) => -n)).value())`
     await expectSameAsInK6(await bundle(script))
   })
 
@@ -71,11 +69,4 @@ describe('a bundle with a table of modules, as webpack writes it,', () => {
     exports.default = () => console.log(texts.format(tools.twice(() => shop.visit(shop.base))[1]))`
 
   test('does the same as in k6', () => expectSameAsInK6(text))
-
-  test('is only analysed where a request can be reached', () => {
-    const modules = loadModules('/script.js', sourceOf(filesOf(text + PADDING)))
-    const values = followValues(modules, new Set(), { skipsFunctions: true })
-    while (followSkipped(values, findWaits(values).functions));
-    expect(values.functions.flatMap(({ node }) => node.id?.name ?? []).sort()).toEqual(['twice', 'visit'])
-  })
 })

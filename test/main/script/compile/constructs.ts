@@ -118,6 +118,36 @@ const BODIES = {
   'comparing without waiting in sort and replace': `
     const prices = new Map([['a', 2], ['b', 1]]), http2 = { get: (x) => http.get(BASE + x) }; http2.get('x')
     console.log(['a', 'b'].sort((a, b) => prices.get(a) - prices.get(b)), 'a-b'.replace(/[ab]/g, (c) => prices.get(c)))`,
+  'a fluent client behind a proxy': `
+    const at = (path) => new Proxy(() => {}, {
+      get: (_, name) => (name === 'push' ? () => http.get(BASE + path) : at(path + '/' + String(name))),
+      apply: (_, __, [id]) => at(path + '/' + id) })
+    const login = () => { sleep(1); return at('in') }
+    console.log(at('').orders(7).push().status, login().me.push().url, group('g', () => login().a.push().url))`,
+  'requests in sort, replace and JSON': `
+    console.log([3, 1, 2].sort((a, b) => http.get(BASE + a + b).status * (a - b)), 'a-b'.replace(/[ab]/g, (c) => http.get(BASE + c).number))
+    console.log(JSON.parse('[1]', (key, value) => (sleep(1), value)), [].map.call('ab', (c) => http.get(BASE + c).number))`,
+  'generators and iterators': `
+    function* pages(n) { try { for (let i = 0; i < n; i++) yield http.get(BASE + i).number } finally { console.log('closed') } }
+    const shop = { *all() { const got = yield* pages(2); yield sleep(got ?? 1) } }
+    outer: for (const a of pages(4)) { for (const b of shop.all()) { console.log(a, b); if (b % 2) continue outer } if (a > 9) break }
+    const [first, second] = pages(9); console.log(first, second, [...shop.all()], Array.from(pages(2)), pages(1).next())
+    let left = 2; const own = { [Symbol.iterator]: () => own, next: () => ({ done: !left--, value: http.get(BASE).number }) }
+    for (const value of own) console.log(value)`,
+  'setters, and getters in descriptors': `
+    const user = { set name(x) { this.id = http.post(BASE, x).number } }
+    Object.defineProperty(user, 'token', { get() { return http.get(BASE).number } })
+    console.log(user.name = 'ada', user.id, user.token)`,
+  'superclasses that send requests': `
+    class A { constructor(x) { this.a = http.get(BASE + x).number } }
+    class B extends A { list = []; constructor() { super(http.get(BASE).number); this.b = this.a + 1 } }
+    function C() { if (!(this instanceof C)) throw new TypeError('no new'); return Reflect.construct(A, ['c'], this.constructor) }
+    function D() { return this.load() } D.prototype.load = function () { this.d = http.get(BASE).number }
+    console.log(new B().b, new C(), new C() instanceof C, new D())`,
+  'names that are declared twice, and results that finally replaces': `
+    function visit(path, $f) { 'use strict'; var path; var next; function next() { return 1 } return http.get(BASE + path + next() + $f + arguments.length).url }
+    function lost() { try { try { return sleep(1), 1 } finally { throw 2 } } catch {} }
+    console.log(visit('a', 'b'), visit.length, lost(), ((/* => */) => ({ n: http.get(BASE).number }))())`,
   'promises and timers': `
     setTimeout(() => { http.get(BASE + 'timer'); http.get(BASE + 'again') }, 5); console.log('first')`,
 }
@@ -139,6 +169,19 @@ const SCRIPTS = {
     export default async function () {
       console.log(await Promise.all([both('a'), both('b')])); ['c', 'd'].forEach(async (path) => { both(path); http.get(BASE + 'end') })
       sleep(1)
+    }`,
+  'async functions that a compiler has turned into generators': `
+    const run = (body) => new Promise((resolve, reject) => {
+      const steps = body(), step = (key) => (given) => { const { done, value } = steps[key](given); done ? resolve(value) : Promise.resolve(value).then(step('next'), step('throw')).catch(reject) }
+      step('next')() })
+    const login = () => run(function* () { const a = http.get(BASE + 'a').number; yield new Promise(setImmediate); return a + http.get(BASE + 'b').number })
+    export default () => run(function* () { const promise = login(); console.log(promise instanceof Promise); console.log(yield promise) })`,
+  'async generators, and promises as results': `
+    async function* pages() { yield http.get(BASE).number; yield; await 1; return sleep(1) }
+    function start() { sleep(1); return http.asyncRequest('GET', BASE) }
+    export default async function () {
+      all: for await (const page of pages()) if (page) console.log(http.get(BASE + page).url); else continue all
+      console.log(await start().then((r) => http.get(BASE + r.number).url))
     }`,
   'classes with methods, getters and static functions': `
     class Api {

@@ -2,6 +2,7 @@ import { compileScript } from '../../../../src/main/script/compile/compile-scrip
 import { printModule } from '../../../../src/main/script/compile/print-module.ts'
 import { prepareScript } from '../../../../src/main/script/compile/run-modules.ts'
 import { loadModules } from '../../../../src/main/script/compile/source-module.ts'
+import { blocking, callScript } from '../../../../src/main/script/waiting/current-wait.ts'
 
 /** Files by name; the script is `/script.js`. Other specifiers are built-in modules. */
 export function sourceOf(files) {
@@ -26,7 +27,7 @@ export function filesOf(script) {
 /** Runs a script as compiled, with functions that return promises. Returns what it did, in order. */
 export function runCompiled(script, options = {}) {
   const entry = options.entry ?? '/script.js'
-  return run(compileScript(entry, sourceOf(filesOf(script)), options.analysis), true, options)
+  return run(compileScript(entry, sourceOf(filesOf(script))), true, options)
 }
 
 /** Runs a script as it is written, with functions that return results at once, as in k6. */
@@ -34,7 +35,7 @@ export function runAsWritten(script, options = {}) {
   const modules = loadModules(options.entry ?? '/script.js', sourceOf(filesOf(script)))
   const builtIn = modules.flatMap(({ imports }) => [...imports.values()].filter((one) => typeof one === 'string'))
   const positions = new Map([...modules, ...new Set(builtIn)].map((module, position) => [module, position]))
-  const waits = { functions: new Set(), calls: new Map(), refused: [], concernedLibraries: [] }
+  const waits = { functions: new Set(), checks: new Set(), callbacks: new Set(), iterated: new Set() }
   return run({ modules: modules.map((module) => printModule(module, waits, positions, new Set())) }, false, options)
 }
 
@@ -45,7 +46,7 @@ async function run(compiled, isAsync, { iterations = 2, seed = 1 }) {
   const step = async (name, ...args) => {
     trace.push(name)
     try {
-      const result = await exports[name]?.(...args)
+      const result = await callScript(() => exports[name]?.(...args))
       await user.idle()
       return result
     } catch (error) {
@@ -64,6 +65,13 @@ async function run(compiled, isAsync, { iterations = 2, seed = 1 }) {
 function createUser(trace, isAsync, seed) {
   let state = seed
   const timers = []
+  const owner = {
+    describe: ({ message }) => message,
+    abort(reason) {
+      trace.push(['aborted'])
+      throw new Error(reason)
+    },
+  }
   /** Results arrive after a random number of turns. */
   const later = async (result) => {
     state = (state * 48271) % 2147483647
@@ -74,14 +82,19 @@ function createUser(trace, isAsync, seed) {
     const number = trace.push([method, String(url), body ?? null])
     const response = { status: url.includes('missing') ? 404 : 200, number, url, body: `${method} ${url}` }
     response.json = (path) => (path === undefined ? { id: number, items: [1, 2, 3] } : `${path}${number}`)
-    response.submitForm = () => (isAsync ? later(() => request('POST', `${url}/form`)) : request('POST', `${url}/form`))
+    response.submitForm = waiting(() => request('POST', `${url}/form`))
     return response
   }
   const waiting =
     (start) =>
     (...args) => {
       const result = start(...args)
-      return isAsync ? later(() => result) : result
+      return isAsync
+        ? blocking(
+            owner,
+            later(() => result),
+          )
+        : result
     }
   const after = (result, next) => (result instanceof Promise ? result.then(next) : next(result))
   const http = { request: waiting(request), url: (parts, ...values) => String.raw({ raw: parts }, ...values) }

@@ -4,6 +4,7 @@ import type { DescribeProto } from '../../../proto/read-proto.ts'
 import { readFields } from '../../../proto/schema.ts'
 import { BYTES, WireWriter } from '../../../proto/wire.ts'
 import type { GrpcChannel, GrpcEnd, GrpcRequest } from '../../host.ts'
+import { blocking } from '../../waiting/current-wait.ts'
 import type { User } from '../user/virtual-user.ts'
 import { callOnce, type UnaryEnd } from './call-once.ts'
 import { loadProtos, loadProtoset, servicesIn } from './load-services.ts'
@@ -64,7 +65,7 @@ export class GrpcClient {
     if (!user.isStarted) throw new Error('A gRPC client can only connect within functions.')
     const { target, reflect: isReflecting, reflectMetadata, ...limits } = readConnectParams(address, params)
     this.close()
-    return user.block(async () => {
+    return this.#block(async () => {
       const channel = await user.host.openChannel(target).catch((error: Error) => {
         throw new Error(`There is no connection to ${target.address}: ${error.message}`, { cause: error })
       })
@@ -79,7 +80,7 @@ export class GrpcClient {
   /** Calls a method and waits for the response. */
   invoke(method: unknown, message: unknown, params?: unknown): Promise<InvokeResponse> {
     const call = this.#prepare(method, message, params)
-    return this.#user.block(call)
+    return this.#block(call)
   }
 
   /** Like {@link invoke}, but does not block the script. */
@@ -98,13 +99,17 @@ export class GrpcClient {
     }
     const message = writePrefix(writer.finish(PREFIX_BYTES))
     const request = this.requestFor(HEALTH_CHECK, { ...UNNAMED, metadata: [], timeoutMs: Infinity })
-    return this.#user.block(async () => {
+    return this.#block(async () => {
       const end = await this.#call(connection.channel, request, message)
       if (end.code !== 0) throw new Error(`The health check failed: ${grpcStatusText(end.code)}: ${end.message}`)
       let status = 0
       readFields(end.response!, { 1: (reader) => (status = reader.varint()) })
       return { status }
     })
+  }
+
+  #block<T>(call: () => Promise<T>): Promise<T> {
+    return blocking(this.#user, this.#user.block(call))
   }
 
   close(): void {

@@ -1,4 +1,5 @@
 import { CookieJar } from '../../../../shared/cookies.ts'
+import { blocking } from '../../waiting/current-wait.ts'
 import { createModule } from '../user/create-module.ts'
 import type { User } from '../user/virtual-user.ts'
 import { NamedUrl } from './address.ts'
@@ -35,11 +36,11 @@ type SendWithoutBody = (user: User, url: unknown, params?: Params) => Promise<Re
 type SendWithBody = (user: User, url: unknown, body?: unknown, params?: Params) => Promise<Response>
 
 function withoutBody(method: string): SendWithoutBody {
-  return (user, url, params) => send(user, true, method, url, null, params)
+  return (user, url, params) => blocking(user, send(user, true, method, url, null, params))
 }
 
 function withBody(method: string): SendWithBody {
-  return (user, url, body, params) => send(user, true, method, url, body, params)
+  return (user, url, body, params) => blocking(user, send(user, true, method, url, body, params))
 }
 
 /** `k6/http`. */
@@ -53,8 +54,12 @@ export const createHttp = createModule<User>(
     del: withBody('DELETE'),
     options: withBody('OPTIONS'),
     request: (user, method: string, url: unknown, body?: unknown, params?: Params) =>
-      send(user, true, method, url, body, params),
-    batch: (user, requests: unknown) => user.block(() => sendBatch(user, requests)),
+      blocking(user, send(user, true, method, url, body, params)),
+    batch: (user, requests: unknown) =>
+      blocking(
+        user,
+        user.block(() => sendBatch(user, requests)),
+      ),
     /** Sends the request without blocking the script. */
     asyncRequest: (user, method: string, url: unknown, body?: unknown, params?: Params) =>
       user.waitFor(send(user, false, method, url, body, params)),

@@ -1,4 +1,5 @@
 import type { ScriptTags } from '../../host.ts'
+import { blocking, expectNoWait } from '../../waiting/current-wait.ts'
 import { createModule } from '../user/create-module.ts'
 import { joinedTags } from '../user/tags.ts'
 import type { User } from '../user/virtual-user.ts'
@@ -10,7 +11,11 @@ const SEPARATOR = '::'
 export const createK6 = createModule<User>({
   check,
   group,
-  sleep: (user, seconds: number) => user.block(() => user.host.pause(Math.max(0, seconds * 1000) || 0)),
+  sleep: (user, seconds: number) =>
+    blocking(
+      user,
+      user.block(() => user.host.pause(Math.max(0, seconds * 1000) || 0)),
+    ),
   fail: (_, reason: unknown) => {
     throw new Error(String(reason))
   },
@@ -28,6 +33,7 @@ function check(
   checks: Record<string, unknown>,
   given?: unknown,
 ): boolean | Promise<boolean> {
+  expectNoWait()
   if (!user.isStarted) throw new Error('check() can only be used within functions.')
   if (typeof checks !== 'object' || checks === null) throw new Error('check() needs an object with checks.')
   const tags = joinedTags(user.tags, given)

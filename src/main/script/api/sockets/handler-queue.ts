@@ -1,3 +1,4 @@
+import { callScript } from '../../waiting/current-wait.ts'
 import { nextTurn, type User } from '../user/virtual-user.ts'
 
 type Handler = () => unknown
@@ -50,7 +51,7 @@ export class HandlerQueue {
       }
       const handler = this.#handlers.shift()
       if (handler !== undefined) {
-        const result = handler()
+        const result = callScript(handler)
         if (result instanceof Promise) await untilIdle(this.#user, result)
       } else if (this.#isClosed) return
       else await new Promise<void>((resolve) => (this.#wake = resolve))
@@ -61,7 +62,7 @@ export class HandlerQueue {
 /** Calls handlers in order. Returns a promise if one of them has to wait. */
 export function callAll(user: User, handlers: readonly Handler[]): Promise<void> | undefined {
   for (const [i, handler] of handlers.entries()) {
-    const result = handler()
+    const result = callScript(handler)
     if (result instanceof Promise) {
       return untilIdle(user, result).then(() => callAll(user, handlers.slice(i + 1)))
     }

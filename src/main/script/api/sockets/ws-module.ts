@@ -1,4 +1,5 @@
 import type { ScriptSocket, ScriptTags, SocketEvents, SocketReply } from '../../host.ts'
+import { blocking } from '../../waiting/current-wait.ts'
 import { errorTextOf } from '../http/failures.ts'
 import { joinedHeaders } from '../http/response.ts'
 import { createModule } from '../user/create-module.ts'
@@ -12,7 +13,9 @@ type Callback = (...args: unknown[]) => unknown
 const GOING_AWAY = 1001
 
 /** `k6/ws`. */
-export const createWs = createModule<User>({ connect: connectAndWait })
+export const createWs = createModule<User>({
+  connect: (user, url: unknown, ...args: unknown[]) => blocking(user, connectAndWait(user, url, ...args)),
+})
 
 /** What `ws.connect()` returns: the response that opened the WebSocket, or refused it. */
 interface ConnectResponse {

@@ -1,3 +1,5 @@
+import { callScript } from '../../waiting/current-wait.ts'
+
 /** The longest delay that Node supports. A timer with a longer one would fire at once. */
 export const MAX_DELAY_MS = 2 ** 31 - 1
 
@@ -48,7 +50,9 @@ export class Timers {
    * are not awaited, so that they cannot delay the next call of `setInterval`.
    */
   async #execute(callback: () => unknown): Promise<void> {
-    const done = new Promise((resolve) => resolve(callback())).catch((error: unknown) => this.#user.fail(error))
+    const done = new Promise((resolve) => resolve(callScript(callback))).catch((error: unknown) =>
+      this.#user.fail(error),
+    )
     await this.#user.untilFree()
     if (this.#user.socketCalls > 0) await done
   }

@@ -2,6 +2,7 @@ import type { CookieJar } from '../../../../shared/cookies.ts'
 import type { ModuleContext } from '../../compile/run-modules.ts'
 import type { IterationEnd, IterationNumbers, ScriptHost, VirtualUser } from '../../host.ts'
 import { RunAborted, type UsedModules, type UserContext } from '../../user-context.ts'
+import { callScript, expectNoWait } from '../../waiting/current-wait.ts'
 import { isExpectedByDefault, type HttpSettings, type StatusTest } from './http-settings.ts'
 import { unwatchUser, watchUser, type WatchedUser } from './watched-users.ts'
 import { describeError } from './script-error.ts'
@@ -173,7 +174,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     let value: unknown
     let error: string | null = null
     try {
-      const returned = execute(argument)
+      const returned = callScript(execute, argument)
       value = returned instanceof Promise ? await returned : returned
       // The function may have called an async function without awaiting it.
       if (!(returned instanceof Promise) || this.shared.usesPromises) await nextTurn()
@@ -291,6 +292,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   }
 
   async waitFor<T>(promise: Promise<T>): Promise<T> {
+    expectNoWait()
     this.hold()
     try {
       return await promise

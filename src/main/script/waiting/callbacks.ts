@@ -1,0 +1,206 @@
+import { callScript, isWaiting } from './current-wait.ts'
+import { runSteps, type Steps } from './frame.ts'
+import { collect, mayWait } from './iterators.ts'
+
+/**
+ * The built-in functions of JavaScript cannot wait for their callbacks, so compiled code calls variants that can:
+ * `list.map(visit)` becomes `$support.awaiting(list).map(visit)`.
+ */
+
+type Callback = (this: unknown, ...args: unknown[]) => unknown
+type Methods = Record<string, Callback>
+type Variant = (self: never, args: unknown[], native: Callback) => Steps
+
+/** By the built-in function that they replace. */
+const VARIANTS = new Map<unknown, Callback>()
+/** The position of the callback, by the name of the method. */
+export const CALLBACK_POSITIONS = new Map<string, number>()
+
+/** Has the methods of {@link CALLBACK_POSITIONS}, and calls their variants on its target. */
+class Forwarder {
+  readonly target: Methods
+
+  constructor(target: unknown) {
+    this.target = target as Methods
+  }
+}
+
+const WITH_FUNCTIONS = new Set<unknown>([Array, Object, Map, JSON])
+
+/** Returns the object on which to call a method. For `forEach.call(…)` and the like, that is the variant itself. */
+export function awaiting(target: unknown, method: string): unknown {
+  if (!CALLBACK_POSITIONS.has(method)) return VARIANTS.get(target) ?? target
+  // Other objects are not touched, because a proxy would notice it.
+  const isBuiltIn =
+    Array.isArray(target) ||
+    typeof target === 'string' ||
+    target instanceof Map ||
+    target instanceof Set ||
+    target instanceof Promise ||
+    target instanceof URLSearchParams ||
+    ArrayBuffer.isView(target) ||
+    WITH_FUNCTIONS.has(target)
+  return isBuiltIn && VARIANTS.has((target as Methods)[method]) ? new Forwarder(target) : target
+}
+
+function register(owner: object, name: string, position: number, variantOf: (native: Callback) => Callback): void {
+  const native = (owner as Methods)[name]
+  if (native === undefined) return
+  VARIANTS.set(native, variantOf(native))
+  CALLBACK_POSITIONS.set(name, position)
+  Reflect.set(Forwarder.prototype, name, function (this: Forwarder, ...args: unknown[]) {
+    return VARIANTS.get(this.target[name])!.apply(this.target, args)
+  })
+}
+
+function add(owner: object, names: string, position: number, variant: Variant = repeating(position)): void {
+  const variantOf = (native: Callback): Callback =>
+    function (...args) {
+      const callsScript = typeof args[position] === 'function' || (variant === from && mayWait(args[0]))
+      return callsScript ? runSteps(variant(this as never, args, native)) : native.apply(this, args)
+    }
+  for (const name of names.split(' ')) register(owner, name, position, variantOf)
+}
+
+const INTERRUPTED = new Error('The callback waits.')
+
+/**
+ * For functions that change nothing before their last callback, such as `sort()` and `replace()`. When the callback
+ * waits, the function is interrupted. It is then started again, and gets the known results without new callbacks.
+ */
+function repeating(position: number): Variant {
+  return function* (self, args, native) {
+    const callback = args[position] as Callback
+    const results: unknown[] = []
+    let next: number
+    args[position] = function (this: unknown, ...given: unknown[]): unknown {
+      if (next === results.length) results[next] = callback.apply(this, given)
+      if (isWaiting()) throw INTERRUPTED
+      return results[next++]
+    }
+    for (;;) {
+      next = 0
+      try {
+        return native.apply(self, args)
+      } catch (error) {
+        if (error !== INTERRUPTED) throw error
+      }
+      results[next] = yield results[next]
+    }
+  }
+}
+
+/** Calls back for each element that is not an empty slot, until `take` returns true. Returns whether it did. */
+function* visit(
+  self: unknown,
+  [callback, that]: unknown[],
+  take: (result: unknown, value: unknown, index: number) => unknown,
+): Steps<boolean> {
+  const list = Object(self) as unknown[]
+  for (let i = 0, { length } = list; i < length; i++) {
+    if (!(i in list)) continue
+    const value = list[i]
+    const result = (callback as Callback).call(that, value, i, list)
+    if (take(isWaiting() ? yield result : result, value, i) === true) return true
+  }
+  return false
+}
+
+/** Subclasses of Array get results of their own class. */
+function emptyLike(list: unknown[]): unknown[] {
+  return Array.isArray(list) && list.constructor !== Array ? list.slice(0, 0) : []
+}
+
+function* map(list: unknown[], args: unknown[]): Steps<unknown[]> {
+  const results = emptyLike(list)
+  const { length = 0 } = list
+  yield* visit(list, args, (result, _, i) => void (results[i] = result))
+  results.length = length
+  return results
+}
+
+function* filter(list: unknown[], args: unknown[]): Steps {
+  const kept = emptyLike(list)
+  yield* visit(list, args, (result, value) => void (result && kept.push(value)))
+  return kept
+}
+
+function* find(list: unknown[], [callback, that]: unknown[], { name }: Callback): Steps {
+  const [fromEnd, wantsIndex] = [name.includes('Last'), name.endsWith('Index')]
+  for (let n = 0, { length } = list; n < length; n++) {
+    const i = fromEnd ? length - 1 - n : n
+    const value = list[i]
+    const result = (callback as Callback).call(that, value, i, list)
+    if (isWaiting() ? yield result : result) return wantsIndex ? i : value
+  }
+  return wantsIndex ? -1 : undefined
+}
+
+function* reduce(self: unknown, args: unknown[], { name }: Callback): Steps {
+  const list = Object(self) as unknown[]
+  const callback = args[0] as Callback
+  let [result, hasResult] = [args[1], args.length > 1]
+  for (let n = 0, { length } = list; n < length; n++) {
+    const i = name === 'reduce' ? n : length - 1 - n
+    if (!(i in list)) continue
+    result = hasResult ? callback(result, list[i], i, list) : list[i]
+    if (isWaiting()) result = yield result
+    hasResult = true
+  }
+  if (!hasResult) throw new TypeError('Reduce of empty array with no initial value')
+  return result
+}
+
+function* from(self: unknown, [source, callback, that]: unknown[], native: Callback): Steps {
+  const list = native.call(self, mayWait(source) ? yield* collect(source, Infinity) : source) as unknown[]
+  if (callback !== undefined)
+    for (let i = 0; i < list.length; i++) list[i] = yield (callback as Callback).call(that, list[i], i)
+  return list
+}
+
+function* groupBy(self: unknown, [source, callback]: unknown[], native: Callback): Steps {
+  const list = yield* collect(source as Iterable<unknown>, Infinity)
+  const keys = yield* map(list, [callback])
+  return native.call(self, list, (_: unknown, i: number) => keys[i])
+}
+
+function* forEachEntry(self: Map<unknown, unknown>, [callback, that]: unknown[]): Steps<void> {
+  for (const [key, value] of self.entries()) yield (callback as Callback).call(that, value, key, self)
+}
+
+/** A promise accepts a callback that waits. This only makes sure that a missed wait in the callback is noticed. */
+function watchingCallbacks(native: Callback): Callback {
+  const watched = (given: unknown): unknown =>
+    typeof given === 'function' ? (value: unknown) => callScript(given as Callback, value) : given
+  return function (first, second) {
+    return native.call(this, watched(first), watched(second))
+  }
+}
+
+const FINDING = 'find findIndex findLast findLastIndex'
+const TYPED_ARRAY = Object.getPrototypeOf(Uint8Array.prototype) as object
+
+for (const owner of [Array.prototype, TYPED_ARRAY]) {
+  add(owner, 'forEach', 0, function* (list, args) {
+    yield* visit(list, args, () => false)
+  })
+  add(owner, 'some', 0, (list, args) => visit(list, args, Boolean))
+  add(owner, 'every', 0, function* (list, args) {
+    return !(yield* visit(list, args, (result) => !result))
+  })
+  add(owner, FINDING, 0, find)
+  add(owner, 'reduce reduceRight', 0, reduce)
+  add(owner, 'sort toSorted', 0)
+}
+add(Array.prototype, 'map', 0, map)
+add(Array.prototype, 'filter', 0, filter)
+add(Array.prototype, 'flatMap', 0, function* (list, args) {
+  return (yield* map(list, args)).flat()
+})
+add(TYPED_ARRAY, 'map filter', 0)
+add(Array, 'from', 1, from)
+add(String.prototype, 'replace replaceAll', 1)
+add(JSON, 'parse stringify', 1)
+for (const owner of [Object, Map]) add(owner, 'groupBy', 1, groupBy)
+for (const { prototype } of [Map, Set, URLSearchParams]) add(prototype, 'forEach', 0, forEachEntry)
+for (const name of ['then', 'catch', 'finally']) register(Promise.prototype, name, 0, watchingCallbacks)
