@@ -89,10 +89,12 @@ class Follower {
     const before = this.#runs
     const views = (await this.#cluster.views()).filter(({ run }) => run.scenarioOf === undefined)
     const next = new Map(
-      views.map((view) => [
-        view.run.id,
-        { view, text: JSON.stringify(view), summary: before.get(view.run.id)?.summary ?? null },
-      ]),
+      views.map((view) => {
+        const known = before.get(view.run.id)
+        // On one machine, this is called after each scenario is saved, and finds the same object for their parent.
+        const text = known?.view === view ? known.text : JSON.stringify(view)
+        return [view.run.id, { view, text, summary: known?.summary ?? null }]
+      }),
     )
     for (const [runId, run] of next)
       if (run.view.run.endedAt !== null && run.summary === null) run.summary = await this.#result(runId)
