@@ -187,13 +187,13 @@ export default () => http.get(__ENV.BASE + __ENV.PATH_OF)
 export const handleSummary = (data) => ({
   stdout: data.metrics.http_reqs.values.count + ' requests',
   'summary.json': JSON.stringify(data.metrics.iterations.values.count),
-  '../outside.txt': 'x',
+  '../../outside.txt': 'x',
 })`,
     })
     const { stdout, stderr, code } = await run('a.js', '-e', 'PATH_OF=/x')
     expect([stdout, code]).toEqual(['3 requests', 0])
     expect(readFileSync(join(folder, 'summary.json'), 'utf8')).toBe('3')
-    expect(stderr).toContain('cannot write ../outside.txt')
+    expect(stderr).toContain('cannot write ../../outside.txt')
   })
 
   const SCENARIOS = `import http from 'k6/http'

@@ -36,6 +36,7 @@ import { startOwnNode, type OwnNodeOptions } from './own-node.ts'
 import { secretsIn, storedIn, storePathOf } from './stored-data.ts'
 import { TemporaryTasks } from './temporary-tasks.ts'
 import type { BaselineResult } from '../../shared/results/verdict/decide-ending.ts'
+import { requireFiles } from './local-scripts.ts'
 
 export interface AppOptions extends OwnNodeOptions {
   /**
@@ -253,6 +254,7 @@ function apiParts(
     data: () =>
       options.memoryStore === true ? null : storedIn(dataDirOf(options.dataDir), storePathOf(options.dataDir)),
     admit: async (spec, allowed) => {
+      requireFiles(spec, mode !== 'local')
       await guard?.(spec, allowed)
       await demo.restart(spec.request.url)
     },

@@ -17,6 +17,7 @@ import type { ClusterState } from '../backend/cluster-state.ts'
 import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { startProblems } from './start-problems.ts'
+import { requireFiles } from './local-scripts.ts'
 
 /** A cluster connection for short CLI commands. It can read data and send commands, but is not a node. */
 export interface ClusterClient {
@@ -50,7 +51,10 @@ export async function connectToCluster(
     tasks,
     live: NOTHING_FOLLOWED,
     thisNode: { id: '', mode: 'redis', address: link.label, namespace: redis.namespace, secured: redis.secret !== '' },
-    admit: async (spec) => guardTargets()(spec, await allowedHosts()),
+    admit: async (spec) => {
+      requireFiles(spec, true)
+      await guardTargets()(spec, await allowedHosts())
+    },
     tryOnce: async (spec) => (await import('../engine/try/try-once.ts')).tryOnce(spec),
     startProblems,
     startAfterSetup: async ({ spec }, _runId, start) => start(withoutStages(spec)),

@@ -1,4 +1,4 @@
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
 import type { ScriptExports } from '../script/api/program.ts'
 import { collectModules } from '../script/load/collect-modules.ts'
@@ -13,6 +13,7 @@ import { divideVariables } from '../script/load/used-variables.ts'
 import { CompileCache } from '../script/load/compile-cache.ts'
 import { rememberCompiled } from '../script/load/compiled-scripts.ts'
 import { withSourceMaps } from '../script/load/source-map-files.ts'
+import { fieldsOfFiles } from './script-files.ts'
 
 /** Init code only declares things, so it needs little time. */
 const INIT_LIMIT_MS = 60_000
@@ -29,6 +30,8 @@ export interface ScriptReading {
   secrets?: Record<string, string>
   /** The source of the script, if it was read already. */
   text?: string | undefined
+  /** The content of the file, if it is an archive of k6. */
+  archive?: Uint8Array | undefined
 }
 
 export interface ReadScript extends ScriptExports {
@@ -40,12 +43,15 @@ export async function readScript(
   path: string,
   options: ScriptReading,
 ): Promise<ReadScript & { local: LocalParts; refused: Problem[] }> {
-  const { folders, file } = foldersOf(path)
+  const archive =
+    options.archive &&
+    (await (await import('../script/load/k6-archive.ts')).readArchive(options.archive, basename(path)))
+  const { folders, file } = archive ?? foldersOf(path)
   const remote = new RemoteModules(join(options.dataDir, 'modules'), fetchWithSystemTrust)
   const cache = cacheOf(options.dataDir, folders.root, file)
   const { script, modules, refused: refusedModules } = await collectModules(file, folders, remote, options.text, cache)
   rememberCompiled({ file, modules }, script)
-  const { named, others: localEnv } = divideVariables(modules, options.environment)
+  const { named, others: localEnv } = divideVariables(modules, { ...archive?.env, ...options.environment })
   const env = { ...named, ...options.env, ...(mentions({ file, modules }, 'k6/secrets') && options.secrets) }
   const {
     exports,
@@ -61,14 +67,16 @@ export async function readScript(
   for (const [name, value] of Object.entries(localEnv)) if (variables.includes(name)) env[name] ??= value
   const files = withSourceMaps(opened, modules, folders)
   const withheld = Object.keys(localEnv).filter((name) => !Object.hasOwn(env, name))
+  const ofFiles = fieldsOfFiles(files)
   return {
     ...exports,
-    local: { env: localEnv, project: folders.project },
+    options: archive?.options ?? exports.options,
+    local: { env: localEnv, project: folders.project, files: ofFiles.withheldFiles === undefined ? undefined : files },
     refused: [...refusedModules, ...refused],
     script: {
       file,
       modules,
-      ...(Object.keys(files).length === 0 ? {} : { files: inBase64(files) }),
+      ...ofFiles,
       ...(Object.keys(env).length === 0 ? {} : { env }),
       ...(withheld.length === 0 ? {} : { withheldEnv: withheldNames(withheld) }),
     },
@@ -82,13 +90,4 @@ export async function readScript(
 function cacheOf(dataDir: string, root: string, file: string): CompileCache | undefined {
   if (import.meta.url.endsWith('.ts')) return undefined
   return new CompileCache(join(dataDir, 'compiled'), [import.meta.url, process.version, root, file])
-}
-
-function inBase64(files: Record<string, Uint8Array>): Record<string, string> {
-  return Object.fromEntries(
-    Object.entries(files).map(([path, bytes]) => [
-      path,
-      Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64'),
-    ]),
-  )
 }

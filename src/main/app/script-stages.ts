@@ -187,7 +187,7 @@ function dataOf({ script: { setupData } }: ScriptTask): unknown {
 }
 
 function limitOf(name: Stage, options: Record<string, unknown> = {}): number {
-  if (name === 'handleSummary') return SUMMARY_LIMIT_MS
+  const usual = name === 'handleSummary' ? SUMMARY_LIMIT_MS : STAGE_LIMIT_MS
   const written = options[`${name}Timeout`]
-  return (typeof written === 'number' ? written : parseDuration(String(written))) ?? STAGE_LIMIT_MS
+  return (typeof written === 'number' ? written : parseDuration(String(written))) ?? usual
 }

@@ -6,7 +6,7 @@ export function hashOf(text: string): string {
 }
 
 /** More than the largest task can contain. */
-const MAX_CHARACTERS = 2 ** 25
+const MAX_CHARACTERS = 2 ** 26
 
 /** A cache of the texts used last, by hash, because a run asks for the same ones repeatedly. */
 export class RecentTexts {

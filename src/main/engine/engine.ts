@@ -78,6 +78,7 @@ export function createThreadEngine(
   return {
     async prepare(plan, onNote) {
       const spec = await complete(withScopeOfRequest(plan.spec))
+      if (spec.script?.localFiles !== undefined) (await import('../script/load/share-files.ts')).shareFiles(spec.script)
       const lanes = await lanesOf(spec)
       const [data, tokens] = [await dataOf(spec, onNote), await tokensOf(spec, plan.requestLog)]
       const run = new ThreadedRun(

@@ -65,7 +65,8 @@ const PASSED_ON = [
   'WINDIR',
 ]
 
-const HEAP_MB = 512
+/** Enough to parse the largest files that a script may open. */
+const HEAP_MB = 2048
 /** Enough for the last lines that Node writes before it fails. */
 const MAX_OUTPUT_CHARS = 16_384
 

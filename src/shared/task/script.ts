@@ -6,6 +6,10 @@ export interface ScriptSpec {
   modules: Record<string, string>
   /** Files that the script opens, in base64, by path. */
   files?: Record<string, string>
+  /** Instead of `files`, if these are too large for a task: their hash. */
+  withheldFiles?: string
+  /** The contents of these files. Set in the same way as `localEnv`. */
+  localFiles?: Record<string, Uint8Array>
   /** Values of `__ENV`. */
   env?: Record<string, string>
   /**
@@ -70,7 +74,11 @@ export function scenarioOptions(script: ScriptSpec): Record<string, unknown> {
 /** The placeholder HTTP method in tasks and results of scripts, see `scriptRequest`. */
 export const SCRIPT_METHOD = 'SCRIPT'
 
+/** Limit for the number of modules, of files and of variables in a task. */
+export const MAX_SCRIPT_ENTRIES = 1000
 /** Limit for all files that a script opens. */
+export const MAX_LOCAL_FILE_BYTES: number = 200 * 1024 * 1024
+/** Up to this total size, the files are part of the task. */
 export const MAX_FILE_BYTES: number = 6 * 1024 * 1024
 /** Limit for all `sharedArrays` of a script together. */
 export const MAX_ARRAYS_CHARACTERS: number = 4 * 1024 * 1024

@@ -101,9 +101,9 @@ describe('parseTaskSpec with scenarios', () => {
     ['a name with a space before it', { scenarios: { ' a': plain } }, 'scenarios[" a"]', 'not a valid scenario name'],
     [
       'too many',
-      { scenarios: Object.fromEntries(Array.from({ length: 21 }, (_, i) => [`s${i}`, plain])) },
+      { scenarios: Object.fromEntries(Array.from({ length: 101 }, (_, i) => [`s${i}`, plain])) },
       'scenarios',
-      'The task has 21 scenarios; at most 20 are allowed.',
+      'The task has 101 scenarios; at most 100 are allowed.',
     ],
     ['a load of the task', { load: { ...load, rate: 1 }, scenarios: { a: plain } }, 'load', 'Write the load in each'],
     ['an unused request', { request: { url: 'http://127.0.0.1/' }, scenarios: { a: plain } }, 'request', 'no effect'],
@@ -113,9 +113,9 @@ describe('parseTaskSpec with scenarios', () => {
     expect(problems[path]).toContain(text)
   })
 
-  it('accepts 20 scenarios', () => {
-    const scenarios = Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`s${i}`, plain]))
-    expect(Object.keys(requireTaskSpec({ scenarios }).scenarios)).toHaveLength(20)
+  it('accepts 100 scenarios', () => {
+    const scenarios = Object.fromEntries(Array.from({ length: 100 }, (_, i) => [`s${i}`, plain]))
+    expect(Object.keys(requireTaskSpec({ scenarios }).scenarios)).toHaveLength(100)
   })
 
   it('accepts startAfter only in a scenario', () => {

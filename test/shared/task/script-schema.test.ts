@@ -75,9 +75,9 @@ describe('a task with a script', () => {
     ['data of setup() that is not JSON', { ...script, setupData: '{' }, 'script.setupData', 'must return JSON'],
     [
       'modules that are too large',
-      { ...script, modules: { 'checkout.js': 'x'.repeat(4_194_305) } },
+      { ...script, modules: { 'checkout.js': 'x'.repeat(20 * 2 ** 20 + 1) } },
       'script.modules',
-      'add up to more than 4 MiB',
+      'add up to more than 20 MiB',
     ],
     ['files that are too large', { ...script, files: { a: 'AAAA'.repeat(2_097_153) } }, 'script.files', 'than 6 MiB'],
     ['a long value', { ...script, env: { A: 'x'.repeat(65_537) } }, 'script.env.A', 'longer than 65,536 characters'],

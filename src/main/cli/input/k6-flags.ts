@@ -65,6 +65,9 @@ export const K6_SETTINGS: readonly K6Setting[] = [
     flags: '--no-vu-connection-reuse',
     variable: 'K6_NO_VU_CONNECTION_REUSE',
   },
+  { name: 'once', kind: 'switch', flags: '--once' },
+  { name: 'features', kind: 'list', flags: '--features', variable: 'K6_FEATURES' },
+  { name: 'handleSummaryTimeout', kind: 'text', variable: 'K6_HANDLE_SUMMARY_TIMEOUT' },
   { name: 'setupTimeout', kind: 'text', variable: 'K6_SETUP_TIMEOUT' },
   { name: 'summaryMode', kind: 'text', flags: '--summary-mode', variable: 'K6_SUMMARY_MODE' },
   { name: 'summaryTimeUnit', kind: 'text', flags: '--summary-time-unit', variable: 'K6_SUMMARY_TIME_UNIT' },
@@ -77,6 +80,14 @@ export const K6_SETTINGS: readonly K6Setting[] = [
   { name: 'consoleOutput', kind: 'text', flags: '--console-output', variable: 'K6_CONSOLE_OUTPUT' },
   { name: 'logFormat', kind: 'text', flags: '--log-format', variable: 'K6_LOG_FORMAT' },
   { name: 'logOutput', kind: 'text', flags: '--log-output', variable: 'K6_LOG_OUTPUT' },
+  { name: 'logNsTimestamps', kind: 'switch', flags: '--log-ns-timestamps', ignored: 'warning' },
+  {
+    name: 'newMachineReadableSummary',
+    kind: 'switch',
+    flags: '--new-machine-readable-summary',
+    variable: 'K6_NEW_MACHINE_READABLE_SUMMARY',
+    ignored: 'warning',
+  },
   { name: 'noUsageReport', kind: 'switch', flags: '--no-usage-report', ignored: 'silently' },
   { name: 'out', kind: 'text', variable: 'K6_OUT' },
   { name: 'secretSource', kind: 'text', flags: '--secret-source', variable: 'K6_SECRET_SOURCE' },
@@ -127,7 +138,7 @@ export function withK6Arguments(argv: readonly string[], env: NodeJS.ProcessEnv)
 }
 
 function isScriptPath(word: string): boolean {
-  return word === '-' || (isScriptName(word) && !/^-|=|:\/\//.test(word))
+  return word === '-' || ((isScriptName(word) || /\.tar$/i.test(word)) && !/^-|=|:\/\//.test(word))
 }
 
 /** `-q` and `-c` are followed by a number in Stampede. In k6, they are short for `--quiet` and `--config`. */

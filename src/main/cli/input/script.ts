@@ -1,8 +1,7 @@
 import { basename } from 'node:path'
-import { AppError, type Problem } from '../../../shared/errors.ts'
+import type { Problem } from '../../../shared/errors.ts'
 import { isRecord } from '../../../shared/records.ts'
 import { translate } from '../../../shared/locales/translate.ts'
-import { didYouMean } from '../../../shared/suggest.ts'
 import { readScript } from '../../app/read-script.ts'
 import { checkOptions, taskOfScript } from '../../app/script-task.ts'
 import { dataDirOf } from '../../config/sources.ts'
@@ -17,6 +16,7 @@ import {
   envOf,
   mapParts,
   parsePairs,
+  SCRIPT_ARCHIVE,
   SCRIPT_TEXT,
   type Fields,
   type RawTask,
@@ -24,6 +24,8 @@ import {
 } from './task-source.ts'
 import { keepLocalParts } from '../../app/local-scripts.ts'
 import { readSecretSources } from './secret-sources.ts'
+import { readBytes } from './named-files.ts'
+import { knownScenario, withChosenScenarios, withOneIteration } from './script-selection.ts'
 
 /**
  * Reads the k6 script that a task names. Its options become the load, thresholds and connection settings, unless the
@@ -46,6 +48,7 @@ export async function readScriptTask(
     process: entries.process,
     dataDir: dataDirOf(flags.dataDir),
     text: task[SCRIPT_TEXT],
+    archive: task[SCRIPT_ARCHIVE] ?? (/\.tar$/i.test(path) ? await readBytes(path, 'script') : undefined),
     env: { ...given, ...(server === null ? {} : { TARGET: serverText(server) }) },
     secrets: await readSecretSources(flags.k6?.['secretSource'] ?? [process.env['K6_SECRET_SOURCE'] || []].flat()),
     environment: settings.values['includeSystemEnvVars'] === false ? {} : process.env,
@@ -53,14 +56,13 @@ export async function readScriptTask(
   checkOptions(written)
   const placed = server === null ? null : moveScript(written.script, server)
   const combined = await combinedOptions(written, settings, notes)
-  const replaced = withLoadOf(withLoadVariables(flags, combined, process.env), combined)
-  const options = withFlaggedOptions(combined, replaced, flags.tag)
+  const { options, ...replaced } = applyFlags(combined, flags, settings.values, task, notes)
   const onServer = <T>(values: T): T => placed?.movedValues(values) ?? values
   const read = { ...written, options: onServer(options), script: placed?.script ?? written.script }
   keepLocalParts(read.script, written.local)
   notes.push(...written.refused)
   const scenarios = isRecord(task['scenarios']) ? task['scenarios'] : null
-  const scenario = scenarios === null ? knownScenario(read.options, flags.scenario) : undefined
+  const scenario = scenarios === null ? knownScenario(read.options, replaced.flags.scenario) : undefined
   const hasSeveral = scenario === undefined && Object.keys(Object(read.options['scenarios']) as object).length > 1
   const { task: raw, notes: found } = taskOfScript(read, {
     name: basename(path),
@@ -77,6 +79,28 @@ export async function readScriptTask(
     flags: settings.values['insecureSkipTLSVerify'] === true ? { ...replaced.flags, insecure: true } : replaced.flags,
     moved: placed?.moved ?? null,
   }
+}
+
+/** Applies the flags that choose scenarios, and set the load and the tags. */
+function applyFlags(
+  written: Fields,
+  flags: RunFlags,
+  settings: Fields,
+  task: RawTask,
+  notes: Problem[],
+): FlaggedLoad & { options: Fields } {
+  const isOnce = settings['once'] === true
+  const all = isOnce ? withOneIteration(written, flags, task) : written
+  const chosen = task['scenarios'] === undefined ? withChosenScenarios(all, flags, notes) : { options: all, flags }
+  // Flags take precedence over variables such as K6_DURATION.
+  const variables = isOnce || chosen.flags !== flags ? {} : process.env
+  const replaced = withLoadOf(withLoadVariables(chosen.flags, chosen.options, variables), chosen.options)
+  const options = withFlaggedOptions(chosen.options, replaced, flags.tag)
+  for (const feature of (settings['features'] ?? []) as string[])
+    if (feature === 'merge-run-tags')
+      options['tags'] = { ...Object(written['tags']), ...Object(options['tags']) } as Fields
+    else notes.push({ path: feature, message: 'This experimental feature of k6 has no effect here.' })
+  return { ...replaced, options }
 }
 
 function withoutThresholds({ thresholds: _, ...others }: Fields): Fields {
@@ -154,14 +178,4 @@ function withFlaggedOptions(written: Fields, { load, flags, firstUsers }: Flagge
     stages: first && stages,
   })
   return options
-}
-
-/** Throws AppError `bad-input` if the script has no scenario with this name. */
-function knownScenario({ scenarios }: Fields, name: string | undefined): string | undefined {
-  const known = isRecord(scenarios) ? Object.keys(scenarios) : []
-  if (name !== undefined && !known.includes(name))
-    throw new AppError('bad-input', `The script has no scenario ${name}.`, {
-      hint: known.length === 0 ? 'Remove --scenario, because the script has no scenarios.' : didYouMean(name, known),
-    })
-  return name
 }

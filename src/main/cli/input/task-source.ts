@@ -23,11 +23,13 @@ export type Fields = Record<string, unknown>
 
 /** A symbol, so that a task file cannot set it. */
 export const SCRIPT_TEXT = Symbol('text of the script')
+export const SCRIPT_ARCHIVE = Symbol('archive of the script')
 
 /** A task before it is validated. */
 export interface RawTask extends Fields {
   /** The source of the file that `script` names, if it was read already. */
   [SCRIPT_TEXT]?: string
+  [SCRIPT_ARCHIVE]?: Uint8Array
   load?: unknown
   request?: unknown
   auth?: unknown
@@ -150,7 +152,7 @@ export function isScript(target: string): boolean {
 }
 
 function looksLikeFile(target: string): boolean {
-  return /\.(ya?ml|json|jmx|har)$/i.test(target) && !/^[a-z]+:\/\//i.test(target)
+  return /\.(ya?ml|json|jmx|har|tar)$/i.test(target) && !/^[a-z]+:\/\//i.test(target)
     ? true
     : existsSync(target) && !target.includes('://')
 }
@@ -178,6 +180,12 @@ export function savedText(bytes: Uint8Array, source: string, notes: Problem[]): 
  */
 async function taskIn(bytes: Uint8Array, source: string, flags: RunFlags, notes: Problem[]): Promise<RawTask> {
   const name = source === '-' ? 'standard input' : source
+  if (isTar(bytes))
+    return withOwnFlags(
+      { script: source === '-' ? 'stdin.tar' : resolve(source), [SCRIPT_ARCHIVE]: bytes },
+      `${name} is an archive of k6`,
+      flags,
+    )
   const content = isPacked(bytes)
     ? await textOfFile(new Blob([bytes as BlobPart]), basename(name), MAX_OF_RECORDING)
     : savedText(bytes, name, notes)
@@ -190,6 +198,10 @@ async function taskIn(bytes: Uint8Array, source: string, flags: RunFlags, notes:
     return readPlan(content, source, { ...flags, config: flags.k6?.['config']?.at(-1) }, notes)
   }
   return withOwnFlags(await parseText(content, name), `${name} is a task`, flags)
+}
+
+function isTar(bytes: Uint8Array): boolean {
+  return ['ustar\u000000', 'ustar  \u0000'].includes(String.fromCodePoint(...bytes.subarray(257, 265)))
 }
 
 async function parseText(content: string, source: string): Promise<RawTask> {

@@ -3,7 +3,7 @@ import { mapText } from '../../../shared/messages/message.ts'
 import type { MetricTally, Tally } from '../../../shared/results/sample.ts'
 import type { Summary } from '../../../shared/results/summary.ts'
 import { FAILED_REQUESTS } from '../../../shared/task/thresholds/k6-metrics.ts'
-import type { ScriptSpec } from '../../../shared/task/script.ts'
+import { MAX_LOCAL_FILE_BYTES, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { createProgram, type CallEnd, type ScriptExports } from '../../script/api/program.ts'
 import type { CompiledScript } from '../../script/compile/compiled-script.ts'
@@ -53,9 +53,11 @@ export async function inspectScript(
   const scrub = scrubberOfScript({ env, localEnv, modules })
   const files: Record<string, Uint8Array> = {}
   const refused = new Map<string, Problem>()
+  let room = MAX_LOCAL_FILE_BYTES
   const readFile = (path: string): Uint8Array => {
     try {
-      return (files[path] ??= readScriptFile(folders, path))
+      if (!Object.hasOwn(files, path)) room -= (files[path] = readScriptFile(folders, path, room)).length
+      return files[path]!
     } catch (error) {
       if (error instanceof RefusedRead) refused.set(path, problem('open()', scrub(error.message)))
       throw error

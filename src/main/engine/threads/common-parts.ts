@@ -4,7 +4,13 @@ import type { CompiledScript } from '../../script/compile/compiled-script.ts'
 
 type Plan = { spec: TaskSpec; script?: CompiledScript }
 
-const COMMON: readonly string[] = ['modules', 'files', 'setupData', 'sharedArrays'] satisfies (keyof ScriptSpec)[]
+const COMMON: readonly string[] = [
+  'modules',
+  'files',
+  'localFiles',
+  'setupData',
+  'sharedArrays',
+] satisfies (keyof ScriptSpec)[]
 
 /**
  * The large parts of a script are the same in all scenarios of a run. A process or thread gets them with its first plan

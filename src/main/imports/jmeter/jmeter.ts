@@ -22,13 +22,13 @@ import { plainScript } from './scripts.ts'
 import { preparesOthers, sharePassed } from './sharing.ts'
 import { PlanValues } from './values.ts'
 import { readXml } from './xml.ts'
+import { MAX_SCENARIOS } from '../../../shared/task/schema/scenario-schema.ts'
 
 /**
  * Converts a test plan of JMeter (.jmx). Each thread group becomes a task, or a scenario if there are several. Elements
  * without an equivalent are reported and left out.
  */
 
-const MAX_SCENARIOS = 20
 const PROPERTY_FILES = ['jmeter.properties', 'user.properties', 'test.properties']
 /** Maximum number of characters read from a text or properties file. */
 const MAX_TEXT = 1_048_576

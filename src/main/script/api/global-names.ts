@@ -30,7 +30,7 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
     const place = resolvePath(file, String(path))
     return mode === 'b'
       ? cached(buffers, place, () => new Uint8Array(source.readFile(place)).buffer)
-      : cached(texts, place, () => Buffer.from(source.readFile(place)).toString())
+      : cached(texts, place, () => new TextDecoder('utf-8', { ignoreBOM: true }).decode(source.readFile(place)))
   }
   const createEnv = envFactory(source)
   const timer =

@@ -30,7 +30,9 @@ export async function collectModules(
   const read = (module: string): string => {
     if (module === file && text !== undefined) return text
     try {
-      return isRemote(module) ? remote.read(module) : textOf(readScriptFile(folders, module))
+      return isRemote(module) && folders.archive === undefined
+        ? remote.read(module)
+        : textOf(readScriptFile(folders, module))
     } catch (error) {
       if (error instanceof RefusedRead) refusals.set(module, problem('require()', error.message))
       throw error

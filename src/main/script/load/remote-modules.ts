@@ -47,7 +47,7 @@ export class RemoteModules {
       if (!response.ok) return { problem: `${url} cannot be loaded: the server responds with ${response.status}.` }
       if (/^text\/html\b/i.test(response.headers.get('content-type') ?? ''))
         return { problem: `${url} is a web page, not a module.` }
-      if (text.length > MAX_MODULE_CHARACTERS) return { problem: `${url} is larger than 4 MiB.` }
+      if (text.length > MAX_MODULE_CHARACTERS) return { problem: `${url} is larger than 20 MiB.` }
       await keep(place, text)
       return { text }
     } catch (error) {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
-import { dirname, extname, relative, resolve, sep } from 'node:path'
-import { MAX_FILE_BYTES } from '../../../shared/task/script.ts'
+import { dirname, extname, posix, relative, resolve, sep } from 'node:path'
+import { MAX_LOCAL_FILE_BYTES } from '../../../shared/task/script.ts'
 import { containsHome, isWithin, PRIVATE_ENTRY, projectOf, realPathOf } from './project-folder.ts'
 
 /** Where the files of a script are. Plain data, so that it can be sent to another process. */
@@ -12,6 +12,8 @@ export interface ScriptFolders {
   readable: string[]
   project: string | null
   home: string
+  /** The entries of an archive of k6, which replace the disk and the web. */
+  archive?: Map<string, Uint8Array>
 }
 
 /** A file that k6 would read. The user must be told, even if the script catches the error. */
@@ -56,8 +58,23 @@ function throughFolder(folder: string, path: string): string {
 /**
  * Reads a file of the script. The message of the error says why it cannot be read.
  * @param file its path with `/`: relative to the root, or absolute.
+ * @param room how many more bytes the script may read.
  */
-export function readScriptFile({ root, readable, home }: ScriptFolders, file: string): Buffer {
+export function readScriptFile(
+  { root, readable, home, archive }: ScriptFolders,
+  file: string,
+  room = MAX_LOCAL_FILE_BYTES,
+): Buffer {
+  const checkSize = (size: number): void => {
+    if (size > room)
+      throw new RefusedRead(`With ${file}, the files of the script are larger than 200 MiB. Keep only what it needs.`)
+  }
+  if (archive !== undefined) {
+    const bytes = archive.get(entryName(root, file))
+    if (bytes === undefined) throw new Error(`There is no file ${file} in the archive.`)
+    checkSize(bytes.length)
+    return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
+  }
   const path = resolve(root, file)
   const around = readable.filter((folder) => isWithin(path, folder))
   if (around.length === 0)
@@ -77,7 +94,7 @@ export function readScriptFile({ root, readable, home }: ScriptFolders, file: st
     throw new RefusedRead(`${file} belongs to the operating system. Scripts cannot read it.`)
   const size = statSync(path, { throwIfNoEntry: false })?.size
   if (size === undefined) throw new Error(`There is no file ${file}.${suggestion(path)}`)
-  if (size > MAX_FILE_BYTES) throw new RefusedRead(`${file} is larger than 6 MiB. Keep only what the script needs.`)
+  checkSize(size)
   return readFileSync(path)
 }
 
@@ -85,4 +102,11 @@ export function readScriptFile({ root, readable, home }: ScriptFolders, file: st
 function suggestion(path: string): string {
   const missing = extname(path) === '' ? ['.js', '.ts'].find((extension) => existsSync(path + extension)) : undefined
   return missing === undefined ? '' : ` Add the extension ${missing}.`
+}
+
+/** The name of a file or URL in an archive. There, `C:` is the folder `/C`, and every user is called `nobody`. */
+export function entryName(root: string, file: string): string {
+  if (file.startsWith('https://')) return file.replace('://', '/')
+  const path = posix.resolve(root, file.replace(/^\/?([a-z]):/i, '/$1'))
+  return `file${path.replace(/(?<=^(?:\/[a-z])?\/(?:home|Users|Documents and Settings)\/)[^/]+/i, 'nobody')}`
 }

@@ -6,6 +6,7 @@ import type { TaskSpec } from '../../../shared/task/task.ts'
 import { createProgram, type ProgramInput, type ScriptProgram } from '../api/program.ts'
 import type { CompiledScript } from '../compile/compiled-script.ts'
 import type { ScriptHost } from '../host.ts'
+import { msg as scriptMsg } from '../../../shared/messages/en/script.ts'
 
 /**
  * Prepares the script of a task for the virtual users of a thread. Throws AppError `bad-input` if its init code fails.
@@ -18,10 +19,10 @@ export async function programOf(
   log: ScriptHost['log'],
   data?: ProgramInput['data'],
 ): Promise<ScriptProgram> {
-  const { files = {}, env = {}, exec, setupData, sharedArrays = {}, options, scenario } = task.script
+  const { env = {}, exec, setupData, sharedArrays = {}, options, scenario } = task.script
   const timeoutMs = parseDuration(task.transport.timeout)
   const input: Omit<ProgramInput, 'options'> = {
-    readFile: (path) => Buffer.from(entryOf(files, path), 'base64'),
+    readFile: fileReader(task.script),
     env,
     localEnv: task.script.localEnv,
     withheldEnv: task.script.withheldEnv,
@@ -39,8 +40,15 @@ export async function programOf(
   return createProgram(script, { ...input, options: options ?? (await exported()) })
 }
 
+/** Returns a function that reads the files of a task. Throws AppError `bad-input` if this machine does not have them. */
+export function fileReader({ files = {}, localFiles, withheldFiles }: ScriptSpec): ProgramInput['readFile'] {
+  if (localFiles !== undefined) return (path) => entryOf(localFiles, path)
+  if (withheldFiles === undefined) return (path) => Buffer.from(entryOf(files, path), 'base64')
+  throw new AppError('bad-input', scriptMsg('script.filesWithheld'), { hint: scriptMsg('script.runAlone') })
+}
+
 /** A module or a file of a task. Throws AppError `bad-input` if the task does not have it. */
-export function entryOf(texts: Record<string, string>, path: string): string {
+export function entryOf<T>(texts: Record<string, T>, path: string): T {
   const text = Object.hasOwn(texts, path) ? texts[path] : undefined
   if (text === undefined) throw new AppError('bad-input', msg('script.fileUnknown', { path }))
   return text

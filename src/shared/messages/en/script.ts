@@ -13,6 +13,11 @@ export const script = {
     'The file {file} is missing. Drop it together with the script, or use stampede run on the command line.',
   'script.variablesSent':
     'The script copies __ENV or computes names of variables. Other machines get only these: {names}. Pass others with -e NAME=value.',
+  'script.filesWithheld':
+    'The script opens more than 6 MiB or 1,000 files, so its files are neither stored with the task nor sent to a cluster.',
+  'script.runAlone': 'Run the script file with stampede run on one machine, or make its files smaller.',
+  'script.archiveInvalid': '{file} is damaged, or is not an archive of k6.',
+  'script.createArchive': 'Create one with: k6 archive script.js',
   'script.stageFailed': '{name}() failed: {reason}',
   'script.needsNode': 'The script has a setup() or teardown(), which this command cannot execute.',
   'script.startElsewhere': 'Start the task in the console, or run the script with stampede run.',

@@ -292,7 +292,7 @@ export const task = {
   'script.setupDataInvalid': 'setup() must return JSON of at most 1 MiB.',
   'script.tooMany': '{name} has more than {most} entries.',
   'script.fileBase64': 'Write the contents of the file in base64.',
-  'script.modulesTooLarge': 'The script and its modules add up to more than 4 MiB.',
+  'script.modulesTooLarge': 'The script and its modules add up to more than 20 MiB.',
   'script.importLess': 'Import only what the script needs.',
   'script.filesTooLarge': 'The files that the script opens add up to more than 6 MiB.',
   'script.openLess': 'Open smaller files, for example only the rows and columns that the script needs.',

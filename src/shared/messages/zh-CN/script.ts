@@ -10,6 +10,10 @@ export const script: Record<keyof typeof english, string> = {
   'script.notGiven': '缺少文件{file}。请将它与脚本一起拖入，或在命令行使用 stampede run。',
   'script.variablesSent':
     '脚本会复制 __ENV 或动态计算变量名。其他机器只会收到这些变量：{names}。其余变量请用 -e NAME=value 传入。',
+  'script.filesWithheld': '脚本打开的文件超过 6 MiB 或 1,000 个，因此这些文件不会随任务保存，也不会发送到集群。',
+  'script.runAlone': '请在单台机器上用 stampede run 运行脚本文件，或缩小这些文件。',
+  'script.archiveInvalid': '{file} 已损坏，或不是 k6 归档文件。',
+  'script.createArchive': '可用此命令创建：k6 archive script.js',
   'script.stageFailed': '{name}() 失败：{reason}',
   'script.needsNode': '脚本包含 setup() 或 teardown()，此命令无法执行它们。',
   'script.startElsewhere': '请在控制台启动该任务，或用 stampede run 运行脚本。',

@@ -285,7 +285,7 @@ export const task: Record<keyof typeof english, string> = {
   'script.setupDataInvalid': 'setup() 的数据不是不超过 1 MiB 的 JSON。',
   'script.tooMany': '{name} 超过 {most} 项。',
   'script.fileBase64': '请以 base64 填写文件内容。',
-  'script.modulesTooLarge': '脚本及其模块合计超过 4 MiB。',
+  'script.modulesTooLarge': '脚本及其模块合计超过 20 MiB。',
   'script.importLess': '请只导入脚本需要的内容。',
   'script.filesTooLarge': '脚本打开的文件合计超过 6 MiB。',
   'script.openLess': '请打开更小的文件，例如只保留脚本需要的行和列。',

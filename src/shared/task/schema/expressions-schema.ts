@@ -9,7 +9,8 @@ import type { Refuse } from './task-fields.ts'
 
 /** Reads the lists of expressions in a task: checks and thresholds. */
 
-const MAX_EXPRESSIONS = 100
+const MAX_CHECKS = 100
+const MAX_THRESHOLDS = 1000
 /**
  * Patterns for the JSON Schema. They test only the first word of a check and the general form of a threshold; the
  * parsers do the rest.
@@ -19,6 +20,7 @@ const THRESHOLD = String.raw`^\s*(("[^"]+"|'[^']+'|[^\s:"'<>={}][^:"'<>={}]*(\{[
 
 export const checkList = expressions(
   readCheck,
+  MAX_CHECKS,
   { type: 'string', pattern: CHECK },
   'What a single answer must be like to count as good. Without one on the status, status < 400 holds.',
   [
@@ -35,6 +37,7 @@ export const checkList = expressions(
 )
 export const thresholdList = expressions(
   readThreshold,
+  MAX_THRESHOLDS,
   {
     type: ['string', 'object'],
     pattern: THRESHOLD,
@@ -48,13 +51,14 @@ export const thresholdList = expressions(
 
 function expressions(
   read: (value: unknown, refuse: Refuse) => string | undefined,
+  most: number,
   schema: z.GlobalMeta,
   description: string,
   examples: string[],
 ) {
   return z
     .array(field(read, { ...schema, examples }))
-    .max(MAX_EXPRESSIONS)
+    .max(most)
     .meta({ description })
     .optional()
 }

@@ -15,7 +15,7 @@ import { defined, isRecord } from '../../records.ts'
  * with the fields that it shares with the others. Problems are reported where the field was written.
  */
 
-const MAX_SCENARIOS = 20
+export const MAX_SCENARIOS = 100
 const NAME_CHARACTERS = 100
 
 export const scenarioObject = z.strictObject({

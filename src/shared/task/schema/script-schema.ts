@@ -3,28 +3,25 @@ import { problem, type Problem } from '../../errors.ts'
 import { z } from 'zod'
 import type { Text } from '../../messages/message.ts'
 import { show } from '../../suggest.ts'
-import { MAX_FILE_BYTES, SCRIPT_METHOD, type ScriptSpec } from '../script.ts'
+import { MAX_FILE_BYTES, MAX_SCRIPT_ENTRIES, SCRIPT_METHOD, type ScriptSpec } from '../script.ts'
 import type { RequestSpec } from '../task.ts'
 import { field, type Refuse } from './task-fields.ts'
 import { isRecord } from '../../records.ts'
 
 /** Reads the `script` of a task: a script in the language of k6, with its modules and files. */
 
-/**
- * Limit for all modules of a script together. With {@link MAX_FILE_BYTES}, it keeps a task small enough for the API and
- * the stores.
- */
-export const MAX_MODULE_CHARACTERS = 4 * 1024 * 1024
-const MAX_ENTRIES = 1000
+/** Limit for all modules of a script together. */
+export const MAX_MODULE_CHARACTERS = 20 * 1024 * 1024
 const MAX_VALUE_CHARACTERS = 65_536
 const MAX_SETUP_CHARACTERS = 1024 * 1024
 const EXAMPLE = msg('script.example')
+const WITHHELD = ['withheldEnv', 'withheldFiles']
 const KEYS = [
   'file',
   'modules',
   'files',
   'env',
-  'withheldEnv',
+  ...WITHHELD,
   'options',
   'scenario',
   'exec',
@@ -59,6 +56,10 @@ export const scriptField = field(readScript, {
     modules: texts('Source texts by path or URL: the script and the modules that it imports.'),
     files: texts('Files that the script opens, in base64, by path.'),
     env: texts('Values of __ENV.'),
+    withheldFiles: {
+      type: 'string',
+      description: 'Hash of files that are too large for a task. Set when the script is read.',
+    },
     withheldEnv: {
       type: 'string',
       description: 'Hashed names of the environment variables that are not in env. Set when the script is read.',
@@ -108,7 +109,7 @@ function readScript(script: unknown, refuse: Refuse): ScriptSpec | undefined {
       msg('hint.known', { known: KEYS.join(', ') }),
       [strange],
     )
-  const { file, options = {}, scenario, exec, setupData, withheldEnv } = script
+  const { file, options = {}, scenario, exec, setupData } = script
   const modules = readTexts(script['modules'], 'modules', refuse)
   const files = readTexts(script['files'] ?? {}, 'files', refuse)
   const env = readTexts(script['env'] ?? {}, 'env', refuse)
@@ -119,10 +120,10 @@ function readScript(script: unknown, refuse: Refuse): ScriptSpec | undefined {
     return refuse(msg('field.invalid', { name: 'options', value: show(options) }), msg('hint.remove'), ['options'])
   if (scenario !== undefined && typeof scenario !== 'string')
     return refuse(msg('field.notText', { name: 'scenario', value: show(scenario) }), msg('hint.remove'), ['scenario'])
-  if (withheldEnv !== undefined && typeof withheldEnv !== 'string')
-    return refuse(msg('field.notText', { name: 'withheldEnv', value: show(withheldEnv) }), msg('hint.remove'), [
-      'withheldEnv',
-    ])
+  const withheld = Object.entries(script).filter(([name, value]) => WITHHELD.includes(name) && value !== undefined)
+  for (const [name, value] of withheld)
+    if (typeof value !== 'string')
+      return refuse(msg('field.notText', { name, value: show(value) }), msg('hint.remove'), [name])
   const functionName =
     exec === undefined ? 'default' : readFunctionName(exec, (message, hint) => refuse(message, hint, ['exec']))
   if (functionName === undefined) return undefined
@@ -134,7 +135,7 @@ function readScript(script: unknown, refuse: Refuse): ScriptSpec | undefined {
     modules,
     ...(Object.keys(files).length === 0 ? {} : { files }),
     ...(Object.keys(env).length === 0 ? {} : { env }),
-    ...(withheldEnv === undefined ? {} : { withheldEnv }),
+    ...Object.fromEntries(withheld),
     ...(Object.keys(options).length === 0 ? {} : { options }),
     ...(scenario === undefined ? {} : { scenario }),
     ...(functionName === 'default' ? {} : { exec: functionName }),
@@ -145,8 +146,8 @@ function readScript(script: unknown, refuse: Refuse): ScriptSpec | undefined {
 function readTexts(value: unknown, name: string, refuse: Refuse): Record<string, string> | undefined {
   if (!isRecord(value)) return refuse(msg('field.invalid', { name, value: show(value) }), EXAMPLE, [name])
   const entries = Object.entries(value)
-  if (entries.length > MAX_ENTRIES)
-    return refuse(msg('script.tooMany', { name, most: MAX_ENTRIES }), msg('script.importLess'), [name])
+  if (entries.length > MAX_SCRIPT_ENTRIES)
+    return refuse(msg('script.tooMany', { name, most: MAX_SCRIPT_ENTRIES }), msg('script.importLess'), [name])
   const wrong = entries.find(([, text]) => typeof text !== 'string' || !text.isWellFormed())
   return wrong === undefined
     ? (value as Record<string, string>)

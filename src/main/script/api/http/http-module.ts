@@ -51,6 +51,7 @@ export const createHttp = createModule<User>(
     post: withBody('POST'),
     put: withBody('PUT'),
     patch: withBody('PATCH'),
+    query: withBody('QUERY'),
     del: withBody('DELETE'),
     options: withBody('OPTIONS'),
     request: (user, method: string, url: unknown, body?: unknown, params?: Params) =>

@@ -20,7 +20,9 @@ function sharedArray(user: User, name: string, load: unknown): readonly unknown[
   const loaded = (load as () => unknown)()
   if (!Array.isArray(loaded)) throw new Error(`The function of the SharedArray "${name}" must return an array.`)
   // As in k6, the values are copied through JSON, so functions are left out and dates become strings.
-  const values = frozenArray(JSON.stringify(loaded))
+  // The lines of a large file need no copies.
+  const areTexts = loaded.findIndex((value) => typeof value !== 'string') < 0
+  const values = areTexts ? Object.freeze(loaded.slice()) : frozenArray(JSON.stringify(loaded))
   arrays.set(name, values)
   return values
 }

@@ -14,6 +14,7 @@ const CONNECTING = 0
 const OPEN = 1
 const CLOSING = 2
 const CLOSED = 3
+export const READY_STATES: Readonly<Record<string, number>> = { CONNECTING, OPEN, CLOSING, CLOSED }
 
 const NORMAL = 1000
 const MAX_REASON_BYTES = 123
@@ -22,6 +23,10 @@ const MAX_REASON_BYTES = 123
  * A browser-style WebSocket. It does not block the script, and the iteration lasts until all its WebSockets are closed.
  */
 export class ScriptWebSocket {
+  static {
+    Object.assign(this.prototype, READY_STATES)
+  }
+
   readonly url: string
   readonly #user: User
   readonly #queue: HandlerQueue

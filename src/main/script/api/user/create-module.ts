@@ -19,7 +19,7 @@ export function createModule<U extends UserContext>(
     }
 
     static bind(module: Module, call: ModuleFunctions<U>[string]): unknown {
-      return call.bind(null, module.#user as U)
+      return Object.assign(call.bind(null, module.#user as U), call)
     }
 
     get default(): this {

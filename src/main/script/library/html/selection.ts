@@ -46,6 +46,10 @@ export class Selection {
     return this.#with(nodesOf(target).filter((node) => this.#nodes.some((outer) => isInside(node, outer))))
   }
 
+  single(selector: string): Selection {
+    return this.find(selector).first()
+  }
+
   add(target: Target): Selection {
     const root = this.#nodes.slice(0, 1).map(rootOf)
     const others = typeof target === 'string' ? find(root, matcher(target)) : nodesOf(target)
