@@ -1,4 +1,5 @@
 import { AppError } from '../../shared/errors.ts'
+import { msg as compileMsg } from '../../shared/messages/en/compile.ts'
 import { msg } from '../../shared/messages/en/script.ts'
 import { didYouMean } from '../../shared/suggest.ts'
 import { withMaskedTags } from '../../shared/task/secrets/mask-script.ts'
@@ -47,6 +48,7 @@ export function taskOfScript(
   const { options } = read
   const scenarios = scenariosOf(options)
   const names = scenario === undefined ? Object.keys(scenarios) : [scenario]
+  if (given === null && load === null) for (const one of names) refuseBrowser(one, scenarios[one])
   const workload =
     given !== null
       ? withScenarios(read, given, notes)
@@ -58,6 +60,13 @@ export function taskOfScript(
   for (const option of WITHOUT_EFFECT) if (isSet(options[option])) notes.skip(option, 'unsupported')
   const transport = { timeout: TIMEOUT, ...k6Transport(options, notes), follow: false }
   return { task: { name, ...workload, transport }, notes }
+}
+
+function refuseBrowser(name: string, scenario: Fields | undefined): void {
+  if (!(Object(scenario?.['options']) as Fields)['browser']) return
+  throw new AppError('bad-input', compileMsg('compile.noBrowser'), {
+    hint: compileMsg('compile.chooseScenario', { name }),
+  })
 }
 
 function withScenarios({ script, options, functions }: ReadScript, scenarios: Fields, notes: ImportNotes): Fields {

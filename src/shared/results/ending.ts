@@ -87,6 +87,7 @@ export type WarningKind =
   | 'threshold-not-measured'
   | 'threshold-incomplete'
   | 'names-grouped'
+  | 'large-bundle'
   | 'nothing-sent'
   | 'no-response'
   | 'empty-streams'

@@ -153,7 +153,7 @@ describe('stampede run script.js', () => {
   test.each([
     ['a syntax error', 'const a = 1\nexport default function () {', 'a.js:3: There is a syntax error'],
     ['an unknown module', "\nimport x from './x.js'", 'a.js:2: There is no file x.js.'],
-    ['a module that is not available', "import { browser } from 'k6/browser'", 'a.js:1: Scripts cannot use k6/browser'],
+    ['a module that is not available', "import sql from 'k6/x/sql'", 'a.js:1: Scripts cannot use k6/x/sql'],
     ['an error in the init code', '\n\nJSON.parse("{")', 'a.js:3: SyntaxError', 107],
     ['a file outside of the project', "open('../../x')", "outside of the script's project", 107],
     ['a wrong option', "export const options = {\n  duration: 'abc',\n}", 'a.js:2: duration cannot be "abc".'],

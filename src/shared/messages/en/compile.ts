@@ -9,8 +9,9 @@ export const compile = {
   'compile.dynamicImport': 'import() cannot be used in a script.',
   'compile.importAtTop': "Import the module at the top of the file: import … from '…'.",
   'compile.missedWait':
-    'A request or pause was started where Stampede cannot wait for it, such as a default parameter, a class field, toJSON() or eval(). Move it into the body of a function or method.',
+    'Before this line, a request or pause was started where Stampede cannot wait for it, such as a default parameter, a class field, toJSON() or eval(). Move it into the body of a function or method.',
   'compile.noBrowser': 'Stampede does not run browser tests (k6/browser).',
+  'compile.chooseScenario': 'Remove the scenario {name}, or choose another one with --scenario.',
 } as const
 
 export const msg = messagesOf({ ...common, ...compile })

@@ -90,6 +90,8 @@ export const results = {
   'verdict.died': 'The run was aborted at {at}, because its process died or its nodes stopped responding.',
   'verdict.teardown': '{reason}',
   'verdict.worse': 'The run is worse than the baseline: {figures}.',
+  'warning.large-bundle':
+    'The script contains a large bundle or library. Stampede checks after its calls whether they wait for a response, so this code needs more CPU than it would in Node.',
   'warning.names-grouped':
     'The script used too many different names, so further results are added up as {names}. Give similar requests the same name tag, and keep changing values out of the names of groups and checks.',
   'warning.threshold-incomplete':

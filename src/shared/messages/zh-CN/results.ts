@@ -75,6 +75,8 @@ export const results: Record<keyof typeof english, string> = {
   'verdict.died': '运行在 {at} 中止，因为其进程已退出或其节点不再响应。',
   'verdict.teardown': '{reason}',
   'verdict.worse': '本次运行比基线更差：{figures}。',
+  'warning.large-bundle':
+    '脚本包含较大的打包文件或库。Stampede 会在其调用之后检查是否需要等待响应，因此这些代码比在 Node 中消耗更多 CPU。',
   'warning.names-grouped':
     '脚本使用的名称过多，其余结果已合并计入 {names}。请为同类请求设置相同的 name 标签，并避免在分组和检查的名称中使用变化的值。',
   'warning.threshold-incomplete':

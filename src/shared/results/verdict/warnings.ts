@@ -3,7 +3,7 @@ import { msg as flowMsg } from '../../messages/en/flow.ts'
 import { msg } from '../../messages/en/results.ts'
 import { msg as socketMsg } from '../../messages/en/sockets.ts'
 import type { Message } from '../../messages/message.ts'
-import { hasTeardown } from '../../task/workload/large-texts.ts'
+import { hasLargeBundle, hasTeardown } from '../../task/workload/large-texts.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { parseThreshold } from '../../task/thresholds/threshold-parser.ts'
 import { formatThreshold, holds, type Threshold } from '../../task/thresholds/threshold.ts'
@@ -45,6 +45,10 @@ const RULES: readonly [WarningKind, (input: WarningInput) => Message | null][] =
   ['failed-steps', continuedSteps],
   ['stopped', stoppedEarly],
   ['teardown-missing', missingTeardown],
+  [
+    'large-bundle',
+    ({ spec, isScenario }) => (!isScenario && hasLargeBundle(spec) ? msg('warning.large-bundle') : null),
+  ],
 ]
 
 /** Finds what the verdict does not show, but makes the result look better than it is. */

@@ -79,3 +79,10 @@ test('a user that has moved keeps its __ITER, and passes the test for its first 
   const [value] = await valuesOf('', '[__ITER, __ITER === 0, !__ITER, __ITER > 0, __ITER % 2 === 0]', '', 7)
   expect(value).toBe('7,true,true,false,false')
 })
+
+test('a user that has moved also passes a test of iterationInScenario again', async () => {
+  const values =
+    '[vu.iterationInScenario, vu.iterationInScenario === 0, { iterationInScenario: 3 }.iterationInScenario > 0]'
+  const [value] = await valuesOf(`import { vu } from 'k6/execution'`, values, '', 7)
+  expect(value).toBe('7,true,true')
+})

@@ -70,3 +70,37 @@ describe('a bundle with a table of modules, as webpack writes it,', () => {
 
   test('does the same as in k6', () => expectSameAsInK6(text))
 })
+
+describe('a bundle sends its requests and waits for them:', () => {
+  const inEval = `var http = load('k6/http') // the module
+    exports.default = () => { const { status } = http.get(\`http://a/\`)
+      console.log(status + \`\n\`.indexOf('\\n')) }
+    //# sourceURL=webpack:///./main.js`
+
+  test.each([
+    [
+      'with exports that are copied at its end, as webpack writes it without minification',
+      `var all = {}; (() => { const http = require('k6/http')
+        Object.defineProperty(all, 'default', { enumerable: true, get: () => main })
+        function main() { console.log(http.get('http://a/').status) } })()
+      var target = exports; for (var name in all) target[name] = all[name]
+      Object.defineProperty(target, '__esModule', { value: true })`,
+    ],
+    [
+      'with require under another name, as esbuild writes it',
+      `var __require = ((x) => typeof require !== 'undefined' ? require : x)(() => {}), { get } = __require('k6/http')
+      export default () => console.log(get('http://a/').status)`,
+    ],
+    ['with modules in eval()', `(function (load) { eval(${JSON.stringify(inEval)}) })(require)`],
+    [
+      'with thousands of functions that call each other',
+      `${IMPORTS}; const all = []; ${'all.push((next) => [all[next]?.(next + 500) ?? http.get("http://a/")][0]);'.repeat(3000)}
+      export default () => console.log(all[0](1).status)`,
+    ],
+  ])('%s', async (_, text) => {
+    expect((await runCompiled(text, { iterations: 1 })).filter(Array.isArray)).toEqual([
+      ['GET', 'http://a/', null],
+      ['log', '200'],
+    ])
+  })
+})

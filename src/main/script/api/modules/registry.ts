@@ -4,6 +4,7 @@ import { createHttp } from '../http/http-module.ts'
 import { createWebSockets } from '../sockets/websockets-module.ts'
 import { createWs } from '../sockets/ws-module.ts'
 import { createModule } from '../user/create-module.ts'
+import { createBrowser } from './browser.ts'
 import { createData } from './data.ts'
 import { createExecution } from './execution.ts'
 import { createK6 } from './k6.ts'
@@ -12,6 +13,7 @@ import { createTimers } from './timers.ts'
 
 const MODULES: Readonly<Record<string, ModuleFactory>> = {
   k6: createK6,
+  'k6/browser': createBrowser,
   'k6/data': createData,
   'k6/execution': createExecution,
   'k6/http': createHttp,
