@@ -53,12 +53,19 @@ export function globalNames(source: GlobalSource): Readonly<Record<string, Globa
   const ownGlobal: GlobalValue = (user, file) => (user.ownGlobal ??= globalObject(names, user, file))
   return {
     ...names,
-    Math: (user) => ownCopy(user, Math, { random: () => user.random() }),
+    Math: ownMath,
     JSON: (user) => ownCopy(user, JSON),
     global: ownGlobal,
     globalThis: ownGlobal,
     ...Object.fromEntries(HIDDEN.map((name) => [name, () => undefined])),
   }
+}
+
+/** The script may replace `Math.random`. Built-in libraries such as k6-utils then use its function too. */
+function ownMath(user: User): Math {
+  const math = ownCopy(user, Math, { random: () => (user.seededRandom ?? Math.random)() }) as Math
+  user.random = () => math.random()
+  return math
 }
 
 /** Returns the user's own copy of a built-in object, so that changes to it do not affect other users or the engine. */
@@ -88,5 +95,6 @@ function globalObject(names: Record<string, GlobalValue>, user: User, file: stri
     global: { value: global, writable: true, configurable: true },
     globalThis: { value: global, writable: true, configurable: true },
   })
-  return Object.assign(global, Object.fromEntries(own))
+  // Libraries such as lodash take `Math` from here.
+  return Object.assign(global, Object.fromEntries(own), { Math: user.ownBuiltIns?.get(Math) ?? Math })
 }

@@ -114,3 +114,12 @@ test('an assertion outside of describe() ends the iteration, with its line', asy
     }`)
   expect(error).toBe("shop.js:4: AssertionError: expected 'x' to be a number or a date")
 })
+
+test('k6-utils and globalThis use the function that the script has put in place of Math.random', async () => {
+  const { events } = await run(`
+    import { randomIntBetween } from 'https://jslib.k6.io/k6-utils/1.4.0/index.js'
+    const original = Math.random
+    Math.random = () => Math.floor(original()) + 0.25
+    export default () => console.log(randomIntBetween(0, 999999), globalThis.Math.random())`)
+  expect(events).toEqual([expect.stringMatching(/: 250000 0\.25$/)])
+})
