@@ -77,7 +77,7 @@ export async function runScript(
       ids.push(id)
       return { iterate: (iteration) => outcomeOf(iterate(host, { ...iteration, user: id })), stop: () => {} }
     },
-    log: (level, text) => logs.push(`${level}: ${text}`),
+    log: (level, text, source) => source !== 'stacktrace' && logs.push(`${level}: ${text}`),
   })
   onTestFinished(() => lane.close())
   const aggregate = new RunAggregate(spec, plan.load)

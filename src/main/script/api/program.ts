@@ -16,6 +16,7 @@ import { RunAborted } from '../user-context.ts'
 import type { SharedState } from './user/shared-state.ts'
 import { User } from './user/virtual-user.ts'
 import type { EnvSource } from './environment.ts'
+import { sourceFinder } from './user/source-maps.ts'
 
 /** A script that was compiled for a thread. Its virtual users share the code, opened files and shared arrays. */
 export interface ScriptProgram {
@@ -69,20 +70,19 @@ export interface ProgramInput extends EnvSource {
 
 /** Prepares a script for the users of this thread. */
 export async function createProgram(script: CompiledScript, input: ProgramInput): Promise<ScriptProgram> {
+  // Our own functions, and those that the compiler adds, take about half of the frames.
+  Error.stackTraceLimit = Math.max(Error.stackTraceLimit, 40)
   const files = script.modules.map(({ file }) => file)
   const file = files.at(-1) ?? ''
   const globals = globalNames(input)
   // Only names that the script uses: each one costs time and memory for every user.
   const used = Object.keys(globals).filter((name) => isUsed(name, script))
   const prepared = prepareScript(script, used)
-  const opened = input.data?.files ?? new Map<string, Uint8Array>()
   const shared: SharedState = {
     ...stateOf(input),
     files,
-    readFile(path) {
-      const place = resolvePath(file, path)
-      return cached(opened, place, () => input.readFile(place))
-    },
+    findSource: sourceFinder(script.modules, (path) => input.readFile(path)),
+    readFile: fileReader(file, input),
     modules: await loadModules(usedModules(script)),
     globalsOf: (user, from) => Object.fromEntries(used.map((name) => [name, globals[name]!(user as User, from)])),
   }
@@ -95,7 +95,7 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
       return [user, exports]
     } catch (error) {
       user.stop()
-      throw initFailure(error, file, files)
+      throw initFailure(error, file, user)
     }
   }
 
@@ -132,9 +132,20 @@ export async function createProgram(script: CompiledScript, input: ProgramInput)
   }
 }
 
+/** Reads each file once. Paths are relative to the script. */
+function fileReader(file: string, input: ProgramInput): SharedState['readFile'] {
+  const opened = input.data?.files ?? new Map<string, Uint8Array>()
+  return (path) => {
+    const place = resolvePath(file, path)
+    return cached(opened, place, () => input.readFile(place))
+  }
+}
+
 /** The error for a script whose init code has thrown or has aborted the run. */
-function initFailure(error: unknown, file: string, files: string[]): AppError {
-  const { place, message } = describeError(error, files)
+function initFailure(error: unknown, file: string, { shared, host }: User): AppError {
+  const { place, message, stack } = describeError(error, shared)
+  // The error itself names the first frame.
+  if (stack.lastIndexOf('\n') > 0 && !(error instanceof RunAborted)) host.log('error', message + stack, 'stacktrace')
   const reason = error instanceof TranslatableError ? reasonOf(error) : message
   const problems = [problem(place, reason)]
   return error instanceof RunAborted

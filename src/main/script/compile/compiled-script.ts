@@ -21,6 +21,8 @@ export interface CompiledModule {
   /** Whether the top-level code may wait. */
   isAsync: boolean
   dependencies: ModuleDependency[]
+  /** Only if the file has a source map: the mappings from `code`, without its first `offset` characters, to the file. */
+  edits?: { mappings: string; offset: number }
 }
 
 export interface ModuleDependency {

@@ -44,6 +44,9 @@ export function printModule(
     file: module.file,
     code: `${start.join('')} ${code.toString()}\n${after}}${isAsync ? ')()' : ''}`,
     isAsync,
+    ...(module.text.includes('# sourceMappingURL=') && {
+      edits: { mappings: code.generateMap().mappings, offset: start.join('').length + 1 },
+    }),
     dependencies: [...module.imports].map(([specifier, imported]) => ({
       specifier,
       builtIn: typeof imported === 'string' ? imported : null,

@@ -115,7 +115,11 @@ test('errors of async functions that nobody waited for are logged with their lin
   const { value, host } = await execute(`const f = async () => {\n fail('lost') }
     return f().catch((error) => error)`)
   reportRejection(value)
-  expect(host.events).toEqual(['error: tests/shop.js:2: lost (in an async function that was called without await)'])
+  expect(host.events).toEqual([
+    expect.stringContaining(
+      'error: tests/shop.js:2: lost (in an async function that was called without await)\n    at f (tests/shop.js:2)',
+    ),
+  ])
 })
 
 describe('timers', () => {

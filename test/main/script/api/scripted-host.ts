@@ -66,8 +66,8 @@ export class ScriptedHost implements ScriptHost {
     this.events.push('leave')
   }
 
-  log(level: string, text: string): void {
-    this.events.push(`${level}: ${text}`)
+  log(level: string, text: string, source?: string): void {
+    if (source !== 'stacktrace') this.events.push(`${level}: ${text}`)
   }
 }
 

@@ -1,6 +1,7 @@
 import type { ScriptMetric } from '../../host.ts'
 import type { ModuleFactory, UserContext } from '../../user-context.ts'
 import type { HttpSettings } from './http-settings.ts'
+import type { FindSource } from './source-maps.ts'
 
 /** What the virtual users of a thread have in common. */
 export interface SharedState {
@@ -13,6 +14,7 @@ export interface SharedState {
   readonly usesPromises: boolean
   /** Paths of the script and its imports, the script last. */
   readonly files: readonly string[]
+  readonly findSource?: FindSource
   /** Modules that the script can import, by specifier. */
   readonly modules: ReadonlyMap<string, ModuleFactory>
   readonly metrics: Map<string, ScriptMetric>

@@ -37,10 +37,7 @@ export function sourceFinder(modules: readonly CompiledModule[], readFile: (path
   return (file, line, column) => cached(finders, file, () => load(file))(file, line, column)
 }
 
-function finderOf(
-  { file, code, edits }: CompiledModule & { edits?: { mappings: string; offset: number } },
-  readFile: (path: string) => Uint8Array,
-): FindSource {
+function finderOf({ file, code, edits }: CompiledModule, readFile: (path: string) => Uint8Array): FindSource {
   const place = sourceMapOf(file, code)
   if (place === null || edits === undefined) return () => null
   const payload = JSON.parse(

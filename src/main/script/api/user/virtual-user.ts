@@ -179,7 +179,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
       // The function may have called an async function without awaiting it.
       if (!(returned instanceof Promise) || this.shared.usesPromises) await nextTurn()
     } catch (thrown) {
-      error = this.describe(thrown)
+      error = this.#report(thrown)
       this.#endCallbacks()
     }
     if (this.#pending > 0) await this.#untilDone()
@@ -214,7 +214,7 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
   /** A callback of a timer or WebSocket threw an error. This ends the iteration or the init code. */
   fail(error: unknown): void {
     this.#failInit?.(error)
-    this.#callbackError ??= this.describe(error)
+    this.#callbackError ??= this.#report(error)
     this.#endCallbacks()
   }
 
@@ -240,9 +240,16 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     throw this.aborted
   }
 
-  /** What the script threw, with its line. */
+  /** The message of an error, with its line. */
   describe(error: unknown): string {
-    const { place, message } = describeError(error, this.shared.files)
+    const { place, message } = describeError(error, this.shared)
+    return `${place}: ${message}`
+  }
+
+  /** Logs what the script threw with its stack, and returns it with its line. */
+  #report(error: unknown): string {
+    const { place, message, stack } = describeError(error, this.shared)
+    if (!(error instanceof RunAborted)) this.host.log('error', message + stack, 'stacktrace')
     return `${place}: ${message}`
   }
 

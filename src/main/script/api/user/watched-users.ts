@@ -1,9 +1,9 @@
 import type { ScriptHost } from '../../host.ts'
-import { describeError } from './script-error.ts'
+import { describeError, type ScriptFiles } from './script-error.ts'
 
 export interface WatchedUser {
   readonly host: ScriptHost
-  readonly shared: { readonly files: readonly string[] }
+  readonly shared: ScriptFiles
   /** An iteration is in progress, but no call or timer is pending. */
   readonly isWaitingForNothing: boolean
   /** `isWaitingForNothing` was true at the last check, and the user has done nothing since. */
@@ -59,8 +59,8 @@ export function endIdleIterations(): void {
 export function reportRejection(reason: unknown, promise: Promise<unknown>): void {
   if (latestUser === null) throw reason
   if (latestUser.runsAlone && users.has(latestUser)) return void failUnlessHandled(latestUser, reason, promise)
-  const { place, message } = describeError(reason, latestUser.shared.files)
-  latestUser.host.log('error', `${place}: ${message} (in an async function that was called without await)`)
+  const { place, message, stack } = describeError(reason, latestUser.shared)
+  latestUser.host.log('error', `${place}: ${message} (in an async function that was called without await)${stack}`)
 }
 
 /** As in k6, the script may still handle the promise after its current requests and pauses. */
