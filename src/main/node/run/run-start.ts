@@ -13,6 +13,7 @@ import {
 import type { ActiveRun } from './active-run.ts'
 import { lackOfWorkers } from './required-workers.ts'
 import type { Round } from './round.ts'
+import { LONGEST_LEAD_MS } from '../common/run-times.ts'
 
 /**
  * How long the others wait for a node that has not reported yet, ms. If it reports that it is getting ready,
@@ -20,6 +21,9 @@ import type { Round } from './round.ts'
  */
 const REPORTS_WITHIN_MS = 10_000
 const READY_WITHIN_MS = 20_000
+/** The start of many scenarios takes longer to reach the engines, so it is planned later. */
+const FEW_SCENARIOS = 8
+const LEAD_MS_PER_SCENARIO = 10
 
 /** Starts a run when all nodes are ready, see {@link getReady}. */
 export function prepareStart(run: ActiveRun, round: Round): void {
@@ -42,7 +46,8 @@ export function startTogether(runs: readonly ActiveRun[], scenarios: number, rou
   // Some nodes may have begun already, if the previous master started the run but could not save that. The others then
   // use the same start time.
   const begun = runs.find(({ state }) => hasBegun(state))?.state
-  const leadMs = Math.max(...ready.map(({ state }) => round.leadTimes(state).startMs))
+  const ofNodesMs = Math.max(...ready.map(({ state }) => round.leadTimes(state).startMs))
+  const leadMs = Math.min(LONGEST_LEAD_MS, ofNodesMs + Math.max(0, scenarios - FEW_SCENARIOS) * LEAD_MS_PER_SCENARIO)
   for (const run of ready)
     if (begun === undefined) run.begin(round.now, leadMs)
     else run.begin(begun.startAt, 0, begun.run.startedAt)
