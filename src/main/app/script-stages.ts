@@ -10,6 +10,7 @@ import { withPlannedUsers } from './planned-users.ts'
 import { NO_RESULTS, type Stages } from './stage-results.ts'
 import type { TryListener } from '../../shared/contract/try-event.ts'
 import type { NodeLog } from './request-log.ts'
+import { thresholdsOfScript } from '../../shared/task/thresholds/written-thresholds.ts'
 
 /** Time limits for `setup()`, `teardown()` and `handleSummary()`, the same as in k6. */
 const STAGE_LIMIT_MS = 60_000
@@ -111,16 +112,19 @@ export class ScriptStages {
     }
     if (setup === NO_RESULTS && teardown === NO_RESULTS) return { stages: null, error }
     const { thresholdsOfScenario } = await import('./script-task.ts')
-    return { stages: { setup, teardown, ofScenario: thresholdsOfScenario(spec) }, error }
+    return {
+      stages: { setup, teardown, ofScenario: thresholdsOfScenario(spec), ofScript: thresholdsOfScript(spec.script) },
+      error,
+    }
   }
 
   /** Calls the script's `handleSummary()` and returns its result; null if the script has no such function. */
-  async handleSummary(runId: string, data: unknown): Promise<Record<string, unknown> | null> {
+  async handleSummary(runId: string, resultsOf: (spec: TaskSpec) => object): Promise<Record<string, unknown> | null> {
     const spec = this.#runs.get(runId)?.spec
     if (spec !== undefined && isSwitchedOff('handleSummary', spec.script)) return {}
     if (spec === undefined || !mentions(spec.script, 'handleSummary')) return null
-    const { summaryForScript } = await import('./script-summary.ts')
-    const called = await this.#execute('handleSummary', runId, spec, summaryForScript(data, spec.script))
+    const data = { ...resultsOf(spec), ...(spec.script.setupData === undefined ? {} : { setup_data: dataOf(spec) }) }
+    const called = await this.#execute('handleSummary', runId, spec, data)
     refuseFailed('handleSummary', called)
     return called === null ? null : ((called.value ?? {}) as Record<string, unknown>)
   }

@@ -12,6 +12,7 @@ import type { ReadScript } from './read-script.ts'
 import { lineFinder, optionProblems } from './script-options.ts'
 import { divideThresholds, joinThresholds } from '../../shared/task/thresholds/scenario-thresholds.ts'
 import { k6Duration } from '../../shared/task/k6-duration.ts'
+import { K6_OPTION_NAMES } from '../../shared/task/k6-option-names.ts'
 
 /** Turns a k6 script into a task. Its options become the load, thresholds, connection settings and tags. */
 
@@ -19,8 +20,8 @@ type Fields = Record<string, unknown>
 
 /** The default timeout of a request in k6. */
 const TIMEOUT = '60s'
-/** Options that change what k6 sends, but have no effect here. */
-const WITHOUT_EFFECT = ['dns', 'executionSegment', 'localIPs', 'tlsCipherSuites', 'tlsVersion']
+/** Options of k6 that have no effect here, besides those that Stampede does not know. */
+const WITHOUT_EFFECT = ['dns', 'executionSegment', 'localIPs', 'systemTags', 'tlsCipherSuites', 'tlsVersion']
 
 /** Throws AppError `bad-input` with the places of wrong options. */
 export function checkOptions({ script, options, metrics }: ReadScript): void {
@@ -57,7 +58,9 @@ export function taskOfScript(
         : names.length > 1
           ? severalScenarios(read, scenarios, notes)
           : singleScenario(read, scenarios, names[0], notes)
-  for (const option of WITHOUT_EFFECT) if (isSet(options[option])) notes.skip(option, 'unsupported')
+  for (const [option, value] of Object.entries(options))
+    if (isSet(value) && (WITHOUT_EFFECT.includes(option) || !K6_OPTION_NAMES.includes(option)))
+      notes.skip(option, 'unsupported')
   const transport = { timeout: TIMEOUT, ...k6Transport(options, notes), follow: false }
   return { task: { name, ...workload, transport }, notes }
 }
@@ -99,7 +102,14 @@ function singleScenario(
   name: string | undefined,
   notes: ImportNotes,
 ): Fields {
-  const { exec = 'default', env, tags, gracefulStop: _, ...own } = name === undefined ? {} : scenarios[name]!
+  const {
+    exec = 'default',
+    env,
+    tags,
+    gracefulStop: _,
+    gracefulRampDown: __,
+    ...own
+  } = name === undefined ? {} : scenarios[name]!
   const used = name === undefined ? options : { ...options, scenarios: { [name]: own } }
   const { whole, ofScenarios } = divideThresholds(options['thresholds'], Object.keys(scenarios))
   return {
@@ -110,7 +120,7 @@ function singleScenario(
       env: { ...script.env, ...textsOf(env) },
       exec: exportedFunction(String(exec), functions, script.file),
     },
-    load: hasLoad(options) ? k6Load(used, notes) : { connections: 1, requests: 1 },
+    load: hasLoad(options) ? k6Load({ ...used, rps: null }, notes) : { connections: 1, requests: 1 },
     ...thresholdsOf(joinThresholds(whole, name === undefined ? {} : ofScenarios[name]), notes),
     tags: { ...shownTags(options['tags'], script), ...shownTags(tags, script) },
   }
@@ -133,9 +143,8 @@ function severalScenarios(
 ): Fields {
   const { whole, ofScenarios } = divideThresholds(options['thresholds'], Object.keys(scenarios), true)
   const ofWhole = thresholdsOf(whole, notes)
-  if (typeof options['rps'] === 'number' && options['rps'] > 0) notes.skip('rps', 'unsupported')
   const scenarioOf = ([name, scenario]: [string, Fields]): [string, Fields] => {
-    const { exec = 'default', env, tags, startTime, gracefulStop: _, ...own } = scenario
+    const { exec = 'default', env, tags, startTime, gracefulStop: _, gracefulRampDown: __, ...own } = scenario
     const startAfter = k6Duration(startTime)
     const thresholds = thresholdsOf(ofScenarios[name], notes)
     return [

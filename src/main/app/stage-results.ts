@@ -1,4 +1,4 @@
-import { fromBase64 } from '../../shared/base64.ts'
+import { fromBase64, toBase64 } from '../../shared/base64.ts'
 import { exact } from '../../shared/quantity.ts'
 import { FAILED_REQUESTS } from '../../shared/task/thresholds/k6-metrics.ts'
 import {
@@ -9,24 +9,27 @@ import {
   type Threshold,
 } from '../../shared/task/thresholds/threshold.ts'
 import { parseThreshold } from '../../shared/task/thresholds/threshold-parser.ts'
-import { roundedFigure } from '../../shared/results/counting/figures.ts'
+import { roundedFigure, statMs } from '../../shared/results/counting/figures.ts'
 import { metricFigures, metricResult } from '../../shared/results/counting/metric-results.ts'
 import { MetricTotals } from '../../shared/results/counting/metric-totals.ts'
 import { measuredMs } from '../../shared/results/run-length.ts'
 import type { MetricTally } from '../../shared/results/sample.ts'
 import { decisiveThresholds, judgedScenario, judgeWhole } from '../../shared/results/scenarios/whole-verdict.ts'
-import type { MetricResult, Summary, ThresholdResult } from '../../shared/results/summary.ts'
+import type { MetricResult, RequestMetrics, Summary, ThresholdResult } from '../../shared/results/summary.ts'
 import { withUnit } from '../../shared/results/counting/threshold-watch.ts'
 import { byThresholds, isByThresholds } from '../../shared/results/verdict/verdict.ts'
 import type { StageResults } from '../engine/script/call-script.ts'
 import { decideEnding, judgedBy, warning, type Judged } from '../../shared/results/verdict/decide-ending.ts'
 import { unmeasuredThresholds } from '../../shared/results/verdict/warnings.ts'
+import { addRequestMetrics, requestTimes } from '../../shared/results/counting/request-metrics.ts'
 
 export interface Stages {
   setup: StageResults
   teardown: StageResults
   /** Thresholds that apply only to the run's scenario. `setup()` and `teardown()` do not count towards them. */
   ofScenario: readonly string[]
+  /** The thresholds from the options of the script. Only these include the times and the number of the requests. */
+  ofScript: readonly string[]
 }
 
 export const NO_RESULTS: StageResults = { checks: [], metrics: [] }
@@ -38,22 +41,31 @@ export const NO_RESULTS: StageResults = { checks: [], metrics: [] }
 export function withStageResults(summary: Summary, stages: Stages): Summary {
   const checks = [...summary.checks, ...stages.setup.checks, ...stages.teardown.checks]
   const totals = mergedMetrics(summary, stages)
-  if (checks.length === summary.checks.length && totals.all().length === 0) return summary
+  const requests = mergedRequests(summary, stages)
+  if (checks.length === summary.checks.length && requests === null && totals.all().length === 0) return summary
   const seconds = measuredMs(summary) / 1000
   const judge = (threshold: Threshold): Judgement | null => {
     if (stages.ofScenario.includes(formatThreshold(threshold))) return null
     if (threshold.metric === 'checks') return judgeChecks(threshold, checks)
     const metric = summary.steps.some(({ name }) => name === threshold.step) ? null : totals.get(threshold.step ?? '')
-    return metric === null ? null : judgeMetric(threshold, metricFigures(metric, seconds))
+    if (metric !== null) return judgeMetric(threshold, metricFigures(metric, seconds))
+    return requests !== null && stages.ofScript.includes(formatThreshold(threshold))
+      ? judgeRequests(threshold, requests, seconds)
+      : null
   }
   const thresholds = summary.thresholds.map((result) => judgedAgain(result, judge, summary.run.durationMs))
   const metrics = new Map((summary.metrics ?? []).map((metric) => [metric.name, metric]))
-  for (const metric of totals.all()) metrics.set(metric.name, metricResult(metric, seconds))
+  for (const metric of totals.all())
+    metrics.set(metric.name, {
+      ...metricResult(metric, seconds),
+      ...(metric.values && { histogram: toBase64(metric.values.encode()) }),
+    })
   return {
     ...summary,
     checks,
     thresholds,
     ...(metrics.size === 0 ? {} : { metrics: [...metrics.values()] }),
+    ...(requests === null ? {} : { requestMetrics: requests }),
     ...decideEnding(judgedWith(summary, thresholds)),
   }
 }
@@ -105,6 +117,28 @@ function failedRequests(summary: Summary): MetricTally[] | null {
   return (summary.scenarios ?? [summary])
     .flatMap(({ steps }) => steps.filter(({ transaction }) => transaction !== true))
     .map(({ requests, failed }) => ({ name: FAILED_REQUESTS, type: 'rate', passed: failed, total: requests }))
+}
+
+/** Null if `setup()` and `teardown()` have sent nothing, or a master of an older version has led the run. */
+function mergedRequests({ requestMetrics }: Summary, { setup, teardown }: Stages): RequestMetrics | null {
+  const added = [setup, teardown].flatMap(({ requests }) => requests ?? [])
+  return requestMetrics === undefined || added.length === 0 ? null : added.reduce(addRequestMetrics, requestMetrics)
+}
+
+/** Null for a threshold on anything but the number or the times of requests. */
+function judgeRequests(threshold: Threshold, requests: RequestMetrics, seconds: number): Judgement | null {
+  const { step, status, operator, limit } = threshold
+  if (status !== undefined) return null
+  const tags = step === undefined ? '' : `{name:${step}}`
+  const judged = (value: number | null, unit: Judgement['unit']): Judgement | null =>
+    value === null ? null : { value, unit, ok: holds(value, operator, limit) }
+  if (threshold.metric === 'requests') {
+    const count = requests.counts[`http_reqs${tags}`] ?? null
+    return judged(count !== null && threshold.unit === '/s' ? count / seconds : count, threshold.unit)
+  }
+  if (threshold.metric !== 'response' && threshold.metric !== 'firstByte') return null
+  const times = requestTimes(requests, `http_req_${threshold.metric === 'response' ? 'duration' : 'waiting'}${tags}`)
+  return judged(times && statMs(times, threshold.stat), 'ms')
 }
 
 function judgeChecks({ operator, limit }: Threshold, checks: Summary['checks']): Judgement | null {

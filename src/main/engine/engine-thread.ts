@@ -33,6 +33,7 @@ import { watchLanes } from './transport/used-lanes.ts'
 import { requestValues } from './request/drawn-values.ts'
 import { CommonParts } from './threads/common-parts.ts'
 import { SharedTicker, type ReadyTicker } from './threads/shared-ticker.ts'
+import { withMaxDuration } from '../../shared/task/load/script-load.ts'
 
 /**
  * Entry point of an engine thread: builds the parts of a run, then executes the commands of the engine. The scenarios of
@@ -98,7 +99,7 @@ async function prepare(plan: ThreadPlan, hosted: Hosted): Promise<ThreadRun> {
       : laneForRequest(plan, options, data, userPlan, hosted))
   const vitals = new VitalsMeter(HOUSEKEEPING_MS)
   const run = new ThreadRun({
-    plan,
+    plan: { ...plan, load: withMaxDuration(spec, plan.load) },
     lane,
     users,
     limits: options,
@@ -255,6 +256,7 @@ async function laneForScript(
   const { preload } = await import('./script/preload.ts')
   const [program] = await Promise.all([programOf(spec, script!, log, scriptData), preload(spec)])
   const recorded = createScriptLane(spec, {
+    requestLimit: plan.requestLimit,
     load,
     share,
     options,

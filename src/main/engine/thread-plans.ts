@@ -12,6 +12,7 @@ import type { Limits } from './threads/share-limits.ts'
 import type { ThreadPlan } from './threads/thread-messages.ts'
 import type { LaneName } from './transport/common/lane-choice.ts'
 import { scenarioOptions } from '../../shared/task/script.ts'
+import { shareRequestLimit } from './schedule/request-limit.ts'
 
 /** What one engine thread can send per second, with some reserve. */
 const RATE_PER_THREAD = 25_000
@@ -58,7 +59,7 @@ export type ThreadPart = Omit<
 
 /** Divides a plan among threads. The limits add up to those of the node. By default, the shares have equal size. */
 export function threadPlans(
-  { spec, load, share, seed, maxInFlight }: EnginePlan,
+  { runId, spec, load, share, seed, maxInFlight }: EnginePlan,
   threads: number,
   lane: LaneName,
   shares: Share[] = subdivide(share, threads),
@@ -69,7 +70,9 @@ export function threadPlans(
     load.model === 'closed'
       ? shares.map((part) => userLimits(load, part))
       : arrivalLimits(load, measure(share), weights, maxInFlight ?? Infinity)
-  return shares.map((part, i) => ({ spec, load, share: part, seed, lane, ...limits[i]! }))
+  // Threads that are running see a change of this limit at once.
+  const requestLimit = shareRequestLimit({ runId, spec, load }, share)
+  return shares.map((part, i) => ({ spec, load, share: part, seed, lane, requestLimit, ...limits[i]! }))
 }
 
 /** Whether a thread knows something about its users that another would not: their progress, or their login. */

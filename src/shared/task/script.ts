@@ -35,6 +35,8 @@ export interface ScriptSpec {
   wholeThresholds?: string[]
   /** Set only while a scenario runs. It is added to `__VU`, so that scenarios do not share numbers. */
   userOffset?: number
+  /** Set only while a scenario runs: the part of the option `rps` that it brings to its nodes, 0–1. */
+  rpsShare?: number
 }
 
 /** Removes the values that were created for one run. They often contain tokens and passwords. */

@@ -126,9 +126,9 @@ test('a function that the script does not export is refused', () => {
   expect(() => taskOf({ scenarios: { ...scenarios, x: { ...scenarios.buy, exec: 'by' } } })).toThrow('called by')
 })
 
-test('options that have no effect are reported, unless they only concern the output of k6', () => {
+test('options that have no effect are reported, also unknown ones', () => {
   const options = { dns: { ttl: '0' }, tlsVersion: 'tls1.2', noVUConnectionReuse: false, cloud: { name: 'a' } }
-  expect(taskOf(options).skipped).toEqual(['dns', 'tlsVersion'])
+  expect(taskOf(options).skipped).toEqual(['dns', 'tlsVersion', 'cloud'])
 })
 
 test('a threshold for a group applies to the k6 metric group_duration, which includes pauses', () => {

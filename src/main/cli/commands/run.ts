@@ -197,7 +197,7 @@ async function summaryOfScript(app: App, script: ScriptSpec, runId: string, summ
     import('../../app/local-scripts.ts'),
   ])
   try {
-    const texts = await app.scripts.handleSummary(runId, k6DataOf(summary))
+    const texts = await app.scripts.handleSummary(runId, (spec) => k6DataOf(summary, spec))
     return texts === null
       ? null
       : await writeScriptSummary(

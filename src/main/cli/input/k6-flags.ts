@@ -68,6 +68,7 @@ export const K6_SETTINGS: readonly K6Setting[] = [
   { name: 'once', kind: 'switch', flags: '--once' },
   { name: 'features', kind: 'list', flags: '--features', variable: 'K6_FEATURES' },
   { name: 'handleSummaryTimeout', kind: 'text', variable: 'K6_HANDLE_SUMMARY_TIMEOUT' },
+  { name: 'rps', kind: 'number', variable: 'K6_RPS' },
   { name: 'setupTimeout', kind: 'text', variable: 'K6_SETUP_TIMEOUT' },
   { name: 'summaryMode', kind: 'text', flags: '--summary-mode', variable: 'K6_SUMMARY_MODE' },
   { name: 'summaryTimeUnit', kind: 'text', flags: '--summary-time-unit', variable: 'K6_SUMMARY_TIME_UNIT' },
@@ -91,7 +92,7 @@ export const K6_SETTINGS: readonly K6Setting[] = [
   { name: 'noUsageReport', kind: 'switch', flags: '--no-usage-report', ignored: 'silently' },
   { name: 'out', kind: 'text', variable: 'K6_OUT' },
   { name: 'secretSource', kind: 'text', flags: '--secret-source', variable: 'K6_SECRET_SOURCE' },
-  { name: 'systemTags', kind: 'list', flags: '--system-tags', ignored: 'silently' },
+  { name: 'systemTags', kind: 'list', flags: '--system-tags', ignored: 'warning' },
   { name: 'verbose', kind: 'switch', flags: '-v, --verbose' },
 ]
 
@@ -112,6 +113,7 @@ class K6Option extends Option {
 }
 
 export function addK6Flags(command: Command): void {
+  command.on('option:rps', () => command.setOptionValue('hasRpsFlag', true))
   for (const { name, kind, flags } of K6_SETTINGS) {
     if (flags === undefined) continue
     command.addOption(new K6Option(flags, name, kind === 'switch' ? 'true' : undefined))

@@ -6,6 +6,8 @@ import { lineFinder, optionProblems } from '../../app/script-options.ts'
 import { K6_SETTINGS, longFlag, type K6Flags, type K6Setting } from './k6-flags.ts'
 import { readBytes } from './named-files.ts'
 import { readYaml, savedText, type Fields } from './task-source.ts'
+import { msg } from '../../../shared/messages/en/imports.ts'
+import { isSet } from '../../imports/formats/k6-options.ts'
 
 /**
  * Combines the settings of a script in the order of k6. From highest to lowest priority: flags, environment variables,
@@ -30,7 +32,7 @@ export function k6SettingsOf(flags: K6Flags = {}, env: NodeJS.ProcessEnv, notes:
     const texts = flags[name] ?? [env[variable]?.trim() || []].flat()
     if (texts.length === 0) continue
     const source = flags[name] === undefined ? variable : longFlag(setting.flags!)
-    if (ignored === 'warning') notes.push({ path: source, message: 'This k6 setting has no effect here.' })
+    if (ignored === 'warning') notes.push({ path: source, message: msg('k6.noEffect').text })
     if (ignored !== undefined) continue
     settings.values[name] = valueOf(setting, texts, source)
     settings.sources[name] = source
@@ -66,7 +68,7 @@ export async function combinedOptions(
 ): Promise<Fields> {
   const path = values['config'] as string | undefined
   const text = path === undefined ? '{}' : savedText(await readBytes(path, sources['config']!), path, notes)
-  const configured = path === undefined ? {} : await configuredOptions(text, path)
+  const configured = path === undefined ? {} : await configuredOptions(text, path, notes)
   const given = onlyOptions(values)
   const problems = [
     ...optionProblems(configured, lineFinder(path ?? '', text), metrics),
@@ -79,9 +81,14 @@ export async function combinedOptions(
   return values['noThresholds'] === true || thresholds === undefined ? others : { ...others, thresholds }
 }
 
-async function configuredOptions(text: string, path: string): Promise<Fields> {
+async function configuredOptions(text: string, path: string, notes: Problem[]): Promise<Fields> {
   const content = await readYaml(text, path)
-  if (isRecord(content)) return onlyOptions(withUsualNames(withoutNulls(content)))
+  if (isRecord(content)) {
+    const options = withUsualNames(withoutNulls(content))
+    for (const [name, value] of Object.entries(options))
+      if (isSet(value) && !K6_OPTION_NAMES.includes(name)) notes.push({ path: name, message: msg('k6.noEffect').text })
+    return onlyOptions(options)
+  }
   throw new AppError('bad-input', `${path} does not contain k6 options.`, {
     hint: 'Write them as JSON, e.g. { "vus": 10, "duration": "30s" }.',
   })

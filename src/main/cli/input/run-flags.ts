@@ -98,6 +98,8 @@ export interface RunFlags extends NodeFlags, DataFlags, RequestLogFlags {
   select?: string[]
   scenario?: string
   summaryExport?: string
+  /** `rate` was given as `--rps`. */
+  hasRpsFlag?: boolean
   /** Flags of `k6 run` that apply only to scripts. */
   k6?: K6Flags
   explain?: boolean

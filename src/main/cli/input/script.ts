@@ -26,6 +26,8 @@ import { keepLocalParts } from '../../app/local-scripts.ts'
 import { readSecretSources } from './secret-sources.ts'
 import { readBytes } from './named-files.ts'
 import { knownScenario, withChosenScenarios, withOneIteration } from './script-selection.ts'
+import { unusedSettings } from './k6-unused.ts'
+import { SUMMARY_METRICS } from '../../../shared/task/thresholds/k6-metrics.ts'
 
 /**
  * Reads the k6 script that a task names. Its options become the load, thresholds and connection settings, unless the
@@ -60,7 +62,7 @@ export async function readScriptTask(
   const onServer = <T>(values: T): T => placed?.movedValues(values) ?? values
   const read = { ...written, options: onServer(options), script: placed?.script ?? written.script }
   keepLocalParts(read.script, written.local)
-  notes.push(...written.refused)
+  notes.push(...written.refused, ...unusedSettings(written.script, flags, process.env))
   const scenarios = isRecord(task['scenarios']) ? task['scenarios'] : null
   const scenario = scenarios === null ? knownScenario(read.options, replaced.flags.scenario) : undefined
   const hasSeveral = scenario === undefined && Object.keys(Object(read.options['scenarios']) as object).length > 1
@@ -95,12 +97,19 @@ function applyFlags(
   // Flags take precedence over variables such as K6_DURATION.
   const variables = isOnce || chosen.flags !== flags ? {} : process.env
   const replaced = withLoadOf(withLoadVariables(chosen.flags, chosen.options, variables), chosen.options)
-  const options = withFlaggedOptions(chosen.options, replaced, flags.tag)
+  const flagged = withFlaggedOptions(chosen.options, replaced, flags.tag)
+  const options = flags.summaryExport === undefined ? flagged : withSummaryMetrics(flagged)
   for (const feature of (settings['features'] ?? []) as string[])
     if (feature === 'merge-run-tags')
       options['tags'] = { ...Object(written['tags']), ...Object(options['tags']) } as Fields
     else notes.push({ path: feature, message: 'This experimental feature of k6 has no effect here.' })
   return { ...replaced, options }
+}
+
+/** Tools that read `--summary-export` expect the request metrics of k6. Empty thresholds have them measured. */
+function withSummaryMetrics(options: Fields): Fields {
+  const empty = SUMMARY_METRICS.filter((name) => name.startsWith('http_')).map((name): [string, []] => [name, []])
+  return { ...options, thresholds: { ...Object.fromEntries(empty), ...(options['thresholds'] as Fields) } }
 }
 
 function withoutThresholds({ thresholds: _, ...others }: Fields): Fields {

@@ -39,7 +39,9 @@ export const OUTPUTS: ReadonlyMap<string, OpenOutput> = new Map([
 
 /** `--summary-export`, as in k6. */
 export function summaryExportOutput(path: string): Output {
-  return fileOutput(path, { end: async ({ summary }) => (await import('../../report/k6-data.ts')).k6ExportOf(summary) })
+  return fileOutput(path, {
+    end: async ({ summary, spec }) => (await import('../../report/k6-data.ts')).k6ExportOf(summary, spec),
+  })
 }
 
 interface TextFormat {

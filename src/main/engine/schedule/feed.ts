@@ -136,6 +136,8 @@ export class ClosedFeed implements Feed {
   laneUsers: { readonly available: number } | undefined
   /** Set for a script. If each user has its own number of iterations, it replaces the turns. */
   userIterations: UserIterations | undefined
+  /** See `Lane.keepUsers`. */
+  keepUsers: (wanted: number) => number = () => 0
   readonly #load: ClosedLoad
   readonly #outstanding: () => number
   readonly #startIteration: StartIteration
@@ -169,7 +171,8 @@ export class ClosedFeed implements Feed {
     if (nowMs < this.#fromMs || nowMs >= beforeMs || nowMs >= this.#endMs) return
     this.#changeShares(nowMs)
     if (nowMs >= this.#load.warmupMs) this.#turns.startCounting()
-    let free = Math.min(this.#active.at(nowMs) - this.#outstanding(), this.laneUsers?.available ?? Infinity)
+    const wanted = this.#active.at(nowMs)
+    let free = Math.min(wanted + this.keepUsers(wanted) - this.#outstanding(), this.laneUsers?.available ?? Infinity)
     while (free-- > 0 && this.#hasNext) {
       this.#hasStarted = true
       this.#startIteration(nowMs, this.#perUser === null ? this.#turns.next() : 0)

@@ -1,7 +1,7 @@
 import { parseDuration } from '../../../shared/duration.ts'
 import { mapText } from '../../../shared/messages/message.ts'
 import type { MetricTally, Tally } from '../../../shared/results/sample.ts'
-import type { Summary } from '../../../shared/results/summary.ts'
+import type { RequestMetrics, Summary } from '../../../shared/results/summary.ts'
 import { FAILED_REQUESTS } from '../../../shared/task/thresholds/k6-metrics.ts'
 import { MAX_LOCAL_FILE_BYTES, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
@@ -21,6 +21,10 @@ import { loggedScript } from './logged-script.ts'
 import { VariableReads } from '../../script/load/used-variables.ts'
 import { AppError, problem, reasonOf, type Problem } from '../../../shared/errors.ts'
 import { compiledOf } from '../../script/load/compiled-scripts.ts'
+import { requestMetricsOf } from '../../../shared/results/counting/request-metrics.ts'
+import { namedInThresholds } from '../../../shared/results/counting/found-names.ts'
+import { foundParts } from '../../../shared/results/counting/measured-parts.ts'
+import { TallyTotal } from '../../../shared/results/counting/tally-total.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 
@@ -96,6 +100,7 @@ export interface StageResults {
   checks: Summary['checks']
   /** The script's own metrics, the metrics that its thresholds name, and the rate of failed requests. */
   metrics: MetricTally[]
+  requests?: RequestMetrics
   /** The reason, if the function has called `exec.test.fail()`. */
   failure?: string
 }
@@ -153,7 +158,7 @@ export async function callScript(
     onCall()
     lane.send(performance.now())
     const { failsRun, ...end } = await ended.promise
-    const results = resultsIn(recorder.drain().tally)
+    const results = resultsIn(recorder.drain().tally, namedInThresholds(spec))
     if (failsRun !== undefined) results.failure = scrub(failsRun)
     return { ...withPlainValue(name, withoutSecrets(end, scrub)), results }
   } finally {
@@ -189,12 +194,16 @@ function outsideOfScenario(spec: ScriptCall['spec']): TaskSpec {
   return { ...withoutScenarioTags(spec), script: { ...spec.script, scenario: '' } }
 }
 
-function resultsIn({ names, checks = [], steps = [], metrics = [] }: Tally): StageResults {
+function resultsIn(tally: Tally, named: ReadonlySet<string>): StageResults {
+  const { names, checks = [], steps = [], metrics = [] } = tally
+  const total = new TallyTotal(named)
+  total.add(tally)
   const failures = steps
     .filter((_, i) => names?.steps[i]?.transaction !== true)
     .map(({ requests, failed }) => ({ name: FAILED_REQUESTS, type: 'rate' as const, passed: failed, total: requests }))
   return {
     checks: checks.map((check, i) => ({ expression: names?.checks[i] ?? '', ...check })),
     metrics: [...metrics, ...failures],
+    ...(failures.length === 0 ? {} : { requests: requestMetricsOf(total, foundParts(total), named) }),
   }
 }

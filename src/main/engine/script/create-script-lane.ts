@@ -13,6 +13,8 @@ import { ScriptLane } from './script-lane.ts'
 import type { ScriptLaneParts } from './script-lane.ts'
 import { ThresholdMetrics, withoutScenarioTags } from './threshold-metrics.ts'
 import { UserIterations } from '../schedule/user-iterations.ts'
+import { rpsOf } from '../../../shared/task/load/script-load.ts'
+import { RequestLimit } from '../schedule/request-limit.ts'
 
 export interface RecordedScriptParts extends Pick<
   ScriptLaneParts,
@@ -20,6 +22,8 @@ export interface RecordedScriptParts extends Pick<
 > {
   load: LoadPlan
   share: Share
+  /** The limit that this thread shares with others. Without it, the lane has all of `rps` to itself. */
+  requestLimit?: SharedArrayBuffer | undefined
 }
 
 /**
@@ -31,7 +35,7 @@ const CONNECTIONS_PER_USER = 100
 /** Creates a thread's lane for a script, and its recorder. */
 export function createScriptLane(
   spec: TaskSpec,
-  { load, share, ...parts }: RecordedScriptParts,
+  { load, share, requestLimit, ...parts }: RecordedScriptParts,
 ): { lane: ScriptLane; recorder: Recorder } {
   const scrubMessage = scrubberOfScript(spec.script ?? {})
   const names = new FoundNames(namedInThresholds(spec), scrubMessage)
@@ -51,6 +55,7 @@ export function createScriptLane(
     ...parts,
     mayReach: withBlockedHosts(parts.mayReach, options),
     minIterationMs: millisecondsOf(options['minIterationDuration']) ?? 0,
+    requestLimit: limitOf(spec, requestLimit),
     isScheduled: load.model === 'open',
     spec,
     recorder,
@@ -60,6 +65,12 @@ export function createScriptLane(
     perUser: load.model === 'closed' ? CONNECTIONS_PER_USER : null,
   })
   return { lane, recorder }
+}
+
+function limitOf({ script }: TaskSpec, shared: SharedArrayBuffer | undefined): RequestLimit | null {
+  if (shared !== undefined) return new RequestLimit(shared)
+  const rps = rpsOf(script)
+  return rps === null ? null : new RequestLimit().setRate(rps)
 }
 
 /**

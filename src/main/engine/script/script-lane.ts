@@ -17,6 +17,7 @@ import { ThinkQueue } from '../iteration/think-queue.ts'
 import type { Recorder } from '../measure/recorder.ts'
 import { SYSTEM_TIMERS } from '../schedule/pacer.ts'
 import type { Timers } from '../schedule/pacer.ts'
+import type { RequestLimit } from '../schedule/request-limit.ts'
 import type { UserIds } from '../schedule/virtual-users.ts'
 import type { Lane } from '../transport/common/lane.ts'
 import type { ScriptChannels } from './script-channels.ts'
@@ -29,6 +30,8 @@ import type { ScriptServices } from './script-user.ts'
 import { ThresholdMetrics } from './threshold-metrics.ts'
 import { inBackground } from './in-background.ts'
 import type { UserIterations } from '../schedule/user-iterations.ts'
+import { gracefulRampDownMs } from '../../../shared/task/load/script-load.ts'
+import { RampDown } from './ramp-down.ts'
 
 export interface ScriptLaneParts extends Pick<
   ScriptRequestsParts<ScriptUser>,
@@ -40,6 +43,7 @@ export interface ScriptLaneParts extends Pick<
   userIterations: UserIterations
   /** Minimum duration of an iteration. If it ends sooner, its virtual user waits for the rest of this time. */
   minIterationMs: number
+  requestLimit: RequestLimit | null
   /** Whether iterations have planned start times, as they do with an arrival rate. */
   isScheduled: boolean
   recorder: Recorder
@@ -76,6 +80,7 @@ export class ScriptLane implements Lane {
   readonly #freePauses: number[] = []
   /** Users that wait after an iteration that was shorter than `minIterationMs`. */
   readonly #waiting = new Set<ScriptUser>()
+  readonly #rampDown: RampDown<ScriptUser> | null
   #leaveCheckAt = 0
   #isClosed = false
 
@@ -85,13 +90,16 @@ export class ScriptLane implements Lane {
     this.userIterations = parts.userIterations
     this.userIterations.onShare = (share) => this.setShare(share)
     this.#timers = timers
+    const graceMs = gracefulRampDownMs(parts.spec)
+    this.#rampDown = graceMs === null ? null : new RampDown(graceMs)
     this.#recorder = new ScriptRecorder(recorder, names, new ThresholdMetrics(parts.spec), (user) => this.#cancel(user))
     this.#recorder.watcher = parts.watcher
     this.#requests = new ScriptRequests({ ...parts, sink: this.#recorder })
     this.#pauses = new ThinkQueue(timers, (slot) => this.#continue(slot))
     this.#services = {
       now: () => timers.now(),
-      send: (user, request) => this.#send(user, request),
+      send: (user, request) =>
+        parts.requestLimit === null ? this.#send(user, request) : this.#sendInTurn(user, request, parts.requestLimit),
       connect: (user, request, events) => this.#connect(user, request, events),
       openChannel: (user, target) => this.#openChannel(user, target),
       pause: (user, ms) => this.#pause(user, ms),
@@ -119,6 +127,11 @@ export class ScriptLane implements Lane {
 
   get pausing(): number {
     return this.userIterations.finished + this.#waiting.size
+  }
+
+  keepUsers(wanted: number, now: number): number {
+    this.#rampDown?.keep(wanted, this.#active, ({ id }) => this.#parts.ids.owns(id), now)
+    return this.#rampDown?.size ?? 0
   }
 
   setShare(share: Share): void {
@@ -159,6 +172,7 @@ export class ScriptLane implements Lane {
 
   tick(now: number): void {
     for (const lane of this.#requests.lanes) lane.tick(now)
+    if (this.#rampDown !== null) for (const user of this.#rampDown.overdue(now)) this.#cancel(user)
     this.#pauses.sweep(now)
     if (!this.#parts.isScheduled && now >= this.#leaveCheckAt) this.#disconnectStopped(now)
   }
@@ -262,6 +276,7 @@ export class ScriptLane implements Lane {
   #release(user: ScriptUser): void {
     user.isActive = false
     this.#active.delete(user)
+    this.#rampDown?.ended(user)
     if (this.#parts.spec.transport.connectionScope === 'iteration') user.connections.close()
     this.userIterations.end(user.id)
     if (user.sockets !== null) for (const socket of user.sockets) socket.abandon()
@@ -271,6 +286,19 @@ export class ScriptLane implements Lane {
     const now = this.#timers.now()
     const dueAt = this.#dueAt(user, now)
     return user.isActive ? this.#requests.send(user, request, now, dueAt) : never()
+  }
+
+  /** The wait for `rps` is a pause, so it is no part of any response time. As in k6, redirects do not wait. */
+  async #sendInTurn(user: ScriptUser, request: ScriptRequest, limit: RequestLimit): Promise<ScriptReply> {
+    const ms = request.spentMs === undefined && request.flaw === undefined ? limit.reserve() : 0
+    if (ms > 0) {
+      const now = this.#timers.now()
+      // The requests of a batch wait at the same time.
+      user.pausedMs -= Math.max(0, user.limitedUntil - now)
+      user.limitedUntil = now + ms
+      await this.#pause(user, ms)
+    }
+    return this.#send(user, request)
   }
 
   async #connect(user: ScriptUser, request: SocketRequest, events: SocketEvents): Promise<SocketReply> {

@@ -65,6 +65,8 @@ export class ScriptUser implements ScriptHost {
   /** How late the iteration began, ms. Reset to 0 by its first request, because the delay counts only for that one. */
   lateMs = 0
   pausedMs = 0
+  /** Until when the latest request of the user waits for `rps`. */
+  limitedUntil = 0
   failed = false
   /** A request of the iteration got no response. */
   isUnanswered = false

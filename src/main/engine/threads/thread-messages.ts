@@ -47,6 +47,8 @@ export interface ThreadPlan {
   localIps?: { list: string | undefined; thread: number; threads: number }
   /** See run-lease.ts. */
   lease: SharedArrayBuffer
+  /** See request-limit.ts. */
+  requestLimit?: SharedArrayBuffer | undefined
   requestLog?: LogSettings | undefined
 }
 

@@ -105,6 +105,7 @@ export class ThreadRun {
     this.#feed = this.#feedOf(parts.plan)
     if (this.#feed instanceof ClosedFeed) {
       this.#feed.laneUsers = parts.users
+      this.#feed.keepUsers = (wanted) => parts.lane.keepUsers?.(wanted, this.#passAt) ?? 0
       this.#feed.userIterations = parts.lane.userIterations
     }
     this.#pacer = new Pacer((now) => this.#work(now), parts.ticker, this.#timers)

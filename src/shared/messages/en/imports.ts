@@ -329,6 +329,8 @@ export const imports = {
   'har.export': 'Export it as HAR from the network panel of a browser or from a proxy.',
   'har.entry': 'entry {number}',
   'k6.invalid': 'These are not k6 options: they have neither a load nor thresholds.',
+  'k6.noEffect': 'This k6 setting has no effect here.',
+  'k6.rpsFlag': 'Here this flag sets a rate of iterations. To limit requests as k6 does, set the variable K6_RPS.',
   'k6.hosts': 'hosts {name}',
   'openapi.tooManyFiles': 'The document has more than {most} files, or is larger than 32 MiB.',
   'openapi.invalid': 'This is not an OpenAPI document: openapi: 3.… is missing.',

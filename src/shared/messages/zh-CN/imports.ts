@@ -307,6 +307,8 @@ export const imports: Record<keyof typeof english, string> = {
   'har.export': '请从浏览器的网络面板或代理导出为 HAR。',
   'har.entry': '条目 {number}',
   'k6.invalid': '这不是 k6 选项：既没有负载也没有通过标准。',
+  'k6.noEffect': '此 k6 设置在这里不起作用。',
+  'k6.rpsFlag': '此参数在这里设置迭代速率。如需像 k6 那样限制请求数，请设置变量 K6_RPS。',
   'k6.hosts': 'hosts {name}',
   'openapi.tooManyFiles': '文档由超过 {most} 个文件组成，或大于 32 MiB。',
   'openapi.invalid': '这不是 OpenAPI 文档：缺少 openapi: 3.…。',

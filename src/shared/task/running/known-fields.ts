@@ -58,7 +58,7 @@ const BLOCK: Versions<Spec.FlowBlock> = {
 const PART: Versions<Spec.PartSpec> = { ...since(0, 'name value base64 filename contentType'), ...since(2, 'upload') }
 const SCRIPT: Versions<ScriptSpec> = {
   ...since(1, 'file modules files env options scenario exec setupData sharedArrays wholeThresholds userOffset'),
-  ...since(2, 'withheldEnv localEnv withheldFiles localFiles plannedUsers'),
+  ...since(2, 'rpsShare withheldEnv localEnv withheldFiles localFiles plannedUsers'),
 }
 const AUTH: Versions<Spec.AuthSpec> = since(
   0,

@@ -13,6 +13,8 @@ import { firstOf, newerFeatureOf, newerThresholdOf } from './newer-features.ts'
 import { blocksIn } from '../workload/flow.ts'
 import { abortRulesOf } from '../thresholds/abort-rules.ts'
 import { isSecretOfSource } from '../secret-sources.ts'
+import { rpsOf } from '../load/script-load.ts'
+import { scenarioOptions } from '../script.ts'
 
 /**
  * What older nodes of a cluster cannot execute. Before protocol 1.2, a node ignores what it does not know, and so sends
@@ -58,6 +60,8 @@ function newInVersion2(spec: TaskSpec): string | undefined {
   const requests = [spec, ...steps].map(({ request }) => request)
   const templates = [...requests.flatMap(templatesOf), ...authTexts(spec.auth)].map(({ text }) => text)
   if (Object.keys(spec.script?.env ?? {}).some(isSecretOfSource)) return '--secret-source'
+  if (rpsOf(spec.script) !== null) return 'rps'
+  if (spec.script && scenarioOptions(spec.script)['gracefulRampDown'] != null) return 'gracefulRampDown'
   if (Object.values(data).some(({ mode }) => mode === 'user')) return 'mode: user'
   if (spec.auth?.type === 'oauth2' && hasVariables(spec.auth.tokenUrl)) return 'tokenUrl: {{…}}'
   // Older nodes guess the type of an extracted value.

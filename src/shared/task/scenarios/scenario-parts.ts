@@ -1,7 +1,8 @@
 import { withRowOffsets } from '../workload/user-rows.ts'
-import { userOffsets } from './scenario-users.ts'
+import { userOffsets, userShares } from './scenario-users.ts'
 import { hasScenarios, scenarioTasks } from './scenarios.ts'
 import type { Task, TaskSpec } from '../task.ts'
+import { rpsOf } from '../load/script-load.ts'
 
 /**
  * While a task with scenarios runs, the master manages an ordinary task and run for each scenario. Their ids are the id
@@ -32,6 +33,7 @@ export function partsOf(task: Task): TaskPart[] {
   const scenarios = scenarioTasks(task.spec)
   const specs = scenarios.map(({ spec }) => spec)
   const offsets = task.spec.script === undefined ? [] : userOffsets(scenarios.map(({ spec }) => spec.load))
+  const shares = rpsOf(task.spec.script) === null ? null : userShares(specs.map(({ load }) => load))
   return scenarios.map(({ name, spec }, index) => ({
     scenario: name,
     task: {
@@ -41,7 +43,10 @@ export function partsOf(task: Task): TaskPart[] {
       spec:
         spec.script === undefined
           ? withRowOffsets(spec, specs.slice(0, index))
-          : { ...spec, script: { ...spec.script, userOffset: offsets[index]! } },
+          : {
+              ...spec,
+              script: { ...spec.script, userOffset: offsets[index]!, ...(shares && { rpsShare: shares[index]! }) },
+            },
       ...wantedOf(task, name),
     },
   }))

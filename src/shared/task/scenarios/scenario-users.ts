@@ -40,6 +40,13 @@ export function mostUsers(loads: readonly LoadSpec[]): number {
   return Math.max(...all.map(({ fromMs }) => at(fromMs)))
 }
 
+/** The part of all users that each scenario has, 0–1. */
+export function userShares(loads: readonly LoadSpec[]): number[] {
+  const counts = loads.map((load) => usersOf(load).count)
+  const all = counts.reduce((sum, count) => sum + count, 0)
+  return counts.map((count) => count / all)
+}
+
 function usersOf(spec: LoadSpec): Users {
   const load = compileLoad(spec)
   const fromMs = parseDuration(spec.startAfter ?? '') ?? 0

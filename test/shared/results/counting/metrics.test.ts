@@ -113,8 +113,8 @@ describe('metrics of a script', () => {
       '7 (4 – 9)',
       '2.5 (1.25/s)',
       '75% (3 / 4)',
-      expect.stringMatching(/^mean 1,500,000,750 {2}p50 1,500 {2}.*max 3,000,000,000$/),
-      'mean 16.0 ms  p50 12.0 ms  p95 20.0 ms  p99 20.0 ms  max 20.0 ms',
+      expect.stringMatching(/^mean 1,500,000,750 {2}p50 1,500,000,750 {2}.*max 3,000,000,000$/),
+      'mean 16.0 ms  p50 16.0 ms  p95 19.6 ms  p99 19.9 ms  max 20.0 ms',
     ])
   })
 

@@ -43,6 +43,8 @@ export interface Lane {
   readonly connections: number
   /** Number of virtual users that are pausing between iterations or have finished them all; undefined means none. */
   readonly pausing?: number
+  /** Closed model: stops the users beyond `wanted`. Returns how many stopped users are still in an iteration. */
+  keepUsers?(wanted: number, now: number): number
   /** Called when this thread's share of the load has changed, on lanes whose virtual users have ids. */
   setShare?(share: Share): void
   /** Only on the lane of a script. */

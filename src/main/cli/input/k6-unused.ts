@@ -1,0 +1,20 @@
+import type { Problem } from '../../../shared/errors.ts'
+import { msg } from '../../../shared/messages/en/imports.ts'
+import type { ScriptSpec } from '../../../shared/task/script.ts'
+import { K6_SETTINGS } from './k6-flags.ts'
+import type { RunFlags } from './run-flags.ts'
+
+/** Variables that are read elsewhere, or that ask for what Stampede does anyway. */
+const OTHERS =
+  /^K6_(VUS|DURATION|ITERATIONS|STAGES|LOCAL_IPS|SUMMARY_EXPORT|NO_USAGE_REPORT|CSV_FILENAME|WEB_DASHBOARD(_EXPORT)?|OTEL_\w+)$/
+
+/** Names each `K6_*` variable that neither Stampede nor the script reads, and `--rps`, which means something else here. */
+export function unusedSettings({ env: read = {} }: ScriptSpec, flags: RunFlags, env: NodeJS.ProcessEnv): Problem[] {
+  const isUsed = (name: string): boolean =>
+    OTHERS.test(name) || Object.hasOwn(read, name) || K6_SETTINGS.some(({ variable }) => variable === name)
+  const unused = Object.keys(env).filter((name) => name.startsWith('K6_') && env[name] !== '' && !isUsed(name))
+  return [
+    ...unused.map((path) => ({ path, message: msg('k6.noEffect').text })),
+    ...(flags.hasRpsFlag === true ? [{ path: '--rps', message: msg('k6.rpsFlag').text }] : []),
+  ]
+}

@@ -1,0 +1,54 @@
+import { expect, test } from 'vitest'
+import { RequestLimit, shareRequestLimit } from '../../../../src/main/engine/schedule/request-limit.ts'
+import { RampDown } from '../../../../src/main/engine/script/ramp-down.ts'
+import { compileLoad } from '../../../../src/shared/task/load/load.ts'
+import { withMaxDuration } from '../../../../src/shared/task/load/script-load.ts'
+import { runScript } from '../../../support/script-run.ts'
+
+test('rps is one limit for the threads and scenarios of a node, and follows its share', () => {
+  const load = compileLoad({ connections: 4, duration: '1s' })
+  const spec = { script: { options: { rps: 100 }, rpsShare: 0.5 } }
+  const limit = (runId, to) => new RequestLimit(shareRequestLimit({ runId, spec, load }, [{ from: 0, to }]))
+  const [a, b] = [limit('run.1', 1), limit('run.2', 1)]
+  expect([a, b, a, a].map((one) => one.reserve(0n))).toEqual([0, 10, 20, 30])
+  for (const id of ['run.1', 'run.2']) limit(id, 0.5)
+  expect([a, b].map((one) => one.reserve(10n ** 9n))).toEqual([0, 20])
+})
+
+test('a falling stage stops the highest users, and a rising one takes them back', () => {
+  const busy = new Set([2, 4, 1, 3].map((id) => ({ id })))
+  const ramp = new RampDown(100)
+  const overdue = (now) => [...ramp.overdue(now)].map(({ id }) => id)
+  ramp.keep(3, busy, () => true, 0)
+  ramp.keep(1, busy, () => true, 50)
+  expect([99, 100, 150].map(overdue)).toEqual([[], [4], [4, 3, 2]])
+  ramp.keep(2, busy, () => true, 60)
+  expect(overdue(150)).toEqual([4, 3])
+})
+
+test('gracefulRampDown cancels the iterations of stopped users, long before the end', async () => {
+  const stages = [
+    ['0s', 2],
+    ['1s', 2],
+    ['0s', 1],
+    ['1h', 1],
+  ].map(([duration, users]) => ({ duration, users }))
+  const hosts = []
+  let run
+  const { aggregate } = await runScript(
+    { stages },
+    async (host, { user }) => {
+      hosts[user] = host
+      do await host.pause(10)
+      while (hosts[2].isActive)
+      run.stop(0, 60_000)
+    },
+    { scenario: { gracefulRampDown: '10ms' }, started: (started) => (run = started) },
+  )
+  expect(aggregate.ledger()).toMatchObject({ cancelled: 1, dropped: 0, failed: 0 })
+})
+
+test('the iterations of a script end after 10 minutes, unless a task file has set them', () => {
+  const limit = (load) => withMaxDuration({ script: { options: { iterations: 5 } } }, compileLoad(load)).durationMs
+  expect([{ requests: 5 }, { requests: 5, duration: '1h' }, { requests: 9 }].map(limit)).toEqual([6e5, 36e5, null])
+})
