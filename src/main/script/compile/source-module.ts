@@ -100,6 +100,8 @@ function resolveNames(
     ecmaVersion: 2024,
     sourceType: isCommonJs ? 'commonjs' : 'module',
     ignoreEval: true,
+    // For syntax that it has no list of children for, it would follow `parent` too, without end.
+    fallback: (node) => Object.keys(node).filter((key) => key !== 'parent'),
   })
   for (const scope of scopes.scopes) {
     for (const variable of scope.variables) {

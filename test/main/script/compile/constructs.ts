@@ -185,7 +185,7 @@ const SCRIPTS = {
     }`,
   'classes with methods, getters and static functions': `
     class Api {
-      #base = BASE; static made = 0; client = http
+      #base = BASE; static made; static { Api.made = Number('0') } client = http
       static create() { Api.made++; return new Api() }
       get(path) { return this.client.get(this.#base + path) }
       get token() { return this.get('token').json('token') }
