@@ -162,8 +162,8 @@ export const handleSummary = (data) => ({ 'groups.json': JSON.stringify(data.roo
     const { checks, thresholds, verdict, reason } = summaryOf(ended)
     expect(checks).toEqual([
       { expression: 'is one', passed: 2, failed: 0 },
-      { expression: 'setup: login: works', passed: 0, failed: 1 },
-      { expression: 'teardown: is clean', passed: 1, failed: 0 },
+      { expression: 'setup: login: works', passed: 0, failed: 1, groups: ['login'] },
+      { expression: 'teardown: is clean', passed: 1, failed: 0, groups: [] },
     ])
     expect(thresholds).toMatchObject([{ value: 75, ok: false }, { value: 3 }, { value: 2 }, { value: 2 }])
     expect([verdict, reason, ended.code]).toEqual(['failed', expect.stringContaining('75%'), 99])

@@ -17,6 +17,7 @@ const STAGES = ['setup', 'teardown']
 /** Builds the tree of groups from the prefixes of the check names, such as `checkout: pay: status is 200`. */
 export function checkGroupsOf({ run, steps, checks }: Pick<Summary, 'run' | 'steps' | 'checks'>): CheckGroup {
   const groups = steps.filter(({ transaction }) => transaction === true).map(({ name }) => name)
+  groups.push(...new Set(checks.flatMap((check) => check.groups ?? [])))
   const names = run.method === SCRIPT_METHOD ? [...groups, ...STAGES].sort((a, b) => b.length - a.length) : []
   const root = emptyGroup('', '')
   for (const { expression, passed: passes, failed: fails } of checks) {

@@ -67,15 +67,16 @@ function usersOf({ points }: Summary, spec: TaskSpec | null): K6Data['metrics'] 
 }
 
 /** Merges the results of all scenarios. As in k6, checks with the same name are added up. */
-function withoutScenarios({ run, scenarios = [] }: Summary): Parameters<typeof checkGroupsOf>[0] {
+function withoutScenarios({ run, checks: all, scenarios = [] }: Summary): Parameters<typeof checkGroupsOf>[0] {
   const checks = Map.groupBy(
-    scenarios.flatMap((scenario) => scenario.checks),
+    [...scenarios.flatMap((scenario) => scenario.checks), ...all.filter(({ groups }) => groups !== undefined)],
     ({ expression }) => expression,
   )
   return {
     run,
     steps: scenarios.flatMap(({ steps }) => steps),
     checks: [...checks].map(([expression, same]) => ({
+      ...same[0],
       expression,
       passed: same.reduce((sum, { passed }) => sum + passed, 0),
       failed: same.reduce((sum, { failed }) => sum + failed, 0),

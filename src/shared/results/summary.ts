@@ -338,7 +338,8 @@ export interface Summary {
    */
   responseTimeByStatus?: Record<string, Distribution>
   errors: ErrorGroup[]
-  checks: { expression: string; passed: number; failed: number }[]
+  /** Only checks of a script's `setup()` and `teardown()` have `groups`: their groups are not among the `steps`. */
+  checks: { expression: string; passed: number; failed: number; groups?: string[] }[]
   thresholds: ThresholdResult[]
   /**
    * Only for streamed responses, which consist of SSE events, chunks or gRPC messages. `firstChunk`: from the actual

@@ -202,7 +202,12 @@ function resultsIn(tally: Tally, named: ReadonlySet<string>): StageResults {
     .filter((_, i) => names?.steps[i]?.transaction !== true)
     .map(({ requests, failed }) => ({ name: FAILED_REQUESTS, type: 'rate' as const, passed: failed, total: requests }))
   return {
-    checks: checks.map((check, i) => ({ expression: names?.checks[i] ?? '', ...check })),
+    checks: checks.map((check, i) => {
+      const expression = names?.checks[i] ?? ''
+      const groups =
+        names?.steps.filter(({ name, transaction }) => transaction === true && expression.includes(`${name}: `)) ?? []
+      return { expression, ...check, groups: groups.map(({ name }) => name) }
+    }),
     metrics: [...metrics, ...failures],
     ...(failures.length === 0 ? {} : { requests: requestMetricsOf(total, foundParts(total), named) }),
   }
