@@ -38,6 +38,9 @@ const FILES: Record<string, string[]> = {
   ],
 }
 
+const FOR_SCRIPTS = [OWN_FILES, 'script-parts']
+const FOR_COMMANDS: (string | undefined)[] = ['command-parts', 'app-parts']
+
 /** A group for the option `codeSplitting` of the bundler. Throws if a module was moved and is not found any more. */
 export function startChunks(): Rolldown.CodeSplittingGroup {
   const missing = Object.values(FILES)
@@ -55,9 +58,10 @@ function assign(graph: Rolldown.ChunkingContext): Map<string, string> {
     const waiting = roots.map((root) => resolve('src/main', root))
     for (const id of waiting) {
       const module = graph.getModuleInfo(id)
-      if (module === null || files.has(id)) continue
+      const isCommon = FOR_SCRIPTS.includes(file) && FOR_COMMANDS.includes(files.get(id))
+      if (module === null || (files.has(id) && !isCommon)) continue
       // An entry file stays separate, because importing it would start it.
-      if (!module.isEntry) files.set(id, file)
+      if (!module.isEntry) files.set(id, isCommon ? 'process-parts' : file)
       waiting.push(...module.importedIds)
     }
   }
