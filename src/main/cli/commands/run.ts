@@ -30,12 +30,12 @@ import { withScriptLog } from '../output/with-script-log.ts'
  * Resolves with the exit code.
  */
 export async function run(target: string | undefined, flags: RunFlags, entries: Entries): Promise<number> {
-  return execute(() => taskOf(target, flags, entries), flags, entries, target !== undefined && namesScript(target))
+  return execute((all) => taskOf(target, all, entries), flags, entries, target !== undefined && namesScript(target))
 }
 
 /** Reads a task and runs it to its end. Also used by `demo`. */
 export async function execute(
-  read: () => Promise<TaskSpec>,
+  read: (flags: RunFlags) => Promise<TaskSpec>,
   given: RunFlags,
   entries: Entries,
   isScript = false,
@@ -47,7 +47,7 @@ export async function execute(
       withApp(
         flags,
         entries,
-        read,
+        () => read(flags),
         async (app, spec) => follow(app, (await app.api['task.create']({ spec })).id, flags, outputs),
         { isScript, requestLog },
       ),

@@ -40,6 +40,7 @@ export function withK6Outputs(
     flags: {
       ...flags,
       out: meanings.flatMap(({ out }) => out ?? []),
+      readsK6Outputs: isScript,
       measurementLogs: meanings.flatMap(({ log }) => log ?? []),
     },
     warnings: meanings.flatMap(({ warning }) => warning ?? []),

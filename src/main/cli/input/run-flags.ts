@@ -100,6 +100,8 @@ export interface RunFlags extends NodeFlags, DataFlags, RequestLogFlags {
   summaryExport?: string
   /** `rate` was given as `--rps`. */
   hasRpsFlag?: boolean
+  /** `K6_OUT` and the variables of the dashboard were applied. */
+  readsK6Outputs?: boolean
   /** Flags of `k6 run` that apply only to scripts. */
   k6?: K6Flags
   explain?: boolean

@@ -1,4 +1,5 @@
 import type { ModuleFactory } from '../user-context.ts'
+import { createWebCryptoModule } from './web-crypto.ts'
 
 /**
  * Built-in modules that send no requests by themselves: some of k6's own modules, and our versions of the libraries
@@ -15,7 +16,7 @@ const K6_MODULES: Record<string, Loader> = {
   'k6/experimental/csv': async () => (await import('./csv.ts')).createCsv,
   'k6/experimental/fs': async () => (await import('./files.ts')).createFileSystem,
   'k6/experimental/streams': async () => (await import('./streams.ts')).createStreams,
-  'k6/experimental/webcrypto': async () => (await import('./web-crypto.ts')).createWebCryptoModule,
+  'k6/experimental/webcrypto': async () => createWebCryptoModule,
   'k6/secrets': async () => (await import('./secrets.ts')).createSecrets,
 }
 
