@@ -19,6 +19,8 @@ export interface ScriptRunOptions {
   transport?: object
   thresholds?: string[]
   maxInFlight?: number
+  /** The option `rps` of the script. */
+  rps?: number
   /** Settings of the scenario in the options of the script. */
   scenario?: object
   /** How far the users have got on other nodes. */
@@ -55,7 +57,11 @@ export async function runScript(
     script: {
       file: 'test.js',
       modules: { 'test.js': '' },
-      ...(options.scenario === undefined ? {} : { scenario: 'own', options: { scenarios: { own: options.scenario } } }),
+      ...(options.scenario === undefined ? {} : { scenario: 'own' }),
+      options: {
+        ...(options.rps && { rps: options.rps }),
+        ...(options.scenario && { scenarios: { own: options.scenario } }),
+      },
     },
     transport: { timeout: PATIENT, ...options.transport },
   })

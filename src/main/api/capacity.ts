@@ -19,6 +19,7 @@ import {
 import type { RunEvent, Summary } from '../../shared/results/summary.ts'
 import { maskUrl } from '../../shared/task/masking.ts'
 import { rateStages } from '../../shared/task/load/load.ts'
+import { withoutStartTime } from '../../shared/task/load/script-load.ts'
 import { hasScenarios } from '../../shared/task/scenarios/scenarios.ts'
 import { rateUnit } from '../../shared/task/workload/steps.ts'
 import type { LoadSpec, Task, TaskSpec } from '../../shared/task/task.ts'
@@ -225,7 +226,7 @@ class CapacityRun {
   /** Creates or updates a separate task for the holds, so that the original task is not changed. */
   async #prepare(spec: TaskSpec, rate: number): Promise<string> {
     // The search decides when iterations start, and when a hold ends.
-    const { abortOnFail: _, pacing: __, ...kept } = spec
+    const { abortOnFail: _, pacing: __, ...kept } = withoutStartTime(spec)
     const held: TaskSpec = {
       ...kept,
       name: `${spec.name} · capacity`.slice(0, 200),

@@ -110,13 +110,16 @@ function singleScenario(
     gracefulRampDown: __,
     ...own
   } = name === undefined ? {} : scenarios[name]!
+  const isOneOfSeveral = Object.keys(scenarios).length > 1
+  // Only a scenario that is chosen from several ignores its `startTime` and gets a note, see `startTimeOf`.
+  if (!isOneOfSeveral) delete own['startTime']
   const used = name === undefined ? options : { ...options, scenarios: { [name]: own } }
   const { whole, ofScenarios } = divideThresholds(options['thresholds'], Object.keys(scenarios))
   return {
     script: {
       ...script,
       options,
-      ...(Object.keys(scenarios).length > 1 ? { scenario: name } : {}),
+      ...(isOneOfSeveral ? { scenario: name } : {}),
       env: { ...script.env, ...textsOf(env) },
       exec: exportedFunction(String(exec), functions, script.file),
     },

@@ -26,6 +26,8 @@ export interface IterationNumbers {
   ofUser: number
   /** The number among all iterations of the run, from 0. */
   ofRun: number
+  /** When the load began, ms since the epoch. Default: with the first iteration. */
+  loadStart?: number | undefined
 }
 
 export interface IterationEnd {

@@ -82,6 +82,8 @@ export class ScriptLane implements Lane {
   readonly #waiting = new Set<ScriptUser>()
   readonly #rampDown: RampDown<ScriptUser> | null
   #leaveCheckAt = 0
+  /** When the load begins, ms since the epoch. */
+  #loadStart: number | undefined
   #isClosed = false
 
   constructor(parts: ScriptLaneParts) {
@@ -132,6 +134,10 @@ export class ScriptLane implements Lane {
   keepUsers(wanted: number, now: number): number {
     this.#rampDown?.keep(wanted, this.#active, ({ id }) => this.#parts.ids.owns(id), now)
     return this.#rampDown?.size ?? 0
+  }
+
+  setLoadStart(at: number): void {
+    this.#loadStart = Math.floor(Date.now() + at - this.#timers.now())
   }
 
   setShare(share: Share): void {
@@ -227,7 +233,8 @@ export class ScriptLane implements Lane {
   }
 
   #iterate(user: ScriptUser, program: VirtualUser): void {
-    inBackground(program.iterate({ ofUser: user.iterations - 1, ofRun: user.n - 1 }).then(user.whenEnded))
+    const numbers = { ofUser: user.iterations - 1, ofRun: user.n - 1, loadStart: this.#loadStart }
+    inBackground(program.iterate(numbers).then(user.whenEnded))
   }
 
   #ended(user: ScriptUser, end: IterationEnd): void {

@@ -127,6 +127,8 @@ export class ThreadRun {
     }
     this.#passAt = this.#timers.now()
     this.#parts.recorder.begin(at)
+    const { load } = this.#parts.plan
+    this.#parts.lane.setLoadStart?.(at + ((load.model === 'open' ? load.profile : load.users)?.waitMs ?? 0))
     this.#tune(0, 0)
     this.#pacer.start()
   }

@@ -74,7 +74,10 @@ export class MissingUsers {
   }
 
   #plannedIn(second: number): number {
-    return this.#isCompared(second) ? usersAt(this.#load, lastMsOf(second)) : 0
+    if (!this.#isCompared(second)) return 0
+    // Workers of older releases ignore `wholeSteps`, so they stop each user half a step earlier.
+    const { wholeSteps: _, ...rounded } = this.#load
+    return Math.min(usersAt(this.#load, lastMsOf(second)), usersAt(rounded, lastMsOf(second)))
   }
 
   #isCompared(second: number): boolean {

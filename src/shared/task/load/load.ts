@@ -66,6 +66,8 @@ export interface ClosedLoad {
    * after its end. Missing if the number never changes.
    */
   users?: LoadProfile
+  /** As in k6, a user starts or stops only when `users` has reached the next whole number. */
+  wholeSteps?: true
   /** Length of the run in ms, including the time before the load begins and the warm-up. Null: the run ends after `requests`. */
   durationMs: number | null
   /** A script relies on the numbers of its iterations, so users take theirs along when they move. */
@@ -96,14 +98,17 @@ const DEFAULT_TIMEOUT_MS = 10_000
 
 /**
  * Target rate at an instant, in iterations per second. At a jump, the rate after it; before the start and after the
- * end, 0.
+ * end, 0. With `wholeSteps`, the change within a piece is truncated to a whole number.
  */
-export function rateAt(profile: LoadProfile, ms: number): number {
+export function rateAt(profile: LoadProfile, ms: number, wholeSteps = false): number {
   if (ms < 0) return 0
   let start = 0
   let from = profile.startRate
   for (const { durationMs, target } of profile.pieces) {
-    if (ms < start + durationMs) return from + ((target - from) * (ms - start)) / durationMs
+    if (ms < start + durationMs) {
+      const change = ((target - from) * (ms - start)) / durationMs
+      return from + (wholeSteps ? Math.trunc(change) : change)
+    }
     start += durationMs
     from = target
   }
@@ -112,11 +117,14 @@ export function rateAt(profile: LoadProfile, ms: number): number {
 
 /**
  * Number of virtual users at an instant, over all nodes: user i (1, 2, …) is active while the profile `users` is at
- * least i − ½.
+ * least i − ½, unless the load has `wholeSteps`.
  */
-export function usersAt({ connections, users }: Pick<ClosedLoad, 'connections' | 'users'>, ms: number): number {
+export function usersAt(
+  { connections, users, wholeSteps }: Pick<ClosedLoad, 'connections' | 'users' | 'wholeSteps'>,
+  ms: number,
+): number {
   if (users === undefined) return connections
-  return Math.round(ms < profileDuration(users) ? rateAt(users, ms) : (users.pieces.at(-1)?.target ?? 0))
+  return Math.round(ms < profileDuration(users) ? rateAt(users, ms, wholeSteps) : (users.pieces.at(-1)?.target ?? 0))
 }
 
 /** Highest target rate between two instants, in iterations per second. */

@@ -1,6 +1,6 @@
-import { k6DurationMs } from '../k6-duration.ts'
+import { k6Duration, k6DurationMs } from '../k6-duration.ts'
 import { userStages, type LoadPlan } from './load.ts'
-import { scenarioOptions, type ScriptSpec } from '../script.ts'
+import { scenarioName, scenarioOptions, type ScriptSpec } from '../script.ts'
 import type { TaskSpec } from '../task.ts'
 
 /** The options of a k6 script that limit its load, and that the `load` of its task does not contain. */
@@ -13,6 +13,18 @@ const MAX_DURATION_MS = 600_000
 export function rpsOf(script: Pick<ScriptSpec, 'options'> | undefined): number | null {
   const rps = script?.options?.['rps']
   return typeof rps === 'number' && rps > 0 ? rps : null
+}
+
+/** The `startTime` of a script's only scenario. If there are several, each has its own `load.startAfter`. */
+export function startTimeOf({ script, scenarios }: Pick<TaskSpec, 'script' | 'scenarios'>): string | undefined {
+  if (script === undefined || script.scenario !== undefined || scenarios !== undefined) return undefined
+  return k6Duration(scenarioOptions(script)['startTime'])
+}
+
+/** Lets a script's only scenario start at once, like one that is chosen from several. */
+export function withoutStartTime(spec: TaskSpec): TaskSpec {
+  if (spec.script === undefined || startTimeOf(spec) === undefined) return spec
+  return { ...spec, script: { ...spec.script, scenario: scenarioName(spec.script) } }
 }
 
 /** How long a user that a stage has stopped may go on with its iteration, ms. Null without stages of users. */

@@ -13,7 +13,7 @@ import { firstOf, newerFeatureOf, newerThresholdOf } from './newer-features.ts'
 import { blocksIn } from '../workload/flow.ts'
 import { abortRulesOf } from '../thresholds/abort-rules.ts'
 import { isSecretOfSource } from '../secret-sources.ts'
-import { rpsOf } from '../load/script-load.ts'
+import { rpsOf, startTimeOf } from '../load/script-load.ts'
 import { scenarioOptions } from '../script.ts'
 
 /**
@@ -37,6 +37,7 @@ export function unsupportedByMaster(spec: TaskSpec, minor: number): string | nul
   if (feature !== null || minor >= 2) return feature
   if (Object.values(spec.scenarios ?? {}).some(({ auth }) => auth === 'none')) return 'auth: none'
   if (workloadsOf(spec).some((one) => abortRulesOf(one).isDetailed)) return 'abortOnFail, delayAbortEval'
+  if (startTimeOf(spec) !== undefined) return 'startTime'
   const ofUsers = spec.script && spec.thresholds.find((expression) => /^"vus(_max)?"/.test(expression))
   return ofUsers ?? thresholdWith(spec, 'status') ?? null
 }

@@ -6,8 +6,10 @@ import {
   endAfter,
   plannedTotal,
   profileDuration,
+  userStages,
   withRate,
 } from '../load/load.ts'
+import { startTimeOf } from '../load/script-load.ts'
 import { parseDuration } from '../../duration.ts'
 import { readsIterationNumbers, dataUsed } from './large-texts.ts'
 import { longestThinkMs } from './steps.ts'
@@ -39,8 +41,11 @@ export function taskLoad(
     transport: Pick<TaskSpec['transport'], 'timeout'>
   },
 ): { load: LoadPlan; endsWith: LimitingData | null } {
-  const load = compileLoad(spec.load, parseDuration(spec.transport.timeout) ?? undefined, longestThinkMs(spec))
+  const startAfter = startTimeOf(spec)
+  const delayed = startAfter === undefined ? spec.load : { ...spec.load, startAfter }
+  const load = compileLoad(delayed, parseDuration(spec.transport.timeout) ?? undefined, longestThinkMs(spec))
   if (load.model === 'closed' && reliesOnNumbers(spec)) load.keepsNumbers = true
+  if (load.model === 'closed' && spec.script !== undefined && userStages(spec.load).length > 0) load.wholeSteps = true
   const limiting = limitingData(spec)
   if (limiting === null) return { load, endsWith: null }
   if (load.model === 'closed')

@@ -45,6 +45,8 @@ export interface Lane {
   readonly pausing?: number
   /** Closed model: stops the users beyond `wanted`. Returns how many stopped users are still in an iteration. */
   keepUsers?(wanted: number, now: number): number
+  /** Tells the lane when its load begins, on the thread's clock. */
+  setLoadStart?(at: number): void
   /** Called when this thread's share of the load has changed, on lanes whose virtual users have ids. */
   setShare?(share: Share): void
   /** Only on the lane of a script. */

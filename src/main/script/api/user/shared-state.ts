@@ -19,7 +19,7 @@ export interface SharedState {
   readonly modules: ReadonlyMap<string, ModuleFactory>
   readonly metrics: Map<string, ScriptMetric>
   readonly arrays: Map<string, readonly unknown[]>
-  /** When the first iteration started, ms since the epoch; 0: not yet. */
+  /** When the scenario started, ms since the epoch; 0 before its first iteration. */
   startedAt: number
   /** The scenario with its settings from the options. */
   readonly scenario: { name: string; settings: Readonly<Record<string, unknown>> }

@@ -150,12 +150,12 @@ export class User implements VirtualUser, UserContext, ModuleContext, WatchedUse
     }
   }
 
-  iterate({ ofUser, ofRun }: IterationNumbers): Promise<IterationEnd> {
+  iterate({ ofUser, ofRun, loadStart }: IterationNumbers): Promise<IterationEnd> {
     this.iteration = ofUser
     this.iterationHere = ofUser - (this.#firstIteration ??= ofUser)
     this.group = ''
     this.iterationOfRun = ofRun
-    if (this.shared.startedAt === 0) this.shared.startedAt = Date.now()
+    if (this.shared.startedAt === 0) this.shared.startedAt = loadStart ?? Date.now()
     return this.call(this.main!, this.setupData)
   }
 
