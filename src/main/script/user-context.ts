@@ -58,7 +58,7 @@ export interface HttpResponse {
   url: string
   status: number
   headers: Record<string, string>
-  body: string | ArrayBuffer | null
+  body: string | ArrayBuffer | never[] | null
   error: string
 }
 

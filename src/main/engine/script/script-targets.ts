@@ -2,6 +2,7 @@ import { isIP } from 'node:net'
 import { reasonOf } from '../../../shared/errors.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { withoutBrackets } from '../../../shared/task/request/url-host.ts'
+import { requestPath } from '../../script/request-path.ts'
 import { compileRequest } from '../request/compile-request.ts'
 import { decideLane } from '../transport/choose-lane.ts'
 import type { CompiledRequest, RequestSource } from '../transport/common/compiled-request.ts'
@@ -112,7 +113,7 @@ export class ScriptTargets {
     if (url === null || (url.protocol !== 'http:' && url.protocol !== 'https:')) return null
     const targets = this.#targets.get(url.origin) ?? new Map<number, ScriptTarget>()
     this.#targets.set(url.origin, targets)
-    const known: KnownUrl = { origin: url.origin, path: url.pathname + url.search, names: new Map(), targets }
+    const known: KnownUrl = { origin: url.origin, path: requestPath(text, url), names: new Map(), targets }
     if (this.#urls.size >= MAX_URLS) this.#urls.clear()
     this.#urls.set(text, known)
     return known

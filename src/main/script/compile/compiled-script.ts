@@ -10,7 +10,7 @@ export interface ScriptSource {
 
 /** A script that was rewritten to await its blocking calls. Plain data, so that it can be sent to threads. */
 export interface CompiledScript {
-  /** In order of execution: a module comes after those that it imports, the script itself last. */
+  /** A module comes after those that it imports, the script itself last. */
   modules: CompiledModule[]
 }
 
@@ -31,6 +31,8 @@ export interface ModuleDependency {
   builtIn: string | null
   /** Position among the modules of the script. Built-in modules are numbered after them. */
   index: number
+  /** Whether the file is executed when `require()` is called, and not before the module. */
+  isLazy?: boolean
 }
 
 /** The body of a function `visit` that may wait is a function of its own, with this prefix before `visit`. */

@@ -14,7 +14,7 @@ import { isConstructor, isMethod, ownerOf } from './wait-places.ts'
 
 type Around = readonly [before: string, after: string]
 
-/** Goes around the body of an async function or a module. */
+/** Goes around the body of an async function, or of a module with a top-level `await`. */
 export const ASYNC_BODY: Around = ['const $_frame=new $support.Frame(true);try{', '}finally{$_frame.release()}']
 
 export function printFunction(code: MagicString, node: FunctionNode, module: SourceModule): void {
@@ -49,8 +49,14 @@ function aroundBody(code: MagicString, node: FunctionNode, module: SourceModule)
   }
   const inner = BODY_PREFIX + (nameOf(node)?.replace(/[^\w$]/g, '') ?? '')
   const instance = isConstructor(node) ? ',new.target&&(()=>this)' : ''
+  const [before, after] = syncBody(inner, kept, instance)
+  return [before + hoistRedeclared(code, node, module), after]
+}
+
+/** Goes around the body of a function or module that returns or throws at once, unless a call waits. */
+export function syncBody(inner = BODY_PREFIX, kept = '', instance = ''): Around {
   return [
-    `const $_frame=new $support.Frame(),${inner}=async(${kept})=>{try{${hoistRedeclared(code, node, module)}`,
+    `const $_frame=new $support.Frame(),${inner}=async(${kept})=>{try{`,
     `;$_frame.result=void 0}catch($error){$_frame.fail($error)}finally{return $_frame.end()}};return $_frame.leave(${inner}(${kept})${instance})`,
   ]
 }

@@ -3,14 +3,14 @@ import MagicString from 'magic-string'
 import type { CompiledModule } from './compiled-script.ts'
 import { urlOfFile } from './file-url.ts'
 import { copiedValues, printCopy } from './print-copies.ts'
-import { ASYNC_BODY, hoistRedeclared } from './print-functions.ts'
+import { ASYNC_BODY, hoistRedeclared, syncBody } from './print-functions.ts'
 import { printFirstIteration, printGlobals, replaceName } from './print-globals.ts'
 import { printWaits } from './print-waits.ts'
 import type { SourceModule } from './source-module.ts'
 import { declaredNames, exportName, lineBreaksIn, visitAll } from './syntax-tree.ts'
 import type { Waits } from './waits.ts'
 
-/** The index of each module in `$modules`: files in order of execution, then the built-in modules. */
+/** The index of each module in `$modules`: the files, then the built-in modules. */
 export type Positions = ReadonlyMap<SourceModule | string, number>
 
 /**
@@ -27,7 +27,7 @@ export function printModule(
   const own = `$modules[${positions.get(module)!}]`
   const mayWait = waits.functions.has(module.program)
   const isAsync = module.awaits || mayWait
-  const [before, after] = mayWait ? ASYNC_BODY : ['', '']
+  const [before, after] = mayWait ? (module.awaits ? ASYNC_BODY : syncBody()) : ['', '']
 
   if (module.text.startsWith('#!')) code.update(0, 2, '//')
   printImportedNames(code, module, positions)
@@ -37,12 +37,12 @@ export function printModule(
   for (const position of module.missingSemicolons) code.appendLeft(position, ';')
 
   const isStrict = !module.isCommonJs || startsWithUseStrict(module)
-  const start = [isStrict ? '"use strict";' : '', globals, isAsync ? 'return (async () => {' : '{']
+  const start = [isStrict ? '"use strict";' : '', globals, module.awaits ? 'return (async () => {' : '{']
   start.push(before, hoistRedeclared(code, module.program, module))
   if (!module.isCommonJs) start.push(`${own} = {${exports.join(', ')}};`)
   return {
     file: module.file,
-    code: `${start.join('')} ${code.toString()}\n${after}}${isAsync ? ')()' : ''}`,
+    code: `${start.join('')} ${code.toString()}\n${after}}${module.awaits ? ')()' : ''}`,
     isAsync,
     ...(module.text.includes('# sourceMappingURL=') && {
       edits: { mappings: code.generateMap().mappings, offset: start.join('').length + 1 },
@@ -51,8 +51,23 @@ export function printModule(
       specifier,
       builtIn: typeof imported === 'string' ? imported : null,
       index: positions.get(imported)!,
+      ...(typeof imported !== 'string' && !hasImport(module, specifier) && !needsAwait(imported) && { isLazy: true }),
     })),
   }
+}
+
+function hasImport({ program }: SourceModule, specifier: string): boolean {
+  return program.body.some((node) => 'source' in node && node.source?.value === specifier)
+}
+
+/** Whether a module depends on a top-level `await`. `require()` cannot wait for that, so it is executed in advance. */
+function needsAwait(module: SourceModule): boolean {
+  const reached = new Set([module])
+  for (const { awaits, imports } of reached) {
+    if (awaits) return true
+    for (const imported of imports.values()) if (typeof imported !== 'string') reached.add(imported)
+  }
+  return false
 }
 
 /** Edits outer expressions before inner ones, because several can start or end at the same position. */

@@ -1,4 +1,5 @@
 import { compileFunction } from 'node:vm'
+import { runSteps, type Steps } from '../waiting/frame.ts'
 import type { CompiledModule, CompiledScript } from './compiled-script.ts'
 import * as supportModule from './support.ts'
 
@@ -45,43 +46,74 @@ export function prepareScript(script: CompiledScript, globalNames: readonly stri
   ) as ModuleFunction[]
   return {
     async start(user) {
-      const modules: ModuleExports[] = []
-      const commonJs = new Map<number, unknown>()
-      for (const [position, module] of script.modules.entries()) {
-        for (const { builtIn, index } of module.dependencies) {
-          if (builtIn !== null) modules[index] ??= user.builtIn(builtIn) as ModuleExports
-        }
-        const own = { exports: {} as unknown }
-        const globals = user.globalsOf(module.file)
-        const done = functions[position]!.call(
-          own.exports,
-          modules,
-          user,
-          support,
-          (specifier: string) => required(module, specifier, modules, commonJs),
-          own,
-          own.exports,
-          ...globalNames.map((name) => globals[name]),
-        )
-        if (module.isAsync) await done
-        // An ES module has already stored its exports in `modules`; a CommonJS module has not.
-        if (modules[position] === undefined) {
-          commonJs.set(position, own.exports)
-          modules[position] = { default: own.exports, ...(own.exports as object) }
-        }
-      }
-      return modules[script.modules.length - 1]!
+      const modules = new UserModules({ script, functions, globalNames }, user)
+      const entry = script.modules.length - 1
+      for (const done of modules.load(entry)) await done
+      return modules.exports[entry]!
     },
   }
 }
 
-function required(
-  module: CompiledModule,
-  specifier: string,
-  modules: readonly ModuleExports[],
-  commonJs: ReadonlyMap<number, unknown>,
-): unknown {
-  const dependency = module.dependencies.find((one) => one.specifier === specifier)
-  if (dependency === undefined) throw new Error(`The module ${specifier} cannot be loaded.`)
-  return commonJs.get(dependency.index) ?? modules[dependency.index]
+interface ThreadCode {
+  script: CompiledScript
+  functions: readonly ModuleFunction[]
+  globalNames: readonly string[]
+}
+
+/** The modules of one virtual user. */
+class UserModules {
+  /** `$modules` */
+  readonly exports: ModuleExports[] = []
+  readonly #code: ThreadCode
+  readonly #user: ModuleContext
+  /** The `module` object of each file that has begun to load. */
+  readonly #started: { exports: unknown }[] = []
+  readonly #isCommonJs: boolean[] = []
+  readonly #failures: { error: unknown }[] = []
+
+  constructor(code: ThreadCode, user: ModuleContext) {
+    this.#code = code
+    this.#user = user
+  }
+
+  /** Executes a file after its imports, at most once. A file that has failed throws the same error again. */
+  *load(position: number): Steps<void> {
+    if (this.#failures[position]) throw this.#failures[position].error
+    if (this.#started[position]) return
+    const own = (this.#started[position] = { exports: {} })
+    const module = this.#code.script.modules[position]!
+    try {
+      for (const { builtIn, index, isLazy } of module.dependencies) {
+        if (builtIn !== null) this.exports[index] ??= this.#user.builtIn(builtIn) as ModuleExports
+        else if (!isLazy) yield* this.load(index)
+      }
+      const globals = this.#user.globalsOf(module.file)
+      const done = this.#code.functions[position]!.call(
+        own.exports,
+        this.exports,
+        this.#user,
+        support,
+        (specifier: string) => runSteps(this.#require(module, specifier)),
+        own,
+        own.exports,
+        ...this.#code.globalNames.map((name) => globals[name]),
+      )
+      if (module.isAsync) yield done
+    } catch (error) {
+      this.#failures[position] = { error }
+      throw error
+    }
+    // An ES module has already stored its exports; a CommonJS module has not.
+    this.#isCommonJs[position] = this.exports[position] === undefined
+    this.exports[position] ??= { default: own.exports, ...own.exports }
+  }
+
+  *#require(from: CompiledModule, specifier: string): Steps {
+    const dependency = from.dependencies.find((one) => one.specifier === specifier)
+    if (dependency === undefined) throw new Error(`The module ${specifier} cannot be loaded.`)
+    const { builtIn, index } = dependency
+    if (builtIn === null) yield* this.load(index)
+    const isUnfinished = this.exports[index] === undefined
+    return isUnfinished || this.#isCommonJs[index] ? this.#started[index]!.exports : this.exports[index]
+  }
 }

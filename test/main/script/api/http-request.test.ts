@@ -39,6 +39,13 @@ describe('a request', () => {
     expect(await requestOf(`await ${call.replace("'u'", "'http://a.test/'")}`)).toMatchObject({ method, body })
   })
 
+  test.each([
+    ['/a b/../é!?q="x"#top', '/a%20b/../%C3%A9%21?q="x"#top'],
+    ['/a|%2f%41', '/a%7C/A'],
+  ])('to %s has the URL %s', async (given, path) => {
+    expect((await requestOf(`await http.get('http://a.test${given}')`)).url).toBe(`http://a.test${path}`)
+  })
+
   test('uses the credentials in its URL', async () => {
     const request = await requestOf(`await http.get('http://ada:p%40ss@a.test/x')`)
     expect(request.url).toBe('http://a.test/x')
@@ -87,7 +94,10 @@ describe('a request', () => {
 
 describe('the body of a request', () => {
   test.each([
-    [`{ b: 'x y&é*', a: [1, true], c: null }`, 'a=1&a=true&b=x+y%26%C3%A9%2A&c='],
+    [`{ b: 'x y&é*', a: [1, true], c: null }`, 'a=1&a=true&b=x+y%26%C3%A9%2A&c=%3Cnil%3E'],
+    [`{ a: [undefined, [1, 2]], o: { b: 1, a: 'x' } }`, 'a=%3Cnil%3E&a=%5B1+2%5D&o=map%5Ba%3Ax+b%3A1%5D'],
+    ['{ a: [123456.5, 1234567.5, 123456789012, 1e20] }', 'a=123456.5&a=1.2345675e%2B06&a=123456789012&a=1e%2B20'],
+    ['{ a: [0.0001, 0.00001, 0, -0, Infinity, NaN] }', 'a=0.0001&a=1e-05&a=0&a=-0&a=%2BInf&a=NaN'],
     ['{}', ''],
   ])('is a form for the object %s', async (value, form) => {
     const { body, headers } = await bodyOf(value)
@@ -128,14 +138,14 @@ describe('the body of a request', () => {
 
 describe('a request that cannot be sent', () => {
   test.each([
-    [`'shop.test/'`, 1000, 'must start with http:// or https://'],
-    [`'http://:x/'`, 1020, 'invalid URL'],
-    ['undefined', 1020, 'invalid URL'],
-    [`'http://a.test/', { headers: { a: 'x\\r\\ny: z' } }`, 1000, 'cannot be sent'],
-    [`'http://a.test/', { timeout: 'soon' }`, 1000, 'timeout soon'],
-  ])('to %s is a response with the error code %i, and counts as failed', async (args, code, text) => {
+    [`'shop.test/'`, 1000, 'must start with http:// or https://', null],
+    [`'http://:x/'`, 1020, 'invalid URL', []],
+    ['undefined', 1020, 'invalid URL', []],
+    [`'http://a.test/', { headers: { a: 'x\\r\\ny: z' } }`, 1000, 'cannot be sent', null],
+    [`'http://a.test/', { timeout: 'soon' }`, 1000, 'timeout soon', []],
+  ])('to %s is a response with the error code %i, and counts as failed', async (args, code, text, body) => {
     const { value, end, host } = await execute(`return await http.get(${args})`)
-    expect(value).toMatchObject({ status: 0, error_code: code, error: expect.stringContaining(text), body: null })
+    expect(value).toMatchObject({ status: 0, error_code: code, error: expect.stringContaining(text), body })
     expect(end.error).toBeNull()
     expect(host.requests).toMatchObject([{ flaw: expect.stringContaining(text) }])
   })

@@ -127,6 +127,9 @@ describe('a page', () => {
       method: 'GET',
       url: 'http://a.test/shop/?q=a+b',
     })
+    expect(await follow('submitForm({ fields: { a: null, b: [1, 2] } })', '<form></form>')).toMatchObject({
+      url: 'http://a.test/shop/?a=null&b=1%2C2',
+    })
   })
 
   test('follows its links', async () => {

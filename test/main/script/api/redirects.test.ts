@@ -24,7 +24,7 @@ describe('redirects', () => {
     expect(host.requests[1]).toMatchObject({ method: next, url: 'http://a.test/next?a#b', body })
     const headers = Object.fromEntries(host.requests[1]!.headers)
     expect(headers).toMatchObject({ Referer: 'http://a.test/x' })
-    expect('Content-Type' in headers).toBe(body !== null)
+    expect(headers['Content-Type']).toBe('text/plain')
     expect(value).toMatchObject({ status: 200, url: 'http://a.test/next?a#b' })
   })
 

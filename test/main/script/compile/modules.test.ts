@@ -171,3 +171,41 @@ export default function () {
     expect(await logOf(files)).toEqual(['200 1', '"24"'])
   })
 })
+
+describe('require()', () => {
+  test('executes a file and its imports at the first call, and waits for them', async () => {
+    const files = {
+      '/script.js': `console.log(1); if (__ENV.OTHER) require('./never.js')
+        console.log(require('./a.js').value); require('./a.js')`,
+      '/a.js': `import './b.js'; console.log(3); export const value = 4`,
+      '/b.js': `require('k6').sleep(1); console.log(2)`,
+      '/never.js': `console.log('never')`,
+    }
+    expect(await logOf(files)).toEqual(['1', '2', '3', '4'])
+  })
+
+  test('throws the error of a file at each call', async () => {
+    const files = {
+      '/script.js': `for (const i of [1, 2]) try { require('./a.js') } catch (e) { console.log(i, e.message) }`,
+      '/a.js': `console.log(0); throw new Error('x')`,
+    }
+    expect(await logOf(files)).toEqual(['0', '1 "x"', '2 "x"'])
+  })
+
+  test('returns the exports so far if files require each other', async () => {
+    const files = {
+      '/script.js': `exports.early = 1; console.log(require('./a.js'))`,
+      '/a.js': `module.exports = require('./script.js').early + 1`,
+    }
+    expect(await logOf(files)).toEqual(['2'])
+  })
+
+  test('loads a file that depends on a top-level await', async () => {
+    const files = {
+      '/script.js': `console.log(require('./a.js').value)`,
+      '/a.js': `export { value } from './b.js'`,
+      '/b.js': `export const value = await 1`,
+    }
+    expect(await logOf(files)).toEqual(['1'])
+  })
+})

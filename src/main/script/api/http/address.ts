@@ -1,6 +1,7 @@
 import type { CookieSite } from '../../../../shared/cookies.ts'
 import { withoutBrackets } from '../../../../shared/task/request/url-host.ts'
-import { INVALID_URL, OTHER_ERROR, RequestError } from './failures.ts'
+import { requestPath } from '../../request-path.ts'
+import { INVALID_URL, OTHER_ERROR, RequestError, SendError } from './failures.ts'
 
 /** What http.url`…` returns: a URL, and the name under which all requests from the same template are counted. */
 export class NamedUrl {
@@ -23,8 +24,8 @@ export interface Address {
   credentials: string | null
 }
 
-/** Matches the common URLs that need no parsing: a host name or IPv4 address, no credentials, only printable ASCII. */
-const PLAIN = /^https?:\/\/[\w.-]+(?::\d{1,5})?(?:[/?#][!-~]*)?$/
+/** Matches the common URLs that need no parsing: a host name or IPv4 address, no credentials, nothing to escape. */
+const PLAIN = /^https?:\/\/[\w.-]+(?::\d{1,5})?(?:\/[\w.~$&+,/:;=@%-]*)?(?:[?#][!-~]*)?$/
 const CREDENTIALS = /^(https?:\/\/)([^/?#]*)@/i
 
 /** Validates the URL of a request and splits off its credentials. Throws RequestError. */
@@ -36,12 +37,12 @@ export function parseAddress(address: unknown): Address {
   if (PLAIN.test(written)) return { url: written, credentials: null }
   const url = written.trim()
   if (!/^https?:\/\//i.test(url)) {
-    throw new RequestError(OTHER_ERROR, `unsupported protocol scheme: "${url}" must start with http:// or https://`)
+    throw new SendError(OTHER_ERROR, `unsupported protocol scheme: "${url}" must start with http:// or https://`)
   }
   const credentials = CREDENTIALS.exec(url)?.[2] ?? null
   const parsed = URL.parse(url.replace(CREDENTIALS, '$1'))
   if (parsed === null) throw new RequestError(INVALID_URL, `invalid URL: ${url}`)
-  return { url: parsed.href, credentials }
+  return { url: parsed.origin + requestPath(url, parsed) + parsed.hash, credentials }
 }
 
 /** The parts of a URL that decide which cookies apply. */

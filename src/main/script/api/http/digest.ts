@@ -1,5 +1,6 @@
 import { createHash, randomBytes } from 'node:crypto'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
+import { requestPath } from '../../request-path.ts'
 
 const ALGORITHMS: Readonly<Record<string, string>> = { MD5: 'md5', 'SHA-256': 'sha256' }
 
@@ -18,8 +19,7 @@ export function digestAuthorization(request: ScriptRequest, reply: ScriptReply, 
 
   const at = credentials.indexOf(':')
   const [user, password] = at < 0 ? [credentials, ''] : [credentials.slice(0, at), credentials.slice(at + 1)]
-  const { pathname, search } = new URL(request.url)
-  const uri = pathname + search
+  const uri = requestPath(request.url, new URL(request.url))
   const cnonce = randomBytes(8).toString('hex')
   const secret = session === undefined ? hash(user, realm, password) : hash(hash(user, realm, password), nonce, cnonce)
   const target = hash(request.method, uri)

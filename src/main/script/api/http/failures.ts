@@ -12,6 +12,9 @@ export class RequestError extends Error {
   }
 }
 
+/** A flaw that k6 notices only when it sends the request, not when it reads the arguments. */
+export class SendError extends RequestError {}
+
 export const OTHER_ERROR = 1000
 export const INVALID_URL = 1020
 
@@ -60,6 +63,7 @@ const NO_TIMINGS: ScriptReply['timings'] = {
 /** Stands for the reply to a request that could not be sent. */
 export class UnsentReply implements ScriptReply {
   readonly code: number
+  readonly hasInvalidArguments: boolean
   readonly status = 0
   readonly statusText = ''
   readonly headers = []
@@ -70,7 +74,9 @@ export class UnsentReply implements ScriptReply {
   readonly remoteAddress = ''
   readonly remotePort = 0
 
-  constructor({ code, message }: RequestError) {
+  constructor(cause: RequestError) {
+    const { code, message } = cause
+    this.hasInvalidArguments = !(cause instanceof SendError)
     this.code = code
     this.error = { kind: 'other', message }
   }

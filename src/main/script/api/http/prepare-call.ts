@@ -2,7 +2,7 @@ import type { CookieJar } from '../../../../shared/cookies.ts'
 import type { ScriptRequest } from '../../host.ts'
 import { decodeCredentials, NamedUrl, parseAddress } from './address.ts'
 import { cookieField, readRequestCookies, ScriptCookieJar, type RequestCookie } from './cookies.ts'
-import { OTHER_ERROR, RequestError } from './failures.ts'
+import { OTHER_ERROR, RequestError, SendError } from './failures.ts'
 import { joinedTags } from '../user/tags.ts'
 import { millisecondsOf } from '../user/milliseconds.ts'
 import type { User } from '../user/virtual-user.ts'
@@ -86,7 +86,7 @@ export function headersOf(common: Headers, body: EncodedBody, own: unknown): Hea
   for (const name of Object.keys(own)) {
     const value = String((own as Record<string, unknown>)[name])
     if (/[\r\n\0]/.test(value) || !/^[!#$%&'*+.^`|~\w-]+$/.test(name)) {
-      throw new RequestError(OTHER_ERROR, `The header ${JSON.stringify(name)} cannot be sent.`)
+      throw new SendError(OTHER_ERROR, `The header ${JSON.stringify(name)} cannot be sent.`)
     }
     // Ignore the script's Content-Length, because it is always computed from the body.
     if (name.length !== 14 || name.toLowerCase() !== 'content-length') setHeader(headers, name, value)

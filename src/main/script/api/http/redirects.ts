@@ -1,14 +1,12 @@
 import { findHeader } from '../../../../shared/task/request/header-name.ts'
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
 
-/** Headers that describe the body. They are removed when a redirect drops the body. */
-const OF_BODY = new Set(['content-type', 'content-encoding', 'content-language', 'content-location'])
 /** Headers that are sent only to the original host and its subdomains. */
 const OF_HOST = new Set(['authorization', 'www-authenticate', 'proxy-authorization', 'proxy-authenticate'])
 
 /**
  * Builds the request that follows a redirect, by the rules of k6. Returns null if the response is final. Cookies are
- * added later.
+ * added later. Headers such as Content-Type are kept even if the body is dropped.
  * @param first the script's original request. Its credentials are sent only to its own host and subdomains.
  */
 export function redirectedRequest(from: ScriptRequest, reply: ScriptReply, first: ScriptRequest): ScriptRequest | null {
@@ -27,7 +25,7 @@ export function redirectedRequest(from: ScriptRequest, reply: ScriptReply, first
   const headers = from.headers.filter(([name]) => {
     const field = name.toLowerCase()
     if (field === 'cookie' || field === 'referer') return false
-    return !(hasOwnHost && field === 'host') && !(isForeign && OF_HOST.has(field)) && (keepsBody || !OF_BODY.has(field))
+    return !(hasOwnHost && field === 'host') && !(isForeign && OF_HOST.has(field))
   })
   // No Referer is sent on a redirect from HTTPS to HTTP.
   if (source.protocol === 'http:' || target.protocol === 'https:') {

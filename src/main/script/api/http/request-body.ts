@@ -3,6 +3,7 @@ import { brotliCompressSync, deflateSync, gzipSync, zstdCompressSync } from 'nod
 import { escapeField } from '../../escape-field.ts'
 import { bytesOf } from '../../library/bytes.ts'
 import { OTHER_ERROR, RequestError } from './failures.ts'
+import { fieldText } from './field-text.ts'
 
 /** What `http.file()` returns: a file in a form. */
 export class FileData {
@@ -46,14 +47,9 @@ export function encodeBody(body: unknown): EncodedBody {
 export function encodeForm(fields: [name: string, value: unknown][]): string {
   return fields
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
-    .flatMap(([name, value]) => (Array.isArray(value) ? value : [value]).map((one) => [name, textOf(one)]))
+    .flatMap(([name, value]) => (Array.isArray(value) ? value : [value]).map((one) => [name, fieldText(one)]))
     .map((pair) => pair.map(escapeField).join('='))
     .join('&')
-}
-
-/** A form cannot represent nested lists or objects, so they become empty values, as in k6. */
-function textOf(value: unknown): string {
-  return value === null || typeof value === 'object' || value === undefined ? '' : `${value as string}`
 }
 
 function encodeMultipart(fields: [name: string, value: unknown][]): EncodedBody {
@@ -62,7 +58,7 @@ function encodeMultipart(fields: [name: string, value: unknown][]): EncodedBody 
     const isFile = value instanceof FileData
     const file = isFile ? `; filename="${quoted(value.filename)}"\r\nContent-Type: ${value.content_type}` : ''
     const head = `--${boundary}\r\nContent-Disposition: form-data; name="${quoted(name)}"${file}\r\n\r\n`
-    const data = isFile ? value.data : textOf(value)
+    const data = isFile ? value.data : fieldText(value)
     return [Buffer.from(head), typeof data === 'string' ? Buffer.from(data) : Buffer.from(data), Buffer.from('\r\n')]
   })
   return {

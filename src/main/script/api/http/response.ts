@@ -3,10 +3,13 @@ import type { HtmlSelection, HttpResponse, UserContext } from '../../user-contex
 import type { ScriptReply, ScriptRequest } from '../../host.ts'
 import { allowAssignments, LazyFields, MAKE_FIELDS_OWN } from '../../lazy-fields.ts'
 import { responseCookies, type ResponseCookie } from './cookies.ts'
-import { errorCodeOf, errorTextOf } from './failures.ts'
+import { errorCodeOf, errorTextOf, UnsentReply } from './failures.ts'
 import type { ResponseType } from '../user/http-settings.ts'
 import { encodeForm } from './request-body.ts'
 import { MISSING, selectJson } from './select-json.ts'
+
+/** As in k6, the body is an empty array if the request had an invalid URL or invalid parameters. */
+type Body = string | ArrayBuffer | never[] | null
 
 /** The result of `http.get()`. Most scripts read few fields, so each field is computed on first use. */
 export class Response extends LazyFields implements HttpResponse {
@@ -14,7 +17,7 @@ export class Response extends LazyFields implements HttpResponse {
   readonly #request: ScriptRequest
   readonly #reply: ScriptReply
   readonly #type: ResponseType
-  #body: string | ArrayBuffer | null | undefined
+  #body: Body | undefined
   #headers: Record<string, string> | undefined
   #cookies: Record<string, ResponseCookie[]> | undefined
   #timings: Record<string, number> | undefined
@@ -82,11 +85,11 @@ export class Response extends LazyFields implements HttpResponse {
   }
 
   /** Text or an ArrayBuffer; null without a body, or if the script does not need it. */
-  get body(): string | ArrayBuffer | null {
+  get body(): Body {
     return (this.#body ??= decodeBody(this.#reply, this.#type))
   }
 
-  set body(body: string | ArrayBuffer | null) {
+  set body(body: Body) {
     this.#body = body
   }
 
@@ -154,7 +157,7 @@ export class Response extends LazyFields implements HttpResponse {
     Object.assign(values, fields)
     const http = this.#user.use('k6/http')
     if (method !== 'GET') return http.request(method, url.href, values, params)
-    url.search = encodeForm(Object.entries(values))
+    url.search = encodeForm(Object.entries<unknown>(values).map(([field, given]) => [field, String(given)]))
     return http.request('GET', url.href, null, params)
   }
 
@@ -195,7 +198,7 @@ export class Response extends LazyFields implements HttpResponse {
 
   #textFor(method: string): string {
     const { body } = this
-    if (body === null) {
+    if (body === null || Array.isArray(body)) {
       const reason = this.error !== '' ? this.error : 'it was not read, or the server sent none'
       throw new Error(`${method} needs a body, but ${this.#request.method} ${this.url} has none: ${reason}.`)
     }
@@ -217,7 +220,8 @@ interface LinkOptions {
   params?: unknown
 }
 
-function decodeBody(reply: ScriptReply, type: ResponseType): string | ArrayBuffer | null {
+function decodeBody(reply: ScriptReply, type: ResponseType): Body {
+  if (reply instanceof UnsentReply && reply.hasInvalidArguments) return []
   if (type === 'none' || reply.status === 204 || reply.status === 304) return null
   const body = (type === 'text' ? reply.text : undefined) ?? reply.body
   if (body === null || typeof body === 'string') return body
