@@ -1,6 +1,8 @@
 import { parseTaggedMetric } from '../../../../shared/task/thresholds/tagged-metric.ts'
-import type { ScriptMetric } from '../../../script/host.ts'
 import { cell } from './csv-cell.ts'
+import type { MetricTally } from '../../../../shared/results/sample.ts'
+
+type Metric = Pick<MetricTally, 'name' | 'type'> & { isTime: boolean }
 
 /** The files that k6 writes for `--out json` and `--out csv`: one line for each measured value. */
 
@@ -10,14 +12,14 @@ export type Tags = Record<string, string>
 export interface Measurement {
   /** ISO 8601. */
   time: string
-  values: readonly (readonly [metric: ScriptMetric, value: number])[]
+  values: readonly (readonly [metric: Metric, value: number])[]
   tags: Tags
 }
 
 export interface MeasurementFormat {
   write: (measurement: Measurement) => string
   /** Returns the line that precedes the first value of a metric. @param thresholds as in the options of a script. */
-  declare?: (metric: ScriptMetric, thresholds: unknown) => string
+  declare?: (metric: Metric, thresholds: unknown) => string
 }
 
 export const K6_JSON: MeasurementFormat = {
