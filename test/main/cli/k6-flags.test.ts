@@ -170,7 +170,7 @@ test('an error in teardown() is not followed by the verdict of a run that has pa
   const { code, stderr } = await run([path('a.js'), '--no-summary', '--quiet', '--allow-saturated'])
   expect([code, stderr]).toEqual([
     107,
-    expect.stringMatching(/^.*broken.*\n ✕ FAILED .*broken\n.*sent no request.*\n$/),
+    expect.stringMatching(/^error: broken\n +at teardown.*\n.*broken.*\n ✕ FAILED .*broken\n.*sent no request.*\n$/),
   ])
 })
 
