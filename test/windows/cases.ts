@@ -69,8 +69,9 @@ function readmeCases({ url, received }: Target): Cases {
     const { code, output } = await shell(
       /^stampede (?:run|demo)/.test(line) ? `${line} -r 20 -d 2s --allow-saturated` : line,
     )
-    // A busy machine may miss a limit of the response time.
-    assert.ok(code === 0 || (code === 99 && /FAILED.*p\d\d/.test(output)), `exit code ${code}\n${output}`)
+    // A busy machine may miss a limit of the response time. One of the demo's random errors is over 1 % of 40 requests.
+    const missed = line.startsWith('stampede demo') ? /FAILED.*(p\d\d|error rate was \d(\.5)?%)/ : /FAILED.*p\d\d/
+    assert.ok(code === 0 || (code === 99 && missed.test(output)), `exit code ${code}\n${output}`)
     for (const [, threshold] of line.matchAll(/--threshold "(.*?)"/g))
       assert.ok(output.replaceAll(' ', '').includes(threshold!), output)
     if (line.includes(url)) assert.equal(received.length, 40)
