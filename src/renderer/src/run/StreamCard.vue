@@ -59,6 +59,6 @@ const rows = computed(() => [
   flex: none;
 }
 .tokens {
-  margin: 8px 0 0;
+  margin: 4px 14px 10px;
 }
 </style>
