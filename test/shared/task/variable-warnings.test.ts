@@ -100,3 +100,11 @@ it.each([
   const { warnings } = parseTaskSpec({ ...common, request: { method: 'POST', url, headers, body } })
   expect(warnings.filter(({ message }) => message.includes('looks like a form'))).toHaveLength(count)
 })
+
+it('says that variables in a large body file are not replaced', () => {
+  const request = { url, upload: { path: '/big.json', bytes: 5_000_000, hash: '0'.repeat(64) } }
+  for (const sent of [{ request }, { steps: [{ request }] }])
+    expect(parseTaskSpec({ ...common, ...sent }).warnings).toMatchObject([
+      { message: expect.stringContaining('not replaced') },
+    ])
+})

@@ -170,6 +170,7 @@ export const task = {
   'warning.onceInFlow': 'The step {name} has "once: user", but the flow executes it again in each iteration.',
   'warning.removeFromFlow': 'Remove it from the flow. Each user then executes it once, before the flow.',
   'warning.notReplaced': 'Variables are not replaced here, so {variable} is used as text.',
+  'warning.largeFile': 'The file is larger than 4 MiB, so it is sent as it is. Variables in it are not replaced.',
   'warning.useDraw': 'To build a value from variables, use draw.',
   'warning.writeValue': 'Write the value itself.',
   'warning.noContentType': 'The body looks like JSON, but the request has no Content-Type.',

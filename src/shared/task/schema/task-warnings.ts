@@ -70,6 +70,7 @@ function requestWarnings(request: RequestSpec, writtenUrl: string): Problem[] {
       problem('request.send', msg('warning.backslash'), msg('warning.writeLineBreak')),
     jsonWarning(request),
     formWarning(request),
+    request.upload !== undefined && problem('request.body', msg('warning.largeFile')),
   ]
   return warnings.filter((warning) => warning !== false)
 }
