@@ -88,6 +88,7 @@ const bundle = z.strictObject({
     id: z.string().regex(/^[\w.:-]{1,128}$/),
     taskId: z.string().regex(/^[\w.:-]{1,128}$/),
     taskName: text,
+    environment: text.optional(),
     spec: z.unknown(),
     status: z.enum(['finished', 'failed', 'aborted']),
     verdict: z.enum(['passed', 'failed', 'no-thresholds', 'not-trustworthy']).nullable(),

@@ -27,6 +27,8 @@ export interface Run {
     durationMs: number
   } | null
   tags: Record<string, string>
+  /** Name of the environment in which the task was executed, if any. */
+  environment?: string
   /** The node that sent all the load; null if several did. Missing until the end, and in runs of older releases. */
   onlyNodeId?: string | null
   /** The failed threshold that is stopping the run (`abortOnFail`). Removed at the end, when the run has its verdict. */
@@ -35,7 +37,7 @@ export interface Run {
   note?: string
   /** Exempt from the automatic deletion of old runs. */
   pinned?: boolean
-  /** Later runs of the same task are compared with this one. */
+  /** Later runs of the same task in the same environment are compared with this one. */
   baseline?: boolean
   /** Only for the run of a single scenario: the run of the whole task, and the name of the scenario. */
   scenarioOf?: { runId: string; name: string }

@@ -170,6 +170,7 @@ const results = {
     lane: text,
     model: z.enum(['open', 'closed']),
     users: count.optional(),
+    environment: text.optional(),
   }),
   status: z.enum(['finished', 'aborted', 'failed']),
   verdict: z.enum(['passed', 'failed', 'no-thresholds', 'not-trustworthy']),

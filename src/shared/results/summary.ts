@@ -298,6 +298,8 @@ export interface Summary {
     model: 'open' | 'closed'
     /** The highest number of virtual users; missing in the open model and in older results. */
     users?: number | undefined
+    /** Name of the environment in which the task was executed, if any. */
+    environment?: string | undefined
   }
   status: 'finished' | 'aborted' | 'failed'
   verdict: Verdict

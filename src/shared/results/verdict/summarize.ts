@@ -29,7 +29,7 @@ const TOLERANCE_MS = 1e-6
 /** Data about the run that the aggregate does not contain. */
 export interface SummaryMeta {
   version: string
-  run: Pick<Run, 'id' | 'taskId' | 'taskName' | 'spec' | 'startedAt' | 'stoppedBy' | 'scenarioOf'>
+  run: Pick<Run, 'id' | 'taskId' | 'taskName' | 'spec' | 'startedAt' | 'stoppedBy' | 'scenarioOf' | 'environment'>
   lane: string
   /** `failed`: the run could not be executed, see `failure`. `aborted`: it ended early. */
   status: Summary['status']
@@ -129,6 +129,7 @@ function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summar
     lane,
     model: aggregate.load.model,
     ...(aggregate.load.model === 'closed' ? { users: aggregate.load.connections } : {}),
+    ...(run.environment === undefined ? {} : { environment: run.environment }),
   }
 }
 

@@ -20,12 +20,14 @@ export interface RunFilter {
   tag?: string
   /** True: only baselines. False: only other runs. */
   baseline?: boolean
+  /** Name of an environment. Empty: only runs without one. */
+  environment?: string
 }
 
 /** Whether a run matches the filter. Used by all stores and for the list of live runs. */
 export function matchesFilter(
   run: Run,
-  { taskId, taskName, before, from, verdict, outcome, text, tag, baseline }: RunFilter,
+  { taskId, taskName, before, from, verdict, outcome, text, tag, baseline, environment }: RunFilter,
 ): boolean {
   if (taskId !== undefined && run.taskId !== taskId) return false
   if (taskName !== undefined && run.taskName !== taskName) return false
@@ -33,6 +35,7 @@ export function matchesFilter(
   if (from !== undefined && run.startedAt < from) return false
   if (verdict !== undefined && run.verdict !== verdict) return false
   if (outcome !== undefined && (run.endedAt === null || outcomeOf(run) !== outcome)) return false
+  if (environment !== undefined && (run.environment ?? '') !== environment) return false
   if (baseline !== undefined && (run.baseline === true) !== baseline) return false
   if (
     tag !== undefined &&
@@ -43,14 +46,24 @@ export function matchesFilter(
 }
 
 /** Whether the filter needs fields that are not indexed, so that every run must be read. */
-export function needsFullScan({ taskName, from, verdict, outcome, text, tag, baseline }: RunFilter): boolean {
-  return [taskName, from, verdict, outcome, text, tag, baseline].some((part) => part !== undefined)
+export function needsFullScan({
+  taskName,
+  from,
+  verdict,
+  outcome,
+  text,
+  tag,
+  baseline,
+  environment,
+}: RunFilter): boolean {
+  return [taskName, from, verdict, outcome, text, tag, baseline, environment].some((part) => part !== undefined)
 }
 
-function wordsOf({ id, taskName, note = '', tags, spec: { request } }: Run): string {
+function wordsOf({ id, taskName, environment = '', note = '', tags, spec: { request } }: Run): string {
   return [
     id,
     taskName,
+    environment,
     note,
     request.method,
     request.url,
