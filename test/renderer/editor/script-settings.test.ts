@@ -6,12 +6,12 @@ test('edited options fill in what the user has not changed in the form', () => {
   const form = emptyForm()
   const before = settingsOf(form)
   form.load.rate = '70'
-  const now = settingsOf({ ...before, tags: { team: 'shop' }, load: { ...before.load, rate: '500' } })
+  const now = settingsOf({ ...before, tags: [{ name: 'team', value: 'shop' }], load: { ...before.load, rate: '500' } })
   updateSettings(form, before, now)
   expect(form.load.rate).toBe('70')
-  expect(form.tags).toEqual({ team: 'shop' })
+  expect(form.tags).toEqual([{ name: 'team', value: 'shop' }])
   expect(form.thresholds).toEqual(before.thresholds)
 
-  form.tags['team'] = 'billing'
-  expect(now.tags).toEqual({ team: 'shop' })
+  form.tags[0]!.value = 'billing'
+  expect(now.tags).toEqual([{ name: 'team', value: 'shop' }])
 })

@@ -10,18 +10,21 @@ import FolderDialog from '../tasks/FolderDialog.vue'
 import { folderOf, tagsIn } from '../tasks/folders.ts'
 import { useFolders } from '../tasks/use-folders.ts'
 import type { Draft } from './draft.ts'
+import { pairsOf } from './fields/pairs.ts'
 
 /** The folder and the name of the task, whether it is saved, and the buttons that try and run it. */
 const props = defineProps<{ draft: Draft; trying: boolean; starting: boolean }>()
 defineEmits<{ try: []; run: []; stop: [] }>()
 const { t, fieldText } = useText()
 const { names: folders } = useFolders()
-const folder = computed(() => folderOf(props.draft.form))
+const tagged = computed(() => ({
+  tags: Object.fromEntries(props.draft.form.tags.map(({ name, value }) => [name, value])),
+}))
+const folder = computed(() => folderOf(tagged.value))
 const isInSetup = computed(() => props.starting && props.draft.spec !== null && hasStages(props.draft.spec))
 const isMoving = ref(false)
 function moveTo(name: string): void {
-  const { form } = props.draft
-  form.tags = tagsIn(name, form)
+  props.draft.form.tags = pairsOf(tagsIn(name, tagged.value))
 }
 const runLabel = computed(() => {
   const { spec, load, scenario } = props.draft

@@ -2,7 +2,7 @@
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import TextField from './fields/TextField.vue'
-import { addScenario, setFunction } from './scenarios/scenario-form.ts'
+import { addScenario } from './scenarios/scenario-form.ts'
 import LoadCard from './load/LoadCard.vue'
 
 /** The load of the task, or the load and start time of the selected scenario. */
@@ -32,12 +32,11 @@ function separate(): void {
       />
       <TextField
         v-if="draft.form.script !== null"
+        v-model="draft.scenario.script.exec"
         mono
         path="scenario.exec"
         placeholder="default"
         :label="t('scenarios.function')"
-        :model-value="draft.scenario.rest.script?.exec ?? ''"
-        @update:model-value="setFunction(draft.scenario, $event)"
       />
     </div>
     <template v-if="draft.scenario === undefined" #below>

@@ -1,10 +1,11 @@
 import { maskScript, unmaskedScript } from '../../../shared/task/secrets/mask-script.ts'
-import { maskProxy, maskStep } from '../../../shared/task/secrets/mask-spec.ts'
+import { maskProxy } from '../../../shared/task/secrets/mask-spec.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TransportSpec } from '../../../shared/task/task.ts'
 import { draftKey as keyOf } from '../stores/draft-key.ts'
 import { withAuthSecrets, withoutAuthSecrets } from './connection/auth-form.ts'
 import { emptyForm, type TaskForm } from './task-form.ts'
+import { upgradedDraft } from './earlier-drafts.ts'
 
 /** Data files with more characters are left out of a draft. */
 const MAX_CONTENT = 200_000
@@ -56,7 +57,9 @@ function readDraft(id: string | null, stored: TaskForm | null): TaskForm | null 
   try {
     const draft = JSON.parse(localStorage.getItem(keyOf(id)) ?? 'null') as Partial<TaskForm> | null
     // A draft of an earlier version lacks newer fields.
-    return draft === null ? null : withSecrets({ ...emptyForm(), ...draft }, inMemory.get(keyOf(id)) ?? stored)
+    return draft === null
+      ? null
+      : withSecrets(upgradedDraft({ ...emptyForm(), ...draft }), inMemory.get(keyOf(id)) ?? stored)
   } catch {
     return null
   }
@@ -104,12 +107,14 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
     },
     transport: withKeys(draft.transport, stored?.transport),
     auth: withAuthSecrets(draft.auth, stored?.auth),
+    steps: withStepSecrets(draft, stored?.steps),
     scenarios: draft.scenarios.map((scenario) => {
       const former = stored?.scenarios.find(({ name }) => name === scenario.name)
       return {
         ...scenario,
         transport: scenario.transport && withKeys(scenario.transport, former?.transport),
         auth: scenario.auth && withAuthSecrets(scenario.auth, former?.auth ?? undefined),
+        steps: withStepSecrets(scenario, former?.steps),
       }
     }),
     env: draft.env.map(({ name, value }) => ({ name, value: value === '' ? valueOf(name) : value })),
@@ -117,9 +122,15 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
   }
 }
 
-/** Saving the task restores the masked secrets. */
 function withoutStepSecrets({ steps }: Pick<TaskForm, 'steps'>): TaskForm['steps'] {
-  return steps.map((step) => ({ ...step, rest: maskStep(step.rest) }))
+  return steps.map((step) => ({ ...step, auth: step.auth && withoutAuthSecrets(step.auth) }))
+}
+
+function withStepSecrets({ steps }: Pick<TaskForm, 'steps'>, stored: TaskForm['steps'] = []): TaskForm['steps'] {
+  return steps.map((step) => ({
+    ...step,
+    auth: step.auth && withAuthSecrets(step.auth, stored.find(({ name }) => name === step.name)?.auth ?? undefined),
+  }))
 }
 
 function withoutKeys({ key: _, pfx: __, passphrase: ___, ...transport }: TransportSpec): TransportSpec {

@@ -1,4 +1,3 @@
-import { defined } from '../../../shared/records.ts'
 import { MASK } from '../../../shared/task/masking.ts'
 import type { Imported } from '../../../shared/contract/contract.ts'
 import { protocolOf, type Protocol } from '../../../shared/task/protocol.ts'
@@ -7,7 +6,7 @@ import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { TASK_SCHEMA, type ScenarioSpec, type TaskSpec, type TransportSpec } from '../../../shared/task/task.ts'
 import { checkRow, checkText } from './checks/check-form.ts'
 import { thresholdRow, thresholdText } from './checks/threshold-form.ts'
-import { withoutMasks, authForm, authInput } from './connection/auth-form.ts'
+import { withoutMasks, authForm, authInput, ownAuthForm, ownAuthInput } from './connection/auth-form.ts'
 import { dataInput, dataRows, type DataRow } from './data/data-form.ts'
 import { filled } from './fields/filled.ts'
 import { pairsOf, type Pair } from './fields/pairs.ts'
@@ -16,6 +15,8 @@ import { requestInput } from './request/request-form.ts'
 import type { ScenarioForm, ScenariosForm, WorkloadForm } from './scenarios/scenario-form.ts'
 import { flowInput, flowText } from './steps/flow-form.ts'
 import { cookiesForm, cookiesInput, soleStep, stepForm, stepInput, type StepsForm } from './steps/step-form.ts'
+import { reloginForm, reloginInput } from './scenarios/relogin-form.ts'
+import { requestsOf } from './steps/requests-of.ts'
 
 /**
  * The task as the editor holds it: all fields as typed, so that incomplete input is neither lost nor changed. Only
@@ -25,7 +26,7 @@ export interface TaskForm extends ScenariosForm {
   name: string
   /** The k6 script, which replaces all request settings. Null if the task defines its requests itself. */
   script: ScriptSpec | null
-  tags: Record<string, string>
+  tags: Pair[]
   vars: Pair[]
   /** Secrets. Their values are never shown; each stays until a new one is typed. */
   env: Pair[]
@@ -47,7 +48,7 @@ export function taskForm(spec: TaskSpec): TaskForm {
     scenarios: Object.entries(spec.scenarios ?? {}).map(([name, scenario]) => scenarioForm(name, scenario, spec)),
     auth: authForm(spec.auth),
     transport: { ...spec.transport },
-    tags: { ...spec.tags },
+    tags: pairsOf(spec.tags),
     vars: pairsOf(spec.vars),
     env: pairsOf(spec.env),
     draw: pairsOf(spec.draw),
@@ -63,8 +64,8 @@ function workloadForm(spec: Pick<TaskSpec, 'load'> & Partial<Omit<TaskSpec, 'scr
     stepOrder: spec.flow === undefined ? (spec.stepOrder ?? 'sequence') : 'flow',
     flow: flowText(spec.flow ?? []),
     cookies: cookiesForm(spec.cookies),
-    pacing: spec.pacing,
-    relogin: spec.relogin,
+    pacing: spec.pacing ?? '',
+    relogin: reloginForm(spec.relogin),
     load: loadForm(spec.load),
     checks: (spec.checks ?? []).map(checkRow),
     thresholds: (spec.thresholds ?? []).map(thresholdRow),
@@ -79,9 +80,12 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
     ...workloadForm(spec),
     abortOnFail: spec.abortOnFail ?? task.abortOnFail ?? false,
     startAfter: spec.load.startAfter ?? '',
-    auth: auth === undefined ? null : authForm(auth === 'none' ? undefined : auth),
+    auth: ownAuthForm(auth),
     transport: transport === undefined ? null : { ...transport },
-    rest: { ...(vars && { vars }), ...(draw && { draw }), ...(tags && { tags }), ...(script && { script }) },
+    vars: pairsOf(vars),
+    draw: pairsOf(draw),
+    tags: pairsOf(tags),
+    script: { exec: script?.exec ?? '', env: pairsOf(script?.env) },
   }
 }
 
@@ -108,21 +112,8 @@ export function importInto(
   }
   if (scenario !== undefined && imported.script === null && imported.scenarios.length === 0)
     return importIntoScenario(form, scenario, imported)
-  const { script, steps, stepwise, stepOrder, flow, cookies, pacing, relogin, auth, transport, scenarios } = imported
-  const { vars, env, draw, data, load, checks, thresholds, abortOnFail } = imported
-  Object.assign(form, {
-    script,
-    steps,
-    stepwise,
-    stepOrder,
-    flow,
-    cookies,
-    pacing,
-    relogin,
-    auth,
-    transport,
-    scenarios,
-  })
+  const { script, auth, transport, scenarios, vars, env, draw, data, load, checks, thresholds, abortOnFail } = imported
+  Object.assign(form, requestsOf(imported), { script, auth, transport, scenarios })
   if (form.name.trim() === '') form.name = imported.name
   if (format === 'k6' || (format !== 'curl' && isNew)) {
     Object.assign(form, { load, checks })
@@ -136,17 +127,8 @@ export function importInto(
 
 /** Imports into one scenario. Variables and data are merged with those of the task, which other scenarios may use. */
 function importIntoScenario(form: TaskForm, scenario: ScenarioForm, imported: TaskForm): void {
-  const { steps, stepwise, stepOrder, flow, cookies, pacing, relogin, auth, transport } = imported
-  Object.assign(scenario, {
-    steps,
-    stepwise,
-    stepOrder,
-    flow,
-    cookies,
-    pacing,
-    relogin,
-    ...(auth.type === 'none' ? {} : { auth }),
-  })
+  const { auth, transport } = imported
+  Object.assign(scenario, requestsOf(imported), auth.type === 'none' ? {} : { auth })
   const defaults = new Map(Object.entries(emptyForm().transport))
   const settings = Object.entries(transport).filter(([name, value]) => value !== defaults.get(name))
   if (settings.length > 0)
@@ -173,55 +155,39 @@ export function variableNames({ vars, env, draw, data }: TaskForm): Pick<TaskSpe
 /** Returns the input for `parseTaskSpec`. Empty rows are left out, and an empty name gets the default. */
 export function specInput(form: TaskForm): unknown {
   if (form.scenarios.length > 0) return scenariosInput(form)
-  if (form.script !== null) return scriptTaskInput(form, form.script)
-  const data = dataInput(form.data)
-  const protocol = settingsProtocol(form)
+  const protocol = form.script === null ? settingsProtocol(form) : 'http'
   return {
+    ...sharedInput(form, protocol),
+    load: loadInput(form.load),
+    ...(form.script === null ? requestsInput(form) : {}),
+    transport: transportInput(form.transport, protocol),
+  }
+}
+
+/** The fields that a task has with and without scenarios. */
+function sharedInput(form: TaskForm, protocol: Protocol): Record<string, unknown> {
+  const common = {
     schema: TASK_SCHEMA,
     ...filled({ name: form.name }),
-    load: loadInput(form.load),
-    ...requestsInput(form),
-    ...(protocol === 'tcp' ? {} : authInput(form.auth)),
-    checks: form.checks.map(checkText),
     thresholds: form.thresholds.map(thresholdText),
     ...(form.abortOnFail ? { abortOnFail: true } : {}),
-    transport: transportInput(form.transport, protocol),
-    tags: form.tags,
+    ...named('tags', form.tags),
     ...named('vars', form.vars),
     ...named('env', form.env),
+  }
+  if (form.script !== null) return { ...common, script: form.script }
+  const data = dataInput(form.data)
+  return {
+    ...common,
+    ...(protocol === 'tcp' ? {} : authInput(form.auth)),
+    checks: form.checks.map(checkText),
     ...named('draw', form.draw),
     ...(data === undefined ? {} : { data }),
   }
 }
 
-function scriptTaskInput(form: TaskForm, script: ScriptSpec): unknown {
-  return {
-    schema: TASK_SCHEMA,
-    ...filled({ name: form.name }),
-    load: loadInput(form.load),
-    script,
-    thresholds: form.thresholds.map(thresholdText),
-    ...(form.abortOnFail ? { abortOnFail: true } : {}),
-    transport: transportInput(form.transport, 'http'),
-    tags: form.tags,
-    ...named('vars', form.vars),
-    ...named('env', form.env),
-  }
-}
-
 /** Returns the parser input for a task with scenarios. Each has its own load and requests; the rest is shared. */
 function scenariosInput(form: TaskForm): unknown {
-  const {
-    load: _,
-    request: __,
-    steps: ___,
-    stepOrder: ____,
-    flow: _____,
-    cookies: ______,
-    pacing: _pacing,
-    relogin: _relogin,
-    ...shared
-  } = specInput({ ...form, scenarios: [] }) as Record<string, unknown>
   const isShared = !form.scenarios.some(
     ({ transport }) => transport !== null && lacksSetting(transport, form.transport),
   )
@@ -229,7 +195,7 @@ function scenariosInput(form: TaskForm): unknown {
     ? form.scenarios
     : form.scenarios.map((scenario) => ({ ...scenario, transport: scenario.transport ?? form.transport }))
   return {
-    ...shared,
+    ...sharedInput(form, scenarios.every((scenario) => settingsProtocol(scenario) === 'tcp') ? 'tcp' : 'http'),
     transport: isShared ? sharedTransport(form) : {},
     scenarios: Object.fromEntries(scenarios.map((scenario) => [scenario.name.trim(), scenarioInput(scenario, form)])),
   }
@@ -262,7 +228,8 @@ function sharedTransport({ scenarios, script, transport }: TaskForm): Record<str
 const NO_HTTP = { protocol: 'auto', follow: false }
 
 function scenarioInput(scenario: ScenarioForm, task: TaskForm): Record<string, unknown> {
-  const { load, startAfter, checks, thresholds, abortOnFail, auth, transport, rest } = scenario
+  const { load, startAfter, checks, thresholds, abortOnFail, auth, transport } = scenario
+  const script = { ...filled({ exec: scenario.script.exec.trim() }), ...named('env', scenario.script.env) }
   const protocol = settingsProtocol(scenario)
   return {
     load: { ...loadInput(load), ...filled({ startAfter }) },
@@ -270,9 +237,12 @@ function scenarioInput(scenario: ScenarioForm, task: TaskForm): Record<string, u
     ...(checks.length === 0 ? {} : { checks: checks.map(checkText) }),
     ...(thresholds.length === 0 ? {} : { thresholds: thresholds.map(thresholdText) }),
     ...(abortOnFail === task.abortOnFail ? {} : { abortOnFail }),
-    ...(auth === null ? {} : { auth: 'none', ...authInput(auth) }),
+    ...ownAuthInput(auth),
     ...(transport === null ? {} : { transport: { ...NO_HTTP, ...transportInput(transport, protocol) } }),
-    ...rest,
+    ...named('vars', scenario.vars),
+    ...named('draw', scenario.draw),
+    ...named('tags', scenario.tags),
+    ...(Object.keys(script).length === 0 ? {} : { script }),
   }
 }
 
@@ -292,7 +262,8 @@ function requestsInput({
     ...(stepOrder === 'weighted' ? { stepOrder } : {}),
     ...(stepOrder === 'flow' ? { flow: flowInput(flow) } : {}),
     ...cookiesInput(cookies),
-    ...defined<object>({ pacing, relogin }),
+    ...filled({ pacing }),
+    ...reloginInput(relogin),
   }
 }
 
@@ -314,7 +285,7 @@ function transportInput(transport: TransportSpec, protocol: Protocol): Record<st
   return common
 }
 
-function named(key: 'vars' | 'env' | 'draw', rows: readonly Pair[]): Record<string, Record<string, string>> {
+function named(key: 'vars' | 'env' | 'draw' | 'tags', rows: readonly Pair[]): Record<string, Record<string, string>> {
   const filled = rows.filter(({ name, value }) => name.trim() !== '' || value !== '')
   return filled.length === 0 ? {} : { [key]: Object.fromEntries(filled.map(({ name, value }) => [name.trim(), value])) }
 }

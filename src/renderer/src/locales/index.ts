@@ -12,6 +12,7 @@ import { requestText } from './request.ts'
 import { scenarioText } from './scenarios.ts'
 import { shellText } from './shell.ts'
 import { stepText } from './steps.ts'
+import { taskFieldText } from './task-fields.ts'
 
 /** All texts of the screens, in both languages side by side. A missing translation is a type error. */
 export const dictionary = {
@@ -21,6 +22,7 @@ export const dictionary = {
   ...editorText,
   ...requestText,
   ...stepText,
+  ...taskFieldText,
   ...scenarioText,
   ...runText,
   ...chartText,

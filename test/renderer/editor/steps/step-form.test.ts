@@ -144,7 +144,7 @@ test('steps that are executed once are not part of the flow', () => {
   expect(JSON.parse(form.flow)).toEqual(['order', 'delete'])
 })
 
-test.each([{ thinkTime: '1s' }, { rest: { embedded: true } }])(
+test.each([{ thinkTime: '1s' }, { follow: false }])(
   'a step with %j does not become a single request when it is the only step left',
   (settings) => {
     const form = flow('page', 'other')

@@ -59,6 +59,15 @@ export function authInput(form: AuthForm): { auth?: Record<string, string> } {
   return { auth: { type: form.type, ...Object.fromEntries(fields.map((name) => [name, form[name]])) } }
 }
 
+/** The authentication of a scenario or step. Null if it is inherited. */
+export function ownAuthForm(auth: AuthSpec | 'none' | undefined): AuthForm | null {
+  return auth === undefined ? null : authForm(auth === 'none' ? undefined : auth)
+}
+
+export function ownAuthInput(form: AuthForm | null): { auth?: Record<string, string> | 'none' } {
+  return form === null ? {} : { auth: 'none', ...authInput(form) }
+}
+
 /** Removes secrets. References to variables are not secret and stay. */
 export function withoutAuthSecrets(form: AuthForm): AuthForm {
   const secrets = SECRETS.filter((name) => !form[name].includes('{{'))

@@ -3,6 +3,7 @@ import type { RequestSpec } from '../../../../shared/task/task.ts'
 import { filled } from '../fields/filled.ts'
 import { pairsOf, type Pair } from '../fields/pairs.ts'
 import { defined } from '../../../../shared/records.ts'
+import { socketIoForm, socketIoInput, type SocketIoForm } from './socket-io-form.ts'
 
 /** One request as typed. Fields of the protocols that are not selected are kept, but not sent to the parser. */
 export interface RequestForm {
@@ -25,8 +26,9 @@ export interface RequestForm {
   /** Text areas only produce LF, but many TCP protocols need CRLF. */
   lineEnds: 'lf' | 'crlf'
   expect: string
-  /** Fields of WebSocket steps that have no form, and are kept as they are. */
-  socket?: Pick<RequestSpec, 'socketio' | 'close'>
+  socketio: SocketIoForm
+  /** The WebSocket is closed after the step. */
+  close?: boolean | undefined
   /** HTTP only: the response is read as a stream. */
   stream: '' | 'sse' | 'chunks'
   /** The gRPC message, as JSON. */
@@ -74,7 +76,8 @@ export function requestForm(spec: RequestSpec): RequestForm {
     ...sentForm(spec),
     sendsEmpty: (spec.send ?? spec.sendHex ?? spec.sendBase64) === '',
     expect: spec.expect ?? '',
-    socket: defined({ socketio: spec.socketio, close: spec.close }),
+    socketio: socketIoForm(spec.socketio),
+    close: spec.close,
     stream: spec.stream ?? '',
     message: spec.message ?? '',
     proto: spec.proto ?? '',
@@ -114,7 +117,13 @@ export function requestInput(form: RequestForm): Record<string, unknown> {
         }),
       }
     case 'websocket':
-      return { url, headers, ...sentOf(form), ...expect, ...form.socket }
+      return {
+        url,
+        headers,
+        ...(form.socketio.isOn ? { socketio: socketIoInput(form.socketio) } : sentOf(form)),
+        ...expect,
+        ...defined<object>({ close: form.close }),
+      }
     case 'tcp':
       return { url, ...sentOf(form), ...expect }
     default:

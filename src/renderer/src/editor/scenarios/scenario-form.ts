@@ -1,8 +1,11 @@
-import type { ScenarioSpec, TransportSpec } from '../../../../shared/task/task.ts'
+import type { TransportSpec } from '../../../../shared/task/task.ts'
 import { renameInThresholds, splitMetric, type ThresholdRow } from '../checks/threshold-form.ts'
 import type { AuthForm } from '../connection/auth-form.ts'
 import type { LoadForm } from '../load/load-form.ts'
 import { soleStep, type StepsForm } from '../steps/step-form.ts'
+import type { Pair } from '../fields/pairs.ts'
+import { requestsOf } from '../steps/requests-of.ts'
+import { reloginForm } from './relogin-form.ts'
 
 /** The requests and the load of a task, or of one of its scenarios. */
 export interface WorkloadForm extends StepsForm {
@@ -18,8 +21,12 @@ export interface ScenarioForm extends WorkloadForm {
   /** If `auth` or `transport` is null, the scenario inherits that setting from the task. */
   auth: AuthForm | null
   transport: TransportSpec | null
-  /** Settings that the editor does not show, but keeps. */
-  rest: Pick<ScenarioSpec, 'vars' | 'draw' | 'tags' | 'script'>
+  /** Added to those of the task, like `draw` and `tags`. */
+  vars: Pair[]
+  draw: Pair[]
+  tags: Pair[]
+  /** The function of the task's script that the scenario executes (empty: the default), and its own variables. */
+  script: { exec: string; env: Pair[] }
 }
 
 /** The fields of a task that change when scenarios are added or removed. */
@@ -56,13 +63,15 @@ export function addScenario(form: ScenariosForm): number {
       stepOrder: 'sequence',
       flow: '',
       cookies: 'auto',
+      pacing: '',
+      relogin: reloginForm(),
       checks: [],
       thresholds: [],
       load: copy(last.load),
       abortOnFail: form.abortOnFail,
       ...sharedSettings(freeName(form.scenarios, `scenario ${String(form.scenarios.length + 1)}`)),
       // In a script task, the new scenario executes the same function as the last one.
-      rest: last.rest.script === undefined ? {} : { script: copy(last.rest.script) },
+      script: copy(last.script),
     }) - 1
   )
 }
@@ -78,7 +87,7 @@ export function duplicateScenario(form: ScenariosForm, index: number): number {
 export function removeScenario(form: ScenariosForm, index: number): void {
   form.scenarios.splice(index, 1)
   const [last] = form.scenarios
-  if (form.scenarios.length !== 1 || last === undefined || Object.keys(last.rest).length > 0) return
+  if (form.scenarios.length !== 1 || last === undefined || needsScenario(last)) return
   const { auth, transport } = last
   Object.assign(form, {
     ...workloadOf(last),
@@ -101,12 +110,8 @@ export function renameScenario(form: ScenariosForm, index: number, name: string)
   scenario.name = name
 }
 
-/** Sets which function of the script the scenario executes. If `exec` is empty, it uses the task's function. */
-export function setFunction(scenario: ScenarioForm, exec: string): void {
-  const { exec: _, ...part } = scenario.rest.script ?? {}
-  const { script: __, ...rest } = scenario.rest
-  const script = exec.trim() === '' ? part : { ...part, exec: exec.trim() }
-  scenario.rest = Object.keys(script).length === 0 ? rest : { ...rest, script }
+function needsScenario({ vars, draw, tags, script }: ScenarioForm): boolean {
+  return script.exec.trim() !== '' || [vars, draw, tags, script.env].some((rows) => rows.length > 0)
 }
 
 /** Returns the index of the first scenario that repeats an earlier name; -1 if there is none. */
@@ -114,24 +119,22 @@ export function repeatedName(scenarios: readonly ScenarioForm[]): number {
   return scenarios.findIndex(({ name }, i) => scenarios.slice(0, i).some((other) => other.name === name))
 }
 
-function workloadOf({
-  steps,
-  stepwise,
-  stepOrder,
-  flow,
-  cookies,
-  pacing,
-  relogin,
-  checks,
-  thresholds,
-  load,
-  abortOnFail,
-}: WorkloadForm): WorkloadForm {
-  return { steps, stepwise, stepOrder, flow, cookies, pacing, relogin, checks, thresholds, load, abortOnFail }
+function workloadOf(form: WorkloadForm): WorkloadForm {
+  const { checks, thresholds, load, abortOnFail } = form
+  return { ...requestsOf(form), checks, thresholds, load, abortOnFail }
 }
 
-function sharedSettings(name: string): Pick<ScenarioForm, 'name' | 'startAfter' | 'auth' | 'transport' | 'rest'> {
-  return { name, startAfter: '', auth: null, transport: null, rest: {} }
+function sharedSettings(name: string): Omit<ScenarioForm, keyof WorkloadForm> {
+  return {
+    name,
+    startAfter: '',
+    auth: null,
+    transport: null,
+    vars: [],
+    draw: [],
+    tags: [],
+    script: { exec: '', env: [] },
+  }
 }
 
 function isOfStep({ metric }: ThresholdRow): boolean {

@@ -7,7 +7,8 @@ import { useText } from '../../locales/use-text.ts'
 import SectionTitle from '../fields/SectionTitle.vue'
 import TextField from '../fields/TextField.vue'
 import VariableName from '../fields/VariableName.vue'
-import { EXTRACT_SOURCES, nameFor, type StepForm } from './step-form.ts'
+import { EXTRACT_SOURCES } from './extract-form.ts'
+import { nameFor, type StepForm } from './step-form.ts'
 
 /** Values that the selected step extracts from its response for later steps. */
 const props = defineProps<{ steps: StepForm[]; selected: number }>()

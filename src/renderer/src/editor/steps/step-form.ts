@@ -1,11 +1,13 @@
-import { parseExtraction, formatExtraction } from '../../../../shared/task/expressions/extraction.ts'
-import { formatJsonPath } from '../../../../shared/task/expressions/json-path.ts'
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { checkRow, checkText, type CheckRow } from '../checks/check-form.ts'
 import { renameInThresholds, type ThresholdRow } from '../checks/threshold-form.ts'
 import { filled } from '../fields/filled.ts'
 import { addToFlow, flowText, removeFromFlow, renameInFlow } from './flow-form.ts'
 import { requestForm, requestInput, type RequestForm } from '../request/request-form.ts'
+import { ownAuthForm, ownAuthInput, type AuthForm } from '../connection/auth-form.ts'
+import type { ReloginForm } from '../scenarios/relogin-form.ts'
+import { embeddedForm, embeddedInput, type EmbeddedForm } from './embedded-form.ts'
+import { extractFields, extractText, type ExtractRow } from './extract-form.ts'
 
 /** One request of an iteration. A single-request task is held as one step, of which only `request` is used. */
 export interface StepForm {
@@ -18,8 +20,11 @@ export interface StepForm {
   onFailure: NonNullable<StepSpec['onFailure']>
   /** `iterations`: the step is executed in every iteration. */
   once: 'iterations' | NonNullable<StepSpec['once']>
-  /** Fields that have no control in the editor stay as they are. */
-  rest: Partial<StepSpec>
+  /** Null: the step inherits the authentication of its scenario or task. */
+  auth: AuthForm | null
+  /** False: redirects are not followed, whatever the connection settings say. */
+  follow: boolean
+  embedded: EmbeddedForm
 }
 
 /** With `flow`, the task's `flow` field determines the order. */
@@ -49,39 +54,16 @@ export interface StepsForm {
   /** JSON text. It is used only with the order `flow`, but not cleared when another order is selected. */
   flow: string
   cookies: Cookies
-  /** The editor has no controls for these two, and keeps them as they are. */
-  pacing?: TaskSpec['pacing']
-  relogin?: TaskSpec['relogin']
+  /** Empty: a virtual user starts its next iteration at once. */
+  pacing: string
+  relogin: ReloginForm
   /** Checks of every response. */
   checks: CheckRow[]
   thresholds: ThresholdRow[]
 }
 
-/** Where a value is extracted from. With `text`, the user types a whole expression, as in a task file. */
-export type ExtractSource = 'json' | 'header' | 'cookie' | 'body' | 'input' | 'meta' | 'status' | 'text'
-
-/** A value to extract from a response. `where` is a path, a name or an expression. */
-export interface ExtractRow {
-  name: string
-  source: ExtractSource
-  where: string
-  /** For headers: a regular expression that selects a part of the value. */
-  pattern: string
-}
-
-export const EXTRACT_SOURCES: readonly ExtractSource[] = [
-  'json',
-  'header',
-  'cookie',
-  'body',
-  'input',
-  'meta',
-  'status',
-  'text',
-]
-
 export function stepForm(step: StepSpec): StepForm {
-  const { name, request, extract, checks, thinkTime, weight, onFailure, once, ...rest } = step
+  const { name, request, extract, checks, thinkTime, weight, onFailure, once, auth, follow, embedded } = step
   return {
     name,
     request: requestForm(request),
@@ -94,22 +76,14 @@ export function stepForm(step: StepSpec): StepForm {
     weight: weight === undefined ? '' : String(weight),
     onFailure: onFailure ?? 'stop',
     once: once ?? 'iterations',
-    rest,
+    auth: ownAuthForm(auth),
+    follow: follow ?? true,
+    embedded: embeddedForm(embedded),
   }
 }
 
 export function soleStep(request: RequestSpec): StepForm {
-  return {
-    name: '',
-    request: requestForm(request),
-    extract: [],
-    checks: [],
-    thinkTime: '',
-    weight: '',
-    onFailure: 'stop',
-    once: 'iterations',
-    rest: {},
-  }
+  return stepForm({ name: '', request })
 }
 
 /** Returns the input for the parser. The weight is left out while the steps run in sequence. */
@@ -118,7 +92,6 @@ export function stepInput(step: StepForm, weighted: boolean): Record<string, unk
     ({ name, where, source }) => name.trim() !== '' || (where !== '' && source !== 'status'),
   )
   return {
-    ...step.rest,
     ...filled({ name: step.name }),
     request: requestInput(step.request),
     ...(extract.length === 0
@@ -128,54 +101,9 @@ export function stepInput(step: StepForm, weighted: boolean): Record<string, unk
     ...filled({ thinkTime: step.thinkTime, weight: weighted ? step.weight : '' }),
     ...(step.onFailure === 'stop' ? {} : { onFailure: step.onFailure }),
     ...(step.once === 'iterations' ? {} : { once: step.once }),
-  }
-}
-
-function extractFields(expression: string): Omit<ExtractRow, 'name'> {
-  const parsed = parseExtraction(expression)
-  if (!parsed.ok) return { source: 'text', where: expression, pattern: '' }
-  const { extraction } = parsed
-  const isSpecial =
-    extraction.otherwise !== undefined ||
-    extraction.keeps ||
-    extraction.isDecoded ||
-    'near' in extraction ||
-    'form' in extraction ||
-    ('which' in extraction && extraction.which !== 1)
-  if (isSpecial || extraction.source === 'markup') return { source: 'text', where: expression, pattern: '' }
-  switch (extraction.source) {
-    case 'json':
-      return { source: 'json', where: formatJsonPath(extraction.path), pattern: '' }
-    case 'body':
-      return { source: 'body', where: extraction.pattern, pattern: '' }
-    case 'header':
-      return { source: 'header', where: extraction.name, pattern: extraction.pattern ?? '' }
-    case 'input':
-    case 'meta':
-    case 'cookie':
-      return { source: extraction.source, where: extraction.name, pattern: '' }
-    case 'status':
-      return { source: 'status', where: '', pattern: '' }
-  }
-}
-
-/** Returns the expression of a row. If the row is incomplete, the parser rejects the expression with a reason. */
-function extractText({ source, where, pattern }: Omit<ExtractRow, 'name'>): string {
-  switch (source) {
-    case 'json':
-    case 'text':
-      return where
-    case 'body':
-      return `body ${JSON.stringify(where)}`
-    case 'header':
-      return pattern === '' ? `header ${where}` : `header ${where} ${JSON.stringify(pattern)}`
-    case 'input':
-    case 'meta':
-      return formatExtraction({ source, name: where, which: 1 })
-    case 'cookie':
-      return formatExtraction({ source: 'cookie', name: where })
-    case 'status':
-      return 'status'
+    ...ownAuthInput(step.auth),
+    ...(step.follow ? {} : { follow: false }),
+    ...embeddedInput(step.embedded),
   }
 }
 
@@ -270,8 +198,15 @@ export function removeStep(form: StepsForm, index: number, selected: number): nu
   return Math.min(selected > index ? selected - 1 : selected, form.steps.length - 1)
 }
 
-function needsStep({ thinkTime, rest }: StepForm): boolean {
-  return thinkTime.trim() !== '' || Object.keys(rest).length > 0
+function needsStep({ thinkTime, auth, follow, embedded, request }: StepForm): boolean {
+  return (
+    thinkTime.trim() !== '' ||
+    auth !== null ||
+    !follow ||
+    embedded.isOn ||
+    request.socketio.isOn ||
+    request.close === true
+  )
 }
 
 /**

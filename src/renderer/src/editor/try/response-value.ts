@@ -1,7 +1,7 @@
 import { MASK } from '../../../../shared/task/masking.ts'
 import { formatExtraction } from '../../../../shared/task/expressions/extraction.ts'
 import { jsonCheck, type CheckRow } from '../checks/check-form.ts'
-import type { ExtractRow } from '../steps/step-form.ts'
+import type { ExtractRow } from '../steps/extract-form.ts'
 
 /** A part of a response that the user has selected, with the checks and the extraction that can be made from it. */
 export interface ResponseValue {

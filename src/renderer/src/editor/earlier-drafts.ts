@@ -1,0 +1,41 @@
+import type { ReloginSpec, RequestSpec, ScenarioSpec, StepSpec } from '../../../shared/task/task.ts'
+import { ownAuthForm } from './connection/auth-form.ts'
+import { pairsOf } from './fields/pairs.ts'
+import { socketIoForm } from './request/socket-io-form.ts'
+import { reloginForm } from './scenarios/relogin-form.ts'
+import type { ScenarioForm } from './scenarios/scenario-form.ts'
+import { embeddedForm } from './steps/embedded-form.ts'
+import type { StepForm, StepsForm } from './steps/step-form.ts'
+import type { TaskForm } from './task-form.ts'
+
+/** Converts a draft of an earlier release, which holds some fields as they are in a task, such as its tags. */
+export function upgradedDraft(draft: TaskForm): TaskForm {
+  if (Array.isArray(draft.tags)) return draft
+  return { ...upgradedSteps(draft), tags: pairsOf(draft.tags), scenarios: draft.scenarios.map(upgradedScenario) }
+}
+
+function upgradedScenario({ rest = {}, ...scenario }: ScenarioForm & { rest?: Partial<ScenarioSpec> }): ScenarioForm {
+  return {
+    ...upgradedSteps(scenario),
+    vars: pairsOf(rest.vars),
+    draw: pairsOf(rest.draw),
+    tags: pairsOf(rest.tags),
+    script: { exec: rest.script?.exec ?? '', env: pairsOf(rest.script?.env) },
+  }
+}
+
+function upgradedSteps<Form extends StepsForm>(form: Form): Form {
+  const { pacing = '', relogin } = form as unknown as { pacing?: string; relogin?: ReloginSpec }
+  return { ...form, pacing, relogin: reloginForm(relogin), steps: form.steps.map(upgradedStep) }
+}
+
+function upgradedStep({ rest = {}, ...step }: StepForm & { rest?: Partial<StepSpec> }): StepForm {
+  const { socket, ...request }: StepForm['request'] & { socket?: Partial<RequestSpec> } = step.request
+  return {
+    ...step,
+    request: { ...request, socketio: socketIoForm(socket?.socketio), close: socket?.close },
+    auth: ownAuthForm(rest.auth),
+    follow: rest.follow ?? true,
+    embedded: embeddedForm(rest.embedded),
+  }
+}
