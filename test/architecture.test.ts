@@ -25,6 +25,17 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   demo: { shared: 'all' },
   config: { shared: 'all' },
   ahead: { engine: 'all' },
+  'task-files': {
+    shared: 'all',
+    content: 'all',
+    data: 'all',
+    proto: 'all',
+    system: 'all',
+    config: 'all',
+    script: 'all',
+    engine: 'all',
+    imports: 'all',
+  },
   kit: {
     shared: 'all',
     engine: 'all',
@@ -33,9 +44,11 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
     node: 'all',
     config: 'all',
     app: 'all',
-    cli: 'all',
+    'task-files': 'all',
   },
   app: {
+    ahead: 'all',
+    'task-files': 'all',
     shared: 'all',
     proto: 'all',
     script: 'all',
@@ -52,6 +65,7 @@ const MAY_IMPORT: Record<string, Record<string, 'all' | 'type'>> = {
   },
   desktop: { shared: 'all', app: 'all', api: 'all', config: 'all', system: 'all', report: 'all', record: 'type' },
   cli: {
+    'task-files': 'all',
     shared: 'all',
     content: 'all',
     system: 'all',
@@ -78,10 +92,23 @@ const LAYERS: Record<string, string[]> = {
   'main/engine/transport/': ['common', 'streams', 'http1', 'http2', 'websocket', ''],
   'main/backend/': ['', 'memory', 'sqlite', 'redis', 'open'],
   'main/imports/': ['common', 'artillery', 'curl', 'jmeter', 'openapi', 'postman', 'insomnia', 'taurus', 'formats', ''],
+  'main/task-files/': ['sources', 'fields', 'scripts', ''],
   'main/cli/': ['input', 'output', 'commands', ''],
   'main/record/': ['browser', ''],
   'main/report/': ['page', 'client', ''],
-  'shared/': ['messages', '', 'locales', 'task', 'imports', 'results', 'cluster', 'charts', 'compare', 'contract'],
+  'shared/': [
+    'messages',
+    '',
+    'locales',
+    'task',
+    'imports',
+    'task-text',
+    'results',
+    'cluster',
+    'charts',
+    'compare',
+    'contract',
+  ],
   'shared/task/': [
     '',
     'request',
@@ -134,7 +161,7 @@ const LAYERS: Record<string, string[]> = {
 }
 
 /** Parts that may use only these packages. All others may use any. */
-const PACKAGES: Record<string, string[]> = { shared: ['zod', 'fastest-levenshtein'], preload: ['electron'] }
+const PACKAGES: Record<string, string[]> = { shared: ['zod', 'fastest-levenshtein', 'yaml'], preload: ['electron'] }
 
 const source = fileURLToPath(new URL('../src/', import.meta.url))
 

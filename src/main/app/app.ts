@@ -36,7 +36,7 @@ import { startOwnNode, type OwnNodeOptions } from './own-node.ts'
 import { secretsIn, storedIn, storePathOf } from './stored-data.ts'
 import { TemporaryTasks } from './temporary-tasks.ts'
 import type { BaselineResult } from '../../shared/results/verdict/decide-ending.ts'
-import { requireFiles } from './local-scripts.ts'
+import { requireFiles } from '../task-files/scripts/local-scripts.ts'
 
 export interface AppOptions extends OwnNodeOptions {
   /**

@@ -17,7 +17,7 @@ import type { ClusterState } from '../backend/cluster-state.ts'
 import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { startProblems } from './start-problems.ts'
-import { requireFiles } from './local-scripts.ts'
+import { requireFiles } from '../task-files/scripts/local-scripts.ts'
 
 /** A cluster connection for short CLI commands. It can read data and send commands, but is not a node. */
 export interface ClusterClient {

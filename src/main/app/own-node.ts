@@ -16,7 +16,7 @@ import { VERSION } from '../version.ts'
 import type { NodeLog } from './request-log.ts'
 import { useLocalIps } from '../system/local-ips.ts'
 import type { Engine } from '../engine/plan.ts'
-import { withLocalEnv } from './local-scripts.ts'
+import { withLocalEnv } from '../task-files/scripts/local-scripts.ts'
 
 export interface OwnNodeOptions {
   entries: EngineEntries

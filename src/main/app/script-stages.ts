@@ -85,7 +85,7 @@ export class ScriptStages {
   async #withArrays(spec: ScriptTask): Promise<ScriptSpec> {
     const { script } = spec
     if (!mentions(script, 'SharedArray') || !mentions(script, RANDOM_OR_TIME)) return script
-    const { inScriptProcess } = await import('./script-process.ts')
+    const { inScriptProcess } = await import('../task-files/scripts/script-process.ts')
     const { sharedArrays } = await inScriptProcess(this.#parts.entry, { type: 'generate', spec }, 'generated', {
       limitMs: ARRAYS_LIMIT_MS,
       signal: this.#closing.signal,
@@ -111,7 +111,7 @@ export class ScriptStages {
       process.stderr.write(`${error.message}\n`)
     }
     if (setup === NO_RESULTS && teardown === NO_RESULTS) return { stages: null, error }
-    const { thresholdsOfScenario } = await import('./script-task.ts')
+    const { thresholdsOfScenario } = await import('../task-files/scripts/script-task.ts')
     return {
       stages: { setup, teardown, ofScenario: thresholdsOfScenario(spec), ofScript: thresholdsOfScript(spec.script) },
       error,
@@ -147,7 +147,7 @@ export class ScriptStages {
     if (name !== 'handleSummary') listener?.({ type: 'stage', stage: name })
     const log = this.#parts.requestLog?.target({ run: runId, scenario: null, stage: name })
     // Few tasks have a script, so the code for it is loaded on demand.
-    const { inScriptProcess } = await import('./script-process.ts')
+    const { inScriptProcess } = await import('../task-files/scripts/script-process.ts')
     const { end } = await inScriptProcess(
       entry,
       {

@@ -12,7 +12,7 @@ import {
   type Scrub,
 } from '../engine/request/scrubber.ts'
 import { tryOnce } from '../engine/try/try-once.ts'
-import { inScriptProcess } from './script-process.ts'
+import { inScriptProcess } from '../task-files/scripts/script-process.ts'
 import { ScriptStages } from './script-stages.ts'
 import { StepStages } from './step-stages.ts'
 import { scrubbedEvent } from '../engine/try/scrubbed-event.ts'

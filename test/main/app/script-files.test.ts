@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { keepLocalParts, requireFiles } from '../../../src/main/app/local-scripts.ts'
-import { fieldsOfFiles } from '../../../src/main/app/script-files.ts'
+import { keepLocalParts, requireFiles } from '../../../src/main/task-files/scripts/local-scripts.ts'
+import { fieldsOfFiles } from '../../../src/main/task-files/scripts/script-files.ts'
 import { foldersOf, readScriptFile } from '../../../src/main/script/load/script-folders.ts'
 import { fileReader } from '../../../src/main/script/load/script-program.ts'
 import { folderWith } from '../../support/script-project.ts'

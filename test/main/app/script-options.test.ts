@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { lineFinder, optionProblems } from '../../../src/main/app/script-options.ts'
+import { lineFinder, optionProblems } from '../../../src/main/task-files/scripts/script-options.ts'
 
 const problemsOf = (options: object) =>
   Object.fromEntries(

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { taskOfScript } from '../../../src/main/app/script-task.ts'
+import { taskOfScript } from '../../../src/main/task-files/scripts/script-task.ts'
 import { routeTo } from '../../../src/shared/task/running/route.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { taskOfScript } from '../../../src/main/app/script-task.ts'
+import { taskOfScript } from '../../../src/main/task-files/scripts/script-task.ts'
 import { RunAggregate } from '../../../src/shared/results/counting/aggregate.ts'
 import { compileLoad } from '../../../src/shared/task/load/load.ts'
 import { unsupportedByMaster, unsupportedByWorker } from '../../../src/shared/task/running/unsupported.ts'

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { taskOfScript } from '../../../src/main/app/script-task.ts'
+import { taskOfScript } from '../../../src/main/task-files/scripts/script-task.ts'
 import { lastMsOf, MissingUsers } from '../../../src/shared/results/counting/missing-users.ts'
 import { usersAt } from '../../../src/shared/task/load/load.ts'
 import { withoutStartTime } from '../../../src/shared/task/load/script-load.ts'

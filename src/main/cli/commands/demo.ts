@@ -4,9 +4,9 @@ import { parseTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import { rememberDemoTarget } from '../../app/demo-targets.ts'
 import { startDemoTarget } from '../../demo/start.ts'
-import type { RunFlags } from '../input/run-flags.ts'
-import { readTask } from '../input/task.ts'
-import type { Entries } from './open-app.ts'
+import type { RunFlags } from '../../task-files/sources/run-flags.ts'
+import { readTask } from '../../task-files/read-task.ts'
+import type { Entries } from '../../app/single-run/open-app.ts'
 
 /** `stampede demo`: a run against the built-in target. Flags override the demo task. */
 export async function demo(flags: RunFlags, entries: Entries): Promise<number> {

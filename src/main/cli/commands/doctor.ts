@@ -7,8 +7,8 @@ import { bytes, count, latency } from '../../../shared/format.ts'
 import type { ClusterStatus } from '../../app/cluster-client.ts'
 import { Container, memoryLimit } from '../../system/container.ts'
 import { VERSION } from '../../version.ts'
-import type { ClusterFlags } from '../input/cluster-flags.ts'
-import { clusterOf } from '../input/cluster.ts'
+import type { ClusterFlags } from '../../config/node-flags.ts'
+import { clusterOf } from '../../app/cluster-config.ts'
 import { lineOf, type Check } from '../output/check-line.ts'
 
 /**

@@ -4,10 +4,10 @@ import { hasScenarios, withoutRepeatedScenario } from '../../../shared/task/scen
 import type { ScenarioSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { clusterSources } from '../../config/cluster.ts'
 import { CLUSTER_KEYS } from '../../config/sources.ts'
-import { sourcesOf } from '../input/cluster.ts'
-import type { RunFlags } from '../input/run-flags.ts'
-import { taskOf } from '../input/task.ts'
-import type { ScriptEntries } from '../input/task-source.ts'
+import { sourcesOf } from '../../app/cluster-config.ts'
+import type { RunFlags } from '../../task-files/sources/run-flags.ts'
+import { taskOf } from '../../task-files/read-task.ts'
+import type { ScriptEntries } from '../../task-files/sources/task-source.ts'
 
 const SOURCES: Record<string, string> = { cli: 'flag', env: 'environment', default: 'default' }
 

@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander'
 import type { NodeInfo } from '../../../shared/cluster/cluster.ts'
 import type { HealthOptions } from '../../api/http/health-server.ts'
 import { parsePort } from '../input/port.ts'
-import { withVariable } from '../input/run-flags.ts'
+import { withVariable } from '../input/add-run-flags.ts'
 
 export interface HealthFlags {
   healthPort?: string

@@ -7,10 +7,10 @@ import { AppError } from '../../../shared/errors.ts'
 import { bytes, latency, percent, rate } from '../../../shared/format.ts'
 import { wholeOf } from '../../../shared/task/scenarios/scenario-parts.ts'
 import type { ClusterClient } from '../../app/cluster-client.ts'
-import { clusterRequired, warn } from '../input/cluster.ts'
+import { clusterRequired, warn } from '../../app/cluster-config.ts'
 import { onlyOne, type StoreFlags } from '../input/stored.ts'
 import { displayWidth, pad } from '../output/terminal.ts'
-import { LOOK_EVERY_MS, parseWait, waitForWorkers } from './workers.ts'
+import { LOOK_EVERY_MS, parseWait, waitForWorkers } from '../../app/single-run/workers.ts'
 
 /**
  * How long to listen for heartbeats, ms. Nodes send one every second, so this is enough to recognise dead nodes

@@ -7,14 +7,15 @@ import { hasScript } from '../../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../../shared/task/task.ts'
 import type { App } from '../../app/app.ts'
 import { saveCompiledCode } from '../../system/code-cache.ts'
-import type { RunFlags } from '../input/run-flags.ts'
-import { taskOf } from '../input/task.ts'
-import { isScript as namesScript } from '../input/task-source.ts'
+import type { RunFlags } from '../../task-files/sources/run-flags.ts'
+import { taskOf } from '../../task-files/read-task.ts'
+import { isScript as namesScript } from '../../task-files/sources/task-source.ts'
 import { EXIT, exitCodeOf, exitCodeOfSignal } from '../output/exit-codes.ts'
 import { openOutputs, withAllOutputs, type Outputs } from '../output/outputs.ts'
-import { languageOf, painter } from '../output/terminal.ts'
-import { withApp, type Entries } from './open-app.ts'
-import { RunWatch } from './run-watch.ts'
+import { painter } from '../output/terminal.ts'
+import { languageOf } from '../../config/language.ts'
+import { withApp, type Entries } from '../../app/single-run/open-app.ts'
+import { RunWatch } from '../../app/single-run/run-watch.ts'
 import { stopOnSignal } from './signals.ts'
 import { OUTCOME_MARKS } from '../../../shared/results/ending.ts'
 import { outcomeOf } from '../../../shared/results/verdict/outcome.ts'
@@ -194,7 +195,7 @@ async function summaryOfScript(app: App, script: ScriptSpec, runId: string, summ
   const [{ k6DataOf }, { writeScriptSummary }, { localPartsOf }] = await Promise.all([
     import('../../report/k6-data.ts'),
     import('../output/script-summary.ts'),
-    import('../../app/local-scripts.ts'),
+    import('../../task-files/scripts/local-scripts.ts'),
   ])
   try {
     const texts = await app.scripts.handleSummary(runId, (spec) => k6DataOf(summary, spec))

@@ -13,9 +13,9 @@ import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import { withoutFirstScenario } from '../../../shared/task/schema/scenario-schema.ts'
 import type { ScenarioSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { dataDirOf } from '../../config/sources.ts'
-import { downloadSource, isUrl, readSource } from '../input/import-source.ts'
-import { importedFrom, withDataPaths, type ImportFlags as FileFlags } from '../input/imported.ts'
-import { languageOf } from '../output/terminal.ts'
+import { downloadSource, isUrl, readSource } from '../../task-files/sources/import-source.ts'
+import { importedFrom, withDataPaths, type ImportFlags as FileFlags } from '../../task-files/sources/imported.ts'
+import { languageOf } from '../../config/language.ts'
 import { words } from '../output/words.ts'
 
 /** `stampede init`: writes a commented task file. Never overwrites a file. */

@@ -21,8 +21,8 @@ import {
   type StoreAccess,
   type StoreFlags,
 } from '../input/stored.ts'
-import { taskOf } from '../input/task.ts'
-import type { Entries } from './open-app.ts'
+import { taskOf } from '../../task-files/read-task.ts'
+import type { Entries } from '../../app/single-run/open-app.ts'
 
 export interface RateFlags extends StoreFlags {
   /** Name of the only scenario to change. */

@@ -13,7 +13,8 @@ import { wordsIn } from '../../../shared/locales/words.ts'
 import { readTrend } from '../../api/run-trend.ts'
 import { findTask, shortId, withStore, type StoreFlags } from '../input/stored.ts'
 import { EXIT } from '../output/exit-codes.ts'
-import { fit, languageOf, localTime, pad, painter, visible } from '../output/terminal.ts'
+import { fit, localTime, pad, painter, visible } from '../output/terminal.ts'
+import { languageOf } from '../../config/language.ts'
 
 export interface TrendFlags extends StoreFlags {
   limit: string

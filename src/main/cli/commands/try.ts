@@ -1,11 +1,12 @@
 import { english } from '../../../shared/messages/message.ts'
 import { tryTask } from '../../app/try-task.ts'
-import type { RunFlags } from '../input/run-flags.ts'
-import { taskOf } from '../input/task.ts'
+import type { RunFlags } from '../../task-files/sources/run-flags.ts'
+import { taskOf } from '../../task-files/read-task.ts'
 import { EXIT } from '../output/exit-codes.ts'
-import { languageOf, painter } from '../output/terminal.ts'
+import { painter } from '../output/terminal.ts'
+import { languageOf } from '../../config/language.ts'
 import { eventLines, resultLine } from '../output/try-text.ts'
-import { permissionsFor, type Entries } from './open-app.ts'
+import { permissionsFor, type Entries } from '../../app/single-run/open-app.ts'
 import { withScriptLog } from '../output/with-script-log.ts'
 
 export interface TryFlags extends RunFlags {

@@ -1,34 +1,5 @@
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
 import { Option, type Command } from 'commander'
 import { AppError } from '../../../shared/errors.ts'
-import { dataDirOf, givenValue, type ClusterKey } from '../../config/sources.ts'
-
-/** Flags that select a cluster. The corresponding environment variables are read in `config/`. */
-export interface ClusterFlags {
-  redis?: string
-  namespace?: string
-  secretFile?: string
-  redisCa?: string
-  dataDir?: string
-}
-
-/** Flags that describe this process as a node of the cluster. */
-export interface NodeFlags extends ClusterFlags {
-  /** Not `--name`, because `run` uses that for the name of the task. */
-  nodeName?: string
-  priority?: string
-  allowHost?: string[]
-  /** `true` if the flag is set. */
-  allowScripts?: string
-  maxRate?: string
-  maxDuration?: string
-  nodeMaxInFlight?: string
-  stopAtErrors?: string
-  rebalance?: string
-  strategy?: string
-  localIps?: string
-}
 
 const CLUSTER: [flags: string, text: string][] = [
   ['--redis <url>', "the cluster's Redis: redis://host:6379, rediss:// for TLS (or STAMPEDE_REDIS_URL)"],
@@ -47,9 +18,6 @@ const NODE: [flags: string, text: string][] = [
   ['--rebalance <when>', 'as master: on-join gives new nodes a share of live runs (default: never)'],
   ['--strategy <name>', 'as master: divide the load by capacity (default), cores, or even'],
 ]
-
-/** Hint for a command that needs a cluster. */
-export const GIVE_REDIS = 'Add the address of its Redis, e.g. --redis redis://host:6379, or set STAMPEDE_REDIS_URL.'
 
 /** Adds the flags of every command that connects to a cluster. */
 export function addClusterFlags(command: Command): Command {
@@ -84,39 +52,5 @@ function refuseSecret(): never {
     'bad-input',
     '--secret: everybody on this machine can read a secret on the command line, so this one is no longer safe.',
     { hint: 'Create a new secret, and pass it with --secret-file FILE or STAMPEDE_SECRET.' },
-  )
-}
-
-const OF_THE_NODE = [
-  'nodeName',
-  'priority',
-  'maxRate',
-  'maxDuration',
-  'nodeMaxInFlight',
-  'stopAtErrors',
-  'rebalance',
-  'strategy',
-  'localIps',
-] as const satisfies (keyof NodeFlags & ClusterKey)[]
-
-/** Whether a flag or environment variable configures this node. Such settings also apply without a cluster. */
-export function configuresNode(flags: NodeFlags, env: NodeJS.ProcessEnv = process.env): boolean {
-  return (
-    flags.allowHost !== undefined ||
-    Boolean(env['STAMPEDE_ALLOW_HOSTS']) ||
-    OF_THE_NODE.some((key) => givenValue(key, { flags, env, file: {} }) !== null)
-  )
-}
-
-/**
- * A quick check whether a cluster may be configured. Most machines have none, and then need not load the code that
- * reads the configuration.
- */
-export function mayHaveCluster({ redis, dataDir }: ClusterFlags, env: NodeJS.ProcessEnv = process.env): boolean {
-  return (
-    redis !== undefined ||
-    Boolean(env['STAMPEDE_REDIS_URL']) ||
-    Boolean(env['STAMPEDE_CONFIG']) ||
-    existsSync(join(dataDirOf(dataDir), 'config.yaml'))
   )
 }

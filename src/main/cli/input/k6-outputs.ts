@@ -1,7 +1,7 @@
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/store.ts'
 import type { Message } from '../../../shared/messages/message.ts'
-import type { RunFlags } from './run-flags.ts'
+import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 
 /** Outputs of k6 whose databases also take metrics from an OpenTelemetry collector. */
 const THROUGH_OTLP = /^((xk6-)?influxdb|(experimental-|xk6-)?prometheus-rw|(output-)?statsd|datadog|kafka|timescaledb)$/

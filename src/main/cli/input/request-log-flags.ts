@@ -1,12 +1,3 @@
-export interface RequestLogFlags {
-  requestLog?: string
-  requestLogFailed?: boolean
-  requestLogFormat?: string
-  requestLogLimit?: string
-  /** The files of `--out` that have a format of k6. */
-  measurementLogs?: { file: string; format: string }[]
-}
-
 /** Flags of every command that sends load. */
 export const REQUEST_LOG_FLAGS: { flags: string; text: string }[] = [
   { flags: '--request-log <file>', text: 'write a line for each request of this node: .csv or .jsonl, also with .gz' },

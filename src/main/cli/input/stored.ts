@@ -9,9 +9,9 @@ import { decodeText } from '../../../shared/task/data/encoding.ts'
 import type { Task } from '../../../shared/task/task.ts'
 import type { TaskStore } from '../../app/app.ts'
 import type { ClusterClient } from '../../app/cluster-client.ts'
-import type { ClusterFlags } from './cluster-flags.ts'
-import { clusterOf, warn } from './cluster.ts'
-import { readBytes } from './named-files.ts'
+import type { ClusterFlags } from '../../config/node-flags.ts'
+import { clusterOf, warn } from '../../app/cluster-config.ts'
+import { readBytes } from '../../task-files/sources/named-files.ts'
 
 export interface StoreFlags extends ClusterFlags {
   json?: boolean

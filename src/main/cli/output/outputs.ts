@@ -5,12 +5,12 @@ import type { RunView } from '../../../shared/results/run.ts'
 import type { Point } from '../../../shared/results/summary.ts'
 import { extensionOf } from '../../../shared/task/request/file-type.ts'
 import { comparisonOf, type ExportSource } from '../../report/exports.ts'
-import type { RunFlags } from '../input/run-flags.ts'
+import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { formatOfFile } from './file-format.ts'
 import { OUTPUTS, STDOUT, summaryExportOutput, type Output } from './output-table.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import { withK6Outputs } from '../input/k6-outputs.ts'
-import { languageOf } from './terminal.ts'
+import { languageOf } from '../../config/language.ts'
 
 /** The outputs of a run. */
 export interface Outputs {

@@ -2,9 +2,9 @@ import { AppError } from '../../../shared/errors.ts'
 import { translate } from '../../../shared/locales/translate.ts'
 import type { Message } from '../../../shared/messages/message.ts'
 import type { NodeLog } from '../../app/request-log.ts'
-import type { RequestLogFlags } from '../input/request-log-flags.ts'
+import type { RequestLogFlags } from '../../task-files/sources/run-flags.ts'
 import { EXIT } from './exit-codes.ts'
-import { languageOf } from './terminal.ts'
+import { languageOf } from '../../config/language.ts'
 
 /**
  * Executes a command with the request log that its flags ask for, and then says what the log holds. Resolves with the

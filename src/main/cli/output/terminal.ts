@@ -1,11 +1,4 @@
-import type { Language } from '../../../shared/messages/message.ts'
 import { styleText } from 'node:util'
-
-/** Language of the terminal: `--lang`, else the locale of the environment, else English. */
-export function languageOf(flag: string | undefined, env: NodeJS.ProcessEnv = process.env): Language {
-  const wanted = flag ?? [env['LC_ALL'], env['LC_MESSAGES'], env['LANG']].find(Boolean) ?? ''
-  return /^zh/i.test(wanted) ? 'zh-CN' : 'en'
-}
 
 type Style = Parameters<typeof styleText>[0]
 

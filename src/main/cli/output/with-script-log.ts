@@ -1,9 +1,9 @@
 import { withLogPipes } from '../../system/log-pipe.ts'
-import { K6_SETTINGS } from '../input/k6-flags.ts'
-import type { RunFlags } from '../input/run-flags.ts'
+import { K6_SETTINGS } from '../../task-files/sources/k6-flags.ts'
+import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { EXIT } from './exit-codes.ts'
 import { ScriptLog } from './script-log.ts'
-import { languageOf } from './terminal.ts'
+import { languageOf } from '../../config/language.ts'
 
 /**
  * Executes a command, and writes the logs of the scripts that it runs. Resolves with the exit code.

@@ -3,7 +3,7 @@ import { msg } from '../../../shared/messages/en/imports.ts'
 import type { Text } from '../../../shared/messages/message.ts'
 import { member } from './foreign.ts'
 import { refusal } from './notes.ts'
-import { keepDigitsOfOpenApi, keepDigitsOfTask, keepDigitsOfTaurus } from './yaml-numbers.ts'
+import { keepDigitsOfOpenApi, keepDigitsOfTask, keepDigitsOfTaurus } from '../../../shared/imports/yaml-numbers.ts'
 
 const MAX_DEPTH = 200
 const MAX_VALUES = 5_000_000

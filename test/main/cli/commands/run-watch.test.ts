@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import type { App } from '../../../../src/main/app/app.ts'
-import { RunWatch } from '../../../../src/main/cli/commands/run-watch.ts'
+import { RunWatch } from '../../../../src/main/app/single-run/run-watch.ts'
 // Imported in advance, because fake timers do not wait for a dynamic import.
-import '../../../../src/main/cli/output/notices.ts'
+import '../../../../src/main/app/single-run/notices.ts'
 import { AppError } from '../../../../src/shared/errors.ts'
 
 const gone = new AppError('store-unavailable', 'Redis is not available.')

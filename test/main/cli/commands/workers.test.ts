@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
-import { waitForWorkers, warnOfOldMaster } from '../../../../src/main/cli/commands/workers.ts'
+import { waitForWorkers, warnOfOldMaster } from '../../../../src/main/app/single-run/workers.ts'
 import type { NodeRow } from '../../../../src/shared/contract/contract.ts'
 import { nodeOf } from '../../../contract/fixtures.ts'
 

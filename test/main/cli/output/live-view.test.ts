@@ -2,7 +2,7 @@ import { PassThrough } from 'node:stream'
 import { setImmediate } from 'node:timers/promises'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { LiveView } from '../../../../src/main/cli/output/live-view.ts'
-import { languageOf } from '../../../../src/main/cli/output/terminal.ts'
+import { languageOf } from '../../../../src/main/config/language.ts'
 import { runView } from '../../../renderer/synthetic-run.ts'
 import { screenAfter } from '../../../support/screen.ts'
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { clusterNotices } from '../../../../src/main/cli/output/notices.ts'
+import { clusterNotices } from '../../../../src/main/app/single-run/notices.ts'
 import '../../../../src/shared/locales/load-chinese.ts'
 import { translate } from '../../../../src/shared/locales/translate.ts'
 import type { ClusterView } from '../../../../src/shared/contract/contract.ts'

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
-import type { RunFlags } from '../../../../src/main/cli/input/run-flags.ts'
+import type { RunFlags } from '../../../../src/main/task-files/sources/run-flags.ts'
 import { openOutputs } from '../../../../src/main/cli/output/outputs.ts'
 import { temporaryFolder } from '../../../support/cli.ts'
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
-import { importedFrom } from '../../../../src/main/cli/input/imported.ts'
+import { importedFrom } from '../../../../src/main/task-files/sources/imported.ts'
 import { element, planText, type Settings } from '../../../../src/main/imports/taurus/elements.ts'
 import type { TaskSpec } from '../../../../src/shared/task/task.ts'
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { withheldNames } from '../../../../src/main/script/api/environment.ts'
 import { createProgram } from '../../../../src/main/script/api/program.ts'
-import { keepLocalParts, withLocalEnv } from '../../../../src/main/app/local-scripts.ts'
+import { keepLocalParts, withLocalEnv } from '../../../../src/main/task-files/scripts/local-scripts.ts'
 import { compileSpec } from '../../../../src/main/script/load/compile-spec.ts'
 import { divideVariables } from '../../../../src/main/script/load/used-variables.ts'
 import { ScriptedHost } from '../api/scripted-host.ts'

@@ -1,0 +1,165 @@
+import { AppError } from '../../../shared/errors.ts'
+import { reachedHosts } from '../../../shared/task/running/route.ts'
+import { hasScript } from '../../../shared/task/workload/steps.ts'
+import type { TaskSpec } from '../../../shared/task/task.ts'
+import type { App, AppOptions } from '../app.ts'
+import { configuresNode, GIVE_REDIS, mayHaveCluster } from '../../config/node-flags.ts'
+import { parseThreads, type RunFlags } from '../../task-files/sources/run-flags.ts'
+import { languageOf } from '../../config/language.ts'
+
+/**
+ * URLs of the bundled entry points. Only the main entry file can resolve them, because the bundler may place other
+ * chunks anywhere.
+ */
+export interface Entries {
+  cli: URL
+  thread: URL
+  ticker: URL
+  process: URL
+  importer: URL
+  renderer: URL
+}
+
+/** Options for programs that use Stampede as a library. CLI commands use the defaults. */
+interface Embedding extends Pick<AppOptions, 'memoryStore' | 'requestLog'> {
+  /** Environment variables that configure the cluster. Default: `process.env`. */
+  env?: NodeJS.ProcessEnv
+  /** Ends the wait for workers. */
+  signal?: AbortSignal | undefined
+  silent?: boolean
+  /** A script runs in a process of its own, so no engine threads are started for it. */
+  isScript?: boolean
+}
+
+/**
+ * Opens the app for one task, and closes it when `use` has ended. The engine threads start while the task is read, so
+ * that the first request leaves sooner.
+ */
+export async function withApp<T extends TaskSpec | string, R>(
+  flags: RunFlags,
+  entries: Entries,
+  read: () => Promise<T>,
+  use: (app: App, task: T) => Promise<R>,
+  { env = process.env, signal, silent = false, isScript = false, ...storage }: Embedding = {},
+): Promise<R> {
+  const threads = parseThreads(flags.threads)
+  const required = await requiredNodesOf(flags)
+  const { startAhead } = await import('../../ahead.ts')
+  const ahead = isScript ? null : startAhead(entries, flags.connections === undefined || flags.rate !== undefined)
+  try {
+    const task = await read()
+    const [place, { createApp }] = [await clusterOptionsOf(flags, env), await import('../app.ts')]
+    const app = await createApp({
+      entries,
+      ...(ahead === null ? {} : { ahead }),
+      threads,
+      allowSaturated: flags.allowSaturated === true,
+      targetConsent: true,
+      temporaryTasks: flags.removeTask === true,
+      carriesLoad: flags.localLoad !== false,
+      ...(typeof task === 'string' ? {} : { allowForOwnRuns: permissionsFor(task) }),
+      ...place,
+      ...storage,
+      ...(flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }),
+    })
+    try {
+      if (app.address !== null) {
+        if (required.wanted > 0 && !silent)
+          process.stderr.write(
+            `Waiting for ${required.wanted} ${required.wanted === 1 ? 'worker' : 'workers'} at ${app.address}.\n`,
+          )
+        const { warnOfNoSuccessor, warnOfOldMaster } = await import('./workers.ts')
+        const earlier = await app.api['node.list']({}).catch(() => [])
+        await waitForNodes(app, required, signal)
+        if (!silent) await warnOfNoSuccessor(app.api, earlier, languageOf(flags.lang))
+        if (!silent) await warnOfOldMaster(app.api, flags)
+      }
+      return await use(app, task)
+    } finally {
+      await app.close()
+    }
+  } finally {
+    ahead?.close()
+  }
+}
+
+/** A task from the command line may send load to the hosts that it names. As in k6, a script may reach any host. */
+export function permissionsFor(spec: TaskSpec): NonNullable<AppOptions['allowForOwnRuns']> {
+  return hasScript(spec)
+    ? { hosts: ['*'], scripts: true }
+    : { hosts: reachedHosts(spec).map(({ host }) => host), scripts: false }
+}
+
+interface RequiredNodes {
+  /** Number of other load nodes that must be ready. */
+  wanted: number
+  withinMs: number | undefined
+  /** Whether this machine generates a part of the load. */
+  takesPart: boolean
+}
+
+async function requiredNodesOf({ workers, workersTimeout, localLoad }: RunFlags): Promise<RequiredNodes> {
+  const takesPart = localLoad !== false
+  const withinMs =
+    workersTimeout === undefined
+      ? undefined
+      : (await import('./workers.ts')).parseWait(workersTimeout, '--workers-timeout')
+  return { wanted: Math.max(parseWorkers(workers), takesPart ? 0 : 1), withinMs, takesPart }
+}
+
+/** Waits until the nodes that generate the load are ready. */
+async function waitForNodes(
+  app: App,
+  { wanted, withinMs, takesPart }: RequiredNodes,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const { waitForOwnNode, waitForWorkers } = await import('./workers.ts')
+  if (wanted > 0) await waitForWorkers(app.api, wanted, withinMs, signal)
+  if (takesPart) await waitForOwnNode(app.api)
+}
+
+/** Election priority. Low, because this node leaves the cluster when its run ends. */
+const PRIORITY = 3
+
+/** Returns the cluster of the run. Without one, or with `--local`, the run stays on this machine. */
+async function clusterOptionsOf(
+  flags: RunFlags,
+  env: NodeJS.ProcessEnv,
+): Promise<Pick<AppOptions, 'cluster' | 'priority' | 'stopOwnRunsAtErrors' | 'requiredWorkers'>> {
+  if (flags.local === true && flags.redis !== undefined)
+    throw new AppError('bad-input', '--local and --redis cannot be used together.', { hint: 'Remove one of them.' })
+  const meant = (flags.local !== true && mayHaveCluster(flags, env)) || configuresNode(flags, env)
+  const cluster = meant ? await (await import('../cluster-config.ts')).clusterOf(flags, env) : null
+  if (cluster === null || cluster.redis === null || flags.local === true) {
+    if (flags.localLoad === false)
+      throw new AppError(
+        'bad-input',
+        '--no-local-load needs a cluster, because other machines must generate the load.',
+        { hint: GIVE_REDIS },
+      )
+    if (flags.removeTask === true)
+      throw new AppError('bad-input', '--remove-task needs a cluster.', { hint: GIVE_REDIS })
+    if (flags.workers === undefined || flags.local === true)
+      return cluster === null ? {} : { cluster: { ...cluster, redis: null } }
+    throw new AppError('bad-input', '--workers needs a cluster.', { hint: GIVE_REDIS })
+  }
+  const { stopAtErrors } = cluster.node
+  // The flag applies only to this run. A limit from the environment or the configuration file also applies to other
+  // runs while this node is master.
+  const node = flags.stopAtErrors === undefined ? cluster.node : { ...cluster.node, stopAtErrors: null }
+  const requiredWorkers = parseWorkers(flags.workers)
+  return {
+    cluster: { ...cluster, node },
+    priority: PRIORITY,
+    ...(requiredWorkers === 0 ? {} : { requiredWorkers }),
+    ...(stopAtErrors === null ? {} : { stopOwnRunsAtErrors: stopAtErrors }),
+  }
+}
+
+function parseWorkers(value: string | undefined): number {
+  const workers = Number(value ?? 0)
+  if (Number.isInteger(workers) && workers >= 0 && workers <= 10_000) return workers
+  throw new AppError('bad-input', `--workers: "${value}" is not a valid number of workers.`, {
+    hint: 'Write how many other load nodes must be ready, e.g. --workers 4.',
+  })
+}

@@ -1,0 +1,135 @@
+import { AppError } from '../../../shared/errors.ts'
+import type { Events, Notice } from '../../../shared/contract/contract.ts'
+import { textOf, type Text } from '../../../shared/messages/message.ts'
+import type { RunView } from '../../../shared/results/run.ts'
+import type { App } from '../app.ts'
+
+type Update = { view: RunView } | { point: Events['run:point'] }
+
+interface RunListener {
+  view(view: RunView): void
+  point(update: Events['run:point']): void
+  notice(notice: Notice): void
+}
+
+/** Interval at which the store is polled, ms. */
+const POLL_EVERY_MS = 2000
+/** How long to wait for Redis to come back, ms. Workers do not keep their results any longer than this. */
+const REDIS_BACK_WITHIN_MS = 5 * 60_000
+/** How long `stop()` waits for the master to open the run, ms. */
+const OPENED_WITHIN_MS = 3000
+
+/**
+ * Follows one run of a task. It subscribes before the run is started and keeps early events until there is a listener,
+ * so that the progress view can load after the first request. Events of other runs are ignored.
+ */
+export class RunWatch {
+  readonly #app: App
+  readonly #taskId: string
+  readonly #early: Update[] = []
+  readonly #stops: (() => void)[]
+  readonly #opened = Promise.withResolvers<void>()
+  readonly #stopped = Promise.withResolvers<undefined>()
+  readonly #ended = Promise.withResolvers<void>()
+  #hasSeenRun = false
+  #receive: (update: Update) => void = (update) => void this.#early.push(update)
+
+  constructor(app: App, taskId: string) {
+    this.#app = app
+    this.#taskId = taskId
+    this.#stops = [
+      app.on('run:changed', (view) => {
+        if (view.run.taskId !== taskId) return
+        this.#opened.resolve()
+        this.#receive({ view })
+      }),
+      app.on('run:point', (point) => this.#receive({ point })),
+    ]
+  }
+
+  /** Starts the task. Resolves with undefined if it is stopped during its setup. */
+  start(): Promise<{ runId: string } | undefined> {
+    return Promise.race([this.#app.api['task.start']({ id: this.#taskId }), this.#stopped.promise])
+  }
+
+  /**
+   * Resolves when the run has ended and the listener has received all of its events. Throws AppError `store-unavailable`
+   * if Redis stays unavailable, and `cannot-start` if the task ends before a master has opened its run.
+   */
+  async follow(runId: string, listener: RunListener): Promise<void> {
+    this.#receive = (update) => this.#deliver(update, runId, listener)
+    this.#early.splice(0).forEach(this.#receive)
+    this.#stops.push(this.#app.on('notice', (notice) => listener.notice(notice)))
+    if (this.#app.address === null) return this.#ended.promise
+    const { clusterNotices, startNotices } = await import('./notices.ts')
+    const noticeOf = clusterNotices()
+    const start = startNotices((notice) => listener.notice(notice))
+    this.#stops.push(
+      () => start.close(),
+      this.#app.on('run:changed', (view) => {
+        if (view.run.id === runId) start.update(view)
+      }),
+      this.#app.on('cluster:changed', (view) => {
+        const notice = noticeOf(view)
+        if (notice !== null) listener.notice(notice)
+      }),
+    )
+    await Promise.race([this.#ended.promise, this.#endedInStore(runId)])
+  }
+
+  /** Stops the run. Waits until the master has opened it first, because an earlier stop would leave no result. */
+  async stop(): Promise<void> {
+    await Promise.race([this.#opened.promise, new Promise((resolve) => setTimeout(resolve, OPENED_WITHIN_MS).unref())])
+    await this.#app.api['task.stop']({ id: this.#taskId })
+    this.#stopped.resolve(undefined)
+  }
+
+  close(): void {
+    for (const stop of this.#stops) stop()
+    this.#ended.resolve()
+  }
+
+  #deliver(update: Update, runId: string, listener: RunListener): void {
+    if ('point' in update) {
+      if (update.point.runId === runId) listener.point(update.point)
+      return
+    }
+    if (update.view.run.id !== runId) return
+    this.#hasSeenRun = true
+    listener.view(update.view)
+    if (update.view.run.endedAt !== null) this.#ended.resolve()
+  }
+
+  /**
+   * Polls the store until the run has ended, because this process can miss that event if it loses the cluster. Then
+   * waits one more interval, so that the last point can arrive.
+   */
+  async #endedInStore(id: string): Promise<void> {
+    let goneSince: number | null = null
+    let endReason: Text | undefined
+    for (let known = false; ;) {
+      await new Promise((resolve) => setTimeout(resolve, POLL_EVERY_MS).unref())
+      if (known) return
+      try {
+        await this.#app.api['run.summary']({ id })
+        known = true
+      } catch (error) {
+        const code = error instanceof AppError ? error.code : null
+        if (!this.#hasSeenRun && (code === 'conflict' || code === 'not-found')) {
+          // The task ended one interval ago and there is still no summary, so the run was never opened.
+          if (endReason !== undefined) throw new AppError('cannot-start', endReason)
+          endReason = await this.#endReason()
+        }
+        const isGone = code === 'store-unavailable'
+        goneSince = isGone ? (goneSince ?? performance.now()) : null
+        if (goneSince !== null && performance.now() - goneSince > REDIS_BACK_WITHIN_MS) throw error
+      }
+    }
+  }
+
+  /** Why the task has failed or was aborted; undefined if it has not. */
+  async #endReason(): Promise<Text | undefined> {
+    const task = await this.#app.api['task.get']({ id: this.#taskId }).catch(() => null)
+    return task === null ? undefined : textOf(task, 'reason')
+  }
+}

@@ -1,0 +1,66 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { dataDirOf, givenValue, type ClusterKey } from './sources.ts'
+
+/** Flags that select a cluster. The corresponding environment variables are read in `config/`. */
+export interface ClusterFlags {
+  redis?: string
+  namespace?: string
+  secretFile?: string
+  redisCa?: string
+  dataDir?: string
+}
+
+/** Flags that describe this process as a node of the cluster. */
+export interface NodeFlags extends ClusterFlags {
+  /** Not `--name`, because `run` uses that for the name of the task. */
+  nodeName?: string
+  priority?: string
+  allowHost?: string[]
+  /** `true` if the flag is set. */
+  allowScripts?: string
+  maxRate?: string
+  maxDuration?: string
+  nodeMaxInFlight?: string
+  stopAtErrors?: string
+  rebalance?: string
+  strategy?: string
+  localIps?: string
+}
+
+/** Hint for a command that needs a cluster. */
+export const GIVE_REDIS = 'Add the address of its Redis, e.g. --redis redis://host:6379, or set STAMPEDE_REDIS_URL.'
+
+const OF_THE_NODE = [
+  'nodeName',
+  'priority',
+  'maxRate',
+  'maxDuration',
+  'nodeMaxInFlight',
+  'stopAtErrors',
+  'rebalance',
+  'strategy',
+  'localIps',
+] as const satisfies (keyof NodeFlags & ClusterKey)[]
+
+/** Whether a flag or environment variable configures this node. Such settings also apply without a cluster. */
+export function configuresNode(flags: NodeFlags, env: NodeJS.ProcessEnv = process.env): boolean {
+  return (
+    flags.allowHost !== undefined ||
+    Boolean(env['STAMPEDE_ALLOW_HOSTS']) ||
+    OF_THE_NODE.some((key) => givenValue(key, { flags, env, file: {} }) !== null)
+  )
+}
+
+/**
+ * A quick check whether a cluster may be configured. Most machines have none, and then need not load the code that
+ * reads the configuration.
+ */
+export function mayHaveCluster({ redis, dataDir }: ClusterFlags, env: NodeJS.ProcessEnv = process.env): boolean {
+  return (
+    redis !== undefined ||
+    Boolean(env['STAMPEDE_REDIS_URL']) ||
+    Boolean(env['STAMPEDE_CONFIG']) ||
+    existsSync(join(dataDirOf(dataDir), 'config.yaml'))
+  )
+}

@@ -1,0 +1,108 @@
+import type { Problem } from '../../../shared/errors.ts'
+import { isExempt } from '../../../shared/task/request/allowed-hosts.ts'
+import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
+import type { TaskSpec, TransportSpec } from '../../../shared/task/task.ts'
+import { isRecord } from '../../../shared/records.ts'
+import { endpointOf } from '../../../shared/task/request/url-host.ts'
+import { certificatesOf } from './credentials.ts'
+import type { RunFlags } from '../sources/run-flags.ts'
+import { assignDefined, type Fields, type RawTask } from '../sources/task-source.ts'
+
+/** Flags override the connection settings of the task file. Returns the fields that they have set. */
+export async function applyConnectionFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<string[]> {
+  const transport = isRecord(raw.transport) ? { ...raw.transport } : {}
+  if (flags.http1 === true && flags.http2 === true)
+    problems.push({
+      path: '--http2',
+      message: '--http1 and --http2 cannot be used together.',
+      hint: 'Remove one of them.',
+    })
+  const flagged: Fields = {}
+  assignDefined(flagged, {
+    timeout: flags.timeout,
+    connectionAge: flags.connectionAge,
+    connectionScope: flags.connectionScope,
+    tlsResumption: flags.tlsResumption,
+    insecure: flags.insecure,
+    follow: flags.follow,
+    proxy: flags.proxy === 'env' ? undefined : flags.proxy,
+    sni: flags.sni,
+    resolve: flags.resolve,
+    connectTo: flags.connectTo,
+  })
+  if (flags.proxy === 'env') delete transport['proxy']
+  if (flags.http2 === true) flagged['protocol'] = 'http2'
+  if (flags.http1 === true) flagged['protocol'] = 'http1'
+  if (!flags.keepalive) flagged['keepAlive'] = false
+  Object.assign(flagged, await certificatesOf({ ...transport, ...flagged }, flags, problems))
+  raw.transport = { ...transport, ...flagged }
+  return Object.keys(flagged)
+}
+
+/** A proxy from HTTP_PROXY, HTTPS_PROXY or ALL_PROXY. As in curl, the lower-case names come first. */
+interface Found {
+  /** The environment variable that sets it. */
+  name: string
+  proxy: string
+}
+
+/** The proxy settings for `--proxy env`. Empty if the environment names no proxy for the targets of the task. */
+export function proxyOfEnvironment(
+  spec: TaskSpec,
+  env: NodeJS.ProcessEnv,
+  problems: Problem[],
+): Pick<TransportSpec, 'proxy' | 'noProxy'> {
+  const found = spec.transport.proxy === undefined ? proxiesFor(spec, env) : []
+  const [first] = found
+  if (first === undefined) return {}
+  const other = found.find(({ proxy }) => proxy !== first.proxy)
+  if (other !== undefined)
+    problems.push({
+      path: '--proxy',
+      message: `${first.name} and ${other.name} contain different proxies, but a task can use only one.`,
+      hint: 'Choose one, e.g. --proxy http://proxy.example:3128.',
+    })
+  const noProxy = exemptIn(env)
+  return { proxy: first.proxy, ...(noProxy.length === 0 ? {} : { noProxy }) }
+}
+
+/** Returns a warning if the environment names a proxy. Other HTTP clients would use it, but this run does not. */
+export function unusedProxy(spec: TaskSpec, env: NodeJS.ProcessEnv): Problem[] {
+  const [first] = spec.transport.proxy === undefined ? proxiesFor(spec, env) : []
+  return first === undefined
+    ? []
+    : [
+        {
+          path: first.name,
+          message: 'This proxy is not used: requests are sent directly to the target.',
+          hint: 'To use it, add --proxy env.',
+        },
+      ]
+}
+
+/** Returns the proxies that the environment sets for the task's URLs, leaving out hosts in NO_PROXY. */
+function proxiesFor(spec: TaskSpec, env: NodeJS.ProcessEnv): Found[] {
+  if (hasScenarios(spec)) return scenarioTasks(spec).flatMap((scenario) => proxiesFor(scenario.spec, env))
+  const { request, steps, script } = spec
+  // The targets of a script are only known while it runs.
+  if (script !== undefined) return []
+  const exempt = exemptIn(env)
+  return (steps?.map((step) => step.request) ?? [request]).flatMap(({ url }) => {
+    const target = new URL(url)
+    if (!/^https?:$/.test(target.protocol)) return []
+    const scheme = target.protocol.slice(0, -1)
+    const found = variable(env, `${scheme}_proxy`) ?? variable(env, 'all_proxy')
+    const { host, port } = endpointOf(target)
+    return found === null || isExempt(exempt, host, port) ? [] : [found]
+  })
+}
+
+function exemptIn(env: NodeJS.ProcessEnv): string[] {
+  return (variable(env, 'no_proxy')?.proxy ?? '').split(/[\s,]+/).filter((entry) => entry !== '')
+}
+
+function variable(env: NodeJS.ProcessEnv, small: string): Found | null {
+  const name = [small, small.toUpperCase()].find((one) => env[one] !== undefined)
+  const proxy = name === undefined ? '' : env[name]!.trim()
+  return name === undefined || proxy === '' ? null : { name, proxy }
+}

@@ -1,0 +1,145 @@
+import { parseDuration } from '../../../shared/duration.ts'
+import type { Problem } from '../../../shared/errors.ts'
+import { shortStage, withoutShortForm } from '../../../shared/task/schema/load-schema.ts'
+import { isRecord } from '../../../shared/records.ts'
+import type { RunFlags } from '../sources/run-flags.ts'
+import { assignDefined, type Fields, type RawTask } from '../sources/task-source.ts'
+
+const DEFAULT_DURATION = '10s'
+
+const LOAD_FLAGS = [
+  ['rate', '--rate'],
+  ['connections', '--connections'],
+  ['duration', '--duration'],
+  ['requests', '--requests'],
+  ['stage', '--stage'],
+  ['ramp', '--ramp'],
+  ['warmup', '--warmup'],
+  ['arrivals', '--arrivals'],
+  ['maxInFlight', '--max-in-flight'],
+  ['userPool', '--user-pool'],
+] as const satisfies [keyof RunFlags, string][]
+
+/** Changes the load of a task, or of the scenario that `--scenario` has chosen. */
+export function applyLoadFlags(raw: RawTask, flags: RunFlags, problems: Problem[], notes: Problem[]): void {
+  const { scenarios } = raw
+  const given = LOAD_FLAGS.filter(([flag]) => flags[flag] !== undefined).map(([, name]) => name)
+  let changed: unknown = raw
+  if (scenarios !== undefined) {
+    if (given.length === 0) return
+    if (flags.scenario === undefined) return void problems.push(...given.map(unclearScenario))
+    // An imported task repeats its first scenario's load at the top level. That copy would now be out of date.
+    delete raw.load
+    changed = new Map(Object.entries(Object(scenarios) as Fields)).get(flags.scenario)
+  }
+  if (!isRecord(changed)) return
+  const { duration, requests } = isRecord(changed['load']) ? changed['load'] : {}
+  changeLoad(changed, flags, problems)
+  if (flags.rate !== undefined && (flags.duration ?? flags.requests ?? flags.stage) === undefined)
+    notes.push(...lostLength(duration, requests))
+  const { rate, stages, userPool } = changed['load'] as Fields
+  const isRate = rate !== undefined || (stages !== undefined && !hasUserStages(stages))
+  if (!isRate || (flags.rate ?? flags.stage) === undefined) return
+  delete changed['pacing']
+  if (userPool === undefined) renewUsers(changed, notes)
+}
+
+/** Returns a note that `--rate` has also replaced the task's duration or number of requests. */
+function lostLength(duration: unknown, requests: unknown): Problem[] {
+  const [flag, length] = duration === undefined ? ['--requests', requests] : ['--duration', duration]
+  if ((typeof length !== 'string' && typeof length !== 'number') || length === DEFAULT_DURATION) return []
+  const message = `This also replaces the task's length, so the run lasts ${DEFAULT_DURATION}.`
+  return [{ path: '--rate', message, hint: `To keep its length, add ${flag} ${length}.` }]
+}
+
+function unclearScenario(flag: string): Problem {
+  return {
+    path: flag,
+    message: 'This flag cannot be used here, because each scenario of the task has its own load.',
+    hint: 'Set it in the scenarios of the task file, or choose one with --scenario.',
+  }
+}
+
+/**
+ * `--rate` and `--stage` replace the rate and the length of the task file. `--connections` replaces stages of virtual users. A
+ * ramp that is longer than the new duration is left out.
+ */
+function changeLoad(raw: RawTask, flags: RunFlags, problems: Problem[]): void {
+  const load = isRecord(raw.load) ? { ...raw.load } : {}
+  const replacesUsers = flags.connections !== undefined && hasUserStages(load['stages'])
+  const replacesLoad = flags.rate !== undefined || flags.stage !== undefined || replacesUsers
+  if (replacesLoad) for (const key of ['rate', 'stages', 'duration', 'requests']) delete load[key]
+  const duration = flags.duration ?? (replacesLoad && flags.requests === undefined ? DEFAULT_DURATION : undefined)
+  if (flags.stage !== undefined || isLonger(load['ramp'], duration)) delete load['ramp']
+  if (flags.duration !== undefined) delete load['requests']
+  if (flags.requests !== undefined) delete load['duration']
+  const stages = flags.stage?.flatMap((stage) => parseStage(stage, problems))
+  if (hasUserStages(stages)) for (const key of ['connections', 'arrivals', 'maxInFlight', 'userPool']) delete load[key]
+  assignDefined(load, {
+    rate: flags.rate,
+    connections: flags.connections,
+    duration: flags.duration,
+    requests: flags.requests,
+    ramp: flags.ramp,
+    warmup: flags.warmup,
+    arrivals: flags.arrivals,
+    maxInFlight: flags.maxInFlight,
+    userPool: flags.userPool,
+  })
+  if (stages !== undefined && stages.length > 0) load['stages'] = stages
+  applyDefaults(load)
+  raw.load = load
+}
+
+function isLonger(ramp: unknown, duration = ''): boolean {
+  return (parseDuration(String(ramp)) ?? 0) > (parseDuration(duration) ?? Infinity)
+}
+
+function hasUserStages(stages: unknown): boolean {
+  return Array.isArray(stages) && stages.map(withoutShortForm).some((stage) => isRecord(stage) && 'users' in stage)
+}
+
+/** Without a rate, the default is 10 virtual users (closed model). Without a duration or a count, it is 10 s. */
+function applyDefaults(load: Fields): void {
+  if (load['rate'] === undefined && load['stages'] === undefined) load['connections'] ??= 10
+  if (load['stages'] === undefined && load['requests'] === undefined) load['duration'] ??= DEFAULT_DURATION
+}
+
+/** Returns an empty list for an invalid stage, so that its parts are not reported as further problems. */
+function parseStage(stage: string, problems: Problem[]): ReturnType<typeof shortStage>[] {
+  const at = stage.lastIndexOf(':')
+  if (at > 0) return [shortStage(stage.slice(0, at), stage.slice(at + 1))]
+  problems.push({
+    path: '--stage',
+    message: `"${stage}" is not a valid stage.`,
+    hint: 'Write duration:rate, e.g. 30s:500 to reach 500/s within 30 s, or 30s:50users.',
+  })
+  return []
+}
+
+/**
+ * Adapts a task that was written for virtual users to a rate, where each iteration is a new user. Cookies and cached
+ * files then last for one iteration, and steps with `once: user` run in every iteration.
+ */
+function renewUsers(task: RawTask, notes: Problem[]): void {
+  const { steps, flow, stepOrder, cookies } = task
+  if (!Array.isArray(steps) || !steps.every(isRecord)) return
+  const isCached = ({ embedded }: Fields): boolean => isRecord(embedded) && embedded['cache'] === 'user'
+  // In a weighted order, no step can run first. So `once: user` steps are left unchanged, and the parser refuses them.
+  const first = stepOrder === 'weighted' ? [] : steps.filter(({ once }) => once === 'user')
+  if (cookies !== 'user' && first.length === 0 && !steps.some(isCached)) return
+  delete task['relogin']
+  if (cookies === 'user') delete task['cookies']
+  const setup = steps.filter(({ once }) => once === 'setup')
+  const others = steps.filter((step) => !setup.includes(step) && !first.includes(step))
+  task['steps'] = [...setup, ...first.map(({ once: _, ...step }) => step), ...others].map((step) =>
+    isCached(step) ? { ...step, embedded: { ...(step['embedded'] as Fields), cache: 'iteration' } } : step,
+  )
+  if (Array.isArray(flow))
+    task['flow'] = [...first.map(({ name }) => name).filter((name) => !flow.includes(name)), ...(flow as unknown[])]
+  notes.push({
+    path: 'load',
+    message: `With a rate, each iteration is a new user, without cookies or cached files${first.length === 0 ? '' : '. It also executes the steps with "once: user"'}.`,
+    hint: 'To keep users logged in, set their number with --user-pool.',
+  })
+}

@@ -1,0 +1,80 @@
+import { AppError, type Problem } from '../../../shared/errors.ts'
+import { didYouMean } from '../../../shared/suggest.ts'
+import { isClosed } from '../../../shared/task/load/load.ts'
+import { hasScenarios, scenarioTasks } from '../../../shared/task/scenarios/scenarios.ts'
+import type { LoadSpec, TaskSpec } from '../../../shared/task/task.ts'
+import { failsOnlyAtEnd, formatThreshold } from '../../../shared/task/thresholds/threshold.ts'
+import { parseThreshold } from '../../../shared/task/thresholds/threshold-parser.ts'
+import { isRecord } from '../../../shared/records.ts'
+import type { RunFlags } from '../sources/run-flags.ts'
+import { parsePairs, type Fields, type RawTask } from '../sources/task-source.ts'
+
+/**
+ * Returns the chosen scenario as a task of its own, without its start delay. Returns the whole task if none is chosen.
+ * Throws AppError `bad-input` if there is no such scenario.
+ * @param notes receives a note for each threshold that is left out.
+ */
+export function chosenScenario(spec: TaskSpec, name: string | undefined, notes: Problem[]): TaskSpec {
+  if (name === undefined || !hasScenarios(spec)) return spec
+  const scenarios = scenarioTasks(spec)
+  const names = scenarios.map((scenario) => scenario.name)
+  const chosen = scenarios.find((scenario) => scenario.name === name)
+  if (chosen === undefined)
+    throw new AppError('bad-input', `The task has no scenario ${name}.`, { hint: didYouMean(name, names) })
+  const { startAfter: _, ...load } = chosen.spec.load
+  const ofTask = spec.thresholds.flatMap((expression) => forScenario(expression, { name, load }, names, notes))
+  const alone = { ...chosen.spec, load, thresholds: [...new Set([...chosen.spec.thresholds, ...ofTask])] }
+  if (alone.script === undefined) return alone
+  const { wholeThresholds: __, ...script } = alone.script
+  return { ...alone, script }
+}
+
+/** Adapts a task-level threshold to a run of just one scenario. Returns an empty list if it does not apply. */
+function forScenario(
+  expression: string,
+  chosen: { name: string; load: LoadSpec },
+  names: readonly string[],
+  notes: Problem[],
+): string[] {
+  const parsed = parseThreshold(expression)
+  if (!parsed.ok) return []
+  const { step, ...threshold } = parsed.threshold
+  // Virtual users have no target rate to compare with.
+  if (threshold.metric === 'rate' && isClosed(chosen.load)) return []
+  if (step === chosen.name) return [formatThreshold(threshold)]
+  if (step !== undefined && names.includes(step)) return []
+  if (threshold.metric !== 'requests' && threshold.metric !== 'iterations') return [expression]
+  // What limits a status in all scenarios together also limits it in one.
+  if (threshold.status !== undefined && !failsOnlyAtEnd(threshold)) return [expression]
+  notes.push({ path: expression, message: 'This threshold counts all scenarios together, so it is left out.' })
+  return []
+}
+
+/**
+ * Lets flags override the fields of scenarios. Flags change the fields of the task, and a scenario inherits only the
+ * fields that it lacks. So each field that a flag has set is removed from all scenarios.
+ * @param set the fields of `transport` that flags have set, and whether they have set `auth`.
+ */
+export function preferFlags(raw: RawTask, set: { transport: readonly string[]; auth: boolean }, flags: RunFlags): void {
+  if (!isRecord(raw['scenarios'])) return
+  const flagged = {
+    transport: set.transport,
+    vars: Object.keys(parsePairs(flags.var ?? [], '--var', 'variable', [])),
+    tags: Object.keys(parsePairs(flags.tag ?? [], '--tag', 'tag', [])),
+  }
+  const replaced = [...(set.auth ? ['auth'] : []), ...(flags.abortOnFail ? ['abortOnFail'] : [])]
+  const scenarios = Object.entries(raw['scenarios']).map(([name, scenario]) => {
+    if (!isRecord(scenario)) return [name, scenario] as const
+    const own = without(scenario, replaced)
+    // A scenario that is meant to be anonymous must not get the credentials.
+    if (scenario['auth'] === 'none') own['auth'] = 'none'
+    for (const [field, keys] of Object.entries(flagged))
+      if (isRecord(own[field])) own[field] = without(own[field], keys)
+    return [name, own] as const
+  })
+  raw['scenarios'] = Object.fromEntries(scenarios)
+}
+
+function without(fields: Fields, keys: readonly string[]): Fields {
+  return Object.fromEntries(Object.entries(fields).filter(([key]) => !keys.includes(key)))
+}

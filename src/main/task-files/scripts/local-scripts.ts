@@ -1,0 +1,55 @@
+import { createHash } from 'node:crypto'
+import { MAX_LOCAL_FILE_BYTES, type ScriptSpec } from '../../../shared/task/script.ts'
+import { AppError } from '../../../shared/errors.ts'
+import { msg } from '../../../shared/messages/en/script.ts'
+
+/** What a script gets only from the process that has read it from disk. It is never stored or sent to other nodes. */
+export interface LocalParts {
+  /** The environment variables that are not part of the task. */
+  env: Record<string, string>
+  /** Its files, if they are too large for the task. */
+  files?: Record<string, Uint8Array> | undefined
+  /** The folder of its project, if it has one. */
+  project: string | null
+}
+
+const known = new Map<string, LocalParts>()
+
+export function keepLocalParts(script: ScriptSpec, parts: LocalParts): void {
+  const key = keyOf(script)
+  known.delete(key)
+  known.set(key, parts)
+  // A program that uses the library can read any number of scripts, so only the latest ones keep their files.
+  let bytes = 0
+  for (const one of [...known.values()].toReversed()) {
+    for (const { length } of Object.values(one.files ?? {})) bytes += length
+    if (bytes > 4 * MAX_LOCAL_FILE_BYTES) delete one.files
+  }
+}
+
+export function localPartsOf(script: ScriptSpec): LocalParts | undefined {
+  return known.size === 0 ? undefined : known.get(keyOf(script))
+}
+
+/** Adds the withheld variables and files to a task that is about to be executed, if this process has them. */
+export function withLocalEnv<T extends { script?: ScriptSpec }>(spec: T): T {
+  const { script } = spec
+  const parts =
+    script !== undefined && (script.withheldEnv ?? script.withheldFiles) !== undefined
+      ? localPartsOf(script)
+      : undefined
+  return parts === undefined ? spec : { ...spec, script: { ...script, localEnv: parts.env, localFiles: parts.files } }
+}
+
+/** Throws AppError `bad-input` if a node that is to execute the script would lack its files. */
+export function requireFiles({ script }: { script?: ScriptSpec }, isCluster: boolean): void {
+  if (script?.withheldFiles !== undefined && (isCluster || localPartsOf(script)?.files === undefined))
+    throw new AppError('bad-input', msg('script.filesWithheld'), { hint: msg('script.runAlone') })
+}
+
+/** Includes the source, because this process may also execute the tasks of other people in a cluster. */
+function keyOf({ file, modules, withheldEnv, withheldFiles }: ScriptSpec): string {
+  return createHash('sha256')
+    .update(JSON.stringify([file, withheldEnv, withheldFiles, modules]))
+    .digest('base64')
+}

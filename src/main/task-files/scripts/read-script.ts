@@ -1,0 +1,93 @@
+import { basename, join } from 'node:path'
+import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
+import type { ScriptExports } from '../../script/api/program.ts'
+import { collectModules } from '../../script/load/collect-modules.ts'
+import { RemoteModules } from '../../script/load/remote-modules.ts'
+import { foldersOf } from '../../script/load/script-folders.ts'
+import { fetchWithSystemTrust } from '../../system/tls.ts'
+import { inScriptProcess } from './script-process.ts'
+import type { Problem } from '../../../shared/errors.ts'
+import { withheldNames } from '../../script/api/environment.ts'
+import type { LocalParts } from './local-scripts.ts'
+import { divideVariables } from '../../script/load/used-variables.ts'
+import { CompileCache } from '../../script/load/compile-cache.ts'
+import { rememberCompiled } from '../../script/load/compiled-scripts.ts'
+import { withSourceMaps } from '../../script/load/source-map-files.ts'
+import { fieldsOfFiles } from './script-files.ts'
+
+/** Init code only declares things, so it needs little time. */
+const INIT_LIMIT_MS = 60_000
+
+export interface ScriptReading {
+  /** Entry of the process that executes the init code: `engine-process.ts`. */
+  process: URL
+  /** The data folder, in which modules from the web and compiled scripts are cached. */
+  dataDir: string
+  /** Values of `__ENV` that the user has set. From `environment`, the task gets only the variables that it uses. */
+  env: Record<string, string>
+  environment: NodeJS.ProcessEnv
+  /** From `--secret-source`. Only a script that imports `k6/secrets` gets them. */
+  secrets?: Record<string, string>
+  /** The source of the script, if it was read already. */
+  text?: string | undefined
+  /** The content of the file, if it is an archive of k6. */
+  archive?: Uint8Array | undefined
+}
+
+export interface ReadScript extends ScriptExports {
+  script: ScriptSpec
+}
+
+/** Reads a k6 script with the modules and files it needs, and finds its exports. Throws AppError `bad-input`. */
+export async function readScript(
+  path: string,
+  options: ScriptReading,
+): Promise<ReadScript & { local: LocalParts; refused: Problem[] }> {
+  const archive =
+    options.archive &&
+    (await (await import('../../script/load/k6-archive.ts')).readArchive(options.archive, basename(path)))
+  const { folders, file } = archive ?? foldersOf(path)
+  const remote = new RemoteModules(join(options.dataDir, 'modules'), fetchWithSystemTrust)
+  const cache = cacheOf(options.dataDir, folders.root, file)
+  const { script, modules, refused: refusedModules } = await collectModules(file, folders, remote, options.text, cache)
+  rememberCompiled({ file, modules }, script)
+  const { named, others: localEnv } = divideVariables(modules, { ...archive?.env, ...options.environment })
+  const env = { ...named, ...options.env, ...(mentions({ file, modules }, 'k6/secrets') && options.secrets) }
+  const {
+    exports,
+    files: opened,
+    variables,
+    refused,
+  } = await inScriptProcess(
+    options.process,
+    { type: 'inspect', script, modules, folders, localEnv, env },
+    'inspected',
+    { limitMs: INIT_LIMIT_MS, readable: folders.readable },
+  )
+  for (const [name, value] of Object.entries(localEnv)) if (variables.includes(name)) env[name] ??= value
+  const files = withSourceMaps(opened, modules, folders)
+  const withheld = Object.keys(localEnv).filter((name) => !Object.hasOwn(env, name))
+  const ofFiles = fieldsOfFiles(files)
+  return {
+    ...exports,
+    options: archive?.options ?? exports.options,
+    local: { env: localEnv, project: folders.project, files: ofFiles.withheldFiles === undefined ? undefined : files },
+    refused: [...refusedModules, ...refused],
+    script: {
+      file,
+      modules,
+      ...ofFiles,
+      ...(Object.keys(env).length === 0 ? {} : { env }),
+      ...(withheld.length === 0 ? {} : { withheldEnv: withheldNames(withheld) }),
+    },
+  }
+}
+
+/**
+ * The name of a built file has a hash of all code that it can load, so it changes with the compiler. Without a build
+ * there is no cache. Scripts cannot write to it: `handleSummary()` only writes files with the extension of a report.
+ */
+function cacheOf(dataDir: string, root: string, file: string): CompileCache | undefined {
+  if (import.meta.url.endsWith('.ts')) return undefined
+  return new CompileCache(join(dataDir, 'compiled'), [import.meta.url, process.version, root, file])
+}

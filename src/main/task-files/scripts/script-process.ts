@@ -1,0 +1,91 @@
+import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
+import { msg as processMsg } from '../../../shared/messages/en/engine.ts'
+import type { ScriptCommand, ScriptReport } from '../../engine/process-messages.ts'
+import { restrictedProcess } from '../../system/restricted-process.ts'
+import { AwakeClock } from '../../system/awake-clock.ts'
+import type { TryListener } from '../../../shared/contract/try-event.ts'
+import { withLocalEnv } from './local-scripts.ts'
+import type { InspectedScript } from '../../engine/script/call-script.ts'
+import { initLimitMs, tookTooLong } from '../../engine/init-limit.ts'
+import { limitWork } from '../../system/work-clock.ts'
+import { shareCompiled, type CompiledMessage } from '../../engine/share-compiled.ts'
+
+/** How often the time limit is checked, ms. */
+const CHECK_MS = 50
+
+type Answer<T> = T extends 'inspected' ? InspectedScript : Extract<ScriptReport, { type: T }>
+
+export interface ScriptProcessOptions {
+  /**
+   * For a call, the time of the function, without pauses of this machine. Otherwise the time of the init code, in which
+   * waiting for a core does not count either.
+   */
+  limitMs: number
+  /** Code of the error that is thrown when `limitMs` is exceeded. */
+  lateCode?: AppErrorCode
+  readable?: readonly string[]
+  signal?: AbortSignal
+  /** Receives lines of the request log. */
+  onRequests?: ((lines: string) => void) | undefined
+  listener?: TryListener | undefined
+}
+
+/**
+ * Executes a part of a script outside of a run, in a restricted process of its own. Throws AppError if it fails or takes
+ * too long.
+ * @param entry of the process: `engine-process.ts`.
+ * @param answer the report to wait for.
+ */
+export async function inScriptProcess<T extends 'inspected' | 'read' | 'generated' | 'called'>(
+  entry: URL,
+  command: ScriptCommand,
+  answer: T,
+  { limitMs, lateCode = 'cannot-start', readable = [], signal, onRequests, listener }: ScriptProcessOptions,
+): Promise<Answer<T>> {
+  const process = restrictedProcess<ScriptCommand | CompiledMessage, ScriptReport>({ entry, readable })
+  if ('spec' in command) shareCompiled(process, command.spec.script)
+  const result = Promise.withResolvers<Answer<T>>()
+  process.onMessage((report) => {
+    if (report.type === 'log') printLog(report.level, report.text)
+    else if (report.type === 'seen') listener?.(report.event)
+    else if (report.type === 'requests') onRequests?.(report.lines)
+    else if (report.type === 'failed') result.reject(AppError.from(report.error))
+    else if (report.type === answer) result.resolve(report as Answer<T>)
+  })
+  void process.ended.then((problem) =>
+    result.reject(new AppError('cannot-start', processMsg('process.problem', { problem }))),
+  )
+  signal?.addEventListener('abort', () => result.reject(signal.reason))
+  const initMs = initLimitMs(modulesOf(command), command.type === 'call' ? undefined : limitMs)
+  const init = limitWork(process.pid, initMs, () => result.reject(tookTooLong(initMs)))
+  let timer: NodeJS.Timeout | undefined
+  process.onMessage(({ type }) => {
+    if (type !== 'calling') return
+    init.clear()
+    timer ??= whenAwakeFor(limitMs, () => result.reject(tookTooLong(limitMs, lateCode)))
+  })
+  void process.ended.then(() => clearInterval(timer))
+  try {
+    process.send('spec' in command ? { ...command, spec: withLocalEnv(command.spec) } : command)
+    return await result.promise
+  } finally {
+    init.clear()
+    process.kill()
+  }
+}
+
+function modulesOf(command: ScriptCommand): Record<string, string> {
+  if (command.type === 'inspect') return command.modules
+  return (command.type === 'read' ? command.script : command.spec.script).modules
+}
+
+function whenAwakeFor(ms: number, expire: () => void): NodeJS.Timeout {
+  const clock = new AwakeClock()
+  const deadline = clock.now() + ms
+  return setInterval(() => clock.now() >= deadline && expire(), CHECK_MS)
+}
+
+/** Prints a script's `console` output to stderr, so that programs can still parse the result on stdout. */
+export function printLog(level: string, text: string): void {
+  process.stderr.write(level === 'info' ? `${text}\n` : `${level}: ${text}\n`)
+}

@@ -1,0 +1,130 @@
+import { AppError } from '../../../shared/errors.ts'
+import type { NodeFlags } from '../../config/node-flags.ts'
+import type { DataFlags } from './data-flags.ts'
+import type { K6Flags } from './k6-flags.ts'
+
+/**
+ * Flags of `run` and `demo` as commander returns them. They stay text, so that parseTaskSpec validates them like a task
+ * file.
+ */
+export interface RunFlags extends NodeFlags, DataFlags, RequestLogFlags {
+  rate?: string
+  connections?: string
+  duration?: string
+  requests?: string
+  stage?: string[]
+  ramp?: string
+  warmup?: string
+  arrivals?: string
+  maxInFlight?: string
+  userPool?: string
+  method?: string
+  header?: string[]
+  data?: string
+  dataFile?: string
+  /** In the syntax of curl's -F. */
+  form?: string[]
+  /** `name=value`. */
+  dataUrlencode?: string[]
+  send?: string
+  sendHex?: string
+  stream?: string
+  expect?: string
+  message?: string
+  proto?: string
+  protoPath?: string[]
+  curl?: string
+  http2?: boolean
+  http1?: boolean
+  insecure?: boolean
+  cert?: string
+  key?: string
+  keyPassEnv?: string
+  keyPassFile?: string
+  cacert?: string
+  sni?: string
+  timeout?: string
+  /** `--no-keepalive` sets it to false. */
+  keepalive: boolean
+  connectionAge?: string
+  connectionScope?: string
+  tlsResumption?: boolean
+  follow?: boolean
+  proxy?: string
+  resolve?: string[]
+  connectTo?: string[]
+  auth?: string
+  user?: string
+  authSecretEnv?: string
+  authSecretFile?: string
+  authName?: string
+  authIn?: string
+  tokenUrl?: string
+  scope?: string
+  audience?: string
+  credentialsIn?: string
+  /** `name=value`. */
+  var?: string[]
+  check?: string[]
+  threshold?: string[]
+  abortOnFail?: boolean
+  allowSaturated?: boolean
+  threads?: string
+  local?: boolean
+  json?: boolean
+  ndjson?: boolean
+  out?: string[]
+  /** `last`, a run, or a file of results. */
+  baseline?: string
+  /** `worse`: the command fails if the run is worse than its baseline. */
+  failOn?: string
+  quiet?: boolean
+  /** `json`: messages on stderr as JSON. */
+  log?: string
+  color: boolean
+  lang?: string
+  name?: string
+  tag?: string[]
+  /** Values for a k6 script or a file of another tool: `NAME=value`, or an exported environment. */
+  env?: string[]
+  /** Server to which the requests of the task are sent, instead of the one in the task. */
+  target?: string
+  /** Base URL for a file of another tool, instead of the one in the file. */
+  server?: string
+  /** The requests to send from a file of another tool. Default: all. */
+  select?: string[]
+  scenario?: string
+  summaryExport?: string
+  /** `rate` was given as `--rps`. */
+  hasRpsFlag?: boolean
+  /** `K6_OUT` and the variables of the dashboard were applied. */
+  readsK6Outputs?: boolean
+  /** Flags of `k6 run` that apply only to scripts. */
+  k6?: K6Flags
+  explain?: boolean
+  /** Number of other load nodes to wait for, and for how long. */
+  workers?: string
+  workersTimeout?: string
+  /** `--no-local-load` sets it to false. */
+  localLoad?: boolean
+  removeTask?: boolean
+}
+
+/** Parses `--threads`. 0 lets the engine choose. */
+export function parseThreads(value: string | undefined): number {
+  if (value === undefined) return 0
+  const threads = Number(value)
+  if (Number.isInteger(threads) && threads >= 1 && threads <= 256) return threads
+  throw new AppError('bad-input', `--threads: "${value}" is not a valid number of threads.`, {
+    hint: 'Write a whole number from 1 to 256, e.g. --threads 4.',
+  })
+}
+
+export interface RequestLogFlags {
+  requestLog?: string
+  requestLogFailed?: boolean
+  requestLogFormat?: string
+  requestLogLimit?: string
+  /** The files of `--out` that have a format of k6. */
+  measurementLogs?: { file: string; format: string }[]
+}

@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest'
+import { readTask } from '../../../src/main/task-files/read-task.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
+
+const request = { url: 'http://127.0.0.1/' }
+const load = { connections: 5, duration: '1m' }
+const steps = [
+  { name: 'page', request, embedded: { cache: 'user' } },
+  { name: 'login', once: 'user', request },
+  { name: 'fill', once: 'setup', request },
+]
+
+function read(task: object, flags: object) {
+  return readTask({ ...task }, { keepalive: true, color: false, ...flags }, { process: new URL('file:///none') })
+}
+
+test.each([[{ rate: '9' }], [{ stage: ['5s:9'] }]])(
+  'with the flags %j, each iteration is a new user',
+  async (flags) => {
+    const { spec, warnings } = await read({ load, cookies: 'user', steps, flow: ['page', 'page'] }, flags)
+    expect(spec.steps?.map(({ name, once, embedded }) => [name, once, embedded])).toEqual([
+      ['fill', 'setup', undefined],
+      ['login', undefined, undefined],
+      ['page', undefined, { cache: 'iteration' }],
+    ])
+    expect([spec.cookies, spec.flow]).toEqual([undefined, ['login', 'page', 'page']])
+    expect(warnings).toContainEqual({
+      path: 'load',
+      hint: expect.stringContaining('--user-pool'),
+      message: expect.stringContaining('each iteration is a new user'),
+    })
+  },
+)
+
+test('with --user-pool, users stay logged in at a rate', async () => {
+  const { spec } = await read({ load, steps }, { rate: '9', userPool: '20' })
+  expect([spec.load.userPool, spec.steps?.[1]?.once]).toEqual([20, 'user'])
+})
+
+test('users keep their state if flags set their number, and a task file with a rate is still refused', async () => {
+  const { spec, warnings } = await read({ load, cookies: 'user', steps }, { stage: ['5s:9users'] })
+  expect([spec.cookies, spec.steps?.[1]?.once, warnings]).toEqual(['user', 'user', []])
+  await expect(read({ load: { rate: 9 }, steps }, {})).rejects.toThrow('The task has problems')
+})
+
+test('flags change the first scenario of a task that was parsed before', async () => {
+  const task = requireTaskSpec({ scenarios: { a: { load, request }, b: { load, request } } })
+  const { spec } = await read(task, { scenario: 'a', connections: '1', requests: '2' })
+  expect(spec.load).toEqual({ connections: 1, requests: 2 })
+})
+
+test.each([
+  ['5s', undefined],
+  ['5m', '30s'],
+])('with --duration %s, the ramp of the task is %s', async (duration, ramp) => {
+  const { spec } = await read({ load: { ...load, ramp: '30s' }, request }, { duration })
+  expect(spec.load.ramp).toBe(ramp)
+})
