@@ -26,7 +26,7 @@ test('the editor says what prevents a run, and sends JSON with its type', async 
     await expect.poll(() => page.getByRole('alert').count(), TIMEOUT).toBe(0)
 
     await page.getByRole('tab', { name: 'Body' }).click()
-    await page.getByLabel('Body').last().pressSequentially('{"id":1}')
+    await page.getByRole('textbox', { name: 'Body' }).pressSequentially('{"id":1}')
     await page.getByRole('tab', { name: 'Headers' }).click()
     expect(await valuesOf(page)).toContain('application/json')
 

@@ -88,7 +88,7 @@ test('WebSocket: sends messages and waits for the expected one; the server count
   await page.getByRole('option', { name: /^seq/ }).waitFor(TIMEOUT)
   await page.keyboard.press('Enter')
   await page.keyboard.type('}')
-  expect(await page.getByTestId('send-input').inputValue()).toBe('{"say":"hello","n":{{seq}}}')
+  expect(await page.getByTestId('send-input').innerText()).toBe('{"say":"hello","n":{{seq}}}')
   await choose('expect-answer', 'a message containing text')
   await field('request.expect').fill('hello')
   messages = []

@@ -13,6 +13,7 @@ import { scenarioText } from './scenarios.ts'
 import { shellText } from './shell.ts'
 import { stepText } from './steps.ts'
 import { taskFieldText } from './task-fields.ts'
+import { codeText } from './code.ts'
 
 /** All texts of the screens, in both languages side by side. A missing translation is a type error. */
 export const dictionary = {
@@ -20,6 +21,7 @@ export const dictionary = {
   ...listText,
   ...nodeText,
   ...editorText,
+  ...codeText,
   ...requestText,
   ...stepText,
   ...taskFieldText,

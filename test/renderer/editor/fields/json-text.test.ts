@@ -1,14 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { parseJsonPath, valuesAt } from '../../../../src/shared/task/expressions/json-path.ts'
-import {
-  formatJson,
-  jsonFault,
-  jsonPieces,
-  jsonTokens,
-  variableTokens,
-  withoutComma,
-} from '../../../../src/renderer/src/editor/fields/json-text.ts'
+import { formatJson, jsonFault, withoutComma } from '../../../../src/renderer/src/editor/fields/json-text.ts'
+import { jsonPieces } from '../../../../src/renderer/src/editor/try/json-pieces.ts'
 
 test('finds a comma before a closing bracket, and removes it on request', () => {
   const text = '{\n  "a": 1,\n  "b": [2],\n}'
@@ -24,41 +18,14 @@ test('reports the line of other faults, and none in valid and empty texts', () =
   expect(jsonFault('  ')).toBeNull()
 })
 
-test('splits any text into coloured pieces without changing it', () => {
-  fc.assert(
-    fc.property(fc.string(), (text) => {
-      expect(
-        jsonTokens(text)
-          .map((token) => token.text)
-          .join(''),
-      ).toBe(text)
-    }),
-  )
-  expect(jsonTokens('{"a": "b"}').map(({ kind }) => kind)).toEqual([
-    'plain',
-    'key',
-    'plain',
-    'plain',
-    'string',
-    'plain',
-  ])
-})
-
 test('recognises variables inside and outside of strings, and accepts them as valid', () => {
   const text = '{"user": "{{users.id}}!", "n": {{int 1 5}}}'
   expect(jsonFault(text)).toBeNull()
-  expect(
-    jsonTokens(text)
-      .filter(({ kind }) => kind === 'variable')
-      .map((token) => token.text),
-  ).toEqual(['{{users.id}}', '{{int 1 5}}'])
-  expect(variableTokens('a={{seq}}&b').map(({ kind }) => kind)).toEqual(['plain', 'variable', 'plain'])
 })
 
 test('keeps variables with quotes inside a string', () => {
   const text = '{"colour":"{{pick red "dark blue"}}","n":1}'
   expect(jsonFault(text)).toBeNull()
-  expect(jsonTokens(text).map((token) => token.text)).toContain('{{pick red "dark blue"}}')
   expect(formatJson(text)).toBe('{\n  "colour": "{{pick red "dark blue"}}",\n  "n": 1\n}')
 })
 
@@ -90,6 +57,11 @@ test('gives each value a path that leads to it', () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const text = JSON.stringify(value)
+      expect(
+        jsonPieces(text)
+          .map((piece) => piece.text)
+          .join(''),
+      ).toBe(text)
       for (const { path, text: shown } of jsonPieces(text)) {
         if (path === undefined) continue
         const parsed = parseJsonPath(path)

@@ -4,7 +4,15 @@ import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { useText } from '../../locales/use-text.ts'
 import { headerCompletions } from './completions.ts'
 import { useFieldProblems } from './field-problems.ts'
-import { caretPoint, offersOf, openBraces, withVariable, type Offer, type OpenBraces } from './variable-menu.ts'
+import {
+  caretPoint,
+  currentOffers,
+  offersOf,
+  openBraces,
+  withVariable,
+  type Offer,
+  type OpenBraces,
+} from './variable-menu.ts'
 
 /**
  * The autocomplete menu that all fields share. It suggests variables after `{{` in any field that accepts them. It also
@@ -43,7 +51,7 @@ function update(event: Event): void {
   const found =
     braces === null
       ? headerCompletions(header ? { valuesOf: header } : 'names', target.value).map((name) => ({ name }))
-      : offersOf(props.names, props.extracted, braces.typed)
+      : currentOffers.value(braces.typed)
   field = target
   chosen.value = braces !== null || found[0]?.name.toLowerCase().startsWith(target.value.toLowerCase()) ? 0 : -1
   open.value = { braces, offers: found.slice(0, MAX), ...caretPoint(target, braces?.from ?? 0) }
@@ -93,6 +101,7 @@ function press(event: KeyboardEvent): void {
 }
 
 onMounted(() => {
+  currentOffers.value = (typed) => offersOf(props.names, props.extracted, typed)
   document.addEventListener('input', update)
   document.addEventListener('keydown', press, true)
   document.addEventListener('focusout', close)

@@ -1,3 +1,4 @@
+import { shallowRef } from 'vue'
 import { knownNames } from '../../../../shared/task/workload/template-problems.ts'
 import type { TaskSpec } from '../../../../shared/task/task.ts'
 import { DRAWN } from '../../../../shared/task/expressions/template-text.ts'
@@ -15,6 +16,9 @@ export interface Offer {
   /** Where the value comes from. `made`: generated for each iteration. */
   source: 'data' | 'vars' | 'env' | 'step' | 'made'
 }
+
+/** Finds the variables that the selected step can use. The variable menu sets it, and code editors read it. */
+export const currentOffers = shallowRef<(typed: string) => Offer[]>(() => [])
 
 const GENERATED = [
   'seq',

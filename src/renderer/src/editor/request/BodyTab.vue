@@ -5,9 +5,9 @@ import { MAX_BODY_BYTES } from '../../../../shared/task/schema/body-schema.ts'
 import FilePicker from '../../components/FilePicker.vue'
 import SegmentedControl from '../../components/SegmentedControl.vue'
 import { useText } from '../../locales/use-text.ts'
-import CodeArea from '../fields/CodeArea.vue'
+import CodeEditor from '../code/CodeEditor.vue'
 import FieldProblem from '../fields/FieldProblem.vue'
-import { formatJson, jsonFault, looksLikeJson, textTokens, withoutComma } from '../fields/json-text.ts'
+import { formatJson, jsonFault, looksLikeJson, withoutComma } from '../fields/json-text.ts'
 import PairTable from '../fields/PairTable.vue'
 import { base64Of, bytesIn } from '../fields/file-base64.ts'
 import MultipartRows from './MultipartRows.vue'
@@ -74,12 +74,11 @@ async function read([file]: File[]): Promise<void> {
     <span class="dim">{{ request.bodyKind === 'text' ? '' : t(`body.note.${request.bodyKind}`) }}</span>
   </div>
   <template v-if="request.bodyKind === 'text'">
-    <CodeArea
+    <CodeEditor
       v-model="request.body"
       path="request.body"
       :label="t('editor.body')"
-      :colour="textTokens"
-      :wrong-line="fault?.line"
+      :problems="fault ? [{ line: fault.line, message: note }] : []"
       :placeholder="t('editor.noBody')"
     />
     <footer v-if="note">

@@ -4,9 +4,9 @@ import { asAppError, useBridge } from '../../stores/bridge.ts'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import FilePicker from '../../components/FilePicker.vue'
 import { useText } from '../../locales/use-text.ts'
-import CodeArea from '../fields/CodeArea.vue'
+import CodeEditor from '../code/CodeEditor.vue'
 import FieldProblem from '../fields/FieldProblem.vue'
-import { formatJson, jsonFault, jsonTokens } from '../fields/json-text.ts'
+import { formatJson, jsonFault } from '../fields/json-text.ts'
 import { calledMethod, withMethod, type RequestForm } from './request-form.ts'
 
 /**
@@ -81,12 +81,12 @@ function useReflection(): void {
   </div>
   <p v-if="problem" class="bad wrong" role="alert">{{ problem }}</p>
   <FieldProblem class="wrong" path="request.proto" />
-  <CodeArea
+  <CodeEditor
     v-model="request.message"
     path="request.message"
     :label="t('call.message')"
-    :colour="jsonTokens"
-    :wrong-line="fault?.line"
+    language="json"
+    :problems="fault ? [{ line: fault.line, message: t('editor.jsonFault', { line: fault.line }) }] : []"
     :placeholder="t('call.empty')"
     testid="message-input"
   />

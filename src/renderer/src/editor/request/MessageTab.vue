@@ -2,9 +2,8 @@
 import { computed } from 'vue'
 import SegmentedControl from '../../components/SegmentedControl.vue'
 import { useText } from '../../locales/use-text.ts'
-import CodeArea from '../fields/CodeArea.vue'
+import CodeEditor from '../code/CodeEditor.vue'
 import FieldProblem from '../fields/FieldProblem.vue'
-import { textTokens } from '../fields/json-text.ts'
 import ExpectFields from './ExpectFields.vue'
 import { sentText, type RequestForm, type SendAs } from './request-form.ts'
 
@@ -46,11 +45,10 @@ const preview = computed(() => {
       {{ t(request.sendAs === 'text' ? 'message.textFrame' : 'message.binaryFrame') }}
     </span>
   </div>
-  <CodeArea
+  <CodeEditor
     v-model="request.send"
     :path="path"
     :label="t('message.send')"
-    :colour="textTokens"
     :placeholder="t('message.example')"
     testid="send-input"
   />

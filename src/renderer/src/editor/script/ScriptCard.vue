@@ -1,50 +1,63 @@
 <script setup lang="ts">
-import { computed, shallowRef } from 'vue'
+import { computed, nextTick, ref, useTemplateRef } from 'vue'
 import type { Problem } from '../../../../shared/errors.ts'
 import type { ScriptSpec } from '../../../../shared/task/script.ts'
 import CardBox from '../../components/CardBox.vue'
 import { useText } from '../../locales/use-text.ts'
-import CodeArea from '../fields/CodeArea.vue'
+import CodeEditor from '../code/CodeEditor.vue'
+import ProblemList from '../code/ProblemList.vue'
+import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import FieldProblem from '../fields/FieldProblem.vue'
-import type { Token } from '../fields/json-text.ts'
 
 /** The source text of a k6 script, and its errors. */
 const props = defineProps<{ script: ScriptSpec; problems: readonly Problem[] }>()
 const { t, messageText } = useText()
-/** Syntax highlighting needs a JavaScript parser, which is loaded only with this card. */
-const colour = shallowRef((text: string): Token[] => [{ text, kind: 'plain' }])
-void import('./script-colours.ts').then(({ colourScript }) => (colour.value = colourScript))
+const editor = useTemplateRef<{ goToLine: (line: number) => void }>('editor')
+const chosen = ref('')
+/** The module in the editor. */
+const file = computed({
+  get: () => (Object.hasOwn(props.script.modules, chosen.value) ? chosen.value : props.script.file),
+  set: (name) => (chosen.value = name),
+})
+const choices = computed(() => Object.keys(props.script.modules).map((value) => ({ value, label: value })))
 const source = computed({
-  get: () => props.script.modules[props.script.file] ?? '',
-  set: (text) => (props.script.modules[props.script.file] = text),
+  get: () => props.script.modules[file.value] ?? '',
+  set: (text) => (props.script.modules[file.value] = text),
 })
 const extent = computed(() => {
   const [modules, files] = [props.script.modules, props.script.files ?? {}].map((one) => Object.keys(one).length)
   return [t('editor.scriptModules', { n: modules! }), ...(files === 0 ? [] : [t('editor.scriptFiles', { n: files! })])]
 })
-/** The first line with an error. */
-const wrongLine = computed(() => {
-  const places = props.problems.map(({ path }) => /^(.*):(\d+)$/.exec(path))
-  return places.flatMap((place) => (place?.[1] === props.script.file ? [Number(place[2])] : []))[0]
-})
+const placed = computed(() =>
+  props.problems.map((problem) => {
+    const [, module = '', line = 1] = /^(.*?):(\d+)(?::\d+)?$/.exec(problem.path) ?? []
+    return { place: problem.path, module, line: Number(line), message: messageText(problem) }
+  }),
+)
+
+async function show({ module, line }: { module: string; line: number }): Promise<void> {
+  file.value = module
+  await nextTick()
+  editor.value?.goToLine(line)
+}
 </script>
 
 <template>
   <CardBox class="script" :title="script.file">
     <template #right>{{ extent.join(' · ') }}</template>
-    <CodeArea
+    <template v-if="choices.length > 1" #beside>
+      <ChoiceSelect v-model="file" plain :options="choices" :label="t('code.module')" />
+    </template>
+    <CodeEditor
+      ref="editor"
       v-model="source"
       path="script"
       testid="script-source"
       :label="t('editor.script')"
-      :colour="colour"
-      :wrong-line="wrongLine"
+      :language="file.endsWith('ts') ? 'typescript' : 'javascript'"
+      :problems="placed.filter(({ module }) => module === file)"
     />
-    <div v-if="problems.length > 0" class="problems" role="alert" tabindex="0" data-testid="script-problems">
-      <p v-for="problem in problems" :key="problem.path + problem.message">
-        <b v-if="problem.path" class="mono">{{ problem.path }}</b> {{ messageText(problem) }}
-      </p>
-    </div>
+    <ProblemList v-if="placed.length > 0" :problems="placed" data-testid="script-problems" @go="show" />
     <FieldProblem path="script" />
   </CardBox>
 </template>
@@ -55,14 +68,5 @@ const wrongLine = computed(() => {
   flex-direction: column;
   min-width: 0;
   min-height: 300px;
-}
-.problems {
-  flex: none;
-  max-height: 160px;
-  margin: 0;
-  padding: 8px 14px;
-  overflow: auto;
-  color: var(--bad);
-  overflow-wrap: anywhere;
 }
 </style>

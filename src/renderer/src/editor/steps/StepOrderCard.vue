@@ -4,9 +4,8 @@ import CardBox from '../../components/CardBox.vue'
 import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import SegmentedControl from '../../components/SegmentedControl.vue'
 import { useText } from '../../locales/use-text.ts'
-import CodeArea from '../fields/CodeArea.vue'
+import CodeEditor from '../code/CodeEditor.vue'
 import FieldProblem from '../fields/FieldProblem.vue'
-import { jsonTokens } from '../fields/json-text.ts'
 import { setStepOrder, type StepOrder, type StepsForm } from './step-form.ts'
 
 /** How an iteration executes its steps: in sequence, at random or in a flow, and how long cookies last. */
@@ -36,11 +35,11 @@ const cookies = computed(() =>
       </div>
       <template v-if="order === 'flow'">
         <div class="flow">
-          <CodeArea
+          <CodeEditor
             v-model="form.flow"
             path="flow"
             :label="t('steps.flow')"
-            :colour="jsonTokens"
+            language="json"
             placeholder='["login", { "repeat": 3, "do": ["browse"] }]'
             testid="flow-input"
           />
