@@ -14,8 +14,9 @@ export function firstStateOf({ scenario, task }: TaskPart, wholeId: string, roun
   const scenarioOf = scenario === null ? {} : { scenarioOf: { runId: wholeId, name: scenario } }
   const required = task.requiredWorkers?.runId === wholeId ? { requiredWorkers: task.requiredWorkers } : {}
   const state = { ...opened, ...required, run: { ...opened.run, ...scenarioOf } }
-  const nodes = round.usableFor(task.spec)
-  const tooOld = [...round.tooOldFor(task.spec)]
+  const missingFeatures = round.tooOldFor(task.spec)
+  const nodes = round.usable().filter((node) => !missingFeatures.has(node))
+  const tooOld = [...missingFeatures]
   if (tooOld.length > 0 && nodes.length === 0)
     throw new AppError('bad-input', msg('run.nodesTooOld', { feature: tooOld[0]![1] }))
   const shares = round.firstShares(nodes, state)
