@@ -7,6 +7,7 @@ import type { Run } from '../../shared/results/run.ts'
 import type { Point, RunEvent, Summary, SummaryWithoutPoints } from '../../shared/results/summary.ts'
 import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
+import type { SyncRecords } from './sync-records.ts'
 
 /**
  * Stores tasks and runs permanently. The master polls {@link pending}; users change tasks through {@link change}. Every
@@ -89,6 +90,8 @@ export interface PointPage {
 
 /** The store of one machine. It also keeps results of clusters that this machine took part in. */
 export interface LocalTaskStore extends TaskStore {
+  /** Which tasks and runs a cluster has too. */
+  readonly sync: SyncRecords
   /** Adds a complete run from elsewhere, with the points and events of its summary. False if it exists already. */
   keepRun(run: Run, summary: Summary): Promise<boolean>
   /** Space that runs need on disk, with their points and events. */
@@ -106,6 +109,8 @@ export interface ClusterTaskStore extends TaskStore {
    * while the task runs.
    */
   discard(id: string): Promise<void>
+  /** Whether a task was deleted and can still be restored. */
+  isDeleted(id: string): Promise<boolean>
 }
 
 /** How long a deleted task can be restored, ms. */
@@ -149,7 +154,7 @@ export function unfinishedRun(): AppError {
 }
 
 /** Maximum number of runs in a list, unless the filter has a limit. */
-const DEFAULT_LIMIT = 200
+export const DEFAULT_LIMIT = 200
 /** How many runs are read at a time. */
 const PAGE = 200
 

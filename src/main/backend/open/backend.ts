@@ -4,6 +4,8 @@ import type { RedisAccess } from '../../../shared/cluster/redis-access.ts'
 import { ALONE } from '../../../shared/cluster/timings.ts'
 import { AppError, reasonOf } from '../../../shared/errors.ts'
 import type { ClusterState, Notify, Patience } from '../cluster-state.ts'
+import type { CombinedStore } from '../combined/combined-store.ts'
+import { forCopies, recordingDeletions } from '../combined/copied-runs.ts'
 import { followLiveRuns, type LiveRuns } from '../live-runs.ts'
 import { MemoryClusterState } from '../memory/cluster-state.ts'
 import { openSqliteTaskStore } from '../sqlite/task-store.ts'
@@ -14,10 +16,12 @@ export interface Backend {
   cluster: ClusterState
   /** Tasks of the whole cluster, which any master can read. */
   tasks: TaskStore
+  /** Null without a cluster or without the option `combine`. */
+  combined: CombinedStore | null
   /** Null without a cluster. */
   discardTask: ClusterTaskStore['discard'] | null
   live: LiveRuns
-  /** The store of this machine. In a cluster it still has the settings, and copies of the runs. */
+  /** The store of this machine. In a cluster it still has the settings, own tasks, and copies of the runs. */
   local: LocalTaskStore
   mode: 'local' | 'redis'
   /** Address of Redis without user and password; null without a cluster. */
@@ -34,6 +38,8 @@ export interface BackendOptions {
   now?: () => number
   /** The cluster to join. Without it, this machine works alone. */
   redis?: RedisAccess
+  /** In a cluster, also offers this machine's tasks and runs together with the cluster's. */
+  combine?: boolean
   /** Waits for Redis if it is not available. Default: one attempt. */
   patience?: Patience
   /** Receives messages about Redis for the user, now and later. */
@@ -70,7 +76,8 @@ function aloneWith(local: LocalTaskStore, notices: Text[], clock: { now?: () => 
   }
   return {
     cluster,
-    tasks: local,
+    tasks: recordingDeletions(local),
+    combined: null,
     discardTask: null,
     live,
     local,
@@ -90,9 +97,10 @@ async function inCluster(
   options: BackendOptions,
 ): Promise<Backend> {
   const onNotice = options.onNotice ?? (() => undefined)
-  const [{ awaitRedisBackend, openRedisBackend }, { RunCopies }] = await Promise.all([
+  const [{ awaitRedisBackend, openRedisBackend }, { RunCopies }, { combineStores }] = await Promise.all([
     import('../redis/backend.ts'),
     import('./run-copies.ts'),
+    import('../combined/combined-store.ts'),
   ])
   const how = { onNotice, ...(options.now === undefined ? {} : { now: options.now }) }
   const { cluster, tasks, link } = await (options.patience === undefined
@@ -103,12 +111,18 @@ async function inCluster(
   const copies = new RunCopies({
     live,
     tasks,
-    local,
+    local: forCopies(local),
     onNotice,
     onChanged: (summary) => options.onChangedSummary?.(summary),
   })
+  const clusterKey = `${link.label} ${redis.namespace}`
+  const combined = options.combine === true ? combineStores({ local, cluster: tasks, clusterKey, onNotice }) : null
+  // Reads do not have to wait for this, because each compares what it reads.
+  const firstSync = combined?.sync()
   const close = async (): Promise<void> => {
     await copies.close()
+    await firstSync
+    await combined?.sync()
     live.close()
     await cluster.close()
     link.close()
@@ -117,6 +131,7 @@ async function inCluster(
   return {
     cluster,
     tasks,
+    combined,
     discardTask: (id) => tasks.discard(id),
     live,
     local,

@@ -55,6 +55,11 @@ export class StoredTasks {
     return task && { ...task, spec: await this.#texts.whole(task.spec) }
   }
 
+  async isDeleted(id: string): Promise<boolean> {
+    const sealed = textOf(await this.#space.ask((redis) => redis.hget(this.#keyOf('deleted'), id)))
+    return this.#openDeleted(id, sealed) !== null
+  }
+
   async pending(): Promise<Task[]> {
     return pairsOf(await this.#space.run(pendingTasks))
       .flatMap(([id, sealed]) => this.#open(id, textOf(sealed)) ?? [])

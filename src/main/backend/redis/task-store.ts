@@ -100,6 +100,10 @@ class RedisTaskStore implements ClusterTaskStore {
     for (const run of await this.#runs.list({ taskId: id })) await this.#runs.archive(run.id)
   }
 
+  isDeleted(id: string): Promise<boolean> {
+    return this.#tasks.isDeleted(id)
+  }
+
   async restore(id: string): Promise<Task> {
     const task = await this.#write(id, (slot) => slot.task ?? existingTask(id, slot.deleted?.task ?? null))
     return { ...task, spec: await this.whole(task.spec) }

@@ -24,6 +24,7 @@ import { runOf, SqliteDatabase, taskOf, WANTED_RATES_COLUMN } from './database.t
 import { SqliteLargeTexts } from './large-texts.ts'
 import { closeOrphans } from './orphans.ts'
 import { OwnerLocks } from './owner-locks.ts'
+import { syncRecordsIn } from './sync-records.ts'
 import { SqliteTaskList } from './task-list.ts'
 
 interface SqliteTaskStoreOptions {
@@ -44,6 +45,7 @@ export function openSqliteTaskStore(path: string, options: SqliteTaskStoreOption
 const IS_BASELINE = `AND instr(run, '"baseline":true') > 0`
 
 class SqliteTaskStore implements LocalTaskStore {
+  readonly sync: LocalTaskStore['sync']
   readonly #database: SqliteDatabase
   readonly #texts: SqliteLargeTexts
   readonly #list: SqliteTaskList
@@ -52,6 +54,7 @@ class SqliteTaskStore implements LocalTaskStore {
   readonly #locks: OwnerLocks
 
   constructor(database: SqliteDatabase, now: () => number, owner: Owner, locks: OwnerLocks) {
+    this.sync = syncRecordsIn(database)
     this.#database = database
     this.#texts = new SqliteLargeTexts(database)
     this.#list = new SqliteTaskList(database)

@@ -6,6 +6,10 @@ export const store = {
   'store.sessionNotStored': '{problem} Nothing from this session will be stored.',
   'run.processEnded': 'The process of this run ended before the run did.',
   'store.runsNotCopied': 'Runs of the cluster are not stored on this machine: {reason}',
+  'store.taskNotCopied': 'The task "{name}" is stored in the cluster, but not on this machine: {reason}',
+  'store.taskEditedTwice':
+    'The task "{name}" was edited both here and in the cluster. Your version is saved as "{copy}".',
+  'store.notSynced': 'The tasks and runs of this machine could not be synchronized with the cluster: {reason}',
   'secret.keychainFailed': 'The keychain of this system cannot store the secret.',
   'secret.unlockKeychain': 'Unlock it and try again.',
   'secret.fileFailed': 'The secret cannot be stored in {path}.',

@@ -1,0 +1,104 @@
+import { reasonOf } from '../../../shared/errors.ts'
+import { nextName } from '../../../shared/task/next-name.ts'
+import { msg } from '../../../shared/messages/en/store.ts'
+import type { Text } from '../../../shared/messages/message.ts'
+import { isLive } from '../../../shared/task/running/transition.ts'
+import type { Task, TaskSpec } from '../../../shared/task/task.ts'
+import { lightSpec, wholeSpec } from '../../../shared/task/workload/large-texts.ts'
+import { hashOf } from '../large-texts.ts'
+import type { Records, TaskSync } from '../sync-records.ts'
+import { existingTask, type ClusterTaskStore, type LocalTaskStore } from '../task-store.ts'
+import { nullIf } from './failures.ts'
+
+export interface TaskSides {
+  local: LocalTaskStore
+  cluster: ClusterTaskStore
+  records: Records<TaskSync>
+  onNotice: (text: Text) => void
+}
+
+/** Whether {@link syncTask} has anything to do. A running task cannot be edited, so it waits for its end. */
+export function needsSync(own: Task | null, shared: Task, record: TaskSync | null): boolean {
+  if (record === null || isLive(shared.status)) return false
+  if (own === null) return record.deleted !== true
+  if (isLive(own.status)) return false
+  return record.deleted === true || own.revision !== record.localRevision || shared.revision !== record.clusterRevision
+}
+
+/**
+ * Passes the changes of a task from the side that made them to the other. If both sides have edited it, the cluster's
+ * version keeps the id, and this machine's becomes a task of its own.
+ */
+export async function syncTask(sides: TaskSides, id: string): Promise<void> {
+  const { local, cluster, records } = sides
+  const shared = await cluster.task(id)
+  const [own, record] = [await local.task(id), records.get(id)]
+  if (shared === null || record === null || !needsSync(own, shared, record)) return
+  const theirs = specHashOf(shared.spec)
+  // A lower revision means that Redis was restored from an older copy.
+  const isEditedThere = theirs !== record.specHash && shared.revision >= record.clusterRevision
+  if (own === null) {
+    if (record.origin !== 'other' && !isEditedThere) await cluster.delete(id)
+    return records.set(id, { ...record, deleted: true })
+  }
+  const ours = specHashOf(own.spec)
+  if (ours !== theirs && !isEditedThere) return keepTask(sides, await cluster.update(id, own.spec), record.origin)
+  if (ours !== theirs && ours !== record.specHash) await setAside(sides, own.spec)
+  await keepTask(sides, shared, record.origin)
+}
+
+/** Writes this machine's version of a task to the cluster, under the same id. Leaves a running task as it is. */
+export async function publishTask(sides: TaskSides, own: Task): Promise<void> {
+  const { cluster } = sides
+  const { id, spec } = own
+  let shared = (await cluster.task(id)) ?? (await cluster.restore(id).catch(nullIf('not-found')))
+  if (shared === null) await cluster.putBack(own)
+  else if (isLive(shared.status)) return
+  else if (specHashOf(shared.spec) !== specHashOf(spec)) shared = await cluster.update(id, spec)
+  await keepTask(sides, shared ?? own, 'alone')
+}
+
+/**
+ * Stores the cluster's version of an idle task on this machine. A failure is only reported, because the cluster works
+ * without this machine's disk.
+ * @param origin is used if the task has no record yet.
+ */
+export async function keepTask(sides: TaskSides, shared: Task, origin: TaskSync['origin']): Promise<void> {
+  const { local, records } = sides
+  const { id, spec, runId } = shared
+  const specHash = specHashOf(spec)
+  try {
+    const record = records.get(id)
+    let own = (await local.task(id)) ?? (await local.restore(id).catch(nullIf('not-found')))
+    if (own !== null && specHashOf(own.spec) !== specHash) own = await local.update(id, spec)
+    if (own === null) await local.putBack(shared)
+    else if (runId !== null && runId !== record?.runId && (runId !== own.runId || shared.status !== own.status))
+      await local.putBack({ ...shared, revision: Math.max(shared.revision, own.revision + 1) })
+    const localRevision = existingTask(id, await local.task(id)).revision
+    records.set(id, {
+      origin: record?.origin ?? origin,
+      specHash,
+      localRevision,
+      clusterRevision: shared.revision,
+      runId,
+    })
+  } catch (error) {
+    sides.onNotice(msg('store.taskNotCopied', { name: spec.name, reason: reasonOf(error) }))
+  }
+}
+
+async function setAside({ local, onNotice }: TaskSides, spec: TaskSpec): Promise<void> {
+  const copy = nextName(
+    spec.name,
+    (await local.tasks()).map((task) => task.spec.name),
+  )
+  await local.create({ ...spec, name: copy })
+  onNotice(msg('store.taskEditedTwice', { name: spec.name, copy }))
+}
+
+/** Storing large texts separately moves their fields, so the hash is taken of the spec as a store would return it. */
+function specHashOf(spec: TaskSpec): string {
+  const texts: string[] = []
+  const light = lightSpec(spec, (text) => String(texts.push(text) - 1))
+  return hashOf(JSON.stringify(wholeSpec(light, (index) => texts[Number(index)] ?? null)))
+}
