@@ -14,7 +14,8 @@ import type { RecordedTask } from '../../record/recorded-task.ts'
 import { readSecretFile, reasonOf } from '../../task-files/sources/named-files.ts'
 import { fit, pad } from '../output/terminal.ts'
 import { firstSignal } from './signals.ts'
-import { taskText, writeTaskFile } from './task-files.ts'
+import { writeTaskFile } from './task-files.ts'
+import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
 
 /** Commands that turn a recorded visit to a site into a task, including its dynamic values. */
 
@@ -116,7 +117,7 @@ async function writeRecorded(recording: unknown, credentials: Credentials | null
   const correlated = await correlateRecording(read, { credentials, play: createPlayer({ insecure }) })
   const recorded = taskOf(correlated, { thinkTime: flags.thinkTime, insecure })
   const users = await writeUsers(recorded.data, flags.output === undefined ? '.' : dirname(flags.output))
-  const task = await taskText(withUsers(recorded.spec, users))
+  const task = taskYaml(withUsers(recorded.spec, users))
   if (flags.output === undefined) process.stdout.write(task)
   else await writeTaskFile(flags.output, task, 'Choose another name, e.g. -o other.yaml')
   printReview(recorded, users, flags.output)

@@ -9,14 +9,12 @@ import { notesByReason } from '../../../shared/imports/notes-by-reason.ts'
 import { quoteForAnyShell } from '../../../shared/shell-command.ts'
 import { didYouMean } from '../../../shared/suggest.ts'
 import { taskFileSchema } from '../../../shared/task/schema/task-file-schema.ts'
-import { defaultTaskSpec } from '../../../shared/task/schema/task-schema.ts'
-import { withoutFirstScenario } from '../../../shared/task/schema/scenario-schema.ts'
-import type { ScenarioSpec, TaskSpec } from '../../../shared/task/task.ts'
 import { dataDirOf } from '../../config/sources.ts'
 import { downloadSource, isUrl, readSource } from '../../task-files/sources/import-source.ts'
 import { importedFrom, withDataPaths, type ImportFlags as FileFlags } from '../../task-files/sources/imported.ts'
 import { languageOf } from '../../config/language.ts'
 import { words } from '../output/words.ts'
+import { taskYaml } from '../../../shared/task-text/task-yaml.ts'
 
 /** `stampede init`: writes a commented task file. Never overwrites a file. */
 export async function init(file: string): Promise<number> {
@@ -84,7 +82,7 @@ export async function importFile(words: readonly [string, string?], flags: Impor
     flags.config ?? source,
     flags.output === undefined ? '.' : dirname(flags.output),
   )
-  const text = await taskText(spec)
+  const text = taskYaml(spec)
   if (flags.output === undefined) process.stdout.write(text)
   else await writeTaskFile(flags.output, text, 'Choose another name, e.g. -o other.yaml')
   printNotes(imported, flags)
@@ -128,63 +126,6 @@ export async function writeTaskFile(file: string, text: string, otherName: strin
       { hint: otherName, cause },
     )
   }
-}
-
-/** A task as YAML, without default values and without environment variables that have no value yet. */
-export async function taskText(spec: TaskSpec): Promise<string> {
-  const { stringify } = await import('yaml')
-  const defaults = defaultTaskSpec(spec.request.url)
-  const env = Object.fromEntries(Object.entries(spec.env ?? {}).filter(([, value]) => value !== ''))
-  const transport = Object.fromEntries(
-    Object.entries(spec.transport).filter(
-      ([key, value]) => value !== defaults.transport[key as keyof TaskSpec['transport']],
-    ),
-  )
-  const whole = withoutFirstScenario({ ...spec, env, transport }) as Partial<TaskSpec>
-  const { schema, name, load, scenarios, ...rest } = whole
-  const parts = Object.entries(scenarios ?? {}).map(([key, { load: own, ...scenario }]) => [
-    key,
-    { load: own, ...sentBy(scenario), ...withoutEmpty(withoutShared(scenario, spec)) },
-  ])
-  return stringify(
-    {
-      schema,
-      name,
-      ...(load === undefined ? {} : { load }),
-      ...sentBy(rest),
-      ...(parts.length === 0 ? {} : { scenarios: Object.fromEntries(parts) as object }),
-      ...withoutEmpty(withoutRequests(rest)),
-    },
-    { lineWidth: 0, aliasDuplicateObjects: false, doubleQuotedMinMultiLineLength: Infinity },
-  )
-}
-
-type Sent = Partial<Pick<TaskSpec, 'request' | 'steps'>>
-
-function sentBy({ request, steps }: Sent): object {
-  if (steps !== undefined) return { steps: steps.map((step) => ({ ...step, request: withoutEmpty(step.request) })) }
-  return request === undefined ? {} : { request: withoutEmpty(request) }
-}
-
-function withoutRequests({ request: _, steps: __, ...others }: Sent): object {
-  return others
-}
-
-/** The fields of a scenario that differ from those of the task. */
-function withoutShared(scenario: Omit<ScenarioSpec, 'load'>, { transport }: TaskSpec): object {
-  const own = Object.entries(scenario.transport ?? {}).filter(
-    ([key, value]) => value !== transport[key as keyof TaskSpec['transport']],
-  )
-  return { ...withoutRequests(scenario), transport: Object.fromEntries(own) as object }
-}
-
-function withoutEmpty(fields: object): object {
-  return Object.fromEntries(
-    Object.entries(fields).filter(
-      ([, value]) =>
-        value !== undefined && (typeof value !== 'object' || value === null || Object.keys(value as object).length > 0),
-    ),
-  )
 }
 
 /**

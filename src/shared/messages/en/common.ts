@@ -56,6 +56,8 @@ export const common = {
   'value.this': 'This',
   'text.sentences': '{first} {second}',
   'text.list': '{first}; {second}',
+  'text.notEditable': 'This change cannot be written without changing other parts of the file.',
+  'text.editDirectly': 'Make the change in the text of the file.',
   'text.placed': '{place}: {problem}',
   'task.isRunning.changed': '"{name}" is running and cannot be changed.',
   'task.isRunning.deleted': '"{name}" is running and cannot be deleted.',

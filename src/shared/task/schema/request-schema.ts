@@ -132,12 +132,11 @@ export function canonicalRequest({
   ...rest
 }: z.output<typeof requestObject>): RequestSpec {
   const content = defined<Omit<RequestSpec, 'method' | 'url' | 'headers'>>(rest)
-  return {
-    method: method ?? (hasBody(content) || protocolOf(url) === 'grpc' ? 'POST' : 'GET'),
-    url,
-    headers: headers ?? {},
-    ...content,
-  }
+  return { method: method ?? defaultMethod({ ...content, url }), url, headers: headers ?? {}, ...content }
+}
+
+export function defaultMethod(request: Omit<RequestSpec, 'method' | 'headers'>): string {
+  return hasBody(request) || protocolOf(request.url) === 'grpc' ? 'POST' : 'GET'
 }
 
 function readMethod(value: unknown, refuse: Refuse): string | undefined {
