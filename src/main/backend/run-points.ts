@@ -16,7 +16,11 @@ export async function readAllPoints(
   const pages: Point[][] = []
   let page = await read({ afterMs: -1, limit: PAGE })
   const isTooLarge = page.length === PAGE && !(await fits(page, run.durationMs / 1000))
-  const shortened = ({ steps, ...point }: Point): Point => ({ ...point, nodes: [], ...(scenarios && { steps }) })
+  const shortened = ({ steps, moreSteps: _, ...point }: Point): Point => ({
+    ...point,
+    nodes: [],
+    ...(scenarios && { steps }),
+  })
   for (; page.length > 0; page = await read({ afterMs: page.at(-1)!.atMs, limit: PAGE }))
     pages.push(isTooLarge ? page.map(shortened) : page)
   return pages.flat()

@@ -20,6 +20,7 @@ import { METRICS, STEP_METRICS, unitOf, type Metric } from './metrics.ts'
 import { findObstacles, otherScenarios } from './obstacles.ts'
 import { partKey, type PartName } from './part-name.ts'
 import { specDifferences } from './spec-differences.ts'
+import { stepRowsOf } from '../results/views/step-rows.ts'
 
 /** A run to compare. `spec` is null if only a result file is available. */
 export interface ComparableRun {
@@ -47,6 +48,7 @@ interface Rules {
 export function compareRuns(runs: readonly ComparableRun[]): Comparison {
   const { whole, scenarios: groups, remarks } = groupsOf(runs.map(({ summary }) => summary))
   const steps = compareSteps([whole, ...groups])
+  const stepResults = runs.map(({ summary }) => stepRowsOf(summary))
   const comparisons = 1 + groups.length
   const scenarios = groups.map(({ name, ...group }) => ({
     name,
@@ -64,6 +66,7 @@ export function compareRuns(runs: readonly ComparableRun[]): Comparison {
     ...compareGroup(whole, comparisons, steps, scenarios),
     ...(scenarios.length === 0 ? {} : { scenarios }),
     ...(steps.length === 0 ? {} : { steps }),
+    ...(stepResults.some((rows) => rows.length > 1) ? { stepResults } : {}),
   }
 }
 

@@ -3,6 +3,7 @@ import type { Summary } from '../results/summary.ts'
 import type { Metric } from './metrics.ts'
 import type { PartName } from './part-name.ts'
 import type { SpecDifference } from './spec-differences.ts'
+import type { StepRow } from '../results/views/step-rows.ts'
 
 export type Change = 'better' | 'worse' | 'within-noise' | 'not-judged'
 
@@ -59,6 +60,8 @@ export interface Comparison {
   scenarios?: ComparedScenario[]
   /** Steps, transactions and a script's request names, also those of scenarios. Missing if there are none. */
   steps?: ComparedStep[]
+  /** For each run, all results of its steps, including those that are not judged. Missing without several steps. */
+  stepResults?: StepRow[][]
   /**
    * If this is set, `within-noise` does not mean that nothing has changed. `all`: no response time could be judged.
    * `some`: a step, a scenario or a figure that may have changed a lot could not be judged.

@@ -1,5 +1,9 @@
+import { stepTableText } from './step-table.ts'
+
 /** Texts of comparisons: in the terminal, on the screens and in reports. */
 export const comparisonText = {
+  ...stepTableText,
+
   'metric.rate': { en: 'Achieved rate', 'zh-CN': '实际速率' },
   'metric.errors': { en: 'Errors', 'zh-CN': '错误率' },
   'metric.mean': { en: 'mean', 'zh-CN': '平均' },

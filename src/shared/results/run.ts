@@ -82,6 +82,8 @@ export interface RunView {
   checks: { expression: string; passed: number; failed: number }[]
   /** In the order of the task; empty for a task without steps. */
   steps: StepResult[]
+  /** How often users have logged in again because of `relogin`. Missing if none has. */
+  relogins?: number
   /** Only for a script. */
   metrics?: MetricResult[]
   /** Only if the task has streamed responses. */

@@ -89,6 +89,7 @@ const point = z.looseObject({
       }),
     )
     .optional(),
+  moreSteps: z.string().optional(),
 })
 const event = z.looseObject({
   atMs: number,

@@ -48,7 +48,7 @@ export interface StreamResult {
  * cluster.
  */
 export const MAX_NODES_PER_POINT = 50
-/** Limit for the steps in one {@link Point}; only the first ones are included. */
+/** Limit for `steps` of a {@link Point}. Later steps are in `moreSteps`. */
 export const MAX_STEPS_PER_POINT = 20
 
 export interface Point {
@@ -111,6 +111,8 @@ export interface Point {
    * steps.
    */
   steps?: StepPoint[] | undefined
+  /** The later steps and those inside scenarios, in the format of `more-steps.ts`. Missing in older results. */
+  moreSteps?: string | undefined
 }
 
 /** Results of one step in one second. Times are measured from the instant at which the step was due. */
@@ -147,6 +149,7 @@ export type ChartPoint = Pick<
   | 'errors'
   | 'problems'
   | 'steps'
+  | 'moreSteps'
 > & { heat: ArrayLike<number> }
 
 /** Something that happened during a run and that charts and reports mark. */
@@ -219,6 +222,8 @@ export interface StepResult {
   transaction?: true
   /** Requests of the step that ended, including failed ones. */
   requests: number
+  /** `requests` per second of the run or scenario, without its warm-up. Missing in older results. */
+  perSecond?: number
   failed: number
   /** Measured from the instant at which the step was due. */
   responseTime: Distribution

@@ -130,6 +130,8 @@ export const results = {
   'live.failing': '{expression} has not been met since {since}; the value is now {value}.',
   'live.pending': 'Running. {n} thresholds are not met yet.',
   'live.pending.one': 'Running. {name} is {value} so far, the threshold is {expression}.',
+  'live.errors': 'Many requests have failed. The error rate is {errors} so far.',
+  'live.errors.recent': 'Many requests are failing. The error rate of the last few seconds is {errors}.',
   'live.running': 'Running. No thresholds are set.',
   'live.bound':
     'The target handles {achieved} of {target}; {waiting} requests are waiting. The generator is fast enough.',

@@ -114,6 +114,8 @@ export const results: Record<keyof typeof english, string> = {
   'live.failing': '自 {since} 起未满足 {expression}，当前为 {value}。',
   'live.pending': '运行中，还有 {n} 项通过标准尚未达到。',
   'live.pending.one': '运行中，{name}目前为 {value}，通过标准为 {expression}。',
+  'live.errors': '大量请求已失败。目前的错误率为 {errors}。',
+  'live.errors.recent': '大量请求正在失败。最近几秒的错误率为 {errors}。',
   'live.running': '运行中，未设置通过标准。',
   'live.bound': '被测服务仅处理了 {achieved}（目标 {target}），{waiting} 个请求等待中；发压端运行正常。',
   'live.generator': '目前结果不可信：{node} 跟不上（{detail}）。',

@@ -8,6 +8,7 @@ import { addSteps, encodedSteps, readSteps, type StepTotal, clearSteps } from '.
 import { MAX_NODES_PER_POINT, MAX_STEPS_PER_POINT, type Point, type StepPoint } from '../summary.ts'
 import { addCounts, addStatuses, noCounts, type Counts } from './tally-total.ts'
 import { answeredIn } from './answers.ts'
+import { writeSteps } from '../more-steps.ts'
 
 /** A closed second: the point for the charts, and the histograms for the results of the last few seconds. */
 export interface MergedSecond extends SavedTimes {
@@ -144,7 +145,7 @@ export class OpenSecond {
       nodes: mostRelevant(this.#nodes),
       ...(this.#steps === 0 && !this.#isScript
         ? {}
-        : { requests: this.#counts.requests, steps: this.#ownSteps.map(stepPointOf) }),
+        : { requests: this.#counts.requests, ...stepsOfPoint(this.#ownSteps) }),
     }
     return { point, ...encoded(this.times) }
   }
@@ -184,7 +185,7 @@ export class OpenSecond {
   #addSteps(steps: Tally['steps'] = [], places: readonly number[] = []): void {
     const shown = steps
       .map((step, i) => ({ step, place: places[i] ?? i }))
-      .filter(({ place }) => place < MAX_STEPS_PER_POINT)
+      .filter(({ step, place }) => place < MAX_STEPS_PER_POINT || step.requests > 0)
     this.#steps = shown.reduce((max, { place }) => Math.max(max, place + 1), this.#steps)
     addSteps(
       this.times.steps,
@@ -225,6 +226,12 @@ function percentilesOf(times: Histogram) {
     p999: shownMs(times, 99.9),
     max: shownMs(times, 'max'),
   }
+}
+
+function stepsOfPoint(totals: readonly StepTotal[]): Pick<Point, 'steps' | 'moreSteps'> {
+  const steps = totals.map(stepPointOf)
+  const later = steps.splice(MAX_STEPS_PER_POINT)
+  return later.length === 0 ? { steps } : { steps, moreSteps: writeSteps(later, MAX_STEPS_PER_POINT) }
 }
 
 function stepPointOf({ requests, failed, response, service }: StepTotal): StepPoint {

@@ -5,6 +5,7 @@ import { mostFrequent, mostRelevant, timesOf, type MergedSecond } from '../count
 import { NO_STEP_POINT } from '../views/step-seconds.ts'
 import { MAX_NODES_PER_POINT, type Point, type StepPoint } from '../summary.ts'
 import { addStatuses } from '../counting/tally-total.ts'
+import { inScenario, writeSteps } from '../more-steps.ts'
 
 const COUNTS = [
   'planned',
@@ -57,8 +58,16 @@ export function mergeSeconds(
     heat: heatOf(response),
     nodes: nodesOf(points),
     steps: parts.map((part) => (part === undefined ? NO_STEP_POINT : rowOf(part.point))),
+    ...stepsOfScenarios(parts),
   }
   return { point, response: response.encode(), service: service.encode(), lag: lag.encode() }
+}
+
+function stepsOfScenarios(parts: readonly (MergedSecond | undefined)[]): Pick<Point, 'moreSteps'> {
+  const moreSteps = parts
+    .map((part, i) => inScenario(writeSteps(part?.point.steps ?? []) + (part?.point.moreSteps ?? ''), i))
+    .join('')
+  return moreSteps === '' ? {} : { moreSteps }
 }
 
 /** The iterations of one scenario as an element of `steps`. */

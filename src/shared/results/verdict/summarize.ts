@@ -5,14 +5,14 @@ import { answersOf } from '../counting/answers.ts'
 import { toBase64 } from '../../base64.ts'
 import type { Run } from '../run.ts'
 import { distributionOf } from '../counting/figures.ts'
-import { significant } from '../../format.ts'
+import { roundedRate, significant } from '../../format.ts'
 import { english, texts, type Text } from '../../messages/message.ts'
 import { arrivalsBetween } from '../../task/load/load.ts'
 import { isSingleRequest } from '../../task/workload/steps.ts'
 import type { TaskSpec } from '../../task/task.ts'
 import { statusTimesOf } from '../counting/status-results.ts'
 import { imbalanceOf } from '../counting/node-total.ts'
-import type { Ledger, Point, RunEvent, Summary } from '../summary.ts'
+import type { Ledger, Point, RunEvent, StepResult, Summary } from '../summary.ts'
 import { smallDelayOf, wereGeneratorsHealthy } from './doubt.ts'
 import type { Evidence, JudgedThreshold } from './evidence.ts'
 import type { MeasuredRun } from '../counting/measured-run.ts'
@@ -22,6 +22,7 @@ import { liveVerdict, verdictOf, type LiveVerdict } from './verdict.ts'
 import { decideEnding, type Judged } from './decide-ending.ts'
 import { requestMetricsOf } from '../counting/request-metrics.ts'
 import { namedInThresholds } from '../counting/found-names.ts'
+import { withLiveErrors } from './live-errors.ts'
 
 /** Tolerance for comparing instants: larger than rounding errors, far smaller than the time between two arrivals. */
 const TOLERANCE_MS = 1e-6
@@ -108,7 +109,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
             serviceTime: distributionOf(aggregate.time('service')),
           },
         ]
-      : aggregate.steps(),
+      : stepsOf(aggregate),
     nodes: nodesOf(aggregate, meta),
     health: { ok: wereGeneratorsHealthy(evidence), problems: [...evidence.health] },
     events: [...meta.events],
@@ -133,6 +134,13 @@ function describeRun(aggregate: MeasuredRun, { run, lane }: SummaryMeta): Summar
   }
 }
 
+function stepsOf(aggregate: MeasuredRun): StepResult[] {
+  const seconds = (aggregate.atMs - aggregate.load.warmupMs) / 1000
+  return aggregate
+    .steps()
+    .map((step) => ({ ...step, perSecond: seconds > 0 ? roundedRate(step.requests / seconds) : 0 }))
+}
+
 function phasesOf(aggregate: MeasuredRun): Summary['phases'] {
   return {
     dns: distributionOf(aggregate.time('dns')),
@@ -147,7 +155,8 @@ function phasesOf(aggregate: MeasuredRun): Summary['phases'] {
  * @param queued iterations waiting for a connection in the last closed second.
  */
 export function judgeLive(aggregate: MeasuredRun, meta: LiveMeta, queued: number): LiveVerdict {
-  return liveVerdict({ ...evidenceOf(aggregate, meta, null), queued })
+  const evidence = { ...evidenceOf(aggregate, meta, null), queued }
+  return withLiveErrors(liveVerdict(evidence), aggregate, evidence)
 }
 
 /** The figures that the view of an active run shows. */
@@ -165,7 +174,9 @@ export function resultsSoFar(
   | 'steps'
   | 'metrics'
   | 'stream'
+  | 'relogins'
 > {
+  const { relogins } = aggregate.sent()
   return {
     thresholds: aggregate.thresholds(),
     totals: aggregate.totals(),
@@ -174,7 +185,8 @@ export function resultsSoFar(
     statusCodes: aggregate.statusCodes(),
     ...statusTimesOf(aggregate.measured().total),
     checks: aggregate.checks(),
-    steps: aggregate.steps(),
+    steps: stepsOf(aggregate),
+    ...(relogins === undefined ? {} : { relogins }),
     ...metricsOf(aggregate),
     ...streamOf(aggregate),
   }

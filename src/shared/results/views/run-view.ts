@@ -11,6 +11,7 @@ import type { Run, RunTotals, RunView, ScenarioView } from '../run.ts'
 import type { RunEvent, ScenarioSummary, Summary, SummaryWithoutPoints } from '../summary.ts'
 import { OUTCOME_MARKS } from '../ending.ts'
 import { endingOf } from '../verdict/outcome.ts'
+import { stepsWithRates } from './step-rows.ts'
 
 /**
  * Views of runs that have not started yet or have ended. They are built only from stored data, so an ended run looks
@@ -118,7 +119,8 @@ function resultsOf(spec: TaskSpec, summary: SummaryWithoutPoints | ScenarioSumma
     statusCodes: summary.statusCodes,
     ...(summary.responseTimeByStatus === undefined ? {} : { responseTimeByStatus: summary.responseTimeByStatus }),
     checks: summary.checks,
-    steps: isSingleRequest(spec) ? [] : summary.steps,
+    steps: isSingleRequest(spec) ? [] : stepsWithRates(summary),
+    ...(summary.requests.relogins === undefined ? {} : { relogins: summary.requests.relogins }),
     ...(summary.metrics === undefined ? {} : { metrics: summary.metrics }),
     ...(summary.stream === undefined ? {} : { stream: summary.stream }),
   }

@@ -1,0 +1,89 @@
+import { roundedRate } from '../../format.ts'
+import { rateUnitOf, requestRateOf } from '../counting/iterations.ts'
+import type { StepPlace } from '../more-steps.ts'
+import type { RunView } from '../run.ts'
+import type { Distribution, ScenarioSummary, StepResult, SummaryWithoutPoints } from '../summary.ts'
+import { mixedStatuses, type StatusShare } from './status-shares.ts'
+
+/** The results of a step or a transaction. A scenario that is a single request has a row without `step`. */
+export interface StepRow {
+  scenario?: string
+  step?: string
+  transaction?: true
+  place: StepPlace
+  count: number
+  /** Per second. Like `failed`, it is null if an older version has not reported it. */
+  rate: number | null
+  failed: number | null
+  /** The share of failures, 0–1. */
+  errors: number | null
+  times: Distribution
+  /** Empty unless the responses had several statuses. */
+  statuses: StatusShare[]
+}
+
+interface Scenario {
+  name: string
+  /** Null for a single request. */
+  steps: readonly StepResult[] | null
+  rate: number
+}
+
+/** The steps and transactions of all scenarios. Empty if the run has nothing but single requests. */
+export function stepRowsOf(summary: SummaryWithoutPoints): StepRow[] {
+  if (rateUnitOf(summary) === 'req/s') return []
+  if (summary.scenarios === undefined) return rowsOf(stepsWithRates(summary))
+  const scenarios = summary.scenarios.map((one) => ({
+    name: one.name,
+    steps: rateUnitOf(one) === 'req/s' ? null : stepsWithRates(one),
+    rate: one.rate.achieved,
+  }))
+  return rowsOfScenarios(scenarios, summary.steps)
+}
+
+/** Like {@link stepRowsOf}, for the screen of a run. */
+export function stepRowsOfView(view: Pick<RunView, 'steps' | 'scenarios'>): StepRow[] {
+  if (view.scenarios === undefined) return rowsOf(view.steps)
+  const scenarios = view.scenarios.map(({ name, steps, totals }) => ({
+    name,
+    steps: steps.length === 0 && totals.requestRate === undefined ? null : steps,
+    rate: totals.achievedRate,
+  }))
+  return scenarios.every(({ steps }) => steps === null) ? [] : rowsOfScenarios(scenarios, view.steps)
+}
+
+/** Older results have no rates of steps. There, each step gets its share of the rate of all requests. */
+export function stepsWithRates(summary: SummaryWithoutPoints | ScenarioSummary): StepResult[] {
+  const { steps, requests } = summary
+  if (requests.sent === 0) return steps
+  const perRequest = requestRateOf(summary) / requests.sent
+  return steps.map((step) => ({ ...step, perSecond: step.perSecond ?? roundedRate(step.requests * perRequest) }))
+}
+
+/** @param totals the results of each scenario as a whole. */
+function rowsOfScenarios(scenarios: readonly Scenario[], totals: readonly StepResult[]): StepRow[] {
+  return scenarios.flatMap(({ name, steps, rate }, scenario): StepRow[] => {
+    if (steps !== null)
+      return rowsOf(steps).map((row) => ({ ...row, scenario: name, place: { scenario, ...row.place } }))
+    const total = totals[scenario]
+    return total === undefined ? [] : [{ scenario: name, place: { scenario }, ...figuresOf(total), rate }]
+  })
+}
+
+/** Transactions are moved to the end, because a script lists its groups among its requests. */
+function rowsOf(steps: readonly StepResult[]): StepRow[] {
+  return steps
+    .map((result, step): StepRow => ({
+      step: result.name,
+      ...(result.transaction && { transaction: true }),
+      place: { step },
+      ...figuresOf(result),
+    }))
+    .sort((a, b) => Number(a.transaction ?? false) - Number(b.transaction ?? false))
+}
+
+function figuresOf(result: Omit<StepResult, 'failed'> & { failed?: number }): Omit<StepRow, 'place'> {
+  const { requests: count, failed = null, perSecond: rate = null, responseTime: times } = result
+  const errors = failed === null || count === 0 ? null : failed / count
+  return { count, rate, failed, errors, times, statuses: mixedStatuses(result) }
+}
