@@ -6,9 +6,11 @@ import type { Draft } from './draft.ts'
 /** Shows the header or query parameter that the task's authentication adds to the request. */
 const props = defineProps<{ draft: Draft; place: 'header' | 'query' }>()
 const { t } = useText()
+const ofStep = computed(() => (props.draft.workload.stepwise ? props.draft.step.auth : null))
 /** The name of the header or parameter. Null if nothing is added at this place. */
 const name = computed(() => {
-  const { auth, request } = props.draft
+  const { request } = props.draft
+  const auth = ofStep.value ?? props.draft.auth
   if (auth.type === 'none') return null
   if (auth.type === 'api-key') return auth.in === props.place ? auth.name : null
   // The request's own Authorization header takes precedence.
@@ -16,7 +18,7 @@ const name = computed(() => {
   return props.place === 'header' && !hasOwn ? 'Authorization' : null
 })
 const type = computed(() => {
-  const { auth } = props.draft
+  const auth = ofStep.value ?? props.draft.auth
   return auth.type === 'none' ? '' : t(`auth.short.${auth.type}`)
 })
 </script>
@@ -24,8 +26,10 @@ const type = computed(() => {
 <template>
   <p v-if="name !== null" data-testid="inherited">
     <span class="mono truncate">{{ name }}</span>
-    <span class="dim">{{ type }} · {{ t('editor.inherited') }}</span>
-    <button type="button" class="link" @click="draft.page = 'auth'">{{ t('editor.auth') }}</button>
+    <span class="dim">{{ type }} · {{ t(ofStep ? 'stepOptions.authSource' : 'editor.inherited') }}</span>
+    <button type="button" class="link" @click="ofStep ? (draft.tab = 'step') : (draft.page = 'auth')">
+      {{ t('editor.auth') }}
+    </button>
   </p>
 </template>
 

@@ -14,6 +14,8 @@ import GrpcTab from './request/GrpcTab.vue'
 import InheritedAuth from './InheritedAuth.vue'
 import MessageTab from './request/MessageTab.vue'
 import ResponseTab from './request/ResponseTab.vue'
+import SocketStep from './request/SocketStep.vue'
+import StepOptions from './steps/StepOptions.vue'
 
 /** The parts of the selected request as tabs, depending on the protocol. Each tab has a short note on its content. */
 const props = defineProps<{ draft: Draft }>()
@@ -106,9 +108,17 @@ function countOf(entries: readonly unknown[]): string {
       <template #answer><ResponseTab :request="draft.request" /></template>
       <template #step>
         <StepTab v-if="draft.workload.stepwise" :form="draft.workload" :index="draft.selected" />
+        <StepOptions :step="draft.step" :index="draft.selected" />
       </template>
       <template #message>
-        <MessageTab :request="draft.request" :protocol="draft.protocol === 'tcp' ? 'tcp' : 'websocket'" />
+        <SocketStep
+          v-if="
+            draft.protocol === 'websocket' &&
+            (draft.workload.stepwise || draft.request.socketio.isOn || draft.request.close)
+          "
+          :request="draft.request"
+        />
+        <MessageTab v-else :request="draft.request" :protocol="draft.protocol === 'tcp' ? 'tcp' : 'websocket'" />
       </template>
       <template #call><GrpcTab :request="draft.request" /></template>
     </TabbedPane>

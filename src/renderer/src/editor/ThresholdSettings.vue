@@ -2,6 +2,7 @@
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import ThresholdsCard from './checks/ThresholdsCard.vue'
+import { EVERYTHING, scopesOf } from './checks/threshold-choices.ts'
 
 /** The thresholds of the task. With scenarios, one card for the selected scenario and one for the whole run. */
 defineProps<{ draft: Draft }>()
@@ -12,7 +13,7 @@ const { t } = useText()
   <ThresholdsCard
     v-model:abort-on-fail="draft.workload.abortOnFail"
     :thresholds="draft.workload.thresholds"
-    :steps="draft.workload.stepwise ? draft.workload.steps.map(({ name }) => name) : []"
+    :scopes="draft.form.script ? null : scopesOf(draft.workload)"
     :title="t('editor.thresholds')"
     :sub="draft.scenario?.name ?? t('editor.thresholdsSub')"
     path="thresholds"
@@ -21,7 +22,11 @@ const { t } = useText()
     v-if="draft.scenario"
     v-model:abort-on-fail="draft.form.abortOnFail"
     :thresholds="draft.form.thresholds"
-    :steps="draft.form.scenarios.map(({ name }) => name)"
+    :scopes="
+      draft.form.script
+        ? null
+        : [EVERYTHING, ...draft.form.scenarios.map(({ name }) => ({ kind: 'scenario' as const, name }))]
+    "
     :title="t('scenarios.thresholds')"
     :sub="t('scenarios.thresholdsSub')"
     path="task.thresholds"

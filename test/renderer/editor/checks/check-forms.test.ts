@@ -1,12 +1,6 @@
 import { expect, test } from 'vitest'
 import { checkRow, checkText, newCheck } from '../../../../src/renderer/src/editor/checks/check-form.ts'
-import {
-  metricsFor,
-  newThreshold,
-  statusThresholdsFor,
-  thresholdRow,
-  thresholdText,
-} from '../../../../src/renderer/src/editor/checks/threshold-form.ts'
+import { newThreshold, thresholdRow, thresholdText } from '../../../../src/renderer/src/editor/checks/threshold-form.ts'
 
 test('keeps checks unchanged in their fields', () => {
   for (const text of [
@@ -48,27 +42,12 @@ test('keeps thresholds unchanged in their fields', () => {
     'firstByte.p95<100ms',
     'login: requests>=50/s',
     'login: p95<300ms',
+    'requests{status:5xx}<1%',
+    'login: p95{status:2xx}<200ms',
     '"Log in: step 1": errors<1%',
   ]) {
     expect(thresholdText(thresholdRow(text))).toBe(text)
   }
   expect(thresholdText(newThreshold('rate'))).toBe('rate>=95%')
   expect(thresholdText(newThreshold('requests'))).toBe('requests>=50/s')
-})
-
-test('offers thresholds for the response time and the errors of each step', () => {
-  const ofSteps = metricsFor(['login', 'Pay now']).slice(metricsFor([]).length)
-  expect(ofSteps.map((metric) => thresholdText(newThreshold(metric)))).toEqual([
-    'login: p95<200ms',
-    'login: errors<1%',
-    '"Pay now": p95<200ms',
-    '"Pay now": errors<1%',
-  ])
-})
-
-test('offers thresholds by status, and keeps the status in a field of its own', () => {
-  const rows = statusThresholdsFor(['login'])
-  const texts = rows.map(thresholdText)
-  expect(texts).toEqual(['p95{status:2xx}<200ms', 'requests{status:5xx}<1%', 'login: p95{status:2xx}<200ms'])
-  expect(texts.map(thresholdRow)).toEqual(rows)
 })

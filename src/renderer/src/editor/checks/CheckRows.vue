@@ -17,6 +17,10 @@ import {
   type CheckRow,
   type CheckSubject,
 } from './check-form.ts'
+import { isSelector } from './selector-form.ts'
+import { QUERY_EXAMPLES } from './selector-syntax.ts'
+import SelectorDetail from './SelectorDetail.vue'
+import SelectorProblem from './SelectorProblem.vue'
 
 /** Conditions that a response must meet, one per row. `path`: the place of the list in the task. */
 const props = defineProps<{ rows: CheckRow[]; path: string; protocol: Protocol }>()
@@ -25,7 +29,7 @@ const { t } = useText()
 const subjects = computed(() => CHECK_SUBJECTS.map((value) => ({ value, label: t(`check.${value}`) })))
 const operatorsOf = (subject: CheckSubject): { value: string; label: string }[] =>
   CHECK_OPERATORS[subject].map((value) => ({ value, label: t(`operator.${value}` as TextKey) }))
-const isCode = ({ subject }: CheckRow): boolean => ['body', 'json', 'header', 'text'].includes(subject)
+const isCode = ({ subject }: CheckRow): boolean => ['body', 'json', 'css', 'xpath', 'header', 'text'].includes(subject)
 
 /** The subjects offered for a new check: only the parts of a response that exist in this protocol. */
 const offers = computed(() =>
@@ -65,6 +69,16 @@ const offers = computed(() =>
         :label="t(row.subject === 'json' ? 'check.path' : 'editor.header')"
         :placeholder="row.subject === 'json' ? '$.items[0].sku' : t('editor.header')"
       />
+      <TextField
+        v-else-if="isSelector(row.subject)"
+        v-model="row.name"
+        hide-label
+        mono
+        bare
+        :path="`${path}[${i}]`"
+        :label="t(`check.${row.subject}`)"
+        :placeholder="QUERY_EXAMPLES[row.subject]"
+      />
       <ChoiceSelect
         v-if="row.subject !== 'text'"
         v-model="row.operator"
@@ -84,6 +98,16 @@ const offers = computed(() =>
         :placeholder="t('editor.value')"
       />
       <IconButton class="remove" icon="close" :label="t('editor.remove')" @click="rows.splice(i, 1)" />
+      <SelectorDetail
+        v-if="isSelector(row.subject)"
+        class="detail"
+        :model-value="row.detail ?? ''"
+        :language="row.subject"
+        :query="row.name"
+        :path="`${path}[${i}]`"
+        @update:model-value="row.detail = $event"
+      />
+      <SelectorProblem v-if="row.subject === 'json'" class="problem" language="json" :query="row.name" />
       <FieldProblem class="problem" :path="`${path}[${i}]`" />
     </div>
     <ActionMenu opener="text" :label="t('editor.addCheck')" :items="() => offers" />
@@ -104,7 +128,7 @@ const offers = computed(() =>
   gap: 8px;
   align-items: start;
 }
-.check:is(.header, .json) {
+.check:is(.header, .json, .css, .xpath) {
   grid-template-columns: 120px minmax(0, 1fr) 110px minmax(0, 1fr) 28px;
 }
 .text .value {
@@ -115,17 +139,20 @@ const offers = computed(() =>
   grid-row: 1;
   margin-top: 1px;
 }
+.detail {
+  grid-column: 1 / -2;
+}
 .problem {
   grid-column: 1 / -1;
   margin: -2px 0 0;
 }
 /* In a narrow card, the operator and the value move to a second line. */
 @container (max-width: 560px) {
-  .check:is(.header, .json) {
+  .check:is(.header, .json, .css, .xpath) {
     grid-template-columns: 120px minmax(0, 1fr) 28px;
     padding-bottom: 4px;
   }
-  .check:is(.header, .json) .operator {
+  .check:is(.header, .json, .css, .xpath) .operator {
     grid-row: 2;
   }
 }

@@ -1,52 +1,43 @@
 <script setup lang="ts">
-import { computed, onMounted, useTemplateRef } from 'vue'
+import { computed, nextTick, onMounted, ref, useTemplateRef } from 'vue'
 import { useRoute } from 'vue-router'
-import ActionMenu from '../../components/ActionMenu.vue'
 import CardBox from '../../components/CardBox.vue'
 import IconButton from '../../components/IconButton.vue'
 import SwitchField from '../../components/SwitchField.vue'
 import type { TextKey } from '../../locales/index.ts'
 import { useText } from '../../locales/use-text.ts'
 import { useFieldProblems } from '../fields/field-problems.ts'
-import {
-  metricsFor,
-  newThreshold,
-  splitMetric,
-  statusThresholdsFor,
-  thresholdUnit,
-  type ThresholdRow,
-} from './threshold-form.ts'
+import { newThreshold, splitMetric, thresholdUnit, type ThresholdRow } from './threshold-form.ts'
+import type { Scope } from './threshold-choices.ts'
+import ThresholdFields from './ThresholdFields.vue'
 
 /**
  * Conditions that the run must meet to pass. Each is a single field, such as `p99 latency below 200 ms`.
- * `steps`: the names of the steps or scenarios that can have their own thresholds.
+ * `scopes`: what can have thresholds of its own; null for a script.
  * `path`: the path of this list in the task.
  */
-const props = defineProps<{ thresholds: ThresholdRow[]; steps: string[]; title: string; sub: string; path: string }>()
+const props = defineProps<{
+  thresholds: ThresholdRow[]
+  scopes: Scope[] | null
+  title: string
+  sub: string
+  path: string
+}>()
 const abortOnFail = defineModel<boolean>('abortOnFail', { required: true })
 const { problemAt, touch } = useFieldProblems()
 const { t, messageText } = useText()
 const route = useRoute()
 const card = useTemplateRef<{ $el: HTMLElement }>('card')
-const offers = computed(() => [
-  ...metricsFor(props.steps).map((metric) => ({
-    label: metricLabel(metric),
-    run: () => props.thresholds.push(newThreshold(metric)),
-  })),
-  ...statusThresholdsFor(props.steps).map((row) => ({
-    label: t('metric.byStatus', { metric: metricLabel(row.metric) }),
-    run: () => props.thresholds.push({ ...row }),
-  })),
-])
+/** The threshold whose fields are shown. */
+const opened = ref<ThresholdRow>()
 const rows = computed(() =>
   props.thresholds.map((row, i) => {
     const path = `${props.path}[${String(i)}]`
     const problem = problemAt(path)
-    // The field of the status leaves no room for the long name of a percentile.
-    const isShort = row.status !== undefined && /p[\d.]+$/.test(row.metric)
+    const status = row.status === undefined ? '' : ` (HTTP ${row.status})`
     return {
       path,
-      label: t(`bound.${row.operator}`, { metric: isShort ? row.metric : metricLabel(row.metric) }),
+      label: t(`bound.${row.operator}`, { metric: metricLabel(row.metric) + status }),
       unit: `${thresholdUnit(row)}${row.metric === 'rate' ? ` ${t('metric.ofTarget')}` : ''}`,
       problem: problem === undefined ? '' : messageText(problem),
     }
@@ -54,8 +45,15 @@ const rows = computed(() =>
 )
 onMounted(() => {
   if (route.query.focus === 'thresholds' && props.path === 'thresholds')
-    card.value?.$el.querySelector('button')?.focus()
+    card.value?.$el.querySelector<HTMLElement>('.add')?.focus()
 })
+
+async function add(): Promise<void> {
+  opened.value = newThreshold('p95')
+  props.thresholds.push(opened.value)
+  await nextTick()
+  card.value?.$el.querySelector<HTMLElement>('.fields :is(button, input)')?.focus()
+}
 
 /** Returns a label such as `p99 response time` or `login: errors`. An unknown metric is shown as written. */
 function metricLabel(written: string): string {
@@ -78,24 +76,8 @@ function labelOf(metric: string): string {
     <div class="rows">
       <div v-for="({ path, label, unit, problem }, i) in rows" :key="path">
         <div class="line">
-          <label
-            v-if="thresholds[i]!.status !== undefined"
-            class="text-box status"
-            :class="{ wrong: problem }"
-            :title="t('metric.statusHint')"
-          >
-            <em>HTTP</em>
-            <input
-              v-model="thresholds[i]!.status"
-              type="text"
-              maxlength="3"
-              :aria-label="t('metric.statusHint')"
-              :aria-invalid="problem !== ''"
-              @blur="touch(path)"
-            />
-          </label>
           <label class="text-box" :class="{ wrong: problem }">
-            <span class="truncate">{{ label }}</span>
+            <span>{{ label }}</span>
             <input
               v-model="thresholds[i]!.value"
               type="text"
@@ -106,11 +88,24 @@ function labelOf(metric: string): string {
             />
             <em>{{ unit }}</em>
           </label>
+          <IconButton
+            icon="chevron"
+            :label="t('threshold.edit')"
+            :aria-expanded="opened === thresholds[i]"
+            @click="opened = opened === thresholds[i] ? undefined : thresholds[i]"
+          />
           <IconButton icon="close" :label="t('editor.remove')" @click="thresholds.splice(i, 1)" />
         </div>
         <p v-if="problem" class="bad" role="alert">{{ problem }}</p>
+        <ThresholdFields
+          v-if="opened && opened === thresholds[i]"
+          class="fields"
+          :row="opened"
+          :scopes="scopes"
+          :path="path"
+        />
       </div>
-      <ActionMenu opener="text" :label="t('editor.addThreshold')" :items="() => offers" />
+      <button type="button" class="link add" @click="add">{{ t('editor.addThreshold') }}</button>
       <SwitchField v-if="thresholds.length > 0" v-model="abortOnFail" :label="t('editor.abortOnFail')" />
     </div>
   </CardBox>
@@ -134,13 +129,22 @@ function labelOf(metric: string): string {
   flex: 1;
   align-items: center;
   gap: 5px;
+  height: auto;
+  min-height: 30px;
 }
-.text-box.status {
-  flex: none;
-  width: auto;
+.fields {
+  margin: 10px 0 6px;
+  padding-left: 12px;
+  border-left: 2px solid var(--border);
+}
+.add {
+  align-self: flex-start;
+  font-weight: 550;
 }
 .text-box span {
   flex: 1;
+  padding: 4px 0;
+  overflow-wrap: anywhere;
 }
 input {
   min-width: 4ch;

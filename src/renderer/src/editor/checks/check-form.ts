@@ -1,24 +1,39 @@
-import { parseCheck, type Check } from '../../../../shared/task/expressions/check.ts'
+import { parseCheck, type Check, type ValueComparison } from '../../../../shared/task/expressions/check.ts'
 import { GRPC_STATUSES } from '../../../../shared/task/protocol.ts'
 import { formatJsonPath } from '../../../../shared/task/expressions/json-path.ts'
-import { isJsonTest } from '../../../../shared/task/expressions/json-test.ts'
+import { formatJsonTest, isJsonTest } from '../../../../shared/task/expressions/json-test.ts'
 import { formatBytes, formatTime } from '../../../../shared/quantity.ts'
 import { hasVariables } from '../../../../shared/task/expressions/template-text.ts'
+import { selectorDetail, selectorText } from './selector-form.ts'
 
-/** A check as form fields. `name` is the header or JSON path. The subject `text` is an expression typed by hand. */
+/** A check as form fields. `name` is the header, path or selector. The subject `text` is an expression typed by hand. */
 export interface CheckRow {
   subject: CheckSubject
   name: string
   operator: string
   value: string
+  /** The attribute or namespaces of a selector. */
+  detail?: string
 }
 
-export type CheckSubject = 'status' | 'duration' | 'body' | 'json' | 'header' | 'size' | 'grpc-status' | 'text'
+export type CheckSubject =
+  | 'status'
+  | 'duration'
+  | 'body'
+  | 'json'
+  | 'css'
+  | 'xpath'
+  | 'header'
+  | 'size'
+  | 'grpc-status'
+  | 'text'
 
 export const CHECK_SUBJECTS: readonly CheckSubject[] = [
   'status',
   'duration',
   'json',
+  'css',
+  'xpath',
   'body',
   'header',
   'size',
@@ -28,26 +43,29 @@ export const CHECK_SUBJECTS: readonly CheckSubject[] = [
 
 const COMPARISONS = ['<', '<=', '>', '>=', '==', '!=']
 const TEXTS = ['contains', 'not contains', '==', '!=', 'matches', 'not matches']
+const VALUES = [
+  '==',
+  '!=',
+  '<',
+  '<=',
+  '>',
+  '>=',
+  'contains',
+  'not contains',
+  'matches',
+  'not matches',
+  'exists',
+  'not exists',
+]
 
 /** The comparisons of each subject, the most common first. */
 export const CHECK_OPERATORS: Record<CheckSubject, readonly string[]> = {
   status: ['in', ...COMPARISONS],
   duration: COMPARISONS,
   body: TEXTS,
-  json: [
-    '==',
-    '!=',
-    '<',
-    '<=',
-    '>',
-    '>=',
-    'contains',
-    'not contains',
-    'matches',
-    'not matches',
-    'exists',
-    'not exists',
-  ],
+  json: [...VALUES, 'is', 'is not', 'length', 'includes', 'not includes'],
+  css: VALUES,
+  xpath: VALUES,
   header: [...TEXTS, 'exists', 'not exists'],
   size: COMPARISONS,
   'grpc-status': ['==', '!=', 'in'],
@@ -59,6 +77,8 @@ const FIRST_VALUES: Record<CheckSubject, string> = {
   duration: '500ms',
   body: '',
   json: 'true',
+  css: '',
+  xpath: '',
   header: '',
   size: '10kb',
   'grpc-status': 'OK',
@@ -81,8 +101,6 @@ export function checkRow(expression: string): CheckRow {
   // A text with a line break stays an escaped expression, because a single-line field would drop the break.
   return parsed.ok &&
     !hasVariables(expression) &&
-    parsed.check.subject !== 'markup' &&
-    !isJsonTest(parsed.check) &&
     !('text' in parsed.check && /[\u0000-\u001f]/.test(parsed.check.text))
     ? rowOf(parsed.check)
     : { subject: 'text', name: '', operator: '', value: expression }
@@ -99,7 +117,7 @@ export function takesValue({ operator }: CheckRow): boolean {
 }
 
 /** Returns the expression of a row. If the row is incomplete, the parser rejects the expression with a reason. */
-export function checkText({ subject, name, operator, value }: CheckRow): string {
+export function checkText({ subject, name, operator, value, detail = '' }: CheckRow): string {
   switch (subject) {
     case 'text':
       return value
@@ -113,13 +131,36 @@ export function checkText({ subject, name, operator, value }: CheckRow): string 
     case 'body':
       return `body ${operator} ${JSON.stringify(value)}`
     case 'json':
-      return `${name} ${operator}${operator.endsWith('exists') ? '' : ` ${/(contains|matches)$/.test(operator) ? JSON.stringify(value) : value}`}`
+      return `${name} ${comparisonText(operator, value)}`
+    case 'css':
+    case 'xpath':
+      return `${selectorText(subject, name, detail)} ${comparisonText(operator, value)}`
     case 'header':
       return `header ${name} ${operator}${operator.endsWith('exists') ? '' : ` ${JSON.stringify(value)}`}`
   }
 }
 
-function rowOf(check: Exclude<Check, { subject: 'markup' }>): CheckRow {
+function comparisonText(operator: string, value: string): string {
+  if (operator.endsWith('exists')) return operator
+  if (operator === 'length' && /^\s*\d/.test(value)) return `length == ${value}`
+  return `${operator} ${/(contains|matches)$/.test(operator) ? JSON.stringify(value) : value}`
+}
+
+function comparedValue(check: ValueComparison): string {
+  return 'text' in check ? check.text : 'value' in check ? (check.digits ?? JSON.stringify(check.value)) : ''
+}
+
+function rowOf(check: Check): CheckRow {
+  if (check.subject === 'markup') {
+    const { selector, operator } = check
+    return {
+      subject: selector.language,
+      name: selector.query,
+      detail: selectorDetail(selector),
+      operator,
+      value: comparedValue(check),
+    }
+  }
   const row = { subject: check.subject, name: '', operator: check.operator as string }
   switch (check.subject) {
     case 'status':
@@ -142,7 +183,7 @@ function rowOf(check: Exclude<Check, { subject: 'markup' }>): CheckRow {
       return {
         ...row,
         name: formatJsonPath(check.path),
-        value: 'text' in check ? check.text : 'value' in check ? (check.digits ?? JSON.stringify(check.value)) : '',
+        value: isJsonTest(check) ? formatJsonTest(check).slice(check.operator.length + 1) : comparedValue(check),
       }
     case 'body':
       return { ...row, value: check.text }

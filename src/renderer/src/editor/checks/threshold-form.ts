@@ -12,24 +12,6 @@ export interface ThresholdRow {
   status?: string
 }
 
-/** The whole-run metrics that the menu offers. Others, such as `p99.99` and `min`, are shown as written. */
-const METRICS = [
-  'p50',
-  'p90',
-  'p95',
-  'p99',
-  'p99.9',
-  'max',
-  'mean',
-  'service.p99',
-  'lag.p99',
-  'errors',
-  'rate',
-  'checks',
-  'requests',
-  'iterations',
-] as const
-
 const SHARES = new Set(['errors', 'rate', 'checks'])
 const COUNTS = new Set(['requests', 'iterations', 'dropped', 'count', 'value'])
 const FIRST: Record<string, Pick<ThresholdRow, 'operator' | 'value'>> = {
@@ -37,22 +19,8 @@ const FIRST: Record<string, Pick<ThresholdRow, 'operator' | 'value'>> = {
   rate: { operator: '>=', value: '95' },
   checks: { operator: '>', value: '99' },
   requests: { operator: '>=', value: '50/s' },
+  dropped: { operator: '<', value: '1' },
   iterations: { operator: '>=', value: '50/s' },
-}
-
-/** The metrics in the menu: those of the whole run, then two for each step. */
-export function metricsFor(steps: readonly string[]): string[] {
-  return [...METRICS, ...steps.flatMap((step) => ['p95', 'errors'].map((name) => `${formatStepName(step)}: ${name}`))]
-}
-
-/** The thresholds by status in the menu: two for the whole run, then one for each step. */
-export function statusThresholdsFor(steps: readonly string[]): ThresholdRow[] {
-  const ofTime = (metric: string): ThresholdRow => ({ ...newThreshold(metric), status: '2xx' })
-  return [
-    ofTime('p95'),
-    { metric: 'requests', status: '5xx', operator: '<', value: '1%' },
-    ...steps.map((step) => ofTime(`${formatStepName(step)}: p95`)),
-  ]
 }
 
 /** Splits `login: errors` into the step with its colon, and the name of the metric. */
@@ -69,7 +37,10 @@ export function renameInThresholds(rows: readonly ThresholdRow[], from: string, 
 }
 
 export function newThreshold(metric: string): ThresholdRow {
-  return { metric, ...(FIRST[splitMetric(metric).name] ?? { operator: '<', value: '200' }) }
+  const { step, name } = splitMetric(metric)
+  if (name === 'rate' && step !== '') return { metric, operator: '>', value: '0.95' }
+  if (/^(count|value|stream\.(chunks|tokens))/.test(name)) return { metric, operator: '>', value: '10' }
+  return { metric, ...(FIRST[name] ?? { operator: '<', value: '200' }) }
 }
 
 /** Returns the unit to show: `%` for shares, `ms` for times typed without a unit, none for counts. */

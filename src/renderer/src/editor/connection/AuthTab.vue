@@ -9,10 +9,16 @@ import SecretField from '../fields/SecretField.vue'
 import TextField from '../fields/TextField.vue'
 import { AUTH_CHOICES, type AuthForm } from './auth-form.ts'
 
-/** Authentication. Secrets can be entered, but are never shown again. */
-defineProps<{ auth: AuthForm }>()
+/** Authentication. Secrets can be entered, but are never shown again. `step`: the index of the step that it belongs to. */
+const props = defineProps<{ auth: AuthForm; step?: number }>()
+const path = computed(() => (props.step === undefined ? 'auth' : `steps[${String(props.step)}].auth`))
 const { t } = useText()
-const types = computed(() => AUTH_CHOICES.map((value) => ({ value, label: t(`auth.${value}`) })))
+const types = computed(() =>
+  AUTH_CHOICES.filter((type) => type !== 'oauth2' || props.step === undefined).map((value) => ({
+    value,
+    label: t(`auth.${value}`),
+  })),
+)
 const places = computed(() => (['header', 'query'] as const).map((value) => ({ value, label: t(`auth.in.${value}`) })))
 const credentials = computed(() =>
   (['header', 'body'] as const).map((value) => ({ value, label: t(`auth.credentials.${value}`) })),
@@ -27,19 +33,24 @@ const credentials = computed(() =>
         :options="types"
         :label="t('auth.type')"
         data-testid="auth-type"
-        data-path="auth"
+        :data-path="path"
       />
     </LabelledControl>
-    <FieldProblem path="auth.type" />
+    <FieldProblem :path="`${path}.type`" />
     <div v-if="auth.type === 'basic'" class="pair">
-      <TextField v-model="auth.username" mono variables path="auth.username" :label="t('auth.username')" />
-      <SecretField v-model="auth.password" path="auth.password" :label="t('auth.password')" />
+      <TextField v-model="auth.username" mono variables :path="`${path}.username`" :label="t('auth.username')" />
+      <SecretField v-model="auth.password" :path="`${path}.password`" :label="t('auth.password')" />
     </div>
-    <SecretField v-else-if="auth.type === 'bearer'" v-model="auth.token" path="auth.token" :label="t('auth.token')" />
+    <SecretField
+      v-else-if="auth.type === 'bearer'"
+      v-model="auth.token"
+      :path="`${path}.token`"
+      :label="t('auth.token')"
+    />
     <template v-else-if="auth.type === 'api-key'">
       <div class="pair">
-        <TextField v-model="auth.name" mono path="auth.name" :label="t('auth.name')" />
-        <SecretField v-model="auth.value" path="auth.value" :label="t('auth.value')" />
+        <TextField v-model="auth.name" mono :path="`${path}.name`" :label="t('auth.name')" />
+        <SecretField v-model="auth.value" :path="`${path}.value`" :label="t('auth.value')" />
       </div>
       <LabelledControl :label="t('auth.in')">
         <SegmentedControl v-model="auth.in" :options="places" :label="t('auth.in')" />
@@ -49,24 +60,24 @@ const credentials = computed(() =>
       <TextField
         v-model="auth.tokenUrl"
         mono
-        path="auth.tokenUrl"
+        :path="`${path}.tokenUrl`"
         :label="t('auth.tokenUrl')"
         placeholder="https://login.example.com/oauth/token"
       />
       <div class="pair">
-        <TextField v-model="auth.clientId" mono path="auth.clientId" :label="t('auth.clientId')" />
-        <SecretField v-model="auth.clientSecret" path="auth.clientSecret" :label="t('auth.clientSecret')" />
+        <TextField v-model="auth.clientId" mono :path="`${path}.clientId`" :label="t('auth.clientId')" />
+        <SecretField v-model="auth.clientSecret" :path="`${path}.clientSecret`" :label="t('auth.clientSecret')" />
         <TextField
           v-model="auth.scope"
           mono
-          path="auth.scope"
+          :path="`${path}.scope`"
           :label="t('auth.scope')"
           :placeholder="t('auth.optional')"
         />
         <TextField
           v-model="auth.audience"
           mono
-          path="auth.audience"
+          :path="`${path}.audience`"
           :label="t('auth.audience')"
           :placeholder="t('auth.optional')"
         />

@@ -11,6 +11,8 @@ import SectionTitle from '../fields/SectionTitle.vue'
 import TextField from '../fields/TextField.vue'
 import ListField from './ListField.vue'
 import PemField from './PemField.vue'
+import ChoiceSelect from '../../components/ChoiceSelect.vue'
+import FieldProblem from '../fields/FieldProblem.vue'
 
 /** Settings for protocol version, timeout, connections, proxy and TLS. The request's `url` decides which are shown. */
 const props = defineProps<{ transport: TransportSpec; url: string }>()
@@ -31,6 +33,14 @@ const resumes = computed({
   get: () => props.transport.tlsResumption === true,
   // Without the field, nodes of earlier releases can run the task.
   set: (on: boolean) => (on ? (props.transport.tlsResumption = true) : delete props.transport.tlsResumption),
+})
+const scopes = computed(() =>
+  (['auto', 'shared', 'user', 'iteration'] as const).map((value) => ({ value, label: t(`connectionScope.${value}`) })),
+)
+const scope = computed<NonNullable<TransportSpec['connectionScope']> | 'auto'>({
+  get: () => props.transport.connectionScope ?? 'auto',
+  set: (chosen) =>
+    chosen === 'auto' ? delete props.transport.connectionScope : (props.transport.connectionScope = chosen),
 })
 
 /** Binds a text field to an optional setting. The field is empty if the task lacks the setting. */
@@ -65,6 +75,28 @@ function optional(name: 'proxy' | 'connectionAge' | 'passphrase' | 'sni') {
     </section>
     <section>
       <SectionTitle class="title" :title="t('transport.routes')" :note="t('transport.routesNote')" />
+      <LabelledControl beside :label="t('connectionScope.label')">
+        <ChoiceSelect
+          v-model="scope"
+          data-path="transport.connectionScope"
+          :options="scopes"
+          :label="t('connectionScope.label')"
+        />
+      </LabelledControl>
+      <FieldProblem path="transport.connectionScope" />
+      <LabelledControl
+        v-if="proxy !== '' || transport.noProxy?.length"
+        beside
+        class="route"
+        :label="t('transport.noProxy')"
+      >
+        <ListField
+          v-model="transport.noProxy"
+          path="transport.noProxy"
+          :label="t('transport.noProxy')"
+          placeholder="internal.example"
+        />
+      </LabelledControl>
       <LabelledControl beside :label="t('transport.age')">
         <TextField
           v-model="age"

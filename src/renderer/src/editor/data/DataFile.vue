@@ -15,11 +15,15 @@ import TextField from '../fields/TextField.vue'
 import VariableName from '../fields/VariableName.vue'
 import { canReread, reread, rewrite } from './attached-files.ts'
 import { MODES, previewRows, type Chosen, type DataRow } from './data-form.ts'
+import { useFieldProblems } from '../fields/field-problems.ts'
+import NewRow from './NewRow.vue'
+import RowUse from './RowUse.vue'
 
 /** One data file: its name, which row each iteration uses, how it is parsed, and its first rows. */
 const props = defineProps<{ row: DataRow }>()
 defineEmits<{ remove: [] }>()
 const { t, messageText } = useText()
+const { problemAt, touch } = useFieldProblems()
 const PREVIEW_ROWS = 5
 /** Size of the largest file whose rows can be edited here, in characters. */
 const MAX_EDITED = 100_000
@@ -102,7 +106,7 @@ const BRACES = '{{'
       <IconButton icon="close" :label="t('data.remove', { name: row.name })" @click="$emit('remove')" />
     </header>
     <div class="fields">
-      <TextField v-model="row.name" mono :path="path" :label="t('data.name')" />
+      <TextField v-model="row.name" mono bare :path="path" :label="t('data.name')" />
       <LabelledControl :label="t('data.mode')">
         <ChoiceSelect v-model="row.mode" :options="modes" :label="t('data.mode')" data-testid="data-mode" />
       </LabelledControl>
@@ -132,6 +136,7 @@ const BRACES = '{{'
         />
       </FieldFrame>
     </div>
+    <RowUse :row="row" @click="touch(path)" />
     <p class="dim">
       {{ t(`data.note.${row.mode}`)
       }}<template v-if="row.content === null"> {{ t('data.byPath', { path: row.file }) }}</template>
@@ -141,6 +146,7 @@ const BRACES = '{{'
       {{ messageText(note) }}
     </p>
     <FieldProblem :path="path" warnings />
+    <FieldProblem v-if="!problemAt(path)" :path="`${path}.mode`" warnings />
     <textarea
       v-if="edited !== null"
       class="text-box mono"
@@ -169,6 +175,7 @@ const BRACES = '{{'
         </tbody>
       </table>
     </div>
+    <NewRow v-if="row.content !== null && edited === null" :row="row" />
     <footer>
       <span class="dim">{{ t('data.use', { braces: BRACES }) }}</span>
       <button v-if="canEdit" type="button" class="link" data-testid="edit-rows" @click="toggleEditing">

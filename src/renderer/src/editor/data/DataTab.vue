@@ -5,8 +5,9 @@ import { useText } from '../../locales/use-text.ts'
 import { attachFiles, type Refusal } from './attached-files.ts'
 import type { DataRow } from './data-form.ts'
 import DataFile from './DataFile.vue'
+import NewAccounts from './NewAccounts.vue'
 
-/** The task's data files, added by file dialog or drag and drop. Each iteration uses one row of each file. */
+/** The task's data files, added by file dialog or drag and drop. */
 const props = defineProps<{ data: DataRow[] }>()
 const text = useText()
 const { t } = text
@@ -36,6 +37,7 @@ function drop(event: DragEvent): void {
     <p v-for="refusal in refusals" :key="refusal.file" class="bad" role="alert">
       <b>{{ refusal.file }}</b> {{ refusal.text }}
     </p>
+    <NewAccounts :data="data" />
     <div class="place">
       <button type="button" class="link" data-path="data" data-testid="attach-data" @click="picker?.open()">
         {{ t('data.attach') }}

@@ -11,6 +11,7 @@ import TextField from '../fields/TextField.vue'
 import type { LoadForm } from './load-form.ts'
 import LoadPreview from './LoadPreview.vue'
 import StageList from './StageList.vue'
+import LoadOptions from './LoadOptions.vue'
 
 /**
  * The load settings: a rate or a number of virtual users, in one of several shapes. The slot takes extra fields.
@@ -37,8 +38,6 @@ const plan = computed(() =>
 const automaticLimit = computed(() =>
   plan.value?.model === 'open' ? t('editor.autoOf', { count: count(plan.value.maxInFlight) }) : t('editor.auto'),
 )
-/** Whether the load can end after a number of iterations. A changing rate needs a duration instead. */
-const canCount = computed(() => props.load.model === 'closed' || props.load.shape === 'constant')
 </script>
 
 <template>
@@ -76,12 +75,6 @@ const canCount = computed(() => props.load.model === 'closed' || props.load.shap
           :label="t('editor.connections')"
         />
         <TextField v-else v-model="load.rate" path="load.rate" :label="t('editor.rate')" :unit="unit" />
-        <TextField
-          v-if="load.requests !== null && canCount"
-          v-model="load.requests"
-          path="load.requests"
-          :label="t('editor.requests')"
-        />
         <TextField v-model="load.duration" path="load.duration" :label="t('editor.duration')" />
         <TextField
           v-if="(load.model === 'open' ? load.shape : load.userShape) === 'ramp'"
@@ -138,6 +131,7 @@ const canCount = computed(() => props.load.model === 'closed' || props.load.shap
 
       <slot />
       <LoadPreview :plan="plan" :unit="unit" />
+      <LoadOptions :load="load" />
       <slot name="below" />
     </div>
   </CardBox>

@@ -20,7 +20,7 @@ export interface LoadForm {
   users: string
   /** Maximum number of open connections in the open model. Empty means automatic. */
   connections: string
-  /** Total number of iterations. Null if the load does not set one; the editor then hides the field. */
+  /** Total number of iterations. Null if the load does not set one. */
   requests: string | null
   steps: { target: string; hold: string }[]
   spike: { base: string; peak: string; before: string; length: string; after: string }

@@ -50,10 +50,18 @@ async function addFiles(files: File[]): Promise<void> {
         :label="t('editor.value')"
         :placeholder="t('editor.value')"
       />
-      <span v-else class="bytes truncate" :title="part.filename"
-        >{{ part.filename }}
-        <small class="dim">{{ bytes(part.upload?.bytes ?? bytesIn(part.base64 ?? '')) }}</small></span
-      >
+      <span v-else class="bytes truncate dim" :title="part.upload?.path">{{
+        bytes(part.upload?.bytes ?? bytesIn(part.base64 ?? ''))
+      }}</span>
+      <TextField
+        v-model="part.filename"
+        hide-label
+        mono
+        variables
+        :path="`request.multipart[${i}].filename`"
+        :label="t('body.filename')"
+        :placeholder="t('body.filename')"
+      />
       <TextField
         v-model="part.contentType"
         hide-label
@@ -62,7 +70,7 @@ async function addFiles(files: File[]): Promise<void> {
         :label="t('body.type')"
         :placeholder="t('body.type')"
       />
-      <IconButton icon="close" :label="t('editor.remove')" @click="parts.splice(i, 1)" />
+      <IconButton class="remove" icon="close" :label="t('editor.remove')" @click="parts.splice(i, 1)" />
     </div>
     <p v-if="tooLarge" class="bad" role="alert"><b>{{ tooLarge }}:</b> {{ t('body.tooLarge') }}</p>
     <div class="add">
@@ -82,7 +90,8 @@ async function addFiles(files: File[]): Promise<void> {
 }
 .part {
   display: grid;
-  grid-template-columns: minmax(110px, 26%) minmax(0, 1fr) minmax(110px, 26%) 28px;
+  grid-template-columns: minmax(0, 2fr) minmax(0, 3fr) 28px;
+  padding-bottom: 8px;
   gap: 8px;
   align-items: start;
 }
@@ -98,5 +107,8 @@ async function addFiles(files: File[]): Promise<void> {
 }
 p {
   font-size: 12px;
+}
+.remove {
+  grid-area: 1 / 3;
 }
 </style>

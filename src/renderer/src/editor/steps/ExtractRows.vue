@@ -9,12 +9,17 @@ import TextField from '../fields/TextField.vue'
 import VariableName from '../fields/VariableName.vue'
 import { EXTRACT_SOURCES } from './extract-form.ts'
 import { nameFor, type StepForm } from './step-form.ts'
+import { isSelector } from '../checks/selector-form.ts'
+import { QUERY_EXAMPLES } from '../checks/selector-syntax.ts'
+import ExtractOptionFields from './ExtractOptionFields.vue'
+import SelectorDetail from '../checks/SelectorDetail.vue'
+import SelectorProblem from '../checks/SelectorProblem.vue'
 
 /** Values that the selected step extracts from its response for later steps. */
 const props = defineProps<{ steps: StepForm[]; selected: number }>()
 const { t } = useText()
 const EXAMPLES = {
-  json: '$.token',
+  ...QUERY_EXAMPLES,
   header: 'location',
   cookie: 'session',
   body: String.raw`token=(\w+)`,
@@ -47,7 +52,12 @@ function add(): void {
         :label="t('vars.name')"
         :placeholder="t('vars.name')"
       />
-      <ChoiceSelect v-model="row.source" :options="sources" :label="t('extract.source')" />
+      <ChoiceSelect
+        v-model="row.source"
+        :options="sources"
+        :label="t('extract.source')"
+        @update:model-value="row.pattern = ''"
+      />
       <TextField
         v-if="row.source !== 'status'"
         v-model="row.where"
@@ -71,6 +81,21 @@ function add(): void {
           :placeholder="t('extract.pattern')"
         />
       </div>
+      <SelectorDetail
+        v-if="isSelector(row.source)"
+        v-model="row.pattern"
+        class="more"
+        :language="row.source"
+        :query="row.where"
+        :path="pathOf(row.name)"
+      />
+      <SelectorProblem v-if="row.source === 'json'" class="more" language="json" :query="row.where" />
+      <ExtractOptionFields
+        v-if="row.source !== 'text' && row.source !== 'status'"
+        class="more"
+        :row="row"
+        :path="pathOf(row.name)"
+      />
     </div>
     <button type="button" class="link" data-testid="add-extract" @click="add">{{ t('extract.add') }}</button>
   </section>
@@ -88,19 +113,23 @@ section {
 .row {
   display: grid;
   grid-template-columns: minmax(90px, 20%) 120px minmax(0, 1fr) minmax(90px, 22%) 28px;
-  gap: 8px;
+  gap: 2px 8px;
   align-items: start;
 }
 /* In a narrow card, the variable moves to a line of its own. */
 @container (max-width: 560px) {
   .row {
-    grid-template-columns: minmax(80px, 30%) 110px minmax(0, 1fr) 28px;
+    grid-template-columns: minmax(80px, 24%) 120px minmax(0, 1fr) 28px;
   }
   .use {
     grid-column: 1 / -1;
     order: 1;
     padding: 0 0 4px;
   }
+}
+.more {
+  grid-column: 1 / -1;
+  order: 2;
 }
 .pattern {
   grid-column: 3;

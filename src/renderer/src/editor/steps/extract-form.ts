@@ -1,20 +1,17 @@
-import { parseExtraction, formatExtraction } from '../../../../shared/task/expressions/extraction.ts'
+import {
+  formatExtraction,
+  parseExtraction,
+  type Extraction,
+  type JsonForm,
+  type Near,
+} from '../../../../shared/task/expressions/extraction.ts'
 import { formatJsonPath } from '../../../../shared/task/expressions/json-path.ts'
+import { selectorDetail, selectorText } from '../checks/selector-form.ts'
 
-/** Where a value is extracted from. With `text`, the user types a whole expression, as in a task file. */
-export type ExtractSource = 'json' | 'header' | 'cookie' | 'body' | 'input' | 'meta' | 'status' | 'text'
-
-/** A value to extract from a response. `where` is a path, a name or an expression. */
-export interface ExtractRow {
-  name: string
-  source: ExtractSource
-  where: string
-  /** For headers: a regular expression that selects a part of the value. */
-  pattern: string
-}
-
-export const EXTRACT_SOURCES: readonly ExtractSource[] = [
+export const EXTRACT_SOURCES = [
   'json',
+  'css',
+  'xpath',
   'header',
   'cookie',
   'body',
@@ -22,23 +19,76 @@ export const EXTRACT_SOURCES: readonly ExtractSource[] = [
   'meta',
   'status',
   'text',
-]
+] as const
 
-export function extractFields(expression: string): Omit<ExtractRow, 'name'> {
+/** Where a value is extracted from. With `text`, the user types a whole expression, as in a task file. */
+export type ExtractSource = (typeof EXTRACT_SOURCES)[number]
+
+/** A value to extract from a response. `where` is a path, a selector, a name or an expression. */
+export interface ExtractRow {
+  name: string
+  source: ExtractSource
+  where: string
+  /** For a header, a regular expression that selects a part of it. For a selector, its attribute or namespaces. */
+  pattern: string
+  /** Those that differ from {@link DEFAULT_OPTIONS}. Options that the source lacks are not sent to the parser. */
+  options?: Partial<ExtractOptions>
+}
+type Fields = Omit<ExtractRow, 'name'>
+
+export interface ExtractOptions {
+  which: 'first' | 'last' | 'random' | 'all' | 'number' | Near['side']
+  /** With `which: number`. */
+  position: string
+  /** With `which: before` or `after`. */
+  near: string
+  form: JsonForm | 'plain'
+  isDecoded: boolean
+  ifMissing: 'fail' | 'default' | 'keep'
+  otherwise: string
+}
+
+const DEFAULT_OPTIONS: ExtractOptions = {
+  which: 'first',
+  position: '2',
+  near: '',
+  form: 'plain',
+  isDecoded: false,
+  ifMissing: 'fail',
+  otherwise: '',
+}
+
+export function optionsOf(row: Fields): ExtractOptions {
+  const options = { ...DEFAULT_OPTIONS, ...row.options }
+  return matchChoices(row).includes(options.which) ? options : { ...options, which: 'first' }
+}
+
+/** Empty if the source has only one value. */
+export function matchChoices({ source, pattern }: Fields): ExtractOptions['which'][] {
+  if (source === 'cookie' || source === 'status' || (source === 'header' && pattern === '')) return []
+  return ['first', 'last', 'random', 'all', 'number', ...(source === 'body' ? (['before', 'after'] as const) : [])]
+}
+
+export function canDecode({ source, pattern }: Fields): boolean {
+  return source === 'cookie' || source === 'body' || (source === 'header' && pattern !== '')
+}
+
+export function extractFields(expression: string): Fields {
   const parsed = parseExtraction(expression)
-  if (!parsed.ok) return { source: 'text', where: expression, pattern: '' }
-  const { extraction } = parsed
-  const isSpecial =
-    extraction.otherwise !== undefined ||
-    extraction.keeps ||
-    extraction.isDecoded ||
-    'near' in extraction ||
-    'form' in extraction ||
-    ('which' in extraction && extraction.which !== 1)
-  if (isSpecial || extraction.source === 'markup') return { source: 'text', where: expression, pattern: '' }
+  // A line break stays an escaped expression, because a single-line field would drop it.
+  if (!parsed.ok || /(?<!\\)\\[nr]/.test(expression)) return { source: 'text', where: expression, pattern: '' }
+  const options = optionFields(parsed.extraction)
+  return { ...sourceFields(parsed.extraction), ...(Object.keys(options).length === 0 ? {} : { options }) }
+}
+
+function sourceFields(extraction: Extraction): Fields {
   switch (extraction.source) {
     case 'json':
       return { source: 'json', where: formatJsonPath(extraction.path), pattern: '' }
+    case 'markup': {
+      const { selector } = extraction
+      return { source: selector.language, where: selector.query, pattern: selectorDetail(selector) }
+    }
     case 'body':
       return { source: 'body', where: extraction.pattern, pattern: '' }
     case 'header':
@@ -52,12 +102,44 @@ export function extractFields(expression: string): Omit<ExtractRow, 'name'> {
   }
 }
 
+function optionFields(extraction: Extraction): Partial<ExtractOptions> {
+  const { isDecoded, otherwise, keeps } = extraction
+  const which = 'which' in extraction ? extraction.which : 1
+  const near = extraction.source === 'body' ? extraction.near : undefined
+  const form = extraction.source === 'json' ? extraction.form : undefined
+  return {
+    ...(typeof which === 'string' ? { which } : which > 1 && { which: 'number', position: String(which) }),
+    ...(near && { which: near.side, near: near.text }),
+    ...(form && { form }),
+    ...(isDecoded && { isDecoded }),
+    ...(keeps && { ifMissing: 'keep' }),
+    ...(otherwise !== undefined && { ifMissing: 'default', otherwise }),
+  }
+}
+
 /** Returns the expression of a row. If the row is incomplete, the parser rejects the expression with a reason. */
-export function extractText({ source, where, pattern }: Omit<ExtractRow, 'name'>): string {
+export function extractText(row: Fields): string {
+  if (row.source === 'text') return row.where
+  const { which, position, near, form, isDecoded, ifMissing, otherwise } = optionsOf(row)
+  const words = [
+    sourceText(row),
+    which !== 'first' && (which === 'number' ? position : which),
+    (which === 'before' || which === 'after') && JSON.stringify(near),
+    row.source === 'json' && form !== 'plain' && form,
+    isDecoded && canDecode(row) && 'decoded',
+    ifMissing !== 'fail' && `or ${ifMissing === 'keep' ? 'keep' : JSON.stringify(otherwise)}`,
+  ]
+  return words.filter((word) => word !== false).join(' ')
+}
+
+function sourceText({ source, where, pattern }: Fields): string {
   switch (source) {
     case 'json':
     case 'text':
       return where
+    case 'css':
+    case 'xpath':
+      return selectorText(source, where, pattern)
     case 'body':
       return `body ${JSON.stringify(where)}`
     case 'header':

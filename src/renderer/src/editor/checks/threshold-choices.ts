@@ -1,0 +1,91 @@
+import type { FlowPart } from '../../../../shared/task/task.ts'
+import { ITERATION_DURATION } from '../../../../shared/task/thresholds/k6-metrics.ts'
+import { STREAM_COUNTS, STREAM_TIMES } from '../../../../shared/task/thresholds/stream-threshold.ts'
+import { formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
+import { transactionsIn } from '../../../../shared/task/workload/flow.ts'
+import { fileParts } from '../../../../shared/task/workload/steps.ts'
+import { flowInput } from '../steps/flow-form.ts'
+import type { StepsForm } from '../steps/step-form.ts'
+import { newThreshold, splitMetric, type ThresholdRow } from './threshold-form.ts'
+
+/** What a threshold applies to. `named`: a request, group or metric of a script. */
+export interface Scope {
+  kind: 'all' | 'iteration' | 'step' | 'transaction' | 'scenario' | 'named'
+  name: string
+}
+
+/** The parts of a metric: `login: service.p95` has the name `login`, the figure `service` and the statistic `p95`. */
+export interface MetricParts {
+  name: string
+  figure: string
+  /** Empty for figures that are a single number. */
+  stat: string
+}
+
+export const EVERYTHING: Scope = { kind: 'all', name: '' }
+
+const OF_STREAMS = [...STREAM_TIMES, 'tokensPerSecond'].map((name) => `stream.${name}`)
+const DISTRIBUTIONS = ['response', 'service', 'firstByte', 'lag', ...OF_STREAMS]
+const STREAM = [...OF_STREAMS, ...STREAM_COUNTS.map((name) => `stream.${name}`)]
+const COMMON = ['response', 'errors', 'requests', 'service']
+
+export const FIGURES: Record<Scope['kind'], readonly string[]> = {
+  all: [...COMMON, 'rate', 'checks', 'iterations', 'dropped', 'firstByte', 'lag', ...STREAM],
+  iteration: ['response'],
+  step: [...COMMON, ...STREAM],
+  transaction: COMMON,
+  scenario: [...COMMON, ...STREAM],
+  named: [...COMMON, 'count', 'rate', 'value', ...STREAM],
+}
+
+/** The scopes of a task or scenario. This works even while the form is incomplete. */
+export function scopesOf({ steps, stepwise, stepOrder, flow }: StepsForm): Scope[] {
+  if (!stepwise) return [EVERYTHING]
+  const parts = stepOrder === 'flow' ? flowInput(flow) : []
+  const named = (kind: Scope['kind'], names: string[]): Scope[] =>
+    names.filter((name) => name !== '').map((name) => ({ kind, name }))
+  const pages = steps.filter(({ embedded }) => embedded.isOn)
+  return [
+    EVERYTHING,
+    ...named('transaction', Array.isArray(parts) ? transactionsIn(parts as FlowPart[]) : []),
+    ...named(
+      'step',
+      steps.map(({ name }) => name),
+    ),
+    ...named(
+      'step',
+      fileParts(
+        pages.map(({ name, request: { method, url } }) => ({
+          name,
+          request: { method, url, headers: {} },
+          embedded: true,
+        })),
+      ),
+    ),
+    { kind: 'iteration', name: ITERATION_DURATION },
+  ]
+}
+
+export function metricParts(metric: string): MetricParts {
+  const { step, name: measured } = splitMetric(metric)
+  const name = step.replace(/:\s*$/, '').replace(/^(["'])([^]*)\1$/, '$2')
+  const [, figure = 'response', stat] = /^(?:(.+?)\.)??(p[^a-z]*|min|mean|max)$/.exec(measured) ?? []
+  return stat === undefined ? { name, figure: measured, stat: '' } : { name, figure, stat }
+}
+
+export function takesStatus({ kind }: Scope, figure: string): boolean {
+  return kind !== 'transaction' && kind !== 'iteration' && (figure === 'response' || figure === 'requests')
+}
+
+/** Changes what a threshold measures. Its limit stays, unless the figure changes. */
+export function setMetric(row: ThresholdRow, scope: Scope, change: Partial<Omit<MetricParts, 'name'>> = {}): void {
+  const former = metricParts(row.metric)
+  const wanted = { ...former, ...change }
+  const figure = FIGURES[scope.kind].includes(wanted.figure) ? wanted.figure : 'response'
+  const measured = DISTRIBUTIONS.includes(figure)
+    ? `${figure}.${wanted.stat || 'p95'}`.replace(/^response\./, '')
+    : figure
+  const metric = scope.name === '' ? measured : `${formatStepName(scope.name)}: ${measured}`
+  Object.assign(row, figure === former.figure ? { metric } : newThreshold(metric))
+  if (!takesStatus(scope, figure)) delete row.status
+}

@@ -1,0 +1,18 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import type { Draft } from '../draft.ts'
+import ScopeChoice from './ScopeChoice.vue'
+import TransportTab from './TransportTab.vue'
+
+/** The connection settings of the task, or of the selected scenario. */
+const props = defineProps<{ draft: Draft }>()
+const scope = computed<'own' | 'shared'>({
+  get: () => (props.draft.scenario?.transport ? 'own' : 'shared'),
+  set: (chosen) => (props.draft.scenario!.transport = chosen === 'own' ? { ...props.draft.transport } : null),
+})
+</script>
+
+<template>
+  <ScopeChoice v-if="draft.scenario" v-model="scope" :name="draft.scenario.name" />
+  <TransportTab :transport="draft.transport" :url="draft.request.url" />
+</template>

@@ -1,0 +1,33 @@
+<script setup lang="ts">
+import { ref } from 'vue'
+import AppButton from '../../components/AppButton.vue'
+import DialogBox from '../../components/DialogBox.vue'
+import { useText } from '../../locales/use-text.ts'
+import TransportPage from '../connection/TransportPage.vue'
+import ScenarioValues from '../data/ScenarioValues.vue'
+import type { Draft } from '../draft.ts'
+
+/** The settings of a script task that other tasks have on pages of their own. */
+defineProps<{ draft: Draft }>()
+const { t } = useText()
+const isOpen = ref(false)
+</script>
+
+<template>
+  <AppButton data-path="transport" @click="isOpen = true">{{ t('scriptOptions.title') }}…</AppButton>
+  <DialogBox v-model:open="isOpen" :title="t('scriptOptions.title')" :width="820">
+    <div class="settings">
+      <TransportPage :draft="draft" />
+      <ScenarioValues :draft="draft" />
+    </div>
+  </DialogBox>
+</template>
+
+<style scoped>
+.settings {
+  position: relative;
+  max-height: 68vh;
+  padding: 3px;
+  overflow: auto;
+}
+</style>

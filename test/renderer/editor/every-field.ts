@@ -1,0 +1,138 @@
+/** Tasks that together use every field of the schema, with values other than the defaults. */
+
+const url = 'https://shop.test/'
+const load = { rate: 5, duration: '10s' }
+const hash = '0'.repeat(64)
+const upload = { path: '/a.bin', bytes: 1e8, hash }
+const pem = (label: string): string => `-----BEGIN ${label}-----\nAAAA\n-----END ${label}-----\n`
+
+const steps = [
+  {
+    name: 'login',
+    once: 'user',
+    auth: 'none',
+    follow: false,
+    request: { url, form: { user: '{{users.name}}', role: ['a', 'b'] } },
+    extract: { token: '$.token', ids: 'css "a" @id all or "[]"' },
+  },
+  {
+    name: 'page',
+    request: { method: 'PUT', url, headers: { accept: 'text/html' }, body: 'text' },
+    auth: { type: 'bearer', token: '{{step.token}}' },
+    checks: ['xpath "//h1" == "Shop"'],
+    thinkTime: '1s-2s',
+    onFailure: 'continue',
+    embedded: { match: '.*', exclude: '.*gif', parallel: 2, onFailure: 'ignore', cache: 'user', revalidate: true },
+  },
+  { name: 'large', request: { url, upload, stream: 'sse', expect: 'events 2' } },
+  {
+    name: 'parts',
+    request: {
+      url,
+      multipart: [
+        { name: 'a', value: '1' },
+        { name: 'b', base64: 'AAAA', filename: 'b.png', contentType: 'image/png' },
+        { name: 'c', filename: 'a.bin', upload },
+      ],
+    },
+  },
+  {
+    name: 'say',
+    request: { url: 'wss://shop.test/', socketio: { namespace: '/chat', auth: { a: 1 }, emit: 'say', ack: true } },
+  },
+  { name: 'hear', request: { url: 'wss://shop.test/', socketio: { on: 'said' }, close: true } },
+]
+
+const workload = {
+  load: { connections: 2, duration: '10s', ramp: '2s', warmup: '1s' },
+  steps,
+  flow: [{ transaction: 'visit', do: ['page', { repeat: 2, do: ['large'] }] }, 'parts', 'say', 'hear'],
+  cookies: 'user',
+  pacing: '5s-8s',
+  relogin: { status: [401, 302], after: '15m' },
+  auth: { type: 'basic', username: 'ada', password: '{{env.PASSWORD}}' },
+  checks: ['duration < 2s'],
+  thresholds: [
+    'visit: p99.5<2s',
+    'large: stream.tokensPerSecond.p5>20',
+    'stream.firstText.p95<500ms',
+    'stream.tokens>100',
+  ],
+  abortOnFail: true,
+  transport: {
+    protocol: 'http1',
+    timeout: '3s',
+    connectionAge: '30s',
+    connectionScope: 'iteration',
+    tlsResumption: true,
+    insecure: true,
+    follow: true,
+    proxy: 'http://proxy.test:3128',
+    noProxy: ['inner.test'],
+    cert: pem('CERTIFICATE'),
+    key: pem('PRIVATE KEY'),
+    cacert: pem('CERTIFICATE'),
+    sni: 'other.test',
+  },
+  tags: { team: 'shop' },
+  vars: { size: '5' },
+  draw: { id: '{{int 1 9}}' },
+}
+const weighted = {
+  load: { rate: 5, requests: 50, arrivals: 'poisson', maxInFlight: 9, userPool: 3, connections: 2 },
+  stepOrder: 'weighted',
+  steps: [{ request: { url, bodyBase64: 'AAAA' }, weight: 3 }, { request: { url } }],
+  auth: { type: 'api-key', name: 'key', in: 'query', value: 'k' },
+}
+const shared = {
+  schema: 'stampede.task/1',
+  name: 'Shop',
+  env: { PASSWORD: 'p' },
+  data: {
+    users: { csv: 'users.csv', mode: 'user', reuse: true, delimiter: ';', secret: ['pin'], content: 'name;pin\na;1\n' },
+    goods: { csv: '/goods.csv', encoding: 'utf-16le', columns: ['id'], header: true, rows: 9, bytes: 99, hash },
+    events: { jsonl: 'events.jsonl', mode: 'random', content: '{"a":1}\n' },
+  },
+}
+const script = { file: 'a.js', modules: { 'a.js': 'export function buy() {}' } }
+
+export const EVERY_FIELD: Record<string, object> = {
+  steps: { ...shared, ...workload },
+  weighted,
+  scenarios: {
+    ...shared,
+    scenarios: { workload, weighted, late: { load: { ...load, startAfter: '5s' }, request: { url } } },
+  },
+  'inherited fields': {
+    ...shared,
+    ...workload,
+    load: undefined,
+    thresholds: ['a: p95<1s'],
+    scenarios: { a: { load: workload.load }, b: { load: workload.load, auth: 'none', pacing: '1s' } },
+  },
+  oauth2: {
+    load: { stages: [{ duration: '5s', target: 9 }] },
+    request: { url },
+    auth: {
+      type: 'oauth2',
+      tokenUrl: url,
+      clientId: 'a',
+      clientSecret: 'b',
+      scope: 'c',
+      audience: 'd',
+      credentialsIn: 'body',
+    },
+    transport: {
+      keepAlive: false,
+      pfx: 'MIIB',
+      passphrase: 'p',
+      resolve: ['shop.test:443:127.0.0.1'],
+      connectTo: ['a.test:443:b.test:443'],
+    },
+  },
+  text: { load: { stages: [{ duration: '5s', users: 9 }] }, request: { url: 'tcp://shop.test:1', send: 'PING\r\n' } },
+  hex: { load, request: { url: 'tcp://shop.test:1', sendHex: '0d0a' } },
+  base64: { load, request: { url: 'ws://shop.test/', sendBase64: 'AAAA' } },
+  grpc: { load, request: { url: 'grpc://shop.test:1/a.B/C', message: '{}', proto: 'a.proto', descriptor: 'AAAA' } },
+  script: { script, scenarios: { a: { load, script: { exec: 'buy', env: { A: '1' } } }, b: { load } } },
+}
