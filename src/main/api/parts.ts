@@ -60,11 +60,12 @@ export interface ApiParts {
    * `cannot-start` if joining fails.
    */
   changeOver: () => Promise<void>
-  /**
-   * Adds an imported run to the history; returns false if it is there already. Throws `conflict` if the history belongs
-   * to a cluster.
-   */
+  /** Adds an imported run to the history of this machine; returns false if it is there already. */
   keepRun: (run: Run, summary: Summary) => Promise<boolean>
+  /** Copies a run of the cluster to this machine, so that it stays after leaving. */
+  keepCopy?: (runId: string) => Promise<void>
+  /** Only the tasks of the cluster. Unlike `tasks`, it throws while Redis is down. */
+  clusterTasks?: Pick<TaskStore, 'tasks'>
   newId: () => string
   /** Exports a finished run as text. */
   exportRun: (format: ExportFormat, source: ReportSource, language: 'en' | 'zh-CN') => Promise<string>

@@ -5,7 +5,7 @@ import type { ApiParts } from './parts.ts'
 import { resultOf } from './result-commands.ts'
 
 type ShareCommand = (`share.${string}` & keyof Api) | 'run.delete'
-type Parts = Pick<ApiParts, 'tasks' | 'live' | 'settings'>
+type Parts = Pick<ApiParts, 'tasks' | 'live' | 'settings' | 'keepCopy'>
 
 const KEY = 'shares'
 /** The console's server serves shared results under this path, without a sign-in. */
@@ -27,6 +27,7 @@ export function shareCommands(parts: Parts, deleteRun: Api['run.delete']): Pick<
     'share.list': read,
     'share.create': async ({ ids }) => {
       await Promise.all(ids.map((id) => resultOf(parts, id)))
+      for (const id of ids) await parts.keepCopy?.(id)
       return change(async (shares) => {
         const known = shares.find((share) => isOf(share, ids))
         if (known !== undefined) return known

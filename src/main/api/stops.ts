@@ -5,7 +5,7 @@ import type { Task } from '../../shared/task/task.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
 import type { ApiParts } from './parts.ts'
 
-export type StopParts = Pick<ApiParts, 'tasks' | 'cluster' | 'newId'> & {
+export type StopParts = Pick<ApiParts, 'tasks' | 'clusterTasks' | 'cluster' | 'newId'> & {
   live: Pick<ApiParts['live'], 'view' | 'views'>
 }
 
@@ -70,6 +70,8 @@ export class Stops {
   /** If the store cannot be reached, the live runs known in this process are used. */
   async #liveTasks(): Promise<{ id: string }[]> {
     try {
+      // A list from before an outage could lack a run, which would then go on.
+      await this.#parts.clusterTasks?.tasks()
       return (await this.#parts.tasks.tasks()).filter(({ status }) => isLive(status))
     } catch (error) {
       const known = this.#parts.live.views().filter(({ run }) => run.endedAt === null)

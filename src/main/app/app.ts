@@ -111,7 +111,7 @@ export async function createApp(options: AppOptions): Promise<App> {
   )
   const node = await startOwnNode(options, {
     backend,
-    tasks: context.tasks,
+    tasks: withChangeListener(backend.tasks, (id) => hub.emit('task:changed', { id })),
     config,
     limits,
     dataDir: dataDirOf(options.dataDir),
@@ -164,7 +164,7 @@ interface Context {
   hub: EventHub
   board: NoticeSender
   backend: Backend
-  /** The tasks of the backend. Each change is announced to the screens. */
+  /** The tasks and runs that the user sees. Each change is announced to the screens. */
   tasks: TaskStore
   /** Work that the app waits for when it closes. */
   background: BackgroundWork
@@ -186,6 +186,7 @@ async function openContext(options: AppOptions): Promise<Context> {
     storePath: options.memoryStore === true ? ':memory:' : storePathOf(options.dataDir),
     onNotice: (text, level = 'warn', id) => board.notify(level, text, id === undefined ? {} : { id }),
     onChangedSummary: (summary) => ownRuns.has(summary.run.id) || results.show(summary),
+    combine: options.stays === true,
     ...redisOf(options),
     ...(options.patience === undefined ? {} : { patience: options.patience }),
   })
@@ -195,7 +196,8 @@ async function openContext(options: AppOptions): Promise<Context> {
   const ownRuns = new OwnRuns(options.stopOwnRunsAtErrors, backend.mode === 'redis' && options.allowSaturated === true)
   const { discardTask } = backend
   const temporary = options.temporaryTasks === true && discardTask !== null ? new TemporaryTasks(discardTask) : null
-  const watched = ownRuns.watching(temporary?.watching(backend.tasks) ?? backend.tasks)
+  const shown = backend.combined?.store ?? backend.tasks
+  const watched = ownRuns.watching(temporary?.watching(shown) ?? shown)
   const tasks = withChangeListener(watched, announceTask)
   const secrets = secretsIn(options)
   const settings = (): Promise<Settings> => readSettings({ settings: backend.local, secrets })
@@ -272,7 +274,8 @@ function apiParts(
       return probeRedis({ ...connection, ...sentinelLoginOf({ flags: {}, env: process.env, file: {} }) })
     },
     changeOver: options.changeOver ?? keepCluster,
-    keepRun: (run, summary) => (mode === 'local' ? local.keepRun(run, summary) : notOfThisCluster()),
+    keepRun: (run, summary) => local.keepRun(run, summary),
+    ...(backend.combined === null ? {} : { keepCopy: backend.combined.keepCopy, clusterTasks: backend.tasks }),
     newId: ulid,
     exportRun: async (format, source, language) =>
       (await import('../report/exports.ts')).exportRun(format, source, { language }),
@@ -299,7 +302,9 @@ function startFeeds({ hub, board, backend, tasks, background, settings, stages }
     // One after the other: two deletions at the same time would select the same runs.
     deletion = deletion
       .then(settings)
-      .then(({ retention }) => applyRetention(local, retention, Date.now(), mode === 'redis' ? tasks : undefined))
+      .then(({ retention }) =>
+        applyRetention(local, retention, Date.now(), mode === 'redis' ? backend.tasks : undefined),
+      )
       .catch((error: unknown) => board.notify('warn', reasonOf(error)))
     background.add(deletion)
   }
@@ -318,19 +323,11 @@ function startFeeds({ hub, board, backend, tasks, background, settings, stages }
 
 async function followOtherProcesses({ hub, backend, settings }: Context, limits: Limits): Promise<OtherProcesses> {
   const { OtherProcesses } = await import('./other-processes.ts')
-  return new OtherProcesses({
-    store: backend.local,
-    hub: backend.mode === 'local' ? hub : null,
-    onChange: async () => limits.update(await settings()),
-  })
+  return new OtherProcesses({ store: backend.local, hub, onChange: async () => limits.update(await settings()) })
 }
 
 function redisOf({ cluster }: AppOptions): { redis?: RedisAccess } {
   return cluster === undefined || cluster.redis === null ? {} : { redis: cluster.redis }
-}
-
-async function notOfThisCluster(): Promise<never> {
-  throw new AppError('conflict', msg('run.notOfCluster'), { hint: msg('run.importAlone') })
 }
 
 async function keepCluster(): Promise<never> {

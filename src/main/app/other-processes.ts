@@ -14,8 +14,7 @@ const MAX_POINTS = 60
 
 interface OtherProcessesParts {
   store: LocalTaskStore
-  /** Null in a cluster, where the screens show the tasks and runs of Redis. */
-  hub: EventHub | null
+  hub: EventHub
   /** Called after another process has written to the store. */
   onChange: () => Promise<void>
 }
@@ -56,10 +55,8 @@ export class OtherProcesses {
     const killed = this.#views.size === 0 ? [] : await store.closeOrphans()
     if (changes === this.#changes && killed.length === 0) return
     await onChange()
-    if (hub !== null) {
-      await this.#announceRuns(hub)
-      await this.#announceTasks(hub)
-    }
+    await this.#announceRuns(hub)
+    await this.#announceTasks(hub)
     this.#changes = changes
   }
 

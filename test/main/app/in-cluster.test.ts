@@ -276,7 +276,7 @@ describe.concurrent('cluster settings', () => {
       address: redis.url,
       namespace: place.namespace,
     })
-    expect(await second.api['task.list']({})).toEqual([])
+    expect(await second.api['task.list']({})).toHaveLength(1)
     await until('the event for the cluster arrives', async () => modes.includes('redis'))
     await second.api['settings.set']({ cluster: { mode: 'local' } })
     await second.api['cluster.changeOver']({})
@@ -284,6 +284,54 @@ describe.concurrent('cluster settings', () => {
     expect(await second.api['task.list']({})).toHaveLength(1)
     await until('the event for the single machine arrives', async () => modes.at(-1) === 'local')
     expect(second.address).toBeNull()
+  })
+
+  test('keep tasks, history, baselines and share links on joining and leaving, with another master', async ({
+    place,
+  }) => {
+    const other = await place.joined('other')
+    await until('the other app leads', async () => (await other.api['cluster.get']({})).master?.name === 'other')
+    const app = await place.openChangeable(await place.newFolder())
+    const { api } = app
+    const spec = place.spec({ rate: 50, requests: 10 })
+    const run = async (by: App, id: string): Promise<string> => {
+      const { runId } = await by.api['task.start']({ id })
+      await until('the run is stored', () => by.api['run.export']({ id: runId }).catch(() => false))
+      await isOver(by, runId)
+      return runId
+    }
+    const { id } = await api['task.create']({ spec })
+    const first = await run(app, id)
+    await api['run.setBaseline']({ id: first })
+    await api['share.create']({ ids: [first] })
+    await api['settings.set'](place.settings(redis.url))
+    await api['cluster.changeOver']({})
+    expect(await api['task.list']({})).toMatchObject([{ task: { id }, recent: [{ runId: first }] }])
+    expect(await other.api['task.list']({})).toEqual([])
+
+    const second = await run(app, id)
+    await api['run.annotate']({ id: second, note: 'two nodes' })
+    await api['share.create']({ ids: [first, second] })
+    const made = await api['task.create']({ spec })
+    const read = async (): Promise<unknown> => ({
+      tasks: (await api['task.list']({})).map(({ task, recent }) => `${task.id} ${recent.length}`).sort(),
+      runs: (await api['run.list']({})).map(({ note, baseline }) => note ?? baseline),
+      shares: (await api['share.list']({})).map(({ ids }) => ids),
+      comparison: await api['run.compare']({ ids: [first, second] }),
+      trend: await api['run.trend']({ taskId: id }),
+    })
+    const joined = await read()
+    expect(joined).toMatchObject({
+      tasks: [`${id} 2`, `${made.id} 0`],
+      runs: ['two nodes', true],
+      shares: [[first, second], [first]],
+    })
+    await api['settings.set']({ cluster: { mode: 'local' } })
+    await api['cluster.changeOver']({})
+    expect(await read()).toEqual(joined)
+
+    await other.api['run.import']({ text: JSON.stringify(await api['run.export']({ id: first })) })
+    expect(await other.api['run.list']({})).toHaveLength(2)
   })
 
   test('start only one node if they are applied twice at the same time', async ({ place }) => {
