@@ -11,7 +11,8 @@ test('a cluster is joined from the settings, and later changes can be applied at
     await redis.stop()
   })
   const { page } = host
-  await page.getByRole('link', { name: 'Settings' }).click(TIMEOUT)
+  await page.getByRole('link', { name: 'Add a worker' }).click(TIMEOUT)
+  await page.getByRole('button', { name: 'Connect to Redis' }).click(TIMEOUT)
   const card = page.getByTestId('cluster-settings')
   const applyNow = card.getByRole('button', { name: 'Apply now' })
   const setAndApply = async (label: string, value: string): Promise<void> => {
@@ -25,6 +26,7 @@ test('a cluster is joined from the settings, and later changes can be applied at
   await card.getByRole('radio', { name: 'Cluster' }).click()
   await setAndApply('Redis address', redis.url)
   await setAndApply('Node name', 'renamed')
-  await page.getByRole('link', { name: 'Nodes' }).click()
+  await page.getByRole('link', { name: 'Add a worker' }).click()
+  await page.getByTestId('join-command').waitFor(TIMEOUT)
   await expect.poll(() => page.getByRole('main').innerText(), TIMEOUT).toContain('renamed')
 })

@@ -36,7 +36,7 @@ test('describes a cluster with its master, lease and sentinels', () => {
 })
 
 test('warns about missing sentinels', () => {
-  expect(summaryText(2, { ...LED, sentinels: { alive: 0, registered: 0, quorum: 1 } })).toContain('No sentinels')
+  expect(summaryText(2, { ...LED, sentinels: { alive: 0, registered: 0, quorum: 1 } })).toMatch(/No sentinels\.$/)
   expect(summaryText(2, { ...LED, sentinels: { alive: 1, registered: 3, quorum: 2 } })).toContain(
     'Only 1 of 3 sentinels',
   )

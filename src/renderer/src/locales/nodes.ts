@@ -33,10 +33,7 @@ export const nodeText = {
     en: 'Only {alive} of {n} sentinels are online. They need {quorum} to elect a master.',
     'zh-CN': '{n} 个哨兵中仅 {alive} 个在线，至少需要 {quorum} 个才能选举主节点。',
   },
-  'nodes.noSentinels': {
-    en: 'No sentinels: if the master fails, the other nodes compete to replace it.',
-    'zh-CN': '没有哨兵：主节点失效后由其他节点竞争接任。',
-  },
+  'nodes.noSentinels': { en: 'No sentinels.', 'zh-CN': '没有哨兵。' },
   'nodes.role': { en: 'Role', 'zh-CN': '角色' },
   'nodes.state': { en: 'State', 'zh-CN': '状态' },
   'nodes.memory': { en: 'Memory', 'zh-CN': '内存' },
@@ -170,7 +167,7 @@ export const nodeText = {
   'election.all': { en: 'Show all {count}', 'zh-CN': '显示全部 {count} 次' },
   'election.fewer': { en: 'Show fewer', 'zh-CN': '收起' },
 
-  'join.title': { en: 'Add a machine', 'zh-CN': '添加机器' },
+  'join.title': { en: 'Add a worker', 'zh-CN': '添加工作节点' },
   'join.worker': { en: 'Run this on the other machine:', 'zh-CN': '在另一台机器上运行：' },
   'join.sentinels': {
     en: 'Recommended: three sentinels, on three machines if possible. They elect a new master if the current one fails:',
@@ -184,9 +181,17 @@ export const nodeText = {
     en: 'This Redis address only works on this machine. On other machines, use its network address.',
     'zh-CN': '该 Redis 地址仅在本机有效。在其他机器上请使用其网络地址。',
   },
-  'join.alone': {
-    en: 'To use several machines, connect them all to the same Redis.',
-    'zh-CN': '要使用多台机器，请让它们连接同一个 Redis。',
+  'join.startRedis': {
+    en: 'Start a Redis that all machines can reach.',
+    'zh-CN': '启动一个所有机器都能访问的 Redis。',
+  },
+  'join.connect': {
+    en: 'Connect this machine to it. Your tasks, history and share links stay.',
+    'zh-CN': '将本机连接到该 Redis。任务、历史记录和分享链接都会保留。',
+  },
+  'join.runCommand': {
+    en: 'This page then shows the command to run on each worker.',
+    'zh-CN': '随后本页会显示要在每个工作节点上运行的命令。',
   },
   'join.toSettings': { en: 'Connect to Redis', 'zh-CN': '连接 Redis' },
 } as const

@@ -33,7 +33,11 @@ const notes = computed(() => [
         <p v-for="note in notes" :key="note" class="dim">{{ note }}</p>
       </template>
       <template v-else>
-        <p>{{ t('join.alone') }}</p>
+        <ol>
+          <li>{{ t('join.startRedis') }}</li>
+          <li>{{ t('join.connect') }}</li>
+          <li>{{ t('join.runCommand') }}</li>
+        </ol>
         <AppButton small @click="router.push({ name: 'settings', query: { section: 'cluster' } })">
           {{ t('join.toSettings') }}
         </AppButton>
@@ -53,6 +57,12 @@ const notes = computed(() => [
 }
 .body > :deep(.button) {
   align-self: flex-start;
+}
+ol {
+  margin: 0;
+  padding-left: 20px;
+  list-style: decimal;
+  line-height: 24px;
 }
 p + .copy {
   margin-bottom: 4px;

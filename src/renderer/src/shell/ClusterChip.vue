@@ -21,6 +21,7 @@ const leader = computed(() => {
     ? t('shell.noMaster')
     : t('shell.master', { name: master.name, epoch: epochText(master.epoch, t, language.value) })
 })
+const lacksWorkers = computed(() => alone.value || (trouble.value === null && cluster.working < 2))
 const MARKS = {
   local: ['●', 'ok'],
   connected: ['●', 'ok'],
@@ -45,6 +46,7 @@ const MARKS = {
     <small v-if="leader" :title="cluster.epoch === null ? undefined : t('epoch.number', { epoch: cluster.epoch })">
       {{ leader }}
     </small>
+    <small v-if="lacksWorkers" class="add">{{ t('join.title') }}</small>
   </RouterLink>
 </template>
 
@@ -95,5 +97,10 @@ small {
   padding-left: 12px;
   font-size: inherit;
   color: var(--text-3);
+}
+.add {
+  color: var(--text);
+  text-decoration: underline;
+  text-underline-offset: 2px;
 }
 </style>
