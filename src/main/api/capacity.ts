@@ -4,6 +4,7 @@ import { Message, textOf } from '../../shared/messages/message.ts'
 import type { Api, CapacityInput } from '../../shared/contract/contract.ts'
 import { formatDuration } from '../../shared/duration.ts'
 import { AppError, detailedReasonOf } from '../../shared/errors.ts'
+import { nullIf } from '../../shared/null-if.ts'
 import {
   CapacitySearch,
   type CapacityHold,
@@ -265,14 +266,6 @@ class CapacityRun {
     this.#parts.publishCapacity(this.#view)
   }
 }
-
-/** Makes an error handler that returns null for errors with this code, and throws the others. */
-const nullIf =
-  (code: AppError['code']) =>
-  (error: unknown): null => {
-    if (error instanceof AppError && error.code === code) return null
-    throw error
-  }
 
 /** Ignores an unreachable cluster. The runs continue meanwhile, so the search keeps waiting. */
 const outOfReach = nullIf('store-unavailable')

@@ -9,6 +9,7 @@ import { parseTaskSpec } from '../../shared/task/schema/task-schema.ts'
 import { rateChangeOf, unknownScenario } from '../../shared/task/scenarios/scenario-rates.ts'
 import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import { hasScript, hasStages } from '../../shared/task/workload/steps.ts'
+import { nextName } from '../../shared/task/next-name.ts'
 import { transition } from '../../shared/task/running/transition.ts'
 import type { Task, TaskSpec } from '../../shared/task/task.ts'
 import type { TaskStore } from '../backend/task-store.ts'
@@ -197,12 +198,4 @@ function invalidTask(problems: readonly Problem[]): AppError {
     problems.length === 1 ? msg('task.oneProblem') : msg('task.problems', { count: problems.length }),
     { problems },
   )
-}
-
-/** `checkout` → `checkout 2` → `checkout 3`: the first free name. */
-function nextName(name: string, taken: readonly string[]): string {
-  const base = name.replace(/ \d+$/, '')
-  let number = 2
-  while (taken.includes(`${base} ${number}`)) number++
-  return `${base} ${number}`
 }

@@ -5,7 +5,7 @@ import type { Text } from '../../../shared/messages/message.ts'
 import type { ClusterTaskStore, LocalTaskStore, TaskStore } from '../task-store.ts'
 import { CombinedRuns } from './combined-runs.ts'
 import { CombinedTasks } from './combined-tasks.ts'
-import { nullIfUnavailable } from './failures.ts'
+import { nullIfUnavailable } from '../../../shared/null-if.ts'
 
 interface CombinedParts {
   local: LocalTaskStore
@@ -20,9 +20,9 @@ export interface CombinedStore {
   /** For commands of the user. Nodes use the cluster's store. */
   store: TaskStore
   /** Copies a run of the cluster to this machine, unless one of the two stores is unavailable. */
-  keepCopy(runId: string): Promise<void>
+  keepCopy: (runId: string) => Promise<void>
   /** Passes on what either side has changed. Call it after joining and before leaving. Never rejects. */
-  sync(): Promise<void>
+  sync: () => Promise<void>
 }
 
 export function combineStores({ local, cluster, clusterKey, onNotice }: CombinedParts): CombinedStore {

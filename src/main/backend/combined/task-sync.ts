@@ -8,7 +8,7 @@ import { lightSpec, wholeSpec } from '../../../shared/task/workload/large-texts.
 import { hashOf } from '../large-texts.ts'
 import type { Records, TaskSync } from '../sync-records.ts'
 import { existingTask, type ClusterTaskStore, type LocalTaskStore } from '../task-store.ts'
-import { nullIf } from './failures.ts'
+import { nullIf } from '../../../shared/null-if.ts'
 
 export interface TaskSides {
   local: LocalTaskStore

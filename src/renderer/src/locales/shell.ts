@@ -183,8 +183,8 @@ export const shellText = {
   'cluster.redis': { en: 'Cluster', 'zh-CN': '集群' },
   'cluster.localNote': { en: 'Tasks and runs stay on this machine.', 'zh-CN': '任务与运行记录仅保存在本机。' },
   'cluster.redisNote': {
-    en: 'Tasks and runs are shared through Redis. One of the nodes is elected master.',
-    'zh-CN': '任务与运行记录通过 Redis 共享，并从各节点中选举主节点。',
+    en: 'You keep your tasks and history. What you create or run in the cluster is shared through Redis.',
+    'zh-CN': '任务和历史记录都会保留。在集群中创建或运行的内容通过 Redis 共享。',
   },
   'cluster.address': { en: 'Redis address', 'zh-CN': 'Redis 地址' },
   'cluster.namespace': { en: 'Namespace', 'zh-CN': '命名空间' },

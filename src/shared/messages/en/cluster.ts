@@ -82,8 +82,6 @@ export const cluster = {
     'The master {name} has an older version, which starts the run even if fewer workers accept it than --workers requires. Upgrade it.',
   'run.errorLimitUnknown':
     'The master {name} has an older version, which cannot apply --stop-at-errors to a single run. Upgrade it, or use --threshold "errors<50%" --abort-on-fail instead.',
-  'run.notOfCluster': 'This history belongs to a cluster, so a run from elsewhere cannot be added to it.',
-  'run.importAlone': 'Open the file on a machine that is not connected to a cluster.',
   'cluster.fixed': 'This process stays in the cluster with which it was started.',
   'cluster.restart': 'Restart it to change the cluster.',
   'run.orphaned': 'A run was interrupted because its process exited. Its results up to that point are stored.',

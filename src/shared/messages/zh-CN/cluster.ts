@@ -75,8 +75,6 @@ export const cluster: Record<keyof typeof english, string> = {
     '主节点 {name} 的版本较旧，即使接受运行的工作节点少于 --workers 的要求，也会开始运行。请升级该节点。',
   'run.errorLimitUnknown':
     '主节点 {name} 的版本较旧，无法对单次运行应用 --stop-at-errors。请升级该节点，或改用 --threshold "errors<50%" --abort-on-fail。',
-  'run.notOfCluster': '此历史记录属于集群，无法添加来自其他地方的运行。',
-  'run.importAlone': '请在未连接集群的 Stampede 中打开该文件。',
   'cluster.fixed': '此进程会留在启动时所用的集群中。',
   'cluster.restart': '请重新启动以更换集群。',
   'run.orphaned': '一次运行因其进程结束而终止。此前的结果已保存。',

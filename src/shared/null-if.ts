@@ -1,4 +1,4 @@
-import { AppError, type AppErrorCode } from '../../../shared/errors.ts'
+import { AppError, type AppErrorCode } from './errors.ts'
 
 /** A handler for `catch` that turns errors with these codes into null. */
 export function nullIf(...codes: AppErrorCode[]): (error: unknown) => null {
@@ -8,5 +8,5 @@ export function nullIf(...codes: AppErrorCode[]): (error: unknown) => null {
   }
 }
 
-/** For work that can do without one of the two stores. */
+/** For work that can do without a store. */
 export const nullIfUnavailable: (error: unknown) => null = nullIf('store-unavailable')
