@@ -16,6 +16,7 @@ import { inScriptProcess } from '../task-files/scripts/script-process.ts'
 import { ScriptStages } from './script-stages.ts'
 import { StepStages } from './step-stages.ts'
 import { scrubbedEvent } from '../engine/try/scrubbed-event.ts'
+import { msg as flowMsg } from '../../shared/messages/en/flow.ts'
 
 export interface TryOptions {
   /** Entry of the process that executes scripts. */
@@ -81,6 +82,8 @@ async function tryRequests(spec: TaskSpec, allowedHosts: readonly string[], list
   const { method, url } = result.sent ?? spec.request
   const steps = result.steps ?? [{ ...result, name: '', method, url: maskUrl(url), extracted: {} }]
   for (const step of steps) listener({ type: 'request', step })
+  if (result.stoppedAfter !== undefined)
+    listener({ type: 'note', message: flowMsg('flow.tryStopped', { count: result.stoppedAfter }) })
   const mayFail = (name: string): boolean => spec.steps?.find((step) => step.name === name)?.onFailure === 'continue'
   return steps.every(({ ok, name }) => ok || mayFail(name))
 }

@@ -432,6 +432,10 @@ export interface TryResult {
   sent?: SentRequest
   /** For a task with steps: all executed steps, without their pauses. The other fields describe the last of them. */
   steps?: TryStep[]
+  /** How often each part and list of the flow was entered, by its path among the enabled parts: `flow[1].else`. */
+  visits?: Record<string, number>
+  /** Set if the flow had more steps than are tried: how many were executed. */
+  stoppedAfter?: number
 }
 
 /** A request as it was sent: variables have their values, and secrets are masked. */
@@ -457,6 +461,8 @@ export interface TryStep extends Omit<TryResult, 'lane' | 'steps'> {
   extracted: Record<string, string>
   /** Names of the cookies that the iteration has after this step. Missing if there are none. */
   cookieNames?: string[]
+  /** In a flow: the path of the step, or of its parallel block, as in `visits`. */
+  place?: string
 }
 
 /**

@@ -9,6 +9,8 @@ export type TryEvent =
   | { type: 'check'; name: string; ok: boolean }
   /** A WebSocket message of a script. */
   | { type: 'message'; isSent: boolean; text: string }
+  /** Something to know that is no failure. */
+  | { type: 'note'; message: Text }
   | { type: 'error'; message: Text }
 
 export type TryListener = (event: TryEvent) => void

@@ -250,8 +250,14 @@ export interface DataSpec {
   content?: string
 }
 
+/** A step, block or scenario. */
+interface Switchable {
+  /** It stays in the task, but is not executed: see `enabledSpec`. */
+  disabled?: boolean
+}
+
 /** One request of an iteration that consists of several. */
-export interface StepSpec {
+export interface StepSpec extends Switchable {
   /** Unique within the task; identifies the step in results and errors. */
   name: string
   request: RequestSpec
@@ -312,7 +318,9 @@ export interface EmbeddedSpec {
 /** Part of a flow: the name of a step, or a block with more parts. */
 export type FlowPart = string | FlowBlock
 
-export type FlowBlock =
+export type FlowBlock = Switchable & BlockContent
+
+type BlockContent =
   /** Executes its parts several times: a fixed number, or a random one from a range such as `2-5`. */
   | { repeat: number | string; do: FlowPart[] }
   | Loop
@@ -355,12 +363,15 @@ export interface FlowChoice {
  * One of several workloads that run at the same time. Fields that it lacks are those of the task. A parsed scenario
  * always contains what it sends, unless the task has a script.
  */
-export interface ScenarioSpec extends Partial<
-  Pick<
-    TaskSpec,
-    'request' | 'steps' | 'stepOrder' | 'flow' | 'cookies' | 'pacing' | 'relogin' | 'transport' | 'abortOnFail'
-  >
-> {
+export interface ScenarioSpec
+  extends
+    Switchable,
+    Partial<
+      Pick<
+        TaskSpec,
+        'request' | 'steps' | 'stepOrder' | 'flow' | 'cookies' | 'pacing' | 'relogin' | 'transport' | 'abortOnFail'
+      >
+    > {
   load: LoadSpec
   /** Replaces the authentication of the task. */
   auth?: AuthSpec | 'none'

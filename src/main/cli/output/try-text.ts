@@ -41,6 +41,8 @@ export function eventLines(event: TryEvent, style: TryStyle): string[] {
       return [`  ${marked(event.ok, event.name, style)}`]
     case 'message':
       return prefixed(event.isSent ? '>' : '<', bodyLines(style.showsTokens ? event.text : maskBody(event.text), style))
+    case 'note':
+      return ['', translateField(language, texts({ message: event.message }), 'message')]
     case 'error':
       return ['', marked(false, translateField(language, texts({ message: event.message }), 'message'), style)]
   }

@@ -12,6 +12,7 @@ export function scrubbedEvent(event: TryEvent, scrub: Scrub): TryEvent {
       return { ...event, name: scrub(event.name) }
     case 'message':
       return { ...event, text: scrub(event.text, true) }
+    case 'note':
     case 'error':
       return { ...event, message: mapText(event.message, scrub) }
   }

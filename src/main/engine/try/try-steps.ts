@@ -19,6 +19,7 @@ import { describeSent, urlOf, watchRequests } from './sent-request.ts'
 import { SHOWN_BODY_BYTES, added, judge, bodyOf } from './try-report.ts'
 import { valueNameOf } from '../../../shared/task/expressions/value-types.ts'
 import { blocksIn, stepsIn } from '../../../shared/task/workload/flow.ts'
+import { tracedFlow, traceOf, type FlowTrace } from './flow-trace.ts'
 
 const TICK_MS = 20
 
@@ -29,6 +30,7 @@ interface Seen {
   /** The checks of the step, with the values that they had. */
   filled: (Check | null)[]
   step: number
+  place: string | undefined
   exchange: Exchange | null
   failure: StepFailure | null
   url: string
@@ -54,14 +56,20 @@ export async function trySteps(
   const { relogin: _, ...task } = given
   const spec = { ...task, steps: withSetup(given.steps) }
   const lanes = await decideStepLanes(spec)
-  const prepared = prepareSteps(spec, { seed: randomInt(2 ** 32), data, token: () => token })
+  const traced = { ...spec, ...(spec.flow && { flow: tracedFlow(spec.flow) }) }
+  const prepared = prepareSteps(traced, { seed: randomInt(2 ** 32), data, token: () => token })
   const compiled = atOnce(prepared.compiled, spec)
   const seen: Seen[] = []
+  const trace = compiled.program && traceOf(compiled.program, () => seen.length >= MAX_STEPS)
+  const path: Pick<TryResult, 'visits' | 'stoppedAfter'> = trace ? { visits: trace.visits } : {}
   const lastOfSetup = given.steps.filter(({ once }) => once === 'setup').length - 1
   const next = (iteration: Iteration): number => {
     // As in a run, the cookies of the setup are not passed on.
     if (iteration.step === lastOfSetup) iteration.jar?.clear()
-    return seen.length < MAX_STEPS ? compiled.next(iteration) : -1
+    const step = compiled.next(iteration)
+    if (step < 0 || seen.length < MAX_STEPS) return step
+    path.stoppedAfter = seen.length
+    return -1
   }
   const { promise: over, resolve } = Promise.withResolvers<void>()
   const options = {
@@ -79,7 +87,7 @@ export async function trySteps(
       options,
       minBodyBytes: SHOWN_BODY_BYTES + 1,
       pausesUsers: true,
-      sink: watch({ ...prepared, compiled }, seen, resolve),
+      sink: watch({ ...prepared, compiled }, seen, resolve, trace),
     },
   )
   const timer = setInterval(() => lane.tick(performance.now()), TICK_MS)
@@ -95,7 +103,12 @@ export async function trySteps(
     const sent = one.sent && describeSent(one.sent, lanes.steps[one.step]!)
     return { ...stepResultOf(spec, one), ...(sent === undefined ? {} : { sent }) }
   })
+  return { lane: lanes.choice, ...lastResponse(steps), ok: steps.every(({ ok }) => ok), steps, ...path }
+}
+
+function lastResponse(steps: readonly TryStep[]): Omit<TryResult, 'lane'> {
   const {
+    place: _place,
     name: _name,
     method: _method,
     url: _url,
@@ -103,7 +116,7 @@ export async function trySteps(
     cookieNames: _cookies,
     ...last
   } = steps.at(-1)!
-  return { lane: lanes.choice, ...last, ok: steps.every(({ ok }) => ok), steps }
+  return last
 }
 
 /** Shows the failure of a loop at the last step. Throws AppError `bad-input` if no step was executed. */
@@ -135,7 +148,12 @@ function atOnce(compiled: CompiledSteps, spec: TaskSpec & { steps: StepSpec[] })
 }
 
 /** Stores all results. Head and body are copied, because they are valid only during the call. */
-function watch({ compiled, requests }: PreparedSteps, seen: Seen[], over: () => void): IterationSink {
+function watch(
+  { compiled, requests }: PreparedSteps,
+  seen: Seen[],
+  over: () => void,
+  trace?: FlowTrace,
+): IterationSink {
   /** The requests of each iteration, by its slot. */
   const built = new Map<number, Partial<CompiledRequest>>()
   const sent = new Map<number, CompiledRequest>()
@@ -145,14 +163,12 @@ function watch({ compiled, requests }: PreparedSteps, seen: Seen[], over: () => 
   let filled: Seen['filled'] = []
   const see = (iteration: Iteration, exchange: Exchange | null, now: number): void => {
     const { step, failure, stepSentAt, stepHeadAt, stepDueAt } = iteration
-    const timings = {
-      ...phases,
-      firstByteMs: exchange === null ? null : stepHeadAt - stepSentAt,
-      totalMs: now - stepDueAt,
-    }
+    const firstByteMs = exchange === null ? null : stepHeadAt - stepSentAt
+    const timings = { ...phases, firstByteMs, totalMs: now - stepDueAt }
     seen.push({
       filled,
       step,
+      place: trace?.place,
       exchange,
       failure,
       ...targetOf(compiled, iteration),
@@ -191,9 +207,7 @@ function watch({ compiled, requests }: PreparedSteps, seen: Seen[], over: () => 
     cancelled: over,
     dropped: over,
     idle: () => {},
-    connected: (dnsMs, connectMs, tlsMs) => {
-      phases = withConnection(phases, dnsMs, connectMs, tlsMs)
-    },
+    connected: (dnsMs, connectMs, tlsMs) => void (phases = withConnection(phases, dnsMs, connectMs, tlsMs)),
   }
 }
 
@@ -220,7 +234,7 @@ function extractedBy(compiled: CompiledSteps, { step, values }: Iteration): Reco
 
 function stepResultOf(
   spec: TaskSpec & { steps: StepSpec[] },
-  { step, filled, exchange, failure, method, url, extracted, cookieNames, timings }: Seen,
+  { step, place, filled, exchange, failure, method, url, extracted, cookieNames, timings }: Seen,
 ): TryStep {
   const checks = exchange === null ? [] : judge(checksOf(stepTasks(spec)[step]!), exchange, filled)
   const failed = checks.some(({ ok }) => !ok)
@@ -238,6 +252,7 @@ function stepResultOf(
     extracted: Object.fromEntries(
       Object.entries(extracted).filter(([name]) => valueNameOf(name) === name || name in (spec.setupValues ?? {})),
     ),
+    ...(place === undefined ? {} : { place }),
     ...(cookieNames.length === 0 ? {} : { cookieNames }),
     error: failure === null || failed ? null : { kind: failure.kind, ...texts({ message: failure.message }) },
   }

@@ -3,6 +3,12 @@ import { common } from './common.ts'
 
 /** Messages about loops, pacing and logins. */
 export const flow = {
+  'disabled.allScenarios': 'All scenarios are disabled.',
+  'disabled.allSteps': 'No step of the iteration is enabled.',
+  'disabled.enableOne': 'Enable at least one.',
+  'disabled.scenario': 'The scenario "{name}" is disabled.',
+  'disabled.invalid': '{value} is neither true nor false.',
+  'flow.tryStopped': 'Stopped after {count} steps. A run would continue with the rest of the flow.',
   'loop.limitUntil': 'The loop reached its limit of {limit} before {condition} was true',
   'loop.limitWhile': 'The loop reached its limit of {limit} while {condition} was still true',
   'loop.notList': 'forEach: {list} is not a list. To extract all matches, add "all" to its expression',

@@ -1,6 +1,12 @@
 import type { flow as english } from '../en/flow.ts'
 
 export const flow: Record<keyof typeof english, string> = {
+  'disabled.allScenarios': '所有场景均已禁用。',
+  'disabled.allSteps': '迭代中没有启用的步骤。',
+  'disabled.enableOne': '请至少启用一个。',
+  'disabled.scenario': '场景“{name}”已禁用。',
+  'disabled.invalid': '{value}既不是 true 也不是 false。',
+  'flow.tryStopped': '已在{count}个步骤后停止。正式运行会继续执行流程的其余部分。',
   'loop.limitUntil': '循环已达到上限{limit}次，{condition}仍不成立',
   'loop.limitWhile': '循环已达到上限{limit}次，{condition}仍然成立',
   'loop.notList': 'forEach：{list}不是列表。要提取全部匹配项，请在表达式后加上 all',

@@ -22,7 +22,7 @@ const TASK: Versions<Spec.TaskSpec | Spec.ScenarioSpec> = {
     'schema name load request steps stepOrder cookies auth checks thresholds abortOnFail transport tags vars env data',
   ),
   ...since(1, 'script scenarios flow setupValues draw'),
-  ...since(2, 'pacing relogin'),
+  ...since(2, 'disabled pacing relogin'),
 }
 const LOAD: Versions<Spec.LoadSpec> = {
   ...since(0, 'rate stages connections duration requests ramp warmup arrivals maxInFlight'),
@@ -44,7 +44,7 @@ const TRANSPORT: Versions<Spec.TransportSpec> = {
 const STEP: Versions<Spec.StepSpec> = {
   ...since(0, 'name request extract checks thinkTime weight onFailure'),
   ...since(1, 'once follow embedded values'),
-  ...since(2, 'auth'),
+  ...since(2, 'disabled auth'),
 }
 const DATA: Versions<Spec.DataSpec> = {
   ...since(0, 'csv jsonl mode delimiter encoding columns rows bytes hash content'),
@@ -53,7 +53,7 @@ const DATA: Versions<Spec.DataSpec> = {
 }
 const BLOCK: Versions<Spec.FlowBlock> = {
   ...since(1, 'repeat do if else choose transaction parallel'),
-  ...since(2, 'until while forEach as limit'),
+  ...since(2, 'disabled until while forEach as limit'),
 }
 const PART: Versions<Spec.PartSpec> = { ...since(0, 'name value base64 filename contentType'), ...since(2, 'upload') }
 const SCRIPT: Versions<ScriptSpec> = {

@@ -16,9 +16,7 @@ export function hasScenarios(spec: TaskSpec): spec is TaskSpec & { scenarios: Re
  * have `load.startAfter`. Returns an empty list for a task without scenarios.
  */
 export function scenarioTasks({ scenarios = {}, data, ...task }: TaskSpec): { name: string; spec: TaskSpec }[] {
-  const needed = valuesOfAuth(task.auth)
-  const logsIn = ({ steps = [] }: ScenarioSpec): boolean =>
-    steps.some(({ extract = {} }) => needed.some((name) => Object.hasOwn(extract, name)))
+  const logsIn = (scenario: ScenarioSpec): boolean => extractsAuth(scenario, task.auth)
   // Like the steps before a login, scenarios without one do not send its token.
   const withoutLogin = Object.values(scenarios).some(logsIn) ? withOwnAuth(task, 'none') : task
   return Object.entries(scenarios).map(([name, scenario], i) => {
@@ -31,6 +29,12 @@ export function scenarioTasks({ scenarios = {}, data, ...task }: TaskSpec): { na
       },
     }
   })
+}
+
+/** Whether a scenario extracts a value that the authentication needs. */
+export function extractsAuth({ steps = [] }: ScenarioSpec, auth: TaskSpec['auth']): boolean {
+  const needed = valuesOfAuth(auth)
+  return steps.some(({ extract = {} }) => needed.some((name) => Object.hasOwn(extract, name)))
 }
 
 function scenarioTask(task: TaskSpec, name: string, { script, auth, ...own }: ScenarioSpec): TaskSpec {

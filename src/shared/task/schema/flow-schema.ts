@@ -72,7 +72,14 @@ function readPart(part: unknown, path: Path, refuse: Refuse): FlowPart | undefin
   if (!isRecord(part)) return refuse(msg('flow.notPart', { value: show(part) }), msg('flow.example'), path)
   const level = path.filter((key) => key === 'do' || key === 'else').length + 1
   if (level > MAX_LEVELS) return refuse(msg('flow.tooDeep', { most: MAX_LEVELS }), msg('flow.nestLess'), path)
-  return readBlock(part, path, refuse)
+  const { disabled = false, ...fields } = part
+  if (typeof disabled !== 'boolean')
+    refuse(flowMsg('disabled.invalid', { value: show(disabled) }), msg('hint.writePlain', { text: 'disabled: true' }), [
+      ...path,
+      'disabled',
+    ])
+  const block = readBlock(fields, path, refuse)
+  return block && disabled === true ? { ...block, disabled } : block
 }
 
 function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): FlowBlock | undefined {
@@ -83,8 +90,9 @@ function readBlock(block: Record<string, unknown>, path: Path, refuse: Refuse): 
     return refuse(msg('flow.blockUnknown', { value: show(word === '' ? block : word) }), didYouMean(word, KINDS), path)
   }
   if (other !== undefined) return refuse(msg('flow.twoBlocks', { one: kind, other }), msg('flow.nest'), path)
-  refuseUnknown(block, BLOCKS[kind], kind, path, refuse)
-  const parts = (key: 'do' | 'else'): FlowPart[] => readParts(block[key], [...path, key], refuse) ?? []
+  refuseUnknown(block, [...BLOCKS[kind], 'disabled'], kind, path, refuse)
+  const parts = (key: 'do' | 'else'): FlowPart[] =>
+    readParts(block[key], [...path, key], refuse, key === 'do' && block['else'] !== undefined) ?? []
   const condition = (): string => readCondition(block[kind], [...path, kind], refuse) ?? ''
   switch (kind) {
     case 'until':
@@ -218,13 +226,16 @@ function partSchema(levels: number): Record<string, unknown> {
     description: `The iteration fails if the loop needs more repetitions. Default ${DEFAULT_LOOP_LIMIT}.`,
   }
   const condition = { type: 'string', description: 'For example: step.state == "done"' }
-  const block = (description: string, required: string[], properties: Record<string, unknown>): object => ({
+  const object = (description: string, required: string[], properties: Record<string, unknown>): object => ({
     type: 'object',
     description,
     required,
     properties,
     additionalProperties: false,
   })
+  const disabled = { type: 'boolean', description: 'Keep the block in the task, but do not execute it.' }
+  const block: typeof object = (description, required, properties) =>
+    object(description, required, { ...properties, disabled })
   return {
     anyOf: [
       name,
@@ -257,7 +268,7 @@ function partSchema(levels: number): Record<string, unknown> {
         parallel: { type: 'array', minItems: 1, items: name },
       }),
       block('Executes one of several lists, chosen by weight.', ['choose'], {
-        choose: { type: 'array', minItems: 1, items: block('One choice.', ['do'], { weight, do: parts }) },
+        choose: { type: 'array', minItems: 1, items: object('One choice.', ['do'], { weight, do: parts }) },
       }),
     ],
   }

@@ -9,6 +9,7 @@ import { scriptPartObject } from './script-schema.ts'
 import { SCENARIO, toProblems, type KnownKeys } from './task-problems.ts'
 import { workloadShape } from './workload-schema.ts'
 import { defined, isRecord } from '../../records.ts'
+import { disabledField } from './step-schema.ts'
 
 /**
  * Reads the scenarios of a task: several workloads that run at the same time. Each is validated like a task of its own,
@@ -22,6 +23,7 @@ export const scenarioObject = z.strictObject({
   ...workloadShape,
   load: scenarioLoadObject,
   script: scriptPartObject.optional(),
+  disabled: disabledField,
 })
 
 export const scenarioRecord = z

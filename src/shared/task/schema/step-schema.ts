@@ -56,6 +56,11 @@ const embeddedFiles = z
     description: 'Also load the images, scripts, style sheets, icons and frames of the page, as a browser does.',
   })
 
+export const disabledField = z
+  .boolean()
+  .meta({ description: 'Keep it in the task, but do not execute it. Its thresholds are left out too.' })
+  .optional()
+
 export const stepObject = z.strictObject({
   name: field(readLine(msg('step.nameOfStep'), 100), {
     type: 'string',
@@ -94,6 +99,7 @@ export const stepObject = z.strictObject({
     .meta({ description: 'Do not follow redirects of this step, although transport.follow is set.' })
     .optional(),
   embedded: embeddedFiles.optional(),
+  disabled: disabledField,
   values: z
     .record(z.string(), z.string())
     .meta({ description: 'What a step of the setup has extracted. Set when the run starts.' })
@@ -104,10 +110,11 @@ export const stepList = z.array(stepObject).min(1).max(MAX_STEPS)
 
 /** Gives every step a name and puts the keys in a fixed order. */
 export function canonicalSteps(steps: z.output<typeof stepList>): StepSpec[] {
-  return steps.map(({ name, request, ...rest }, i) => ({
+  return steps.map(({ name, request, disabled, ...rest }, i) => ({
     name: name ?? `step ${i + 1}`,
     request: canonicalRequest(request),
     ...defined<object>(rest),
+    ...(disabled === true && { disabled }),
   }))
 }
 

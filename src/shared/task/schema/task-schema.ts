@@ -44,6 +44,7 @@ import type { KnownKeys } from './task-problems.ts'
 import type { LoadSpec, ParseResult, ReloginSpec, ScenarioSpec, TaskSpec } from '../task.ts'
 import { defined } from '../../records.ts'
 import { socketIoObject } from './socket-schema.ts'
+import { parseEnabledParts } from './disabled-problems.ts'
 
 /**
  * Validates tasks from files, screens and scripts. The result is a canonical {@link TaskSpec}, or a list of all
@@ -123,6 +124,8 @@ export function parseTaskSpec(input: unknown): ParseResult<TaskSpec> {
   const task = canonical(parsed.data)
   const files = data && withUserModes(data, parsed.data.data ?? {}, executed(task))
   const spec = columnsAsUsed({ ...task, ...filled('data', files) })
+  const ofEnabled = conflicts.length + dataProblems.length === 0 ? parseEnabledParts(spec, parseTaskSpec) : null
+  if (ofEnabled !== null) return { ...ofEnabled, warnings: [...notes, ...ofEnabled.warnings] }
   const problems = [
     ...conflicts,
     ...dataProblems,
@@ -279,6 +282,7 @@ function canonicalScenario(spec: TaskSpec, own: z.output<typeof scenarioObject>)
     ...filled('tags', own.tags),
     ...filled('vars', own.vars),
     ...filled('draw', own.draw),
+    ...(own.disabled === true && { disabled: true }),
   }
 }
 

@@ -1,0 +1,64 @@
+import { joinPath } from '../../plain-input.ts'
+import type { ScenarioSpec, TaskSpec } from '../task.ts'
+import { parseThreshold } from '../thresholds/threshold-parser.ts'
+import { enabledSteps, hasDisabledSteps, type WrittenPaths } from '../workload/enabled-steps.ts'
+import { transactionsIn } from '../workload/flow.ts'
+import { fileParts } from '../workload/steps.ts'
+import { withOwnAuth } from '../request/auth-texts.ts'
+import { extractsAuth } from './scenarios.ts'
+
+/**
+ * The task as it is executed: without its disabled scenarios, blocks and steps, and without their thresholds. A task
+ * that has none is returned as it is.
+ * @param paths is filled with the places where the remaining parts are written.
+ */
+export function enabledSpec(spec: TaskSpec, paths: WrittenPaths = new Map()): TaskSpec {
+  if (spec.scenarios === undefined) return enabledWorkload(spec, paths)
+  const all = Object.entries(spec.scenarios)
+  if (!all.some(([, scenario]) => scenario.disabled !== undefined || hasDisabledSteps(scenario))) return spec
+  const kept = all.flatMap(([name, { disabled, ...scenario }]): [string, ScenarioSpec][] => {
+    if (disabled === true) return []
+    const own: WrittenPaths = new Map()
+    const left = enabledWorkload(scenario, own)
+    const at = joinPath('scenarios', name)
+    for (const [path, written] of own) paths.set(`${at}.${path}`, `${at}.${written}`)
+    return [[name, left]]
+  })
+  const gone = all.flatMap(([name, { disabled }]) => (disabled === true ? [name] : []))
+  const { load, request = spec.request } = kept[0]?.[1] ?? spec
+  const thresholds = thresholdsWithout(gone, spec.thresholds, paths)
+  // Scenarios without a login do not send its token, also if they are the only ones left.
+  const logins = all.filter(([, scenario]) => extractsAuth(scenario, spec.auth))
+  const task = logins.length > 0 && logins.every(([name]) => gone.includes(name)) ? withOwnAuth(spec, 'none') : spec
+  return { ...task, load, request, thresholds, scenarios: Object.fromEntries(kept) }
+}
+
+function enabledWorkload<T extends ScenarioSpec>(workload: T, paths: WrittenPaths): T {
+  if (!hasDisabledSteps(workload)) return workload
+  const left: T = { ...workload, ...enabledSteps(workload, paths) }
+  const names = new Set(measuredNames(left))
+  const gone = measuredNames(workload).filter((name) => !names.has(name))
+  if (left.thresholds !== undefined) left.thresholds = thresholdsWithout(gone, left.thresholds, paths)
+  if (left.steps?.[0] !== undefined) left.request = left.steps[0].request
+  if (logsIn(workload) && !logsIn(left)) delete left.relogin
+  return left
+}
+
+function logsIn({ steps = [] }: ScenarioSpec): boolean {
+  return steps.some(({ once }) => once === 'user')
+}
+
+function measuredNames({ steps = [], flow = [] }: ScenarioSpec): string[] {
+  return [...steps.map(({ name }) => name), ...transactionsIn(flow), ...fileParts(steps)]
+}
+
+function thresholdsWithout(gone: readonly string[], thresholds: readonly string[], paths: WrittenPaths): string[] {
+  const kept: string[] = []
+  for (const [i, expression] of thresholds.entries()) {
+    const parsed = parseThreshold(expression)
+    if (parsed.ok && gone.some((name) => name === parsed.threshold.step)) continue
+    paths.set(`thresholds[${kept.length}]`, `thresholds[${i}]`)
+    kept.push(expression)
+  }
+  return kept
+}
