@@ -33,14 +33,22 @@ export type DescribeProto = (sources: readonly ProtoSource[], find: Find, cure: 
  * Imports are searched beside the first file, beside the importing file, and in `folders`; those that come with protoc
  * are built in. A missing import is an error only if one of its types is used, because many only define options.
  */
-export async function readProto(path: string, folders: readonly string[] = []): Promise<ReadProto> {
+export async function readProto(
+  path: string,
+  folders: readonly string[] = [],
+  mayImport: (path: string) => boolean = () => true,
+): Promise<ReadProto> {
   const first = resolve(path)
   const describe = await loadDescribeProto()
   try {
     const source = { place: first, name: basename(path), text: decodeText(readFileSync(first)) }
     return describe(
       [source],
-      (name, importer) => fileIn([dirname(first), dirname(importer.place), ...folders], name),
+      (name, importer) =>
+        fileIn(
+          [dirname(first), dirname(importer.place), ...folders].filter((folder) => mayImport(resolve(folder, name))),
+          name,
+        ),
       msg('proto.importFolders'),
     )
   } catch (error) {

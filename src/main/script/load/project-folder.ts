@@ -1,4 +1,4 @@
-import { existsSync, realpathSync } from 'node:fs'
+import { existsSync, lstatSync, realpathSync } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { basename, dirname, isAbsolute, join, relative, sep } from 'node:path'
 
@@ -52,4 +52,20 @@ export function realPathOf(path: string): string {
 export function isWithin(path: string, folder: string): boolean {
   const way = relative(folder, path)
   return way !== '..' && !way.startsWith(`..${sep}`) && !isAbsolute(way)
+}
+
+/**
+ * Like {@link isWithin}, but also follows links. The file need not exist.
+ * @param folder a real path.
+ */
+export function isReallyWithin(path: string, folder: string): boolean {
+  if (!isWithin(path, folder)) return false
+  try {
+    let existing = path
+    while (lstatSync(existing, { throwIfNoEntry: false }) === undefined && existing !== folder)
+      existing = dirname(existing)
+    return isWithin(realpathSync.native(existing), folder)
+  } catch {
+    return false
+  }
 }

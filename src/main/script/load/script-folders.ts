@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, extname, posix, relative, resolve, sep } from 'node:path'
 import { MAX_LOCAL_FILE_BYTES } from '../../../shared/task/script.ts'
-import { containsHome, isWithin, PRIVATE_ENTRY, projectOf, realPathOf } from './project-folder.ts'
+import { containsHome, isReallyWithin, isWithin, PRIVATE_ENTRY, projectOf, realPathOf } from './project-folder.ts'
 
 /** Where the files of a script are. Plain data, so that it can be sent to another process. */
 export interface ScriptFolders {
@@ -12,6 +12,8 @@ export interface ScriptFolders {
   readable: string[]
   project: string | null
   home: string
+  /** Nothing outside of the root can be read, not even through a link. */
+  isConfined?: true
   /** The entries of an archive of k6, which replace the disk and the web. */
   archive?: Map<string, Uint8Array>
 }
@@ -40,6 +42,14 @@ export function foldersOf(
   }
 }
 
+/** Like {@link foldersOf}, for a script that can only read the folder `root`. Both paths are absolute. */
+export function confinedFolders(path: string, root: string): { folders: ScriptFolders; file: string } {
+  return {
+    folders: { root, readable: [root], project: root, home: realPathOf(homedir()), isConfined: true },
+    file: relative(root, path).split(sep).join('/'),
+  }
+}
+
 /**
  * If a link on the path leads to the folder or into it, returns the path by way of the folder. A shell keeps links in
  * `$PWD`, while the system resolves them in the current folder.
@@ -61,7 +71,7 @@ function throughFolder(folder: string, path: string): string {
  * @param room how many more bytes the script may read.
  */
 export function readScriptFile(
-  { root, readable, home, archive }: ScriptFolders,
+  { root, readable, home, archive, isConfined }: ScriptFolders,
   file: string,
   room = MAX_LOCAL_FILE_BYTES,
 ): Buffer {
@@ -76,6 +86,7 @@ export function readScriptFile(
     return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   }
   const path = resolve(root, file)
+  if (isConfined && !isReallyWithin(path, root)) throw new RefusedRead(`${file} is outside of the project folder.`)
   const around = readable.filter((folder) => isWithin(path, folder))
   if (around.length === 0)
     throw new RefusedRead(

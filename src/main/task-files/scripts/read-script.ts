@@ -3,7 +3,7 @@ import { mentions, type ScriptSpec } from '../../../shared/task/script.ts'
 import type { ScriptExports } from '../../script/api/program.ts'
 import { collectModules } from '../../script/load/collect-modules.ts'
 import { RemoteModules } from '../../script/load/remote-modules.ts'
-import { foldersOf } from '../../script/load/script-folders.ts'
+import { confinedFolders, foldersOf } from '../../script/load/script-folders.ts'
 import { fetchWithSystemTrust } from '../../system/tls.ts'
 import { inScriptProcess } from './script-process.ts'
 import type { Problem } from '../../../shared/errors.ts'
@@ -28,6 +28,8 @@ export interface ScriptReading {
   environment: NodeJS.ProcessEnv
   /** From `--secret-source`. Only a script that imports `k6/secrets` gets them. */
   secrets?: Record<string, string>
+  /** If set, the script can read only this folder. */
+  root?: string | undefined
   /** The source of the script, if it was read already. */
   text?: string | undefined
   /** The content of the file, if it is an archive of k6. */
@@ -46,7 +48,8 @@ export async function readScript(
   const archive =
     options.archive &&
     (await (await import('../../script/load/k6-archive.ts')).readArchive(options.archive, basename(path)))
-  const { folders, file } = archive ?? foldersOf(path)
+  const { folders, file } =
+    archive ?? (options.root === undefined ? foldersOf(path) : confinedFolders(path, options.root))
   const remote = new RemoteModules(join(options.dataDir, 'modules'), fetchWithSystemTrust)
   const cache = cacheOf(options.dataDir, folders.root, file)
   const { script, modules, refused: refusedModules } = await collectModules(file, folders, remote, options.text, cache)

@@ -42,27 +42,29 @@ export async function readScriptTask(
   notes: Problem[],
 ): Promise<{ raw: RawTask; flags: RunFlags; moved: string | null }> {
   const path = resolveWritten(folder, String(task['script']))
+  const { root, variables = process.env } = entries.confined ?? {}
   const given = envOf(flags)
   const server = flags.target === undefined ? null : parseTarget(flags.target)
-  const settings = k6SettingsOf(flags.k6, process.env, notes)
+  const settings = k6SettingsOf(flags.k6, variables, notes)
   const hasThresholds = settings.values['noThresholds'] !== true
   const written = await readScript(path, {
     process: entries.process,
     dataDir: dataDirOf(flags.dataDir),
+    root,
     text: task[SCRIPT_TEXT],
     archive: task[SCRIPT_ARCHIVE] ?? (/\.tar$/i.test(path) ? await readBytes(path, 'script') : undefined),
     env: { ...given, ...(server === null ? {} : { TARGET: serverText(server) }) },
-    secrets: await readSecretSources(flags.k6?.['secretSource'] ?? [process.env['K6_SECRET_SOURCE'] || []].flat()),
-    environment: settings.values['includeSystemEnvVars'] === false ? {} : process.env,
+    secrets: await readSecretSources(flags.k6?.['secretSource'] ?? [variables['K6_SECRET_SOURCE'] || []].flat()),
+    environment: settings.values['includeSystemEnvVars'] === false ? {} : variables,
   })
   checkOptions(written)
   const placed = server === null ? null : moveScript(written.script, server)
   const combined = await combinedOptions(written, settings, notes)
-  const { options, ...replaced } = applyFlags(combined, flags, settings.values, task, notes)
+  const { options, ...replaced } = applyFlags(combined, flags, settings.values, task, notes, variables)
   const onServer = <T>(values: T): T => placed?.movedValues(values) ?? values
   const read = { ...written, options: onServer(options), script: placed?.script ?? written.script }
   keepLocalParts(read.script, written.local)
-  notes.push(...written.refused, ...unusedSettings(written.script, flags, process.env))
+  notes.push(...written.refused, ...unusedSettings(written.script, flags, variables))
   const scenarios = isRecord(task['scenarios']) ? task['scenarios'] : null
   const scenario = scenarios === null ? knownScenario(read.options, replaced.flags.scenario) : undefined
   const hasSeveral = scenario === undefined && Object.keys(Object(read.options['scenarios']) as object).length > 1
@@ -90,12 +92,13 @@ function applyFlags(
   settings: Fields,
   task: RawTask,
   notes: Problem[],
+  environment: NodeJS.ProcessEnv,
 ): FlaggedLoad & { options: Fields } {
   const isOnce = settings['once'] === true
   const all = isOnce ? withOneIteration(written, flags, task) : written
   const chosen = task['scenarios'] === undefined ? withChosenScenarios(all, flags, notes) : { options: all, flags }
   // Flags take precedence over variables such as K6_DURATION.
-  const variables = isOnce || chosen.flags !== flags ? {} : process.env
+  const variables = isOnce || chosen.flags !== flags ? {} : environment
   const replaced = withLoadOf(withLoadVariables(chosen.flags, chosen.options, variables), chosen.options)
   const flagged = withFlaggedOptions(chosen.options, replaced, flags.tag)
   const options = flags.summaryExport === undefined ? flagged : withSummaryMetrics(flagged)

@@ -39,6 +39,8 @@ export interface RawTask extends Fields {
 /** The entry point of the process that executes a script's init code. */
 export interface ScriptEntries {
   process: URL
+  /** For a project folder: the script can read only this folder and these environment variables. */
+  confined?: { root: string; variables: Record<string, string | undefined> }
 }
 
 /** What `run` executes: a URL, the path of a task file, `-` for standard input, or the fields of a task. */
