@@ -5,8 +5,8 @@ import { scenariosText } from '../labels/scenario-load.ts'
 import { loadText } from '../labels/task-text.ts'
 import { useText } from '../locales/use-text.ts'
 import ThresholdSettings from './ThresholdSettings.vue'
-import AuthTab from './connection/AuthTab.vue'
-import TransportTab from './connection/TransportTab.vue'
+import AuthPage from './connection/AuthPage.vue'
+import TransportPage from './connection/TransportPage.vue'
 import DataTab from './data/DataTab.vue'
 import VariablesTab from './data/VariablesTab.vue'
 import type { Draft } from './draft.ts'
@@ -14,6 +14,7 @@ import LoadSettings from './LoadSettings.vue'
 import StepOrderCard from './steps/StepOrderCard.vue'
 import TabBar from './fields/TabBar.vue'
 import { pagesOf, pathsOfPage, type PageName } from './tabs.ts'
+import ScenarioValues from './data/ScenarioValues.vue'
 
 /**
  * The pages of the editor: one for the steps (the default slot), and the others for settings that all steps share. The
@@ -36,11 +37,6 @@ const page = computed({
   get: () => (names.value.includes(props.draft.page) ? props.draft.page : 'request'),
   set: (name) => (props.draft.page = name),
 })
-/** Whether the selected scenario uses the settings of the task, so that changes affect other scenarios too. */
-const isShared = computed(() => ({
-  auth: props.draft.scenario !== undefined && props.draft.auth === props.draft.form.auth,
-  transport: props.draft.scenario?.transport === null,
-}))
 
 function labelOf(name: PageName): string {
   if (name === 'request') return t(props.draft.workload.stepwise ? 'editor.steps' : 'editor.request')
@@ -88,14 +84,13 @@ function countOf(entries: readonly unknown[]): string {
         :env="draft.form.env"
         :used-in="[draft.form.steps, draft.form.scenarios, draft.auth, draft.form.draw]"
       />
+      <ScenarioValues :draft="draft" />
     </TabsContent>
     <TabsContent class="card content" value="auth">
-      <p v-if="isShared.auth" class="dim shared">{{ t('scenarios.shared') }}</p>
-      <AuthTab :auth="draft.auth" />
+      <AuthPage :draft="draft" />
     </TabsContent>
     <TabsContent class="card content" value="transport">
-      <p v-if="isShared.transport" class="dim shared">{{ t('scenarios.shared') }}</p>
-      <TransportTab :transport="draft.transport" :url="draft.request.url" />
+      <TransportPage :draft="draft" />
     </TabsContent>
   </TabsRoot>
 </template>
@@ -139,8 +134,5 @@ function countOf(entries: readonly unknown[]): string {
 }
 :is(.page, .content)[data-state='inactive'] {
   display: none;
-}
-.shared {
-  margin-bottom: 12px;
 }
 </style>

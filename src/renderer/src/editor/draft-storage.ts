@@ -1,5 +1,5 @@
 import { maskScript, unmaskedScript } from '../../../shared/task/secrets/mask-script.ts'
-import { maskProxy } from '../../../shared/task/secrets/mask-spec.ts'
+import { MASK, maskProxy } from '../../../shared/task/secrets/mask-spec.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import type { TransportSpec } from '../../../shared/task/task.ts'
 import { draftKey as keyOf } from '../stores/draft-key.ts'
@@ -86,6 +86,7 @@ export function withoutSecrets(form: TaskForm): TaskForm {
       transport: scenario.transport && withoutKeys(scenario.transport),
       auth: scenario.auth && withoutAuthSecrets(scenario.auth),
       steps: withoutStepSecrets(scenario),
+      script: { ...scenario.script, env: scenario.script.env.map(({ name }) => ({ name, value: MASK })) },
     })),
     env: form.env.map(({ name }) => ({ name, value: '' })),
     data: form.data.map((row) =>
@@ -115,6 +116,10 @@ export function withSecrets(draft: TaskForm, stored: TaskForm | null): TaskForm 
         transport: scenario.transport && withKeys(scenario.transport, former?.transport),
         auth: scenario.auth && withAuthSecrets(scenario.auth, former?.auth ?? undefined),
         steps: withStepSecrets(scenario, former?.steps),
+        script: {
+          ...scenario.script,
+          env: scenario.script.env.map((row) => former?.script.env.find(({ name }) => name === row.name) ?? row),
+        },
       }
     }),
     env: draft.env.map(({ name, value }) => ({ name, value: value === '' ? valueOf(name) : value })),

@@ -6,9 +6,9 @@ import type { TaskForm } from './task-form.ts'
 /** The pages of the editor, each with the task fields that it shows. */
 const PAGES = {
   request: ['request', 'steps', 'checks'],
-  load: ['load', 'thresholds', 'abortOnFail', 'stepOrder', 'flow', 'cookies'],
+  load: ['load', 'thresholds', 'abortOnFail', 'stepOrder', 'flow', 'cookies', 'pacing', 'relogin'],
   data: ['data'],
-  variables: ['vars', 'env', 'draw'],
+  variables: ['vars', 'env', 'draw', 'tags'],
   auth: ['auth'],
   transport: ['transport'],
 } as const satisfies Record<string, readonly string[]>
@@ -19,10 +19,17 @@ const TABS = {
   headers: ['request.headers'],
   body: ['request.body', 'request.bodyBase64', 'request.form', 'request.multipart'],
   answer: ['request.stream', 'request.expect'],
-  message: ['request.send', 'request.sendHex', 'request.sendBase64', 'request.expect'],
+  message: [
+    'request.send',
+    'request.sendHex',
+    'request.sendBase64',
+    'request.expect',
+    'request.socketio',
+    'request.close',
+  ],
   call: ['request.message', 'request.proto', 'request.descriptor'],
   checks: ['checks', 'extract'],
-  step: ['name', 'thinkTime', 'weight', 'onFailure', 'once'],
+  step: ['name', 'thinkTime', 'weight', 'onFailure', 'once', 'auth', 'follow', 'embedded'],
 } as const satisfies Record<string, readonly string[]>
 
 export type PageName = keyof typeof PAGES
@@ -80,7 +87,7 @@ function isWithin(path: string, start: string): boolean {
 }
 
 /** The fields that always belong to a scenario. `auth` and `transport` may be inherited from the task instead. */
-const OF_SCENARIO = /^(load|request|steps|stepOrder|flow|cookies|checks|thresholds|abortOnFail)\b/
+const OF_SCENARIO = /^(load|request|steps|stepOrder|flow|cookies|pacing|relogin|checks|thresholds|abortOnFail)\b/
 
 /** Manages the selected scenario and step, and the open page and tab of the editor. */
 export function createSelection(form: TaskForm) {

@@ -85,7 +85,6 @@ export const editorText = {
   'editor.shape': { en: 'Load shape', 'zh-CN': '负载形状' },
   'editor.rate': { en: 'Rate', 'zh-CN': '速率' },
   'editor.duration': { en: 'Duration', 'zh-CN': '时长' },
-  'editor.requests': { en: 'Requests', 'zh-CN': '请求总数' },
   'editor.ramp': { en: 'Ramp up', 'zh-CN': '爬升' },
   'editor.connections': { en: 'Virtual users', 'zh-CN': '虚拟用户数' },
   'editor.maxInFlight': { en: 'Max in flight', 'zh-CN': '最大在途' },
@@ -156,7 +155,6 @@ export const editorText = {
   'metric.latency.max': { en: 'Max response time', 'zh-CN': '最大响应时间' },
   'metric.latency.mean': { en: 'Mean response time', 'zh-CN': '平均响应时间' },
   'metric.latency.min': { en: 'Min response time', 'zh-CN': '最小响应时间' },
-  'metric.byStatus': { en: '{metric}, by status', 'zh-CN': '{metric}（按状态码）' },
   'metric.statusHint': { en: 'HTTP status or class, such as 200 or 5xx', 'zh-CN': 'HTTP 状态码或类别，如 200 或 5xx' },
   'metric.ofTarget': { en: 'of target', 'zh-CN': '（相对目标）' },
 

@@ -143,8 +143,8 @@ export const requestText = {
 
   'data.attach': { en: 'Add file…', 'zh-CN': '添加文件…' },
   'data.drop': {
-    en: 'or drop CSV or JSON Lines files here. Each iteration uses one row.',
-    'zh-CN': '或将 CSV、JSON Lines 文件拖放到此处。每次迭代使用一行。',
+    en: 'or drop CSV or JSON Lines files here. Their columns become variables.',
+    'zh-CN': '或将 CSV、JSON Lines 文件拖放到此处。各列可作为变量使用。',
   },
   'data.tooLarge': {
     en: 'Data files in a task are limited to 4 MiB in total. For larger files, use the command line, which reads them from disk.',

@@ -15,7 +15,6 @@ export const scenarioText = {
   'scenarios.function': { en: 'Function of the script', 'zh-CN': '脚本函数' },
   'scenarios.atOnce': { en: 'at once', 'zh-CN': '立即' },
   'scenarios.checksOfAll': { en: 'Checks of all scenarios', 'zh-CN': '所有场景的检查' },
-  'scenarios.shared': { en: 'These settings apply to all scenarios.', 'zh-CN': '这些设置适用于所有场景。' },
   'scenarios.thresholds': { en: 'Thresholds for all', 'zh-CN': '总体通过标准' },
   'scenarios.thresholdsSub': { en: 'all scenarios together', 'zh-CN': '全部场景合计' },
   'scenarios.waits': { en: 'Starts later', 'zh-CN': '稍后开始' },

@@ -59,6 +59,10 @@ watch(
   () => ([fileName.value, tooLarge.value] = ['', false]),
 )
 
+function removeFile(): void {
+  props.request.bodyBase64 = null
+  delete props.request.upload
+}
 async function read([file]: File[]): Promise<void> {
   if (file === undefined) return
   tooLarge.value = file.size > MAX_BODY_BYTES
@@ -119,7 +123,7 @@ async function read([file]: File[]): Promise<void> {
         <button type="button" class="link" data-path="request.bodyBase64" @click="picker?.open()">
           {{ t('pem.choose') }}
         </button>
-        <button v-if="request.bodyBase64 !== null" type="button" class="link" @click="request.bodyBase64 = null">
+        <button v-if="request.bodyBase64 !== null || request.upload" type="button" class="link" @click="removeFile">
           {{ t('editor.remove') }}
         </button>
         <FilePicker ref="picker" :aria-label="t('body.file')" data-testid="body-file" @choose="read" />
