@@ -11,6 +11,7 @@ import { runCli, temporaryFolder } from '../support/cli.ts'
 import { holdRefusingPort } from '../support/refusing-port.ts'
 import { violations } from './axe.ts'
 import { browser, open } from './host.ts'
+import { shopWithSteps } from '../shared/stepped-run.ts'
 
 const folder = temporaryFolder()
 afterAll(() => folder.remove())
@@ -214,4 +215,17 @@ test('a report prints on A4 without cutting charts at page breaks', async () => 
         ).length,
     )
   expect(cut).toBe(0)
+})
+
+test('the steps of a report can be sorted, copied and charted', async () => {
+  const path = await writeReport('steps', shopWithSteps(3, () => 400).summary)
+  const { page, complaints } = await openReport(path, { permissions: ['clipboard-read', 'clipboard-write'] })
+  const steps = page.getByRole('region', { name: 'Steps and transactions' })
+  await steps.getByRole('button', { name: 'p95' }).click()
+  await steps.getByRole('button', { name: 'Copy as CSV' }).click()
+  await steps.getByRole('button', { name: 'Copied' }).waitFor()
+  expect((await page.evaluate(() => navigator.clipboard.readText())).split('\n')[1]).toContain('buy,s3,step,100,10,')
+  await steps.getByRole('button', { name: 'buy › s3' }).press('Enter')
+  expect(await steps.locator('tbody tr:nth-child(2) .line.p95').getAttribute('d')).toMatch(/^M[\d. ]+(H[\d.]+){11}$/)
+  expect([...complaints, ...(await violations(page))]).toEqual([])
 })

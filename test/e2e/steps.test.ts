@@ -45,6 +45,13 @@ test('all charts of a run can show a single step', async () => {
       .click()
     await page.getByTestId('history-row').first().click()
     await page.getByTestId('chart-rate').waitFor(TIMEOUT)
+    await page.getByTestId('step-table').getByRole('button', { name: 'Failed' }).click()
+    expect(await page.getByTestId('step-result').getByRole('button').allInnerTexts()).toEqual(['order', 'browse'])
+    const height = async (): Promise<number> => (await page.getByTestId('chart-rate').boundingBox())?.height ?? 0
+    await page.getByRole('button', { name: 'Enlarge' }).first().click()
+    await expect.poll(height, TIMEOUT).toBeGreaterThan(700)
+    await page.keyboard.press('Escape')
+    await expect.poll(height, TIMEOUT).toBeLessThan(500)
     await page.getByRole('button', { name: 'order', exact: true }).press('Enter')
     await expect.poll(() => shown.allInnerTexts(), TIMEOUT).toEqual(['order', 'order', 'order'])
     await page.getByRole('button', { name: 'Show as table' }).first().click()

@@ -20,6 +20,7 @@ export interface Counts {
   late?: number[]
   /** Schedule lags in µs; default: 50 for each response. */
   lag?: number[]
+  steps?: Tally['steps']
 }
 
 /**
@@ -54,6 +55,7 @@ export function tally(counts: Counts = {}): Tally {
     connect: encoded([]),
     tls: encoded([]),
     dns: encoded([]),
+    ...(counts.steps && { steps: counts.steps }),
   }
 }
 

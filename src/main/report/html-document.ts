@@ -5,6 +5,7 @@ import tokens from '../../shared/tokens.css?raw'
 import { SHADES } from './page/latency-charts.ts'
 import { html, jsonIn, Markup } from './page/markup.ts'
 import rules from './report.css?raw'
+import stepRules from './step-table.css?raw'
 
 interface DocumentParts {
   language: Language
@@ -55,7 +56,7 @@ const [fonts = '', dark = '', light = ''] = [
 ].map((block) => block.exec(tokens)?.[1])
 
 const STYLE =
-  `:root{${fonts}${light}}${shades(light)}@media screen and (prefers-color-scheme:dark){:root{${dark}}${shades(dark)}}${rules}`.replace(
+  `:root{${fonts}${light}}${shades(light)}@media screen and (prefers-color-scheme:dark){:root{${dark}}${shades(dark)}}${rules}${stepRules}`.replace(
     /\s*\n\s*/g,
     ' ',
   )

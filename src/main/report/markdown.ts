@@ -15,6 +15,9 @@ import { statusesOf, statusList } from '../../shared/results/views/status-shares
 import { maskUrl } from '../../shared/task/masking.ts'
 import { generatorSentence, reportWords, type ReportWords } from './page/view.ts'
 import { OUTCOME_MARKS } from '../../shared/results/ending.ts'
+import { linesOfRun } from '../../shared/compare/step-changes.ts'
+import { stepHeads, type StepCell } from '../../shared/compare/step-table.ts'
+import { MAX_ROWS } from '../../shared/results/views/long-lists.ts'
 
 const EMOJI = { ok: '✅', bad: '❌', warn: '⚠️', plain: '⬜' } as const
 const MAX_ERRORS = 5
@@ -34,6 +37,7 @@ export function markdownOf(summary: Summary, baseline: Comparison | null, langua
     thresholdRows(summary, words),
     scenarioRows(summary, words),
     figures(summary, baseline, words, language),
+    stepRows(summary, baseline, words),
     statusRows(summary, words),
     errorRows(summary, words, language),
     `${summary.health.ok ? '' : '⚠️ '}${generatorSentence(summary, words)}`,
@@ -82,7 +86,7 @@ function thresholdRows(summary: Summary, words: ReportWords): string {
 
 function figures(summary: Summary, baseline: Comparison | null, words: ReportWords, language: Language): string {
   if (baseline !== null) {
-    const parts = partRows(partsOf(baseline).slice(1), words)
+    const parts = partRows(partsOf({ ...baseline, steps: [] }).slice(1), words)
     const rows = [...metricRows(baseline.metrics, words), ...parts.rows].map((metric) => {
       const [before, now] = metric.figures
       return [
@@ -139,6 +143,24 @@ function figures(summary: Summary, baseline: Comparison | null, words: ReportWor
       [words('report.received'), bytes(summary.bytes.received)],
     ],
   )
+}
+
+/** The steps and transactions of all scenarios. The figures that are judged also show their value in the baseline. */
+function stepRows(summary: Summary, baseline: Comparison | null, words: ReportWords): string {
+  const lines = linesOfRun(summary, baseline, words)
+  if (lines.length === 0) return ''
+  const textOf = ({ text, before, detail }: StepCell): string =>
+    before === undefined || detail === undefined ? text : `${before.text} → ${text}`
+  const heads = stepHeads(lines, words).map(({ column, label }) =>
+    column === 'name' ? words('stepTable.title') : label,
+  )
+  const shown = table(
+    heads,
+    lines.slice(0, MAX_ROWS).map(({ name, cells }) => [plain(name), ...cells.map(textOf)]),
+  )
+  return lines.length <= MAX_ROWS
+    ? shown
+    : `${shown}\n\n${words('stepTable.leftOut', { count: lines.length - MAX_ROWS })}`
 }
 
 /** One line for a single status; for several, a table with their response times. */

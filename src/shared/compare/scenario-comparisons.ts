@@ -1,24 +1,22 @@
 import type { ComparisonTextKey } from '../locales/comparison.ts'
 import type { Words } from '../locales/words.ts'
 import type { Comparison } from './compare.ts'
-import { metricRows, partRows, type FigureRows } from './part-rows.ts'
+import { metricRows, type FigureRow } from './part-rows.ts'
 
-export interface FigureTable extends FigureRows {
+export interface FigureTable {
+  rows: FigureRow[]
   title: string
   /** Its runs are the columns. */
   comparison: Comparison
 }
 
-/** The tables of a comparison: one for the whole run, one for each scenario, and one for all steps. */
+/** The tables of a comparison: one for the whole run, and one for each scenario. */
 export function comparisonTables(whole: Comparison, words: Words<ComparisonTextKey>): FigureTable[] {
-  const tables = [whole, ...comparisonsOfScenarios(whole)].map((comparison) => ({
+  return [whole, ...comparisonsOfScenarios(whole)].map((comparison) => ({
     title: comparison.runs[0]?.name ?? '',
     comparison,
     rows: metricRows(comparison.metrics, words),
-    note: '',
   }))
-  if (whole.steps === undefined) return tables
-  return [...tables, { title: words('compare.steps'), comparison: whole, ...partRows(whole.steps, words) }]
 }
 
 /** The comparison of each scenario that all runs have, in the form of a comparison of runs. */

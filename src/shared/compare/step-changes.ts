@@ -1,3 +1,5 @@
+import type { SummaryWithoutPoints } from '../results/summary.ts'
+import { stepRowsOf } from '../results/views/step-rows.ts'
 import { isInDoubt, partsOf, type ComparedPart } from './cannot-tell.ts'
 import { changeText, metricName } from './change-text.ts'
 import type { Change, ComparedFigure, ComparedMetric, Comparison } from './comparison.ts'
@@ -13,6 +15,13 @@ const ORDER: Record<Change, number> = { worse: 0, better: 1, 'not-judged': 2, 'w
 const MARKS: Partial<Record<Change, string>> = { worse: '✕ ', better: '✓ ' }
 /** Of several figures with the same verdict, the first in this list stands for the step. */
 const PREFERRED = ['p95', 'p50', 'p99', 'errors'] as const
+
+/** The table in the report of a run. Empty with a single step, which has the figures of the run. */
+export function linesOfRun(summary: SummaryWithoutPoints, baseline: Comparison | null, words: TableWords): StepLine[] {
+  if (baseline?.stepResults !== undefined) return comparedLines(baseline, 1, words)
+  const rows = stepRowsOf(summary)
+  return rows.length < 2 ? [] : stepLines(rows, words)
+}
 
 /** A table for each run after the first. None if the runs have no steps. */
 export function comparedStepTables(comparison: Comparison, words: TableWords): { sub: string; lines: StepLine[] }[] {

@@ -10,6 +10,7 @@ export const stepTableText = {
   'stepTable.change': { en: 'Change', 'zh-CN': '变化' },
   'stepTable.new': { en: 'not executed before', 'zh-CN': '此前未执行' },
   'stepTable.gone': { en: 'not executed', 'zh-CN': '未执行' },
+  'stepTable.relogins': { en: 'New logins: {count}', 'zh-CN': '重新登录：{count} 次' },
   'stepTable.copy': { en: 'Copy as CSV', 'zh-CN': '复制为 CSV' },
   'stepTable.hint': { en: 'whole run; click a name to chart it', 'zh-CN': '全程；点击名称可查看其图表' },
   'stepTable.runs': { en: 'run {letter}, with run A below each value', 'zh-CN': '运行 {letter}，每个数值下方为运行 A' },

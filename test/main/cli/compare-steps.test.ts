@@ -29,7 +29,7 @@ test.each([
   const documents = ['compare.html', 'report.html', 'report.md'].map((name) => readFileSync(file(name), 'utf8'))
   for (const text of [compared.stdout, ...documents]) {
     expect(text).toContain(sentence)
-    expect(text).toContain('login: p95')
+    expect(text).toMatch(/login: p95|login[ <].*p95 \+\d{3}%/)
   }
   expect(baselineLines(compareRuns(runs.map((summary) => ({ summary, spec: null }))), 'en', false)[0]).toContain(
     sentence,

@@ -150,7 +150,7 @@ test('the reports in both languages contain the same figures', () => {
   expect(renderReport(reportInput(summary, { language: 'zh-CN' }))).toContain('<html lang="zh-CN">')
 })
 
-test('transactions have a table of their own below the steps', () => {
+test('transactions are marked, and follow the steps', () => {
   const [step] = HOUR.steps
   const named = (name: string): Summary['steps'][number] => ({ ...step!, name })
   const steps = [named('order'), named('pay'), { ...named('checkout'), transaction: true as const }]
@@ -158,10 +158,7 @@ test('transactions have a table of their own below the steps', () => {
     [...renderReport(reportInput({ ...HOUR, steps: rows })).matchAll(/<table[^]*?<\/table>/g)].map(([table]) => table)
   const tables = tablesOf(steps)
   const holding = (name: string): string | undefined => tables.find((table) => table.includes(`>${name}<`))
-  expect(holding('order')).toContain('>pay<')
-  expect(holding('order')).not.toContain('>checkout<')
-  expect(holding('checkout')).toContain('>Executed<')
-  expect(tablesOf(steps.slice(0, 2)).some((table) => table.includes('>Executed<'))).toBe(false)
+  expect(holding('order')).toMatch(/>pay<.*>checkout \(transaction\)</)
 })
 
 test('problems of the generator are in the language of the report', () => {

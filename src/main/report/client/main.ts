@@ -9,6 +9,8 @@ import { html, table } from '../page/markup.ts'
 import { overTime } from '../page/times.ts'
 import { viewReport, type ReportView } from '../page/view.ts'
 import { Crosshair } from './crosshair.ts'
+import { stepTableOf } from '../page/steps.ts'
+import { activateStepTable } from './step-table.ts'
 
 /**
  * The script embedded in a report. To switch the language or zoom in, it renders the page again with the same functions
@@ -29,6 +31,7 @@ const crosshair = new Crosshair(
 function drawAll(): void {
   const main = document.querySelector('main')
   if (main !== null) main.outerHTML = bodyOf(view).text
+  activateStepTable(stepTableOf(view))
   document.documentElement.lang = view.language
   document.title = view.words('report.title', { name: data.summary.run.name })
   if (zoom !== undefined) drawCharts()
@@ -88,6 +91,7 @@ document.addEventListener('click', ({ target }) => {
 })
 
 document.documentElement.classList.add('scripted')
+activateStepTable(stepTableOf(view))
 addHandlers()
 
 /** The data of the charts as a table. It is created when it is opened, because most readers never open it. */

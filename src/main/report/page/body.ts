@@ -1,8 +1,9 @@
 import { about, events, generators, task } from './details.ts'
 import { languages } from './languages.ts'
 import { html, type Markup } from './markup.ts'
-import { errors, metrics, responses, steps } from './results.ts'
+import { errors, metrics, responses } from './results.ts'
 import { scenarioSections, scenarioTable } from './scenarios.ts'
+import { steps } from './steps.ts'
 import { latencySection, overTime } from './times.ts'
 import { head, thresholdSection, tiles } from './verdict.ts'
 import type { ReportView } from './view.ts'
@@ -19,10 +20,10 @@ export function bodyOf(view: ReportView): Markup {
     ${thresholdSection(view)}
     ${tiles(view)}
     ${scenarioTable(view)}
+    ${steps(view)}
     <h2>${words('report.overTime')} <button type="button" class="js quiet" data-reset="" hidden="">${words('report.resetZoom')}</button><small class="js hint">${words('report.zoomHint')}</small></h2>
     <div id="over-time">${overTime(view)}</div>
     ${latencySection(view)}
-    ${steps(view)}
     ${metrics(view)}
     ${responses(view)}
     ${errors(view)}

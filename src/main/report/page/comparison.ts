@@ -17,6 +17,8 @@ import { LINE_STATS, type ComparisonData } from './comparison-data.ts'
 import { languages } from './languages.ts'
 import { card, html, table, type Markup } from './markup.ts'
 import { moment, reportWords, type ReportWords } from './view.ts'
+import { comparedStepTables } from '../../../shared/compare/step-changes.ts'
+import { stepCard, type StepTable } from './step-table.ts'
 
 const MARKS = {
   better: ['✓', 'ok'],
@@ -37,11 +39,16 @@ export function comparisonBody(data: ComparisonData, language: Language = data.l
     <header><h1>${titleOf(comparison, words)}</h1>${runs(data, words)}</header>
     <section class="verdict ${tone}" aria-labelledby="verdict"><h2 id="verdict"><span aria-hidden="true">${mark}</span> ${comparisonText(comparison, words)}</h2><div>${warningsByLetter(comparison).map((warning) => html`<p>${write(texts[language], warning)}</p>`)}</div></section>
     ${settings(comparison, words)}
+    ${stepTablesOf(comparison, words).map((one) => stepCard(one))}
     ${comparisonTables(comparison, words).map((one, i) => figures(one, i, words))}
     ${cdf !== null && card('cdf', words('compare.cdf'), html`<div class="plot">${cdf}</div>${times(distribution, words)}`, words('compare.cdfSub'))}
     ${LINE_STATS.map((stat) => card(`over-time-${stat}`, stat, html`<div class="plot">${overlayChart(lines, stat, words('compare.overlay', { stat }))}</div>`, words('compare.overlay', { stat })))}
     <p class="note">Stampede ${version}, ${words('report.made', { time: moment(madeAt, zone) })}. ${words('report.zone', { zone })}</p>
   </main>`
+}
+
+export function stepTablesOf(comparison: Comparison, words: ReportWords): StepTable[] {
+  return comparedStepTables(comparison, words).map((one, i) => ({ ...one, id: `steps-${i}`, words }))
 }
 
 export function titleOf({ runs: [first] }: Comparison, words: ReportWords): string {
@@ -77,7 +84,7 @@ function settings({ differences }: Comparison, words: ReportWords): Markup | nul
 }
 
 /** A table with a row per metric. The columns show each run, then each later run's change from the first. */
-function figures({ title, comparison, rows: metrics, note }: FigureTable, place: number, words: ReportWords): Markup {
+function figures({ title, comparison, rows: metrics }: FigureTable, place: number, words: ReportWords): Markup {
   const heads = [
     words('compare.figure'),
     ...comparison.runs.map((_, i) => words('compare.run', { letter: RUN_LETTERS[i] ?? '' })),
@@ -88,7 +95,7 @@ function figures({ title, comparison, rows: metrics, note }: FigureTable, place:
     ...metric.figures.map(({ value }) => metricValue(metric.unit, value)),
     ...metric.figures.slice(1).map((figure) => changed(figure, changeText(metric, figure, words))),
   ])
-  return card(`figures-${place}`, title, table(title, heads, rows), note === '' ? null : note)
+  return card(`figures-${place}`, title, table(title, heads, rows))
 }
 
 function changed({ verdict }: ComparedFigure, text: string): Markup {

@@ -5,6 +5,7 @@ import type { RequestBody } from '../../../shared/results/views/sample-request.t
 import { handledIn, responsesIn, type SecondCounts } from '../../../shared/results/views/second-counts.ts'
 import type { ErrorGroup, Point, ScenarioSummary, Summary } from '../../../shared/results/summary.ts'
 import { maskUrl } from '../../../shared/task/masking.ts'
+import { packStepSeries, type StepSeries } from './step-series.ts'
 
 /** The input for a report of one run. */
 export interface ReportInput {
@@ -37,6 +38,7 @@ export interface ReportData extends Omit<ReportInput, 'summary'> {
   /** The texts of its messages in each language. */
   texts: Record<Language, Catalog>
   seconds: PackedSeconds
+  stepSeries: StepSeries
 }
 
 /**
@@ -64,7 +66,14 @@ export function packReport(
     health: { ...health, problems: health.problems.slice(0, MAX_ROWS) },
     ...(scenarios === undefined ? {} : { scenarios: scenarios.map((one) => shortScenario(one, scenarios.length)) }),
   }
-  return { ...rest, schema: 'stampede.report/1', summary: short, texts, seconds: packSeconds(points, errors) }
+  return {
+    ...rest,
+    schema: 'stampede.report/1',
+    summary: short,
+    texts,
+    seconds: packSeconds(points, errors),
+    stepSeries: packStepSeries(summary),
+  }
 }
 
 /**

@@ -17,7 +17,7 @@ const MARK_PX = 3
 const FEW = 20
 
 /** Percentiles of response time per second, on a logarithmic scale; maxima as dots. */
-export function latencyChart(scene: ChartScene): Markup {
+export function latencyChart(scene: ChartScene, id = 'latency'): Markup {
   const plot = plotOf(LATENCY_HEIGHT, TIME_INSET, scene.window)
   const { x, columns } = latencyColumns(scene.seconds, scene.spanMs)
   const height = (ms: number): number => heightOn(scene.scale, ms)
@@ -26,11 +26,11 @@ export function latencyChart(scene: ChartScene): Markup {
   const levels = scene.scale.ticks.map((ms) => ({ part: height(ms), label: timeTick(ms) }))
   return svg(
     plot,
-    'latency',
+    id,
     scene.words('report.latencyAlt'),
     html`
-    ${axes(plot, levels)}${hatching(plot, scene.bands, 'latency')}${thresholdLines(plot, scene)}
-    <g clip-path="url(#clip-latency)">
+    ${axes(plot, levels)}${hatching(plot, scene.bands, id)}${thresholdLines(plot, scene)}
+    <g clip-path="url(#clip-${id})">
       <path class="dot max" d="${marks(
         plot,
         dots.map(({ x: ms, max }) => [ms, max] as const),

@@ -13,7 +13,7 @@ const RATE_HEIGHT = 176
 const FEW = 20
 
 /** The achieved rate with its target as a dashed line, and the failures at the bottom. */
-export function rateChart(scene: ChartScene): Markup {
+export function rateChart(scene: ChartScene, id = 'rate'): Markup {
   const plot = plotOf(RATE_HEIGHT, RATE_INSET, scene.window)
   const { x, columns } = rateColumns(scene.seconds, scene.spanMs, Infinity, scene.endMs)
   const peak = scene.seconds.reduce(
@@ -32,13 +32,13 @@ export function rateChart(scene: ChartScene): Markup {
   const levels = linearTicks(peak).map((value) => ({ part: part(value), label: shortTick(value) }))
   return svg(
     plot,
-    'rate',
+    id,
     scene.words('report.rateAlt'),
     html`
-    <linearGradient id="area-rate" x1="0" x2="0" y1="0" y2="1"><stop class="area-top" offset="0"/><stop class="area-foot" offset="1"/></linearGradient>
-    ${axes(plot, levels)}${hatching(plot, scene.bands, 'rate')}
-    <g clip-path="url(#clip-rate)">
-      <path fill="url(#area-rate)" d="${areaPath(plot, x, columns.achieved, part)}"/>
+    <linearGradient id="area-${id}" x1="0" x2="0" y1="0" y2="1"><stop class="area-top" offset="0"/><stop class="area-foot" offset="1"/></linearGradient>
+    ${axes(plot, levels)}${hatching(plot, scene.bands, id)}
+    <g clip-path="url(#clip-${id})">
+      <path fill="url(#area-${id})" d="${areaPath(plot, x, columns.achieved, part)}"/>
       <path class="failed" d="${areaPath(plot, x, columns.failed, part)}"/>
       ${open && html`<path class="line target" d="${line(columns.target)}"/>`}
       <path class="line accent" d="${line(columns.achieved)}"/>

@@ -3,8 +3,8 @@ import { count, elapsed, latency, percent } from '../../../shared/format.ts'
 import { errorLabel } from '../../../shared/results/views/labels.ts'
 import { metricText } from '../../../shared/results/views/metric-text.ts'
 import { bodyOfSample, type RequestBody } from '../../../shared/results/views/sample-request.ts'
-import { byFailures, sortedIfLong, worstStepFirst } from '../../../shared/results/views/long-lists.ts'
-import { mixedStatuses, statusesOf } from '../../../shared/results/views/status-shares.ts'
+import { byFailures, sortedIfLong } from '../../../shared/results/views/long-lists.ts'
+import { statusesOf } from '../../../shared/results/views/status-shares.ts'
 import type { Distribution, ErrorGroup, Summary } from '../../../shared/results/summary.ts'
 import { card, html, table, type Cell, type Markup } from './markup.ts'
 import { sorted } from './times.ts'
@@ -13,50 +13,6 @@ import type { ReportView } from './view.ts'
 /** How many error groups are shown. The embedded data contains all of them. */
 const MAX_GROUPS = 20
 const STATS = ['p50', 'p95', 'p99', 'max'] as const
-
-/** Runs stored by older versions have no number of failures for a step. */
-type Step = Omit<Summary['steps'][number], 'failed'> & { failed?: number }
-
-/** The steps of the run, if there are several, and its transactions. */
-export function steps({ data: { summary }, words, section }: ReportView): Markup | null {
-  const all: readonly Step[] = summary.steps
-  // In a run with scenarios, `summary.steps` lists the scenarios. `scenarios.ts` renders those.
-  if (all.length < 2 || summary.scenarios !== undefined) return null
-  const transactions = all.filter(({ transaction }) => transaction)
-  const ofSteps = stepTable(
-    all.filter(({ transaction }) => !transaction),
-    [words('report.step'), words('report.stepRequests')],
-    words('report.steps'),
-    words,
-  )
-  const ofTransactions = stepTable(
-    transactions,
-    [words('report.transaction'), words('report.executed')],
-    words('report.transactions'),
-    words,
-  )
-  return html`${card(`${section}steps`, words('report.steps'), ofSteps)}${transactions.length > 0 && card(`${section}transactions`, words('report.transactions'), ofTransactions)}`
-}
-
-function stepTable(
-  steps: readonly Step[],
-  [name, requests]: readonly [name: string, requests: string],
-  title: string,
-  words: ReportView['words'],
-): Markup {
-  const heads = [name, requests, words('report.failedCount'), ...STATS]
-  const rows = sortedIfLong(steps, worstStepFirst).flatMap((step) => [
-    stepRow(step.name, step.requests, step.failed ?? null, step.responseTime),
-    ...mixedStatuses(step).map(({ status, count: n, times }) =>
-      stepRow(`${step.name} (HTTP ${status})`, n, null, times),
-    ),
-  ])
-  return table(title, heads, rows)
-}
-
-function stepRow(name: string, requests: number, failed: number | null, times: Distribution | undefined): Cell[] {
-  return [name, { shown: count(requests), by: requests }, { shown: count(failed), by: failed }, ...timeCells(times)]
-}
 
 function timeCells(times: Distribution | undefined): Cell[] {
   return STATS.map((stat) => sorted(times?.[stat] ?? null))

@@ -3,7 +3,7 @@ import { count, percent, rate } from '../../../shared/format.ts'
 import { rateUnitOf } from '../../../shared/results/counting/iterations.ts'
 import type { ScenarioSummary } from '../../../shared/results/summary.ts'
 import { card, html, table, type Markup } from './markup.ts'
-import { errors, metrics, responses, steps } from './results.ts'
+import { errors, metrics, responses } from './results.ts'
 import { sorted } from './times.ts'
 import { thresholdSection, tiles, verdictMark, warningList } from './verdict.ts'
 import type { ReportView } from './view.ts'
@@ -42,7 +42,7 @@ export function scenarioTable({ data: { summary }, words }: ReportView): Markup 
   return card('scenarios', title, table(title, heads, rows))
 }
 
-/** A section for each scenario with its thresholds, steps, checks and errors. */
+/** A section for each scenario with its thresholds, checks and errors. */
 export function scenarioSections(view: ReportView): Markup[] {
   return (view.data.summary.scenarios ?? []).map((scenario, i) => section(scenario, i, view))
 }
@@ -55,7 +55,6 @@ function section(scenario: ScenarioSummary, place: number, whole: ReportView): M
     <p class="note">${view.sentence(scenario.sentence)}</p>${warningList(scenario, view)}
     ${(scenario.thresholds.length > 0 || view.data.baseline !== null) && thresholdSection(view)}
     ${tiles(view)}
-    ${steps(view)}
     ${metrics(view)}
     ${responses(view)}
     ${errors(view)}

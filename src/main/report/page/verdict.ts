@@ -1,6 +1,6 @@
 import { changeText, comparisonText, metricValue } from '../../../shared/compare/change-text.ts'
 import type { ComparedMetric, Comparison } from '../../../shared/compare/compare.ts'
-import { metricRows, partRows } from '../../../shared/compare/part-rows.ts'
+import { metricRows } from '../../../shared/compare/part-rows.ts'
 import { METRICS } from '../../../shared/compare/metrics.ts'
 import { bytes, bytesPerSecond, count, countShort, elapsed, latency, percent, rate } from '../../../shared/format.ts'
 import { rateUnitOf, requestRateOf, shareOfTarget } from '../../../shared/results/counting/iterations.ts'
@@ -190,12 +190,7 @@ function metricOf(expression: string, { metrics }: Comparison): ComparedMetric |
 /** All metrics compared with the baseline. */
 function baselineTable(view: ReportView, baseline: Comparison): Markup {
   const { words, sentence } = view
-  // The steps of a scenario are shown in its own section.
-  const steps = partRows(
-    (baseline.steps ?? []).filter(({ scenario }) => scenario === undefined),
-    words,
-  )
-  const rows = [...metricRows(baseline.metrics, words), ...steps.rows].map((metric) => {
+  const rows = metricRows(baseline.metrics, words).map((metric) => {
     const [before, now] = metric.figures
     const tone = now?.verdict === 'worse' ? 'bad' : now?.verdict === 'better' ? 'ok' : ''
     return [
@@ -209,7 +204,7 @@ function baselineTable(view: ReportView, baseline: Comparison): Markup {
   return card(
     `${view.section}against`,
     words('report.compared'),
-    html`<p class="note"><b>${comparisonText(baseline, words)}</b></p>${notes}${table(words('report.compared'), [words('report.metric'), words('report.baseline', { run: shortRun(baseline) }), words('report.thisRun'), words('report.change')], rows)}${steps.note !== '' && html`<p class="note">${steps.note}</p>`}`,
+    html`<p class="note"><b>${comparisonText(baseline, words)}</b></p>${notes}${table(words('report.compared'), [words('report.metric'), words('report.baseline', { run: shortRun(baseline) }), words('report.thisRun'), words('report.change')], rows)}`,
   )
 }
 

@@ -9,7 +9,7 @@ import { reportText } from '../../../shared/locales/report.ts'
 import { runText } from '../../../shared/locales/run.ts'
 import type { Language } from '../../../shared/messages/message.ts'
 import { wordsIn, type Words } from '../../../shared/locales/words.ts'
-import type { Point, Summary } from '../../../shared/results/summary.ts'
+import type { ChartPoint, Point, Summary } from '../../../shared/results/summary.ts'
 import { latencyThresholds } from '../../../shared/results/views/labels.ts'
 import { secondsIn, type ReportData } from './data.ts'
 
@@ -71,7 +71,7 @@ function wholeRun(seconds: readonly Point[]): Band {
 
 /** Data that all charts of a report share. */
 export interface ChartScene {
-  seconds: readonly Point[]
+  seconds: readonly ChartPoint[]
   /** Length of one point, ms. */
   spanMs: number
   /** When the run ended, ms since its start. */

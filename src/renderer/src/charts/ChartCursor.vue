@@ -33,7 +33,7 @@ const tooltipStyle = computed(() => ({
 
 /** Name, value and colour of each figure. */
 function figuresOf(second: ChartPoint): [string, string, string?][] {
-  const { plan, users } = charts.planned.value
+  const [{ plan }, users] = [charts.planned.value, charts.users.value]
   const isPart = charts.step.value !== null
   const achieved = count(handledIn(second))
   const errorRate = percent(second.completed === 0 ? null : second.failed / second.completed)
@@ -49,7 +49,7 @@ function figuresOf(second: ChartPoint): [string, string, string?][] {
     [t('chart.errors'), `${count(second.failed)} · ${errorRate}`, 'bad'],
   ]
   if (charts.showsRequests.value) figures.splice(1, 0, [t('chart.responses'), count(responsesIn(second))])
-  if (users !== undefined) figures.push([t('chart.users'), count(usersIn(users, second.atMs))])
+  if (users.length > 0) figures.push([t('chart.users'), count(usersIn(users, second.atMs - 1))])
   if (isPart) return figures
   return [...figures, [t('chart.inFlight'), count(second.inFlight)], [t('chart.lagP99'), latency(second.lagP99)]]
 }

@@ -10,11 +10,9 @@ import { RATE_INSET, type PlotBox } from '../../../shared/charts/plot-box.ts'
 import { MAX_COLUMNS, useRunCharts } from './run-charts.ts'
 import { shortTick } from '../../../shared/format.ts'
 import { linearTicks } from '../../../shared/charts/ticks.ts'
+import UsersLayer from './UsersLayer.vue'
 
-/**
- * The achieved rate against the planned target rate (dashed), with failures at the bottom. If the number of virtual
- * users changes, it is drawn as a dotted line with its own scale.
- */
+/** The achieved rate against the planned target rate (dashed), with failures at the bottom, and the virtual users. */
 const charts = useRunCharts()
 const { t } = useText()
 
@@ -24,7 +22,7 @@ const peak = computed(() => {
   return Math.max(planned * 1.15, maxCompleted(charts.points.value) * 1.05, 1)
 })
 /** The requests of a step are drawn as counted, also in the incomplete last second. */
-const isStep = computed(() => charts.step.value !== null && charts.scenario.value === null)
+const isStep = computed(() => charts.place.value?.step !== undefined)
 const endMs = computed(() => (charts.live.value || isStep.value ? Infinity : charts.view.value.elapsedMs))
 const plot = computed<LinePlot>(() => {
   const { x, columns } = rateColumns(charts.inView.value, 1000, MAX_COLUMNS, endMs.value)
@@ -45,9 +43,13 @@ const plot = computed<LinePlot>(() => {
   }
 })
 const yOf = (box: PlotBox) => (rate: number) => box.top + box.height * (1 - rate / peak.value)
-const users = computed(() => charts.planned.value.users ?? [])
-const userY = (box: PlotBox) => (count: number) =>
-  box.top + box.height * (1 - count / (1.15 * Math.max(...users.value.map(([, each]) => each))))
+const hasUsers = computed(() => charts.users.value.length > 0)
+/** Room for the label of the achieved rate, and for the axis of the users, px. */
+const [LABEL_PX, AXIS_PX] = [60, 29]
+/** Moves a label that would cover the axis of the users to the right of it. */
+function labelX({ left, width }: PlotBox, x: number): number {
+  return hasUsers.value && x + LABEL_PX > left + width ? left + width + AXIS_PX : x
+}
 const last = computed(() => lastRate(charts.points.value, 1000, endMs.value))
 const shown = computed(() => charts.nowMs.value >= charts.fromMs.value && charts.nowMs.value <= charts.toMs.value)
 const endTarget = computed(() => plan.value.at(-1)?.[1] ?? null)
@@ -70,12 +72,7 @@ function labelY(box: PlotBox): number {
           <rect :x="box.left" :y="box.top - 2" :width="box.width" :height="box.height + 4" />
         </clipPath>
         <polyline clip-path="url(#rate-clip)" :points="planPoints(plan, xOf, yOf(box), 0)" />
-        <polyline
-          v-if="users.length > 0"
-          class="users"
-          clip-path="url(#rate-clip)"
-          :points="planPoints(users, xOf, userY(box), charts.toMs.value)"
-        />
+        <UsersLayer v-if="hasUsers" :box="box" :x-of="xOf" />
         <circle v-if="last && shown && charts.live.value" :cx="xOf(last.atMs)" :cy="yOf(box)(last.completed)" r="3.4" />
       </svg>
     </template>
@@ -90,7 +87,7 @@ function labelY(box: PlotBox): number {
       <span
         v-if="last && shown"
         class="end achieved"
-        :style="{ left: `${xOf(last.atMs) + 8}px`, top: `${labelY(box)}px` }"
+        :style="{ left: `${labelX(box, xOf(last.atMs) + 8)}px`, top: `${labelY(box)}px` }"
       >
         {{ t('chart.achievedShort') }}
       </span>
@@ -110,10 +107,6 @@ polyline {
   stroke-width: 1.25;
   stroke-dasharray: 5 4;
   stroke-opacity: 0.8;
-}
-.users {
-  stroke: var(--text-2);
-  stroke-dasharray: 1.5 3;
 }
 circle {
   fill: var(--accent);

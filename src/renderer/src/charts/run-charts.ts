@@ -14,11 +14,14 @@ import { bandsOf, type Band } from '../../../shared/charts/bands.ts'
 import { flagsOf, type Flag } from '../../../shared/charts/flag-marks.ts'
 import { targetAt } from '../../../shared/charts/plan-line.ts'
 import { pointAt, pointsWithin } from '../../../shared/charts/plot-box.ts'
-import { MAX_STEPS_PER_POINT, type ChartPoint } from '../../../shared/results/summary.ts'
-import { secondOfStep, secondsOfStep } from '../../../shared/results/views/step-seconds.ts'
+import type { ChartPoint } from '../../../shared/results/summary.ts'
+import { secondsOfStep } from '../../../shared/results/views/step-seconds.ts'
 import { stretchOf, type Stretch } from '../../../shared/results/views/stretch.ts'
 import type { RunView, ScenarioView } from '../../../shared/results/run.ts'
 import { rateUnit } from '../../../shared/task/workload/steps.ts'
+import { plannedUsers } from '../../../shared/results/views/planned-users.ts'
+import { createSelection, type ChartSelection } from './chart-selection.ts'
+import type { StepPlace } from '../../../shared/results/more-steps.ts'
 
 export interface TimeRange {
   fromMs: number
@@ -28,18 +31,16 @@ export interface TimeRange {
 /**
  * The state that all charts of one run share: data points (one per second), visible time range, scale and crosshair.
  */
-export interface RunCharts {
+export interface RunCharts extends ChartSelection {
   points: Readonly<Ref<readonly ChartPoint[]>>
   /** The points in the visible time range. If a step is selected, they hold only its results. */
   inView: ComputedRef<readonly ChartPoint[]>
   /** The points in the visible time range, not limited to the selected step or scenario. */
   allInView: ComputedRef<readonly ChartPoint[]>
-  /** Index of the step or scenario that the charts show, from 0. Null: the whole run. */
-  step: Ref<number | null>
-  /** The selected scenario. Null: the charts show the whole run or a step. */
-  scenario: ComputedRef<ScenarioView | null>
+  /** The planned virtual users of the run or of the selected scenario. Empty without any. */
+  users: ComputedRef<[number, number][]>
   /** The planned load of the run or of the selected scenario. Empty if a step is selected. */
-  planned: ComputedRef<Pick<RunView, 'plan' | 'users'>>
+  planned: ComputedRef<Pick<RunView, 'plan'>>
   /** Whether requests are shown besides iterations: for the whole of a run with steps or a script. */
   showsRequests: ComputedRef<boolean>
   view: Readonly<Ref<RunView>>
@@ -63,7 +64,7 @@ export interface RunCharts {
   second: Ref<number | null>
 }
 
-const NO_PLAN: Pick<RunView, 'plan' | 'users'> = { plan: [] }
+const NO_PLAN: Pick<RunView, 'plan'> = { plan: [] }
 const KEY: InjectionKey<RunCharts> = Symbol('run charts')
 const RECENT_MS = 120_000
 const HALF_SECOND_MS = 500
@@ -85,39 +86,17 @@ export function useRunCharts(): RunCharts {
   return charts
 }
 
-/**
- * Limits the charts to one step or scenario. `known` is the number of steps that have per-second data: a point stores
- * only the first steps, and runs of older versions store none.
- */
-export function useStepFilter() {
-  const { step, view, allInView } = useRunCharts()
-  const known = computed(() =>
-    allInView.value.some(({ steps }) => steps !== undefined)
-      ? (view.value.scenarios?.length ?? Math.min(view.value.steps.length, MAX_STEPS_PER_POINT))
-      : 0,
-  )
-  const name = computed(() => {
-    const { steps, scenarios = steps } = view.value
-    return step.value === null ? null : (scenarios[step.value]?.name ?? null)
-  })
-
-  /** Selects a step. Selecting it again shows all steps. */
-  function choose(place: number): void {
-    step.value = step.value === place ? null : place
-  }
-
-  return { step, name, known, choose, clear: () => void (step.value = null) }
-}
-
 export function createRunCharts(all: RunCharts['points'], view: RunCharts['view']): RunCharts {
   const live = computed(() => view.value.run.endedAt === null)
   const [span, zoom]: [RunCharts['span'], RunCharts['zoom']] = [ref('whole'), ref(null)]
-  const [step, cursorMs] = [ref<number | null>(null), ref<number | null>(null)]
-  const scenario = computed(() => (step.value === null ? null : (view.value.scenarios?.[step.value] ?? null)))
-  const planned = computed(() => scenario.value ?? (step.value === null ? view.value : NO_PLAN))
+  const cursorMs = ref<number | null>(null)
+  const selection = createSelection(view)
+  const { step, scenario, place } = selection
+  const planned = computed(() => (place.value?.step === undefined ? (scenario.value ?? view.value) : NO_PLAN))
+  const [spec, scenarioName] = [computed(() => view.value.run.spec), computed(() => scenario.value?.name)]
   const seconds = throttled(all, () => (live.value ? msPerPixel(view.value, span.value, zoom.value) : 0))
   watch([span, zoom, live], seconds.refresh, { flush: 'sync' })
-  const points = ofSelection(seconds.shown, step, scenario)
+  const points = ofSelection(seconds.shown, place, planned)
   const nowMs = computed(() => points.value.at(-1)?.atMs ?? 0)
   const range = computed(() => visibleRange(view.value, nowMs.value, span.value, zoom.value))
   const [fromMs, toMs] = [computed(() => range.value.fromMs), computed(() => range.value.toMs)]
@@ -130,17 +109,19 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
     points,
     inView,
     allInView,
-    step,
-    scenario,
+    ...selection,
+    users: computed(() => plannedUsers(spec.value, scenarioName.value)),
     planned,
     showsRequests: computed(() => step.value === null && rateUnit(view.value.run.spec) === 'iter/s'),
     view,
     live,
     span,
     zoom,
-    stretch: computed(() =>
-      zoom.value === null ? null : stretchOf(scenario.value === null ? allInView.value : inView.value),
-    ),
+    stretch: computed(() => {
+      if (zoom.value === null) return null
+      const own = scenario.value
+      return stretchOf(own === null ? allInView.value : pointsOf(allInView.value, { scenario: step.value ?? 0 }, own))
+    }),
     scale: ref('log'),
     nowMs,
     cursorMs,
@@ -152,9 +133,9 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
     second: ref(null),
     cursorPoint: computed(() => {
       const second = cursorMs.value === null ? null : pointAt(all.value, cursorMs.value)
-      return second === null || step.value === null
+      return second === null || place.value === null
         ? second
-        : withTarget(secondOfStep(second, step.value), scenario.value)
+        : (pointsOf([second], place.value, planned.value)[0] ?? null)
     }),
   }
 }
@@ -162,18 +143,15 @@ export function createRunCharts(all: RunCharts['points'], view: RunCharts['view'
 /** The points of the selected step or scenario, or those of the whole run. */
 function ofSelection(
   seconds: RunCharts['points'],
-  step: RunCharts['step'],
-  scenario: RunCharts['scenario'],
+  place: RunCharts['place'],
+  planned: RunCharts['planned'],
 ): RunCharts['points'] {
   const points = shallowRef(seconds.value)
   watch(
-    [seconds, step],
+    [seconds, place],
     () => {
       const before = points.value
-      points.value =
-        step.value === null
-          ? seconds.value
-          : secondsOfStep(seconds.value, step.value).map((point) => withTarget(point, scenario.value))
+      points.value = place.value === null ? seconds.value : pointsOf(seconds.value, place.value, planned.value)
       if (points.value === before) triggerRef(points) // The array is the same, with more points in it.
     },
     { flush: 'sync' },
@@ -181,10 +159,11 @@ function ofSelection(
   return points
 }
 
-/** Adds the selected scenario's target rate to a point. A step has no target rate, so its points stay unchanged. */
-function withTarget(point: ChartPoint, scenario: ScenarioView | null): ChartPoint {
-  if (scenario === null) return point
-  return { ...point, target: targetAt(scenario.plan, point.atMs - HALF_SECOND_MS) ?? 0 }
+/** The points of a step or a scenario, with its target rate. */
+function pointsOf(seconds: readonly ChartPoint[], place: StepPlace, { plan }: Pick<RunView, 'plan'>): ChartPoint[] {
+  const points = secondsOfStep(seconds, place)
+  for (const point of points) point.target = targetAt(plan, point.atMs - HALF_SECOND_MS) ?? 0
+  return points
 }
 
 /** Whether to show an event. While a scenario is selected, the events of other scenarios are hidden. */

@@ -15,12 +15,12 @@ import { RUN_COLOURS, RUN_LETTERS } from '../../../shared/compare/run-colours.ts
  * A table with one row per metric and one column per run, followed by each run's change against the first. Symbols and
  * text make it readable without colour.
  */
-defineProps<{ title: string; comparison: Comparison; rows: FigureRow[]; note: string }>()
+defineProps<{ title: string; comparison: Comparison; rows: FigureRow[] }>()
 const { t, language } = useText()
 </script>
 
 <template>
-  <CardBox :title="title" :sub="note">
+  <CardBox :title="title">
     <ScrolledTable :label="t('compare.title')" data-testid="comparison">
       <thead>
         <tr>

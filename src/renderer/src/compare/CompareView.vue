@@ -16,6 +16,8 @@ import ShareDialog from '../run/ShareDialog.vue'
 import CdfCard from './CdfCard.vue'
 import CompareTable from './CompareTable.vue'
 import OverlayChart from './OverlayChart.vue'
+import { comparedStepTables } from '../../../shared/compare/step-changes.ts'
+import StepTable from '../components/StepTable.vue'
 
 /** Compares two to four runs against the first of them. Shows the differences in settings, then in results. */
 const props = defineProps<{ ids: string[] }>()
@@ -76,6 +78,7 @@ watch(() => props.ids.join(), load)
         </template>
       </dl>
     </CardBox>
+    <StepTable v-for="table in comparedStepTables(comparison, t)" :key="table.sub" v-bind="table" />
     <CompareTable v-for="(table, i) in comparisonTables(comparison, t)" :key="i" v-bind="table" />
     <CdfCard :histograms="results.map(({ histogram }) => histogram)" />
     <CardBox v-for="stat in ['p50', 'p99'] as const" :key="stat" :title="stat" :sub="t('compare.overlay', { stat })">

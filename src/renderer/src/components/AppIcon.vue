@@ -17,6 +17,8 @@ const PATHS = {
   more: '<path d="M3.5 8h.01M8 8h.01M12.5 8h.01" stroke-width="2"/>',
   table: '<rect x="2.5" y="3" width="11" height="10" rx="1.5"/><path d="M2.5 6.5h11M2.5 9.8h11M6.5 6.5V13"/>',
   chart: '<path d="M2.5 3v10h11"/><path d="M4.8 10l2.7-3 2.2 1.8L13 4.8"/>',
+  enlarge: '<path d="M9.5 3H13v3.5M13 3 9.2 6.8M6.5 13H3V9.5M3 13l3.8-3.8"/>',
+  shrink: '<path d="M12.7 6.8H9.2V3.3M13 3 9.2 6.8M3.3 9.2h3.5v3.5M3 13l3.8-3.8"/>',
   chevron: '<path d="M4.5 6.5 8 10l3.5-3.5"/>',
   search: '<circle cx="7" cy="7" r="4"/><path d="M10 10l3.5 3.5"/>',
   grip: '<path d="M6 4h.01M10 4h.01M6 8h.01M10 8h.01M6 12h.01M10 12h.01" stroke-width="2"/>',

@@ -1,22 +1,45 @@
 <script setup lang="ts">
-import { ref } from 'vue'
+import { computed, nextTick, ref, useTemplateRef } from 'vue'
+import { partName } from '../../../shared/compare/change-text.ts'
 import PointTable from '../charts/PointTable.vue'
 import CardBox from '../components/CardBox.vue'
 import IconButton from '../components/IconButton.vue'
 import { useText } from '../locales/use-text.ts'
-import { useStepFilter } from '../charts/run-charts.ts'
+import { useRunCharts } from '../charts/run-charts.ts'
 
-/** A card that shows its data as a chart or as a table. */
+/** A card that shows its data as a chart or as a table. Enlarged, it fills the window. */
 defineProps<{ title: string; sub?: string }>()
 const { t } = useText()
-const { name: step } = useStepFilter()
+const { part } = useRunCharts()
+const step = computed(() => partName(part.value, t))
 const asTable = ref(false)
+const isLarge = ref(false)
+const card = useTemplateRef<{ $el: HTMLElement }>('card')
+
+async function resize(): Promise<void> {
+  isLarge.value = !isLarge.value
+  await nextTick()
+  card.value?.$el.scrollIntoView({ block: 'nearest' })
+}
+
+function onEscape(event: KeyboardEvent): void {
+  if (!isLarge.value) return
+  event.preventDefault()
+  void resize()
+}
 </script>
 
 <template>
-  <CardBox :title="title" v-bind="sub === undefined ? {} : { sub }">
+  <CardBox
+    ref="card"
+    class="chart"
+    :class="{ enlarged: isLarge }"
+    @keydown.esc="onEscape"
+    :title="title"
+    v-bind="sub === undefined ? {} : { sub }"
+  >
     <template #beside>
-      <span v-if="step !== null" class="step truncate" :title="step" data-testid="chart-step">{{ step }}</span>
+      <span v-if="step !== ''" class="step truncate" :title="step" data-testid="chart-step">{{ step }}</span>
       <slot name="beside" />
     </template>
     <template #right>
@@ -28,6 +51,12 @@ const asTable = ref(false)
         :aria-pressed="asTable"
         @click="asTable = !asTable"
       />
+      <IconButton
+        class="toggle"
+        :icon="isLarge ? 'shrink' : 'enlarge'"
+        :label="t(isLarge ? 'chart.shrink' : 'chart.enlarge')"
+        @click="resize"
+      />
     </template>
     <PointTable v-if="asTable" />
     <slot v-else />
@@ -35,6 +64,11 @@ const asTable = ref(false)
 </template>
 
 <style scoped>
+.card.chart.enlarged {
+  flex: none;
+  height: calc(100vh - 28px);
+  scroll-margin: 14px;
+}
 .step {
   flex: 0 1 auto;
   padding: 0 7px;

@@ -42,18 +42,25 @@ const spec = computed(() => props.view.run.spec)
 const bodies = computed(() => requestBodies(spec.value))
 const total = computed(() => groups.value.reduce((sum, group) => sum + group.count, 0))
 const busy = computed(() => (total.value === 0 ? null : busyUsers(spec.value, charts.seconds.value)))
+const emptyText = computed(() => {
+  const { totals, statusCodes } = props.view
+  if (totals.completed === 0 && Object.keys(statusCodes).length === 0) return noResponsesKey(props.view)
+  return charts.stretch.value ? 'run.noStretchErrors' : 'run.noErrors'
+})
 </script>
 
 <template>
   <CardBox
     :title="t('run.errors')"
-    :sub="t('run.errorsSub')"
+    :sub="total > 0 ? t('run.errorsSub') : undefined"
+    :class="total > 0 ? 'filled' : 'empty'"
     :style="{ minHeight: opened !== null ? READING : busy ? WITH_HINT : '' }"
   >
     <template #right>
       <span v-if="total > 0">
         {{ t(charts.stretch.value ? 'run.stretchErrors' : 'run.allErrors', { count: count(total) }) }}
       </span>
+      <span v-else>{{ t(emptyText) }}</span>
     </template>
     <template v-if="total > 0">
       <ErrorChart />
@@ -75,17 +82,6 @@ const busy = computed(() => (total.value === 0 ? null : busyUsers(spec.value, ch
         />
       </div>
     </template>
-    <p v-else class="none">
-      {{
-        t(
-          view.totals.completed === 0 && Object.keys(view.statusCodes).length === 0
-            ? noResponsesKey(view)
-            : charts.stretch.value
-              ? 'run.noStretchErrors'
-              : 'run.noErrors',
-        )
-      }}
-    </p>
   </CardBox>
 </template>
 
@@ -103,9 +99,12 @@ const busy = computed(() => (total.value === 0 ? null : busyUsers(spec.value, ch
   font-size: 12px;
   color: var(--text-2);
 }
-.none {
-  margin: auto;
-  padding: 16px;
-  color: var(--text-3);
+.card.filled {
+  flex: 1;
+  min-height: 220px;
+}
+.card.empty {
+  flex: none;
+  padding-bottom: 9px;
 }
 </style>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, toRef } from 'vue'
+import { computed, nextTick, toRef, useTemplateRef } from 'vue'
 import type { RunView } from '../../../shared/results/run.ts'
 import { latencyScale, type LatencyScale } from '../../../shared/charts/latency-scale.ts'
 import { DEMO_NAME } from '../../../shared/task/demo-task.ts'
@@ -33,6 +33,7 @@ import StreamCard from './StreamCard.vue'
 import TimeCharts from './TimeCharts.vue'
 import VerdictLine from './VerdictLine.vue'
 import { latencyThresholds } from '../../../shared/results/views/labels.ts'
+import { stepRowsOfView } from '../../../shared/results/views/step-rows.ts'
 
 /**
  * The run screen, most important first: header, verdict, six key figures, then charts and details. With scenarios, the
@@ -51,12 +52,8 @@ const shown = computed(() => (scenario.value === null ? props.view : viewOfScena
  */
 const thresholds = computed<ReturnType<typeof latencyThresholds>>((before) =>
   reuseEqual(before, [
-    ...latencyThresholds(
-      props.view.thresholds,
-      t,
-      charts.step.value === null ? undefined : props.view.steps[charts.step.value]?.name,
-    ),
-    ...latencyThresholds(scenario.value?.thresholds ?? [], t),
+    ...latencyThresholds(props.view.thresholds, t, charts.part.value.step ?? charts.part.value.scenario),
+    ...latencyThresholds(scenario.value?.thresholds ?? [], t, charts.part.value.step),
   ]),
 )
 const scale = computed<LatencyScale>((before) =>
@@ -72,6 +69,22 @@ const scale = computed<LatencyScale>((before) =>
 const generators = computed<GeneratorRow[]>((before) =>
   reuseEqual(before, generatorRows(props.view, props.series.newest.value, cluster.nodes, [...props.series.nodeIds])),
 )
+const steps = computed(() => stepRowsOfView(props.view))
+/** The table of steps divides the screen into the main charts and cards above it, and the details below. */
+const sections = computed(() =>
+  steps.value.length === 0
+    ? [{ main: true, details: true }]
+    : [
+        { main: true, details: false },
+        { main: false, details: true },
+      ],
+)
+const screen = useTemplateRef<HTMLElement>('screen')
+
+async function showLatencyChart(): Promise<void> {
+  await nextTick()
+  screen.value?.querySelector('.latency')?.scrollIntoView({ block: 'nearest' })
+}
 
 useShortcuts({
   l: () => (charts.scale.value = charts.scale.value === 'log' ? 'linear' : 'log'),
@@ -88,7 +101,7 @@ useShortcuts({
 </script>
 
 <template>
-  <div class="screen">
+  <div ref="screen" class="screen">
     <RunHeader :view="view" />
     <RunBanners :view="view" :rows="generators" :newest="series.newest.value" />
     <VerdictLine :view="view" />
@@ -99,24 +112,32 @@ useShortcuts({
       <RunTiles :view="shown" :stretch="charts.stretch.value" :scenario="scenario?.name ?? null" />
       <RunHints v-if="view.run.endedAt !== null && tasks.rows.length < 2" :is-demo="view.run.spec.name === DEMO_NAME" />
       <StripesLegend />
-      <div class="grid">
-        <div class="column">
-          <NoResponseCard v-if="gotNoResponse(shown)" :view="shown" />
-          <TimeCharts v-else :scale="scale" :thresholds="thresholds" :is-loading="series.isLoading.value" />
-        </div>
-        <div class="column">
-          <SecondCard v-if="charts.second.value !== null" class="whole" :view="view" />
-          <!-- With scenarios, `steps` holds the scenarios, which have their own card. -->
-          <StepsCard v-if="shown.steps.length > 0 && shown.scenarios === undefined" :view="shown" />
-          <ChecksCard v-if="shown.checks.length > 0 && (scenario || view.run.spec.script)" :checks="shown.checks" />
-          <MetricsCard v-if="shown.metrics" :metrics="shown.metrics" />
-          <StreamCard v-if="shown.stream" :stream="shown.stream" />
-          <ErrorsCard class="errors" :view="shown" />
-          <StatusCodesCard class="whole" :view="shown" />
-          <FiguresCard v-if="shown.figures" class="whole" :figures="shown.figures" />
-          <GeneratorsCard class="whole" :view="view" :rows="generators" />
-        </div>
-      </div>
+      <template v-for="({ main, details }, i) in sections" :key="i">
+        <StepsCard v-if="!main" class="steps" :rows="steps" @charted="showLatencyChart" />
+        <div class="grid" :class="{ only: main && details }">
+          <div class="column">
+            <TimeCharts
+              v-if="!gotNoResponse(shown)"
+              v-bind="{ scale, thresholds, main, details }"
+              :is-loading="series.isLoading.value"
+            />
+            <NoResponseCard v-else-if="main" :view="shown" />
+          </div>
+          <div class="column">
+            <template v-if="main">
+              <SecondCard v-if="charts.second.value !== null" class="whole" :view="view" />
+              <StreamCard v-if="shown.stream" :stream="shown.stream" />
+              <ErrorsCard :view="shown" />
+              <StatusCodesCard class="whole" :view="shown" />
+            </template>
+            <template v-if="details">
+              <ChecksCard v-if="shown.checks.length > 0 && (scenario || view.run.spec.script)" :checks="shown.checks" />
+              <MetricsCard v-if="shown.metrics" :metrics="shown.metrics" />
+              <FiguresCard v-if="shown.figures" class="whole" :figures="shown.figures" />
+            </template>
+            <GeneratorsCard v-if="main" class="whole" :view="view" :rows="generators" />
+          </div></div
+      ></template>
     </template>
   </div>
 </template>
@@ -132,11 +153,18 @@ useShortcuts({
   margin-top: 12px;
 }
 .grid {
-  flex: 1;
   display: grid;
   grid-template-columns: minmax(0, 1fr) 384px;
   gap: var(--gap);
-  min-height: 560px;
+}
+.only {
+  flex: 1;
+}
+.grid:has(.enlarged, > .column:empty) {
+  grid-template-columns: minmax(0, 1fr);
+}
+.column:empty {
+  display: none;
 }
 .column {
   display: flex;
@@ -145,9 +173,9 @@ useShortcuts({
   min-width: 0;
   min-height: 0;
 }
-.errors {
-  flex: 1;
-  min-height: 220px;
+.steps {
+  flex: none;
+  margin: var(--gap) 0;
 }
 .whole {
   flex: none;

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { shallowRef, watch } from 'vue'
+import { shallowRef, useTemplateRef, watch } from 'vue'
 import { count, elapsed, latency } from '../../../shared/format.ts'
 import { explainSecond, type Finding } from '../../../shared/results/views/explain-second.ts'
 import { errorLabel } from '../../../shared/results/views/labels.ts'
@@ -12,6 +12,8 @@ import { useText } from '../locales/use-text.ts'
 import { useBridge } from '../stores/bridge.ts'
 import { useCluster } from '../stores/cluster.ts'
 import { useNotices } from '../stores/notices.ts'
+import { partName } from '../../../shared/compare/change-text.ts'
+import { partAt } from '../charts/chart-selection.ts'
 
 /** Explains how the second that the user clicked in a chart differs from the rest of the run. */
 const props = defineProps<{ view: RunView }>()
@@ -32,7 +34,10 @@ watch(
       const { points } = await bridge.invoke('run.points', { id: props.view.run.id, afterMs: atMs - 1, limit: 1 })
       if (stale) return
       second.value = points[0] ?? null
-      findings.value = second.value === null ? [] : explainSecond(second.value, charts.seconds.value)
+      findings.value =
+        second.value === null
+          ? []
+          : explainSecond(second.value, charts.seconds.value, props.view.scenarios !== undefined)
     } catch (error) {
       notices.showError(error)
     }
@@ -40,12 +45,14 @@ watch(
   { immediate: true },
 )
 
+// The chart that was clicked can be far from this card.
+const card = useTemplateRef<{ $el: HTMLElement }>('card')
+watch(second, () => card.value?.$el.scrollIntoView({ block: 'nearest' }), { flush: 'post' })
+
 function nameOf({ what }: Finding): string {
   switch (what.kind) {
-    case 'step': {
-      const { steps, scenarios = steps } = props.view
-      return t('second.step', { name: scenarios[what.index]?.name ?? '' })
-    }
+    case 'step':
+      return t('second.step', { name: partName(partAt(props.view, what.place), t) })
     case 'node':
       return t('second.node', { name: cluster.nameOf(what.id) })
     case 'error':
@@ -61,7 +68,7 @@ function textOf({ what: { kind } }: Finding, value: number): string {
 </script>
 
 <template>
-  <CardBox v-if="second" :title="elapsed(second.atMs)" :sub="t('second.sub')" data-testid="second">
+  <CardBox v-if="second" ref="card" :title="elapsed(second.atMs)" :sub="t('second.sub')" data-testid="second">
     <template #right>
       <button type="button" class="link" @click="charts.second.value = null">{{ t('shell.close') }}</button>
     </template>
@@ -90,5 +97,6 @@ function textOf({ what: { kind } }: Finding, value: number): string {
 <style scoped>
 .name {
   white-space: normal;
+  overflow-wrap: anywhere;
 }
 </style>

@@ -1,13 +1,12 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import type { LatencyScale } from '../../../shared/charts/latency-scale.ts'
-import { count } from '../../../shared/format.ts'
 import { rateUnit } from '../../../shared/task/workload/steps.ts'
 import HeatMap from '../charts/HeatMap.vue'
 import LatencyChart from '../charts/LatencyChart.vue'
 import RateChart from '../charts/RateChart.vue'
 import RequestChart from '../charts/RequestChart.vue'
-import { useRunCharts, useStepFilter } from '../charts/run-charts.ts'
+import { useRunCharts } from '../charts/run-charts.ts'
 import SegmentedControl from '../components/SegmentedControl.vue'
 import { useText } from '../locales/use-text.ts'
 import ChartCard from './ChartCard.vue'
@@ -19,9 +18,12 @@ defineProps<{
   thresholds: { label: string; ms: number }[]
   /** Whether the later points of the run are still being loaded. */
   isLoading: boolean
+  /** Whether to show the charts of the rate and the response time, and whether to show the other two. */
+  main: boolean
+  details: boolean
 }>()
 const charts = useRunCharts()
-const { name: step, clear } = useStepFilter()
+const { step, part } = charts
 const { t } = useText()
 /**
  * A step is measured in requests. The whole run or a scenario is measured in iterations if it has steps or a script.
@@ -30,13 +32,10 @@ const unit = computed(() => {
   const { spec } = charts.view.value.run
   const scenario = spec.scenarios?.[charts.scenario.value?.name ?? '']
   if (step.value === null) return rateUnit(spec)
+  if (part.value.step !== undefined) return part.value.transaction ? '/s' : 'req/s'
   return scenario !== undefined && (scenario.steps ?? spec.script) !== undefined ? 'iter/s' : 'req/s'
 })
-/** The highest number of virtual users, if it changes. */
-const users = computed(() => {
-  const plan = charts.planned.value.users
-  return plan === undefined ? null : Math.max(...plan.map(([, each]) => each))
-})
+const RATE_TITLES = { 'req/s': 'run.rate', 'iter/s': 'run.iterationRate', '/s': 'run.transactions' } as const
 const spans = computed(() => [
   { value: 'whole' as const, label: t('run.whole') },
   { value: 'recent' as const, label: t('run.recent') },
@@ -48,17 +47,14 @@ const scales = computed(() => [
 </script>
 
 <template>
-  <ChartCard class="rate" :title="t(unit === 'req/s' ? 'run.rate' : 'run.iterationRate')">
+  <ChartCard v-if="main" class="rate" :title="t(RATE_TITLES[unit])">
     <template #beside>
       <small>{{ unit }}</small>
-      <small v-if="users !== null" class="truncate" data-testid="chart-users">{{
-        t('chart.usersUpTo', { n: count(users) })
-      }}</small>
       <small v-if="isLoading" role="status" data-testid="run-loading">{{ t('run.loadingRest') }}</small>
       <EventList v-else />
     </template>
     <template #right>
-      <button v-if="step !== null" type="button" class="link" data-testid="all-steps" @click="clear">
+      <button v-if="step !== null" type="button" class="link" data-testid="all-steps" @click="charts.select(null)">
         {{ t(charts.scenario.value === null ? 'run.allSteps' : 'scenarios.all') }}
       </button>
       <button v-if="charts.zoom.value" type="button" class="link" @click="charts.zoom.value = null">
@@ -68,36 +64,41 @@ const scales = computed(() => [
     </template>
     <RateChart />
   </ChartCard>
-  <ChartCard v-if="charts.showsRequests.value" class="requests" :title="t('run.rate')" :sub="t('chart.requestsSub')">
+  <ChartCard
+    v-if="details && charts.showsRequests.value"
+    class="requests"
+    :title="t('run.rate')"
+    :sub="t('chart.requestsSub')"
+  >
     <RequestChart />
   </ChartCard>
-  <ChartCard class="latency" :title="t('run.latency')" :sub="t('run.latencySub')">
+  <ChartCard v-if="main" class="latency" :title="t('run.latency')" :sub="t('run.latencySub')">
     <template #right>
       <SegmentedControl v-model="charts.scale.value" :options="scales" :label="t('run.scale')" />
     </template>
     <LatencyChart :scale="scale" :thresholds="thresholds" />
   </ChartCard>
-  <ChartCard class="heat" :title="t('run.heat')" :sub="t('run.heatSub')"><HeatMap :scale="scale" /></ChartCard>
+  <ChartCard v-if="details" class="heat" :title="t('run.heat')" :sub="t('run.heatSub')"
+    ><HeatMap :scale="scale"
+  /></ChartCard>
 </template>
 
 <style scoped>
 .rate {
   flex: 1 1 212px;
+  min-height: 170px;
 }
 .requests {
   flex: 1 1 150px;
-  min-height: 124px;
-}
-/* Four charts do not fit into a low window, which scrolls instead. */
-.rate:has(+ .requests),
-.requests ~ :is(.latency, .heat) {
-  min-height: 170px;
+  min-height: 150px;
 }
 .latency {
   flex: 1 1 242px;
+  min-height: 170px;
 }
 .heat {
   flex: 1 1 196px;
+  min-height: 170px;
 }
 small {
   flex: none;

@@ -51,6 +51,7 @@ class Block {
   readonly figures: Columns<(typeof FIGURES)[number]>
   readonly responses: Float32Array
   readonly steps: StepBlock[]
+  readonly moreSteps: ChartPoint['moreSteps'][]
   readonly problems: HealthKind[][]
   readonly heat: NumberLists
   readonly #errors: NumberLists
@@ -63,6 +64,9 @@ class Block {
     this.responses = Float32Array.from(points, responsesIn)
     const steps = points.reduce((max, point) => Math.max(max, point.steps?.length ?? 0), 0)
     this.steps = Array.from({ length: steps }, (_, place) => new StepBlock(points.map((point) => point.steps?.[place])))
+    this.moreSteps = points.some(({ moreSteps }) => moreSteps !== undefined)
+      ? points.map(({ moreSteps }) => moreSteps)
+      : []
     // Problems are rare: a block without any stores no lists.
     this.problems = points.some(({ problems }) => problems.length > 0)
       ? points.map(({ problems }) => (problems.length === 0 ? NO_PROBLEMS : problems))
@@ -237,6 +241,9 @@ class PackedSecond implements ChartPoint {
   }
   get errors(): Errors {
     return this.#block.errorsOf(this.#index)
+  }
+  get moreSteps(): string | undefined {
+    return this.#block.moreSteps[this.#index]
   }
   get steps(): StepPoint[] | undefined {
     const steps = this.#block.steps.flatMap((step) => step.at(this.#index) ?? [])

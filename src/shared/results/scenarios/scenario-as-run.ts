@@ -10,7 +10,7 @@ export function scenarioAsRun(summary: Summary, place: number): Summary | null {
   const scenario = summary.scenarios?.[place]
   if (scenario === undefined) return null
   const { name: _, ...results } = scenario
-  const points = secondsOfStep(summary.points, place).map((second, i): Point => {
+  const points = secondsOfStep(summary.points, { scenario: place }).map((second, i): Point => {
     const { planned = 0 } = summary.points[i]?.steps?.[place] ?? {}
     return { ...NOTHING, ...second, planned, heat: Array.from(second.heat) }
   })

@@ -1,12 +1,14 @@
 import { errorKey } from '../counting/error-groups.ts'
 import type { ChartPoint, Point } from '../summary.ts'
 import { answeredIn } from '../counting/answers.ts'
+import type { StepPlace } from '../more-steps.ts'
+import { stepIn, stepsIn } from './step-seconds.ts'
 
 /** A figure of one second of a run, with its usual value for comparison. */
 export interface Finding {
   what:
     | { kind: 'response' | 'service' | 'lag' | 'inFlight' | 'rate' }
-    | { kind: 'step'; index: number }
+    | { kind: 'step'; place: StepPlace }
     | { kind: 'node'; id: string }
     | { kind: 'error'; error: Point['errors'][number] }
   /** A time in ms, a rate per second or a count. For a node, its event-loop delay. */
@@ -19,12 +21,14 @@ const NOTABLE = 1.3
 /** Times (ms) and counts below this are ignored, because they vary by chance. */
 const MIN_MS = 2
 const MAX_FINDINGS = 8
+/** The usual time of a step is taken from the seconds around it, because reading all of a long run is slow. */
+const AROUND_MS = 600_000
 
 /**
  * Compares a second with the median of the others. The response time comes first, then the largest differences.
  * @param others seconds of the same run.
  */
-export function explainSecond(second: Point, others: readonly ChartPoint[]): Finding[] {
+export function explainSecond(second: Point, others: readonly ChartPoint[], hasScenarios = false): Finding[] {
   // A second without responses says nothing about the usual times.
   const usual = (of: (point: ChartPoint) => number | null | undefined): number =>
     median(others.flatMap((point) => (point.atMs === second.atMs ? [] : (of(point) ?? []))))
@@ -33,11 +37,7 @@ export function explainSecond(second: Point, others: readonly ChartPoint[]): Fin
     { what: { kind: 'service' }, value: second.serviceP99 ?? 0, usual: usual(({ serviceP99 }) => serviceP99) },
     { what: { kind: 'lag' }, value: second.lagP99 ?? 0, usual: usual(({ lagP99 }) => lagP99) },
     { what: { kind: 'inFlight' }, value: second.inFlight, usual: usual(({ inFlight }) => inFlight) },
-    ...(second.steps ?? []).map((step, index): Finding => ({
-      what: { kind: 'step', index },
-      value: step.p99 ?? 0,
-      usual: usual(({ steps }) => steps?.[index]?.p99),
-    })),
+    ...stepsOf(second, others, hasScenarios),
     ...nodesOf(second),
     ...second.errors.map((error): Finding => ({
       what: { kind: 'error', error },
@@ -55,6 +55,16 @@ export function explainSecond(second: Point, others: readonly ChartPoint[]): Fin
       .slice(0, MAX_FINDINGS),
     ...(isLower ? [rate] : []),
   ]
+}
+
+function stepsOf(second: Point, others: readonly ChartPoint[], hasScenarios: boolean): Finding[] {
+  const around = others.filter(({ atMs }) => atMs !== second.atMs && Math.abs(atMs - second.atMs) <= AROUND_MS)
+  return stepsIn(second, hasScenarios).flatMap(([place, { p99 }]): Finding | [] => {
+    const times = around.flatMap((point) => stepIn(point, place)?.p99 ?? [])
+    // A step that is executed only once has no usual time of its own.
+    const usual = median(times.length > 0 ? times : around.flatMap((point) => point.p99 ?? []))
+    return p99 === null ? [] : { what: { kind: 'step', place }, value: p99, usual }
+  })
 }
 
 /** Compares each node with the other nodes, because only the newest seconds have figures per node. */

@@ -28,7 +28,7 @@ test('names the step and the errors that differ most from the usual seconds', ()
   expect(explainSecond(slow, usual)).toEqual([
     { what: { kind: 'response' }, value: 900, usual: 100 },
     { what: { kind: 'error', error }, value: 40, usual: 0 },
-    { what: { kind: 'step', index: 1 }, value: 880, usual: 90 },
+    { what: { kind: 'step', place: { step: 1 } }, value: 880, usual: 90 },
     { what: { kind: 'service' }, value: 890, usual: 95 },
     { what: { kind: 'inFlight' }, value: 60, usual: 20 },
   ])

@@ -5,7 +5,7 @@ import { points, withSteps } from '../../../renderer/synthetic-run.ts'
 test('the seconds of a step contain its own values, no target, and no values without data', () => {
   const [first, second] = withSteps(points(2))
   const gap = { ...second!, steps: undefined }
-  const [withData, withoutData] = secondsOfStep([first!, gap], 1)
+  const [withData, withoutData] = secondsOfStep([first!, gap], { step: 1 })
   const { completed, failed, p50, p99, max, heat } = first!.steps![1]!
   expect(withData).toMatchObject({
     atMs: 1000,

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import type { RunView } from '../../../../shared/results/run.ts'
-import { useStepFilter } from '../../charts/run-charts.ts'
+import { useRunCharts } from '../../charts/run-charts.ts'
 import { rateUnit } from '../../../../shared/task/workload/steps.ts'
 import ScrolledTable from '../../components/ScrolledTable.vue'
 import { useText } from '../../locales/use-text.ts'
@@ -12,7 +12,12 @@ import ScenarioRow from './ScenarioRow.vue'
  */
 defineProps<{ view: RunView }>()
 const { t } = useText()
-const { step: chosen, choose, clear } = useStepFilter()
+const { step: chosen, place, select } = useRunCharts()
+
+/** Choosing a scenario again shows all of them, unless one of its steps was charted. */
+function choose(scenario: number): void {
+  select(chosen.value === scenario && place.value?.step === undefined ? null : { scenario })
+}
 </script>
 
 <template>
@@ -34,7 +39,7 @@ const { step: chosen, choose, clear } = useStepFilter()
         </tr>
       </thead>
       <tbody>
-        <ScenarioRow :view="view" :chosen="chosen === null" @choose="clear" />
+        <ScenarioRow :view="view" :chosen="chosen === null" @choose="select(null)" />
         <ScenarioRow
           v-for="(scenario, i) in view.scenarios"
           :key="scenario.name"
