@@ -4,9 +4,16 @@ import type { Answer } from './recorded-request.ts'
 
 /** Fields that say whether a request succeeded. Many APIs report errors with status 200. */
 
-const RESULT = /^(?:ok|success(?:ful)?|succeeded|valid|saved|accepted|routed|result)$/i
-/** Longer responses are not checked: in them, fields with these names are data rather than the result. */
+const SUCCESS = /^(?:is_?)?(?:ok|success(?:ful)?|succeeded)$/i
+/** These can also be fields of an object, so they count only in a short response to a call. */
+const RESULT = /^(?:valid|saved|accepted|routed|result)$/i
 const MAX_OF_RESULT = 2000
+/** Other fields at the top of a response, and their values on success. */
+const OUTCOMES: [name: RegExp, value: RegExp][] = [
+  [/^(?:status|stat|result|outcome|code)$/i, /^(?:ok|success|true)$/i],
+  [/^(?:(?:err(?:or)?|ret|result|status)?_?code|errno|ret)$/i, /^(?:0+|200)$/],
+  [/^(?:is_?|has_?)?error$/i, /^(?:false|0)$/],
+]
 
 /** Whether a JSON response contains errors, as in GraphQL (`errors`) and JSON-RPC (`error`). */
 export function hasErrors(answer: Answer): boolean {
@@ -14,24 +21,28 @@ export function hasErrors(answer: Answer): boolean {
   return answer.body.includes('"error') && answer.json.leaves.some(isError)
 }
 
-/** Values such as `true` for `success` in a short JSON response. */
-export function resultsOf(answer: Answer): boolean[] {
-  return resultLeaves(answer).map(({ value }) => value as boolean)
+/** Whether a field that reported success in the recording has another value in the replay. */
+export function reportsFailure(recorded: Answer, live: Answer): boolean {
+  // The text search avoids parsing most long responses.
+  if (recorded.body.length > MAX_OF_RESULT && live.body.length > MAX_OF_RESULT && !FAILED.test(live.body)) return false
+  return flagsOf(recorded, true).some(({ path, value }) => (live.json.valueAt(path) ?? value) !== value)
 }
 
-/** Builds checks that detect error responses, for a request that succeeded in both the recording and the replay. */
-export function resultChecks(recorded: Answer, live: Answer): string[] {
-  if (hasErrors(recorded) || hasErrors(live)) return []
-  // `not exists` would also fail for an empty list of errors, so neither response may have the field.
-  const isWithout = (name: string): boolean => [recorded, live].every(({ body }) => !body.includes(`"${name}"`))
-  const has = (name: string): boolean => recorded.json.leaves.some(({ path }) => path[0] === name)
-  const [success] = [recorded, live]
-    .map((answer) => resultLeaves(answer).flatMap(({ path, value }) => (value === true ? [pathOf(path)] : [])))
-    .reduce((paths, others) => paths.filter((path) => others.includes(path)))
+const FAILED = /"(?:ok|success\w*)"\s*:\s*false/i
+
+/** Checks of the fields that report success, the clearest first. @param isCall false if the request only reads. */
+export function flagChecks(answer: Answer, isCall: boolean): string[] {
+  return flagsOf(answer, isCall).map(({ path, value }) => `${pathOf(path)} == ${JSON.stringify(value)}`)
+}
+
+/** Checks that a response of GraphQL or JSON-RPC, or a batch of them, has no errors. */
+export function noErrorChecks({ json: { leaves } }: Answer): string[] {
+  const isBatch = typeof leaves[0]?.path[0] === 'number'
+  const root = isBatch ? '$[*]' : '$'
+  const has = (name: string): boolean => leaves.some(({ path }) => path[Number(isBatch)] === name)
   return [
-    ...(has('data') && isWithout('errors') ? ['$.errors not exists'] : []),
-    ...(has('result') && isWithout('error') ? ['$.error not exists'] : []),
-    ...(success === undefined ? [] : [`${success} == true`]),
+    ...(has('data') ? [`${root}.errors not exists`, `${root}.errors[0] not exists`] : []),
+    ...(has('result') ? [`${root}.error not exists`, '$.error == null'] : []),
   ]
 }
 
@@ -43,8 +54,17 @@ function isError({ path: [name], value }: Leaf): boolean {
   return name === 'errors' || (name === 'error' && Boolean(value) && value !== '0')
 }
 
-function resultLeaves(answer: Answer): Leaf[] {
-  return answer.body.length > MAX_OF_RESULT
-    ? []
-    : answer.json.leaves.filter(({ path, value }) => typeof value === 'boolean' && RESULT.test(String(path.at(-1))))
+function flagsOf({ body, json }: Answer, isCall: boolean): Leaf[] {
+  const isResult = isCall && body.length <= MAX_OF_RESULT
+  const flags = json.leaves.filter(({ path, value }) => {
+    if (value !== true) return false
+    const name = String(path.at(-1))
+    if (!SUCCESS.test(name)) return isResult && RESULT.test(name)
+    return isResult || path.length === 1 || (isCall && !path.some(Number.isInteger))
+  })
+  const outcomes = json.leaves.filter(
+    ({ path, value }) =>
+      path.length === 1 && OUTCOMES.some(([name, good]) => name.test(String(path[0])) && good.test(String(value))),
+  )
+  return [...flags.toSorted((one, other) => one.path.length - other.path.length), ...outcomes]
 }

@@ -3,7 +3,8 @@ import { isStatic, siteOf, unsendable } from '../imports/formats/har-entries.ts'
 import { isGone } from './fewer-steps.ts'
 import { isSocket, type RecordedEntry, type RecordedRequest } from './recorded-request.ts'
 import { placeName, type Step } from './recorded-step.ts'
-import { labelOf, shortened } from './review.ts'
+import { shortened } from './review.ts'
+import { labelOf } from './step-labels.ts'
 
 /** Requests of a recording that do not become steps, and why. */
 

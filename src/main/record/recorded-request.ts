@@ -28,6 +28,8 @@ export interface RecordedRequest {
   body: RecordedBody | null
   /** Whether it loaded a page. */
   isPage: boolean
+  /** Id of its page in a HAR file. */
+  page?: string | undefined
   response: Answer
   /** Whether only the beginning of the response was read, to save memory. */
   isShortened?: boolean
@@ -189,6 +191,7 @@ function requestOf({ entry, response }: RecordedEntry, set: ReadonlySet<string>)
       const kept = /^cookie$/i.test(name) ? cookiesOfPage(value, set) : value
       return kept === '' && value !== '' ? [] : [[name, kept]]
     }),
+    page: entry.page,
     body: bodyOf(entry),
     isShortened: content['_isShortened'] === true,
     isPage: entry.resourceType === 'document' || (entry.resourceType === '' && entry.answerType === 'text/html'),

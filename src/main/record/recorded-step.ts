@@ -1,7 +1,7 @@
 import type { RequestSpec } from '../../shared/task/task.ts'
 import { escaped } from '../imports/common/extractions.ts'
 import { encoded } from '../imports/common/template-parts.ts'
-import { hasErrors, resultsOf } from './json-results.ts'
+import { hasErrors, reportsFailure } from './json-results.ts'
 import { headerOf, type Answer, type RecordedRequest } from './recorded-request.ts'
 import { otherRedirect, redirectQuery, refusalIn } from './refusals.ts'
 import type { Place, RequestPlaces } from './request-places.ts'
@@ -35,6 +35,8 @@ export interface PlaceValue {
   from?: { step: Step; expression: string }
   /** True for a short value, which may have matched its source by chance. */
   isGuess?: boolean
+  /** True for a name that the server has given to a new object. */
+  isAssigned?: boolean
 }
 
 /** The request with its values. @param piecesOf returns the text for a value; undefined: as recorded. */
@@ -141,7 +143,7 @@ function isLike(step: Step, live: Answer): boolean {
   return (
     isSameStatus(live.status, response.status) &&
     hasErrors(live) === hasErrors(response) &&
-    !(resultsOf(response).includes(true) && resultsOf(live).includes(false)) &&
+    !reportsFailure(response, live) &&
     refusalOf(step) === null
   )
 }

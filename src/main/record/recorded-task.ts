@@ -1,36 +1,32 @@
-import type { LeftOutRequest, RecordingResult, ValueChoice } from '../../shared/contract/recording.ts'
+import type { LeftOutRequest, RecordingResult, ReviewStep, ValueChoice } from '../../shared/contract/recording.ts'
 import { writeCsv } from '../../shared/csv.ts'
 import { AppError } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/record.ts'
 import { MASK, maskNamed } from '../../shared/task/masking.ts'
+import { stepsIn, transactionsIn } from '../../shared/task/workload/flow.ts'
 import { MAX_STEPS } from '../../shared/task/workload/steps.ts'
 import { requireTaskSpec } from '../../shared/task/schema/task-schema.ts'
-import type { StepSpec, TaskSpec } from '../../shared/task/task.ts'
+import type { FlowPart, StepSpec, TaskSpec } from '../../shared/task/task.ts'
 import { literally } from '../imports/common/foreign.ts'
 import { StepNames } from '../imports/common/names.ts'
+import { transactionFlow, type Trigger } from '../imports/common/transactions.ts'
 import { pauseOf } from '../imports/formats/har-entries.ts'
 import { basicLogin, type Credentials } from './credentials.ts'
 import { correlate } from './correlate.ts'
 import type { DrawnValues } from './drawn-values.ts'
+import { enteredHider, type HideEntered } from './entered-texts.ts'
 import { isGone, mostNeeded, MAX_SENT, withoutRows } from './fewer-steps.ts'
-import { resultChecks } from './json-results.ts'
 import { writesFirst, foreignRequests, lostRequest } from './left-out.ts'
 import { pausesOf } from './pauses.ts'
 import type { Play } from './player.ts'
+import { proposedChecks, type Proposal } from './proposed-checks.ts'
 import { entriesOf, recordedRequests, type RecordedRequest } from './recorded-request.ts'
-import {
-  isAsRecorded,
-  isOtherWay,
-  redirectOf,
-  redirectQueryOf,
-  refusalOf,
-  requestOf,
-  type Step,
-} from './recorded-step.ts'
-import { acceptedChecks } from './refusals.ts'
-import { labelOf, OF_USERS, reviewOf, stepLabel, type Reviewed } from './review.ts'
+import { isAsRecorded, isOtherWay, refusalOf, requestOf, type Step } from './recorded-step.ts'
+import { OF_USERS, reviewOf, type Reviewed } from './review.ts'
 import { written } from './text.ts'
 import { socketMessages } from './socket-messages.ts'
+import { labelOf, stepLabels } from './step-labels.ts'
+import { triggersOf } from './triggers.ts'
 import { typedValues, type TypedValues } from './typed-values.ts'
 import { sendsWholeDocument } from './whole-documents.ts'
 
@@ -38,6 +34,9 @@ import { sendsWholeDocument } from './whole-documents.ts'
 export interface Recording {
   requests: RecordedRequest[]
   typed: TypedValues
+  hide: HideEntered
+  /** The click or page that has led to each request. */
+  triggers: ReadonlyMap<RecordedRequest, Trigger>
   /** Requests that are left out because the replay is limited to `MAX_SENT`. */
   late: RecordedRequest[]
   /** Requests that may change data, but go to another site or got no response. */
@@ -59,8 +58,11 @@ export function readRecording(document: unknown): Recording {
     MAX_SENT,
   ).map(({ request }) => request)
   const typed = typedValues(document, requests)
+  const hide = enteredHider(document, typed)
   return {
     requests: needed,
+    hide,
+    triggers: triggersOf(document, requests, hide),
     late: sent.filter((request) => !needed.includes(request)),
     typed,
     foreign: foreignRequests(entries, requests),
@@ -94,6 +96,8 @@ export interface CorrelateOptions {
 export interface Correlated {
   recording: Recording
   steps: Step[]
+  /** The checks of success for each step. */
+  proposals: Proposal[][]
   lost: Step[]
   /** Requests beyond the number of steps that a task can have. */
   late: RecordedRequest[]
@@ -117,6 +121,7 @@ export async function correlateRecording(
     recording,
     ...found,
     steps,
+    proposals: proposedChecks(steps, typed.user?.value, recording.hide),
     lost: [...found.lost, ...found.steps.filter(isGone)],
     late: [...late, ...recording.late],
     users: typed.password === null ? [] : credentials === null ? [own] : [own, credentials],
@@ -126,6 +131,10 @@ export async function correlateRecording(
 export interface TaskOptions {
   /** How values are written, by id of the ReviewItem. By default as found. */
   choices?: ReadonlyMap<string, ValueChoice>
+  /** Ids of the proposed checks that are switched off. */
+  checksOff?: ReadonlySet<string>
+  /** The users of the load test. If there are none, those of the recording and the replay are used. */
+  accounts?: readonly Credentials[]
   /** False leaves out the pauses of the user. */
   thinkTime?: boolean
   /** Accept any certificate. */
@@ -139,7 +148,8 @@ export interface RecordedTask extends Pick<
   /** Refers to `users.csv` if there are values for each user. */
   spec: TaskSpec
   /** The users of the load test. Empty if nobody has logged in. */
-  users: Credentials[]
+  users: readonly Credentials[]
+  outline: ReviewStep[]
   /** The content of `users.csv`, with the passwords. */
   data: string | null
 }
@@ -152,18 +162,15 @@ const OWN_ACCOUNTS = { mode: 'user', reuse: true } as const
 
 /** Builds a task that repeats the visit with many users. */
 export function taskOf(
-  {
-    recording: { requests, typed, foreign, socketMessages: messages },
-    steps,
-    lost,
-    late,
-    texts,
-    drawn,
-    users,
-  }: Correlated,
-  { choices = new Map(), thinkTime = true, insecure = false }: TaskOptions = {},
+  correlated: Correlated,
+  { choices = new Map(), checksOff = new Set(), accounts = [], thinkTime = true, insecure = false }: TaskOptions = {},
 ): RecordedTask {
-  const reviewed = reviewOf(steps, choices, users)
+  const { recording, steps, lost, late, texts, drawn } = correlated
+  const { requests, foreign, hide } = recording
+  const labels = stepLabels(steps, hide)
+  const { outline, flow } = outlineOf(correlated, labels, checksOff)
+  const reviewed = reviewOf(steps, labels, choices, correlated.users)
+  const users = accounts.length === 0 ? correlated.users : accounts
   const tooMany = late.map((request) => ({ request: labelOf(request), reason: 'limit' as const }))
   const leftOut = writesFirst([...lost.map(lostRequest), ...tooMany, ...foreign])
   const data = dataOf(users, reviewed.columns)
@@ -188,23 +195,42 @@ export function taskOf(
       ...(hasBasic(steps)
         ? { auth: { type: 'basic', username: '{{users.name}}', password: '{{users.password}}' } }
         : {}),
-      steps: stepsOf(steps, { used, reviewed, thinkTime, user: typed.user?.value, drawn }),
+      steps: stepsOf(steps, { used, reviewed, thinkTime, outline, drawn }),
+      flow,
     }),
     users,
     data: data?.text ?? null,
     review: reviewed.items,
-    different: steps
-      .filter((step, i) => !isAsRecorded(step) && !isOtherWay(steps, i))
-      .map((step) => {
-        const now = refusalOf(step) ?? step.live?.status ?? '–'
-        return `${stepLabel(step)}: ${now} / ${step.request.response.status}`
-      }),
-    replacing: [...new Set(steps.flatMap((step, i) => (sendsWholeDocument(steps, i) ? [stepLabel(step)] : [])))],
+    outline,
+    different: steps.flatMap((step, i) => {
+      if (isAsRecorded(step) || isOtherWay(steps, i)) return []
+      return [`${labels[i]}: ${refusalOf(step) ?? step.live?.status ?? '–'} / ${step.request.response.status}`]
+    }),
+    replacing: [...new Set(labels.filter((_, i) => sendsWholeDocument(steps, i)))],
     leftOut: leftOut.length,
     leftOutRequests: leftOut,
-    socketMessages: messages,
-    shortened: [...new Set(steps.filter(({ request }) => request.isShortened).map(stepLabel))],
+    socketMessages: recording.socketMessages,
+    shortened: [...new Set(labels.filter((_, i) => steps[i]!.request.isShortened))],
   }
+}
+
+/** The names, transactions and checks of the steps. */
+function outlineOf(
+  { steps, proposals, recording }: Correlated,
+  labels: readonly string[],
+  checksOff: ReadonlySet<string>,
+): { outline: ReviewStep[]; flow: FlowPart[] } {
+  const unique = new StepNames()
+  const names = labels.map((label) => unique.of(label))
+  const triggers = steps.map(({ request }) => recording.triggers.get(request))
+  const flow = transactionFlow(names, triggers)
+  const transactions = flow.flatMap((part) => stepsIn([part]).map(() => transactionsIn([part])[0] ?? ''))
+  const outline = names.map((name, i) => ({
+    name,
+    transaction: transactions[i]!,
+    checks: proposals[i]!.map((proposal, n) => ({ ...proposal, id: `${i}-${n}`, isOn: !checksOff.has(`${i}-${n}`) })),
+  }))
+  return { outline, flow }
 }
 
 /** Whether the page has sent the name and the password in a header. */
@@ -245,17 +271,16 @@ function stepsOf(
     used,
     reviewed,
     thinkTime,
-    user,
+    outline,
     drawn,
   }: {
     used: ReadonlySet<string>
     reviewed: Reviewed
     thinkTime: boolean
-    user: string | undefined
+    outline: readonly ReviewStep[]
     drawn: DrawnValues
   },
 ): StepSpec[] {
-  const names = new StepNames()
   const pauses = pausesOf(steps)
   return steps.map((step, i) => {
     const { request, live } = step
@@ -270,17 +295,12 @@ function stepsOf(
     const pause = thinkTime ? pauseOf(pauses[i]!) : null
     const status = live !== null && isAsRecorded(step) ? live.status : request.response.status
     return {
-      name: names.of(stepLabel(step)),
+      name: outline[i]!.name,
       request: requestOf(step, reviewed.piecesOf),
       ...(extract.length === 0 ? {} : { extract: Object.fromEntries(extract) }),
       checks: [
         isOtherWay(steps, i) ? 'status < 400' : `status == ${status}`,
-        ...(request.method === 'GET' || live === null || !isAsRecorded(step)
-          ? []
-          : [...resultChecks(request.response, live), ...acceptedChecks(request.response, live)]),
-        ...[redirectOf(step, user), redirectQueryOf(step)].flatMap((part) =>
-          part === null ? [] : [`header location contains ${JSON.stringify(part)}`],
-        ),
+        ...outline[i]!.checks.flatMap(({ check, isOn }) => (isOn ? [check] : [])),
       ],
       ...(pause === null ? {} : { thinkTime: pause }),
     }

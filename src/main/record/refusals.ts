@@ -1,3 +1,4 @@
+import type { HideEntered } from './entered-texts.ts'
 import type { Answer } from './recorded-request.ts'
 
 /** Many sites refuse a form with status 200 and a text that says why. Others show the login again. */
@@ -26,16 +27,18 @@ export function refusalIn(recorded: Answer, live: Answer, saves: boolean): strin
   return clearest(phrasesOf(live, REFUSAL).filter((phrase) => !known.has(withoutNumbers(phrase)))) ?? null
 }
 
-/** Builds checks that detect a refusal, for a request that succeeded in both the recording and the replay. */
-export function acceptedChecks(recorded: Answer, live: Answer): string[] {
+/** Builds checks that detect a refusal in a short response. */
+export function acceptedChecks(recorded: Answer, live: Answer, hide: HideEntered): string[] {
   const answers = [recorded, live]
   const isResult = ({ status, body, json }: Answer): boolean =>
     status < 300 && body !== '' && body.length <= MAX_OF_RESULT && !json.isJson
   if (!answers.every(isResult)) return []
   const others = new Set(phrasesOf(live, SUCCESS))
-  const phrase = clearest(phrasesOf(recorded, SUCCESS).filter((one) => others.has(one) && !/\d/.test(one)))
+  const phrase = clearest(
+    phrasesOf(recorded, SUCCESS).filter((one) => others.has(one) && !/\d/.test(one) && hide(one) === one),
+  )
   if (phrase !== undefined) return [`body contains ${JSON.stringify(phrase)}`]
-  return answers.some(({ body }) => /error/i.test(body)) ? [] : ['body not matches "[Ee]rror"']
+  return /error/i.test(recorded.body) ? [] : ['body not matches "[Ee]rror"']
 }
 
 /** Prefers a sentence to a single word, which may be the name of a class or a function. */

@@ -1,5 +1,6 @@
 import { escaped } from '../imports/common/extractions.ts'
 import { literally } from '../imports/common/foreign.ts'
+import { assignedName } from './assigned-names.ts'
 import type { EnteredValues } from './entered-values.ts'
 import type { Answer } from './recorded-request.ts'
 import { isAsRecorded, placeName, type PlaceValue, type Step } from './recorded-step.ts'
@@ -75,10 +76,19 @@ export class ResponseValues {
     if (text === '0' || (place.where === 'json' && /^(?:null|true|false)$/.test(place.raw))) return null
     const key = `${place.where} ${place.name} ${place.before} ${text}`
     const times = this.#timesFixed.get(key) ?? 0
-    if (times >= maxSearches(place)) return null
-    const value = this.#valueIn(place, step)
+    if (times >= maxSearches(place)) return this.#assigned(place, step)
+    const value = this.#valueIn(place, step) ?? this.#assigned(place, step)
     this.#timesFixed.set(key, value === null ? times + 1 : 0)
     return value
+  }
+
+  #assigned(place: Place, step: Step): PlaceValue | null {
+    const holders = this.#holdersOf(place.value)
+    for (const from of holders.toReversed()) {
+      const found = from === step ? null : assignedName(place, from, from === holders[0])
+      if (found !== null) return { ...this.#extracted(place, { step: from, ...found }), isAssigned: true }
+    }
+    return null
   }
 
   #valueIn(place: Place, step: Step): PlaceValue | null {

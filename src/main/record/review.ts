@@ -1,8 +1,6 @@
 import type { ReviewItem, ValueChoice } from '../../shared/contract/recording.ts'
 import { MASK } from '../../shared/task/secrets/mask-spec.ts'
-import { literally } from '../imports/common/foreign.ts'
 import type { Credentials } from './credentials.ts'
-import { urlPattern } from '../../shared/task/request/url-pattern.ts'
 import { placeName, type PlaceValue, type Step } from './recorded-step.ts'
 import type { Place } from './request-places.ts'
 import { showsSameThing } from './same-things.ts'
@@ -31,6 +29,7 @@ const MAX_ITEMS = 1000
  */
 export function reviewOf(
   steps: readonly Step[],
+  labels: readonly string[],
   choices: ReadonlyMap<string, ValueChoice>,
   users: readonly Credentials[],
 ): Reviewed {
@@ -40,7 +39,7 @@ export function reviewOf(
     users.length === 1 || (users.length > 1 && !showsSameThing(steps, step - 1, users[0]!.name))
   const groups = Map.groupBy(
     steps.flatMap((step, i) =>
-      step.values.filter(isReviewed).map((value) => ({ value, step: i + 1, label: stepLabel(step) })),
+      step.values.filter(isReviewed).map((value) => ({ value, step: i + 1, label: labels[i]! })),
     ),
     ({ value: { place, origin, from } }) =>
       JSON.stringify([
@@ -116,19 +115,4 @@ function freeName(base: string, taken: readonly string[]): string {
     const name = n === 1 ? base : `${base}${n}`
     if (!taken.includes(name)) return name
   }
-}
-
-/** The method and the path of a request, such as `GET /orders/*`. */
-export function labelOf({ method, url }: { method: string; url: Pick<URL, 'pathname' | 'search'> }): string {
-  return literally(`${method} ${urlPattern(`${url.pathname}${url.search}`)}`)
-}
-
-/** The label of a step, with `{user}` and `{text}` for the parts of its path that were entered and differ each time. */
-export function stepLabel({ request: { method, url }, values }: Step): string {
-  const entered = values.filter(({ place, origin }) => place.where === 'path' && /^(?:user|typed)$/.test(origin))
-  const path = url.pathname.split('/').map((segment) => {
-    const origin = entered.find(({ place }) => place.within === undefined && place.raw === segment)?.origin
-    return origin === undefined ? segment : origin === 'user' ? '{user}' : '{text}'
-  })
-  return labelOf({ method, url: { pathname: path.join('/'), search: url.search } })
 }

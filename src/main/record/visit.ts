@@ -5,6 +5,7 @@ import { withDataFiles } from '../../shared/imports/data-files.ts'
 import { msg } from '../../shared/messages/en/record.ts'
 import { MAX_STEPS } from '../../shared/task/workload/steps.ts'
 import type { TaskSpec } from '../../shared/task/task.ts'
+import { readAccounts } from './accounts.ts'
 import type { Recorder } from './browser/recorder.ts'
 import type { Credentials } from './credentials.ts'
 import { MAX_SENT } from './fewer-steps.ts'
@@ -32,6 +33,8 @@ export class Visit {
   #correlated: Correlated | null = null
   #thinkTime = true
   readonly #choices = new Map<string, ValueChoice>()
+  readonly #checksOff = new Set<string>()
+  #accounts: Credentials[] = []
   readonly #closing = new AbortController()
   readonly #stop = Promise.withResolvers<void>()
   #recorded: Promise<void> = Promise.resolve()
@@ -127,6 +130,7 @@ export class Visit {
     this.#view = { ...view, state: 'correlating', sent: 0 }
     this.#changed()
     this.#thinkTime = thinkTime
+    this.#checksOff.clear()
     this.#choices.clear()
     this.#correlating = this.#send(recording, user ?? null)
   }
@@ -160,6 +164,24 @@ export class Visit {
     this.#showResult()
   }
 
+  /** Throws AppError `not-found` for an unknown check. */
+  switchCheck(id: string, isOn: boolean): void {
+    if (this.#view.result?.outline?.some(({ checks }) => checks.some((check) => check.id === id)) !== true)
+      throw new AppError('not-found', msg('record.checkUnknown', { id }))
+    if (isOn) this.#checksOff.delete(id)
+    else this.#checksOff.add(id)
+    this.#showResult()
+  }
+
+  /** Throws AppError `bad-input` for invalid CSV, and `conflict` unless the recording is ready and has a login. */
+  setAccounts(text: string): void {
+    if (this.#view.state !== 'ready')
+      throw new AppError('conflict', msg('record.notReady'), { hint: msg('record.waitForValues') })
+    if (this.#view.user === null) throw new AppError('conflict', msg('record.noLogin'))
+    this.#accounts = readAccounts(text)
+    this.#showResult()
+  }
+
   /** The finished task with its data. Throws AppError `conflict` before the recording is ready. */
   task(): TaskSpec {
     const { spec, data } = this.#task()
@@ -176,35 +198,21 @@ export class Visit {
   #task(): ReturnType<typeof taskOf> {
     if (this.#correlated === null)
       throw new AppError('conflict', msg('record.notReady'), { hint: msg('record.waitForValues') })
-    return taskOf(this.#correlated, { choices: this.#choices, thinkTime: this.#thinkTime, insecure: this.#insecure })
+    return taskOf(this.#correlated, {
+      choices: this.#choices,
+      checksOff: this.#checksOff,
+      accounts: this.#accounts,
+      thinkTime: this.#thinkTime,
+      insecure: this.#insecure,
+    })
   }
 
   #showResult(): void {
-    const {
-      spec,
-      review,
-      different,
-      replacing = [],
-      leftOut,
-      leftOutRequests,
-      socketMessages = [],
-      shortened = [],
-      users,
-    } = this.#task()
+    const { spec, users, data: _, ...result } = this.#task()
     this.#update({
       state: 'ready',
       sent: this.#view.requests.length,
-      result: {
-        steps: spec.steps?.length ?? 0,
-        leftOut,
-        leftOutRequests,
-        review,
-        different,
-        replacing,
-        socketMessages,
-        shortened,
-        users: users.map(({ name }) => name),
-      },
+      result: { ...result, steps: spec.steps?.length ?? 0, users: users.map(({ name }) => name) },
     })
   }
 

@@ -54,6 +54,36 @@ export interface RecordingResult {
   socketMessages?: string[]
   /** Names of the users in the data of the task. */
   users: string[]
+  /** The steps of the task, in order. */
+  outline?: ReviewStep[]
+}
+
+export interface ReviewStep {
+  name: string
+  /** Empty if the step is in no transaction. */
+  transaction: string
+  /** Besides the check of the status, which every step has. */
+  checks: ProposedCheck[]
+}
+
+/** A check of success that follows from the recorded response. */
+export interface ProposedCheck {
+  id: string
+  /** The expression, such as `$.success == true`. */
+  check: string
+  kind: 'success' | 'noError' | 'loggedIn' | 'redirect'
+  /** Whether the task has it. */
+  isOn: boolean
+  /** The site refused to save in the replay, and this check detects that. All other checks held in the replay. */
+  failedInReplay?: true
+}
+
+/** Commands that change the task of a recording during its review. They send nothing to the site. */
+export interface ReviewApi {
+  /** Switches a proposed check on or off. */
+  'record.check'(input: { id: string; isOn: boolean }): Promise<RecordingView>
+  /** Sets the users of the task from CSV with names and passwords. An empty text restores the recorded users. */
+  'record.accounts'(input: { text: string }): Promise<RecordingView>
 }
 
 export interface LeftOutRequest {

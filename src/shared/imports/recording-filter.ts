@@ -22,6 +22,7 @@ const keeping = (...names: string[]): Record<string, Rule> => Object.fromEntries
 const entryWith = (response: Readonly<Record<string, Rule>>, messages: Rule): Rule => ({
   members: {
     startedDateTime: 'keep',
+    pageref: 'keep',
     time: 'keep',
     _resourceType: 'keep',
     _resource: 'keep',

@@ -214,6 +214,7 @@ function printReview(recorded: RecordedTask, users: string | null, output?: stri
     )
   for (const item of unsure.slice(0, MAX_UNSURE)) print(`${pad(placesOf(item), WIDTH)}  ${item.value}`)
   if (unsure.length > MAX_UNSURE) print(`  and ${unsure.length - MAX_UNSURE} more`)
+  printOutline(recorded)
   if (different.length > 0) print('Responses that differ from the recorded ones (now / recorded); check these steps:')
   for (const line of different) print(`  ${line}`)
   if (replacing.length > 0)
@@ -234,6 +235,19 @@ function printReview(recorded: RecordedTask, users: string | null, output?: stri
   )
   if (users !== null) print(`Add more users to ${users}, which contains the passwords.`)
   if (output !== undefined) print(`Wrote ${output}. Run it: stampede run ${quoteForAnyShell(output)}`)
+}
+
+function printOutline({ outline }: RecordedTask): void {
+  printList('Transactions:', [...new Set(outline.map(({ transaction }) => transaction))].filter(Boolean))
+  printList(
+    'Checks of success; delete those that do not fit from the task:',
+    outline.flatMap(({ name, checks }, i) =>
+      checks.map(
+        ({ check, failedInReplay }) =>
+          `${pad(fit(`${i + 1} ${name}`, WIDTH - 2), WIDTH - 2)}  ${check}${failedInReplay ? ' (failed in the replay)' : ''}`,
+      ),
+    ),
+  )
 }
 
 function printList(title: string, requests: readonly string[]): void {

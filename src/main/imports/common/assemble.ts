@@ -3,12 +3,13 @@ import { msg } from '../../../shared/messages/en/imports.ts'
 import { defaultTaskSpec, parseTaskSpec, requireTaskSpec } from '../../../shared/task/schema/task-schema.ts'
 import { MAX_STEPS } from '../../../shared/task/workload/steps.ts'
 import type { AuthSpec, RequestSpec, StepSpec, TaskSpec } from '../../../shared/task/task.ts'
-import { urlPattern } from '../../../shared/task/request/url-pattern.ts'
 import { FoundAuth } from './auth.ts'
 import { moveRequest } from './foreign.ts'
 import type { DataSets } from './data-sets.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions } from './notes.ts'
+import { requestLabels } from './request-labels.ts'
 import { labelIn, Selection } from './selection.ts'
+import { transactionFlow, type Trigger } from './transactions.ts'
 
 /** Builds one task from the requests found in a file: a single request, or several steps. */
 
@@ -25,6 +26,8 @@ export interface FoundRequest extends Pick<StepSpec, 'extract' | 'checks' | 'onF
   thinkTime?: string
   /** How often this step is chosen, if the order is weighted. */
   weight?: number
+  /** The page whose transaction contains this step. */
+  trigger?: Trigger | undefined
 }
 
 /** Settings of the task as a whole. */
@@ -46,13 +49,16 @@ export function assemble(found: readonly FoundRequest[], around: Around, notes: 
     return requireTaskSpec({ load: defaultTaskSpec('').load, ...rest, request, checks, auth })
   }
   const weighted = stepOrder === 'weighted'
-  const steps = [first, ...more].map(({ weight, ...step }) =>
+  const steps = [first, ...more].map(({ weight, trigger: _, ...step }) =>
     weight === undefined || !weighted ? step : { ...step, weight },
   )
+  const triggers = [first, ...more].map(({ trigger }) => trigger)
+  const names = steps.map(({ name }) => name)
   return requireTaskSpec({
     load: FLOW_LOAD,
     ...rest,
     steps,
+    ...(triggers.some(Boolean) ? { flow: transactionFlow(names, triggers) } : {}),
     ...(weighted ? { stepOrder } : {}),
     ...(cookies === undefined ? {} : { cookies }),
   })
@@ -177,7 +183,7 @@ export function taskOfCopied(
 ): Found {
   const known = copied.map(({ request, auth, follow, stops }) => {
     const { origin = '', pathname = '/', search = '' } = URL.parse(request.url) ?? {}
-    const name = `${request.method} ${urlPattern(`${pathname}${search}`)}`
+    const name = requestLabels([{ method: request.method, url: { pathname, search } }])[0]!
     return {
       request,
       auth,

@@ -14,6 +14,8 @@ export interface HarEntry {
   path: string
   origin: string
   name: string
+  /** Id of the page that sent it. */
+  page: string | undefined
   /** ms since the epoch; null if not recorded. */
   startMs: number | null
   durationMs: number
@@ -46,6 +48,7 @@ export function readHarEntry(value: unknown): HarEntry | null {
     path: url.pathname,
     origin: url.origin,
     name: `${method} ${url.pathname}`,
+    page: text(entry['pageref']),
     startMs: Number.isNaN(started) ? null : started,
     durationMs: Math.max(0, number(entry['time']) ?? 0),
     status: number(response['status']) ?? -1,

@@ -2,12 +2,12 @@ import { msg } from '../../../shared/messages/en/imports.ts'
 import { formatDuration } from '../../../shared/duration.ts'
 import { findHeader } from '../../../shared/task/request/header-name.ts'
 import type { RequestSpec } from '../../../shared/task/task.ts'
-import { urlPattern } from '../../../shared/task/request/url-pattern.ts'
 import { assemble, nameFrom, withinLimit, type FoundRequest } from '../common/assemble.ts'
 import { decoded, fieldsOf, formOf, multipartForm, partsOf, urlEncodedForm } from '../common/bodies.ts'
 import { isJson, list, literally, member, moveRequest, record, text, type Foreign } from '../common/foreign.ts'
 import { ImportHeaders } from '../common/headers.ts'
 import { ImportNotes, refusal, type Found, type ImportOptions, type PlainReason } from '../common/notes.ts'
+import { requestLabels } from '../common/request-labels.ts'
 import { labelIn, Selection } from '../common/selection.ts'
 import {
   contentOf,
@@ -21,6 +21,7 @@ import {
   unsendable,
   type HarEntry,
 } from './har-entries.ts'
+import { pageTriggers } from './har-pages.ts'
 
 /**
  * Converts a recording of a browser or a proxy (HAR 1.2) to requests in the order in which they were sent, with the
@@ -42,8 +43,11 @@ export function parseHar(document: unknown, options: ImportOptions): Found {
   if (read.every(({ startMs }) => startMs !== null))
     read.sort((one, other) => (one.startMs ?? 0) - (other.startMs ?? 0))
   const kept = choose(read, options, notes)
-  const requests = kept.map((entry): FoundRequest => ({
-    name: `${entry.method} ${urlPattern(`${entry.url.pathname}${entry.url.search}`)}`,
+  const pages = pageTriggers(document, kept)
+  const labels = requestLabels(kept)
+  const requests = kept.map((entry, i): FoundRequest => ({
+    name: labels[i]!,
+    trigger: pages[i],
     request: requestOf(entry, kept, options, notes),
   }))
   if (options.thinkTime !== false) addPauses(requests, kept, notes)

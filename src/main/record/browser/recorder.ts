@@ -2,6 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import { AppError } from '../../../shared/errors.ts'
 import { msg } from '../../../shared/messages/en/record.ts'
 import { record } from '../../imports/common/foreign.ts'
+import { ACTION_SCRIPT } from './action-script.ts'
 import { BasicLogins, type BasicLogin, type BasicLoginEvent, type HarEntry } from './basic-logins.ts'
 import type { DevTools } from './devtools.ts'
 import { SubmittedForms } from './submitted-forms.ts'
@@ -9,8 +10,8 @@ import { BINDING, TYPED_SCRIPT } from './typed-script.ts'
 import { WebSockets, type SentFrame } from './web-sockets.ts'
 
 /**
- * Records what the pages of a browser send and receive, as a HAR document. What the user types is in its field `_typed`.
- * Each static file is recorded once, without its body.
+ * Records what the pages of a browser send and receive, as a HAR document. What the user types is in its field `_typed`,
+ * and what they click in `_actions`. Each static file is recorded once, without its body.
  */
 
 type Headers = Record<string, string>
@@ -70,6 +71,8 @@ export const MAX_REQUESTS = 5000
 /** Size limits for one body and for all bodies together. Bodies beyond a limit are left out. */
 const MAX_CHARACTERS = 4 * 2 ** 20
 const MAX_OF_ALL = 128 * 2 ** 20
+/** The end of a dialog can be reported this much later than the request that follows it, ms. */
+const DIALOG_DELAY_MS = 200
 const AUTO_ATTACH = { autoAttach: true, waitForDebuggerOnStart: true, flatten: true }
 /** Resources whose content can hold values for later requests. */
 const WITH_BODY = /^(?:document|xhr|fetch)$/
@@ -79,6 +82,7 @@ export class Recorder {
   readonly #browser: DevTools
   readonly #entries: Entry[] = []
   readonly #typed: unknown[] = []
+  readonly #actions: object[] = []
   readonly #forms = new SubmittedForms()
   readonly #logins = new BasicLogins()
   readonly #webSockets = new WebSockets()
@@ -112,10 +116,13 @@ export class Recorder {
     on('Runtime.bindingCalled', ({ name, payload }: { name: string; payload: string }) => {
       if (name !== BINDING) return
       const message = record(JSON.parse(payload))
-      if (!this.#forms.add(message)) this.#typed.push(message)
+      if ('action' in message) this.#actions.push(message)
+      else if (!this.#forms.add(message)) this.#typed.push(message)
     })
     // Record text typed into `prompt()` dialogs, in which older sites ask for names.
     on('Page.javascriptDialogClosed', ({ result, userInput }: { result: boolean; userInput: string }) => {
+      // The click that opened the dialog takes effect only now.
+      if (result) this.#actions.push({ ...this.#actions.at(-1), at: Date.now() - DIALOG_DELAY_MS })
       if (result && userInput !== '')
         this.#typed.push({
           at: Date.now(),
@@ -182,6 +189,7 @@ export class Recorder {
         version: '1.2',
         creator: { name: 'Stampede', version: '1' },
         entries: [...entries, ...this.#webSockets.entries],
+        _actions: this.#actions,
         _typed: this.#typed,
       },
     }
@@ -200,7 +208,8 @@ export class Recorder {
       send('Page.enable')
       send('Runtime.enable')
       send('Runtime.addBinding', { name: BINDING })
-      send('Page.addScriptToEvaluateOnNewDocument', { source: TYPED_SCRIPT, runImmediately: true })
+      for (const source of [TYPED_SCRIPT, ACTION_SCRIPT])
+        send('Page.addScriptToEvaluateOnNewDocument', { source, runImmediately: true })
     }
     send('Target.setAutoAttach', AUTO_ATTACH)
     send('Runtime.runIfWaitingForDebugger')

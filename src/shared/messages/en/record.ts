@@ -29,6 +29,11 @@ export const record = {
   'record.valueUnknown': 'The recording has no value "{id}".',
   'record.choiceInvalid': 'The value of "{name}" cannot be written in this way.',
   'record.choicesOf': 'Use one of: {choices}.',
+  'record.checkUnknown': 'The recording has no check "{id}".',
+  'record.noLogin': 'The recording has no login, so it needs no accounts.',
+  'record.accountInvalid': 'Line {line} does not consist of a name and a password.',
+  'record.accountExample':
+    'Write one account per line, such as ada,secret. Put a password with a comma in double quotes.',
   'record.notHar': 'The text is not a recording (HAR).',
 } as const
 

@@ -28,5 +28,9 @@ export const record: Record<keyof typeof english, string> = {
   'record.valueUnknown': '录制中没有值“{id}”。',
   'record.choiceInvalid': '“{name}”的值不能这样写入。',
   'record.choicesOf': '可选：{choices}。',
+  'record.checkUnknown': '录制中没有检查“{id}”。',
+  'record.noLogin': '录制中没有登录操作，因此不需要账号。',
+  'record.accountInvalid': '第 {line} 行不是由用户名和密码组成的。',
+  'record.accountExample': '每行写一个账号，例如 ada,secret。含逗号的密码请加上双引号。',
   'record.notHar': '该文本不是录制文件（HAR）。',
 }
