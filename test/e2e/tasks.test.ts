@@ -21,7 +21,7 @@ async function exportsTask(page: Page, url: string): Promise<void> {
     await page.getByRole('button', { name: 'More actions for second' }).click()
     const [file] = await Promise.all([
       page.waitForEvent('download', TIMEOUT),
-      page.getByRole('menuitem', { name: 'Export as a file' }).click(),
+      page.getByRole('menuitem', { name: 'Export as JSON' }).click(),
     ])
     expect(file.suggestedFilename()).toBe('second.json')
     const path = join(elsewhere.path, 'second.json')

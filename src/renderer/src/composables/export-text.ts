@@ -2,10 +2,10 @@ import { useText } from '../locales/use-text.ts'
 import type { TextKey } from '../locales/index.ts'
 import { useNotices } from '../stores/notices.ts'
 
-/** Offers a text as a file: as a download in the browser, with a save dialog on the desktop. */
-export function download(text: string, mediaType: string, fileName: string): void {
+/** Offers a file: as a download in the browser, with a save dialog on the desktop. */
+export function download(content: string | Blob, mediaType: string, fileName: string): void {
   const link = Object.assign(document.createElement('a'), {
-    href: URL.createObjectURL(new Blob([text], { type: mediaType })),
+    href: URL.createObjectURL(new Blob([content], { type: mediaType })),
     download: fileName,
   })
   link.click()

@@ -15,6 +15,8 @@ import { useTasks, type Pasted } from '../stores/tasks.ts'
 import { useText } from '../locales/use-text.ts'
 import { readClipboard } from './export-text.ts'
 import { withFiles, withStartsOf } from './with-files.ts'
+import { useOpening } from '../stores/opening.ts'
+import { taskOfImport } from './reimport.ts'
 
 export function isCommand(text: string): boolean {
   return copiedCommand(text) !== null
@@ -67,14 +69,14 @@ export function usePaste(): {
   openScript: (script: ScriptInput['script'], signal?: AbortSignal) => Promise<void>
   parseText: (text: string) => Promise<Pasted | null>
 } {
-  const [tasks, notices, router] = [useTasks(), useNotices(), useRouter()]
+  const [tasks, notices, router, opening] = [useTasks(), useNotices(), useRouter(), useOpening()]
   const { parseText, readScript } = useParsing()
   const { t } = useText()
 
   async function openScript(script: ScriptInput['script'], signal?: AbortSignal): Promise<void> {
     const parsed = await readScript(script)
     signal?.throwIfAborted()
-    await open(parsed)
+    await open(parsed, true)
   }
 
   async function openText(text: string, { beside = [], file, signal }: Source = {}): Promise<boolean> {
@@ -82,11 +84,16 @@ export function usePaste(): {
     signal?.throwIfAborted()
     if (parsed === null) return isPostmanEnvironmentText(text)
     if (file !== undefined && parsed.format === 'har' && hasResponses(text)) parsed.recording = file
-    await open(beside.length === 0 ? parsed : withFiles(parsed, beside))
+    // All pasted scripts have the same name, so it does not identify a task.
+    await open(beside.length === 0 ? parsed : withFiles(parsed, beside), !isK6Script(text))
     return true
   }
 
-  async function open(parsed: Pasted): Promise<void> {
+  async function open(parsed: Pasted, mayExist: boolean): Promise<void> {
+    if (mayExist && !tasks.loaded) await tasks.load()
+    const known = tasks.rows.map((row) => row.task)
+    const task = mayExist ? taskOfImport(parsed, known) : undefined
+    if (task !== undefined) return void (opening.repeated = [...opening.repeated, { imported: parsed, task }])
     tasks.pasted = parsed
     await router.push({ name: 'new-task' })
   }

@@ -1,5 +1,4 @@
 import { useRouter } from 'vue-router'
-import { fileNameOf } from '../../../shared/file-name.ts'
 import type { Shell } from '../../../shared/shell-command.ts'
 import { MASK } from '../../../shared/task/secrets/mask-spec.ts'
 import type { Task, TaskSpec } from '../../../shared/task/task.ts'
@@ -9,6 +8,7 @@ import { UNDO_MS, useNotices } from '../stores/notices.ts'
 import { useTasks } from '../stores/tasks.ts'
 import { download, useCopy } from './export-text.ts'
 import { useText } from '../locales/use-text.ts'
+import { exportedTask, type TaskFormat } from './exported-task.ts'
 
 /** Actions of the task menu. Deleting needs no confirmation, because it can be undone. */
 export function useTaskActions() {
@@ -50,9 +50,16 @@ export function useTaskActions() {
   }
 
   /** Exports a task as a file for `stampede run` or for another machine, with its secrets masked. */
-  function exportFile({ spec }: Task): void {
-    download(`${JSON.stringify(spec, null, 2)}\n`, 'application/json', `${fileNameOf(spec.name)}.json`)
-    if (JSON.stringify(spec).includes(MASK)) notices.show({ level: 'info', text: t('tasks.exportedMasked') }, UNDO_MS)
+  async function exportFile({ id }: Task, format: TaskFormat): Promise<void> {
+    try {
+      const { spec } = await tasks.get(id)
+      const { name, mediaType, content, entry } = await exportedTask(spec, format)
+      download(content, mediaType, name)
+      if (entry !== undefined) notices.show({ level: 'info', text: t('export.scriptOnly', { file: entry }) }, UNDO_MS)
+      if (JSON.stringify(spec).includes(MASK)) notices.show({ level: 'info', text: t('tasks.exportedMasked') }, UNDO_MS)
+    } catch (error) {
+      notices.showError(error)
+    }
   }
 
   /** Copies the request as a cURL command. */

@@ -31,6 +31,7 @@ import { variableNames } from './task-form.ts'
 import TaskPages from './TaskPages.vue'
 import { useAttempt } from './try/use-attempt.ts'
 import SuccessorBanner from '../components/SuccessorBanner.vue'
+import { applyText } from './open-text.ts'
 
 /** The task editor: a script, or steps and the settings that they share. Changes are saved automatically. */
 const props = defineProps<{ id: string | null }>()
@@ -86,11 +87,11 @@ watch(
     await router.push({ name: 'new-task' })
   },
 )
-// Imports what is pasted or dropped outside the editor while a new task is open.
+// Imports what is pasted or dropped outside the editor while a new task, or the task to update, is open.
 watch(
   () => tasks.pasted,
   () => {
-    if (props.id === null && draft.id === null) importPasted()
+    if (props.id === draft.id && draft.id === (tasks.pasted?.updates ?? null)) importPasted()
   },
 )
 onBeforeUnmount(() => void draft.leave())
@@ -137,7 +138,7 @@ async function findValues(file: File): Promise<void> {
 
 /** Saves the task, then starts it. */
 async function run(): Promise<void> {
-  if (starting.value || !isComplete()) return
+  if (!(await applyText(draft)) || starting.value || !isComplete()) return
   starting.value = true
   await script.settled()
   if (script.problems.length > 0) {
@@ -160,7 +161,8 @@ function stopStarting(): void {
 
 /** Sends one test iteration. */
 async function sendOnce(): Promise<void> {
-  if (trying.value || draft.form.script !== null || !isComplete() || draft.spec === null) return
+  if (!(await applyText(draft)) || trying.value || draft.form.script !== null || !isComplete() || draft.spec === null)
+    return
   draft.page = 'request'
   if (tried.value !== draft.scenario) attempt.value = null
   tried.value = draft.scenario

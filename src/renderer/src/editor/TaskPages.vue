@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { TabsContent, TabsRoot } from 'reka-ui'
-import { computed } from 'vue'
+import { computed, defineAsyncComponent } from 'vue'
 import { scenariosText } from '../labels/scenario-load.ts'
 import { loadText } from '../labels/task-text.ts'
 import { useText } from '../locales/use-text.ts'
@@ -22,6 +22,7 @@ import ScenarioValues from './data/ScenarioValues.vue'
  */
 const props = defineProps<{ draft: Draft }>()
 const { t } = useText()
+const YamlView = defineAsyncComponent(() => import('./YamlView.vue'))
 const names = computed(() => pagesOf(props.draft.protocol))
 const tabs = computed(() =>
   names.value.map((name) => ({
@@ -46,6 +47,8 @@ function labelOf(name: PageName): string {
 function noteOf(name: PageName): string {
   const { form, workload, auth, transport, load, spec } = props.draft
   switch (name) {
+    case 'yaml':
+      return ''
     case 'request':
       return workload.stepwise ? String(workload.steps.length) : ''
     case 'load':
@@ -92,6 +95,7 @@ function countOf(entries: readonly unknown[]): string {
     <TabsContent class="card content" value="transport">
       <TransportPage :draft="draft" />
     </TabsContent>
+    <TabsContent class="page" value="yaml" tabindex="-1"><YamlView :draft="draft" /></TabsContent>
   </TabsRoot>
 </template>
 

@@ -11,6 +11,7 @@ const PAGES = {
   variables: ['vars', 'env', 'draw', 'tags'],
   auth: ['auth'],
   transport: ['transport'],
+  yaml: [],
 } as const satisfies Record<string, readonly string[]>
 
 /** The tabs of the selected step, each with the parts of the step that it shows. */

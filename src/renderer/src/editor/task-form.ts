@@ -97,11 +97,13 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
  */
 export function importInto(
   form: TaskForm,
-  { spec, format, whole }: Imported,
+  { spec, format, whole, updates }: Imported & { updates?: string },
   isNew: boolean,
   scenario?: ScenarioForm,
 ): void {
   const imported = taskForm(spec)
+  // In an update, masks stand for the secrets that are stored with the task.
+  if (whole === true && updates !== undefined) return void Object.assign(form, imported)
   if (whole === true) {
     // An exported task has masks in place of its secrets. The editor asks for those that are missing.
     Object.assign(form, imported, {

@@ -113,7 +113,7 @@ function contentOf({ modules, files = {}, env = {} }: ScriptSpec): string {
   return JSON.stringify([modules, env, Object.entries(files).map(([name, content]) => [name, content.length])])
 }
 
-function problemsOf(error: unknown): Problem[] {
+export function problemsOf(error: unknown): Problem[] {
   const known = asAppError(error)
   if (known.problems.length > 0) return [...known.problems]
   const { message, hint, messages } = known

@@ -45,7 +45,6 @@ export const listText = {
   'tasks.delete': { en: 'Delete', 'zh-CN': '删除' },
   'tasks.deleted': { en: '{name} was deleted.', 'zh-CN': '已删除 {name}。' },
   'tasks.deletedSeveral': { en: '{n} task was deleted. | {n} tasks were deleted.', 'zh-CN': '已删除 {n} 个任务。' },
-  'tasks.export': { en: 'Export as a file', 'zh-CN': '导出为文件' },
   'tasks.exportedMasked': {
     en: 'Secrets are masked in the file. Enter them again where you use it.',
     'zh-CN': '文件中的密钥已被遮盖，请在使用处重新填写。',

@@ -21,6 +21,7 @@ import OpeningDialog from './OpeningDialog.vue'
 import { usePalette } from './palette.ts'
 import ShortcutSheet from './ShortcutSheet.vue'
 import { useDesktop } from './use-desktop.ts'
+import ReimportDialog from './ReimportDialog.vue'
 
 /** The application shell. It loads the shared data once and listens for changes. */
 const [settings, tasks, runs, cluster, notices] = [useSettings(), useTasks(), useRuns(), useCluster(), useNotices()]
@@ -104,6 +105,7 @@ useShortcuts({
     <NoticeStack />
     <DropTarget @files="openFiles" />
     <OpeningDialog />
+    <ReimportDialog />
     <!-- A closed palette gets no entries, because building them is slow with thousands of tasks. -->
     <CommandPalette v-model:open="isPaletteOpen" :entries="isPaletteOpen ? entries : []" />
     <ShortcutSheet v-model:open="isSheetOpen" />

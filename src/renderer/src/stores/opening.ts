@@ -1,5 +1,7 @@
 import { defineStore } from 'pinia'
-import { reactive, ref } from 'vue'
+import { reactive, ref, shallowRef } from 'vue'
+import type { Task } from '../../../shared/task/task.ts'
+import type { Pasted } from './tasks.ts'
 
 /** The progress is shown only if opening takes longer than this. */
 const SHOWN_AFTER_MS = 300
@@ -24,6 +26,8 @@ export interface Progress {
 /** The files that the window is opening. Large ones take seconds. */
 export const useOpening = defineStore('opening', () => {
   const shown = ref<Opening[]>([])
+  /** Imports whose task exists already. They wait for the user's choice. */
+  const repeated = shallowRef<{ imported: Pasted; task: Task }[]>([])
 
   /**
    * Runs `work` and shows its progress, unless it finishes quickly. Errors are ignored after the user has cancelled.
@@ -55,7 +59,7 @@ export const useOpening = defineStore('opening', () => {
     }
   }
 
-  return { shown, follow }
+  return { shown, repeated, follow }
 })
 
 /** Counts the bytes that are read from its streams, and ends them when the signal is aborted. */

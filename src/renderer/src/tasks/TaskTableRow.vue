@@ -21,6 +21,7 @@ import { useNow } from '../composables/use-now.ts'
 import { useStart } from '../composables/use-start.ts'
 import { useTaskActions } from '../composables/use-task-actions.ts'
 import { useText } from '../locales/use-text.ts'
+import { formatsOf } from '../composables/exported-task.ts'
 
 const props = defineProps<{ row: TaskRow; selected: boolean }>()
 const emit = defineEmits<{ select: [on: boolean]; move: [] }>()
@@ -63,7 +64,10 @@ const menu = computed<MenuItem[]>(() => [
     disabled: taskCommand(task.value.spec, shell) === null,
     run: () => void actions.copyCommand(task.value.spec, shell),
   })),
-  { label: t('tasks.export'), run: () => actions.exportFile(task.value) },
+  ...formatsOf(task.value.spec).map((format) => ({
+    label: t(`export.${format}`),
+    run: () => void actions.exportFile(task.value, format),
+  })),
   { label: t('tasks.delete'), danger: true, run: () => void actions.remove([task.value]) },
 ])
 const load = computed(() => (hasScenarios(task.value.spec) ? scenariosText : loadText)(task.value.spec, t))
