@@ -101,6 +101,7 @@ const LAYERS: Record<string, string[]> = {
     '',
     'locales',
     'task',
+    'environments',
     'imports',
     'task-text',
     'results',

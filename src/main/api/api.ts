@@ -13,6 +13,7 @@ import { shareCommands } from './share-commands.ts'
 import { readSettings, settingsCommands } from './settings.ts'
 import { Stops, type StopParts } from './stops.ts'
 import { taskCommands } from './task-commands.ts'
+import { environmentCommands } from './environment-commands.ts'
 
 /** Builds the commands of the product. They validate their input, so IPC, HTTP and the command line need not. */
 export function createApi(parts: ApiParts): Api {
@@ -30,6 +31,7 @@ export function createApi(parts: ApiParts): Api {
     ...capacityCommands(parts, { ...tasks, ...runs }),
     ...clusterCommands(parts, new ClusterWatch(parts.cluster, parts.thisNode), stops),
     ...settingsCommands(parts),
+    ...environmentCommands(parts.environmentStore),
     ...importCommands(parts),
     ...recordCommands(parts, admit),
     'proto.read': ({ files }) => parts.readProto(files),
@@ -64,6 +66,7 @@ type Parts = Pick<
   'tasks' | 'cluster' | 'tryOnce' | 'startProblems' | 'startAfterSetup' | 'newId' | 'thisNode'
 > & {
   live: StopParts['live']
+  environments?: ApiParts['environments']
   /** Throws unless the user may send load to the target. */
   admit: (spec: TaskSpec) => Promise<void>
 }

@@ -31,6 +31,7 @@ import { existing } from './task-commands.ts'
 import { CAUSES } from '../../shared/results/ending.ts'
 import { isSuccess } from '../../shared/results/verdict/decide-ending.ts'
 import { causeOfLoad, endedWithoutResponse, endingOf } from '../../shared/results/verdict/outcome.ts'
+import { NO_ENVIRONMENTS } from './environment-commands.ts'
 
 type CapacityCommand = Extract<keyof Api, `capacity.${string}`>
 
@@ -59,17 +60,23 @@ export function capacityCommands(
       if (beginning || current !== null)
         throw new AppError('conflict', msg('capacity.running'), { hint: msg('capacity.stopFirst') })
       beginning = true
-      const task = await existing(parts.tasks, input.id).finally(() => (beginning = false))
+      const { task, saved } = await searchedTask(parts, input).finally(() => (beginning = false))
       if (hasScenarios(task.spec))
         throw new AppError('bad-input', msg('capacity.hasScenarios', { name: task.spec.name }), {
           hint: msg('capacity.oneScenario'),
         })
       const search = new CapacitySearch(boundsOf(task.spec, input))
-      const run = new CapacityRun(parts, commands, firstView(parts.newId(), task, input, search), search, lookEveryMs)
+      const run = new CapacityRun(
+        parts,
+        inEnvironment(commands, input),
+        firstView(parts.newId(), task, input, search),
+        search,
+        lookEveryMs,
+      )
       current = run
       parts.continueInBackground(
         run
-          .run(task.spec)
+          .run(saved)
           .then(keep)
           .catch((error: unknown) => process.emitWarning(error as Error))
           .finally(() => (current = null)),
@@ -88,6 +95,21 @@ export function capacityCommands(
   }
 }
 
+/** `task` is as it is executed. The holds are made from `saved`, so that no secret of the environment is stored with them. */
+async function searchedTask(
+  { tasks, environments = NO_ENVIRONMENTS }: Pick<ApiParts, 'tasks'> & Partial<ApiParts>,
+  { id, environment }: CapacityInput,
+): Promise<{ task: Task; saved: TaskSpec }> {
+  const task = await existing(tasks, id)
+  return { task: { ...task, ...(await environments.apply(task.spec, environment)) }, saved: task.spec }
+}
+
+function inEnvironment(commands: HoldCommands, { environment }: CapacityInput): HoldCommands {
+  return environment === undefined
+    ? commands
+    : { ...commands, 'task.start': ({ id }) => commands['task.start']({ id, environment }) }
+}
+
 function boundsOf(
   { load }: TaskSpec,
   { fromRate, ceiling }: CapacityInput,
@@ -98,7 +120,7 @@ function boundsOf(
 
 function firstView(
   id: string,
-  { id: taskId, spec }: Task,
+  { id: taskId, spec, environment }: Task,
   { holdMs = DEFAULT_HOLD_MS }: CapacityInput,
   { next: rate, bounds }: CapacitySearch,
 ): CapacityView {
@@ -106,6 +128,7 @@ function firstView(
     id,
     taskId,
     taskName: spec.name,
+    ...(environment === undefined ? {} : { environment }),
     target: maskUrl(spec.request.url),
     unit: rateUnit(spec),
     thresholds: capacityThresholds(spec.thresholds),

@@ -20,6 +20,7 @@ import type { LiveRuns } from '../backend/live-runs.ts'
 import type { ProbeOptions } from '../backend/redis/probe.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { ThisNode } from './cluster-watch.ts'
+import type { EnvironmentStore, TaskEnvironments } from './environment-commands.ts'
 
 /** A finished run, with the additional data that its report shows. */
 export interface ReportSource extends ComparableRun {
@@ -39,6 +40,8 @@ export interface ApiParts {
   /** The settings of this machine. They are not shared with a cluster. */
   settings: Pick<TaskStore, 'setting' | 'setSetting'>
   secrets: SecretStore
+  environmentStore: EnvironmentStore
+  environments: TaskEnvironments
   cluster: Pick<ClusterState, 'node' | 'nodes' | 'master' | 'request' | 'stop' | 'sentinels'>
   live: Pick<LiveRuns, 'view' | 'views' | 'summary' | 'points'>
   capabilities: Omit<Capabilities, 'measuredRate' | 'mostRate' | 'data' | 'recording'>
@@ -129,4 +132,4 @@ export interface SecretStore {
   set(name: SecretName, value: string | null): Promise<void>
 }
 
-export type SecretName = 'redis-password' | 'cluster-secret' | 'console-session'
+export type SecretName = 'redis-password' | 'cluster-secret' | 'console-session' | `environment:${string}`

@@ -12,18 +12,19 @@ const RUNS = 50
  */
 const MAX_MS = 24 * 3_600_000
 
-/** Compares the newest finished runs of a task. Yields to the event loop after each run. */
+/** Compares the newest finished runs of a task in one environment. Yields to the event loop after each run. */
 export async function readTrend(
   tasks: Pick<TaskStore, 'runs' | 'summary'>,
-  { limit = RUNS, ...task }: Pick<RunFilter, 'taskId' | 'taskName' | 'limit'>,
+  { limit = RUNS, ...task }: Pick<RunFilter, 'taskId' | 'taskName' | 'environment' | 'limit'>,
 ): Promise<Trend> {
+  const environment = task.environment ?? (await tasks.runs({ ...task, limit: 1 }))[0]?.environment ?? ''
   const builder = new TrendBuilder()
-  for (const run of withinLimit(await tasks.runs({ ...task, limit })).reverse()) {
+  for (const run of withinLimit(await tasks.runs({ ...task, environment, limit })).reverse()) {
     const summary = await tasks.summary(run.id)
     if (summary !== null) builder.add({ summary, spec: null, tags: run.tags })
     await setImmediate()
   }
-  return builder.result()
+  return { ...builder.result(), ...(environment === '' ? {} : { environment }) }
 }
 
 /**

@@ -5,25 +5,29 @@ import type { Api, TaskRow } from '../../shared/contract/contract.ts'
 import { AppError, type Problem } from '../../shared/errors.ts'
 import { endedWithoutResponse, outcomeOf } from '../../shared/results/verdict/outcome.ts'
 import { maskProblems, masked, unmasked } from '../../shared/task/secrets/mask-spec.ts'
-import { parseTaskSpec } from '../../shared/task/schema/task-schema.ts'
+import { parseWrittenTask } from '../../shared/environments/written-task.ts'
 import { rateChangeOf, unknownScenario } from '../../shared/task/scenarios/scenario-rates.ts'
 import { hasScenarios, scenarioTasks } from '../../shared/task/scenarios/scenarios.ts'
 import { hasScript, hasStages } from '../../shared/task/workload/steps.ts'
 import { nextName } from '../../shared/task/next-name.ts'
 import { transition } from '../../shared/task/running/transition.ts'
-import type { Task, TaskSpec } from '../../shared/task/task.ts'
+import type { Task, TaskEvent, TaskSpec } from '../../shared/task/task.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import type { ApiParts } from './parts.ts'
 import type { Stops } from './stops.ts'
 import { withWriter } from './written-json.ts'
 import { unsupportedByMaster } from '../../shared/task/running/unsupported.ts'
+import { savedTask } from '../../shared/task/running/saved-task.ts'
+import { NO_ENVIRONMENTS, type TaskEnvironments } from './environment-commands.ts'
 
 /** Number of recent runs in a row of the task list. */
 const RECENT_RUNS = 8
 
+type Start = Extract<TaskEvent, { type: 'start' }>
 type TaskCommand = Extract<keyof Api, `task.${string}`>
 type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'tryOnce' | 'startProblems' | 'startAfterSetup' | 'newId'> & {
   live: Pick<ApiParts['live'], 'view'>
+  environments?: TaskEnvironments
 }
 
 /**
@@ -33,7 +37,7 @@ type Parts = Pick<ApiParts, 'tasks' | 'cluster' | 'tryOnce' | 'startProblems' | 
  * allowed for this call only.
  */
 export function taskCommands(
-  { tasks, cluster, live, tryOnce, startProblems, startAfterSetup, newId }: Parts,
+  { tasks, cluster, live, tryOnce, startProblems, startAfterSetup, newId, environments = NO_ENVIRONMENTS }: Parts,
   stops: Stops,
   admit: (spec: TaskSpec, allowedNow?: readonly string[]) => Promise<void>,
 ): Pick<Api, TaskCommand> {
@@ -44,30 +48,33 @@ export function taskCommands(
       return withWriter(rows, () => `[${rows.map(rowJson).join()}]`)
     },
     'task.get': async ({ id }) => masked(await existing(tasks, id)),
-    'task.create': async ({ spec }) => masked(await tasks.create(parsed(spec))),
+    'task.create': async ({ spec }) => masked(await tasks.create(await parsed(environments, spec))),
     'task.update': async ({ id, spec }) =>
-      masked(await tasks.update(id, parsed(spec, (await existing(tasks, id)).spec))),
+      masked(await tasks.update(id, await parsed(environments, spec, (await existing(tasks, id)).spec))),
     'task.clone': async ({ id }) => masked(await clone(tasks, id)),
     'task.delete': async ({ id }) => {
       await tasks.delete(id)
       return {}
     },
     'task.restore': async ({ id }) => masked(await tasks.restore(id)),
-    'task.start': async ({ id }) => {
+    'task.start': async ({ id, environment }) => {
       const task = await existing(tasks, id)
-      await admit(task.spec)
-      await checkMasterVersion(cluster, task.spec)
-      const problems = await startProblems(task.spec)
+      const applied = await environments.apply(task.spec, environment)
+      await admit(applied.spec)
+      await checkMasterVersion(cluster, applied)
+      const problems = await startProblems(applied.spec)
       if (problems.length > 0) throw invalidTask(problems)
       const runId = newId()
-      if (hasStages(task.spec)) await startWithSetup({ tasks, startAfterSetup }, stops, task, runId)
-      else await tasks.change(id, { type: 'start', runId })
+      const isAsSaved = applied.spec === task.spec && applied.environment === undefined
+      const start: Start = { type: 'start', runId, ...(isAsSaved ? {} : applied) }
+      if (hasStages(applied.spec)) await startWithSetup({ tasks, startAfterSetup }, stops, task, start)
+      else await tasks.change(id, start)
       await notifyMaster()
       return { runId }
     },
     'task.stop': ({ id }) => stops.stop(id),
     'task.setRate': async ({ id, rate, scenario }) => {
-      const task = await existing(tasks, id)
+      const task = await executedTask(tasks, id)
       const elapsedMs = hasScenarios(task.spec)
         ? (live.view(task.runId ?? '')?.elapsedMs ?? (await elapsedOf(tasks, task)))
         : null
@@ -75,11 +82,11 @@ export function taskCommands(
       await notifyMaster()
       return {}
     },
-    'task.tryOnce': async ({ spec, id, scenario, allow }) => {
-      const task = parsed(spec, id === undefined ? null : (await existing(tasks, id)).spec)
+    'task.tryOnce': async ({ spec, id, scenario, allow, environment }) => {
+      const task = await parsed(environments, spec, id === undefined ? null : (await existing(tasks, id)).spec)
       if (hasScript(task))
         throw new AppError('bad-input', scriptMsg('script.noTry'), { hint: scriptMsg('script.runInstead') })
-      const tried = workloadOf(task, scenario)
+      const tried = workloadOf((await environments.apply(task, environment)).spec, scenario)
       await admit(tried, allow)
       return tryOnce(tried)
     },
@@ -97,29 +104,34 @@ async function startWithSetup(
   { tasks, startAfterSetup }: Pick<Parts, 'tasks' | 'startAfterSetup'>,
   stops: Stops,
   task: Task,
-  runId: string,
+  start: Start,
 ): Promise<void> {
   const { id } = task
   const { name } = task.spec
   // Throws if the task is running already, so that the setup is not executed in that case.
-  transition(task, { type: 'start', runId }, 0)
+  transition(task, start, 0)
   await stops.duringSetup(task, (stopped) =>
-    startAfterSetup(task, runId, async (spec) => {
+    startAfterSetup({ ...task, spec: start.spec ?? task.spec }, start.runId, async (spec) => {
       if (JSON.stringify((await existing(tasks, id)).spec) !== JSON.stringify(task.spec))
         throw new AppError('conflict', msg('task.changedInSetup', { name }))
-      await tasks.update(id, spec)
+      if (start.spec === undefined) await tasks.update(id, spec)
       if (stopped.aborted) throw new AppError('conflict', msg('task.stoppedInSetup', { name }))
-      await tasks.change(id, { type: 'start', runId })
+      await tasks.change(id, start.spec === undefined ? start : { ...start, spec })
     }),
   )
 }
 
 /** Throws AppError `cannot-start` if the master runs an older release of Stampede and the task needs a newer one. */
-async function checkMasterVersion(cluster: Parts['cluster'], spec: TaskSpec): Promise<void> {
+async function checkMasterVersion(
+  cluster: Parts['cluster'],
+  { spec, environment }: Pick<Task, 'spec' | 'environment'>,
+): Promise<void> {
   const lease = await cluster.master()
   const master = lease === null ? null : await cluster.node(lease.nodeId)
   if (master === null) return
-  const feature = unsupportedByMaster(spec, master.protocol.minor)
+  const { minor } = master.protocol
+  // An older master would not record the environment, and so mix the run with others.
+  const feature = environment !== undefined && minor < 2 ? 'environment' : unsupportedByMaster(spec, minor)
   if (feature !== null)
     throw new AppError('cannot-start', clusterMsg('run.masterTooOld', { name: master.name, feature }), {
       hint: clusterMsg('run.replaceMaster'),
@@ -137,8 +149,12 @@ function workloadOf(task: TaskSpec, scenario: string | undefined): TaskSpec {
   return found?.spec ?? task
 }
 
-/** Throws AppError `not-found`. */
+/** The task as the user saved it. Throws AppError `not-found`. */
 export async function existing(tasks: ApiParts['tasks'], id: string): Promise<Task> {
+  return savedTask(await executedTask(tasks, id))
+}
+
+async function executedTask(tasks: ApiParts['tasks'], id: string): Promise<Task> {
   const task = await tasks.task(id)
   if (task === null) throw new AppError('not-found', msg('task.unknown', { id }))
   return task
@@ -179,14 +195,19 @@ async function rowOf(tasks: ApiParts['tasks'], task: Task): Promise<TaskRow> {
     verdict: run.verdict,
     outcome: run.endedAt === null ? null : outcomeOf(run),
     p99: run.headline?.p99 ?? null,
+    ...(run.environment === undefined ? {} : { environment: run.environment }),
     ...(run.verdict === 'no-thresholds' && endedWithoutResponse(run) ? { noResponse: true as const } : {}),
   }))
   return { task: maskedOnce(task), recent }
 }
 
 /** @param stored the spec whose secrets replace the masks. */
-function parsed(spec: unknown, stored: TaskSpec | null = null): TaskSpec {
-  const result = parseTaskSpec(unmasked(spec, stored))
+async function parsed(
+  environments: TaskEnvironments,
+  spec: unknown,
+  stored: TaskSpec | null = null,
+): Promise<TaskSpec> {
+  const result = parseWrittenTask(unmasked(spec, stored), await environments.known())
   const problems = result.ok ? maskProblems(result.value) : result.problems
   if (result.ok && problems.length === 0) return result.value
   throw invalidTask(problems)

@@ -37,6 +37,9 @@ import { secretsIn, storedIn, storePathOf } from './stored-data.ts'
 import { TemporaryTasks } from './temporary-tasks.ts'
 import type { BaselineResult } from '../../shared/results/verdict/decide-ending.ts'
 import { requireFiles } from '../task-files/scripts/local-scripts.ts'
+import type { ResolvedEnvironment } from '../../shared/environments/environment.ts'
+import { Environments } from './environments.ts'
+import { taskEnvironments } from './task-environments.ts'
 
 export interface AppOptions extends OwnNodeOptions {
   /**
@@ -70,6 +73,8 @@ export interface AppOptions extends OwnNodeOptions {
   requiredWorkers?: number
   /** In a cluster, the tasks that this process creates are removed when it closes. Their runs stay. */
   temporaryTasks?: boolean
+  /** Applies to every start that names no environment. */
+  environment?: ResolvedEnvironment
 }
 
 export interface App {
@@ -250,6 +255,7 @@ function apiParts(
     cluster,
     live,
     viewOfOtherProcess: (runId) => others?.view(runId) ?? null,
+    ...environmentParts({ options, hub, backend, secrets }),
     settings: local,
     thisNode: { id: nodeId, mode, address, namespace, secured },
     capabilities: capabilitiesOf(options.host ?? 'console', secrets),
@@ -287,6 +293,24 @@ function apiParts(
     recordings: recordingsWith(options.openRecordedWindow),
     publishRecording: (view) => hub.emit('record:changed', view),
     continueInBackground: (work) => background.add(work),
+  }
+}
+
+function environmentParts({
+  options,
+  hub,
+  backend,
+  secrets,
+}: Pick<Context, 'options' | 'hub' | 'backend' | 'secrets'>): Pick<ApiParts, 'environmentStore' | 'environments'> {
+  const environmentStore = new Environments({
+    settings: backend.local,
+    secrets,
+    folder: () => null,
+    changed: () => hub.emit('environment:changed', {}),
+  })
+  return {
+    environmentStore,
+    environments: taskEnvironments(environmentStore, options.entries.process, options.environment),
   }
 }
 

@@ -18,6 +18,7 @@ import type { RedisAccess } from '../../shared/cluster/redis-access.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { startProblems } from './start-problems.ts'
 import { requireFiles } from '../task-files/scripts/local-scripts.ts'
+import { NO_ENVIRONMENTS, type TaskEnvironments } from '../api/environment-commands.ts'
 
 /** A cluster connection for short CLI commands. It can read data and send commands, but is not a node. */
 export interface ClusterClient {
@@ -43,6 +44,7 @@ export async function connectToCluster(
   redis: RedisAccess,
   onNotice: (text: Text) => void,
   allowedHosts: () => Promise<readonly string[]> = async () => [],
+  environments: TaskEnvironments = NO_ENVIRONMENTS,
 ): Promise<ClusterClient> {
   const { openRedisBackend } = await import('../backend/redis/backend.ts')
   const { cluster, tasks, link } = await openRedisBackend({ ...redis, name: 'stampede-command' }, { onNotice })
@@ -50,6 +52,7 @@ export async function connectToCluster(
     cluster,
     tasks,
     live: NOTHING_FOLLOWED,
+    environments,
     thisNode: { id: '', mode: 'redis', address: link.label, namespace: redis.namespace, secured: redis.secret !== '' },
     admit: async (spec) => {
       requireFiles(spec, true)

@@ -381,7 +381,9 @@ function addTasks(program: Command, entries: Entries, done: (code: number) => vo
   )
   add(task, 'start <task>', 'run a stored task; on a cluster, do not wait for it to end', (tasks, [id = ''], flags) =>
     tasks.start(id, flags, entries),
-  ).option('--allow-host <host>', 'cluster: allow load on this public host, * for any; repeatable', collect)
+  )
+    .addOption(withVariable(new Option('--environment <name>', 'use the addresses and variables of this environment')))
+    .option('--allow-host <host>', 'cluster: allow load on this public host, * for any; repeatable', collect)
   add(task, 'stop <task>', 'stop a task', (tasks, [id = ''], flags) => tasks.stop(id, flags))
   add(task, 'rate <task> <n>', 'change the rate of a task', (tasks, [id = '', rate = ''], flags) =>
     tasks.rate(id, rate, flags),
@@ -402,6 +404,7 @@ function addHistory(program: Command, _entries: Entries, done: (code: number) =>
     .option('--data-dir <folder>', DATA_DIR)
     .option('--json', 'print JSON')
     .option('--limit <n>', 'number of runs, newest first', '20')
+    .option('--environment <name>', 'only the runs in this environment')
     .option('--lang <language>', 'en or zh-CN')
   history
     .argument('[run]', 'show one run')
@@ -438,6 +441,7 @@ function addResults(program: Command, _entries: Entries, done: (code: number) =>
   add('trend <task>', 'show how the figures of a task changed from run to run')
     .option('--json', 'print JSON')
     .option('--limit <n>', 'number of runs, newest first', '50')
+    .option('--environment <name>', 'only the runs in this environment (default: that of the newest run)')
     .option('--no-color', 'no colours')
     .action(async (task: string, flags: TrendFlags) =>
       done(await (await import('./commands/trend.ts')).trend(task, flags)),

@@ -99,6 +99,8 @@ export interface RunOptions {
   onSecond?: (point: Point) => unknown
   /** Judges the thresholds even if this machine was too slow for the load. By default such a run is not trustworthy. */
   allowSaturated?: boolean
+  /** Name of an environment whose addresses and variables apply, as with `--environment`. */
+  environment?: string
   /**
    * The Redis address of a cluster, such as `redis://10.0.0.5:6379`. The cluster's machines then share the load. By
    * default, only this machine sends load.

@@ -12,6 +12,8 @@ import { textOfError } from '../../shared/error-text.ts'
 import { groupFields, ungroupedPath } from './url-task.ts'
 import type { RunOptions } from './run-types.ts'
 import type { NodeLog } from '../app/request-log.ts'
+import { withEnvironment } from '../app/single-run/chosen-environment.ts'
+import type { RunFlags } from '../task-files/sources/run-flags.ts'
 
 /** The default flags, as for a command line that sets none. */
 const FLAGS = { keepalive: true, color: false }
@@ -29,8 +31,9 @@ export async function execute(
 ): Promise<Summary> {
   options.signal?.throwIfAborted()
   const { redis, workers, secret, namespace, signal } = options
-  const flags = {
+  const given = {
     ...FLAGS,
+    ...(options.environment === undefined ? {} : { environment: options.environment }),
     allowSaturated,
     // Without these options the run stays on this machine, also if a cluster is configured.
     local: redis === undefined && workers === undefined,
@@ -46,11 +49,12 @@ export async function execute(
   let requestLog: NodeLog | undefined
   let hasRun = false
   try {
+    const flags = await withEnvironment(given, task)
     requestLog = await openLog(options.requestLog)
     const summary = await withApp(
       flags,
       entries,
-      () => read(task, entries),
+      () => read(task, flags, entries),
       (app, spec) => follow(app, spec, options, stopped),
       { memoryStore: store === false, env, signal, silent: true, requestLog },
     )
@@ -70,7 +74,7 @@ async function openLog(wanted: RunOptions['requestLog']): Promise<NodeLog | unde
   return openRequestLog(typeof wanted === 'string' ? { file: wanted } : wanted, () => undefined)
 }
 
-async function read(task: unknown, entries: Entries): Promise<TaskSpec> {
+async function read(task: unknown, { resolvedEnvironment }: RunFlags, entries: Entries): Promise<TaskSpec> {
   const plain = plainInput(task)
   if (!plain.ok) throw new AppError('bad-input', 'The task cannot be read:', { problems: [plain.problem] })
   const { value } = plain
@@ -80,7 +84,11 @@ async function read(task: unknown, entries: Entries): Promise<TaskSpec> {
     })
   const isShort = typeof value === 'object' && 'url' in value
   try {
-    const { spec, warnings } = await readTask(isShort ? groupFields(value) : (value as string), FLAGS, entries)
+    const { spec, warnings } = await readTask(
+      isShort ? groupFields(value) : (value as string),
+      { ...FLAGS, ...(resolvedEnvironment && { resolvedEnvironment }) },
+      entries,
+    )
     for (const warning of warnings) warn(`${warning.path}: ${english(explanationOf(warning))}`)
     return spec
   } catch (error) {

@@ -16,7 +16,7 @@ import { applyLoadFlags } from './fields/load.ts'
 import { applyRequestFlags, readRequestFiles } from './fields/request.ts'
 import type { RunFlags } from './sources/run-flags.ts'
 import { chosenScenario, preferFlags } from './fields/scenarios.ts'
-import { fillHosts, moveTask, namesTarget, parseTarget, serverText } from './fields/target.ts'
+import { moveTask, parseTarget } from './fields/target.ts'
 import {
   assignDefined,
   folderOf,
@@ -28,6 +28,11 @@ import {
   type Target,
 } from './sources/task-source.ts'
 import { environmentValue } from './sources/windows.ts'
+import { namesTarget } from '../../shared/environments/host-variables.ts'
+import { serverText } from '../../shared/environments/servers.ts'
+import { valuesOf } from '../../shared/environments/environment.ts'
+import { environmentOf, inEnvironment, withHosts } from './fields/environment.ts'
+import { copyLocalParts } from './scripts/local-scripts.ts'
 
 /**
  * Combines a task and flags into one valid TaskSpec. Flags override the task. All problems are reported together, each
@@ -41,10 +46,11 @@ export async function readTask(
   const notes: Problem[] = []
   const written = await readTarget(target, given, notes)
   const server = given.target === undefined ? null : parseTarget(given.target)
+  const environment = environmentOf(given)
   const { raw, flags, moved } =
     typeof written['script'] === 'string'
       ? await (await import('./scripts/script.ts')).readScriptTask(written, folderOf(target), given, entries, notes)
-      : { raw: fillHosts(written, server), flags: given, moved: null }
+      : { raw: withHosts(written, given, environment), flags: given, moved: null }
   const problems = misplacedK6Flags(written, given)
   await readRequestFiles(raw, folderOf(target), problems)
   await applyRequestFlags(raw, flags, problems)
@@ -56,7 +62,13 @@ export async function readTask(
   applyVariables(raw, flags, server, problems, notes)
   preferFlags(raw, { transport, auth: raw.auth !== writtenAuth }, flags)
   await readDataFiles(raw, target, flags, problems, notes)
-  const placed = server === null || raw['script'] !== undefined || namesTarget(written) ? null : onServer(raw, server)
+  const staysInPlace = server === null || raw['script'] !== undefined || namesTarget(written)
+  const placed =
+    environment !== null
+      ? inEnvironment(raw, environment, namesTarget(written))
+      : staysInPlace
+        ? null
+        : onServer(raw, server)
   const parsed = parseWithProxy(placed?.task ?? raw, flags, problems)
   const all = [
     ...problems,
@@ -64,6 +76,7 @@ export async function readTask(
   ]
   if (all.length > 0 || !parsed.ok)
     throw new AppError('bad-input', 'Nothing was sent. The task has problems:', { problems: all })
+  if (environment !== null) copyLocalParts(raw as object, parsed.value)
   const spec = chosenScenario(parsed.value, flags.scenario, notes)
   return {
     spec,
@@ -179,7 +192,8 @@ function applyVariables(
   const values = { ...env, ...(isRecord(raw['env']) ? raw['env'] : {}), ...given }
   if (Object.keys(values).length > 0) raw['env'] = values
   const isFlagged = (name: string): boolean =>
-    name in given || flags.env?.some((pair) => pair.startsWith(`${name}=`)) === true
+    name in { ...given, ...(flags.resolvedEnvironment && valuesOf(flags.resolvedEnvironment)) } ||
+    flags.env?.some((pair) => pair.startsWith(`${name}=`)) === true
   for (const [name, value] of Object.entries(env))
     if (String((values as Fields)[name]) !== value && !isFlagged(name))
       notes.push({

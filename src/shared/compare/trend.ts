@@ -20,6 +20,8 @@ export type TrendMetric = (typeof TREND_METRICS)[number]
 
 /** The file `stampede.trend/1`. */
 export interface Trend {
+  /** Name of the environment of all its runs, if they have one. */
+  environment?: string
   schema: 'stampede.trend/1'
   /** Oldest first. */
   runs: TrendRun[]

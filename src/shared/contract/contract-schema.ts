@@ -11,6 +11,7 @@ import { EXPORT_FORMATS, IMPORT_FORMATS } from './contract.ts'
 import type { CommandName, Input } from './contract.ts'
 import { VALUE_CHOICES } from './recording.ts'
 import { OUTCOMES } from '../results/ending.ts'
+import { environmentName, environmentSchema } from '../environments/environment-schema.ts'
 
 /**
  * Schemas for the input of commands, from which the OpenAPI document is also generated. For a task spec they check only
@@ -58,6 +59,9 @@ const perSecond = field((value, refuse) => readRate(value, refuse), {
   description: 'Iterations per second of all nodes together.',
 })
 
+const environment = environmentName.meta({ description: 'Name of the environment to apply.' }).optional()
+const environmentOfRuns = z.string().max(MAX_NAME).meta({ description: 'Empty: runs without one.' }).optional()
+
 export const inputSchemas = {
   'app.capabilities': empty,
   'task.list': empty,
@@ -67,7 +71,7 @@ export const inputSchemas = {
   'task.clone': byId,
   'task.delete': byId,
   'task.restore': byId,
-  'task.start': byId,
+  'task.start': z.strictObject({ id: idText, environment }),
   'task.stop': byId,
   'task.setRate': z.strictObject({
     id: idText,
@@ -80,6 +84,7 @@ export const inputSchemas = {
   }),
   'task.tryOnce': z.strictObject({
     spec,
+    environment,
     id: idText.optional(),
     scenario: z.string().max(MAX_NAME).meta({ description: 'The scenario to try. Default: the first.' }).optional(),
     allow: z
@@ -99,6 +104,7 @@ export const inputSchemas = {
     text: z.string().max(200).optional(),
     tag: z.string().max(200).optional(),
     baseline: z.boolean().optional(),
+    environment: environmentOfRuns,
     live: z.boolean().optional(),
   }),
   'run.get': byId,
@@ -120,6 +126,7 @@ export const inputSchemas = {
   'run.trend': z.strictObject({
     taskId: idText.optional(),
     taskName: z.string().max(MAX_TASK_NAME).optional(),
+    environment: environmentOfRuns,
     limit: z.int().min(1).max(MAX_TREND).optional(),
   }),
   'run.compareReport': z.strictObject({
@@ -134,6 +141,14 @@ export const inputSchemas = {
     pinned: z.boolean().optional(),
   }),
   'run.stopAll': empty,
+  'environment.list': empty,
+  'environment.save': z.strictObject({
+    environment: environmentSchema,
+    replaces: environmentSchema.optional(),
+    secretValues: z.record(z.string(), z.string().max(65_536)).optional(),
+  }),
+  'environment.delete': z.strictObject({ name: environmentName }),
+  'environment.import': z.strictObject({ text: z.string().max(MAX_ENVIRONMENT) }),
   'share.list': empty,
   'share.create': z.strictObject({ ids: z.array(idText).min(1).max(4) }),
   'share.revoke': z.strictObject({ ids: z.array(idText).min(1).max(4) }),
@@ -177,6 +192,7 @@ export const inputSchemas = {
   }),
   'capacity.start': z.strictObject({
     id: idText,
+    environment,
     fromRate: perSecond.optional(),
     ceiling: perSecond.optional(),
     holdMs: z.int().min(1000).max(3_600_000).optional(),

@@ -12,6 +12,7 @@ import type { ScriptSpec } from '../task/script.ts'
 import type { Task, TaskSpec } from '../task/task.ts'
 import type { RecordingView, ValueChoice } from './recording.ts'
 import type { Outcome } from '../results/ending.ts'
+import type { EnvironmentApi } from './environments.ts'
 
 /**
  * The API of the product: all commands ({@link Api}) and events ({@link Events}) for screens, the command line and
@@ -21,7 +22,7 @@ import type { Outcome } from '../results/ending.ts'
  * Every command takes one JSON object and returns one JSON value. Errors are AppErrors. The input is validated by the
  * schemas in `contract-schema.ts`, from which the OpenAPI document is generated.
  */
-export interface Api {
+export interface Api extends EnvironmentApi {
   'app.capabilities'(input: Empty): Promise<Capabilities>
 
   'task.list'(input: Empty): Promise<TaskRow[]>
@@ -32,7 +33,8 @@ export interface Api {
   'task.clone'(input: { id: string }): Promise<Task>
   'task.delete'(input: { id: string }): Promise<Empty>
   'task.restore'(input: { id: string }): Promise<Task>
-  'task.start'(input: { id: string }): Promise<{ runId: string }>
+  /** `environment`: its addresses and variables apply to this run. The stored task stays as it is. */
+  'task.start'(input: { id: string; environment?: string }): Promise<{ runId: string }>
   /** `queued`: the cluster cannot be reached at the moment; the stop is sent as soon as it can. */
   'task.stop'(input: { id: string }): Promise<{ queued: boolean }>
   /**
@@ -49,6 +51,7 @@ export interface Api {
     id?: string
     scenario?: string | undefined
     allow?: string[]
+    environment?: string
   }): Promise<TryResult>
 
   /** Newest first. `live`: only the runs of this app or its cluster that are in progress or have just ended. */
@@ -76,13 +79,14 @@ export interface Api {
   /**
    * Returns the figures of a task's last finished runs (default: 50), and the runs at which the figures became worse or
    * better. `taskName` selects the runs of all tasks with that name, because `stampede run` creates a task each time.
+   * Only runs of one `environment` count; by default that of the newest run.
    */
-  'run.trend'(input: Pick<RunFilter, 'taskId' | 'taskName' | 'limit'>): Promise<Trend>
+  'run.trend'(input: Pick<RunFilter, 'taskId' | 'taskName' | 'environment' | 'limit'>): Promise<Trend>
   /** The result of `run.compare` as one HTML file. */
   'run.compareReport'(input: { ids: string[]; language?: 'en' | 'zh-CN' }): Promise<RunReport>
   /**
-   * Sets the baseline with which later runs of the same task are compared. A task has at most one; `on: false` removes
-   * it.
+   * Sets the baseline with which later runs of the same task are compared. A task has at most one per environment;
+   * `on: false` removes it.
    */
   'run.setBaseline'(input: { id: string; on?: boolean }): Promise<Run>
   /** Changes the note and tags of a run, and whether it is exempt from automatic deletion. */
@@ -184,6 +188,8 @@ export type Output<C extends CommandName> = Awaited<ReturnType<Api[C]>>
 export interface Events {
   /** A task was created, changed or deleted, or its status changed. */
   'task:changed': { id: string }
+  /** An environment was saved or deleted. */
+  'environment:changed': Empty
   /** A run was started, or its status, explanation or thresholds changed. */
   'run:changed': RunView
   /** A second of a run is complete. */
@@ -257,6 +263,7 @@ export interface TaskRow {
     p99: number | null
     /** Set if the run had no thresholds, and none of its requests got a response. */
     noResponse?: true
+    environment?: string
   }[]
 }
 
@@ -474,6 +481,7 @@ export interface CapacityInput {
   fromRate?: number
   ceiling?: number
   holdMs?: number
+  environment?: string
 }
 
 export interface RecordCorrelateInput {

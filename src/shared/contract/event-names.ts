@@ -2,6 +2,7 @@ import type { EventName } from './contract.ts'
 
 const names = {
   'task:changed': true,
+  'environment:changed': true,
   'run:changed': true,
   'run:point': true,
   'node:changed': true,

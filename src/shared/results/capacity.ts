@@ -128,6 +128,8 @@ export interface CapacityView {
   id: string
   taskId: string
   taskName: string
+  /** Name of the environment in which the task is executed, if any. */
+  environment?: string
   target: string
   /** Unit of all rates in this view. */
   unit: RateUnit

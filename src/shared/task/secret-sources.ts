@@ -5,6 +5,8 @@
 
 const PREFIX = 'secret='
 export const DEFAULT_SOURCE = 'default'
+/** Marks the variables that are secrets of an environment. No source of the user has this name. */
+export const ENVIRONMENT_SOURCE = ''
 
 export function secretName(source: string, key: string): string {
   return `${PREFIX}${source}=${key}`

@@ -463,6 +463,10 @@ export type TaskStatus =
 export interface Task {
   id: string
   spec: TaskSpec
+  /** Set while a run executes a changed `spec`, as in an environment: what the user saved. The end puts it back. */
+  savedSpec?: TaskSpec
+  /** Name of the environment of the run in progress. */
+  environment?: string
   status: TaskStatus
   /** Increases by one with every change of spec, status or requested rate. */
   revision: number
@@ -496,7 +500,16 @@ export interface RequiredWorkers {
  * others. A stop with a `runId` applies only to that run.
  */
 export type TaskEvent =
-  | { type: 'start'; runId: string; stopAtErrors?: number; requiredWorkers?: RequiredWorkers; allowSaturated?: boolean }
+  | {
+      type: 'start'
+      runId: string
+      stopAtErrors?: number
+      requiredWorkers?: RequiredWorkers
+      allowSaturated?: boolean
+      /** What to execute instead of the saved spec. */
+      spec?: TaskSpec
+      environment?: string
+    }
   /** `rates`: how the rate is divided among the scenarios of the task. Scenarios not listed keep their rate. */
   | { type: 'change-rate'; rate: number; rates?: Record<string, number> }
   | { type: 'stop'; runId?: string }

@@ -48,6 +48,7 @@ export async function withApp<T extends TaskSpec | string, R>(
   const ahead = isScript ? null : startAhead(entries, flags.connections === undefined || flags.rate !== undefined)
   try {
     const task = await read()
+    const environment = flags.resolvedEnvironment
     const [place, { createApp }] = [await clusterOptionsOf(flags, env), await import('../app.ts')]
     const app = await createApp({
       entries,
@@ -58,6 +59,8 @@ export async function withApp<T extends TaskSpec | string, R>(
       temporaryTasks: flags.removeTask === true,
       carriesLoad: flags.localLoad !== false,
       ...(typeof task === 'string' ? {} : { allowForOwnRuns: permissionsFor(task) }),
+      // A task that was read here has the values of its environment already, so only the name is left to record.
+      ...(environment && { environment: typeof task === 'string' ? environment : { name: environment.name } }),
       ...place,
       ...storage,
       ...(flags.dataDir === undefined ? {} : { dataDir: flags.dataDir }),

@@ -127,6 +127,8 @@ const taskStatus = z.enum([
 export const taskShape = z.looseObject({
   id: text,
   spec: specShape,
+  savedSpec: specShape.optional(),
+  environment: text.optional(),
   status: taskStatus,
   revision: whole,
   runId: text.nullable(),

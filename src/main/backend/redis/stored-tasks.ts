@@ -8,6 +8,8 @@ import type { RedisLargeTexts } from './large-texts.ts'
 import { script } from './script.ts'
 import { deletedShape, taskShape } from './shapes.ts'
 import { pairsOf, textOf, type RedisSpace } from './space.ts'
+import { mapSpecs } from '../../../shared/task/running/saved-task.ts'
+import { settled } from '../../../shared/task/running/transition.ts'
 
 /**
  * Maximum number of attempts for a change that conflicts with writes of other processes. This many conflicts in a row
@@ -52,7 +54,7 @@ export class StoredTasks {
 
   async one(id: string): Promise<Task | null> {
     const task = this.#open(id, textOf(await this.#space.ask((redis) => redis.hget(this.#keyOf('tasks'), id))))
-    return task && { ...task, spec: await this.#texts.whole(task.spec) }
+    return task && mapSpecs(task, (spec) => this.#texts.whole(spec))
   }
 
   async isDeleted(id: string): Promise<boolean> {
@@ -100,7 +102,7 @@ export class StoredTasks {
   /** Stores large texts separately, unless the cluster has a node that is too old to read them that way. */
   async #written(id: string, { task, deleted }: TaskSlot): Promise<TaskSlot> {
     return {
-      task: task && { ...task, spec: await this.#texts.keep(task.spec, id) },
+      task: task && (await mapSpecs(task, (spec) => this.#texts.keep(spec, id))),
       deleted: deleted && {
         ...deleted,
         task: { ...deleted.task, spec: await this.#texts.keep(deleted.task.spec, id) },
@@ -120,7 +122,8 @@ export class StoredTasks {
   }
 
   #open(id: string, sealed: string): Task | null {
-    return this.#vault.open<Task>('task', `store/task/${id}`, sealed, taskShape, (task) => task.id === id)
+    const task = this.#vault.open<Task>('task', `store/task/${id}`, sealed, taskShape, (found) => found.id === id)
+    return task && settled(task)
   }
 
   #openDeleted(id: string, sealed: string): Deleted | null {
@@ -133,7 +136,7 @@ export class StoredTasks {
 }
 
 function textsOf({ task, deleted }: TaskSlot): string[] {
-  return [task, deleted?.task].flatMap((one) => (one == null ? [] : hashesIn(one.spec)))
+  return [task?.spec, task?.savedSpec, deleted?.task.spec].flatMap((spec) => hashesIn(spec ?? {}))
 }
 
 /**

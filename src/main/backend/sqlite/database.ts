@@ -6,6 +6,7 @@ import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlit
 import { AppError, reasonOf } from '../../../shared/errors.ts'
 import type { Run } from '../../../shared/results/run.ts'
 import type { Task, TaskSpec, TaskStatus } from '../../../shared/task/task.ts'
+import { isLive } from '../../../shared/task/running/transition.ts'
 
 /** How long a statement waits for another process to finish writing, ms. This thread is blocked meanwhile. */
 const BUSY_MS = 1000
@@ -276,11 +277,21 @@ export const LARGE_TEXT_TABLES: readonly string[] = [
  * `user_version`, so that earlier releases can still open the file.
  */
 export const WANTED_RATES_COLUMN = 'ALTER TABLE tasks ADD COLUMN wanted_rates TEXT'
+/** Added in the same way. Holds what the run in progress executes, if that is not the saved spec. */
+export const EXECUTED_COLUMN = 'ALTER TABLE tasks ADD COLUMN executed TEXT'
 
 /** A row. The tables are STRICT, so columns have the declared types. */
 export type Row = Record<string, unknown>
 
 export function taskOf(row: Row): Task {
+  const task = savedTaskOf(row)
+  if (typeof row['executed'] !== 'string' || !isLive(task.status)) return task
+  const executed = JSON.parse(row['executed']) as Pick<Task, 'runId' | 'spec' | 'environment'>
+  // An older release does not clear the column when it starts the task again.
+  return executed.runId === task.runId ? { ...task, ...executed, savedSpec: task.spec } : task
+}
+
+function savedTaskOf(row: Row): Task {
   return {
     id: row['id'] as string,
     spec: JSON.parse(row['spec'] as string) as TaskSpec,

@@ -20,12 +20,14 @@ import {
   type LocalTaskStore,
   type PointPage,
 } from '../task-store.ts'
-import { runOf, SqliteDatabase, taskOf, WANTED_RATES_COLUMN } from './database.ts'
+import { runOf, SqliteDatabase, taskOf } from './database.ts'
 import { SqliteLargeTexts } from './large-texts.ts'
 import { closeOrphans } from './orphans.ts'
 import { OwnerLocks } from './owner-locks.ts'
 import { syncRecordsIn } from './sync-records.ts'
 import { SqliteTaskList } from './task-list.ts'
+import { writeAddedColumns } from './added-columns.ts'
+import { mapSpecs } from '../../../shared/task/running/saved-task.ts'
 
 interface SqliteTaskStoreOptions {
   now?: () => number
@@ -69,7 +71,7 @@ class SqliteTaskStore implements LocalTaskStore {
 
   async task(id: string): Promise<Task | null> {
     const row = this.#database.get('SELECT * FROM tasks WHERE id = ? AND deleted_at IS NULL', id)
-    return row === undefined ? null : this.#whole(taskOf(row))
+    return row === undefined ? null : mapSpecs(taskOf(row), (spec) => this.whole(spec))
   }
 
   async create(spec: TaskSpec): Promise<Task> {
@@ -370,11 +372,13 @@ class SqliteTaskStore implements LocalTaskStore {
     return existingTask(id, row === undefined ? null : taskOf(row))
   }
 
-  #insert({ id, spec, status, revision, runId, wantedRate, wantedRates, reason, createdAt, updatedAt }: Task): void {
+  #insert(given: Task): void {
+    const task = this.#light(given)
+    const { id, status, revision, runId, wantedRate, reason, createdAt, updatedAt } = task
     this.#database.run(
       'INSERT INTO tasks (id, spec, status, revision, run_id, wanted_rate, reason, created_at, updated_at, owner) VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?)',
       id,
-      JSON.stringify(this.#texts.keep(spec, id)),
+      JSON.stringify(task.savedSpec ?? task.spec),
       status,
       revision,
       runId,
@@ -384,14 +388,14 @@ class SqliteTaskStore implements LocalTaskStore {
       updatedAt,
       runId === null ? null : this.#lockedOwner(),
     )
-    this.#writeRates(id, wantedRates)
+    writeAddedColumns(this.#database, task)
   }
 
   #write(given: Task): Task {
-    const task = { ...given, spec: this.#texts.keep(given.spec, given.id) }
+    const task = this.#light(given)
     this.#database.run(
       'UPDATE tasks SET spec = ?, status = ?, revision = ?, run_id = ?, wanted_rate = ?, reason = ?, updated_at = ? WHERE id = ?',
-      JSON.stringify(task.spec),
+      JSON.stringify(task.savedSpec ?? task.spec),
       task.status,
       task.revision,
       task.runId,
@@ -400,18 +404,18 @@ class SqliteTaskStore implements LocalTaskStore {
       task.updatedAt,
       task.id,
     )
-    this.#writeRates(task.id, task.wantedRates)
+    writeAddedColumns(this.#database, task)
     return task
   }
 
-  /**
-   * Stores the rates of a task's scenarios. Their column is added on first use, because most tasks have no scenarios.
-   */
-  #writeRates(id: string, rates: Task['wantedRates']): void {
-    if (rates === undefined) return
-    if (this.#database.get("SELECT 1 FROM pragma_table_info('tasks') WHERE name = 'wanted_rates'") === undefined)
-      this.#database.run(WANTED_RATES_COLUMN)
-    this.#database.run('UPDATE tasks SET wanted_rates = ? WHERE id = ?', JSON.stringify(rates), id)
+  /** Stores the large texts of a task, and returns the rest. */
+  #light(task: Task): Task {
+    const { id, spec, savedSpec } = task
+    return {
+      ...task,
+      spec: this.#texts.keep(spec, id),
+      ...(savedSpec && { savedSpec: this.#texts.keep(savedSpec, id) }),
+    }
   }
 }
 

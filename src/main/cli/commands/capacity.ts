@@ -15,6 +15,7 @@ import { words } from '../output/words.ts'
 import { withApp, type Entries } from '../../app/single-run/open-app.ts'
 import { stopOnSignal } from './signals.ts'
 import { withRequestLog } from '../output/request-log.ts'
+import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
 
 export interface CapacityFlags extends RunFlags {
   ceiling?: string
@@ -22,7 +23,8 @@ export interface CapacityFlags extends RunFlags {
 }
 
 /** `stampede capacity`: prints one line per rate on stderr and the result on stdout. Resolves with the exit code. */
-export async function capacity(target: string | undefined, flags: CapacityFlags, entries: Entries): Promise<number> {
+export async function capacity(target: string | undefined, given: CapacityFlags, entries: Entries): Promise<number> {
+  const flags = await withEnvironment(given, target)
   const bounds = boundsOf(flags)
   warnOfUnusedFlags(flags)
   return withRequestLog(flags, (requestLog) =>

@@ -8,6 +8,7 @@ import { sourcesOf } from '../../app/cluster-config.ts'
 import type { RunFlags } from '../../task-files/sources/run-flags.ts'
 import { taskOf } from '../../task-files/read-task.ts'
 import type { ScriptEntries } from '../../task-files/sources/task-source.ts'
+import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
 
 const SOURCES: Record<string, string> = { cli: 'flag', env: 'environment', default: 'default' }
 
@@ -17,7 +18,7 @@ const CLUSTER = new Set<string>([...CLUSTER_KEYS, 'allowHost'])
 /** `run --explain`: prints every value and its source (flag > environment > task file > default). Sends nothing. */
 export async function explain(target: string | undefined, command: Command, entries: ScriptEntries): Promise<number> {
   const flags: RunFlags = command.opts()
-  const spec = await taskOf(target, flags, entries)
+  const spec = await taskOf(target, await withEnvironment(flags, target), entries)
   for (const option of command.options.filter((candidate) => !candidate.hidden)) {
     const name = option.attributeName()
     const value: unknown = command.getOptionValue(name)

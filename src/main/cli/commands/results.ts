@@ -36,7 +36,8 @@ async function listRuns(flags: StoreFlags & { limit: string }): Promise<number> 
     throw new AppError('bad-input', `--limit: "${flags.limit}" is not a valid number of runs.`, {
       hint: 'Write a whole number above 0, e.g. --limit 50.',
     })
-  const runs = (await withStore(flags, (store) => store.runs({ limit }))).map(masked)
+  const filter = { limit, ...(flags.environment === undefined ? {} : { environment: flags.environment }) }
+  const runs = (await withStore(flags, (store) => store.runs(filter))).map(masked)
   if (flags.json === true) process.stdout.write(`${JSON.stringify(runs)}\n`)
   else if (runs.length === 0) process.stdout.write('No runs yet. Try: stampede demo\n')
   else for (const run of runs) process.stdout.write(`${runLine(run)}\n`)
@@ -49,7 +50,7 @@ function runLine(run: Run): string {
     run.headline === null
       ? run.status
       : `${rate(run.headline.achievedRate, rateUnit(run.spec)).padStart(14)}  p99 ${latency(run.headline.p99).padStart(8)}  err ${percent(run.headline.errorRate).padStart(6)}`
-  return `${mark} ${shortId(run.id)}  ${localTime(run.startedAt)}  ${figures}  ${run.taskName}${notesOf(run)}`
+  return `${mark} ${shortId(run.id)}  ${localTime(run.startedAt)}  ${figures}  ${run.taskName}${run.environment === undefined ? '' : ` [${run.environment}]`}${notesOf(run)}`
 }
 
 /** Formats what users can add to a run afterwards: the baseline mark, the pin, tags and a note. */

@@ -25,13 +25,19 @@ import { msg as storeMsg } from '../../../shared/messages/en/store.ts'
 import type { ScriptSpec } from '../../../shared/task/script.ts'
 import { msg as scriptMsg } from '../../../shared/messages/en/script.ts'
 import { withScriptLog } from '../output/with-script-log.ts'
+import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
 
 /**
  * `stampede run`: runs one task, on this machine or on a cluster. The result goes to stdout, progress to stderr.
  * Resolves with the exit code.
  */
 export async function run(target: string | undefined, flags: RunFlags, entries: Entries): Promise<number> {
-  return execute((all) => taskOf(target, all, entries), flags, entries, target !== undefined && namesScript(target))
+  return execute(
+    (all) => taskOf(target, all, entries),
+    await withEnvironment(flags, target),
+    entries,
+    target !== undefined && namesScript(target),
+  )
 }
 
 /** Reads a task and runs it to its end. Also used by `demo`. */
@@ -90,7 +96,9 @@ async function follow(app: App, taskId: string, flags: RunFlags, outputs: Output
   const baseline =
     flags.baseline === undefined
       ? null
-      : await (await import('../input/stored.ts')).readBaseline(flags.baseline, spec.name, app.api)
+      : await (
+          await import('../input/stored.ts')
+        ).readBaseline(flags.baseline, spec.name, app.api, flags.resolvedEnvironment?.name)
   const gate = flags.failOn === undefined ? null : (await import('./baseline-gate.ts')).openGate(flags, baseline)
   for (;;) {
     const ended = await runOnce(app, taskId, spec, flags, outputs)

@@ -23,6 +23,7 @@ import {
 } from '../input/stored.ts'
 import { taskOf } from '../../task-files/read-task.ts'
 import type { Entries } from '../../app/single-run/open-app.ts'
+import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
 
 export interface RateFlags extends StoreFlags {
   /** Name of the only scenario to change. */
@@ -73,8 +74,11 @@ export async function create(file: string, flags: StoreFlags, entries: Entries):
  * On this machine: runs a stored task in this process, with the same view and exit code as `run`. On a cluster: sends
  * the command to the master.
  */
-export async function start(id: string, flags: StoreFlags, entries: Entries): Promise<number> {
-  const started = await withAccess(flags, async ({ store, cluster, commands }) => {
+export async function start(id: string, given: StoreFlags, entries: Entries): Promise<number> {
+  const flags = await withEnvironment(given)
+  const { taskEnvironments } = await import('../../app/task-environments.ts')
+  const environments = taskEnvironments(null, entries.process, flags.resolvedEnvironment)
+  const started = await withAccess({ ...flags, environments }, async ({ store, cluster, commands }) => {
     const task = await findTask(store, id)
     if (cluster === null || commands === null) return task.id
     const { runId } = await commands['task.start']({ id: task.id })

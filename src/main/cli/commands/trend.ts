@@ -35,9 +35,10 @@ export async function trend(task: string, flags: TrendFlags): Promise<number> {
     throw new AppError('bad-input', `--limit: "${flags.limit}" is not a valid number of runs.`, {
       hint: `Write a whole number from 1 to ${MAX_RUNS}, e.g. --limit 50.`,
     })
+  const filter = { limit, ...(flags.environment === undefined ? {} : { environment: flags.environment }) }
   const found = await withStore(flags, async (store) => {
-    const named = await readTrend(store, { taskName: task, limit })
-    return named.runs.length > 0 ? named : readTrend(store, { taskId: (await findTask(store, task)).id, limit })
+    const named = await readTrend(store, { taskName: task, ...filter })
+    return named.runs.length > 0 ? named : readTrend(store, { taskId: (await findTask(store, task)).id, ...filter })
   })
   process.stdout.write(flags.json === true ? `${JSON.stringify(found)}\n` : view(found, task, flags))
   return EXIT.passed
@@ -64,6 +65,7 @@ function view(found: Trend, task: string, { lang, color = true }: TrendFlags): s
   const others = found.runs.filter(({ series }) => series !== newest)
   return `${[
     '',
+    ...(found.environment === undefined ? [] : [` ${visible(`${task} [${found.environment}]`)}`]),
     ` ${pad('', 33)}${pad('', 14)}${TREND_METRICS.map((metric) => metricName(metric, words).padStart(WIDTHS[metric])).join('')}`,
     ...found.runs.map(
       (run) =>

@@ -8,6 +8,7 @@ import { languageOf } from '../../config/language.ts'
 import { eventLines, resultLine } from '../output/try-text.ts'
 import { permissionsFor, type Entries } from '../../app/single-run/open-app.ts'
 import { withScriptLog } from '../output/with-script-log.ts'
+import { withEnvironment } from '../../app/single-run/chosen-environment.ts'
 
 export interface TryFlags extends RunFlags {
   full?: boolean
@@ -20,7 +21,7 @@ export async function tryCommand(target: string | undefined, flags: TryFlags, en
 }
 
 async function tryOnce(target: string | undefined, flags: TryFlags, entries: Entries): Promise<number> {
-  const spec = await taskOf(target, flags, entries)
+  const spec = await taskOf(target, await withEnvironment(flags, target), entries)
   const language = languageOf(flags.lang)
   const showsTokens = flags.showTokens === true
   const style = { language, showsTokens, isFull: flags.full === true, paint: painter(process.stdout, flags.color) }

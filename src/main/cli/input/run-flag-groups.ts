@@ -91,6 +91,7 @@ export const FLAG_GROUPS: Record<string, FlagRow[]> = {
     },
   ],
   'Task files, scripts and files of other tools:': [
+    { flags: '--environment <name>', text: 'use the addresses and variables of this environment' },
     { flags: '--target <url>', text: "send the requests of a task, script or another tool's file to this server" },
     { flags: '--scenario <name>', text: 'execute only this scenario of a task or k6 script' },
     { flags: '--server <url>', text: "another tool's file: send to this base URL instead" },

@@ -12,11 +12,14 @@ import type { ClusterClient } from '../../app/cluster-client.ts'
 import type { ClusterFlags } from '../../config/node-flags.ts'
 import { clusterOf, warn } from '../../app/cluster-config.ts'
 import { readBytes } from '../../task-files/sources/named-files.ts'
+import type { TaskEnvironments } from '../../api/environment-commands.ts'
 
 export interface StoreFlags extends ClusterFlags {
   json?: boolean
   /** Only for `task start`. */
   allowHost?: string[]
+  /** For `task start`, `history` and `trend`. */
+  environment?: string
 }
 
 /** The task store that a command works on, either this machine's or a cluster's. */
@@ -31,14 +34,19 @@ export interface StoreAccess {
 }
 
 /** Opens the task store of the cluster, or of this machine if no cluster is configured, for one command. */
-export async function withAccess<T>(flags: StoreFlags, use: (access: StoreAccess) => Promise<T>): Promise<T> {
+export async function withAccess<T>(
+  flags: StoreFlags & { environments?: TaskEnvironments },
+  use: (access: StoreAccess) => Promise<T>,
+): Promise<T> {
   const { redis, node } = await clusterOf(flags)
   if (redis === null) return withLocal(flags, (store) => use({ store, cluster: null, commands: null }))
   const { connectToCluster } = await import('../../app/cluster-client.ts')
-  const client = await connectToCluster(redis, warn, async () => [
-    ...node.allowHosts,
-    ...(await hostsOfSettings(flags)),
-  ])
+  const client = await connectToCluster(
+    redis,
+    warn,
+    async () => [...node.allowHosts, ...(await hostsOfSettings(flags))],
+    flags.environments,
+  )
   try {
     return await use({ store: client.tasks, cluster: client.cluster, commands: client.api })
   } finally {
@@ -188,12 +196,13 @@ const MAX_RUNS = 1000
 /**
  * Reads the run for `--baseline`. `last` is the newest finished run of a task with this name; anything else is a run or a
  * file. Returns null if there is no such run or file yet, as in the first run of a pipeline. Throws AppError `not-found`
- * for an unknown run.
+ * for an unknown run, and `bad-input` for one of another environment.
  */
 export async function readBaseline(
   wanted: string,
   taskName: string,
   api: Pick<Api, 'run.get' | 'run.list' | 'run.summary'>,
+  environment = '',
 ): Promise<ComparableRun | null> {
   const store = {
     runs: (filter: RunFilter) => api['run.list'](filter),
@@ -208,13 +217,29 @@ export async function readBaseline(
     process.stderr.write(`There is no baseline yet: ${wanted} does not exist. Create it with: -o json=${wanted}\n`)
     return null
   }
-  if (wanted !== 'last') return readRun(wanted, store)
-  const last = (await api['run.list']({ limit: MAX_RUNS })).find(
+  if (wanted !== 'last') return ofEnvironment(await readRun(wanted, store), environment)
+  const last = (await api['run.list']({ environment, limit: MAX_RUNS })).find(
     (run) => run.taskName === taskName && run.status === 'finished',
   )
   if (last !== undefined) return readRun(last.id, store)
-  process.stderr.write(`There is no earlier run of "${taskName}" to compare with.\n`)
+  process.stderr.write(
+    `There is no earlier run of "${taskName}"${environment && ` ${placeText(environment)}`} to compare with.\n`,
+  )
   return null
+}
+
+function ofEnvironment(baseline: ComparableRun, environment: string): ComparableRun {
+  const its = baseline.summary.run.environment ?? ''
+  if (its === environment) return baseline
+  throw new AppError(
+    'bad-input',
+    `--baseline: that run was ${placeText(its)}, but this one is ${placeText(environment)}.`,
+    { hint: 'Keep one baseline per environment. To compare two environments, use: stampede compare' },
+  )
+}
+
+function placeText(environment: string): string {
+  return environment === '' ? 'without an environment' : `in the environment "${environment}"`
 }
 
 function orNone(error: unknown): null {

@@ -270,20 +270,25 @@ export class PostmanVariables {
     return literally(`{{${name}}}`)
   }
 
-  /** Names of task variables consist of letters, digits and _. */
   #nameOf(name: string): string {
     const before = this.#names.get(name)
     if (before !== undefined) return before
-    const base =
-      name
-        .replace(/\W+/g, '_')
-        .replace(/^(?=\d)/, '_')
-        .slice(0, 60) || '_'
+    const base = taskVariableName(name)
     const taken = new Set(this.#names.values())
     const ours = free(base, (one) => taken.has(one))
     this.#names.set(name, ours)
     return ours
   }
+}
+
+/** Names of task variables consist of letters, digits and _. */
+export function taskVariableName(name: string): string {
+  return (
+    name
+      .replace(/\W+/g, '_')
+      .replace(/^(?=\d)/, '_')
+      .slice(0, 60) || '_'
+  )
 }
 
 /** A secret must stay in a variable, because reports could not mask it otherwise. */

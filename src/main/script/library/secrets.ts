@@ -1,9 +1,16 @@
 import type { ModuleFactory } from '../user-context.ts'
-import { DEFAULT_SOURCE, isSecretOfSource, secretName } from '../../../shared/task/secret-sources.ts'
+import {
+  DEFAULT_SOURCE,
+  ENVIRONMENT_SOURCE,
+  isSecretOfSource,
+  secretName,
+} from '../../../shared/task/secret-sources.ts'
 
 /** `k6/secrets`: reads secrets from `--secret-source`, or without any source from the test's environment variables. */
 export const createSecrets: ModuleFactory = ({ env }) => {
-  const hasSources = Object.keys(env).some(isSecretOfSource)
+  const hasSources = Object.keys(env).some(
+    (name) => isSecretOfSource(name) && !name.startsWith(secretName(ENVIRONMENT_SOURCE, '')),
+  )
   const source = (from: string): { get(key: string): Promise<string> } => ({
     // Errors are rejections, as in k6.
     async get(key) {

@@ -13,8 +13,9 @@ import { resolveWritten } from '../../data/written-path.ts'
 import { readFormPart } from '../../imports/curl/form-part.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { reasonOf } from '../sources/named-files.ts'
-import { assignDefined, mapParts, type Fields, type RawTask } from '../sources/task-source.ts'
+import { assignDefined, type Fields, type RawTask } from '../sources/task-source.ts'
 import type { UploadSpec } from '../../../shared/task/task.ts'
+import { mapParts } from '../../../shared/environments/task-urls.ts'
 
 /** Flags override the request of the task file. */
 export async function applyRequestFlags(raw: RawTask, flags: RunFlags, problems: Problem[]): Promise<void> {

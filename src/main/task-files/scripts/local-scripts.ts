@@ -31,6 +31,12 @@ export function localPartsOf(script: ScriptSpec): LocalParts | undefined {
   return known.size === 0 ? undefined : known.get(keyOf(script))
 }
 
+/** Gives the local parts of a task's script to a copy of the task, whose source text may have other addresses. */
+export function copyLocalParts(from: { script?: ScriptSpec }, to: { script?: ScriptSpec }): void {
+  const parts = from.script && localPartsOf(from.script)
+  if (parts !== undefined && to.script !== undefined) keepLocalParts(to.script, parts)
+}
+
 /** Adds the withheld variables and files to a task that is about to be executed, if this process has them. */
 export function withLocalEnv<T extends { script?: ScriptSpec }>(spec: T): T {
   const { script } = spec

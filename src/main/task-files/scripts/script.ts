@@ -10,11 +10,10 @@ import { isSet } from '../../imports/formats/k6-options.ts'
 import { combinedOptions, k6SettingsOf } from './k6-settings.ts'
 import type { RunFlags } from '../sources/run-flags.ts'
 import { moveScript } from './script-target.ts'
-import { parseTarget, serverText } from '../fields/target.ts'
+import { parseTarget } from '../fields/target.ts'
 import {
   assignDefined,
   envOf,
-  mapParts,
   parsePairs,
   SCRIPT_ARCHIVE,
   SCRIPT_TEXT,
@@ -28,6 +27,10 @@ import { readBytes } from '../sources/named-files.ts'
 import { knownScenario, withChosenScenarios, withOneIteration } from './script-selection.ts'
 import { unusedSettings } from './k6-unused.ts'
 import { SUMMARY_METRICS } from '../../../shared/task/thresholds/k6-metrics.ts'
+import { mapParts } from '../../../shared/environments/task-urls.ts'
+import { serverText } from '../../../shared/environments/servers.ts'
+import { scriptVariables } from '../../../shared/environments/variables.ts'
+import { environmentOf } from '../fields/environment.ts'
 
 /**
  * Reads the k6 script that a task names. Its options become the load, thresholds and connection settings, unless the
@@ -43,7 +46,8 @@ export async function readScriptTask(
 ): Promise<{ raw: RawTask; flags: RunFlags; moved: string | null }> {
   const path = resolveWritten(folder, String(task['script']))
   const { root, variables = process.env } = entries.confined ?? {}
-  const given = envOf(flags)
+  const environment = environmentOf(flags)
+  const given = { ...envOf(flags), ...(environment && scriptVariables(environment)) }
   const server = flags.target === undefined ? null : parseTarget(flags.target)
   const settings = k6SettingsOf(flags.k6, variables, notes)
   const hasThresholds = settings.values['noThresholds'] !== true
@@ -58,7 +62,7 @@ export async function readScriptTask(
     environment: settings.values['includeSystemEnvVars'] === false ? {} : variables,
   })
   checkOptions(written)
-  const placed = server === null ? null : moveScript(written.script, server)
+  const placed = server === null || environment !== null ? null : moveScript(written.script, server)
   const combined = await combinedOptions(written, settings, notes)
   const { options, ...replaced } = applyFlags(combined, flags, settings.values, task, notes, variables)
   const onServer = <T>(values: T): T => placed?.movedValues(values) ?? values

@@ -2,6 +2,7 @@ import { AppError } from '../../../shared/errors.ts'
 import type { NodeFlags } from '../../config/node-flags.ts'
 import type { DataFlags } from './data-flags.ts'
 import type { K6Flags } from './k6-flags.ts'
+import type { ResolvedEnvironment } from '../../../shared/environments/environment.ts'
 
 /**
  * Flags of `run` and `demo` as commander returns them. They stay text, so that parseTaskSpec validates them like a task
@@ -89,6 +90,10 @@ export interface RunFlags extends NodeFlags, DataFlags, RequestLogFlags {
   env?: string[]
   /** Server to which the requests of the task are sent, instead of the one in the task. */
   target?: string
+  /** Name of the environment whose addresses and variables apply. */
+  environment?: string
+  /** That environment, once it has been looked up. */
+  resolvedEnvironment?: ResolvedEnvironment
   /** Base URL for a file of another tool, instead of the one in the file. */
   server?: string
   /** The requests to send from a file of another tool. Default: all. */

@@ -78,19 +78,6 @@ export function envOf({ env = [] }: RunFlags): Record<string, string> {
   return values
 }
 
-/** Applies a change to a task, to each of its scenarios and to each step. Each of these can have a `request`. */
-export function mapParts(task: Fields, change: (part: Fields) => Fields): Fields {
-  const { steps, scenarios } = task
-  const mapped = (part: unknown): unknown => (isRecord(part) ? mapParts(part, change) : part)
-  return {
-    ...change(task),
-    ...(Array.isArray(steps) ? { steps: steps.map(mapped) } : {}),
-    ...(isRecord(scenarios)
-      ? { scenarios: Object.fromEntries(Object.entries(scenarios).map(([name, one]) => [name, mapped(one)])) }
-      : {}),
-  }
-}
-
 /** Reads the task from its target, or from a cURL command. */
 export async function readTarget(target: Target, flags: RunFlags, notes: Problem[]): Promise<RawTask> {
   if (typeof target === 'object') return { ...target }

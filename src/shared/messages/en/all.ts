@@ -4,6 +4,7 @@ import { cluster } from './cluster.ts'
 import { compile } from './compile.ts'
 import { data } from './data.ts'
 import { engine } from './engine.ts'
+import { environments } from './environments.ts'
 import { expressions } from './expressions.ts'
 import { flow } from './flow.ts'
 import { imports } from './imports.ts'
@@ -27,6 +28,7 @@ export const english = {
   ...compile,
   ...data,
   ...engine,
+  ...environments,
   ...expressions,
   ...flow,
   ...imports,

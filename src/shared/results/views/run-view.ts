@@ -19,7 +19,11 @@ import { stepsWithRates } from './step-rows.ts'
  */
 
 /** Creates the record of a run that is about to start. */
-export function newRun({ id: taskId, spec }: Pick<Task, 'id' | 'spec'>, id: string, startedAt: number): Run {
+export function newRun(
+  { id: taskId, spec, environment }: Pick<Task, 'id' | 'spec' | 'environment'>,
+  id: string,
+  startedAt: number,
+): Run {
   return {
     id,
     taskId,
@@ -32,6 +36,7 @@ export function newRun({ id: taskId, spec }: Pick<Task, 'id' | 'spec'>, id: stri
     endedAt: null,
     headline: null,
     tags: spec.tags,
+    ...(environment === undefined ? {} : { environment }),
   }
 }
 

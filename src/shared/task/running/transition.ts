@@ -5,6 +5,7 @@ import { isClosed } from '../load/load.ts'
 import { dividedRate } from '../scenarios/scenario-rates.ts'
 import { hasScenarios } from '../scenarios/scenarios.ts'
 import type { Task, TaskEvent, TaskStatus } from '../task.ts'
+import { savedTask } from './saved-task.ts'
 
 /**
  * The states of a task and the transitions between them, as a pure function that all stores use.
@@ -26,7 +27,13 @@ const ENDED: readonly TaskStatus[] = ['finished', 'failed', 'aborted']
  */
 export function transition(task: Task, event: TaskEvent, now: number): Task {
   const change = changeOf(task, event)
-  return change === null ? task : { ...task, ...change, revision: task.revision + 1, updatedAt: now }
+  if (change === null) return task
+  return settled({ ...task, ...change, revision: task.revision + 1, updatedAt: now })
+}
+
+/** Gives a task whose run has ended its saved spec back. Masters of older releases leave that to the next reader. */
+export function settled(task: Task): Task {
+  return isLive(task.status) ? task : savedTask(task)
 }
 
 /** Whether a run of the task is starting, running or stopping. Such a task cannot be edited or deleted. */
@@ -61,7 +68,7 @@ function isAboutAnotherRun({ runId }: Task, event: TaskEvent): boolean {
 
 function start(
   task: Task,
-  { runId, stopAtErrors, requiredWorkers, allowSaturated }: Extract<TaskEvent, { type: 'start' }>,
+  { runId, stopAtErrors, requiredWorkers, allowSaturated, spec, environment }: Extract<TaskEvent, { type: 'start' }>,
 ): Partial<Task> {
   if (isLive(task.status))
     throw conflict(
@@ -73,7 +80,20 @@ function start(
   const limit = (stopAtErrors ?? task.stopAtErrors) === undefined ? {} : { stopAtErrors: stopAtErrors ?? null }
   const workers = requiredWorkers === undefined ? {} : { requiredWorkers: { ...requiredWorkers, runId } }
   const saturated = allowSaturated === true ? { allowSaturatedIn: runId } : {}
-  return { status: 'pending-run', runId, reason: null, ...noWantedRate(task), ...limit, ...workers, ...saturated }
+  const executed =
+    (spec ?? environment) === undefined
+      ? {}
+      : { spec: spec ?? task.spec, savedSpec: task.spec, ...(environment === undefined ? {} : { environment }) }
+  return {
+    status: 'pending-run',
+    runId,
+    reason: null,
+    ...noWantedRate(task),
+    ...limit,
+    ...workers,
+    ...saturated,
+    ...executed,
+  }
 }
 
 function noWantedRate({ wantedRates }: Task): Partial<Task> {

@@ -13,6 +13,7 @@ const META = {
     'Values of the variables {{env.NAME}}, for secrets. Default: the environment variables where the task is started.',
     { REGION: 'eu' },
   ),
+  variables: valuesMeta('Values of {{vars.name}}, {{env.name}} and __ENV.name in an environment.', { region: 'eu' }),
   draw: valuesMeta(
     'Values of the variables {{draw.name}}: text with variables, which are replaced once per iteration.',
     { customer: '{{int 1 500}}' },
@@ -28,7 +29,7 @@ export function isVariableName(name: string): boolean {
  * Reads `vars: { name: value }`.
  * @param what name of the object in messages.
  */
-export function namedValues(what: 'vars' | 'env' | 'draw') {
+export function namedValues(what: keyof typeof META) {
   return field((value, refuse) => readValues(what, value, refuse), META[what])
 }
 

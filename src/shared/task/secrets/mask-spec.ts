@@ -11,6 +11,7 @@ import { MASK, MASKED_KEY, maskBody, maskHeader, maskNamed, maskUrl, type IsVisi
 import { hasMasks, maskColumns, unmaskColumns, withNamedSecrets } from './secret-columns.ts'
 import { authOfStep, secretsOfScenario, secretsOfTask, type Secrets } from './stored-scenario.ts'
 import { mapSocketIoTexts } from '../socket-io.ts'
+import { savedTask } from '../running/saved-task.ts'
 
 /**
  * Masks the secrets of a task before it is displayed or exported: values from the environment, secrets of its auth, its
@@ -77,9 +78,10 @@ export function maskStored(spec: TaskSpec, stored: TaskSpec): TaskSpec {
   return choose(shown, unmasked(shown, stored), spec) as TaskSpec
 }
 
-/** Masks the task of an object that contains one, for example a run. */
+/** Masks the task of an object that contains one, for example a run. A running task is shown as it was saved. */
 export function masked<T extends { spec: TaskSpec }>(holder: T): T {
-  return { ...holder, spec: maskSpec(holder.spec) }
+  const saved = savedTask(holder)
+  return { ...saved, spec: maskSpec(saved.spec) }
 }
 
 /**

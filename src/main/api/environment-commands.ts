@@ -1,0 +1,34 @@
+import type { EnvironmentApi, EnvironmentChange, EnvironmentList } from '../../shared/contract/environments.ts'
+import { applyEnvironment } from '../../shared/environments/apply-environment.ts'
+import type { Environment } from '../../shared/environments/environment.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+
+/** What the commands for tasks need of environments. */
+export interface TaskEnvironments {
+  /** Empty if they cannot be read. */
+  known(): Promise<Environment[]>
+  /** The task as it is executed, and the name to record with its run. Throws `not-found` and `bad-input`. */
+  apply(spec: TaskSpec, name?: string): Promise<{ spec: TaskSpec; environment?: string }>
+}
+
+export interface EnvironmentStore {
+  list(): Promise<EnvironmentList>
+  save(change: EnvironmentChange): Promise<void>
+  delete(name: string): Promise<void>
+  /** Resolves with the name of the environment. */
+  importPostman(text: string): Promise<string>
+}
+
+export const NO_ENVIRONMENTS: TaskEnvironments = {
+  known: async () => [],
+  apply: async (spec) => ({ spec: applyEnvironment(spec, null) }),
+}
+
+export function environmentCommands(store: EnvironmentStore): EnvironmentApi {
+  return {
+    'environment.list': () => store.list(),
+    'environment.save': (change) => store.save(change).then(() => store.list()),
+    'environment.delete': ({ name }) => store.delete(name).then(() => store.list()),
+    'environment.import': async ({ text }) => ({ name: await store.importPostman(text) }),
+  }
+}

@@ -1,0 +1,61 @@
+import { randomUUID } from 'node:crypto'
+import { lstat, readFile, rename, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { parse, stringify, YAMLError } from 'yaml'
+import { documentOf, parseEnvironments } from '../../shared/environments/environment-schema.ts'
+import { ENVIRONMENTS_FILE as file, type Environment } from '../../shared/environments/environment.ts'
+import { AppError, reasonOf } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/environments.ts'
+import { editedText } from '../../shared/task-text/edit-text.ts'
+
+/** Environments as they were read, and the way to store changes to them. */
+export interface EnvironmentSource {
+  environments: Environment[]
+  write(changed: readonly Environment[]): Promise<void>
+}
+
+const MAX_BYTES = 4_000_000
+
+/** Reads the environments of a project. Throws AppError `bad-input` for a broken file, which so is never written. */
+export async function readEnvironmentsFile(folder: string): Promise<EnvironmentSource> {
+  const path = join(folder, file)
+  const { text, document } = await readYaml(path)
+  const environments = document === null ? [] : parseEnvironments(document, file)
+  return {
+    environments,
+    write: (changed) =>
+      replaceFile(
+        path,
+        document === null
+          ? `${text.replace(/[^\n]$/, '$&\n')}${stringify(documentOf(changed))}`
+          : editedText(text, 'yaml', documentOf(environments), documentOf(changed)),
+      ),
+  }
+}
+
+async function readYaml(path: string): Promise<{ text: string; document: unknown }> {
+  try {
+    const found = await lstat(path)
+    // A link could lead out of the project.
+    if (!found.isFile() || found.size > MAX_BYTES) throw new AppError('bad-input', msg('environment.notFile'))
+    const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(await readFile(path))
+    // Values stay as they are written: `007` and `1.10` are not numbers here.
+    return { text, document: parse(text, { schema: 'failsafe', customTags: ['null'], merge: true, logLevel: 'error' }) }
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return { text: '', document: null }
+    const reason =
+      error instanceof YAMLError ? msg('environment.notYaml', { line: error.linePos?.[0].line ?? 1 }) : reasonOf(error)
+    throw new AppError('bad-input', msg('environment.fileBroken', { file, reason }))
+  }
+}
+
+async function replaceFile(path: string, text: string): Promise<void> {
+  const fresh = `${path}.${randomUUID()}.tmp`
+  try {
+    await writeFile(fresh, text, { flag: 'wx' })
+    await rename(fresh, path)
+  } catch (error) {
+    await rm(fresh, { force: true })
+    throw new AppError('store-unavailable', msg('environment.notSaved', { file, reason: reasonOf(error) }))
+  }
+}

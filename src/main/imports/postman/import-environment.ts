@@ -1,0 +1,68 @@
+import type { EnvironmentChange } from '../../../shared/contract/environments.ts'
+import { documentOf, parseEnvironments } from '../../../shared/environments/environment-schema.ts'
+import type { Environment } from '../../../shared/environments/environment.ts'
+import { AppError } from '../../../shared/errors.ts'
+import { isPostmanEnvironmentText } from '../../../shared/imports/postman-environment.ts'
+import { msg } from '../../../shared/messages/en/environments.ts'
+import { defined } from '../../../shared/records.ts'
+import { list, record, text } from '../common/foreign.ts'
+import { uniqueName } from '../common/names.ts'
+import { ImportNotes } from '../common/notes.ts'
+import { PostmanVariables, SECRET, taskVariableName } from './variables.ts'
+
+/** Usual names of the variable that holds the server of a collection. */
+const SERVER = /^(?:api_?)?(?:base_?)?(?:ur[il]|host|server|endpoint|base)$/i
+
+/**
+ * Converts an exported Postman environment. Its variables get the same names as in an imported collection. Throws
+ * AppError `bad-input`.
+ * @param existing if one of these has the same name, the values are added to it.
+ */
+export function importEnvironment(content: string, existing: readonly Environment[]): EnvironmentChange {
+  if (!isPostmanEnvironmentText(content)) throw new AppError('bad-input', msg('environment.notPostman'))
+  const document = record(JSON.parse(content))
+  const name = uniqueName(text(document['name']) ?? '', [], 'Postman')
+  const replaces = existing.find((one) => one.name === name)
+  const entries = entriesOf(document['values'])
+  const secrets = new Set([
+    ...(replaces?.secrets ?? []),
+    ...entries.filter((one) => one.isSecret).map((one) => one.name),
+  ])
+  const values = entries.map((one) => [one.name, one.value] as const)
+  const plain = [...Object.entries(replaces?.variables ?? {}), ...values].filter(([key]) => !secrets.has(key))
+  // An imported collection has its server in the URLs, not in a variable.
+  const server = values.find(
+    ([key, value]) => SERVER.test(key) && !secrets.has(key) && /^https?:\/\/[^{]+$/i.test(value),
+  )
+  const environment = defined<Environment>({
+    ...replaces,
+    name,
+    target: URL.parse(server?.[1] ?? '')?.origin ?? replaces?.target,
+    variables: plain.length === 0 ? undefined : Object.fromEntries(plain),
+    secrets: secrets.size === 0 ? undefined : [...secrets],
+  })
+  return defined<EnvironmentChange>({
+    environment: parseEnvironments(documentOf([environment]), name)[0],
+    replaces,
+    secretValues: Object.fromEntries(values.filter(([key, value]) => secrets.has(key) && value !== '')),
+  })
+}
+
+function entriesOf(values: unknown): { name: string; value: string; isSecret: boolean }[] {
+  const enabled = list(values)
+    .map(record)
+    .filter((one) => one['enabled'] !== false && (text(one['key']) ?? '') !== '')
+  const [all, visible] = [new PostmanVariables(new ImportNotes()), new PostmanVariables(new ImportNotes())]
+  all.declare('environment', enabled)
+  const harmless = enabled.filter(({ key, type }) => type !== 'secret' && !SECRET.test(text(key)!))
+  visible.declare('environment', harmless)
+  return enabled.map((entry) => {
+    const key = text(entry['key'])!
+    const variable = `{{${key}}}`
+    const value = all.resolved(variable)
+    // A value that is made from a secret is one too.
+    const isSecret =
+      !harmless.includes(entry) || value !== visible.resolved(variable) || Boolean(URL.parse(value)?.password)
+    return { name: taskVariableName(key), value: value === variable ? '' : value, isSecret }
+  })
+}

@@ -1,0 +1,31 @@
+import type { Environment } from '../environments/environment.ts'
+import type { WireError } from '../errors.ts'
+
+/** Commands for the environments of the open project, or of this machine if no project is open. */
+export interface EnvironmentApi {
+  'environment.list'(input: Record<string, never>): Promise<EnvironmentList>
+  /** Adds or changes an environment. Throws `conflict` if its name is taken, and `bad-input` if the file is broken. */
+  'environment.save'(input: EnvironmentChange): Promise<EnvironmentList>
+  /** Also deletes the stored values of its secrets. Its runs stay. */
+  'environment.delete'(input: { name: string }): Promise<EnvironmentList>
+  /** Adds an exported Postman environment. If one with its name exists, the values are added to that one. */
+  'environment.import'(input: { text: string }): Promise<{ name: string }>
+}
+
+export interface EnvironmentList {
+  environments: Environment[]
+  /** For each environment, the names of the secrets that have a value on this machine. */
+  setSecrets: Record<string, string[]>
+  /** Name of the project's file; null without a project. */
+  file: string | null
+  /** Why the file cannot be read. Then there are no environments. */
+  error: WireError | null
+}
+
+export interface EnvironmentChange {
+  environment: Environment
+  /** The environment to replace, as it was listed. If it has changed since, nothing is saved. */
+  replaces?: Environment
+  /** New values of its secrets. They can never be read back. */
+  secretValues?: Record<string, string>
+}

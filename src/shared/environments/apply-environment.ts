@@ -1,0 +1,107 @@
+import { AppError } from '../errors.ts'
+import { msg } from '../messages/en/environments.ts'
+import { isRecord } from '../records.ts'
+import { parseTaskSpec } from '../task/schema/task-schema.ts'
+import { mentions, type ScriptSpec } from '../task/script.ts'
+import type { TaskSpec } from '../task/task.ts'
+import { valuesOf, type ResolvedEnvironment } from './environment.ts'
+import { fillHosts, hasHostVariables, namesTarget } from './host-variables.ts'
+import { movedModules, readsTarget, scriptPlaces } from './script-servers.ts'
+import { isSamePlace, mainPlaces, movedTask, movedUrl, placeOf, type Moves, type Place } from './servers.ts'
+import { mapParts, mapStrings, type Fields } from './task-urls.ts'
+import { requireValue, scriptVariables, undefinedVariables, withVariables } from './variables.ts'
+
+/**
+ * Returns a saved task as it is executed, or the same object if there is nothing to replace. Throws AppError `bad-input`
+ * if a value is missing, or if it is not clear which server to replace.
+ */
+export function applyEnvironment(spec: TaskSpec, environment: ResolvedEnvironment | null): TaskSpec {
+  const written = { ...spec }
+  if (environment !== null && Object.keys(environment).some((field) => field !== 'name')) {
+    const filled = valid(fillHosts(withVariables(written, environment)), environment)
+    return withServers(filled, environment, namesTarget(written))
+  }
+  if (hasHostVariables(written)) return valid(fillHosts(written), environment)
+  if (undefinedVariables(written).length > 0) valid(written, environment)
+  return spec
+}
+
+/**
+ * Replaces the servers of a valid task. A script also gets the variables.
+ * @param hasTarget the main server is already the right one.
+ */
+export function withServers(spec: TaskSpec, environment: ResolvedEnvironment, hasTarget: boolean): TaskSpec {
+  if (spec.script !== undefined) return valid(movedScript(spec, spec.script, environment, hasTarget), environment)
+  const moves = movesOf(environment, hasTarget ? [] : mainPlaces({ ...spec }))
+  return valid(movedContent(movedTask({ ...spec }, moves), moves), environment)
+}
+
+function valid(task: Fields, environment: ResolvedEnvironment | null): TaskSpec {
+  const parsed = parseTaskSpec(task)
+  if (parsed.ok) return parsed.value
+  const message =
+    environment === null ? msg('environment.needed') : msg('environment.taskInvalid', { name: environment.name })
+  throw new AppError('bad-input', message, { problems: parsed.problems })
+}
+
+/** Listed servers take precedence over the target. @param candidates the servers that could be the main one. */
+function movesOf({ name, target, servers = {} }: ResolvedEnvironment, candidates: readonly Place[]): Moves {
+  const listed = Object.entries(servers).map(([from, to]) => ({
+    from: placeOf(from.includes('://') ? from : `${from.endsWith(':80') ? 'http' : 'https'}://${from}`),
+    to: new URL(to),
+  }))
+  const ofList: Moves = (place) => listed.find(({ from }) => isSamePlace(from, place))
+  const [main, ...others] = candidates.length === 1 ? candidates : candidates.filter((one) => ofList(one) === undefined)
+  if (target === undefined || main === undefined) return ofList
+  const to = new URL(target)
+  if (others.length === 0) return (place) => ofList(place) ?? { from: main, to }
+  const hosts = [main, ...others].map(({ host }) => host).join(', ')
+  throw new AppError('bad-input', msg('environment.mainUnclear', { name, hosts }), {
+    hint: msg('environment.listServers'),
+  })
+}
+
+const ADDRESS = /https?:\/\/[\w.-]+(?::\d+)?/gi
+const ENCODED_ADDRESS = /https?%3A%2F%2F[\w.-]+(?:%3A\d+)?/gi
+
+/** Recorded requests often repeat their server in a query or body, such as the page to return to after a login. */
+function movedContent(task: Fields, moves: Moves): Fields {
+  const encoded = (written: string): string => {
+    const address = decodeURIComponent(written)
+    const moved = movedUrl(address, moves)
+    return moved === address ? written : encodeURIComponent(moved)
+  }
+  const inText = (text: string): string =>
+    text.replace(ADDRESS, (address) => movedUrl(address, moves)).replace(ENCODED_ADDRESS, encoded)
+  return mapParts(task, (part) => {
+    const { request } = part
+    if (!isRecord(request)) return part
+    const content = Object.entries(request).filter(([name]) => ['body', 'form', 'multipart'].includes(name))
+    const url = String(request['url']).replace(/\?.*/, inText)
+    return { ...part, request: { ...request, ...mapStrings(Object.fromEntries(content), inText), url } }
+  })
+}
+
+function movedScript(spec: TaskSpec, script: ScriptSpec, environment: ResolvedEnvironment, hasTarget: boolean): Fields {
+  for (const name of environment.secrets ?? []) if (mentions(script, name)) requireValue(environment, name)
+  const values = valuesOf(environment)
+  const own = Object.fromEntries(Object.entries(script.env ?? {}).filter(([name]) => !Object.hasOwn(values, name)))
+  const needsMove = environment.target !== undefined && !hasTarget && !readsTarget(script)
+  const places = needsMove ? scriptPlaces(script, own) : []
+  const readsAddress = Object.entries(values).some(([name, value]) => value.includes('://') && mentions(script, name))
+  if (needsMove && places.length === 0 && !readsAddress)
+    throw new AppError('bad-input', msg('environment.noServer', { name: environment.name }), {
+      hint: msg('environment.useTarget'),
+    })
+  const moves = movesOf(environment, places)
+  const moved = <T>(env: T): T =>
+    mapStrings(env, (value, name) => (Object.hasOwn(values, name) ? values[name]! : movedUrl(value, moves)))
+  const withScenarios = mapParts({ ...spec }, (part) => {
+    const { script: ofPart } = part
+    return isRecord(ofPart) && isRecord(ofPart['env'])
+      ? { ...part, script: { ...ofPart, env: moved(ofPart['env']) } }
+      : part
+  })
+  const env = { ...moved(own), ...scriptVariables(environment) }
+  return { ...withScenarios, script: { ...script, modules: movedModules(script, moves), env } }
+}

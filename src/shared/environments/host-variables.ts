@@ -1,0 +1,73 @@
+import { isRecord } from '../records.ts'
+import { withoutFirstScenario } from '../task/schema/scenario-schema.ts'
+import { fieldsOf, mapUrls, requestUrls, type Fields } from './task-urls.ts'
+
+/** Variables that name a server, as in `{{vars.base}}/orders`. They are replaced before the run. */
+
+const VARIABLE = /\{\{\s*(?:raw\s+)?(env|vars)\.([A-Za-z_][\w-]*)\s*\}\}/g
+
+/** The beginning of a URL, up to its path. */
+function hostPart(url: string): string {
+  return /^(?:(?:[a-z][a-z0-9+.-]*|\{\{[^{}]*\}\}):\/\/)?(?:\{\{[^{}]*\}\}|[^/?#{])*/i.exec(url)?.[0] ?? ''
+}
+
+export function hasHostVariable(url: unknown): url is string {
+  return typeof url === 'string' && hostPart(url).includes('{{')
+}
+
+export function hasHostVariables(task: Fields): boolean {
+  let found = false
+  mapUrls(task, (url) => {
+    found ||= hasHostVariable(url)
+    return url
+  })
+  return found
+}
+
+/** Whether the task uses `{{env.TARGET}}` as a server. */
+export function namesTarget(task: Fields): boolean {
+  const urls = [...requestUrls(task), ...requestUrls({ ...task, scenarios: undefined })]
+  return urls.some((url) => /\{\{\s*(?:env|vars)\.TARGET\s*\}\}/.test(hostPart(url)))
+}
+
+/**
+ * Replaces the variables in hosts by their values. Those without a value stay, and are reported when the task is checked.
+ * @param given values that take precedence over those of the task.
+ */
+export function fillHosts(task: Fields, given: { env?: Fields; vars?: Fields } = {}): Fields {
+  if (!hasHostVariables(task)) return task
+  const { scenarios, ...shared } = withoutFirstScenario(task) as Fields
+  const fill = (part: Fields): Fields => {
+    const vars = { ...fieldsOf(task['vars']), ...fieldsOf(part['vars']), ...given.vars }
+    const env = { ...fieldsOf(task['env']), ...given.env }
+    return mapUrls(part, (url) => filledUrl(url, { env, vars }))
+  }
+  if (!isRecord(scenarios)) return fill(task)
+  // Scenarios can share their requests, and still send them to different servers.
+  const isDivided = Object.values(scenarios).some((one) => fieldsOf(one)['vars'] !== undefined)
+  const filled = Object.entries(scenarios).map(([name, one]) => [
+    name,
+    isRecord(one) ? fill(isDivided ? withSharedRequests(shared, one) : one) : one,
+  ])
+  const rest = Object.entries(shared).filter(([name]) => !isDivided || !REQUESTS.includes(name))
+  return { ...fill(Object.fromEntries(rest)), scenarios: Object.fromEntries(filled) as Fields }
+}
+
+const REQUESTS = ['request', 'steps', 'stepOrder', 'flow']
+
+/** Gives a scenario without requests those of its task. */
+export function withSharedRequests(task: Fields, scenario: Fields): Fields {
+  if ((scenario['request'] ?? scenario['steps']) !== undefined) return scenario
+  const names = (scenario['stepOrder'] ?? scenario['flow']) === undefined ? REQUESTS : ['request', 'steps']
+  return { ...Object.fromEntries(Object.entries(task).filter(([name]) => names.includes(name))), ...scenario }
+}
+
+function filledUrl(url: string, values: Record<string, Fields>): string {
+  const host = hostPart(url)
+  const filled = host.replace(VARIABLE, (variable, kind: string, name: string) => {
+    const value = values[kind]?.[name]
+    return typeof value === 'number' || (typeof value === 'string' && value !== '') ? String(value) : variable
+  })
+  const rest = url.slice(host.length)
+  return `${rest.startsWith('/') && filled !== host ? filled.replace(/\/+$/, '') : filled}${rest}`
+}

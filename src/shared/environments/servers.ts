@@ -1,0 +1,86 @@
+import { isRecord } from '../records.ts'
+import { protocolOf, SCHEMES } from '../task/protocol.ts'
+import { isStage } from '../task/workload/steps.ts'
+import { mapParts, mapStrings, mapUrls, requestUrls, type Fields } from './task-urls.ts'
+
+/** Replaces the servers of a task, for environments and for `--target`. */
+
+/** A host in lower case, and its port. The port is '' if it is the scheme's default. */
+export interface Place {
+  host: string
+  port: string
+}
+
+const URL_PARTS = /^([a-z][a-z0-9+.-]*):\/\/([^/?#]*)([^]*)$/i
+const USUAL_PORTS: Readonly<Record<string, string>> = { http: '80', ws: '80', https: '443', wss: '443', grpcs: '443' }
+
+/** Returns the replacement for a server, or undefined if it stays. */
+export type Moves = (place: Place) => { from: Place; to: URL } | undefined
+
+/** Formats a server as users write it, without a trailing slash: `https://preview-12.example`. */
+export function serverText(server: URL): string {
+  return server.href.replace(/\/$/, '')
+}
+
+/**
+ * The server that most requests go to; several if there is a tie. The setup and the teardown do not count, because they
+ * often go to another server, such as a login.
+ */
+export function mainPlaces(task: Fields): Place[] {
+  const places = requestUrls(task, (step) => !isStage(step)).map(placeOf)
+  const byHost = [...Map.groupBy(places, ({ host }) => host).values()]
+  const most = Math.max(...byHost.map(({ length }) => length))
+  return byHost.filter(({ length }) => length === most).map(([first]) => first!)
+}
+
+/** Moves the URLs of a valid task. Also Host, Origin and Referer, which servers compare with their own address. */
+export function movedTask(task: Fields, moves: Moves): Fields {
+  return mapParts(
+    mapUrls(task, (url) => movedUrl(url, moves)),
+    (part) => {
+      const { request } = part
+      if (!isRecord(request)) return part
+      const headers = mapStrings(request['headers'], (value, name) => movedHeader(name, value, moves))
+      return { ...part, request: { ...request, headers } }
+    },
+  )
+}
+
+function movedHeader(name: string, value: string, moves: Moves): string {
+  if (/^referer$/i.test(name)) return movedUrl(value, moves)
+  if (!/^(?:host|origin)$/i.test(name)) return value
+  const isHost = /^host$/i.test(name)
+  const place = placeOf(isHost ? `http://${value}` : value)
+  const move = moves(place)
+  if (move === undefined) return value
+  if (isHost) return isSamePlace(place, move.from) ? move.to.host : value
+  return movedUrl(value, () => ({ ...move, to: new URL(move.to.origin) }))
+}
+
+/**
+ * Moves a URL to its new server. If its port differs from that of `from`, it is another service and keeps its port.
+ */
+export function movedUrl(url: string, moves: Moves): string {
+  const [, scheme = '', , rest = ''] = URL_PARTS.exec(url) ?? []
+  const { host, port } = placeOf(url)
+  const move = moves({ host, port })
+  if (move?.from.host !== host) return url
+  const { from, to } = move
+  if (port !== from.port) return `${scheme}://${to.hostname}${port && `:${port}`}${rest}`
+  const isSecure = to.protocol === 'https:'
+  const protocol = protocolOf(url)
+  const needsPort = protocol === 'grpc' || protocol === 'tcp'
+  const newPort = to.port || (needsPort ? (isSecure ? '443' : '80') : '')
+  const base = to.pathname.replace(/\/+$/, '')
+  return `${SCHEMES[protocol][isSecure ? 1 : 0]}://${to.hostname}${newPort && `:${newPort}`}${base}${rest}`
+}
+
+export function placeOf(url: string): Place {
+  const [, scheme = '', authority = ''] = URL_PARTS.exec(url) ?? []
+  const [, host = '', port = ''] = /^(.*?)(?::(\d+))?$/.exec(authority) ?? []
+  return { host: host.toLowerCase(), port: port === USUAL_PORTS[scheme.toLowerCase()] ? '' : port }
+}
+
+export function isSamePlace(one: Place, other: Place): boolean {
+  return one.host === other.host && one.port === other.port
+}

@@ -1,0 +1,56 @@
+import { isRecord } from '../records.ts'
+
+/** Finds and changes the URLs of a task, which need not be valid yet. */
+
+export type Fields = Record<string, unknown>
+
+/** Applies a change to a task, to each of its scenarios and to each step. Each of these can have a `request`. */
+export function mapParts(task: Fields, change: (part: Fields) => Fields): Fields {
+  const { steps, scenarios } = task
+  const mapped = (part: unknown): unknown => (isRecord(part) ? mapParts(part, change) : part)
+  return {
+    ...change(task),
+    ...(Array.isArray(steps) ? { steps: steps.map(mapped) } : {}),
+    ...(isRecord(scenarios)
+      ? { scenarios: Object.fromEntries(Object.entries(scenarios).map(([name, one]) => [name, mapped(one)])) }
+      : {}),
+  }
+}
+
+/** Returns the URLs of a task's requests. Steps for which `counts` returns false are left out. */
+export function requestUrls(task: Fields, counts: (step: Fields) => boolean = () => true): string[] {
+  const { request, steps, scenarios } = task
+  if (isRecord(scenarios))
+    return Object.values(scenarios).flatMap((one) => (isRecord(one) ? requestUrls(one, counts) : []))
+  const requests = Array.isArray(steps)
+    ? steps.map((step) => (isRecord(step) && counts(step) ? step['request'] : null))
+    : [request]
+  return requests.flatMap((one) => (isRecord(one) && typeof one['url'] === 'string' ? one['url'] : []))
+}
+
+/** Applies a change to the URLs of a task's requests, and to its OAuth 2.0 token URL. */
+export function mapUrls(task: Fields, change: (url: string) => string): Fields {
+  const changed = (part: Fields, name: string, field: string): Fields => {
+    const holder = part[name]
+    return isRecord(holder) && typeof holder[field] === 'string'
+      ? { [name]: { ...holder, [field]: change(holder[field]) } }
+      : {}
+  }
+  return mapParts(task, (part) => ({
+    ...part,
+    ...changed(part, 'request', 'url'),
+    ...changed(part, 'auth', 'tokenUrl'),
+  }))
+}
+
+/** Applies a change to all texts in a value. `name` is that of the field that holds the text. */
+export function mapStrings<T>(value: T, change: (text: string, name: string) => string, name = ''): T {
+  if (typeof value === 'string') return change(value, name) as T
+  if (Array.isArray(value)) return value.map((item: unknown) => mapStrings(item, change, name)) as T
+  if (!isRecord(value)) return value
+  return Object.fromEntries(Object.entries(value).map(([key, part]) => [key, mapStrings(part, change, key)])) as T
+}
+
+export function fieldsOf(value: unknown): Fields {
+  return isRecord(value) ? value : {}
+}

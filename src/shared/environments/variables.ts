@@ -1,0 +1,79 @@
+import { AppError } from '../errors.ts'
+import { msg } from '../messages/en/environments.ts'
+import { isRecord } from '../records.ts'
+import { EXPRESSIONS } from '../task/masking.ts'
+import { ENVIRONMENT_SOURCE, secretName } from '../task/secret-sources.ts'
+import { valuesOf, type ResolvedEnvironment } from './environment.ts'
+import { fieldsOf, mapParts, mapStrings, type Fields } from './task-urls.ts'
+
+/** Gives a task the variables of an environment. */
+
+export type VariableKind = 'vars' | 'env'
+
+const NAME = /(?<![\w.$-])(vars|env)\.([A-Za-z_][\w-]*)/g
+/** In these fields, variables can be written without braces. */
+const CONDITIONS = new Set(['if', 'until', 'while'])
+const WITHOUT_VARIABLES = new Set(['name', 'vars', 'env', 'data', 'script'])
+
+/** Calls `change` for each use of a variable, and writes the kind that it returns. */
+function mapVariables(task: Fields, change: (kind: VariableKind, name: string) => VariableKind): Fields {
+  const inExpression = (text: string): string =>
+    text.replace(NAME, (_all, kind: VariableKind, name: string) => `${change(kind, name)}.${name}`)
+  const inText = (text: string, field: string): string =>
+    CONDITIONS.has(field) ? inExpression(text) : text.replace(EXPRESSIONS, inExpression)
+  const fields = Object.entries(task).filter(([name]) => !WITHOUT_VARIABLES.has(name))
+  return { ...task, ...mapStrings(Object.fromEntries(fields), inText) }
+}
+
+/** The variables that the task uses, but does not define at its top level. */
+export function undefinedVariables(task: Fields): [VariableKind, string][] {
+  const found: [VariableKind, string][] = []
+  mapVariables(task, (kind, name) => {
+    if (!Object.hasOwn(fieldsOf(task[kind]), name)) found.push([kind, name])
+    return kind
+  })
+  return found
+}
+
+/**
+ * Sets the variables that the task uses. A secret always becomes a variable of `env`, because only those are masked.
+ * Throws AppError `bad-input` if the task uses a secret without a value.
+ */
+export function withVariables(task: Fields, environment: ResolvedEnvironment): Fields {
+  const values = valuesOf(environment)
+  const used: Record<VariableKind, Fields> = { vars: {}, env: {} }
+  const renamed = mapVariables(task, (written, name) => {
+    requireValue(environment, name)
+    const kind = environment.secrets?.includes(name) === true ? 'env' : written
+    if (Object.hasOwn(values, name)) used[kind][name] = values[name]
+    return kind
+  })
+  // The values of scenarios would take precedence over those of the task.
+  const replaced = mapParts(renamed, (part) => (isRecord(part['vars']) ? withValues(part, { vars: used.vars }) : part))
+  return withValues(replaced, used)
+}
+
+/** Adds values to `vars` and `env`. Invalid fields stay, so that the parser reports them. */
+export function withValues(task: Fields, values: Partial<Record<VariableKind, Fields>>): Fields {
+  const changed = Object.entries(values)
+    .filter(([kind, added]) => Object.keys(added).length > 0 && isRecord(task[kind] ?? {}))
+    .map(([kind, added]) => [kind, { ...fieldsOf(task[kind]), ...added }] as const)
+  return { ...task, ...Object.fromEntries(changed) }
+}
+
+/** The task's own value is no substitute for a missing secret, because it belongs to another system. */
+export function requireValue({ name, secrets = [], secretValues = {} }: ResolvedEnvironment, secret: string): void {
+  if (secrets.includes(secret) && !Object.hasOwn(secretValues, secret))
+    throw new AppError('bad-input', msg('environment.secretMissing', { name, secret }), {
+      hint: msg('environment.setSecret', { secret }),
+    })
+}
+
+/** The entries for `env` of a script. Secrets are also listed as a secret source, so any name is masked. */
+export function scriptVariables(environment: ResolvedEnvironment): Record<string, string> {
+  const secrets = Object.entries(environment.secretValues ?? {})
+  return {
+    ...valuesOf(environment),
+    ...Object.fromEntries(secrets.map(([name, value]) => [secretName(ENVIRONMENT_SOURCE, name), value])),
+  }
+}

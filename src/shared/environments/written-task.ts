@@ -1,0 +1,72 @@
+import { plainInput } from '../plain-input.ts'
+import { defined, isRecord } from '../records.ts'
+import { MASK } from '../task/masking.ts'
+import { parseTaskSpec } from '../task/schema/task-schema.ts'
+import type { ParseResult, ScenarioSpec, TaskSpec } from '../task/task.ts'
+import { valuesOf, type Environment } from './environment.ts'
+import { fillHosts, hasHostVariable, withSharedRequests } from './host-variables.ts'
+import { fieldsOf, mapStrings, type Fields } from './task-urls.ts'
+import { undefinedVariables, withValues, type VariableKind } from './variables.ts'
+
+/** Stands for a secret while a task is checked. It is valid as a host too. */
+const UNKNOWN = 'localhost'
+
+/**
+ * Parses a task that is to be saved. Unlike with `parseTaskSpec`, variables can name a server, and need no value in the
+ * task if an environment has one. The result keeps these variables; `applyEnvironment` makes it ready to run.
+ */
+export function parseWrittenTask(input: unknown, environments: readonly Environment[] = []): ParseResult<TaskSpec> {
+  const complete = parseTaskSpec(input)
+  if (complete.ok) return complete
+  const plain = plainInput(input)
+  if (!plain.ok || !isRecord(plain.value)) return complete
+  const written = plain.value
+  const examples = exampleValues(environments)
+  const added: Record<VariableKind, Fields> = { vars: {}, env: {} }
+  for (const [kind, name] of undefinedVariables(written)) if (examples.has(name)) added[kind][name] = examples.get(name)
+  const forHosts = (kind: VariableKind): Fields =>
+    Object.fromEntries(
+      Object.entries(fieldsOf(written[kind]))
+        .filter(([name, value]) => value === MASK || (value === '' && examples.has(name)))
+        .map(([name]) => [name, examples.get(name) ?? UNKNOWN]),
+    )
+  const parsed = parseTaskSpec(fillHosts(withValues(written, added), { env: forHosts('env'), vars: forHosts('vars') }))
+  if (!parsed.ok) return parsed
+  const spec = withWrittenUrls(parsed.value, written)
+  const own = (kind: VariableKind): Record<string, string> | undefined => {
+    const entries = Object.entries(spec[kind] ?? {}).filter(([name]) => !Object.hasOwn(added[kind], name))
+    return entries.length === 0 ? undefined : Object.fromEntries(entries)
+  }
+  return { ...parsed, value: defined<TaskSpec>({ ...spec, vars: own('vars'), env: own('env') }) }
+}
+
+/** A value for each variable of the environments. An empty one is used only if there is no other. */
+export function exampleValues(environments: readonly Environment[]): Map<string, string> {
+  const secrets = environments.flatMap(({ secrets = [] }) => secrets.map((name) => [name, UNKNOWN] as const))
+  const values = environments.toReversed().flatMap((one) => Object.entries(valuesOf(one)))
+  return new Map([...values, ...secrets, ...values.filter(([, value]) => value !== '')])
+}
+
+type Part = Pick<ScenarioSpec, 'request' | 'steps' | 'auth'> & Pick<TaskSpec, 'scenarios'>
+
+/** Puts the URLs with variables in their host back into a task, a scenario or a step. */
+function withWrittenUrls<T extends Part>(part: T, written: Fields): T {
+  const [{ url }, { tokenUrl }] = [fieldsOf(written['request']), fieldsOf(written['auth'])]
+  const result: Part = { ...part }
+  if (hasHostVariable(url)) result.request = { ...part.request!, url }
+  if (hasHostVariable(tokenUrl))
+    result.auth = mapStrings(part.auth!, (text, name) => (name === 'tokenUrl' ? tokenUrl : text))
+  if (part.steps !== undefined) {
+    result.steps = part.steps.map((step, i) => withWrittenUrls(step, (written['steps'] as Fields[])[i]!))
+    result.request = result.steps[0]!.request
+  }
+  if (part.scenarios !== undefined) {
+    const writtenScenarios = Object.values(fieldsOf(written['scenarios'])).map(fieldsOf)
+    const scenarios = Object.entries(part.scenarios).map(
+      ([name, one], i) => [name, withWrittenUrls(one, withSharedRequests(written, writtenScenarios[i]!))] as const,
+    )
+    result.scenarios = Object.fromEntries(scenarios)
+    result.request = scenarios[0]![1].request ?? part.request!
+  }
+  return result as T
+}

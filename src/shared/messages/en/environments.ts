@@ -1,0 +1,35 @@
+import { messagesOf } from '../message.ts'
+import { common } from './common.ts'
+
+/** Messages about environments. */
+export const environments = {
+  'environment.nameInvalid': 'The name of an environment has 1 to 100 characters, without spaces at its ends.',
+  'environment.nameExample': 'For example: staging',
+  'environment.nameTaken': 'There is already an environment "{name}".',
+  'environment.changed': 'The environment "{name}" was changed elsewhere, so nothing was saved.',
+  'environment.secretInvalid': 'Secrets are a list of names, which consist of letters, digits, _ and -.',
+  'environment.secretHasValue': 'A name is used both for a variable and for a secret.',
+  'environment.secretExample': 'List only the name of a secret, e.g. API_TOKEN.',
+  'environment.secretMissing': 'The secret {secret} of the environment "{name}" has no value on this machine.',
+  'environment.setSecret': 'Enter it under Environments, or set the environment variable STAMPEDE_VAR_{secret}.',
+  'environment.serverInvalid': 'The address of a server cannot have a query, a fragment or variables.',
+  'environment.serversInvalid': 'This must map each address in the task to its replacement.',
+  'environment.serverHasPath': 'The address to replace cannot have a path.',
+  'environment.serverExample': 'An address looks like https://staging.shop.example',
+  'environment.mainUnclear': 'It is not clear which server the environment "{name}" should replace: {hosts}.',
+  'environment.listServers': 'List them under its other servers, or use the variable TARGET in the task.',
+  'environment.noServer': 'The script contains no address that the environment "{name}" could replace.',
+  'environment.useTarget': 'Use __ENV.TARGET for the server in the script.',
+  'environment.taskInvalid': 'The task cannot run in the environment "{name}".',
+  'environment.needed': 'The task uses variables that have no value. Choose an environment that has them.',
+  'environment.unknown': 'There is no environment "{name}".',
+  'environment.useOneOf': 'Use one of these: {names}',
+  'environment.create': 'Create it under Environments in the app, or in {file}.',
+  'environment.fileBroken': '{file} cannot be read. {reason}',
+  'environment.notYaml': 'Line {line} is not valid YAML.',
+  'environment.notFile': 'It must be a regular file of at most 4 MB, not a link.',
+  'environment.notSaved': '{file} cannot be written: {reason}',
+  'environment.notPostman': 'This file is not an exported Postman environment.',
+} as const
+
+export const msg = messagesOf({ ...common, ...environments })
