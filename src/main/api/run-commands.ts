@@ -4,6 +4,7 @@ import type { RunFilter } from '../../shared/results/views/run-filter.ts'
 import type { RunBundle } from '../../shared/results/run-bundle.ts'
 import type { Run, RunView } from '../../shared/results/run.ts'
 import { AppError } from '../../shared/errors.ts'
+import { nullIfUnavailable } from '../../shared/null-if.ts'
 import { masked } from '../../shared/task/secrets/mask-spec.ts'
 import { isLive } from '../../shared/task/running/transition.ts'
 import { matchesFilter } from '../../shared/results/views/run-filter.ts'
@@ -52,7 +53,7 @@ export function runCommands(parts: Parts, stops: Stops): Pick<Api, RunCommand> {
 
 /** The cluster state keeps only the newest points of a long live run. Older ones are read from the task store. */
 async function pointsOf({ tasks, live }: Parts, id: string, page: PointPage): ReturnType<Api['run.points']> {
-  const known = await live.points(id, page.afterMs, page.limit)
+  const known = await live.points(id, page.afterMs, page.limit).catch(nullIfUnavailable)
   const [next] = known?.points ?? []
   if (known !== null && (next === undefined || next.atMs <= page.afterMs + 1000))
     return { points: known.points, events: known.events }

@@ -334,6 +334,23 @@ describe.concurrent('cluster settings', () => {
     expect(await other.api['run.list']({})).toHaveLength(2)
   })
 
+  test('leave own tasks and results readable while Redis is down', async ({ place, onTestFinished }) => {
+    const failing = await startRedis()
+    onTestFinished(() => failing.stop())
+    const sources = { flags: { redis: failing.url }, env: {}, file: {} }
+    const { api } = await place.openChangeable(await place.newFolder(), { sources })
+    const { id } = await api['task.create']({ spec: place.spec({ rate: 10, duration: '1s' }) })
+    const { runId } = await api['task.start']({ id })
+    const { summary } = await until('the run is stored', () =>
+      api['run.export']({ id: runId }).catch(() => false as const),
+    )
+    await api['share.create']({ ids: [runId] })
+    await failing.crash()
+    expect((await api['run.points']({ id: runId })).points).toEqual(summary.points)
+    expect(await api['task.get']({ id })).toMatchObject({ status: 'finished', runId })
+    expect(await api['task.list']({})).toMatchObject([{ task: { status: 'finished' }, recent: [{ runId }] }])
+  })
+
   test('start only one node if they are applied twice at the same time', async ({ place }) => {
     const app = await place.openChangeable(await place.newFolder())
     await app.api['settings.set'](place.settings(redis.url))

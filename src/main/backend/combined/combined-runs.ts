@@ -120,7 +120,11 @@ export class CombinedRuns {
     const shared = await this.#cluster.run(id)
     const [own, record] = [await this.#local.run(id), this.#records.get(id)]
     if (own === null || shared === null) return null
-    const changes = differences(record?.notes ?? notesOf({}), notesOf(own))
+    // A copy without a record is imported or from an earlier release. It only fills fields that are empty in the cluster.
+    const changes =
+      record?.notes === undefined
+        ? { ...notesOf(own), ...differences(notesOf({}), notesOf(shared)) }
+        : differences(record.notes, notesOf(own))
     const run = haveSameNotes(shared, { ...shared, ...changes }) ? shared : await this.#cluster.annotateRun(id, changes)
     await this.#local.annotateRun(id, differences(notesOf(own), notesOf(run)))
     this.#records.set(id, { ...record, notes: notesOf(run) })

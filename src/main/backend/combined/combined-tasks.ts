@@ -23,7 +23,7 @@ export class CombinedTasks {
 
   /** Also passes on what either side has changed. */
   async list(): Promise<Task[]> {
-    await this.#syncAll().catch(nullIfUnavailable)
+    if ((await this.#syncAll().catch(nullIfUnavailable)) === null) await this.keepEndings().catch(nullIfUnavailable)
     const all = new Map(this.#seen)
     for (const own of await this.#sides.local.tasks()) all.set(own.id, this.#shown(own, all.get(own.id) ?? null))
     return [...all.values()].sort((one, other) => other.updatedAt - one.updatedAt || (one.id < other.id ? 1 : -1))
@@ -31,10 +31,8 @@ export class CombinedTasks {
 
   async one(id: string): Promise<Task | null> {
     const { local, cluster, records } = this.#sides
+    const shared = await cluster.task(id).catch((error: unknown) => this.#withoutCluster(id, error))
     const own = await local.task(id)
-    // Without Redis, the state of a running task is unknown.
-    const needsCluster = own === null || isLive(this.#seen.get(id)?.status ?? 'draft')
-    const shared = await (needsCluster ? cluster.task(id) : cluster.task(id).catch(nullIfUnavailable))
     if (shared === null) return own
     this.#seen.set(id, shared)
     if (!needsSync(own, shared, records.get(id))) return own === null ? shared : this.#shown(own, shared)
@@ -93,7 +91,7 @@ export class CombinedTasks {
     return (await cluster.change(id, event).catch(nullIf('not-found'))) ?? local.change(id, event)
   }
 
-  /** Stores the end of tasks whose run has been copied, but which the master has not marked as ended yet. */
+  /** Stores the end of tasks whose run has been copied, but which were still running when last read. */
   async keepEndings(): Promise<void> {
     const { local } = this.#sides
     for (const { id, runId, status, revision } of this.#seen.values()) {
@@ -107,6 +105,7 @@ export class CombinedTasks {
         reason: null,
         revision: Math.max(revision, own.revision) + 1,
       })
+      this.#seen.delete(id)
     }
   }
 
@@ -121,6 +120,13 @@ export class CombinedTasks {
     const started = await cluster.change(id, event)
     this.#seen.set(id, started)
     return started
+  }
+
+  /** Throws the cluster's error unless this machine has the task and it is not known to be running. */
+  async #withoutCluster(id: string, error: unknown): Promise<null> {
+    await this.keepEndings()
+    if ((await this.#sides.local.task(id)) === null || isLive(this.#seen.get(id)?.status ?? 'draft')) throw error
+    return nullIfUnavailable(error)
   }
 
   /** A private task can be changed while Redis is down. */

@@ -199,6 +199,13 @@ describe('runs', () => {
     for (const side of [alone, cluster]) expect(await side.run('r')).toMatchObject({ note: 'second', baseline: false })
   })
 
+  test('that an earlier release has copied do not overwrite the notes in the cluster', async () => {
+    for (const side of [alone, cluster]) await addRun(side, 'r')
+    await alone.annotateRun('r', { note: 'old', tags: { build: '1' }, pinned: true })
+    await cluster.annotateRun('r', { note: 'new', tags: { build: '2' } })
+    expect(await (await join()).store.run('r')).toMatchObject({ note: 'new', tags: { build: '2' }, pinned: true })
+  })
+
   test('stay deleted, and colleagues keep theirs if only the copy was deleted', async () => {
     const { store, keepCopy } = await join()
     await execute(store, (await store.create(specOf())).id, 'mine')
