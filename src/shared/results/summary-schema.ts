@@ -223,6 +223,7 @@ const results = {
     z.looseObject({
       name: text,
       transaction: z.literal(true).optional(),
+      perSecond: count.optional(),
       percentiles: z.array(number).optional(),
       requests: count,
       statusCodes: counts.optional(),

@@ -101,7 +101,7 @@ export function task({ data: { task: texts }, words }: ReportView): Markup {
   return card(
     'task',
     words('report.task'),
-    html`${forms.map(([name, text], i) => text !== null && html`<details${i === 0 && html` open=""`}><summary>${name}</summary><div class="copyable"><button type="button" class="js" data-copy="">${words('report.copy')}</button><pre>${text}</pre></div></details>`)}${[texts.yaml, texts.curl, texts.command].some((text) => text?.includes('•••') === true) && html`<p class="note">${words('report.masked')}</p>`}`,
+    html`${forms.map(([name, text], i) => text !== null && html`<details${i === 0 && html` open=""`}><summary>${name}</summary><div class="copyable"><button type="button" class="js" data-copy="">${words('report.copy')}</button><pre tabindex="0">${text}</pre></div></details>`)}${[texts.yaml, texts.curl, texts.command].some((text) => text?.includes('•••') === true) && html`<p class="note">${words('report.masked')}</p>`}`,
   )
 }
 

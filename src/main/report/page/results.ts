@@ -103,5 +103,5 @@ function sampleOf(
   words: ReportView['words'],
 ): Markup {
   const response = [head.trim(), body].filter((part) => part !== '').join('\n\n')
-  return html`<article><p><b>${method}</b> <span class="mono">${url}</span> → <b class="bad">${status === 0 ? kind : status}</b> ${latency(responseTimeMs)}, ${elapsed(atMs)}${node !== undefined && `, ${node}`}</p>${requestBody !== null && html`<h4>${words('error.requestBody')}</h4><pre>${requestBody}</pre><h4>${words('error.response')}</h4>`}<pre>${response === '' ? message : response}</pre></article>`
+  return html`<article><p><b>${method}</b> <span class="mono">${url}</span> → <b class="bad">${status === 0 ? kind : status}</b> ${latency(responseTimeMs)}, ${elapsed(atMs)}${node !== undefined && `, ${node}`}</p>${requestBody !== null && html`<h4>${words('error.requestBody')}</h4><pre tabindex="0">${requestBody}</pre><h4>${words('error.response')}</h4>`}<pre tabindex="0">${response === '' ? message : response}</pre></article>`
 }

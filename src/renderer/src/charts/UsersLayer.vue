@@ -11,7 +11,8 @@ import { useRunCharts } from './run-charts.ts'
 const props = defineProps<{ box: PlotBox; xOf: (ms: number) => number }>()
 const { users, toMs } = useRunCharts()
 const { t } = useText()
-const top = computed(() => 1.2 * Math.max(1, ...users.value.map(([, count]) => count)))
+const top = computed(() => 1.25 * Math.max(1, ...users.value.map(([, count]) => count)))
+const ticks = computed(() => linearTicks(top.value, 3).filter((tick) => tick > 0 && Number.isInteger(tick)))
 const right = computed(() => props.box.left + props.box.width)
 const yOf = (count: number): number => props.box.top + props.box.height * (1 - count / top.value)
 </script>
@@ -21,7 +22,7 @@ const yOf = (count: number): number => props.box.top + props.box.height * (1 - c
     <polyline clip-path="url(#rate-clip)" :points="planPoints(users, xOf, yOf, toMs)" />
     <path :d="`M${right} ${box.top}v${box.height}`" />
     <text :x="right + 5" :y="box.top - 8">{{ t('chart.users') }}</text>
-    <text v-for="tick in linearTicks(top).filter(Number.isInteger)" :key="tick" :x="right + 5" :y="yOf(tick) + 4">
+    <text v-for="tick in ticks" :key="tick" :x="right + 5" :y="yOf(tick) + 4">
       {{ shortTick(tick) }}
     </text>
   </g>

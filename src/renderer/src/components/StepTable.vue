@@ -97,7 +97,7 @@ const sorted = computed(() => sortLines(props.lines, sort.value))
   color: inherit;
   text-align: inherit;
 }
-.lines :is(button:hover, [aria-sort] button, .chosen button) {
+.lines :is(th button:hover, [aria-sort] button, .chosen button) {
   color: var(--accent);
 }
 [aria-sort='ascending'] button::after {
@@ -105,6 +105,9 @@ const sorted = computed(() => sortLines(props.lines, sort.value))
 }
 [aria-sort='descending'] button::after {
   content: ' ↓' / '';
+}
+.card .lines tr > :is(th, td):not(:first-child) {
+  padding-left: 16px;
 }
 .lines td:not(:first-child) {
   width: 6%;
@@ -117,6 +120,9 @@ const sorted = computed(() => sortLines(props.lines, sort.value))
 .name button {
   text-decoration: underline dotted var(--control);
   text-underline-offset: 3px;
+}
+.name button:hover {
+  text-decoration-style: solid;
 }
 .transaction .name {
   font-weight: 600;

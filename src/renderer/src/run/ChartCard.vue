@@ -39,7 +39,6 @@ function onEscape(event: KeyboardEvent): void {
     v-bind="sub === undefined ? {} : { sub }"
   >
     <template #beside>
-      <span v-if="step !== ''" class="step truncate" :title="step" data-testid="chart-step">{{ step }}</span>
       <slot name="beside" />
     </template>
     <template #right>
@@ -58,6 +57,10 @@ function onEscape(event: KeyboardEvent): void {
         @click="resize"
       />
     </template>
+    <div class="notes">
+      <span v-if="step !== ''" class="step" data-testid="chart-step">{{ step }}</span>
+      <slot name="notes" />
+    </div>
     <PointTable v-if="asTable" />
     <slot v-else />
   </CardBox>
@@ -69,8 +72,15 @@ function onEscape(event: KeyboardEvent): void {
   height: calc(100vh - 28px);
   scroll-margin: 14px;
 }
+.notes {
+  display: flex;
+  flex-wrap: wrap;
+  align-items: center;
+  gap: 2px 8px;
+  padding: 0 14px;
+}
 .step {
-  flex: 0 1 auto;
+  overflow-wrap: anywhere;
   padding: 0 7px;
   border: 1px solid var(--accent);
   border-radius: 9px;

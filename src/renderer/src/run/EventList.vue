@@ -70,7 +70,8 @@ const shown = computed(() => {
   gap: 4px 12px;
   height: 18px;
   min-width: 0;
-  margin: 0 0 0 8px;
+  flex: 1 1 400px;
+  margin: 0;
   padding: 0;
   font-size: 12px;
   line-height: 18px;

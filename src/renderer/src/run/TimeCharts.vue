@@ -51,8 +51,8 @@ const scales = computed(() => [
     <template #beside>
       <small>{{ unit }}</small>
       <small v-if="isLoading" role="status" data-testid="run-loading">{{ t('run.loadingRest') }}</small>
-      <EventList v-else />
     </template>
+    <template #notes><EventList v-if="!isLoading" /></template>
     <template #right>
       <button v-if="step !== null" type="button" class="link" data-testid="all-steps" @click="charts.select(null)">
         {{ t(charts.scenario.value === null ? 'run.allSteps' : 'scenarios.all') }}
