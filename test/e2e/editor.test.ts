@@ -57,7 +57,7 @@ test('a text that is found in a response becomes a check and a variable of the n
     await page.getByTestId('extract-value').press('Enter')
     await page.getByText('Available as {{step.value}}').waitFor(TIMEOUT)
 
-    const steps = page.getByTestId('step-strip').getByRole('radio')
+    const steps = page.getByTestId('step-row')
     await expect.poll(() => steps.count(), TIMEOUT).toBe(2)
     await page.getByTestId('try-button').press('Enter')
     await page.locator('[data-tab="response-checks"]').click()
@@ -91,7 +91,7 @@ test('an extracted value and a column of a data file are used in the next reques
     await strip.waitFor({ ...TIMEOUT, state: 'detached' })
 
     await page.getByTestId('use-value').press('Enter')
-    expect(await page.getByTestId('step-strip').getByRole('radio', { checked: true }).innerText()).toContain('step 2')
+    expect(await page.getByRole('treeitem', { selected: true }).innerText()).toContain('step 2')
     await page.locator('[data-tab="data"]').press('Enter')
     await page
       .getByTestId('data-file')
@@ -139,7 +139,7 @@ test('the request is shown as it was sent, with masked secrets', async () => {
       expect(await sent.innerText()).not.toContain('s3cret-token')
       if (place === 'one request') {
         await page.getByTestId('add-step').click()
-        await page.getByTestId('step-row').first().getByRole('radio').click()
+        await page.getByTestId('step-row').first().click()
       }
     }
   } finally {

@@ -167,7 +167,7 @@ describe('with only the keyboard', () => {
       await page.keyboard.type(path)
     }
     // Rename is the first item of the menu. What is typed replaces the name.
-    await tabTo(page, '[aria-label^="More actions for"]', 'Shift+Tab')
+    await tabTo(page, '[data-testid="tree-more"]', 'Shift+Tab')
     await page.keyboard.press('Enter')
     await page.getByRole('menuitem').first().waitFor(TIMEOUT)
     await page.keyboard.press('Enter')
@@ -175,7 +175,7 @@ describe('with only the keyboard', () => {
       .poll(() => page.evaluate(() => document.activeElement?.getAttribute('data-path')), TIMEOUT)
       .toBe('steps[2].name')
     await page.keyboard.type('leave')
-    await expect.poll(() => textOf(page, 'step-strip'), TIMEOUT).toMatch(/^leave$/m)
+    await expect.poll(() => textOf(page, 'task-tree'), TIMEOUT).toMatch(/ leave$/m)
     await page.keyboard.press('ControlOrMeta+Enter')
     await page.getByTestId('rerun-button').waitFor(TIMEOUT)
     expect(paths).toEqual(new Set(['/login', '/orders/1', '/orders/2', '/logout']))

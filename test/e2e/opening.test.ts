@@ -125,7 +125,7 @@ test.each(HOSTS)(
     await page.getByTestId('import-address').fill('http://127.0.0.1:8/base')
     await page.getByTestId('import-take').click()
     await page.getByTestId('import-choice').waitFor({ ...TIMEOUT, state: 'detached' })
-    await expect.poll(() => page.getByTestId('step-strip').innerText(), TIMEOUT).toMatch(/\/two[\s\S]*\/app\.css/)
+    await expect.poll(() => page.getByTestId('task-tree').innerText(), TIMEOUT).toMatch(/\/two[\s\S]*\/app\.css/)
     expect(await page.getByTestId('url-input').inputValue()).toBe('http://127.0.0.1:8/base/two')
     expect(await page.getByTestId('import-strip').innerText()).toContain('GET /one')
 
@@ -136,7 +136,7 @@ test.each(HOSTS)(
     await expect.poll(() => page.getByLabel('Task name').inputValue(), TIMEOUT).not.toBe('my shop')
     await page.getByTestId('import-strip').getByRole('button', { name: 'Undo' }).click()
     await expect.poll(() => page.getByLabel('Task name').inputValue(), TIMEOUT).toBe('my shop')
-    expect(await page.getByTestId('step-strip').innerText()).toMatch(/\/two[\s\S]*\/app\.css/)
+    expect(await page.getByTestId('task-tree').innerText()).toMatch(/\/two[\s\S]*\/app\.css/)
     await drop(host, 'notes.txt', 'Dear diary, nothing happened today.')
     await page.getByText('Stampede cannot open notes.txt.').waitFor(TIMEOUT)
   },

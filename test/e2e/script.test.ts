@@ -61,7 +61,7 @@ test('a dropped script with several scenarios runs them with the loads of the ed
   const { url, paths } = await startTarget()
   const host = await open('console', { locale: 'en' })
   const { page } = host
-  const scenario = (name: string) => page.getByRole('radio', { name, exact: true })
+  const scenario = (name: string) => page.getByRole('treeitem', { name, exact: true })
   const source = page.getByTestId('script-source')
   try {
     await page.getByTestId('run-button').waitFor(TIMEOUT)

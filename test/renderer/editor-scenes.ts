@@ -207,16 +207,14 @@ export function editorScenes(now: number, withTasks: () => Script): Record<strin
           { if: 'step.order exists', do: [{ transaction: 'expense report', do: ['upload receipt'] }] },
         ],
       },
-      tab('load'),
+      (page) => page.querySelector<HTMLElement>('[data-kind="if"]')?.click(),
     ),
-    'editor-scenarios': scene(SHOP, (page) =>
-      page.querySelectorAll<HTMLElement>('[data-testid="scenario-strip"] button')[1]?.click(),
-    ),
+    'editor-scenarios': scene(SHOP, (page) => page.querySelectorAll<HTMLElement>('[data-kind="scenario"]')[1]?.click()),
     'editor-script': scene(SCRIPT),
     'editor-auth': scene(FLOW, tab('auth')),
     'editor-form': scene(FLOW, tab('body')),
     'editor-multipart': scene(FLOW, (page) => {
-      page.querySelectorAll<HTMLElement>('[data-testid="step-strip"] button')[2]?.click()
+      page.querySelectorAll<HTMLElement>('[data-testid="step-row"]')[2]?.click()
       setTimeout(() => tab('body')(page), 100)
     }),
   }

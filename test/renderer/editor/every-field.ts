@@ -81,7 +81,10 @@ const workload = {
 const weighted = {
   load: { rate: 5, requests: 50, arrivals: 'poisson', maxInFlight: 9, userPool: 3, connections: 2 },
   stepOrder: 'weighted',
-  steps: [{ request: { url, bodyBase64: 'AAAA' }, weight: 3 }, { request: { url } }],
+  steps: [
+    { request: { url, bodyBase64: 'AAAA' }, weight: 3 },
+    { request: { url }, disabled: true },
+  ],
   auth: { type: 'api-key', name: 'key', in: 'query', value: 'k' },
 }
 const shared = {
@@ -101,7 +104,7 @@ export const EVERY_FIELD: Record<string, object> = {
   weighted,
   scenarios: {
     ...shared,
-    scenarios: { workload, weighted, late: { load: { ...load, startAfter: '5s' }, request: { url } } },
+    scenarios: { workload, weighted, late: { load: { ...load, startAfter: '5s' }, request: { url }, disabled: true } },
   },
   'inherited fields': {
     ...shared,

@@ -44,7 +44,7 @@ test('shows other tabs for each protocol', () => {
   expect(tabOf('request.expect', 'tcp')).toBe('message')
   expect([pageOf('load.rate'), pageOf('flow[0]'), pageOf('vars.shop'), pageOf('name')]).toEqual([
     'load',
-    'load',
+    'request',
     'variables',
     null,
   ])

@@ -21,7 +21,8 @@ const PATHS = {
   shrink: '<path d="M12.7 6.8H9.2V3.3M13 3 9.2 6.8M3.3 9.2h3.5v3.5M3 13l3.8-3.8"/>',
   chevron: '<path d="M4.5 6.5 8 10l3.5-3.5"/>',
   search: '<circle cx="7" cy="7" r="4"/><path d="M10 10l3.5 3.5"/>',
-  grip: '<path d="M6 4h.01M10 4h.01M6 8h.01M10 8h.01M6 12h.01M10 12h.01" stroke-width="2"/>',
+  undo: '<path d="M5.5 3 2.5 6l3 3"/><path d="M2.5 6H10a3.5 3.5 0 0 1 0 7H7"/>',
+  redo: '<path d="m10.5 3 3 3-3 3"/><path d="M13.5 6H6a3.5 3.5 0 0 0 0 7h3"/>',
   plus: '<path d="M8 3.5v9M3.5 8h9"/>',
 } as const
 

@@ -81,7 +81,7 @@ function latinKeyOf({ key, code, shiftKey }: KeyPress): string {
   return code === 'Comma' && isLetter ? ',' : key
 }
 
-function isTyping(target: EventTarget | null): boolean {
+export function isTyping(target: EventTarget | null): boolean {
   return (
     target instanceof HTMLElement &&
     (target.isContentEditable ||

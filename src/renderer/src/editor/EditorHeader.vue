@@ -77,6 +77,7 @@ const saved = computed(() => {
       {{ saved }}
     </span>
     <div class="grow" />
+    <slot />
     <AppButton
       v-if="draft.form.script === null"
       :keys="keys('Enter', true)"

@@ -1,7 +1,6 @@
 <script setup lang="ts">
-import { nextTick, onBeforeUnmount, ref, shallowRef, useTemplateRef, watch } from 'vue'
+import { computed, nextTick, onBeforeUnmount, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
-import { joinPath } from '../../../shared/plain-input.ts'
 import { asAppError } from '../stores/bridge.ts'
 import AppButton from '../components/AppButton.vue'
 import EmptyState from '../components/EmptyState.vue'
@@ -21,9 +20,11 @@ import ImportStrip from './import/ImportStrip.vue'
 import { useImport } from './import/use-import.ts'
 import LoadSettings from './LoadSettings.vue'
 import RequestPage from './RequestPage.vue'
-import { extractedBefore } from './steps/step-form.ts'
+import { valuesAt } from './steps/step-order.ts'
 import type { ScenarioForm } from './scenarios/scenario-form.ts'
-import ScenarioStrip from './scenarios/ScenarioStrip.vue'
+import TreeAndForm from './TreeAndForm.vue'
+import UndoButtons from './UndoButtons.vue'
+import { useTree } from './use-tree.ts'
 import ScriptCard from './script/ScriptCard.vue'
 import ScriptVariablesCard from './script/ScriptVariablesCard.vue'
 import { useScript } from './use-script.ts'
@@ -55,6 +56,8 @@ const imports = useImport(
 const { attempt, trying, tryOnce, forgetAttempt } = useAttempt()
 /** The scenario that was tried last. Its responses are hidden while another scenario is selected. */
 const tried = shallowRef<ScenarioForm>()
+const shownAttempt = computed(() => (tried.value?.name === draft.scenario?.name ? attempt.value : null))
+const { tree, triedRows, expectPath, revealRow } = useTree(draft, shownAttempt)
 const readRecording = useReadRecording()
 const starting = ref(false)
 /** Why the task cannot be opened. */
@@ -166,6 +169,7 @@ async function sendOnce(): Promise<void> {
   draft.page = 'request'
   if (tried.value !== draft.scenario) attempt.value = null
   tried.value = draft.scenario
+  expectPath(draft.spec)
   await tryOnce(draft.spec, draft.id, draft.scenario?.name)
 }
 
@@ -183,6 +187,7 @@ function isComplete(): boolean {
  */
 async function jumpTo(taskPath: string): Promise<void> {
   const path = draft.reveal(taskPath)
+  revealRow(path)
   const fields = (): HTMLElement[] => [...(root.value?.querySelectorAll<HTMLElement>('[data-path]') ?? [])]
   let field: HTMLElement | undefined
   // The fields of a newly opened tab appear a few ticks later.
@@ -195,8 +200,6 @@ async function jumpTo(taskPath: string): Promise<void> {
   field?.scrollIntoView({ block: 'nearest' })
   if (field instanceof HTMLInputElement && path.endsWith('.name')) field.select()
 }
-
-const scenarioPath = (name: string): string => joinPath('scenarios', name.trim())
 
 /** Attaches data files that are dropped outside the Data tab, and files that the script imports or opens. */
 async function drop(event: DragEvent): Promise<void> {
@@ -222,14 +225,9 @@ async function drop(event: DragEvent): Promise<void> {
     <AppButton @click="router.push({ name: 'tasks' })">{{ t('history.toTasks') }}</AppButton>
   </EmptyState>
   <div v-else ref="root" class="editor" @drop="drop">
-    <EditorHeader
-      :draft="draft"
-      :trying="trying"
-      :starting="starting"
-      @try="sendOnce"
-      @run="run"
-      @stop="stopStarting"
-    />
+    <EditorHeader :draft="draft" :trying="trying" :starting="starting" @try="sendOnce" @run="run" @stop="stopStarting"
+      ><UndoButtons :draft="draft" :tree="tree"
+    /></EditorHeader>
     <SuccessorBanner />
     <ImportStrip
       v-if="imports.reported.value"
@@ -240,16 +238,10 @@ async function drop(event: DragEvent): Promise<void> {
       @close="imports.close"
       @find-values="findValues"
     />
-    <ScenarioStrip
-      v-if="draft.form.scenarios.length > 0"
-      :form="draft.form"
-      :selected="draft.place"
-      :path-of="scenarioPath"
-      @update:selected="draft.selectScenario"
-    />
     <div v-if="draft.form.script !== null" class="columns">
       <ScriptCard :script="draft.form.script" :problems="script.problems" />
       <div class="column">
+        <TreeAndForm v-if="draft.scenario" :draft="draft" :tree="tree" />
         <LoadSettings :draft="draft" />
         <ThresholdSettings :draft="draft" />
         <ScriptVariablesCard :script="draft.form.script" />
@@ -257,16 +249,26 @@ async function drop(event: DragEvent): Promise<void> {
     </div>
     <template v-else>
       <TaskPages :draft="draft">
-        <RequestPage
+        <TreeAndForm
           :draft="draft"
-          :attempt="tried === draft.scenario ? attempt : null"
-          :trying="trying"
-          @import="imports.paste"
-          @try="sendOnce"
+          :tree="tree"
+          :tried="trying ? undefined : triedRows"
+          :stopped-after="shownAttempt?.result?.stoppedAfter"
           @jump="jumpTo"
-        />
-      </TaskPages>
-      <VariableMenu :names="variableNames(draft.form)" :extracted="extractedBefore(draft.workload, draft.selected)" />
+        >
+          <RequestPage
+            :draft="draft"
+            :attempt="shownAttempt"
+            :trying="trying"
+            @import="imports.paste"
+            @try="sendOnce"
+            @jump="jumpTo"
+          /> </TreeAndForm
+      ></TaskPages>
+      <VariableMenu
+        :names="variableNames(draft.form)"
+        :extracted="valuesAt(draft.workload, tree.current.value?.node ?? null)"
+      />
     </template>
   </div>
 </template>

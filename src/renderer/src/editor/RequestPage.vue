@@ -1,33 +1,23 @@
 <script setup lang="ts">
-import { computed, watch } from 'vue'
+import { computed } from 'vue'
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
-import { addStep } from './steps/step-form.ts'
-import StepList from './steps/StepList.vue'
+import { addStep } from './steps/step-order.ts'
 import ResponsePane from './try/ResponsePane.vue'
-import { failedStep, stepStates } from './try/step-results.ts'
 import type { Attempt } from './try/use-attempt.ts'
 import RequestTabs from './RequestTabs.vue'
 import UrlBar from './request/UrlBar.vue'
 
 /**
- * Shows the list of steps, the selected step's request, and its response from the last "Try once". The `jump` event
+ * Shows the selected step's request, and its response from the last "Try once". The `jump` event
  * asks the parent to focus a field.
  */
 const props = defineProps<{ draft: Draft; attempt: Attempt | null; trying: boolean }>()
 const emit = defineEmits<{ import: [text: string]; try: []; jump: [path: string] }>()
 const { t } = useText()
-const states = computed(() => stepStates(props.attempt?.result ?? null))
 /** Only HTTP requests can be steps. */
-const canAddStep = computed(() => !props.draft.workload.stepwise && props.draft.protocol === 'http')
-
-// Selects the first step that failed in the attempt.
-watch(
-  () => props.attempt,
-  (attempt) => {
-    const failed = attempt?.result ? failedStep(attempt.result, props.draft.workload.steps) : -1
-    if (failed !== -1) props.draft.selected = failed
-  },
+const canAddStep = computed(
+  () => !props.draft.scenario && !props.draft.workload.stepwise && props.draft.protocol === 'http',
 )
 
 /** Selects the next step, which can use a value extracted by this one. */
@@ -37,63 +27,34 @@ function goOn(): void {
 }
 
 function add(): void {
-  props.draft.selected = addStep(props.draft.workload)
+  props.draft.selected = addStep(props.draft.workload).step
   emit('jump', 'request.url')
 }
 </script>
 
 <template>
-  <div class="request-page" :class="{ tried: attempt !== null }">
-    <StepList
-      v-if="draft.workload.stepwise"
-      v-model:selected="draft.selected"
-      class="steps"
-      :form="draft.workload"
-      :results="states"
-      @add="add"
-      @rename="$emit('jump', `steps[${draft.selected}].name`)"
-      @order="$emit('jump', 'stepOrder')"
-    />
-    <div class="request">
-      <div class="address">
-        <div><UrlBar :request="draft.request" @import="$emit('import', $event)" @try="$emit('try')" /></div>
-        <button
-          v-if="canAddStep"
-          type="button"
-          class="link"
-          data-testid="add-step"
-          :title="t('steps.none')"
-          @click="add"
-        >
-          {{ t('steps.add') }}
-        </button>
-      </div>
-      <div class="panes">
-        <RequestTabs :draft="draft" />
-        <ResponsePane
-          v-model:selected="draft.selected"
-          :form="draft.workload"
-          :protocol="draft.protocol"
-          :attempt="attempt"
-          :trying="trying"
-          @next="goOn"
-        />
-      </div>
+  <div class="request" :class="{ tried: attempt !== null }">
+    <div class="address">
+      <div><UrlBar :request="draft.request" @import="$emit('import', $event)" @try="$emit('try')" /></div>
+      <button v-if="canAddStep" type="button" class="link" data-testid="add-step" :title="t('steps.none')" @click="add">
+        {{ t('steps.add') }}
+      </button>
+    </div>
+    <div class="panes">
+      <RequestTabs :draft="draft" />
+      <ResponsePane
+        v-model:selected="draft.selected"
+        :form="draft.workload"
+        :protocol="draft.protocol"
+        :attempt="attempt"
+        :trying="trying"
+        @next="goOn"
+      />
     </div>
   </div>
 </template>
 
 <style scoped>
-.request-page {
-  display: flex;
-  flex: 1 1 0px;
-  gap: var(--gap);
-  min-height: 520px;
-}
-.steps {
-  flex: none;
-  width: 216px;
-}
 .request {
   display: flex;
   flex: 1;
@@ -137,15 +98,6 @@ function add(): void {
   .request .panes {
     grid-template-columns: minmax(0, 1fr) minmax(0, 1fr);
     grid-template-rows: minmax(0, 1fr);
-  }
-}
-@media (max-width: 900px) {
-  .request-page {
-    flex-direction: column;
-  }
-  .steps {
-    width: auto;
-    max-height: 180px;
   }
 }
 </style>

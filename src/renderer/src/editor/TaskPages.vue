@@ -11,7 +11,9 @@ import DataTab from './data/DataTab.vue'
 import VariablesTab from './data/VariablesTab.vue'
 import type { Draft } from './draft.ts'
 import LoadSettings from './LoadSettings.vue'
-import StepOrderCard from './steps/StepOrderCard.vue'
+import CardBox from '../components/CardBox.vue'
+import ScenarioSelect from './scenarios/ScenarioSelect.vue'
+import UserSettings from './scenarios/UserSettings.vue'
 import TabBar from './fields/TabBar.vue'
 import { pagesOf, pathsOfPage, type PageName } from './tabs.ts'
 import ScenarioValues from './data/ScenarioValues.vue'
@@ -73,11 +75,19 @@ function countOf(entries: readonly unknown[]): string {
 <template>
   <TabsRoot v-model="page" class="pages">
     <TabBar class="bar" :tabs="tabs" :label="t('editor.task')" />
+    <ScenarioSelect
+      v-if="draft.scenario && ['load', 'variables', 'auth', 'transport'].includes(page)"
+      :model-value="draft.place"
+      :scenarios="draft.form.scenarios"
+      @update:model-value="draft.selectScenario"
+    />
     <TabsContent class="page" value="request" tabindex="-1"><slot /></TabsContent>
     <TabsContent class="page load" value="load" tabindex="-1">
       <LoadSettings :draft="draft" />
       <div class="column"><ThresholdSettings :draft="draft" /></div>
-      <StepOrderCard v-if="draft.workload.stepwise" class="whole" :form="draft.workload" />
+      <CardBox v-if="draft.workload.stepwise" class="whole" :title="t('tree.users')"
+        ><UserSettings class="users" :draft="draft"
+      /></CardBox>
     </TabsContent>
     <TabsContent class="card content" value="data"><DataTab :data="draft.form.data" /></TabsContent>
     <TabsContent class="card content" value="variables">
@@ -122,6 +132,9 @@ function countOf(entries: readonly unknown[]): string {
   gap: var(--gap);
   align-content: start;
   align-items: start;
+}
+.users {
+  padding: 6px 14px 14px;
 }
 .whole {
   grid-column: 1 / -1;

@@ -7,6 +7,8 @@ import type { ScenarioForm } from './scenarios/scenario-form.ts'
 import { embeddedForm } from './steps/embedded-form.ts'
 import type { StepForm, StepsForm } from './steps/step-form.ts'
 import type { TaskForm } from './task-form.ts'
+import { flowField } from '../../../shared/task/schema/flow-schema.ts'
+import { flowForm, type FlowForm } from './steps/flow-form.ts'
 
 /** Converts a draft of an earlier release, which holds some fields as they are in a task, such as its tags. */
 export function upgradedDraft(draft: TaskForm): TaskForm {
@@ -17,6 +19,7 @@ export function upgradedDraft(draft: TaskForm): TaskForm {
 function upgradedScenario({ rest = {}, ...scenario }: ScenarioForm & { rest?: Partial<ScenarioSpec> }): ScenarioForm {
   return {
     ...upgradedSteps(scenario),
+    disabled: false,
     vars: pairsOf(rest.vars),
     draw: pairsOf(rest.draw),
     tags: pairsOf(rest.tags),
@@ -26,7 +29,23 @@ function upgradedScenario({ rest = {}, ...scenario }: ScenarioForm & { rest?: Pa
 
 function upgradedSteps<Form extends StepsForm>(form: Form): Form {
   const { pacing = '', relogin } = form as unknown as { pacing?: string; relogin?: ReloginSpec }
-  return { ...form, pacing, relogin: reloginForm(relogin), steps: form.steps.map(upgradedStep) }
+  return {
+    ...form,
+    pacing,
+    relogin: reloginForm(relogin),
+    steps: form.steps.map(upgradedStep),
+    statesSequence: false,
+    flow: upgradedFlow(form),
+  }
+}
+
+/** The flow was a JSON text. If it is not valid, the steps are put in sequence. */
+function upgradedFlow({ steps, stepOrder, flow }: StepsForm): FlowForm {
+  try {
+    return flowForm(steps, stepOrder === 'flow' ? flowField.parse(JSON.parse(flow as unknown as string)) : [])
+  } catch {
+    return flowForm(steps)
+  }
 }
 
 function upgradedStep({ rest = {}, ...step }: StepForm & { rest?: Partial<StepSpec> }): StepForm {
@@ -35,6 +54,7 @@ function upgradedStep({ rest = {}, ...step }: StepForm & { rest?: Partial<StepSp
     ...step,
     request: { ...request, socketio: socketIoForm(socket?.socketio), close: socket?.close },
     auth: ownAuthForm(rest.auth),
+    disabled: false,
     follow: rest.follow ?? true,
     embedded: embeddedForm(rest.embedded),
   }

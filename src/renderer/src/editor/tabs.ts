@@ -5,8 +5,8 @@ import type { TaskForm } from './task-form.ts'
 
 /** The pages of the editor, each with the task fields that it shows. */
 const PAGES = {
-  request: ['request', 'steps', 'checks'],
-  load: ['load', 'thresholds', 'abortOnFail', 'stepOrder', 'flow', 'cookies', 'pacing', 'relogin'],
+  request: ['request', 'steps', 'checks', 'stepOrder', 'flow'],
+  load: ['load', 'thresholds', 'abortOnFail', 'cookies', 'pacing', 'relogin'],
   data: ['data'],
   variables: ['vars', 'env', 'draw', 'tags'],
   auth: ['auth'],
@@ -114,10 +114,14 @@ function selectionIn(form: TaskForm) {
   const page = ref<PageName>('request')
   const tab = ref<TabName>('headers')
 
+  /** Counts the tasks that were loaded into the form. */
+  const openings = ref(0)
+
   /** Shows the first scenario and step, when another task is loaded into the form. */
   function showFirst(): void {
     page.value = 'request'
     selectScenario(0)
+    openings.value++
   }
 
   function selectScenario(index: number): void {
@@ -139,6 +143,7 @@ function selectionIn(form: TaskForm) {
     protocol,
     page,
     tab,
+    openings,
     showFirst,
     selectScenario,
   }

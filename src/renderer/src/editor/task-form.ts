@@ -13,7 +13,7 @@ import { pairsOf, type Pair } from './fields/pairs.ts'
 import { loadForm, loadInput } from './load/load-form.ts'
 import { requestInput } from './request/request-form.ts'
 import type { ScenarioForm, ScenariosForm, WorkloadForm } from './scenarios/scenario-form.ts'
-import { flowInput, flowText } from './steps/flow-form.ts'
+import { flowForm, flowInput } from './steps/flow-form.ts'
 import { cookiesForm, cookiesInput, soleStep, stepForm, stepInput, type StepsForm } from './steps/step-form.ts'
 import { reloginForm, reloginInput } from './scenarios/relogin-form.ts'
 import { requestsOf } from './steps/requests-of.ts'
@@ -58,11 +58,13 @@ export function taskForm(spec: TaskSpec): TaskForm {
 
 /** @param spec a task or a scenario. A scenario of a script has no request. */
 function workloadForm(spec: Pick<TaskSpec, 'load'> & Partial<Omit<TaskSpec, 'script' | 'auth'>>): WorkloadForm {
+  const steps = spec.steps?.map(stepForm) ?? [soleStep(spec.request ?? { method: 'GET', url: '', headers: {} })]
   return {
-    steps: spec.steps?.map(stepForm) ?? [soleStep(spec.request ?? { method: 'GET', url: '', headers: {} })],
+    steps,
     stepwise: spec.steps !== undefined,
     stepOrder: spec.flow === undefined ? (spec.stepOrder ?? 'sequence') : 'flow',
-    flow: flowText(spec.flow ?? []),
+    statesSequence: spec.stepOrder === 'sequence',
+    flow: flowForm(steps, spec.flow),
     cookies: cookiesForm(spec.cookies),
     pacing: spec.pacing ?? '',
     relogin: reloginForm(spec.relogin),
@@ -79,6 +81,7 @@ function scenarioForm(name: string, spec: ScenarioSpec, task: TaskSpec): Scenari
     name,
     ...workloadForm(spec),
     abortOnFail: spec.abortOnFail ?? task.abortOnFail ?? false,
+    disabled: spec.disabled === true,
     startAfter: spec.load.startAfter ?? '',
     auth: ownAuthForm(auth),
     transport: transport === undefined ? null : { ...transport },
@@ -244,6 +247,7 @@ function scenarioInput(scenario: ScenarioForm, task: TaskForm): Record<string, u
     ...named('vars', scenario.vars),
     ...named('draw', scenario.draw),
     ...named('tags', scenario.tags),
+    ...(scenario.disabled && { disabled: true }),
     ...(Object.keys(script).length === 0 ? {} : { script }),
   }
 }
@@ -252,6 +256,7 @@ function requestsInput({
   steps,
   stepwise,
   stepOrder,
+  statesSequence,
   flow,
   cookies,
   pacing,
@@ -261,8 +266,8 @@ function requestsInput({
   if (!stepwise && first !== undefined) return { request: requestInput(first.request) }
   return {
     steps: steps.map((step) => stepInput(step, stepOrder === 'weighted')),
-    ...(stepOrder === 'weighted' ? { stepOrder } : {}),
-    ...(stepOrder === 'flow' ? { flow: flowInput(flow) } : {}),
+    ...(stepOrder === 'weighted' || (stepOrder === 'sequence' && statesSequence) ? { stepOrder } : {}),
+    ...(stepOrder === 'flow' ? { flow: flowInput(flow, steps) } : {}),
     ...cookiesInput(cookies),
     ...filled({ pacing }),
     ...reloginInput(relogin),

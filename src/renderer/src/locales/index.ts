@@ -14,6 +14,7 @@ import { shellText } from './shell.ts'
 import { stepText } from './steps.ts'
 import { taskFieldText } from './task-fields.ts'
 import { codeText } from './code.ts'
+import { treeText } from './tree.ts'
 
 /** All texts of the screens, in both languages side by side. A missing translation is a type error. */
 export const dictionary = {
@@ -24,6 +25,7 @@ export const dictionary = {
   ...codeText,
   ...requestText,
   ...stepText,
+  ...treeText,
   ...taskFieldText,
   ...scenarioText,
   ...runText,

@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { keys, newTaskKeys } from '../composables/use-keys.ts'
 import { useText } from '../locales/use-text.ts'
 import DialogBox from '../components/DialogBox.vue'
+import { TREE_SHORTCUTS } from '../editor/tree/tree-commands.ts'
 
 const open = defineModel<boolean>('open', { required: true })
 const { t } = useText()
@@ -27,23 +28,41 @@ const rows = computed(() => [
   [keys(','), t('keys.settings')],
   ['?', t('keys.sheet')],
 ])
+const groups = computed(() => [
+  { title: t('tree.keys.general'), rows: rows.value },
+  { title: t('tree.title'), rows: TREE_SHORTCUTS.map(([key, label]) => [key, t(label)]) },
+])
 </script>
 
 <template>
-  <DialogBox v-model:open="open" :title="t('shell.shortcuts')" :width="420">
-    <dl>
-      <template v-for="[key, does] in rows" :key="key">
-        <dt>
-          <kbd>{{ key }}</kbd>
-        </dt>
-        <dd>{{ does }}</dd>
-      </template>
-    </dl>
+  <DialogBox v-model:open="open" :title="t('shell.shortcuts')" :width="860">
+    <div class="groups">
+      <section v-for="group in groups" :key="group.title">
+        <h3>{{ group.title }}</h3>
+        <dl>
+          <template v-for="[key, does] in group.rows" :key="key">
+            <dt>
+              <kbd>{{ key }}</kbd>
+            </dt>
+            <dd>{{ does }}</dd>
+          </template>
+        </dl>
+      </section>
+    </div>
     <p>{{ t('keys.note') }}</p>
   </DialogBox>
 </template>
 
 <style scoped>
+.groups {
+  display: grid;
+  grid-template-columns: repeat(auto-fit, minmax(320px, 1fr));
+  gap: 16px 24px;
+}
+h3 {
+  margin-bottom: 8px;
+  font-size: 13px;
+}
 dl {
   display: grid;
   grid-template-columns: 128px 1fr;

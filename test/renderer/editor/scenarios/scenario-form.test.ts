@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { withSecrets, withoutSecrets } from '../../../../src/renderer/src/editor/draft-storage.ts'
 import {
   addScenario,
-  duplicateScenario,
+  insertScenario,
   removeScenario,
   renameScenario,
 } from '../../../../src/renderer/src/editor/scenarios/scenario-form.ts'
@@ -76,7 +76,7 @@ test('turns an ordinary task into the first scenario, and back when only one sce
 
 test('names copies differently, and renames a scenario in the thresholds of the task', () => {
   const form = taskForm(SHOP)
-  expect(duplicateScenario(form, 0)).toBe(1)
+  expect(insertScenario(form, 1, form.scenarios[0]!)).toBe(1)
   expect(form.scenarios.map(({ name }) => name)).toEqual(['browse', 'browse 2', 'buy now', 'chat'])
   renameScenario(form, 0, 'look around')
   expect(Object.keys(scenariosOf(form)!)).toContain('look around')

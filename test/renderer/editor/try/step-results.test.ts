@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { failedStep, resultsOf, stepStates } from '../../../../src/renderer/src/editor/try/step-results.ts'
+import { failedStep, resultsOf } from '../../../../src/renderer/src/editor/try/step-results.ts'
 
 const steps = ['login', 'browse', 'pay'].map((name) => ({ name }))
 const response = (name, status) => ({ name, status, ok: status < 400 })
@@ -20,8 +20,6 @@ test('a step that was renamed keeps its response', () => {
 test('the list of steps shows the first failure', () => {
   expect(failedStep(result, steps)).toBe(1)
   expect(failedStep({ ok: true }, steps)).toBe(-1)
-  expect(stepStates(result).get('browse')).toEqual({ ok: false, status: 500 })
-  expect(stepStates(null).size).toBe(0)
 })
 
 test('a step that the flow has left out does not show the response of another', () => {

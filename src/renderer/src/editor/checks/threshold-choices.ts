@@ -1,10 +1,8 @@
-import type { FlowPart } from '../../../../shared/task/task.ts'
 import { ITERATION_DURATION } from '../../../../shared/task/thresholds/k6-metrics.ts'
 import { STREAM_COUNTS, STREAM_TIMES } from '../../../../shared/task/thresholds/stream-threshold.ts'
 import { formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
-import { transactionsIn } from '../../../../shared/task/workload/flow.ts'
 import { fileParts } from '../../../../shared/task/workload/steps.ts'
-import { flowInput } from '../steps/flow-form.ts'
+import { transactionNames } from '../steps/flow-form.ts'
 import type { StepsForm } from '../steps/step-form.ts'
 import { newThreshold, splitMetric, type ThresholdRow } from './threshold-form.ts'
 
@@ -39,15 +37,14 @@ export const FIGURES: Record<Scope['kind'], readonly string[]> = {
 }
 
 /** The scopes of a task or scenario. This works even while the form is incomplete. */
-export function scopesOf({ steps, stepwise, stepOrder, flow }: StepsForm): Scope[] {
+export function scopesOf({ steps, stepwise, flow }: StepsForm): Scope[] {
   if (!stepwise) return [EVERYTHING]
-  const parts = stepOrder === 'flow' ? flowInput(flow) : []
   const named = (kind: Scope['kind'], names: string[]): Scope[] =>
     names.filter((name) => name !== '').map((name) => ({ kind, name }))
   const pages = steps.filter(({ embedded }) => embedded.isOn)
   return [
     EVERYTHING,
-    ...named('transaction', Array.isArray(parts) ? transactionsIn(parts as FlowPart[]) : []),
+    ...named('transaction', transactionNames(flow)),
     ...named(
       'step',
       steps.map(({ name }) => name),

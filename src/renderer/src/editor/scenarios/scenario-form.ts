@@ -2,10 +2,15 @@ import type { TransportSpec } from '../../../../shared/task/task.ts'
 import { renameInThresholds, splitMetric, type ThresholdRow } from '../checks/threshold-form.ts'
 import type { AuthForm } from '../connection/auth-form.ts'
 import type { LoadForm } from '../load/load-form.ts'
-import { soleStep, type StepsForm } from '../steps/step-form.ts'
+import type { StepsForm } from '../steps/step-form.ts'
 import type { Pair } from '../fields/pairs.ts'
 import { requestsOf } from '../steps/requests-of.ts'
 import { reloginForm } from './relogin-form.ts'
+import { metricParts } from '../checks/threshold-choices.ts'
+import { deepCopy } from '../fields/deep-copy.ts'
+import { freeName } from '../fields/free-name.ts'
+import { flowForm } from '../steps/flow-form.ts'
+import { stepBeside } from '../steps/step-order.ts'
 
 /** The requests and the load of a task, or of one of its scenarios. */
 export interface WorkloadForm extends StepsForm {
@@ -16,6 +21,7 @@ export interface WorkloadForm extends StepsForm {
 /** One of several workloads that run at the same time. */
 export interface ScenarioForm extends WorkloadForm {
   name: string
+  disabled: boolean
   /** Time from the start of the run; empty: at once. */
   startAfter: string
   /** If `auth` or `transport` is null, the scenario inherits that setting from the task. */
@@ -37,57 +43,57 @@ export interface ScenariosForm extends WorkloadForm {
   transport: TransportSpec
 }
 
-/** Returns a deep copy. */
-function copy<T>(value: T): T {
-  return JSON.parse(JSON.stringify(value)) as T
+/** Turns the requests and load of an ordinary task into scenario 1. Its whole-run thresholds stay with the task. */
+function makeScenarios(form: ScenariosForm): void {
+  if (form.scenarios.length > 0) return
+  form.scenarios.push({
+    ...deepCopy(workloadOf(form)),
+    thresholds: form.thresholds.filter(isOfStep),
+    ...sharedSettings('scenario 1'),
+  })
+  form.thresholds = form.thresholds.filter((row) => !isOfStep(row))
+  form.checks = []
 }
 
-/**
- * Adds a scenario with the same load and host as the last one. If the task has no scenarios yet, its requests and load
- * first become scenario 1, while its whole-run thresholds stay with the task.
- * @returns the index of the new scenario.
- */
+/** Adds a scenario with the same load and host as the last one. Returns its index. */
 export function addScenario(form: ScenariosForm): number {
-  if (form.scenarios.length === 0) {
-    const ofSteps = form.thresholds.filter(isOfStep)
-    form.scenarios.push({ ...workloadOf(form), thresholds: ofSteps, ...sharedSettings('scenario 1') })
-    form.thresholds = form.thresholds.filter((row) => !isOfStep(row))
-    form.checks = []
-  }
+  makeScenarios(form)
   const last = form.scenarios.at(-1)!
-  const origin = /^[a-z][a-z0-9+.-]*:\/\/[^/?#]*/i.exec(last.steps[0]?.request.url ?? '')?.[0] ?? ''
+  const steps = [stepBeside(last.steps[0])]
   return (
     form.scenarios.push({
-      steps: [soleStep({ method: 'GET', url: origin === '' ? '' : `${origin}/`, headers: {} })],
+      steps,
       stepwise: false,
       stepOrder: 'sequence',
-      flow: '',
+      statesSequence: false,
+      flow: flowForm(steps),
       cookies: 'auto',
       pacing: '',
       relogin: reloginForm(),
       checks: [],
       thresholds: [],
-      load: copy(last.load),
+      load: deepCopy(last.load),
       abortOnFail: form.abortOnFail,
-      ...sharedSettings(freeName(form.scenarios, `scenario ${String(form.scenarios.length + 1)}`)),
+      ...sharedSettings(freeName(`scenario ${String(form.scenarios.length + 1)}`, namesOf(form))),
       // In a script task, the new scenario executes the same function as the last one.
-      script: copy(last.script),
+      script: deepCopy(last.script),
     }) - 1
   )
 }
 
-/** Inserts a copy after a scenario. Returns its index. */
-export function duplicateScenario(form: ScenariosForm, index: number): number {
-  const scenario = copy(form.scenarios[index]!)
-  form.scenarios.splice(index + 1, 0, { ...scenario, name: freeName(form.scenarios, `${scenario.name} 2`) })
-  return index + 1
+/** Inserts a copy of a scenario. Returns its index. */
+export function insertScenario(form: ScenariosForm, index: number, scenario: ScenarioForm): number {
+  makeScenarios(form)
+  form.scenarios.splice(index, 0, { ...deepCopy(scenario), name: freeName(scenario.name, namesOf(form)) })
+  return index
 }
 
 /** Removes a scenario. If one is left, the task becomes an ordinary one, with the same load and requests. */
 export function removeScenario(form: ScenariosForm, index: number): void {
-  form.scenarios.splice(index, 1)
+  const [removed] = form.scenarios.splice(index, 1)
+  form.thresholds = form.thresholds.filter(({ metric }) => metricParts(metric).name !== (removed?.name || null))
   const [last] = form.scenarios
-  if (form.scenarios.length !== 1 || last === undefined || needsScenario(last)) return
+  if (form.scenarios.length !== 1 || last === undefined || last.disabled || needsScenario(last)) return
   const { auth, transport } = last
   Object.assign(form, {
     ...workloadOf(last),
@@ -127,6 +133,7 @@ function workloadOf(form: WorkloadForm): WorkloadForm {
 function sharedSettings(name: string): Omit<ScenarioForm, keyof WorkloadForm> {
   return {
     name,
+    disabled: false,
     startAfter: '',
     auth: null,
     transport: null,
@@ -141,10 +148,6 @@ function isOfStep({ metric }: ThresholdRow): boolean {
   return splitMetric(metric).step !== ''
 }
 
-function freeName(scenarios: readonly ScenarioForm[], wanted: string): string {
-  const base = wanted.replace(/ \d+$/, '')
-  let name = wanted
-  for (let n = 2; scenarios.some((scenario) => scenario.name.toLowerCase() === name.toLowerCase()); n++)
-    name = `${base} ${String(n)}`
-  return name
+function namesOf({ scenarios }: ScenariosForm): string[] {
+  return scenarios.map(({ name }) => name)
 }

@@ -4,7 +4,8 @@ import ChoiceSelect from '../../components/ChoiceSelect.vue'
 import LabelledControl from '../../components/LabelledControl.vue'
 import { useText } from '../../locales/use-text.ts'
 import TextField from '../fields/TextField.vue'
-import { renameStep, setOnce, type StepsForm } from './step-form.ts'
+import { renameStep, type StepsForm } from './step-form.ts'
+import { setOnce } from './step-order.ts'
 
 /** Name of a step, and when it is executed. */
 const props = defineProps<{ form: StepsForm; index: number }>()

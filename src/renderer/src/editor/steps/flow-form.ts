@@ -1,48 +1,146 @@
-import type { FlowPart } from '../../../../shared/task/task.ts'
+import type { FlowBlock, FlowPart } from '../../../../shared/task/task.ts'
+import { filled } from '../fields/filled.ts'
+import { conditionForm, conditionText, type ConditionForm } from './condition-form.ts'
 
-/** The flow as the editor holds it: a JSON text, so that incomplete input is neither lost nor changed. */
+/** The order of execution as the editor holds it: a tree, also for tasks that need no `flow` in their file. */
 
-/** Writes each part on a line of its own. */
-export function flowText(flow: readonly unknown[]): string {
-  return flow.length === 0 ? '' : `[\n${flow.map((part) => `  ${JSON.stringify(part)}`).join(',\n')}\n]`
+export const SECTIONS = ['setup', 'user', 'iterations', 'teardown'] as const
+export const BLOCKS = ['transaction', 'repeat', 'if', 'until', 'while', 'forEach', 'choose', 'parallel'] as const
+export type Section = (typeof SECTIONS)[number]
+export type BlockKind = (typeof BLOCKS)[number]
+/** `else` is the last child of its `if`. The children of `choose` are of the kind `choice`. */
+export type NodeKind = Section | BlockKind | 'else' | 'choice' | 'step'
+
+export interface FlowNode {
+  /** Unique in its flow. 0 until {@link numberNodes} has seen the node. */
+  id: number
+  kind: NodeKind
+  /** Index of the step, which several nodes can have; -1 for other kinds. */
+  step: number
+  /** As typed: the name of a transaction, the number of repetitions, the list of a loop, or the weight of a choice. */
+  value: string
+  as: string
+  limit: string
+  condition: ConditionForm | null
+  /** Only for blocks. A step is disabled in all its places. */
+  disabled: boolean
+  children: FlowNode[]
 }
 
-/** Returns the input for the parser, which rejects a text that is not valid JSON with a reason. */
-export function flowInput(text: string): unknown {
-  try {
-    return JSON.parse(text) as FlowPart[]
-  } catch {
-    return text
+export type FlowForm = Record<Section, FlowNode> & { lastId: number }
+
+export function flowNode(kind: NodeKind, fields: Partial<FlowNode> = {}): FlowNode {
+  return {
+    id: 0,
+    kind,
+    step: -1,
+    value: '',
+    as: '',
+    limit: '',
+    condition: null,
+    disabled: false,
+    children: [],
+    ...fields,
   }
 }
 
-export function renameInFlow(text: string, from: string, to: string): string {
-  return changed(text, (flow) => withSteps(flow, (name) => [name === from ? to : name]))
+export function isSection(kind: string): kind is Section {
+  return SECTIONS.includes(kind as Section)
 }
 
-export function addToFlow(text: string, name: string): string {
-  return changed(text, (flow) => [...flow, name])
+export function isBlock(kind: string): kind is BlockKind {
+  return BLOCKS.includes(kind as BlockKind)
 }
 
-export function removeFromFlow(text: string, removed: string): string {
-  return changed(text, (flow) => withSteps(flow, (name) => (name === removed ? [] : [name])))
+/** The nodes and all below them, in the order of execution. */
+export function nodesIn(nodes: readonly FlowNode[]): FlowNode[] {
+  return nodes.flatMap((node) => [node, ...nodesIn(node.children)])
 }
 
-/** Applies a change to the flow in a JSON text. A text that is not a valid JSON array is returned unchanged. */
-function changed(text: string, change: (flow: readonly unknown[]) => unknown[]): string {
-  const flow = flowInput(text)
-  return Array.isArray(flow) ? flowText(change(flow)) : text
+export function allNodes(flow: FlowForm): FlowNode[] {
+  return nodesIn(SECTIONS.map((section) => flow[section]))
 }
 
-/** Replaces the names of steps in a list and in all blocks below it. */
-function withSteps(parts: readonly unknown[], change: (name: string) => string[]): unknown[] {
+/** The indexes of the steps in and below some nodes, each once. */
+export function stepsOf(nodes: readonly FlowNode[]): number[] {
+  return [...new Set(nodesIn(nodes).flatMap(({ kind, step }) => (kind === 'step' ? [step] : [])))]
+}
+
+export function transactionNames(flow: FlowForm): string[] {
+  return [...new Set(allNodes(flow).flatMap(({ kind, value }) => (kind === 'transaction' ? [value] : [])))]
+}
+
+export function numberNodes(flow: FlowForm): void {
+  for (const node of allNodes(flow)) node.id ||= ++flow.lastId
+}
+
+/** @param parts the flow of the task, if it has one. Steps that it lacks come after it. */
+export function flowForm(steps: readonly { name: string; once: Section }[], parts: readonly FlowPart[] = []): FlowForm {
+  const written = nodesOf(parts, new Map(steps.map(({ name }, i) => [name, i])))
+  const placed = new Set(stepsOf(written))
+  const flow = { ...Object.fromEntries(SECTIONS.map((section) => [section, flowNode(section)])), lastId: 0 } as FlowForm
+  flow.iterations.children = written
+  for (const [step, { once }] of steps.entries())
+    if (once !== 'iterations' || !placed.has(step)) flow[once].children.push(flowNode('step', { step }))
+  numberNodes(flow)
+  return flow
+}
+
+function nodesOf(parts: readonly FlowPart[], indexes: ReadonlyMap<string, number>): FlowNode[] {
   return parts.flatMap((part) => {
-    if (typeof part === 'string') return change(part)
-    if (typeof part !== 'object' || part === null) return [part]
-    const fields = Object.entries(part).map(([key, value]: [string, unknown]): [string, unknown] => [
-      key,
-      Array.isArray(value) ? withSteps(value, change) : value,
-    ])
-    return [Object.fromEntries(fields) as unknown]
+    if (typeof part !== 'string')
+      return { ...blockNode(part, (list) => nodesOf(list, indexes)), disabled: part.disabled === true }
+    const step = indexes.get(part)
+    return step === undefined ? [] : flowNode('step', { step })
   })
+}
+
+function blockNode(block: FlowBlock, convert: (list: FlowPart[]) => FlowNode[]): FlowNode {
+  if ('parallel' in block) return flowNode('parallel', { children: convert(block.parallel) })
+  if ('choose' in block)
+    return flowNode('choose', {
+      children: block.choose.map((one) =>
+        flowNode('choice', { value: String(one.weight ?? ''), children: convert(one.do) }),
+      ),
+    })
+  const children = convert(block.do)
+  if ('transaction' in block) return flowNode('transaction', { value: block.transaction, children })
+  if ('repeat' in block) return flowNode('repeat', { value: String(block.repeat), children })
+  if ('if' in block) {
+    if (block.else !== undefined) children.push(flowNode('else', { children: convert(block.else) }))
+    return flowNode('if', { condition: conditionForm(block.if), children })
+  }
+  const loop = { limit: String(block.limit ?? ''), children }
+  if ('forEach' in block) return flowNode('forEach', { ...loop, value: block.forEach, as: block.as })
+  return 'until' in block
+    ? flowNode('until', { ...loop, condition: conditionForm(block.until) })
+    : flowNode('while', { ...loop, condition: conditionForm(block.while) })
+}
+
+/** Returns the input for the parser. */
+export function flowInput(flow: FlowForm, steps: readonly { name: string }[]): unknown[] {
+  const listOf = ({ children }: FlowNode): unknown[] => children.filter(({ kind }) => kind !== 'else').map(partOf)
+  const partOf = (node: FlowNode): unknown =>
+    node.kind === 'step'
+      ? stepName(steps, node.step)
+      : { ...blockInput(node, listOf), ...(node.disabled && { disabled: true }) }
+  return listOf(flow.iterations)
+}
+
+/** The name that the parser gives to a step. */
+export function stepName(steps: readonly { name: string }[], index: number): string {
+  return steps[index]?.name.trim() || `step ${String(index + 1)}`
+}
+
+function blockInput(node: FlowNode, listOf: (node: FlowNode) => unknown[]): object {
+  const { kind, value, condition, as, limit, children } = node
+  if (kind === 'parallel' || kind === 'choose') return { [kind]: listOf(node) }
+  if (kind === 'choice') return { ...filled({ weight: value }), do: listOf(node) }
+  const otherwise = children.find((child) => child.kind === 'else' && child.children.length > 0)
+  return {
+    [kind]: condition === null ? value : conditionText(condition),
+    ...filled({ as: as.trim(), limit }),
+    do: listOf(node),
+    ...(otherwise && { else: listOf(otherwise) }),
+  }
 }

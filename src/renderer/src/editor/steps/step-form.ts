@@ -1,8 +1,8 @@
 import type { RequestSpec, StepSpec, TaskSpec } from '../../../../shared/task/task.ts'
 import { checkRow, checkText, type CheckRow } from '../checks/check-form.ts'
-import { renameInThresholds, type ThresholdRow } from '../checks/threshold-form.ts'
+import { renameInThresholds, splitMetric, type ThresholdRow } from '../checks/threshold-form.ts'
 import { filled } from '../fields/filled.ts'
-import { addToFlow, flowText, removeFromFlow, renameInFlow } from './flow-form.ts'
+import { transactionNames, type FlowForm } from './flow-form.ts'
 import { requestForm, requestInput, type RequestForm } from '../request/request-form.ts'
 import { ownAuthForm, ownAuthInput, type AuthForm } from '../connection/auth-form.ts'
 import type { ReloginForm } from '../scenarios/relogin-form.ts'
@@ -25,6 +25,7 @@ export interface StepForm {
   /** False: redirects are not followed, whatever the connection settings say. */
   follow: boolean
   embedded: EmbeddedForm
+  disabled: boolean
 }
 
 /** With `flow`, the task's `flow` field determines the order. */
@@ -51,8 +52,10 @@ export interface StepsForm {
   /** False: the task is a single request, held by the only step. */
   stepwise: boolean
   stepOrder: StepOrder
-  /** JSON text. It is used only with the order `flow`, but not cleared when another order is selected. */
-  flow: string
+  /** The task says `stepOrder: sequence`, although that is the default. */
+  statesSequence: boolean
+  /** Has all steps. It is written to the task only with the order `flow`. */
+  flow: FlowForm
   cookies: Cookies
   /** Empty: a virtual user starts its next iteration at once. */
   pacing: string
@@ -79,6 +82,7 @@ export function stepForm(step: StepSpec): StepForm {
     auth: ownAuthForm(auth),
     follow: follow ?? true,
     embedded: embeddedForm(embedded),
+    disabled: step.disabled === true,
   }
 }
 
@@ -104,18 +108,8 @@ export function stepInput(step: StepForm, weighted: boolean): Record<string, unk
     ...ownAuthInput(step.auth),
     ...(step.follow ? {} : { follow: false }),
     ...embeddedInput(step.embedded),
+    ...(step.disabled && { disabled: true }),
   }
-}
-
-/**
- * Returns the names of the values that earlier steps extract. In random order, no step counts as earlier; in a flow,
- * every step does.
- */
-export function extractedBefore({ steps, stepwise, stepOrder }: StepsForm, index: number): string[] {
-  if (!stepwise || stepOrder === 'weighted') return []
-  return (stepOrder === 'flow' ? steps : steps.slice(0, index)).flatMap(({ extract }) =>
-    extract.map(({ name }) => name),
-  )
 }
 
 /** Returns an unused name for the value at a path: `$.data.token` → `token`. */
@@ -128,74 +122,30 @@ export function nameFor(path: string, steps: readonly StepForm[]): string {
   return name
 }
 
-/** Changes the order. A new flow begins with all steps in sequence. */
-export function setStepOrder(form: StepsForm, order: StepOrder): void {
-  if (order === 'flow' && form.flow.trim() === '')
-    form.flow = flowText(form.steps.filter(isInFlow).map(({ name }) => name))
-  form.stepOrder = order
-}
-
-/** Sets when a step is executed, and adds it to the flow or removes it from there. */
-export function setOnce(form: StepsForm, step: StepForm, once: StepForm['once']): void {
-  const wasInFlow = isInFlow(step)
-  step.once = once
-  if (isInFlow(step) !== wasInFlow) form.flow = (wasInFlow ? removeFromFlow : addToFlow)(form.flow, step.name)
-}
-
-/** Steps that are executed only once are not part of a flow. */
-function isInFlow({ once }: StepForm): boolean {
-  return once === 'iterations'
-}
-
-/** Renames a step. The flow and the thresholds are updated too, unless another step has the old or the new name. */
+/** Renames a step. The thresholds are updated too, unless another step has the old or the new name. */
 export function renameStep(form: StepsForm, index: number, name: string): void {
   const step = form.steps[index]
   if (step === undefined) return
   const isTaken = form.steps.some((other) => other !== step && (other.name === step.name || other.name === name))
-  if (!isTaken) {
-    form.flow = renameInFlow(form.flow, step.name, name)
-    renameInThresholds(form.thresholds, step.name, name)
-  }
+  const isOfTransaction = transactionNames(form.flow).some((other) => other === step.name || other === name)
+  if (!isTaken && !isOfTransaction) renameInThresholds(form.thresholds, step.name, name)
   step.name = name
 }
 
-/** Appends a step that uses the same host as the last one. Returns its index. */
-export function addStep(form: StepsForm): number {
-  const last = form.steps.at(-1)
-  if (!form.stepwise && last !== undefined) last.name = 'step 1'
-  form.stepwise = true
-  const origin = /^[a-z][a-z0-9+.-]*:\/\/[^/?#]*/i.exec(last?.request.url ?? '')?.[0] ?? ''
-  const step = soleStep({ method: 'GET', url: origin === '' ? '' : `${origin}/`, headers: {} })
-  const name = freeStepName(form.steps, `step ${String(form.steps.length + 1)}`)
-  form.flow = addToFlow(form.flow, name)
-  return form.steps.push({ ...step, name }) - 1
-}
-
-/** Inserts a copy after a step. Returns its index. */
-export function duplicateStep(form: StepsForm, index: number): number {
-  const copy = JSON.parse(JSON.stringify(form.steps[index])) as StepForm
-  const name = freeStepName(form.steps, `${copy.name} 2`)
-  if (isInFlow(copy)) form.flow = addToFlow(form.flow, name)
-  form.steps.splice(index + 1, 0, { ...copy, name })
-  return index + 1
-}
-
-/**
- * Removes a step. If only one step is left, the task becomes a single request, unless that step has settings that a
- * single request lacks, such as a think time. Removing the only step also turns it into a single request.
- * @param selected the index of the selected step.
- * @returns the new index of the selected step.
- */
-export function removeStep(form: StepsForm, index: number, selected: number): number {
-  const isOnly = form.steps.length === 1
-  if (!isOnly) for (const { name } of form.steps.splice(index, 1)) form.flow = removeFromFlow(form.flow, name)
-  const [first] = form.steps
-  if (form.steps.length === 1 && first !== undefined && (isOnly || !needsStep(first))) {
-    form.stepwise = false
-    form.checks.unshift(...first.checks)
-    first.checks = []
-  }
-  return Math.min(selected > index ? selected - 1 : selected, form.steps.length - 1)
+/** If only one step is left, the task becomes a single request, unless it has settings that a single request lacks. */
+export function toSingleRequest(form: StepsForm): void {
+  const [first, second] = form.steps
+  if (first === undefined || second !== undefined || needsStep(first) || first.disabled || first.once !== 'iterations')
+    return
+  if (
+    form.stepOrder === 'flow' ||
+    form.pacing !== '' ||
+    form.thresholds.some(({ metric }) => splitMetric(metric).step !== '')
+  )
+    return
+  form.stepwise = false
+  form.checks.unshift(...first.checks)
+  first.checks = []
 }
 
 function needsStep({ thinkTime, auth, follow, embedded, request }: StepForm): boolean {
@@ -207,23 +157,4 @@ function needsStep({ thinkTime, auth, follow, embedded, request }: StepForm): bo
     request.socketio.isOn ||
     request.close === true
   )
-}
-
-/**
- * Moves a step to another index.
- * @param selected the index of the selected step, which stays selected.
- * @returns the new index of the selected step.
- */
-export function moveStep(form: StepsForm, from: number, to: number, selected: number): number {
-  const shown = form.steps[selected]
-  form.steps.splice(to, 0, ...form.steps.splice(from, 1))
-  return form.steps.findIndex((step) => step === shown)
-}
-
-/** Returns an unused name for a step: `list 2`, or `list 3` if a step already has that name. */
-function freeStepName(steps: readonly StepForm[], wanted: string): string {
-  const base = wanted.replace(/ \d+$/, '')
-  let name = wanted
-  for (let n = 2; steps.some((step) => step.name === name); n++) name = `${base} ${String(n)}`
-  return name
 }

@@ -45,7 +45,17 @@ const failed = computed(() => (result.value === null ? -1 : failedStep(result.va
 type Tab = `response-${'body' | 'headers' | 'cookies' | 'checks' | 'sent'}`
 const tab = ref<Tab>('response-body')
 const chosen = ref<ResponseValue | null>(null)
-watch([() => props.attempt, selected], () => (turn.value = '0'))
+watch(
+  [() => props.attempt, selected],
+  () =>
+    (turn.value = String(
+      Math.max(
+        responses.value.findIndex(({ ok }) => !ok),
+        0,
+      ),
+    )),
+  { immediate: true },
+)
 watch([response, tab], () => (chosen.value = null))
 
 const headers = computed(() => headersIn(response.value?.head ?? ''))

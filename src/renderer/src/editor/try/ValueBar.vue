@@ -3,8 +3,9 @@ import { computed, ref, watch } from 'vue'
 import IconButton from '../../components/IconButton.vue'
 import { useText } from '../../locales/use-text.ts'
 import type { CheckRow } from '../checks/check-form.ts'
-import { addStep, nameFor, type StepsForm } from '../steps/step-form.ts'
+import { nameFor, type StepsForm } from '../steps/step-form.ts'
 import type { ResponseValue } from './response-value.ts'
+import { addStep } from '../steps/step-order.ts'
 
 /**
  * Turns a selected value of a response into a check, or into a variable for later steps. `step` is the index of the

@@ -21,11 +21,3 @@ export function failedStep(result: TryResult, steps: readonly StepForm[]): numbe
   const failed = result.steps?.find((step) => !step.ok)
   return failed === undefined ? -1 : steps.findIndex((step) => step.name === failed.name)
 }
-
-/** Returns how each step ended, by its name. For a step that was executed several times, a failure takes precedence. */
-export function stepStates(result: TryResult | null): Map<string, { ok: boolean; status: number | null }> {
-  const states = new Map<string, { ok: boolean; status: number | null }>()
-  for (const { name, ok, status } of result?.steps ?? [])
-    if (states.get(name)?.ok !== false) states.set(name, { ok, status })
-  return states
-}

@@ -1,0 +1,116 @@
+<script setup lang="ts">
+import { computed, nextTick, useTemplateRef } from 'vue'
+import { msg } from '../../../shared/messages/en/flow.ts'
+import { useText } from '../locales/use-text.ts'
+import type { Draft } from './draft.ts'
+import UserSettings from './scenarios/UserSettings.vue'
+import RowForm from './tree/RowForm.vue'
+import TaskTree from './tree/TaskTree.vue'
+import type { TreeState } from './tree/tree-state.ts'
+import type { TriedRow } from './tree/tried-path.ts'
+
+/**
+ * The tree beside the form of its selected row. The slot is the form of a step; a single request has no tree. The `jump`
+ * event asks the parent to focus a field.
+ */
+const props = defineProps<{
+  draft: Draft
+  tree: TreeState
+  tried?: ReadonlyMap<number, TriedRow> | undefined
+  stoppedAfter?: number | undefined
+}>()
+const emit = defineEmits<{ jump: [path: string] }>()
+const { sentenceText } = useText()
+const root = useTemplateRef<HTMLElement>('root')
+const list = useTemplateRef<{ focus: () => void }>('list')
+const row = props.tree.current
+const variables = computed(() => {
+  const { form, scenario } = props.draft
+  const named = (['vars', 'draw'] as const).flatMap((kind) =>
+    [...form[kind], ...(scenario?.[kind] ?? [])].map(({ name }) => `${kind}.${name}`),
+  )
+  const columns = form.data.flatMap(({ name, columns: names }) => names.map((column) => `${name}.${column}`))
+  return [...new Set([...columns, ...named, ...form.env.map(({ name }) => `env.${name}`)])]
+})
+
+async function open(what: 'form' | 'name'): Promise<void> {
+  await nextTick()
+  const { selected, workload } = props.draft
+  if (row.value?.kind === 'step')
+    return emit('jump', what === 'name' && workload.stepwise ? `steps[${String(selected)}].name` : 'request.url')
+  const field = root.value?.querySelector<HTMLElement>('[data-row-form] :is(input, button)')
+  ;(field ?? list.value)?.focus()
+  if (field instanceof HTMLInputElement) field.select()
+}
+
+function backToTree(event: KeyboardEvent): void {
+  if (!event.defaultPrevented && !(event.target as HTMLElement).isContentEditable) list.value?.focus()
+}
+</script>
+
+<template>
+  <div ref="root" class="tree-and-form" :class="{ stacked: draft.form.script !== null }" @keydown.esc="backToTree">
+    <TaskTree
+      v-if="row && (draft.scenario || draft.workload.stepwise)"
+      ref="list"
+      class="tree"
+      :tree="tree"
+      :tried="tried"
+      @open="open"
+    >
+      <p v-if="stoppedAfter" class="stopped warn" role="status">
+        {{ sentenceText(msg('flow.tryStopped', { count: stoppedAfter })) }}
+      </p>
+    </TaskTree>
+    <RowForm
+      v-if="row && row.kind !== 'step' && (draft.scenario || draft.workload.stepwise)"
+      :key="row.key"
+      class="form"
+      :tree="tree"
+      :row="row"
+      :variables="variables"
+    >
+      <UserSettings :draft="draft" />
+    </RowForm>
+    <slot v-else />
+  </div>
+</template>
+
+<style scoped>
+.tree-and-form {
+  display: flex;
+  flex: 1 1 0px;
+  gap: var(--gap);
+  min-height: 520px;
+}
+.tree {
+  flex: none;
+  width: clamp(240px, 32%, 420px);
+}
+.form {
+  flex: 1;
+  min-width: 0;
+}
+.stopped {
+  padding: 6px 14px;
+  font-size: 12px;
+}
+.stacked {
+  flex: none;
+  flex-direction: column;
+  min-height: 0;
+}
+.stacked .tree {
+  width: auto;
+  max-height: 260px;
+}
+@media (max-width: 900px) {
+  .tree-and-form {
+    flex-direction: column;
+  }
+  .tree {
+    width: auto;
+    max-height: 220px;
+  }
+}
+</style>

@@ -1,0 +1,58 @@
+import { computed, shallowReactive, watch } from 'vue'
+import { reuseEqual } from '../stores/reuse-equal.ts'
+import { deepCopy } from './fields/deep-copy.ts'
+
+const MAX_EDITS = 200
+/** Typing in one field is one edit, unless the user pauses for longer. */
+const TYPING_PAUSE_MS = 1500
+
+/**
+ * Undo and redo of every change of a form. The states share what is equal in them.
+ * @param fieldOf returns the text field that has the focus, or null.
+ * @param remember returns a function that restores what is on the screen, so that the user sees what is undone.
+ */
+export function createEditHistory<Form extends object>(form: Form, fieldOf: () => unknown, remember: () => () => void) {
+  type Entry = { state: Form; show: () => void }
+  const [past, future] = [shallowReactive<Entry[]>([]), shallowReactive<Entry[]>([])]
+  let state = deepCopy(form)
+  let typing: { field: unknown; at: number } | null = null
+
+  function record(): void {
+    const next = reuseEqual(state, deepCopy(form))
+    if (next === state) return
+    const [field, at] = [fieldOf(), Date.now()]
+    if (typing === null || typing.field !== field || at - typing.at > TYPING_PAUSE_MS)
+      past.push({ state, show: remember() })
+    if (past.length > MAX_EDITS) past.shift()
+    typing = field === null ? null : { field, at }
+    future.length = 0
+    state = next
+  }
+
+  function restore(from: Entry[], to: Entry[]): void {
+    record()
+    const entry = from.pop()
+    if (entry === undefined) return
+    to.push({ ...entry, state })
+    state = entry.state
+    typing = null
+    Object.assign(form, deepCopy(state))
+    entry.show()
+  }
+
+  /** To be called when the form shows another task, or changes that were made elsewhere. */
+  function clear(): void {
+    past.length = future.length = 0
+    typing = null
+    state = deepCopy(form)
+  }
+
+  watch(form, record)
+  return {
+    canUndo: computed(() => past.length > 0),
+    canRedo: computed(() => future.length > 0),
+    undo: () => restore(past, future),
+    redo: () => restore(future, past),
+    clear,
+  }
+}

@@ -1,0 +1,122 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { DEFAULT_LOOP_LIMIT } from '../../../../shared/task/workload/flow.ts'
+import ChoiceSelect from '../../components/ChoiceSelect.vue'
+import LabelledControl from '../../components/LabelledControl.vue'
+import type { TextKey } from '../../locales/index.ts'
+import { useText } from '../../locales/use-text.ts'
+import { CHECK_OPERATORS } from '../checks/check-form.ts'
+import TextField from '../fields/TextField.vue'
+import { valuesAt } from '../steps/step-order.ts'
+import { renameTransaction } from './node-edits.ts'
+import { shareText } from './row-text.ts'
+import type { TreeRow } from './tree-rows.ts'
+
+/** The fields of a block. `variables`: the values that a condition can test besides extracted ones. */
+const props = defineProps<{ row: TreeRow; variables: readonly string[] }>()
+const { t } = useText()
+const node = computed(() => props.row.node)
+const path = computed(() => `${props.row.path}.${props.row.kind}`)
+const subjects = computed(() =>
+  [
+    ...valuesAt(props.row.form, node.value).map((name) => `step.${name}`),
+    ...(node.value.condition ? props.variables : []),
+  ].map((value) => ({ value, label: value })),
+)
+const operators = computed(() =>
+  CHECK_OPERATORS.json.map((value) => ({ value, label: t(`operator.${value}` as TextKey) })),
+)
+const itemVariable = computed(() => `{{step.${node.value.as}}}`)
+const choices = computed(() => [props.row, ...props.row.children].filter(({ kind }) => kind === 'choice'))
+</script>
+
+<template>
+  <div class="fields">
+    <TextField
+      v-if="row.kind === 'transaction'"
+      bare
+      class="whole"
+      :model-value="node.value"
+      :path="path"
+      :label="t('steps.name')"
+      @update:model-value="renameTransaction(row.form, node, $event)"
+    />
+    <TextField
+      v-if="row.kind === 'repeat'"
+      v-model="node.value"
+      bare
+      :path="path"
+      :label="t('tree.repetitions')"
+      placeholder="2-5"
+    />
+    <template v-if="node.condition">
+      <LabelledControl :label="t('tree.variable')">
+        <ChoiceSelect
+          v-model="node.condition.subject"
+          :data-path="path"
+          :options="subjects"
+          :label="t('tree.variable')"
+        />
+      </LabelledControl>
+      <LabelledControl :label="t('check.operator')">
+        <ChoiceSelect v-model="node.condition.operator" :options="operators" :label="t('check.operator')" />
+      </LabelledControl>
+      <TextField
+        v-if="!node.condition.operator.endsWith('exists')"
+        v-model="node.condition.value"
+        bare
+        mono
+        variables
+        :path="path"
+        :label="t('tree.value')"
+      />
+    </template>
+    <template v-if="row.kind === 'forEach'">
+      <LabelledControl :label="t('tree.list')">
+        <ChoiceSelect v-model="node.value" :data-path="path" :options="subjects" :label="t('tree.list')" />
+      </LabelledControl>
+      <TextField v-model="node.as" bare mono :path="`${row.path}.as`" :label="t('tree.as')" />
+    </template>
+    <TextField
+      v-if="['until', 'while', 'forEach'].includes(row.kind)"
+      v-model="node.limit"
+      bare
+      :path="`${row.path}.limit`"
+      :label="t('tree.limit')"
+      :placeholder="String(DEFAULT_LOOP_LIMIT)"
+    />
+    <TextField
+      v-for="choice in choices"
+      :key="choice.key"
+      v-model="choice.node.value"
+      bare
+      placeholder="1"
+      :path="`${choice.path}.weight`"
+      :label="t('tree.weightOf', { number: choice.index + 1 })"
+      :unit="shareText(choice)"
+    />
+    <p v-if="row.kind === 'forEach'" class="whole dim">{{ t('tree.useItem', { name: itemVariable }) }}</p>
+    <p v-if="(node.condition || row.kind === 'forEach') && subjects.length === 0" class="whole warn">
+      {{ t('tree.noValues') }}
+    </p>
+  </div>
+</template>
+
+<style scoped>
+.fields {
+  display: grid;
+  grid-template-columns: repeat(auto-fill, minmax(180px, 1fr));
+  gap: 12px;
+  align-items: start;
+  max-width: 680px;
+}
+.fields:empty {
+  display: none;
+}
+.whole {
+  grid-column: 1 / -1;
+}
+.fields :deep(.trigger) {
+  width: 100%;
+}
+</style>

@@ -1,0 +1,160 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import type { Problem } from '../../../../shared/errors.ts'
+import AppIcon from '../../components/AppIcon.vue'
+import type { Text } from '../../locales/use-text.ts'
+import { isSection } from '../steps/flow-form.ts'
+import { rowText, shareText, triedText } from './row-text.ts'
+import { isOff, switchOf, type TreeRow } from './tree-rows.ts'
+import type { TriedRow } from './tried-path.ts'
+
+/** One row of the tree, with its problem and what "Try once" did there. */
+const props = defineProps<{ row: TreeRow; text: Text; problem: Problem | undefined; tried: TriedRow | undefined }>()
+/** Extracted values can be whole pages. */
+const VALUE_CHARACTERS = 200
+const label = computed(() => rowText(props.row, props.text.t))
+const step = computed(() => props.row.form.steps[props.row.node.step])
+const tooltip = computed(() => {
+  const { t } = props.text
+  if (step.value === undefined) return props.row.kind === 'transaction' ? t('tree.transaction') : undefined
+  const { request, checks, extract } = step.value
+  return [
+    request.url,
+    ...(checks.length > 0 ? [t('steps.checkCount', { n: checks.length })] : []),
+    ...(extract.length > 0 ? [t('steps.extractCount', { n: extract.length })] : []),
+  ].join('\n')
+})
+</script>
+
+<template>
+  <div
+    role="treeitem"
+    class="row"
+    :class="[isSection(row.kind) ? 'section' : row.kind, { off: isOff(row) }]"
+    :style="{ '--indent': row.indent }"
+    :aria-level="row.level"
+    :aria-posinset="row.index + 1"
+    :data-key="row.key"
+    :data-kind="row.kind"
+    :data-testid="row.kind === 'step' ? 'step-row' : undefined"
+    :draggable="!isSection(row.kind) && row.kind !== 'else'"
+    :title="tooltip"
+  >
+    <span class="twist"><AppIcon v-if="row.children.length > 0" name="chevron" :size="12" /></span>
+    <span class="label">
+      <AppIcon v-if="row.kind === 'transaction'" name="history" :size="13" />
+      <span v-if="label.kind" class="kind">{{ `${label.kind} ` }}</span>
+      <span class="name">{{ label.name }}</span>
+    </span>
+    <span class="notes">
+      <span v-if="shareText(row)">{{ shareText(row) }}</span>
+      <span v-if="switchOf(row)?.disabled">{{ text.t('tree.disabled') }}</span>
+      <span v-else-if="tried && !isOff(row)" :class="tried.hasFailed ? 'bad' : { ok: tried.reached > 0 }">
+        {{ triedText(row, tried, text.t) }}
+      </span>
+      <span v-else-if="step" aria-hidden="true">
+        <template v-if="step.checks.length > 0">✓{{ step.checks.length }}</template>
+        <template v-if="step.extract.length > 0"> ↧{{ step.extract.length }}</template>
+      </span>
+    </span>
+    <span
+      v-for="(value, name) in tried?.response?.extracted"
+      :key="name"
+      class="detail value mono truncate"
+      :title="value.slice(0, VALUE_CHARACTERS)"
+    >
+      {{ name }} = {{ value.slice(0, VALUE_CHARACTERS) }}
+    </span>
+    <span v-if="problem" class="detail bad">{{ text.fieldText(problem, 'message') }}</span>
+  </div>
+</template>
+
+<style scoped>
+.row {
+  display: grid;
+  grid-template-columns: 16px minmax(0, 1fr) auto;
+  padding: 3px 6px 3px calc(var(--indent) * 12px);
+  border-radius: var(--radius-control);
+  outline-offset: -2px;
+  cursor: default;
+  user-select: none;
+}
+.row:hover {
+  background: color-mix(in srgb, var(--raised) 55%, transparent);
+}
+.row[aria-selected='true'] {
+  background: var(--raised);
+  box-shadow: inset 2px 0 var(--accent);
+}
+.row[data-drop='inside'] {
+  box-shadow: inset 0 0 0 2px var(--accent);
+}
+.row[data-drop='before'] {
+  box-shadow: inset 0 2px var(--accent);
+}
+.row[data-drop='after'] {
+  box-shadow: inset 0 -2px var(--accent);
+}
+.twist {
+  display: grid;
+  place-content: center;
+  height: 18px;
+  color: var(--text-3);
+}
+[aria-expanded='false'] > .twist {
+  rotate: -90deg;
+}
+.label {
+  overflow-wrap: anywhere;
+}
+.label svg {
+  display: inline;
+  margin-right: 4px;
+  color: var(--accent);
+  vertical-align: -2px;
+}
+.kind {
+  color: var(--accent);
+  font-weight: 550;
+}
+.step .kind {
+  color: var(--text-2);
+  font: 10.5px var(--mono);
+}
+.section .kind {
+  color: var(--text-2);
+  font-size: 11.5px;
+  font-weight: 400;
+}
+.transaction .name {
+  font-weight: 550;
+}
+.scenario .name {
+  font-size: 14px;
+  font-weight: 650;
+}
+.scenario:not(:first-child) {
+  margin-top: 8px;
+}
+.off :is(.name, .kind) {
+  color: var(--text-2);
+  text-decoration: line-through;
+}
+.notes {
+  display: flex;
+  gap: 6px;
+  padding-left: 6px;
+  color: var(--text-2);
+  font-size: 11px;
+  white-space: nowrap;
+}
+.detail {
+  grid-column: 2 / -1;
+  font-size: 11px;
+  line-height: 15px;
+  overflow-wrap: anywhere;
+}
+.value {
+  color: var(--text-2);
+}
+</style>

@@ -1,0 +1,88 @@
+<script setup lang="ts">
+import {
+  DropdownMenuContent,
+  DropdownMenuItem,
+  DropdownMenuPortal,
+  DropdownMenuRoot,
+  DropdownMenuTrigger,
+} from 'reka-ui'
+import { computed } from 'vue'
+import AppIcon from '../../components/AppIcon.vue'
+import { useText } from '../../locales/use-text.ts'
+import { keysOf, MENUS, type MenuName, type TreeCommand } from './tree-commands.ts'
+import type { TreeEdits } from './tree-edits.ts'
+
+/**
+ * A menu of the tree, below its button or at the element `at`. The command is reported when the menu has closed, so
+ * that it can move the focus.
+ */
+const props = defineProps<{ name: MenuName; edits: TreeEdits; at: Element | null }>()
+const opened = defineModel<MenuName | null>({ required: true })
+const emit = defineEmits<{ closed: [command: TreeCommand | null] }>()
+const { t } = useText()
+const isOpen = computed({
+  get: () => opened.value === props.name,
+  set: (open) => (opened.value = open ? props.name : null),
+})
+let chosen: TreeCommand | null = null
+
+function choose(command: TreeCommand): void {
+  chosen = command
+}
+
+function closed(event: Event): void {
+  event.preventDefault()
+  emit('closed', chosen)
+  chosen = null
+}
+</script>
+
+<template>
+  <DropdownMenuRoot v-model:open="isOpen">
+    <DropdownMenuTrigger class="opener" :data-testid="`tree-${name}`">
+      {{ t(`tree.menu.${name}`) }}<AppIcon name="chevron" :size="12" />
+    </DropdownMenuTrigger>
+    <DropdownMenuPortal v-if="isOpen">
+      <DropdownMenuContent
+        v-bind="at ? { reference: at, side: 'right' } : {}"
+        class="popup"
+        align="start"
+        :side-offset="4"
+        :style="{ maxHeight: 'var(--reka-dropdown-menu-content-available-height)' }"
+        @close-auto-focus="closed"
+      >
+        <DropdownMenuItem
+          v-for="command in MENUS[name]"
+          :key="command.label"
+          class="item"
+          :disabled="command.edit(edits) === null"
+          @select="choose(command)"
+        >
+          {{ t(command.label) }}<span class="keys" aria-hidden="true">{{ keysOf(command) }}</span>
+        </DropdownMenuItem>
+      </DropdownMenuContent>
+    </DropdownMenuPortal>
+  </DropdownMenuRoot>
+</template>
+
+<style scoped>
+.opener {
+  display: flex;
+  align-items: center;
+  gap: 3px;
+  height: 26px;
+  padding: 0 8px;
+  border-radius: var(--radius-control);
+  color: var(--text-2);
+  white-space: nowrap;
+}
+.opener:is(:hover, [data-state='open']) {
+  background: var(--raised);
+  color: var(--text);
+}
+.keys {
+  margin-left: auto;
+  padding-left: 20px;
+  font-size: 11px;
+}
+</style>

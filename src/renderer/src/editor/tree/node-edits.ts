@@ -1,0 +1,176 @@
+import { formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
+import { renameInThresholds, splitMetric, type ThresholdRow } from '../checks/threshold-form.ts'
+import { deepCopy } from '../fields/deep-copy.ts'
+import { freeName } from '../fields/free-name.ts'
+import {
+  allNodes,
+  flowForm,
+  flowNode,
+  isBlock,
+  nodesIn,
+  stepsOf,
+  type BlockKind,
+  type FlowNode,
+  type NodeKind,
+} from '../steps/flow-form.ts'
+import type { StepForm, StepsForm } from '../steps/step-form.ts'
+import { canHaveSteps, followTree, makeStepwise, namesIn, stepBeside, valuesAt } from '../steps/step-order.ts'
+
+/** Edits of the blocks and steps in the tree. Those that add or move nodes return them. */
+
+/** A place between the children of a node. */
+export interface Position {
+  form: StepsForm
+  parent: FlowNode
+  index: number
+}
+
+/** Neighbouring children of a node, from `index` on. */
+export interface NodeRange extends Position {
+  nodes: FlowNode[]
+}
+
+/** Nodes on the clipboard, with the steps that they refer to by index. */
+export interface CopiedNodes {
+  nodes: FlowNode[]
+  steps: Map<number, StepForm>
+  thresholds: ThresholdRow[]
+}
+
+export function canHold(parent: NodeKind, child: NodeKind): boolean {
+  if (parent === 'choose' || child === 'choice') return parent === 'choose' && child === 'choice'
+  if (['parallel', 'setup', 'user', 'teardown'].includes(parent)) return child === 'step'
+  return parent !== 'step' && (child === 'step' || isBlock(child))
+}
+
+export function fits({ form, parent }: Position, kinds: readonly NodeKind[]): boolean {
+  return canHaveSteps(form) && kinds.every((kind) => canHold(parent.kind, kind))
+}
+
+export function kindsOf({ nodes }: { nodes: readonly FlowNode[] }): NodeKind[] {
+  return nodes.map(({ kind }) => kind)
+}
+
+/** The position after the last child of a node, but before its `else`. */
+export function endOf(form: StepsForm, parent: FlowNode): Position {
+  return { form, parent, index: parent.children.filter(({ kind }) => kind !== 'else').length }
+}
+
+export function insert({ form, parent, index }: Position, nodes: FlowNode[]): FlowNode[] {
+  makeStepwise(form)
+  parent.children.splice(index, 0, ...nodes)
+  followTree(form)
+  return nodes
+}
+
+export function canWrap(range: NodeRange, kind: BlockKind): boolean {
+  return fits(range, [kind]) && range.nodes.every((node) => canHold(kind === 'choose' ? 'choice' : kind, node.kind))
+}
+
+/** Puts nodes into a new block. Without nodes, adds an empty one. */
+export function wrap(range: NodeRange, kind: BlockKind): FlowNode[] {
+  const { form, parent, index, nodes } = range
+  const children = parent.children.splice(index, nodes.length)
+  const added = flowNode(kind, { children: kind === 'choose' ? choicesOf(children) : children })
+  insert(range, [added])
+  const block = allNodes(form.flow).find(({ id }) => id === added.id)!
+  const latest = valuesAt(form, block).at(-1)
+  const subject = latest === undefined ? '' : `step.${latest}`
+  if (kind === 'transaction') block.value = freeName('transaction 1', namesIn(form))
+  if (kind === 'repeat') block.value = '2'
+  if (kind === 'forEach') Object.assign(block, { value: subject, as: 'item' })
+  if (kind === 'if' || kind === 'until' || kind === 'while') block.condition = { subject, operator: '==', value: '' }
+  return [block]
+}
+
+/** One choice for each node, and at least two. */
+function choicesOf(nodes: readonly FlowNode[]): FlowNode[] {
+  return Array.from({ length: Math.max(nodes.length, 2) }, (_, i) =>
+    flowNode('choice', { children: nodes.slice(i, i + 1) }),
+  )
+}
+
+/** Replaces blocks by their content, including that of all their branches. */
+export function unwrap({ form, parent, index, nodes }: NodeRange): FlowNode[] {
+  const content = nodes
+    .flatMap(({ children }) => children)
+    .flatMap((child) => (child.kind === 'else' || child.kind === 'choice' ? child.children : [child]))
+  withoutLostThresholds(form, () => parent.children.splice(index, nodes.length, ...content))
+  return content
+}
+
+export function copy({ form, nodes }: NodeRange): CopiedNodes {
+  const steps = new Map(stepsOf(nodes).map((index) => [index, deepCopy(form.steps[index]!)]))
+  return { nodes: deepCopy(nodes), steps, thresholds: [] }
+}
+
+/** Removes nodes, and the thresholds of the steps and transactions that go with them. */
+export function cut(range: NodeRange): CopiedNodes {
+  const { form, parent, index, nodes } = range
+  const [copied, first] = [copy(range), form.steps[0]]
+  const thresholds = withoutLostThresholds(form, () => parent.children.splice(index, nodes.length))
+  if (form.steps.length === 0) {
+    const steps = [stepBeside(first)]
+    Object.assign(form, { steps, flow: flowForm(steps), stepwise: false, stepOrder: 'sequence' })
+  }
+  return { ...copied, thresholds }
+}
+
+/** Returns the thresholds that the change has left without their step or transaction. */
+function withoutLostThresholds(form: StepsForm, change: () => void): ThresholdRow[] {
+  const before = namesIn(form)
+  change()
+  followTree(form)
+  const after = new Set(namesIn(form))
+  const lost = before.filter((name) => !after.has(name)).flatMap((name) => [name, `${name} (files)`])
+  const removed = form.thresholds.filter(({ metric }) =>
+    lost.some((name) => splitMetric(metric).step === `${formatStepName(name)}: `),
+  )
+  form.thresholds = form.thresholds.filter((row) => !removed.includes(row))
+  return removed
+}
+
+/** Inserts copies. Steps and transactions keep their names if these are free. */
+export function paste(to: Position, copied: CopiedNodes): FlowNode[] {
+  const { form } = to
+  makeStepwise(form)
+  const [nodes, thresholds, taken] = [deepCopy(copied.nodes), deepCopy(copied.thresholds), namesIn(form)]
+  const own = [...[...copied.steps.values()].map(({ name }) => name), ...nodesIn(nodes).map(({ value }) => value)]
+  const renamed = (former: string): string => {
+    const name = former !== '' && !taken.includes(former) ? former : freeName(former || 'step 1', [...taken, ...own])
+    renameInThresholds(thresholds, former, name)
+    taken.push(name)
+    return name
+  }
+  const indexes = new Map<number, number>()
+  for (const [index, step] of copied.steps)
+    indexes.set(index, form.steps.push({ ...deepCopy(step), name: renamed(step.name) }) - 1)
+  for (const node of nodesIn(nodes)) {
+    Object.assign(node, { id: 0, step: indexes.get(node.step) ?? -1 })
+    if (node.kind === 'transaction') node.value = renamed(node.value)
+  }
+  form.thresholds.push(...thresholds)
+  return insert(to, nodes)
+}
+
+export function canMove(range: NodeRange, to: Position): boolean {
+  if (!fits(to, kindsOf(range)) || !canHaveSteps(range.form) || nodesIn(range.nodes).includes(to.parent)) return false
+  if (to.form !== range.form || to.parent === range.parent || !/^(setup|user|teardown)$/.test(to.parent.kind))
+    return true
+  // A step that has several places cannot be one that is executed once.
+  return range.nodes.every(({ step }) => allNodes(to.form.flow).filter((node) => node.step === step).length === 1)
+}
+
+export function move(range: NodeRange, to: Position): FlowNode[] {
+  if (range.form !== to.form) return paste(to, cut(range))
+  const nodes = range.parent.children.splice(range.index, range.nodes.length)
+  const isBehind = to.parent === range.parent && to.index > range.index
+  return insert({ ...to, index: isBehind ? Math.max(to.index - nodes.length, range.index) : to.index }, nodes)
+}
+
+/** Its thresholds follow, unless something else has the old or the new name. */
+export function renameTransaction(form: StepsForm, node: FlowNode, name: string): void {
+  const [former, isTaken] = [node.value, namesIn(form).includes(name)]
+  node.value = name
+  if (!isTaken && !namesIn(form).includes(former)) renameInThresholds(form.thresholds, former, name)
+}

@@ -1,0 +1,43 @@
+import { targetText } from '../../labels/task-text.ts'
+import type { Text } from '../../locales/use-text.ts'
+import { conditionText } from '../steps/condition-form.ts'
+import { stepName } from '../steps/flow-form.ts'
+import { weightOf } from '../steps/step-order.ts'
+import type { TreeRow } from './tree-rows.ts'
+import type { TriedRow } from './tried-path.ts'
+
+/** The kind of a row, if its name does not tell it, and its name. */
+export function rowText(row: TreeRow, t: Text['t']): { kind: string; name: string } {
+  const { kind, node, form, scenario } = row
+  if (kind === 'scenario') return { kind: '', name: scenario!.name || t('scenarios.unnamed') }
+  if (kind === 'transaction') return { kind: '', name: node.value || t('tree.transaction') }
+  if (kind === 'iterations' && form.stepOrder === 'weighted') return { kind: t('tree.weighted'), name: '' }
+  if (kind === 'step') {
+    const target = targetText(form.steps[node.step]!.request)
+    const name = form.stepwise ? stepName(form.steps, node.step) : target
+    const [method = ''] = target.split(' ')
+    return { kind: method, name: name.startsWith(`${method} `) ? name.slice(method.length + 1) : name }
+  }
+  if (kind === 'repeat') return { kind: t('tree.repeat'), name: t('tree.times', { times: node.value }) }
+  if (kind === 'forEach')
+    return { kind: t('tree.forEach'), name: t('tree.itemIn', { item: node.as, list: node.value }) }
+  return { kind: t(`tree.${kind}`), name: node.condition?.subject ? conditionText(node.condition) : '' }
+}
+
+/** How likely a choice is, or a step in the weighted order; empty for other rows. */
+export function shareText({ kind, form, node, parent, path }: TreeRow): string {
+  if (kind !== 'choice' && !(kind === 'step' && path !== '' && form.stepOrder === 'weighted')) return ''
+  const weight = ({ step, value }: typeof node): number =>
+    form.steps[step]?.disabled === true ? 0 : weightOf(form.steps[step]?.weight ?? value)
+  const total = parent!.node.children.reduce((sum, one) => sum + weight(one), 0)
+  return `${String(Number(((100 * weight(node)) / (total || 1)).toFixed(1)))}%`
+}
+
+export function triedText({ kind }: TreeRow, { reached, passes, hasFailed, response }: TriedRow, t: Text['t']): string {
+  if (reached === 0) return t('tree.skipped')
+  const failure = hasFailed ? '✕ ' : ''
+  if (kind === 'if')
+    return failure + (reached > 1 ? t('tree.trueOf', { passes, reached }) : t(passes > 0 ? 'tree.true' : 'tree.false'))
+  if (/^(repeat|until|while|forEach)$/.test(kind)) return `${failure}×${String(passes)}`
+  return `${failure}${String(response?.status ?? (hasFailed ? '' : '✓'))}${reached > 1 ? ` ×${String(reached)}` : ''}`
+}
