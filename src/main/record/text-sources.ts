@@ -4,6 +4,7 @@ import { escaped } from '../imports/common/extractions.ts'
 import { literally } from '../imports/common/foreign.ts'
 import { encodedPattern, placeOfText } from '../engine/iteration/text-place.ts'
 import { htmlValues } from '../engine/iteration/html-values.ts'
+import { forAnyOrigin, withWholeOrigin } from './any-origin.ts'
 import type { Answer } from './recorded-request.ts'
 import type { Place } from './request-places.ts'
 import { isOfUser, thingsIn } from './json-sources.ts'
@@ -105,12 +106,13 @@ export function besideSources(place: Place, { text: value, isToken, entered }: S
         const isInRecord = isAnyId && side === 'before' && IN_RECORD.test(toText)
         const lead = name ?? (isToken || isInRecord ? WORD_BEFORE.exec(before)?.[0] : undefined)
         // A link often contains the id twice: in its address, and as its text.
-        return lead === undefined || containsWord(lead, value) ? [] : [{ lead, isNamed: name !== undefined }]
+        if (lead === undefined || containsWord(lead, value)) return []
+        return [{ lead: withWholeOrigin(before, before.length - lead.length), isNamed: name !== undefined }]
       })
       const nearest = side === 'before' ? leads.toReversed() : leads
       const { lead } = nearest.find(({ isNamed }) => isNamed) ?? nearest[0] ?? {}
       if (lead === undefined) return []
-      const pattern = `${escaped(lead).replace(/\s+/g, '\\s+')}([\\w-]+)`
+      const pattern = `${forAnyOrigin(lead, (part) => escaped(part).replace(/\s+/g, '\\s+'))}([\\w-]+)`
       const expressionFor = (other: string): string =>
         formatExtraction({ source: 'body', pattern, which: 1, near: { side, text: other } })
       return [{ rank: 2.5, expression: expressionFor(literally(text)), entered: { text, expressionFor } }]
@@ -278,9 +280,11 @@ function describedBy(rank: number, body: string, { at, length: size, isEncoded }
   for (let length = Math.max(min, 6); length <= MAX_BEFORE; length *= 2) {
     let from = Math.max(0, at - length)
     while (from > 0 && at - from < MAX_BEFORE && /\w/.test(body[from]!) && /\w/.test(body[from - 1]!)) from--
-    const before = escaped(body.slice(from, at))
-      .replace(/\s+/g, '\\s+')
-      .replace(/[\da-f]{8,}|\d+/g, (run) => (/\d/.test(run) ? '\\w+' : run))
+    const before = forAnyOrigin(withWholeOrigin(body.slice(0, at), from), (part) =>
+      escaped(part)
+        .replace(/\s+/g, '\\s+')
+        .replace(/[\da-f]{8,}|\d+/g, (run) => (/\d/.test(run) ? '\\w+' : run)),
+    )
     sources.push(
       source(rank + length / 1000, {
         source: 'body',

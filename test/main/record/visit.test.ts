@@ -101,3 +101,20 @@ test('ends at the first page without a response', async () => {
     problem: { message: `There was no response when GET ${app.url}/login was sent again.` },
   })
 })
+
+test('the review sets the accounts and switches checks off', async () => {
+  const { visit } = await recordedVisit()
+  expect(() => visit.setAccounts('eve,apple-1')).toThrow('not ready')
+  const { result } = await correlated(visit)
+  visit.setAccounts('eve,apple-1\nmax,apple-2')
+  for (const { id } of result!.outline![1]!.checks) visit.switchCheck(id, false)
+  expect(visit.task().steps![1]!.checks).toEqual(['status == 302'])
+  expect(visit.task().data!['users']).toMatchObject({
+    mode: 'user',
+    content: 'name,password\neve,apple-1\nmax,apple-2\n',
+  })
+  expect(JSON.stringify(visit.view)).not.toContain('apple')
+  expect(() => visit.switchCheck('99-0', false)).toThrow('no check')
+  visit.setAccounts('')
+  expect(visit.view.result!.users).toEqual(['ada'])
+})

@@ -58,9 +58,17 @@ function labelWith(request: LabeledRequest, shown: readonly Field[]): string {
     shown.length === 0
       ? urlPattern(`${url.pathname}${url.search}`)
       : `${urlPattern(url.pathname)}?${shown.map((field) => field.join('=')).join('&')}`
-  const routes = fields.filter(([name]) => ROUTE.test(name) && !shown.some(([other]) => other === name))
+  const routes = fields
+    .map(ofButton)
+    .filter((field) => ROUTE.test(field[0]) && !shown.some((other) => other.join() === field.join()))
   const [operation] = readable(routes, request).values()
   return `${method} ${address}${operation === undefined ? '' : ` (${operation})`}`
+}
+
+/** Forms with several buttons put the operation into the name of the field: `do[save]=1`. */
+function ofButton(field: Field): Field {
+  const [, name, operation] = /^(do|action)\[(\w+)\]$/.exec(field[0]) ?? []
+  return name === undefined ? field : [name, operation!]
 }
 
 /** Cuts out the middle, because long addresses usually differ at the end. */

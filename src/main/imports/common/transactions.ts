@@ -1,7 +1,6 @@
+import { MAX_TRANSACTIONS } from '../../../shared/task/schema/flow-schema.ts'
 import type { FlowPart } from '../../../shared/task/task.ts'
 import { StepNames } from './names.ts'
-
-const MAX_TRANSACTIONS = 100
 
 /** What led to some requests: a click or a page. The requests of one transaction share the object. */
 export interface Trigger {

@@ -16,7 +16,7 @@ const MAX_LEVELS = 10
 /** Limit for the steps in a flow. A step that is named twice counts twice. */
 const MAX_STEPS = 1000
 const MAX_CHOICES = 100
-const MAX_TRANSACTIONS = 100
+export const MAX_TRANSACTIONS = 100
 const MAX_REPETITIONS = 1000
 
 /** The fields of each kind of block. The first one determines the kind. */

@@ -18,5 +18,6 @@ test('a name keeps other words only if they tell requests apart, and never ids o
 
 test('a name keeps the operation in the body, and the end of a long path', () => {
   expect(requestLabels([{ ...post('/api'), fields: [['operationName', 'addItem']] }])).toEqual(['POST /api (addItem)'])
+  expect(requestLabels([{ ...post('/?do=edit'), fields: [['do[save]', '1']] }])).toEqual(['POST /?do=edit (save)'])
   expect(labels(`${'/administration'.repeat(9)}/save`)[0]).toMatch(/^POST .{80}\/save$/)
 })
