@@ -18,6 +18,8 @@ import { openRecordedWindow } from './desktop/recorded-windows.ts'
 import { registerApp } from './desktop/registration.ts'
 import { isFirstInstance, openWindow, showFirstWindow } from './desktop/window.ts'
 import { words, type Words } from './desktop/words.ts'
+import { secretsIn } from './app/stored-data.ts'
+import { Project } from './project/project.ts'
 
 const entry = (name: string): URL => new URL(name, import.meta.url)
 
@@ -43,8 +45,12 @@ async function start(): Promise<void> {
   const system = {
     showData: () => void shell.openPath(dataDir),
     openFiles: () => void chooseFiles(),
+    openFolder: () => changeFolder('project.open'),
+    closeFolder: () => changeFolder('project.close'),
     installCommand: () => void installCommand(words(language())),
   }
+  const changeFolder = (command: 'project.open' | 'project.close'): void =>
+    void product.api[command]({}).then(() => showFirstWindow() || open(), showError)
   const chooseFiles = async (): Promise<void> => {
     await opening.choose(words(language()).openable)
     if (!showFirstWindow()) open()
@@ -92,7 +98,11 @@ async function openProduct(text: () => Words): Promise<App> {
   }
   const cipher = await keychain()
   const sources = { flags: {}, env: process.env, file: await readConfigFile(dataDir, process.env) }
+  const secrets = secretsIn({ dataDir, ...(cipher === null ? {} : { cipher }) })
+  const project = new Project({ dataDir, secrets, process: entries.process, choose: chooseFolder })
+  await project.reopen()
   return createChangeableApp({
+    project,
     host: 'desktop',
     stays: true,
     dataDir,
@@ -105,9 +115,18 @@ async function openProduct(text: () => Words): Promise<App> {
   })
 }
 
+async function chooseFolder(): Promise<string | null> {
+  const { filePaths } = await dialog.showOpenDialog({ properties: ['openDirectory', 'createDirectory'] })
+  return filePaths[0] ?? null
+}
+
+function showError(error: unknown): void {
+  dialog.showErrorBox('Stampede', error instanceof Error ? error.message : String(error))
+}
+
 /** Shows why the app could not start, and exits. */
 function failToStart(error: unknown): void {
-  dialog.showErrorBox('Stampede', error instanceof Error ? error.message : String(error))
+  showError(error)
   app.exit(3)
 }
 

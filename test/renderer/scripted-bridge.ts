@@ -9,6 +9,7 @@ import { dispatch, type Bridge } from '../../src/shared/contract/rpc.ts'
 import { requireTaskSpec } from '../../src/shared/task/schema/task-schema.ts'
 import type { Point } from '../../src/shared/results/summary.ts'
 import type { Task, TaskSpec } from '../../src/shared/task/task.ts'
+import { WITHOUT_PROJECT } from '../../src/main/api/project-commands.ts'
 
 /** The data of the scripted bridge. Tests and gallery scenes fill and change it. */
 export interface Script {
@@ -171,6 +172,7 @@ function scriptedApi(script: Script, send: ScriptedBridge['send']): Api {
       measuredRate: script.measuredRate,
       data: { folder: '/home/ada/.local/share/stampede', bytes: 18_400_000 },
     }),
+    ...WITHOUT_PROJECT,
     'task.list': async () => script.tasks,
     'task.get': async ({ id }) => rowOf(id).task,
     'task.create': async ({ spec }) => add(requireTaskSpec(spec)),

@@ -14,6 +14,7 @@ import { readSettings, settingsCommands } from './settings.ts'
 import { Stops, type StopParts } from './stops.ts'
 import { taskCommands } from './task-commands.ts'
 import { environmentCommands } from './environment-commands.ts'
+import { WITHOUT_PROJECT } from './project-commands.ts'
 
 /** Builds the commands of the product. They validate their input, so IPC, HTTP and the command line need not. */
 export function createApi(parts: ApiParts): Api {
@@ -34,12 +35,13 @@ export function createApi(parts: ApiParts): Api {
     ...environmentCommands(parts.environmentStore),
     ...importCommands(parts),
     ...recordCommands(parts, admit),
+    ...WITHOUT_PROJECT,
     'proto.read': ({ files }) => parts.readProto(files),
     'demo.target': () => parts.demoTarget(),
   }
-  const guarded = Object.entries(commands).map(([name, command]) => [
+  const guarded = Object.entries({ ...commands, ...parts.projectCommands?.(commands) }).map(([name, command]) => [
     name,
-    withValidInput(name as CommandName, command as Api[CommandName]),
+    withValidInput(name as CommandName, command),
   ])
   return Object.fromEntries(guarded) as Api
 }

@@ -2,6 +2,7 @@ import type { Problem } from '../../shared/errors.ts'
 import type { CapacityView } from '../../shared/results/capacity.ts'
 import type { ComparableRun } from '../../shared/compare/compare.ts'
 import type {
+  Api,
   Capabilities,
   ConnectionStep,
   ImportInput,
@@ -40,6 +41,8 @@ export interface ApiParts {
   /** The settings of this machine. They are not shared with a cluster. */
   settings: Pick<TaskStore, 'setting' | 'setSetting'>
   secrets: SecretStore
+  /** Returns the commands of the project folder, which replace some of the given ones. */
+  projectCommands?: (commands: Api) => Partial<Api> | undefined
   environmentStore: EnvironmentStore
   environments: TaskEnvironments
   cluster: Pick<ClusterState, 'node' | 'nodes' | 'master' | 'request' | 'stop' | 'sentinels'>
@@ -132,4 +135,9 @@ export interface SecretStore {
   set(name: SecretName, value: string | null): Promise<void>
 }
 
-export type SecretName = 'redis-password' | 'cluster-secret' | 'console-session' | `environment:${string}`
+export type SecretName =
+  | 'redis-password'
+  | 'cluster-secret'
+  | 'console-session'
+  | `project:${string}`
+  | `environment:${string}`

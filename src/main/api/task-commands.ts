@@ -213,7 +213,7 @@ async function parsed(
   throw invalidTask(problems)
 }
 
-function invalidTask(problems: readonly Problem[]): AppError {
+export function invalidTask(problems: readonly Problem[]): AppError {
   return new AppError(
     'bad-input',
     problems.length === 1 ? msg('task.oneProblem') : msg('task.problems', { count: problems.length }),

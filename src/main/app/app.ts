@@ -40,6 +40,7 @@ import { requireFiles } from '../task-files/scripts/local-scripts.ts'
 import type { ResolvedEnvironment } from '../../shared/environments/environment.ts'
 import { Environments } from './environments.ts'
 import { taskEnvironments } from './task-environments.ts'
+import type { Project } from '../project/project.ts'
 
 export interface AppOptions extends OwnNodeOptions {
   /**
@@ -62,6 +63,8 @@ export interface AppOptions extends OwnNodeOptions {
   events?: { hub: EventHub; board: NoticeSender }
   /** Joins the cluster of the settings while the app runs. */
   changeOver?: () => Promise<void>
+  /** While it has an open folder, the files in that folder are the tasks. */
+  project?: Project | undefined
   host?: Capabilities['host']
   /** Opens a window in which a visit is recorded. By default a browser of this machine. */
   openRecordedWindow?: OpenRecordedWindow
@@ -283,6 +286,7 @@ function apiParts(
     keepRun: (run, summary) => local.keepRun(run, summary),
     ...(backend.combined === null ? {} : { keepCopy: backend.combined.keepCopy, clusterTasks: backend.tasks }),
     newId: ulid,
+    projectCommands: (commands) => options.project?.commands(commands, tasks, hub),
     exportRun: async (format, source, language) =>
       (await import('../report/exports.ts')).exportRun(format, source, { language }),
     exportComparison: async (runs, language) =>
@@ -305,7 +309,7 @@ function environmentParts({
   const environmentStore = new Environments({
     settings: backend.local,
     secrets,
-    folder: () => null,
+    folder: () => options.project?.root ?? null,
     changed: () => hub.emit('environment:changed', {}),
   })
   return {

@@ -290,6 +290,7 @@ function addServe(program: Command, entries: Entries, done: (code: number) => vo
     addNodeFlags(
       addRequestLogFlags(program.command('serve'))
         .description('start the web console and HTTP API for this machine or a cluster')
+        .argument('[folder]', 'project folder, whose task files and scripts are the tasks')
         .option('--port <n>', 'port to listen on, 0 for any free port', '7410')
         .option('--host <address>', 'address to listen on', '127.0.0.1')
         .option('--open', 'open the console in the browser')
@@ -299,8 +300,8 @@ function addServe(program: Command, entries: Entries, done: (code: number) => vo
         .addOption(logOption())
         .option('--data-dir <folder>', DATA_DIR),
     ),
-  ).action(async (flags: Named<ServeFlags>) =>
-    done(await (await import('./commands/serve.ts')).serve(named(flags), entries)),
+  ).action(async (folder: string | undefined, flags: Named<ServeFlags>) =>
+    done(await (await import('./commands/serve.ts')).serve({ ...named(flags), folder }, entries)),
   )
 }
 

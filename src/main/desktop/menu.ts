@@ -10,6 +10,8 @@ const SEPARATOR: Item = { type: 'separator' }
 interface SystemActions {
   /** Lets the user choose files, and opens them. */
   openFiles: () => void
+  openFolder: () => void
+  closeFolder: () => void
   showData: () => void
   /** Only on macOS. On other systems, the installer sets up the command line. */
   installCommand: () => void
@@ -60,12 +62,14 @@ function appMenu(text: Words, { installCommand }: SystemActions): Item {
   }
 }
 
-function fileMenu(text: Words, { openFiles }: SystemActions, mac: boolean): Item {
+function fileMenu(text: Words, { openFiles, openFolder, closeFolder }: SystemActions, mac: boolean): Item {
   const own: Item[] = [
     action(text.newTask, 'CmdOrCtrl+N', 'new-task'),
     action(text.newFromClipboard, 'CmdOrCtrl+Shift+V', 'new-from-clipboard'),
     action(text.record, undefined, 'record'),
     { id: 'open-files', label: text.openFile, accelerator: 'CmdOrCtrl+O', click: openFiles },
+    { id: 'open-folder', label: text.openFolder, accelerator: 'CmdOrCtrl+Shift+O', click: openFolder },
+    { id: 'close-folder', label: text.closeFolder, click: closeFolder },
     SEPARATOR,
     action(text.report, 'CmdOrCtrl+E', 'report'),
     SEPARATOR,

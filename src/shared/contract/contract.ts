@@ -13,6 +13,7 @@ import type { Task, TaskSpec } from '../task/task.ts'
 import type { RecordingView, ValueChoice } from './recording.ts'
 import type { Outcome } from '../results/ending.ts'
 import type { EnvironmentApi } from './environments.ts'
+import type { ProjectApi } from './project.ts'
 
 /**
  * The API of the product: all commands ({@link Api}) and events ({@link Events}) for screens, the command line and
@@ -22,7 +23,7 @@ import type { EnvironmentApi } from './environments.ts'
  * Every command takes one JSON object and returns one JSON value. Errors are AppErrors. The input is validated by the
  * schemas in `contract-schema.ts`, from which the OpenAPI document is generated.
  */
-export interface Api extends EnvironmentApi {
+export interface Api extends ProjectApi, EnvironmentApi {
   'app.capabilities'(input: Empty): Promise<Capabilities>
 
   'task.list'(input: Empty): Promise<TaskRow[]>

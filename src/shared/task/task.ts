@@ -487,6 +487,8 @@ export interface Task {
   /** ms since the epoch; `updatedAt` likewise. */
   createdAt: number
   updatedAt: number
+  /** For a task of the project folder; never stored. Lists and scripts have no `text`. */
+  file?: { path: string; version: string; text?: string }
 }
 
 /** A run begins only if `count` nodes accept it, apart from the node with the id `startedBy`. */

@@ -11,7 +11,13 @@ const { Window } = vi.hoisted(() => ({
 vi.mock('electron', () => ({ BrowserWindow: Window, Menu: {} }))
 
 type Item = ReturnType<typeof menusOf>[number]
-const system = { openFiles: vi.fn(), showData: vi.fn(), installCommand: vi.fn() }
+const system = {
+  openFiles: vi.fn(),
+  openFolder: vi.fn(),
+  closeFolder: vi.fn(),
+  showData: vi.fn(),
+  installCommand: vi.fn(),
+}
 const itemsOf = (menus: readonly Item[]): Item[] =>
   menus.flatMap((item) => [item, ...(Array.isArray(item.submenu) ? itemsOf(item.submenu) : [])])
 
@@ -36,11 +42,12 @@ test.each([
   }
 })
 
-test('each shortcut is unique and handled by the page, except the one for opening files', () => {
+test('each shortcut is unique and handled by the page, except those for opening files and folders', () => {
   for (const mac of [true, false]) {
     const items = itemsOf(menusOf(words('en'), system, mac)).filter(({ accelerator }) => accelerator !== undefined)
     expect(items.filter(({ registerAccelerator }) => registerAccelerator !== false).map(({ id }) => id)).toEqual([
       'open-files',
+      'open-folder',
     ])
     expect(new Set(items.map(({ accelerator }) => accelerator)).size).toBe(items.length)
   }

@@ -14,8 +14,12 @@ import { firstSignal, unlessSignalled } from './signals.ts'
 import { closeInTime, printNotice } from './staying.ts'
 import { withRequestLog } from '../output/request-log.ts'
 import type { NodeLog } from '../../app/request-log.ts'
+import { secretsIn } from '../../app/stored-data.ts'
+import { dataDirOf } from '../../config/sources.ts'
+import { Project } from '../../project/project.ts'
 
 export interface ServeFlags extends NodeFlags, HealthFlags, RequestLogFlags {
+  folder?: string | undefined
   port: string
   host: string
   open?: boolean
@@ -39,13 +43,13 @@ async function serveUntilSignal(flags: ServeFlags, entries: Entries, requestLog:
   const port = parsePort(flags.port, '--port', '7410')
   const access = accessOf(flags)
   const { node } = await clusterOf(flags)
-  const [{ createChangeableApp }, { secretsIn }, { startHttp }, { keptSession }] = await Promise.all([
+  const [{ createChangeableApp }, { startHttp }, { keptSession }] = await Promise.all([
     import('../../app/changeable.ts'),
-    import('../../app/stored-data.ts'),
     import('../../api/http/server.ts'),
     import('../../api/http/sign-in.ts'),
   ])
   const sources = await sourcesOf(flags)
+  const project = await projectOf(flags, entries)
   const signalled = firstSignal()
   let started: { api: Api } | null = null
   const stopHealth = await startHealth(flags, {
@@ -57,6 +61,7 @@ async function serveUntilSignal(flags: ServeFlags, entries: Entries, requestLog:
     createChangeableApp({
       entries,
       requestLog,
+      project,
       patience: { until, notify: (text, level = 'warn') => printNotice({ level, text }) },
       stays: true,
       sources,
@@ -91,6 +96,13 @@ async function serveUntilSignal(flags: ServeFlags, entries: Entries, requestLog:
     throw error
   }
   return closeInTime(() => app.close())
+}
+
+async function projectOf({ folder, ...flags }: ServeFlags, { process }: Entries): Promise<Project> {
+  const dataDir = dataDirOf(flags.dataDir)
+  const project = new Project({ dataDir, secrets: secretsIn({ dataDir }), process })
+  if (folder !== undefined) await project.open(folder)
+  return project
 }
 
 function printLinks(http: { url: string; remoteUrl: string | null }): void {

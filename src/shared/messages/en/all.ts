@@ -9,6 +9,7 @@ import { expressions } from './expressions.ts'
 import { flow } from './flow.ts'
 import { imports } from './imports.ts'
 import { lanes } from './lanes.ts'
+import { project } from './project.ts'
 import { proto } from './proto.ts'
 import { record } from './record.ts'
 import { redis } from './redis.ts'
@@ -33,6 +34,7 @@ export const english = {
   ...flow,
   ...imports,
   ...lanes,
+  ...project,
   ...proto,
   ...record,
   ...redis,

@@ -1,0 +1,66 @@
+import { rmSync } from 'node:fs'
+import { posix } from 'node:path'
+import { inside, isFree, isPrivate, numberedPath, readInside, writeAtomically, writePrivately } from './folder-files.ts'
+import { decodeText } from '../../shared/task/data/encoding.ts'
+
+/** The files that one save writes. New files are written at once and can be taken back; others change at the end. */
+export class Changes {
+  readonly root: string
+  readonly #added: string[] = []
+  readonly #replaced = new Map<string, Buffer>()
+
+  constructor(root: string) {
+    this.root = root
+  }
+
+  /** Adds a file under this or a numbered name, unless it is there already. Returns its path. */
+  add(wanted: string, content: Buffer, isSecret = false): string {
+    const path = numberedPath(wanted, (one) => this.accepts(one, content))
+    if (!isFree(this.root, path)) return path
+    ;(isSecret ? writePrivately : writeAtomically)(this.root, path, content)
+    this.#added.push(path)
+    return path
+  }
+
+  /** Whether the path is free or has this content. */
+  accepts(path: string, content: Buffer): boolean {
+    return isFree(this.root, path) || readInside(this.root, path)?.equals(content) === true
+  }
+
+  freePath(wanted: string): string {
+    return numberedPath(wanted, (path) => isFree(this.root, path))
+  }
+
+  replace(path: string, content: Buffer): void {
+    if (readInside(this.root, path)?.equals(content) !== true) this.#replaced.set(path, content)
+  }
+
+  /** The text that is about to replace a file. */
+  pending(path: string): string | undefined {
+    return this.#replaced.has(path) ? decodeText(this.#replaced.get(path)!) : undefined
+  }
+
+  /** Copies the files that are about to be replaced. Returns the paths of the copies. */
+  keepCopies(): string[] {
+    return [...this.#replaced.keys()].flatMap((path) => {
+      const content = readInside(this.root, path)
+      return content === null ? [] : this.add(conflictPath(path), content, isPrivate(this.root, path))
+    })
+  }
+
+  commit(): void {
+    for (const [path, content] of this.#replaced) writeAtomically(this.root, path, content)
+    this.#added.length = 0
+  }
+
+  /** Does nothing after {@link commit}. */
+  takeBack(): void {
+    for (const path of this.#added.splice(0)) rmSync(inside(this.root, path), { force: true })
+  }
+}
+
+/** Where the other side of a conflict is kept. */
+export function conflictPath(path: string): string {
+  const { dir, name, ext } = posix.parse(path)
+  return posix.join(dir, `${name}.conflict${ext}`)
+}

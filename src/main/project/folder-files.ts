@@ -1,0 +1,102 @@
+import { randomUUID } from 'node:crypto'
+import * as fs from 'node:fs'
+import { basename, dirname, join, posix, resolve } from 'node:path'
+import { AppError } from '../../shared/errors.ts'
+import { msg } from '../../shared/messages/en/project.ts'
+import { isReallyWithin } from '../script/load/project-folder.ts'
+
+/** All access to the files of a project. `root` is the real path of its folder; other paths are relative to it. */
+
+/** Returns the absolute path. Throws AppError `bad-input` if the path, or a link on it, leads out of the folder. */
+export function inside(root: string, path: string): string {
+  const absolute = resolve(root, path)
+  if (isReallyWithin(absolute, root)) return absolute
+  throw new AppError('bad-input', msg('project.outside', { path }), { hint: msg('project.copyInside') })
+}
+
+/** Null if there is no regular file. */
+export function readInside(root: string, path: string): Buffer | null {
+  const absolute = inside(root, path)
+  return statOf(absolute)?.isFile() === true ? fs.readFileSync(absolute) : null
+}
+
+export function statOf(path: string): fs.Stats | undefined {
+  try {
+    return fs.statSync(path, { throwIfNoEntry: false })
+  } catch {
+    return undefined
+  }
+}
+
+/** A text that changes whenever the file does. */
+export function stampOf(root: string, path: string): string {
+  const stats = statOf(resolve(root, path))
+  return stats === undefined ? '' : `${stats.ino} ${stats.size} ${stats.mtimeMs} ${stats.ctimeMs}`
+}
+
+/** Folders of other programs, such as `.git`. They contain no tasks, and are never written to. */
+export function isForeignFolder(name: string): boolean {
+  return name.startsWith('.') || name === 'node_modules'
+}
+
+/** Other programs see the old content or the new one, never a part. An existing file keeps its permissions. */
+export function writeAtomically(root: string, path: string, content: string | Uint8Array, mode = 0o666): void {
+  const named = inside(root, path)
+  const former = statOf(named)
+  const target = former === undefined ? named : fs.realpathSync.native(named)
+  if (dirname(target).slice(root.length).split(/[\\/]/).some(isForeignFolder))
+    throw new AppError('bad-input', msg('project.reserved', { path }))
+  const fresh = join(dirname(target), `.${basename(target)}.${randomUUID()}.tmp`)
+  try {
+    fs.mkdirSync(dirname(target), { recursive: true })
+    if (former !== undefined) fs.accessSync(target, fs.constants.W_OK)
+    fs.writeFileSync(fresh, content, { flag: 'wx', mode: former?.mode ?? mode, flush: true })
+    if (former !== undefined) fs.chmodSync(fresh, former.mode)
+    fs.renameSync(fresh, target)
+  } catch (cause) {
+    if (fs.existsSync(fresh)) fs.rmSync(fresh)
+    const reason = String((cause as NodeJS.ErrnoException).code)
+    throw new AppError('store-unavailable', msg('project.notWritten', { path, reason }), { cause })
+  }
+}
+
+/** Writes a file with secrets: only this user can read it, and git ignores it. */
+export function writePrivately(root: string, path: string, content: string | Uint8Array): void {
+  const { list, line, text } = ignoreRule(root, path)
+  const end = text.includes('\r\n') ? '\r\n' : '\n'
+  if (!isPrivate(root, path))
+    writeAtomically(root, list, `${text}${text === '' || text.endsWith('\n') ? '' : end}${line}${end}`)
+  writeAtomically(root, path, content, 0o600)
+}
+
+export function isPrivate(root: string, path: string): boolean {
+  const { line, text } = ignoreRule(root, path)
+  return text.split(/\r?\n/).includes(line)
+}
+
+function ignoreRule(root: string, path: string): { list: string; line: string; text: string } {
+  const list = posix.join(posix.dirname(path), '.gitignore')
+  const line = `/${posix.basename(path).replace(/[\\*?[ ]/g, '\\$&')}`
+  return { list, line, text: readInside(root, list)?.toString() ?? '' }
+}
+
+/** Returns the first of `a.csv`, `a-2.csv`, … that `fits`. */
+export function numberedPath(path: string, fits: (path: string) => boolean): string {
+  const { dir, name, ext } = posix.parse(path)
+  for (let n = 1; ; n++) {
+    const numbered = posix.join(dir, n === 1 ? `${name}${ext}` : `${name}-${n}${ext}`)
+    if (fits(numbered)) return numbered
+  }
+}
+
+export function isFree(root: string, path: string): boolean {
+  return fs.lstatSync(resolve(root, path), { throwIfNoEntry: false }) === undefined
+}
+
+/** Encodes a text with the byte order mark and the line ends of the file that it replaces. */
+export function encodedLike(former: Buffer | null, text: string): Buffer {
+  const encoding = former?.[0] === 0xff && former[1] === 0xfe ? 'utf16le' : 'utf8'
+  const old = former?.toString(encoding) ?? ''
+  const lines = old.includes('\r\n') && !text.includes('\r') ? text.replaceAll('\n', '\r\n') : text
+  return Buffer.from(old.startsWith('\uFEFF') ? `\uFEFF${lines}` : lines, encoding)
+}

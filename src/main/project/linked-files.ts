@@ -1,0 +1,140 @@
+import { posix } from 'node:path'
+import { fileNameOf } from '../../shared/file-name.ts'
+import { isSame } from '../../shared/plain-input.ts'
+import { ofEach } from '../../shared/task/secrets/masked-values.ts'
+import { withNamedSecrets } from '../../shared/task/secrets/secret-columns.ts'
+import type { DataSpec, TaskSpec } from '../../shared/task/task.ts'
+import type { Fields } from '../task-files/sources/task-source.ts'
+import type { Changes } from './changes.ts'
+import { encodedLike, readInside } from './folder-files.ts'
+import { pathFrom, withRequestFiles, type OpenedFile } from './read-file.ts'
+import { listOf, mapRequests, only, requestsOf, without, withoutRepeats } from './task-parts.ts'
+import { fieldsOf } from '../../shared/environments/task-urls.ts'
+
+/** A parsed task contains the contents of files. In a task file, their paths stand in their places. */
+
+/** Fields that were read from a file, and the written fields that name it. */
+interface Link {
+  read: Fields
+  written: Fields
+}
+
+const KINDS = [
+  { written: ['bodyFile'], read: ['body', 'bodyBase64', 'upload'] },
+  { written: ['proto', 'protoPath', 'descriptor'], read: ['proto', 'descriptor'] },
+  { written: ['file'], read: ['base64', 'upload'] },
+]
+/** The fields of a data file that do not depend on its content. */
+const USAGE = ['mode', 'reuse', 'secret']
+
+export class LinkedFiles {
+  readonly #changes: Changes
+  readonly #path: string
+  readonly #file: OpenedFile | null
+  /** The written fields of the data that this save has put into files, by content. */
+  readonly #saved = new Map<string, Fields>()
+  readonly #links: Link[] = []
+
+  /** @param file what the task at `path` was made from, in the same folder; null for a new task. */
+  static async of(changes: Changes, path: string, file: OpenedFile | null): Promise<LinkedFiles> {
+    const linked = new LinkedFiles(changes, path, file)
+    if (file === null) return linked
+    const holders = (task: Fields): Fields[] => requestsOf(task).flatMap((one) => [one, ...listOf(one['multipart'])])
+    const read = holders(await withRequestFiles(changes.root, file))
+    for (const [i, written] of holders(file.written).entries())
+      for (const kind of KINDS.filter((one) => one.written[0]! in written))
+        linked.#links.push({ read: only(read[i]!, ...kind.read), written: only(written, ...kind.written) })
+    return linked
+  }
+
+  private constructor(changes: Changes, path: string, file: OpenedFile | null) {
+    this.#changes = changes
+    this.#path = path
+    this.#file = file
+  }
+
+  /** Writes edited bodies to the files that they came from. */
+  saveBodies(before: TaskSpec, after: TaskSpec): void {
+    const { root } = this.#changes
+    const bodies = new Map<string, unknown>()
+    mapRequests(withoutRepeats(before), (request, place) => {
+      bodies.set(place, request['body'])
+      return request
+    })
+    const remaining = requestsOf(after).map(({ body }) => body)
+    mapRequests(withoutRepeats(after), (request, place) => {
+      const [former, { body }] = [bodies.get(place), request]
+      const link = this.#links.find(({ read }) => former !== undefined && read['body'] === former)
+      // A file that another step still sends stays as it is.
+      if (link === undefined || typeof body !== 'string' || remaining.includes(former)) return request
+      const path = pathFrom(root, this.#path, String(link.written['bodyFile']))
+      const bytes = readInside(root, path)
+      if (bytes?.toString() !== former) return request
+      this.#changes.replace(path, encodedLike(bytes, body))
+      this.#links.push({ read: { body }, written: link.written })
+      remaining.push(former)
+      return request
+    })
+  }
+
+  /** The task with paths. Edited rows go into their file, and new data into a file beside the task. */
+  withPaths(spec: TaskSpec): Fields {
+    const task = mapRequests(spec, (request) => ({
+      ...this.#named(request),
+      ...('multipart' in request && { multipart: listOf(request['multipart']).map((part) => this.#named(part)) }),
+    }))
+    return spec.data === undefined ? task : { ...task, data: ofEach(spec.data, (one, name) => this.#data(one, name)) }
+  }
+
+  #named(fields: Fields): Fields {
+    const link = this.#links.find(({ read }) => isSame(only(fields, ...Object.keys(read)), read))
+    return link === undefined ? fields : { ...without(fields, ...Object.keys(link.read)), ...link.written }
+  }
+
+  #data(data: DataSpec, name: string): Fields {
+    const known = this.#file?.spec.data ?? {}
+    const rowsOf = (one?: DataSpec): unknown => one?.content ?? one?.hash
+    const same = [name, ...Object.keys(known)].find((one) => one in known && rowsOf(known[one]) === rowsOf(data))
+    if (same !== undefined)
+      return { ...without(fieldsOf(fieldsOf(this.#file?.written['data'])[same]), ...USAGE), ...only(data, ...USAGE) }
+    if (data.content === undefined)
+      return without(data, 'rows', 'bytes', 'hash', data.rows && !('header' in data) ? 'columns' : '')
+    const written = this.#saved.get(data.content) ?? this.#saveRows(data, name, data.content)
+    this.#saved.set(data.content, written)
+    return { ...written, ...only(data, ...USAGE) }
+  }
+
+  #saveRows(data: DataSpec, name: string, content: string): Fields {
+    const changes = this.#changes
+    const format = data.jsonl === undefined ? 'csv' : 'jsonl'
+    const former = this.#file?.path === this.#path ? this.#file.spec.data?.[name] : undefined
+    const written = without(fieldsOf(fieldsOf(this.#file?.written['data'])[name]), ...USAGE)
+    if (former !== undefined && canReplace(former, data)) {
+      if ('content' in written) return { [format]: written[format], content, ...only(written, 'delimiter') }
+      const path = pathFrom(changes.root, this.#path, String(written[format]))
+      // Other tasks may read the file with the same `columns` or `encoding`, which the new content would not fit.
+      if (!('columns' in written || 'encoding' in written)) {
+        changes.replace(path, encodedLike(readInside(changes.root, path), content))
+        return written
+      }
+    }
+    const wanted = changes.freePath(posix.join(posix.dirname(this.#path), `${stemOf(data)}.${format}`))
+    const path = changes.add(wanted, Buffer.from(content), hasSecrets(data))
+    return { [format]: posix.basename(path), ...only(data, 'delimiter') }
+  }
+}
+
+/** Whether these are the edited rows of the same file. Passwords are never added to a file that had none. */
+function canReplace(former: DataSpec, data: DataSpec): boolean {
+  // The editor does not know the number that its file got.
+  const isSameFile = [stemOf(former), stemOf(former).replace(/-\d+$/, '')].includes(stemOf(data))
+  return isSameFile && former.delimiter === data.delimiter && (hasSecrets(former) || !hasSecrets(data))
+}
+
+function stemOf({ csv, jsonl }: DataSpec): string {
+  return fileNameOf(posix.parse((csv ?? jsonl ?? '').replaceAll('\\', '/')).name)
+}
+
+function hasSecrets(data: DataSpec): boolean {
+  return (withNamedSecrets(data).secret ?? []).length > 0
+}

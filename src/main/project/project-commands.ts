@@ -1,0 +1,198 @@
+import { ulid } from 'ulid'
+import type { Api, Input, TaskRow } from '../../shared/contract/contract.ts'
+import type { ResolvedConflict } from '../../shared/contract/project.ts'
+import { AppError } from '../../shared/errors.ts'
+import { isSame } from '../../shared/plain-input.ts'
+import { isLive } from '../../shared/task/running/transition.ts'
+import { maskSpec } from '../../shared/task/secrets/mask-spec.ts'
+import type { Task, TaskSpec } from '../../shared/task/task.ts'
+import { existing } from '../api/task-commands.ts'
+import { idleTask, type TaskStore } from '../backend/task-store.ts'
+import type { Entry } from './folder-index.ts'
+import type { ProjectMemory } from './project-memory.ts'
+import type { FileTask, TaskFolder } from './task-folder.ts'
+import { mapPlaces, without } from './task-parts.ts'
+import { fieldsOf } from '../../shared/environments/task-urls.ts'
+import { nextName } from '../../shared/task/next-name.ts'
+
+export interface Folders {
+  readonly root: string | null
+  readonly memory: ProjectMemory
+  /** The open folder, once its files are known. */
+  scanned(): Promise<TaskFolder | null>
+  /** Works on the open folder after all earlier work. Throws AppError `not-found` if there is none. */
+  use<T>(work: (folder: TaskFolder) => Promise<T>): Promise<T>
+}
+
+/** The task commands for files. Before a task is executed, the store gets a copy, which also holds its status. */
+export class ProjectCommands {
+  readonly #project: Folders
+  readonly #stored: Api
+  readonly #tasks: TaskStore
+
+  constructor(project: Folders, stored: Api, tasks: TaskStore) {
+    this.#project = project
+    this.#stored = stored
+    this.#tasks = tasks
+  }
+
+  all(): Partial<Api> {
+    const [project, stored] = [this.#project, this.#stored]
+    const ofFile =
+      <I extends { id: string }>(
+        command: (input: I) => Promise<Task>,
+        work: (folder: TaskFolder, input: I) => Promise<FileTask>,
+      ) =>
+      (input: I): Promise<Task> =>
+        project.memory.isOfFile(input.id) ? this.#task((folder) => work(folder, input)) : command(input)
+    return {
+      'task.list': () => this.#list(),
+      'task.get': ofFile(stored['task.get'], (folder, { id }) => folder.open(id)),
+      'task.create': ({ spec }) =>
+        project.root === null
+          ? stored['task.create']({ spec })
+          : this.#task((folder) => folder.create(folder.parsed(spec), ulid())),
+      'task.update': ofFile(stored['task.update'], (folder, { id, spec }) => folder.save(id, { spec })),
+      'task.clone': async (input) => this.#intoFolder(await ofFile(stored['task.clone'], clone)(input)),
+      'task.delete': ({ id }) => (project.memory.isOfFile(id) ? this.#delete(id) : stored['task.delete']({ id })),
+      'task.restore': ofFile(stored['task.restore'], (folder, { id }) => folder.restore(id)),
+      'task.start': (input) => this.#store(input.id, runnable).then(() => stored['task.start'](input)),
+      'capacity.start': (input) => this.#store(input.id, runnable).then(() => stored['capacity.start'](input)),
+      'task.tryOnce': (input) => this.#tryOnce(input),
+      'import.script': (input) => this.#importScript(input),
+      'record.save': async (input) => this.#intoFolder(await stored['record.save'](input)),
+      'project.save': ({ id, version, ...edit }) => this.#task((folder) => folder.save(id, edit, version)),
+      'project.saveText': ({ id, version, ...edit }) => this.#task((folder) => folder.save(id, edit, version)),
+      'project.resolve': (input) => this.#resolve(input),
+      'project.move': ({ id }) => this.#move(id),
+    }
+  }
+
+  async #list(): Promise<TaskRow[]> {
+    const entries = (await this.#project.scanned())?.index.entries() ?? []
+    const all = await this.#stored['task.list']({})
+    const stored = new Map(all.map((row) => [row.task.id, row]))
+    const files = entries.flatMap((entry): TaskRow[] => {
+      const [row, { listed }] = [stored.get(entry.id), entry]
+      if (listed instanceof AppError) return []
+      stored.delete(entry.id)
+      const spec = row !== undefined && isLive(row.task.status) ? row.task.spec : listed
+      return [{ task: taskOf(entry, spec, row?.task), recent: row?.recent ?? [] }]
+    })
+    // A running task can always be seen and stopped, whatever has happened to its file.
+    const others = [...stored.values()].filter(
+      ({ task }) => isLive(task.status) || !this.#project.memory.isOfFile(task.id),
+    )
+    return files.length === 0 && others.length === all.length ? all : [...files, ...others]
+  }
+
+  #task(work: (folder: TaskFolder) => Promise<FileTask>): Promise<Task> {
+    return this.#project.use(async (folder) => {
+      const { entry, file } = await work(folder)
+      const stored = await this.#stored['task.get']({ id: entry.id }).catch(() => undefined)
+      const unset = Object.entries(file.spec.env ?? {}).filter(([, value]) => value === '')
+      const shown = maskSpec(file.spec)
+      if (unset.length > 0) shown.env = { ...shown.env, ...Object.fromEntries(unset) }
+      const task = taskOf(entry, shown, stored)
+      return { ...task, file: { ...task.file!, ...folder.shownText(file) } }
+    })
+  }
+
+  async #delete(id: string): Promise<Record<string, never>> {
+    const stored = await this.#tasks.task(id)
+    if (stored !== null) idleTask(stored, 'deleted')
+    await this.#project.use((folder) => folder.delete(id))
+    return {}
+  }
+
+  async #intoFolder(task: Task): Promise<Task> {
+    return this.#project.root === null || task.file !== undefined ? task : this.#move(task.id)
+  }
+
+  #move(id: string): Promise<Task> {
+    return this.#task(async (folder) => {
+      if (this.#project.memory.isOfFile(id)) return folder.open(id)
+      const { spec } = idleTask(await existing(this.#tasks, id), 'changed')
+      // What the setup of the last run has extracted is often a token.
+      return folder.create(folder.parsed(mapPlaces(spec, (part) => without(part, 'values'))), id)
+    })
+  }
+
+  async #resolve({ id, spec, keep }: Input<'project.resolve'>): Promise<ResolvedConflict> {
+    let copies: string[] = []
+    const task = await this.#task(async (folder) => {
+      if (keep === 'edit') return ({ copies } = await folder.overwrite(id, spec))
+      const copy = await folder.setAside(id, spec, ulid())
+      copies = [copy.entry.path]
+      return folder.open(id).catch(() => copy)
+    })
+    return { task, copies }
+  }
+
+  async #tryOnce({ id, ...input }: Input<'task.tryOnce'>): ReturnType<Api['task.tryOnce']> {
+    const project = this.#project
+    if (id === undefined ? project.root === null : !project.memory.isOfFile(id))
+      return this.#stored['task.tryOnce']({ ...input, ...(id !== undefined && { id }) })
+    const spec = await project.use(async (folder) => {
+      const file = id === undefined ? null : (await folder.current(id)).file
+      return withoutUnset(folder.parsed(input.spec, file), file?.written ?? fieldsOf(input.spec))
+    })
+    return this.#stored['task.tryOnce']({ ...input, spec })
+  }
+
+  /** An edited script can import and open further files of the folder. */
+  async #importScript(input: Input<'import.script'>): ReturnType<Api['import.script']> {
+    let { script } = input
+    await this.#store(input.id, async (folder, id) => {
+      script = folder.withNamedFiles(script)
+      return folder.current(id)
+    })
+    return this.#stored['import.script']({ ...input, script })
+  }
+
+  /** Copies the task of a file to the store. Does nothing for other tasks. */
+  async #store(id: string | undefined, read: (folder: TaskFolder, id: string) => Promise<FileTask>): Promise<void> {
+    if (id === undefined || !this.#project.memory.isOfFile(id)) return
+    const tasks = this.#tasks
+    await this.#project.use(async (folder) => {
+      const { entry, file } = await read(folder, id)
+      const spec = withoutUnset(file.spec, file.written)
+      const stored = (await tasks.task(id)) ?? (await tasks.restore(id).catch(() => null))
+      const { file: _, ...task } = taskOf(entry, spec)
+      if (stored === null) await tasks.putBack(task)
+      else if (!isLive(stored.status) && !isSame(stored.spec, spec)) await tasks.update(id, spec)
+    })
+  }
+}
+
+async function runnable(folder: TaskFolder, id: string): Promise<FileTask> {
+  const task = await folder.open(id)
+  if (task.file.scriptError !== undefined) throw task.file.scriptError
+  return task
+}
+
+async function clone(folder: TaskFolder, { id }: { id: string }): Promise<FileTask> {
+  const task = await folder.open(id)
+  const { spec, path, script } = task.file
+  const names = folder.index.entries().flatMap(({ listed }) => (listed instanceof AppError ? [] : listed.name))
+  // A script has the name of its file.
+  return folder.copy(task, path === script ? spec : { ...spec, name: nextName(spec.name, names) }, ulid())
+}
+
+/** Removes the secrets that have no value. Then the task runs only in an environment that has them. */
+function withoutUnset({ env = {}, ...spec }: TaskSpec, written: Record<string, unknown>): TaskSpec {
+  const set = Object.entries(env).filter(([name, value]) => value !== '' || name in fieldsOf(written['env']))
+  return set.length === 0 ? spec : { ...spec, env: Object.fromEntries(set) }
+}
+
+function taskOf({ id, path, version, changedAt }: Entry, spec: TaskSpec, stored?: Task): Task {
+  const unused = {
+    status: 'draft',
+    revision: 1,
+    runId: null,
+    wantedRate: null,
+    reason: null,
+    createdAt: changedAt,
+  } as const
+  return { id, ...(stored ?? unused), spec, updatedAt: changedAt, file: { path, version } }
+}

@@ -1,0 +1,184 @@
+import { dirname, join, posix, relative, sep } from 'node:path'
+import { AppError, problem, type Problem } from '../../shared/errors.ts'
+import { isScriptName } from '../../shared/imports/k6-script.ts'
+import { msg } from '../../shared/messages/en/project.ts'
+import { isRecord } from '../../shared/records.ts'
+import { decodeText } from '../../shared/task/data/encoding.ts'
+import type { ParseResult, TaskSpec } from '../../shared/task/task.ts'
+import { readData } from '../data/read-data.ts'
+import { resolveWritten } from '../data/written-path.ts'
+import { readProto } from '../proto/read-proto.ts'
+import { isReallyWithin } from '../script/load/project-folder.ts'
+import { readRequestFiles } from '../task-files/fields/request.ts'
+import { readYaml, type Fields } from '../task-files/sources/task-source.ts'
+import { environmentValue } from '../task-files/sources/windows.ts'
+import { filesNamedBy } from './find-files.ts'
+import { readInside, statOf } from './folder-files.ts'
+import { listOf, mapRequests, requestsOf, usedEnvNames } from './task-parts.ts'
+import { withStoredKeys, type TaskSecrets } from './task-secrets.ts'
+import { fieldsOf } from '../../shared/environments/task-urls.ts'
+
+/** Reads a task as `stampede run` does, but only from the files of the folder. */
+
+export interface Reading {
+  root: string
+  /** Entry of the process that executes a script's init code. */
+  process: URL
+  dataDir: string
+  /** The environment variables that tasks may read. */
+  variables: NodeJS.ProcessEnv
+  parse: (input: unknown) => ParseResult<TaskSpec>
+}
+
+/** A task file or a script. All paths are relative to the project folder, with `/`. */
+export interface Source {
+  path: string
+  text: string
+  /** The fields as they are written. */
+  written: Fields
+  script: string | null
+  /** The other files that the task consists of. */
+  uses: string[]
+}
+
+export interface OpenedFile extends Source {
+  spec: TaskSpec
+  /** Why the script cannot run. It can be edited nevertheless. */
+  scriptError?: AppError
+}
+
+/** Throws AppError `bad-input` for wrong syntax, and for paths that lead out of the folder. */
+export async function sourceOf(root: string, path: string, text: string): Promise<Source> {
+  const written = isScriptName(path)
+    ? { script: posix.basename(path) }
+    : await readYaml(text.replace(/\r\n?/g, '\n'), path)
+  if (!isRecord(written)) throw invalid(path, [])
+  const uses = requireInside(root, path, written)
+  if (typeof written['script'] !== 'string') return { path, text, written, script: null, uses }
+  const script = pathFrom(root, path, written['script'])
+  const named = filesNamedBy(root, { [script]: String(readInside(root, script)) })
+  return { path, text, written, script, uses: [...uses, ...named].filter((one) => one !== path) }
+}
+
+/** Returns the files that a task names. Throws AppError `bad-input` if one is outside of the folder. */
+export function requireInside(root: string, path: string, task: Fields): string[] {
+  const data = Object.values(fieldsOf(task['data'])).map(fieldsOf)
+  const names = [
+    task['script'],
+    ...data.flatMap((one) => (one['content'] === undefined ? [one['csv'], one['jsonl']] : [])),
+    ...requestsOf(task).flatMap((request) => [
+      request['bodyFile'],
+      request['descriptor'] === undefined ? request['proto'] : null,
+      ...[request, ...listOf(request['multipart'])].flatMap((one) => [one['file'], fieldsOf(one['upload'])['path']]),
+    ]),
+  ].filter((name) => typeof name === 'string')
+  const problems = names
+    .filter((name) => !isReallyWithin(resolveWritten(dirname(join(root, path)), name), root))
+    .map((name) => problem('', msg('project.outside', { path: name }), msg('project.copyInside')))
+  if (problems.length > 0) throw invalid(path, problems)
+  return names.map((name) => pathFrom(root, path, name))
+}
+
+/** Resolves a path that is written in the file at `path`. */
+export function pathFrom(root: string, path: string, written: string): string {
+  return relative(root, resolveWritten(dirname(join(root, path)), written)).replaceAll(sep, '/')
+}
+
+/** The task for the list. Reads no data file, and executes no script. */
+export async function listedSpec(reading: Reading, source: Source, secrets: TaskSecrets): Promise<TaskSpec> {
+  requireFiles(reading.root, source)
+  const task = source.script === null ? await withRequestFiles(reading.root, source) : unreadScript(source, () => '//')
+  return parsed(reading, source, task, secrets)
+}
+
+/** The whole task. Executes the init code of its script, in a restricted process. */
+export async function openFile(reading: Reading, source: Source, secrets: TaskSecrets): Promise<OpenedFile> {
+  requireFiles(reading.root, source)
+  if (source.script !== null) return openScript(reading, source, secrets)
+  const task = await withRequestFiles(reading.root, source)
+  const problems: Problem[] = []
+  if (isRecord(task['data']))
+    task['data'] = await readData(task['data'], dirname(join(reading.root, source.path)), problems)
+  if (problems.length > 0) throw invalid(source.path, problems)
+  return { ...source, spec: parsed(reading, source, task, secrets) }
+}
+
+async function openScript(reading: Reading, source: Source, secrets: TaskSecrets): Promise<OpenedFile> {
+  const { root, dataDir, process, variables } = reading
+  const { readScriptTask } = await import('../task-files/scripts/script.ts')
+  const flags = {
+    keepalive: true,
+    color: false,
+    dataDir,
+    env: Object.entries(secrets.env).map((pair) => pair.join('=')),
+  }
+  try {
+    const entries = { process, confined: { root, variables } }
+    const { raw } = await readScriptTask(source.written, dirname(join(root, source.path)), flags, entries, [])
+    return { ...source, spec: parsed(reading, source, raw, secrets) }
+  } catch (error) {
+    if (!(error instanceof AppError)) throw error
+    return { ...openWithoutExecuting(reading, source, secrets), scriptError: error }
+  }
+}
+
+/** A script with its modules, but without its options. */
+function openWithoutExecuting(reading: Reading, source: Source, secrets: TaskSecrets): OpenedFile {
+  const task = unreadScript(source, (path) => decodeText(readInside(reading.root, path) ?? Buffer.of()), secrets.env)
+  return { ...source, spec: parsed(reading, source, task, secrets) }
+}
+
+/** The load of a script whose options are not known: one iteration, as in k6. */
+export const UNKNOWN_LOAD = { connections: 1, requests: 1 }
+
+function unreadScript({ written, script, uses }: Source, read: (path: string) => string, env = {}): Fields {
+  const modules = Object.fromEntries([script!, ...uses.filter(isScriptName)].map((path) => [path, read(path)]))
+  return {
+    name: posix.basename(script!),
+    ...(written['scenarios'] === undefined && { load: UNKNOWN_LOAD }),
+    ...written,
+    script: { file: script, modules, env },
+  }
+}
+
+/** The written fields, with the contents of the files that their requests name. */
+export async function withRequestFiles(root: string, { path, written, uses }: Source): Promise<Fields> {
+  const task = mapRequests(written, (request) => ({ ...request }))
+  if (uses.length === 0) return task
+  const folder = dirname(join(root, path))
+  for (const request of requestsOf(task)) {
+    const { proto, protoPath, descriptor } = request
+    if (typeof proto !== 'string' || descriptor !== undefined) continue
+    const folders = [protoPath].flat().flatMap((one) => (typeof one === 'string' ? resolveWritten(folder, one) : []))
+    const read = await readProto(resolveWritten(folder, proto), folders, (one) => isReallyWithin(one, root))
+    if (!read.ok) throw invalid(path, [read.problem])
+    delete request['protoPath']
+    Object.assign(request, { proto: posix.basename(proto), descriptor: read.descriptor })
+  }
+  const problems: Problem[] = []
+  await readRequestFiles(task, folder, problems)
+  if (problems.length > 0) throw invalid(path, problems)
+  return task
+}
+
+function requireFiles(root: string, { path, uses }: Source): void {
+  const missing = uses.filter((one) => statOf(join(root, one))?.isFile() !== true)
+  if (missing.length > 0)
+    throw invalid(
+      path,
+      missing.map((one) => problem('', msg('project.notFile', { path: one }))),
+    )
+}
+
+/** A secret without a value is empty, so that the task opens and the user can enter it. */
+function parsed({ parse, variables }: Reading, { path, script }: Source, task: Fields, secrets: TaskSecrets): TaskSpec {
+  const named = usedEnvNames(task).map((name): [string, string] => [name, environmentValue(name, variables) ?? ''])
+  const env = { ...Object.fromEntries(named), ...(script === null && secrets.env), ...fieldsOf(task['env']) }
+  const result = parse({ ...withStoredKeys(task, secrets), env })
+  if (!result.ok) throw invalid(path, result.problems)
+  return result.value
+}
+
+export function invalid(path: string, problems: readonly Problem[]): AppError {
+  return new AppError('bad-input', msg('project.invalid', { path }), { problems })
+}

@@ -1,0 +1,215 @@
+import { rmSync } from 'node:fs'
+import { AppError } from '../../shared/errors.ts'
+import { fileNameOf } from '../../shared/file-name.ts'
+import { isScriptName } from '../../shared/imports/k6-script.ts'
+import { msg } from '../../shared/messages/en/project.ts'
+import { maskProblems, unmasked } from '../../shared/task/secrets/mask-spec.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+import { hasScript } from '../../shared/task/workload/steps.ts'
+import { Changes, conflictPath } from './changes.ts'
+import { inside, readInside, statOf } from './folder-files.ts'
+import { FolderIndex, type Entry } from './folder-index.ts'
+import type { ProjectMemory } from './project-memory.ts'
+import { openFile, requireInside, type OpenedFile, type Reading } from './read-file.ts'
+import { writeEditedScript, writeNewScript } from './write-script.ts'
+import { shownText, writeEditedTask, writeNewTask, writeText, type Writing, type Written } from './write-task.ts'
+import { decodeText } from '../../shared/task/data/encoding.ts'
+import { MAX_FILE_BYTES, type ScriptSpec } from '../../shared/task/script.ts'
+import { invalidTask } from '../api/task-commands.ts'
+import { filesNamedBy } from './find-files.ts'
+
+export interface FileTask {
+  entry: Entry
+  file: OpenedFile
+}
+
+/** How many opened tasks are kept in memory. */
+const MAX_OPENED = 20
+
+/** The tasks of one open folder. Calls must not overlap. */
+export class TaskFolder {
+  readonly index: FolderIndex
+  readonly reading: Reading
+  readonly #memory: ProjectMemory
+  /** The last valid state of recent tasks. It has the values behind an editor's masks, even if the file is gone. */
+  readonly #opened = new Map<string, FileTask>()
+  readonly #deleted = new Map<string, { path: string; content: Buffer }>()
+
+  constructor(reading: Reading, memory: ProjectMemory, changed: (id: string) => void) {
+    this.reading = reading
+    this.#memory = memory
+    this.index = new FolderIndex(reading, memory, changed)
+  }
+
+  /** Reads a task from its files. Throws AppError `not-found`, or `bad-input` for a broken file. */
+  async open(id: string): Promise<FileTask> {
+    const entry = await this.#entry(id)
+    if (entry.listed instanceof AppError) throw entry.listed
+    return this.#keep(entry, await openFile(this.reading, entry.source!, this.#memory.secretsOf(id)))
+  }
+
+  /** The task as it was last opened or saved, unless its files have changed. */
+  async current(id: string): Promise<FileTask> {
+    const known = this.#opened.get(id)
+    return known !== undefined && this.index.isCurrent(known.entry) ? known : this.open(id)
+  }
+
+  /** Validates a task from a screen. @param stored has the values of its masks. */
+  parsed(input: unknown, stored: OpenedFile | null = null): TaskSpec {
+    const result = this.reading.parse(unmasked(input, stored?.spec ?? null))
+    const problems = result.ok ? maskProblems(result.value) : result.problems
+    if (!result.ok || problems.length > 0) throw invalidTask(problems)
+    requireInside(this.reading.root, stored?.path ?? 'task.yaml', { ...result.value })
+    return result.value
+  }
+
+  shownText(file: OpenedFile): { text?: string } {
+    return isScriptName(file.path) ? {} : { text: shownText(file) }
+  }
+
+  /** Adds the files of the folder that a script names, but does not contain yet. */
+  withNamedFiles<Script extends Pick<ScriptSpec, 'modules' | 'files'>>(script: Script): Script {
+    const { root } = this.reading
+    const [modules, files] = [{ ...script.modules }, { ...script.files }]
+    for (const path of filesNamedBy(root, script.modules))
+      if (isScriptName(path)) modules[path] = decodeText(readInside(root, path)!)
+      else if (statOf(inside(root, path))!.size <= MAX_FILE_BYTES)
+        files[path] ??= readInside(root, path)!.toString('base64')
+    return { ...script, modules, files }
+  }
+
+  create(spec: TaskSpec, id: string): Promise<FileTask> {
+    return this.#write(id, spec, (writing) => writeNew(writing, spec))
+  }
+
+  /** Writes a changed copy beside the file of a task, with its comments. */
+  copy({ file }: FileTask, spec: TaskSpec, id: string, pathOf = (path: string) => path): Promise<FileTask> {
+    return this.#write(id, spec, (writing) => {
+      if (hasScript(spec)) return writeNewScript(writing, spec, pathOf(file.script ?? spec.script.file))
+      if (file.script !== null) return writeNew(writing, spec)
+      const path = writing.changes.freePath(pathOf(file.path))
+      // The files that the original names may be gone.
+      return writeEditedTask(writing, file, spec, path).catch(() => writeNewTask(writing, path, spec))
+    })
+  }
+
+  /** @param version if the files have another one, nothing is written, and AppError `conflict` is thrown. */
+  async save(id: string, edit: { spec?: unknown; text?: string | undefined }, version?: string): Promise<FileTask> {
+    const now = await this.#entry(id).catch(() => null)
+    if (version !== undefined && now?.version !== version) throw conflict(now)
+    const { entry, file } = await this.current(id)
+    const { text } = edit
+    if (text !== undefined && !isScriptName(file.path))
+      return this.#write(
+        id,
+        null,
+        (writing) => writeText(writing, file, text, this.#memory.secretsOf(id)),
+        now ?? entry,
+      )
+    const spec = this.parsed(edit.spec, file)
+    return this.#write(id, spec, (writing) => writeEdited(writing, file, spec), now ?? entry)
+  }
+
+  /** Saves an edit over the changes of others, after copying their files. */
+  async overwrite(id: string, input: unknown): Promise<FileTask & { copies: string[] }> {
+    const spec = this.parsed(input, (this.#opened.get(id) ?? (await this.open(id))).file)
+    const { entry, file } = await this.open(id)
+    let copies: string[] = []
+    const write = async (writing: Writing): Promise<Written> => {
+      const written = await writeEdited(writing, file, spec)
+      copies = writing.changes.keepCopies()
+      return written
+    }
+    const saved = await this.#write(id, spec, write, entry)
+    await this.index.scan()
+    return { ...saved, copies }
+  }
+
+  /** Saves an edit as a new task, and leaves the file as it is. */
+  async setAside(id: string, input: unknown, newId: string): Promise<FileTask> {
+    const known = this.#opened.get(id) ?? (await this.open(id).catch(() => null))
+    const spec = this.parsed(input, known?.file)
+    return known === null ? this.create(spec, newId) : this.copy(known, spec, newId, conflictPath)
+  }
+
+  /** Removes only the task's own file, because other tasks may use its data and modules. */
+  async delete(id: string): Promise<void> {
+    const { root } = this.reading
+    const { path } = await this.#entry(id)
+    this.#deleted.set(id, { path, content: readInside(root, path)! })
+    rmSync(inside(root, path))
+    await this.index.read(path)
+  }
+
+  async restore(id: string): Promise<FileTask> {
+    const deleted = this.#deleted.get(id)
+    if (deleted !== undefined) {
+      const path = new Changes(this.reading.root).add(deleted.path, deleted.content)
+      this.#deleted.delete(id)
+      this.#memory.assign(path, id)
+      await this.index.read(deleted.path)
+      await this.index.read(path)
+    }
+    return this.open(id)
+  }
+
+  async #entry(id: string): Promise<Entry> {
+    const known = this.index.find(id)
+    if (known !== undefined && this.index.isCurrent(known)) return known
+    await this.index.scan()
+    const entry = this.index.find(id)
+    if (entry === undefined) throw new AppError('not-found', msg('project.gone'))
+    return entry
+  }
+
+  async #write(
+    id: string,
+    spec: TaskSpec | null,
+    write: (writing: Writing) => Promise<Written>,
+    former?: Entry,
+  ): Promise<FileTask> {
+    const changes = new Changes(this.reading.root)
+    try {
+      const { path, secrets } = await write({ ...this.reading, changes })
+      // Values of the machine's own variables are not stored, so that they can change.
+      const env = Object.entries(secrets.env).filter(
+        ([name, value]) => value !== '' && value !== this.reading.variables[name],
+      )
+      await this.#memory.keepSecrets(id, { ...secrets, env: Object.fromEntries(env) })
+      if (former !== undefined && !this.index.isCurrent(former)) throw conflict(former)
+      changes.commit()
+      if (this.#memory.idOf(path) !== id) this.#memory.assign(path, id)
+      if (former !== undefined && former.path !== path) await this.index.read(former.path)
+      const entry = await this.index.read(path)
+      if (spec === null || !hasScript(spec) || entry?.source?.script == null) return await this.open(id)
+      // Saving does not execute a script: it may be half typed.
+      return this.#keep(entry, { ...entry.source, spec })
+    } finally {
+      changes.takeBack()
+    }
+  }
+
+  #keep(entry: Entry, file: OpenedFile): FileTask {
+    this.#opened.delete(entry.id)
+    this.#opened.set(entry.id, { entry, file })
+    if (this.#opened.size > MAX_OPENED) this.#opened.delete(this.#opened.keys().next().value!)
+    return { entry, file }
+  }
+}
+
+function writeNew(writing: Writing, spec: TaskSpec): Promise<Written> {
+  if (hasScript(spec)) return writeNewScript(writing, spec)
+  return writeNewTask(writing, writing.changes.freePath(`${fileNameOf(spec.name).toLowerCase()}.yaml`), spec)
+}
+
+/** If an import has turned requests into a script or the reverse, the task gets a new file, and the old one stays. */
+function writeEdited(writing: Writing, file: OpenedFile, spec: TaskSpec): Promise<Written> {
+  if (hasScript(spec) !== hasScript(file.spec)) return writeNew(writing, spec)
+  return hasScript(spec) && file.script !== null
+    ? writeEditedScript(writing, file, spec)
+    : writeEditedTask(writing, file, spec)
+}
+
+function conflict(entry: Entry | null): AppError {
+  return new AppError('conflict', entry === null ? msg('project.gone') : msg('project.changed', { path: entry.path }))
+}

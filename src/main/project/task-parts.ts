@@ -1,0 +1,58 @@
+import { isRecord } from '../../shared/records.ts'
+import { ofEach } from '../../shared/task/secrets/masked-values.ts'
+import type { Fields } from '../task-files/sources/task-source.ts'
+import { undefinedVariables } from '../../shared/environments/variables.ts'
+import { fieldsOf } from '../../shared/environments/task-urls.ts'
+
+/** Changes a task, its scenarios and their steps. `place` holds the names of the scenario and the step. */
+export function mapPlaces(task: object, change: (part: Fields, place: string[]) => Fields, at: string[] = []): Fields {
+  const part = change({ ...task }, at)
+  const { steps, scenarios } = part
+  const mapped = (one: unknown, name: unknown): unknown =>
+    isRecord(one) ? mapPlaces(one, change, [...at, String(name)]) : one
+  return {
+    ...part,
+    ...(Array.isArray(steps) && { steps: steps.map((step, i) => mapped(step, fieldsOf(step)['name'] ?? i + 1)) }),
+    ...(isRecord(scenarios) && { scenarios: ofEach(scenarios, mapped) }),
+  }
+}
+
+export function mapRequests(task: object, change: (request: Fields, place: string) => Fields): Fields {
+  return mapPlaces(task, (part, place) =>
+    isRecord(part['request']) ? { ...part, request: change(part['request'], place.join('/')) } : part,
+  )
+}
+
+export function requestsOf(task: object): Fields[] {
+  const requests: Fields[] = []
+  mapRequests(task, (request) => {
+    requests.push(request)
+    return request
+  })
+  return requests
+}
+
+/** Removes what a parsed task repeats of its first step, first scenario or script. */
+export function withoutRepeats(spec: object): Fields {
+  return mapPlaces(spec, (part) => {
+    if (part['scenarios'] !== undefined) return without(part, 'request', 'load')
+    return (part['steps'] ?? part['script']) === undefined ? part : without(part, 'request')
+  })
+}
+
+/** The names in `{{env.NAME}}`. */
+export function usedEnvNames(task: Fields): string[] {
+  return undefinedVariables(without(task, 'env')).flatMap(([kind, name]) => (kind === 'env' ? name : []))
+}
+
+export function listOf(value: unknown): Fields[] {
+  return Array.isArray(value) ? value.map(fieldsOf) : []
+}
+
+export function without(fields: object, ...names: string[]): Fields {
+  return Object.fromEntries(Object.entries(fields).filter(([name]) => !names.includes(name)))
+}
+
+export function only(fields: object, ...names: string[]): Fields {
+  return Object.fromEntries(Object.entries(fields).filter(([name]) => names.includes(name)))
+}

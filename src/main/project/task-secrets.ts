@@ -1,0 +1,137 @@
+import { isRecord } from '../../shared/records.ts'
+import { SECRET_FIELDS } from '../../shared/task/request/auth-texts.ts'
+import { isPasswordName, isSecretHeader, isSecretName } from '../../shared/task/secret-names.ts'
+import { ofEach } from '../../shared/task/secrets/masked-values.ts'
+import type { AuthSpec } from '../../shared/task/task.ts'
+import type { Fields } from '../task-files/sources/task-source.ts'
+import { listOf, mapPlaces, without, usedEnvNames } from './task-parts.ts'
+import { fieldsOf } from '../../shared/environments/task-urls.ts'
+
+/** What belongs to a task, but not into its file. */
+export interface TaskSecrets {
+  /** Values of `{{env.NAME}}`, or of a script's `__ENV`. */
+  env: Record<string, string>
+  /** Connection settings that cannot be variables, by scenario; '' is the task. */
+  transport: Record<string, Fields>
+}
+
+export const NO_SECRETS: TaskSecrets = { env: {}, transport: {} }
+
+type Replace = (value: unknown, name: string) => unknown
+
+/**
+ * Takes the secrets out of a task, and puts references in their places. Secrets that the user has written into the file
+ * stay there until they are changed.
+ * @param written the fields of the file so far.
+ */
+export function withoutSecrets(task: Fields, written: Fields = {}): { task: Fields; secrets: TaskSecrets } {
+  const literals = literalsIn(written)
+  const given = Object.entries(fieldsOf(task['env']))
+  const kept = given.filter(([name, value]) => String(fieldsOf(written['env'])[name]) === String(value))
+  const env = Object.fromEntries(given.filter((one) => !kept.includes(one)).map(([key, one]) => [key, String(one)]))
+  const taken = new Set([...usedEnvNames(task), ...kept.map(([name]) => name)])
+  const names = new Map<string, string>()
+  const reference: Replace = (value, field) => {
+    if (typeof value !== 'string' || value === '' || value.includes('{{') || literals.has(value)) return value
+    const base =
+      field
+        .toUpperCase()
+        .replace(/\W+/g, '_')
+        .replace(/^[\d_]+|_+$/g, '')
+        .slice(0, 50) || 'SECRET'
+    let name = names.get(value) ?? base
+    for (let n = 2; taken.has(name) && env[name] !== value; n++) name = `${base}_${n}`
+    taken.add(name)
+    names.set(value, name)
+    env[name] = value
+    return `{{env.${name}}}`
+  }
+  const transport: TaskSecrets['transport'] = {}
+  const cleaned = mapPlaces(without(task, 'env'), (part, place) => {
+    const result = mapSecrets(part, reference)
+    const keys = keysOf(result).filter(([, value]) => !literals.has(value))
+    if (keys.length === 0) return result
+    transport[place.join('/')] = Object.fromEntries(keys)
+    const rest = without(fieldsOf(result['transport']), ...keys.map(([name]) => name))
+    for (const [name, value] of keys) if (name === 'proxy') rest[name] = value.replace(PROXY_LOGIN, '')
+    return { ...result, transport: rest }
+  })
+  return {
+    task: { ...cleaned, ...(kept.length > 0 && { env: Object.fromEntries(kept) }) },
+    secrets: { env, transport },
+  }
+}
+
+/** Adds the stored connection settings. The login of a proxy applies only while the file names that proxy. */
+export function withStoredKeys(task: Fields, { transport }: TaskSecrets): Fields {
+  return mapPlaces(task, (part, place) => {
+    if (!Object.hasOwn(transport, place.join('/'))) return part
+    const { proxy, ...keys } = transport[place.join('/')]!
+    const own = fieldsOf(part['transport'])
+    const isSameProxy = typeof proxy === 'string' && proxy.replace(PROXY_LOGIN, '') === own['proxy']
+    return { ...part, transport: { ...keys, ...own, ...(isSameProxy && { proxy }) } }
+  })
+}
+
+const PROXY_LOGIN = /(?<=\/\/)[^:@/]*:[^@/]*@/
+
+function keysOf({ transport }: Fields): [name: string, value: string][] {
+  return Object.entries(fieldsOf(transport))
+    .map(([name, value]): [string, string] => [name, String(value)])
+    .filter(([name, value]) => name === 'key' || name === 'pfx' || (name === 'proxy' && PROXY_LOGIN.test(value)))
+}
+
+function literalsIn(written: Fields): Set<string> {
+  const found = new Set<string>()
+  mapPlaces(written, (part) => {
+    for (const [, value] of keysOf(part)) found.add(value)
+    return mapSecrets(part, (value) => {
+      found.add(String(value))
+      return value
+    })
+  })
+  return found
+}
+
+function mapSecrets(part: Fields, replace: Replace): Fields {
+  const { auth, transport, request } = part
+  const ofAuth = (SECRET_FIELDS[fieldsOf(auth)['type'] as AuthSpec['type']] as string[] | undefined) ?? []
+  const inAuth: Replace = (value, name) => replace(value, name === 'value' ? 'API_KEY' : name)
+  return {
+    ...part,
+    ...(isRecord(auth) && { auth: mapNamed(auth, (name) => ofAuth.includes(name), inAuth) }),
+    ...(isRecord(transport) && { transport: mapNamed(transport, (name) => name === 'passphrase', replace) }),
+    ...(isRecord(request) && { request: mapRequest(request, replace) }),
+  }
+}
+
+/** These match only values without escapes, which a variable sends unchanged. Groups: start, name, value. */
+const PARAMETER = /((?:^|[?&])([\w.[\]-]{1,100})=)([\w.~-]+)(?=$|[&#])/g
+const JSON_FIELD = /("([^"\\]{1,100})"\s*:\s*")([^"\\]+)(?=")/g
+const XML_FIELD = /(<(?:\w{1,30}:)?([\w.-]{1,100})(?:\s[^<>]{0,300})?>)([^<>&"'\s]+)(?=<\/)/g
+/** Shorter values are settings, such as `max_tokens=100`, unless their name says password. */
+const MIN_TOKEN = 8
+
+function mapRequest(request: Fields, replace: Replace): Fields {
+  const field: Replace = (value, name) =>
+    isPasswordName(name) || (isSecretName(name) && String(value).length >= MIN_TOKEN) ? replace(value, name) : value
+  const inText = (text: string, pattern: RegExp): string =>
+    text.replace(pattern, (_, start: string, name: string, value: string) => start + String(field(value, name)))
+  return ofEach(request, (value, key) => {
+    if (key === 'headers' && isRecord(value)) return mapNamed(value, isSecretHeader, replace)
+    if (key === 'multipart')
+      return listOf(value).map((one) =>
+        'value' in one ? { ...one, value: field(one['value'], String(one['name'])) } : one,
+      )
+    if (!['url', 'form', 'body', 'send', 'message'].includes(key)) return value
+    if (isRecord(value)) return mapNamed(value, isSecretName, field)
+    return typeof value === 'string' ? [PARAMETER, JSON_FIELD, XML_FIELD].reduce(inText, value) : value
+  })
+}
+
+function mapNamed(fields: Fields, isSecret: (name: string) => boolean, replace: Replace): Fields {
+  return ofEach(fields, (value, name) => {
+    if (!isSecret(name)) return value
+    return Array.isArray(value) ? value.map((one) => replace(one, name)) : replace(value, name)
+  })
+}

@@ -1,0 +1,106 @@
+import { editedTask } from '../../shared/task-text/edit-task.ts'
+import { isSame } from '../../shared/plain-input.ts'
+import { editedText } from '../../shared/task-text/edit-text.ts'
+import { taskYaml } from '../../shared/task-text/task-yaml.ts'
+import { maskProblems, maskSpec, unmasked } from '../../shared/task/secrets/mask-spec.ts'
+import { MASK } from '../../shared/task/masking.ts'
+import { ofEach } from '../../shared/task/secrets/masked-values.ts'
+import type { TaskSpec } from '../../shared/task/task.ts'
+import { assignDefined, type Fields } from '../task-files/sources/task-source.ts'
+import type { Changes } from './changes.ts'
+import { encodedLike, readInside } from './folder-files.ts'
+import { LinkedFiles } from './linked-files.ts'
+import { invalid, openFile, pathFrom, sourceOf, type OpenedFile, type Reading } from './read-file.ts'
+import { mapPlaces, mapRequests, only, without } from './task-parts.ts'
+import { withoutSecrets, type TaskSecrets } from './task-secrets.ts'
+import { fieldsOf } from '../../shared/environments/task-urls.ts'
+
+/** Turns tasks into the texts of their files. Each text is read again before it is written, to be sure that it is valid. */
+
+export interface Writing extends Reading {
+  changes: Changes
+}
+
+export interface Written {
+  path: string
+  secrets: TaskSecrets
+}
+
+export function formatOf(path: string): 'yaml' | 'json' {
+  return /\.json$/i.test(path) ? 'json' : 'yaml'
+}
+
+export async function writeNewTask(writing: Writing, path: string, spec: TaskSpec): Promise<Written> {
+  const { task, secrets } = withoutSecrets((await LinkedFiles.of(writing.changes, path, null)).withPaths(spec))
+  const text = taskYaml(task as unknown as TaskSpec)
+  await readAgain(writing, path, text, secrets)
+  return write(writing, path, text, secrets)
+}
+
+/** Writes only the differences. @param path another path in the same folder makes a copy. */
+export async function writeEditedTask(
+  writing: Writing,
+  file: OpenedFile,
+  spec: TaskSpec,
+  path = file.path,
+): Promise<Written> {
+  const linked = await LinkedFiles.of(writing.changes, path, file)
+  if (path === file.path) linked.saveBodies(file.spec, spec)
+  const before = withoutSecrets(linked.withPaths(file.spec), file.written).task
+  const { task: after, secrets } = withoutSecrets(linked.withPaths(spec), file.written)
+  if (isSame(before, after)) return path === file.path ? { path, secrets } : write(writing, path, file.text, secrets)
+  const text = editedTask(file.text, formatOf(path), before as unknown as TaskSpec, after as unknown as TaskSpec)
+  await readAgain(writing, path, text, secrets)
+  return write(writing, path, text, secrets)
+}
+
+/** The text of a file for the screens, with masks in place of the secrets that are written in it. */
+export function shownText({ path, text, written }: OpenedFile): string {
+  const shown = mapPlaces(written, (part) => {
+    const fields = only(part, 'auth', 'transport')
+    if (typeof fields['auth'] === 'object') fields['auth'] = ofEach(fieldsOf(fields['auth']), String)
+    const masked = maskSpec({ transport: {}, ...only(part, 'env'), ...fields } as TaskSpec)
+    return ofEach(part, (value, name) => {
+      const masks = Object.entries(fieldsOf(fieldsOf(masked)[name])).filter(([, one]) => String(one).includes(MASK))
+      return masks.length === 0 ? value : { ...fieldsOf(value), ...Object.fromEntries(masks) }
+    })
+  })
+  return isSame(written, shown) ? text : editedText(text, formatOf(path), written, shown)
+}
+
+/** Writes a text that the user has typed. Only its masks and new secrets are replaced. */
+export async function writeText(
+  writing: Writing,
+  file: OpenedFile,
+  typed: string,
+  stored: TaskSecrets,
+): Promise<Written> {
+  const { path } = file
+  if (typed === shownText(file)) return { path, secrets: stored }
+  const { written } = await sourceOf(writing.root, path, typed)
+  const { task, secrets: added } = withoutSecrets(unmasked(written, file.spec) as Fields, file.written)
+  const secrets = { env: { ...stored.env, ...added.env }, transport: { ...stored.transport, ...added.transport } }
+  const text = editedText(typed, formatOf(path), written, task)
+  const problems = maskProblems((await readAgain(writing, path, text, secrets)).spec)
+  if (problems.length > 0) throw invalid(path, problems)
+  return write(writing, path, text, secrets)
+}
+
+/** Reads the task as it will be when its data and body files are replaced too. */
+async function readAgain(writing: Writing, path: string, text: string, secrets: TaskSecrets): Promise<OpenedFile> {
+  const source = await sourceOf(writing.root, path, text)
+  const pending = (name: unknown): string | undefined =>
+    typeof name === 'string' ? writing.changes.pending(pathFrom(writing.root, path, name)) : undefined
+  const written = mapRequests(source.written, (request) => {
+    const body = pending(request['bodyFile'])
+    return body === undefined ? request : { ...without(request, 'bodyFile'), body }
+  })
+  for (const data of Object.values(fieldsOf(written['data'])).map(fieldsOf))
+    assignDefined(data, { content: pending(data['csv'] ?? data['jsonl']) })
+  return openFile(writing, { ...source, written }, secrets)
+}
+
+export function write({ root, changes }: Writing, path: string, text: string, secrets: TaskSecrets): Written {
+  changes.replace(path, encodedLike(readInside(root, path), text))
+  return { path, secrets }
+}

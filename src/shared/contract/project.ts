@@ -1,0 +1,36 @@
+import type { WireError } from '../errors.ts'
+import type { Task } from '../task/task.ts'
+
+type Empty = Record<string, never>
+
+/** Commands of the project folder. While one is open, the `task` commands read and write its files. */
+export interface ProjectApi {
+  /** Changes are announced by the event `task:changed`. */
+  'project.get'(input: Empty): Promise<ProjectView>
+  /** Lets the user choose a folder in a dialog of the system. Throws `conflict` in the console, whose folder is fixed. */
+  'project.open'(input: Empty): Promise<ProjectView>
+  'project.close'(input: Empty): Promise<ProjectView>
+  /** Like `task.update`, but throws `conflict` unless the files of the task still have this `version`. */
+  'project.save'(input: { id: string; version: string; spec: unknown }): Promise<Task>
+  /** Like `project.save`, with the whole text of a task file. */
+  'project.saveText'(input: { id: string; version: string; text: string }): Promise<Task>
+  /** Ends a conflict. One side stays in the file, and the other is written to the files named in `copies`. */
+  'project.resolve'(input: { id: string; spec: unknown; keep: 'file' | 'edit' }): Promise<ResolvedConflict>
+  /** Moves a stored task to the folder. It keeps its id, and so its runs. */
+  'project.move'(input: { id: string }): Promise<Task>
+}
+
+export interface ProjectView {
+  /** Absolute path; null if no folder is open. */
+  folder: string | null
+  /** Whether the user can open and close folders. */
+  canChoose: boolean
+  /** Task files that cannot be read. They are not in `task.list`. */
+  broken: { id: string; path: string; error: WireError }[]
+}
+
+export interface ResolvedConflict {
+  /** The task to continue with: that of the file, or the copy if the file is broken or gone. */
+  task: Task
+  copies: string[]
+}

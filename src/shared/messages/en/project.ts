@@ -1,0 +1,20 @@
+import { messagesOf } from '../message.ts'
+import { common } from './common.ts'
+
+/** Messages about the project folder. */
+export const project = {
+  'project.outside': '{path} is outside of the project folder.',
+  'project.copyInside': 'Copy the file into the folder, and name it by a relative path.',
+  'project.notFolder': '{path} is not a folder.',
+  'project.notFile': 'There is no file {path}.',
+  'project.notOpen': 'No project folder is open.',
+  'project.fixed': 'The console cannot change its folder. Start it with stampede serve FOLDER.',
+  'project.invalid': '{path} is not a valid task.',
+  'project.changed': '{path} was changed outside of this editor.',
+  'project.gone': 'The file of this task is not in the open folder.',
+  'project.exists': '{path} already exists with other content.',
+  'project.notWritten': '{path} cannot be written: {reason}.',
+  'project.reserved': '{path} belongs to another program, so it is not changed.',
+} as const
+
+export const msg = messagesOf({ ...common, ...project })

@@ -1,0 +1,16 @@
+import type { project as english } from '../en/project.ts'
+
+export const project: Record<keyof typeof english, string> = {
+  'project.outside': '{path}在项目文件夹之外。',
+  'project.copyInside': '请把该文件复制到文件夹内，并使用相对路径。',
+  'project.notFolder': '{path}不是文件夹。',
+  'project.notFile': '文件{path}不存在。',
+  'project.notOpen': '没有打开的项目文件夹。',
+  'project.fixed': '控制台不能更换文件夹。请用 stampede serve FOLDER 启动。',
+  'project.invalid': '{path}不是有效的任务。',
+  'project.changed': '{path}已在此编辑器之外被修改。',
+  'project.gone': '此任务的文件不在打开的文件夹中。',
+  'project.exists': '{path}已存在，且内容不同。',
+  'project.notWritten': '无法写入{path}：{reason}。',
+  'project.reserved': '{path}属于其他程序，因此不会被修改。',
+}

@@ -1,0 +1,62 @@
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative } from 'node:path'
+import { onTestFinished } from 'vitest'
+import { createApp } from '../../src/main/app/app.ts'
+import { secretsIn } from '../../src/main/app/stored-data.ts'
+import { Project } from '../../src/main/project/project.ts'
+import type { Task, TaskSpec } from '../../src/shared/task/task.ts'
+import { temporaryFolder } from './cli.ts'
+import { entries } from './entries.ts'
+import { until } from './until.ts'
+
+/** An app with an open project folder that has these files. `../name` is a file beside the folder. */
+export async function openProject(files: Record<string, string> = {}) {
+  const temporary = temporaryFolder()
+  const [root, dataDir] = [join(temporary.path, 'project'), join(temporary.path, 'data')]
+  const write = (path: string, text: string): void => {
+    mkdirSync(dirname(join(root, path)), { recursive: true })
+    writeFileSync(join(root, path), text)
+  }
+  mkdirSync(root)
+  for (const [path, text] of Object.entries(files)) write(path, text)
+  const project = new Project({
+    dataDir,
+    secrets: secretsIn({ dataDir }),
+    process: entries.process,
+    choose: async () => root,
+  })
+  await project.open(root)
+  const app = await createApp({ entries, dataDir, project, allowSaturated: true })
+  onTestFinished(async () => {
+    project.close()
+    await app.close()
+    temporary.remove()
+  })
+  const { api } = app
+  const list = async (): Promise<Task[]> => (await api['task.list']({})).map(({ task }) => task)
+  return {
+    api,
+    root,
+    dataDir,
+    write,
+    list,
+    read: (path: string) => readFileSync(join(root, path), 'utf8'),
+    files: () =>
+      readdirSync(root, { recursive: true, withFileTypes: true })
+        .filter((entry) => entry.isFile())
+        .map(({ parentPath, name }) => relative(root, join(parentPath, name)))
+        .sort(),
+    scan: () => project.use(({ index }) => index.scan()),
+    get: async (path: string) => api['task.get']({ id: (await list()).find(({ file }) => file?.path === path)!.id }),
+    save: ({ id, file, spec }: Task, change: Partial<TaskSpec>) =>
+      api['project.save']({ id, version: file!.version, spec: { ...spec, ...change } }),
+    async run({ id }: Task): Promise<string> {
+      const { runId } = await api['task.start']({ id })
+      await until(
+        'the end of the run',
+        async () => (await list()).find((task) => task.id === id)?.status === 'finished',
+      )
+      return runId
+    },
+  }
+}
