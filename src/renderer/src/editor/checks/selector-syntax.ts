@@ -24,7 +24,7 @@ export async function selectorProblem(language: QueryLanguage, typed: string): P
   } catch (error) {
     const message = msg('selector.invalid', {
       selector: JSON.stringify(query),
-      reason: (error as Error).message.trim(),
+      reason: (error as Error).message.trim().replace(/\.?$/, '.'),
     })
     return problem('', message, msg('hint.exampleAfterColon', { example: QUERY_EXAMPLES[language] }))
   }

@@ -86,7 +86,7 @@ const credentials = computed(() =>
         <SegmentedControl v-model="auth.credentialsIn" :options="credentials" :label="t('auth.credentials')" />
       </LabelledControl>
     </template>
-    <p class="dim">{{ t(`auth.note.${auth.type}`) }}</p>
+    <p v-if="step === undefined || auth.type === 'none'" class="dim">{{ t(`auth.note.${auth.type}`) }}</p>
   </div>
 </template>
 

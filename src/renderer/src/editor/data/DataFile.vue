@@ -24,7 +24,7 @@ const props = defineProps<{ row: DataRow }>()
 defineEmits<{ remove: [] }>()
 const { t, messageText } = useText()
 const { problemAt, touch } = useFieldProblems()
-const PREVIEW_ROWS = 5
+const PREVIEW_ROWS = 50
 /** Size of the largest file whose rows can be edited here, in characters. */
 const MAX_EDITED = 100_000
 const DELIMITER_NAMES = { ',': 'comma', ';': 'semicolon', '\t': 'tab', '|': 'bar' } as const
@@ -239,6 +239,8 @@ footer .link {
   flex: none;
 }
 .scroll {
+  position: relative;
+  max-height: 260px;
   border: 1px solid var(--border);
   border-radius: var(--radius-control);
   overflow: auto;

@@ -37,7 +37,7 @@ function drop(event: DragEvent): void {
     <p v-for="refusal in refusals" :key="refusal.file" class="bad" role="alert">
       <b>{{ refusal.file }}</b> {{ refusal.text }}
     </p>
-    <NewAccounts :data="data" />
+    <NewAccounts v-if="data.every(({ mode }) => mode !== 'user')" :data="data" />
     <div class="place">
       <button type="button" class="link" data-path="data" data-testid="attach-data" @click="picker?.open()">
         {{ t('data.attach') }}

@@ -1,0 +1,19 @@
+import { expect, test } from 'vitest'
+import { withoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft-storage.ts'
+import { taskForm } from '../../../src/renderer/src/editor/task-form.ts'
+import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
+
+const load = { connections: 1, duration: '1s' }
+const steps = [{ request: { url: 'http://shop.test/' }, auth: { type: 'bearer', token: 'hidden-1' } }]
+const script = { file: 'a.js', modules: { 'a.js': 'export default () => {}' } }
+
+test.each([
+  ['a step', { load, steps }],
+  ['a step of a scenario', { scenarios: { a: { load, steps }, b: { load, steps } } }],
+  ['a scenario of a script', { script, scenarios: { a: { load, script: { env: { KEY: 'hidden-1' } } }, b: { load } } }],
+])('a draft leaves out the secret of %s, and gets it back from the task', (_, task) => {
+  const form = taskForm(requireTaskSpec(task))
+  const draft = withoutSecrets(form)
+  expect(JSON.stringify(draft)).not.toContain('hidden-1')
+  expect(withSecrets(draft, form)).toEqual(form)
+})
