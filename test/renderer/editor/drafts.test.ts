@@ -1,6 +1,8 @@
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { withoutSecrets, withSecrets } from '../../../src/renderer/src/editor/draft-storage.ts'
-import { taskForm } from '../../../src/renderer/src/editor/task-form.ts'
+import { upgradedDraft } from '../../../src/renderer/src/editor/earlier-drafts.ts'
+import { emptyForm, specInput, taskForm } from '../../../src/renderer/src/editor/task-form.ts'
 import { requireTaskSpec } from '../../../src/shared/task/schema/task-schema.ts'
 
 const load = { connections: 1, duration: '1s' }
@@ -16,4 +18,10 @@ test.each([
   const draft = withoutSecrets(form)
   expect(JSON.stringify(draft)).not.toContain('hidden-1')
   expect(withSecrets(draft, form)).toEqual(form)
+})
+
+test('a draft that an earlier release has stored opens whole', () => {
+  const text = readFileSync(new URL('released-draft.json', import.meta.url), 'utf8')
+  const { task, draft } = JSON.parse(text) as { task: object; draft: object }
+  expect(requireTaskSpec(specInput(upgradedDraft({ ...emptyForm(), ...draft })))).toEqual(requireTaskSpec(task))
 })

@@ -26,6 +26,7 @@ import TreeAndForm from './TreeAndForm.vue'
 import UndoButtons from './UndoButtons.vue'
 import { useTree } from './use-tree.ts'
 import ScriptCard from './script/ScriptCard.vue'
+import ScriptOptions from './ScriptOptions.vue'
 import ScriptVariablesCard from './script/ScriptVariablesCard.vue'
 import { useScript } from './use-script.ts'
 import { variableNames } from './task-form.ts'
@@ -245,6 +246,7 @@ async function drop(event: DragEvent): Promise<void> {
         <LoadSettings :draft="draft" />
         <ThresholdSettings :draft="draft" />
         <ScriptVariablesCard :script="draft.form.script" />
+        <ScriptOptions :draft="draft" />
       </div>
     </div>
     <template v-else>
@@ -266,7 +268,7 @@ async function drop(event: DragEvent): Promise<void> {
           /> </TreeAndForm
       ></TaskPages>
       <VariableMenu
-        :names="variableNames(draft.form)"
+        :names="variableNames(draft.form, draft.scenario)"
         :extracted="valuesAt(draft.workload, tree.current.value?.node ?? null)"
       />
     </template>

@@ -2,7 +2,8 @@
 import { useText } from '../locales/use-text.ts'
 import type { Draft } from './draft.ts'
 import ThresholdsCard from './checks/ThresholdsCard.vue'
-import { EVERYTHING, scopesOf } from './checks/threshold-choices.ts'
+import { EVERYTHING } from './checks/threshold-choices.ts'
+import { scopesOf } from './steps/threshold-scopes.ts'
 
 /** The thresholds of the task. With scenarios, one card for the selected scenario and one for the whole run. */
 defineProps<{ draft: Draft }>()

@@ -2,8 +2,8 @@ import type { ReloginSpec, RequestSpec, ScenarioSpec, StepSpec } from '../../../
 import { ownAuthForm } from './connection/auth-form.ts'
 import { pairsOf } from './fields/pairs.ts'
 import { socketIoForm } from './request/socket-io-form.ts'
-import { reloginForm } from './scenarios/relogin-form.ts'
-import type { ScenarioForm } from './scenarios/scenario-form.ts'
+import { reloginForm } from './steps/relogin-form.ts'
+import type { ScenarioForm, WorkloadForm } from './scenarios/scenario-form.ts'
 import { embeddedForm } from './steps/embedded-form.ts'
 import type { StepForm, StepsForm } from './steps/step-form.ts'
 import type { TaskForm } from './task-form.ts'
@@ -27,12 +27,13 @@ function upgradedScenario({ rest = {}, ...scenario }: ScenarioForm & { rest?: Pa
   }
 }
 
-function upgradedSteps<Form extends StepsForm>(form: Form): Form {
+function upgradedSteps<Form extends WorkloadForm>(form: Form): Form {
   const { pacing = '', relogin } = form as unknown as { pacing?: string; relogin?: ReloginSpec }
   return {
     ...form,
     pacing,
     relogin: reloginForm(relogin),
+    load: { userPool: '', ...(form.load as object) },
     steps: form.steps.map(upgradedStep),
     statesSequence: false,
     flow: upgradedFlow(form),

@@ -15,7 +15,7 @@ import { requestInput } from './request/request-form.ts'
 import type { ScenarioForm, ScenariosForm, WorkloadForm } from './scenarios/scenario-form.ts'
 import { flowForm, flowInput } from './steps/flow-form.ts'
 import { cookiesForm, cookiesInput, soleStep, stepForm, stepInput, type StepsForm } from './steps/step-form.ts'
-import { reloginForm, reloginInput } from './scenarios/relogin-form.ts'
+import { reloginForm, reloginInput } from './steps/relogin-form.ts'
 import { requestsOf } from './steps/requests-of.ts'
 
 /**
@@ -148,7 +148,13 @@ function withRows<Row extends { name: string }>(rows: readonly Row[], added: rea
 }
 
 /** Returns the names that variables can refer to. This works even while the form is incomplete. */
-export function variableNames({ vars, env, draw, data }: TaskForm): Pick<TaskSpec, 'vars' | 'env' | 'draw' | 'data'> {
+export function variableNames(
+  form: TaskForm,
+  scenario?: ScenarioForm,
+): Pick<TaskSpec, 'vars' | 'env' | 'draw' | 'data'> {
+  const { env, data } = form
+  const vars = withRows(form.vars, scenario?.vars ?? [])
+  const draw = withRows(form.draw, scenario?.draw ?? [])
   return {
     vars: Object.fromEntries(vars.map(({ name, value }) => [name, value])),
     env: Object.fromEntries(env.map(({ name }) => [name, ''])),

@@ -3,12 +3,12 @@ import {
   EVERYTHING,
   FIGURES,
   metricParts,
-  scopesOf,
   setMetric,
 } from '../../../../src/renderer/src/editor/checks/threshold-choices.ts'
 import { newThreshold, thresholdRow, thresholdText } from '../../../../src/renderer/src/editor/checks/threshold-form.ts'
 import { specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
+import { scopesOf } from '../../../../src/renderer/src/editor/steps/threshold-scopes.ts'
 
 test('every figure of every step and transaction can have a threshold', () => {
   const form = taskForm(

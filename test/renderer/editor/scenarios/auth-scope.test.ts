@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { nextTick, reactive } from 'vue'
-import { useAuthScope } from '../../../../src/renderer/src/editor/connection/use-auth-scope.ts'
+import { useAuthScope } from '../../../../src/renderer/src/editor/scenarios/use-auth-scope.ts'
 import { specInput, taskForm } from '../../../../src/renderer/src/editor/task-form.ts'
 import { requireTaskSpec } from '../../../../src/shared/task/schema/task-schema.ts'
 

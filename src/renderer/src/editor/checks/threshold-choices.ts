@@ -1,9 +1,5 @@
-import { ITERATION_DURATION } from '../../../../shared/task/thresholds/k6-metrics.ts'
 import { STREAM_COUNTS, STREAM_TIMES } from '../../../../shared/task/thresholds/stream-threshold.ts'
 import { formatStepName } from '../../../../shared/task/thresholds/threshold.ts'
-import { fileParts } from '../../../../shared/task/workload/steps.ts'
-import { transactionNames } from '../steps/flow-form.ts'
-import type { StepsForm } from '../steps/step-form.ts'
 import { newThreshold, splitMetric, type ThresholdRow } from './threshold-form.ts'
 
 /** What a threshold applies to. `named`: a request, group or metric of a script. */
@@ -34,33 +30,6 @@ export const FIGURES: Record<Scope['kind'], readonly string[]> = {
   transaction: COMMON,
   scenario: [...COMMON, ...STREAM],
   named: [...COMMON, 'count', 'rate', 'value', ...STREAM],
-}
-
-/** The scopes of a task or scenario. This works even while the form is incomplete. */
-export function scopesOf({ steps, stepwise, flow }: StepsForm): Scope[] {
-  if (!stepwise) return [EVERYTHING]
-  const named = (kind: Scope['kind'], names: string[]): Scope[] =>
-    names.filter((name) => name !== '').map((name) => ({ kind, name }))
-  const pages = steps.filter(({ embedded }) => embedded.isOn)
-  return [
-    EVERYTHING,
-    ...named('transaction', transactionNames(flow)),
-    ...named(
-      'step',
-      steps.map(({ name }) => name),
-    ),
-    ...named(
-      'step',
-      fileParts(
-        pages.map(({ name, request: { method, url } }) => ({
-          name,
-          request: { method, url, headers: {} },
-          embedded: true,
-        })),
-      ),
-    ),
-    { kind: 'iteration', name: ITERATION_DURATION },
-  ]
 }
 
 export function metricParts(metric: string): MetricParts {

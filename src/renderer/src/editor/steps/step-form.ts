@@ -5,7 +5,7 @@ import { filled } from '../fields/filled.ts'
 import { transactionNames, type FlowForm } from './flow-form.ts'
 import { requestForm, requestInput, type RequestForm } from '../request/request-form.ts'
 import { ownAuthForm, ownAuthInput, type AuthForm } from '../connection/auth-form.ts'
-import type { ReloginForm } from '../scenarios/relogin-form.ts'
+import type { ReloginForm } from './relogin-form.ts'
 import { embeddedForm, embeddedInput, type EmbeddedForm } from './embedded-form.ts'
 import { extractFields, extractText, type ExtractRow } from './extract-form.ts'
 

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import { joinPath } from '../../../../shared/plain-input.ts'
-import LabelledControl from '../../components/LabelledControl.vue'
-import { useText } from '../../locales/use-text.ts'
-import type { Draft } from '../draft.ts'
-import PairTable from '../fields/PairTable.vue'
-import SectionTitle from '../fields/SectionTitle.vue'
+import { joinPath } from '../../../shared/plain-input.ts'
+import LabelledControl from '../components/LabelledControl.vue'
+import { useText } from '../locales/use-text.ts'
+import type { Draft } from './draft.ts'
+import PairTable from './fields/PairTable.vue'
+import SectionTitle from './fields/SectionTitle.vue'
 
 /** The tags of the task, and the variables and tags that only the selected scenario has. */
 const props = defineProps<{ draft: Draft }>()

@@ -1,8 +1,8 @@
 <script setup lang="ts">
-import type { Draft } from '../draft.ts'
-import AuthTab from './AuthTab.vue'
-import ScopeChoice from './ScopeChoice.vue'
-import { useAuthScope } from './use-auth-scope.ts'
+import type { Draft } from './draft.ts'
+import AuthTab from './connection/AuthTab.vue'
+import ScopeChoice from './connection/ScopeChoice.vue'
+import { useAuthScope } from './scenarios/use-auth-scope.ts'
 
 /** The authentication of the task, or of the selected scenario. */
 const props = defineProps<{ draft: Draft }>()

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import ChoiceSelect from '../../components/ChoiceSelect.vue'
-import LabelledControl from '../../components/LabelledControl.vue'
-import { useText } from '../../locales/use-text.ts'
-import type { Draft } from '../draft.ts'
-import FieldGrid from '../fields/FieldGrid.vue'
-import FieldProblem from '../fields/FieldProblem.vue'
-import TextField from '../fields/TextField.vue'
+import ChoiceSelect from '../components/ChoiceSelect.vue'
+import LabelledControl from '../components/LabelledControl.vue'
+import { useText } from '../locales/use-text.ts'
+import type { Draft } from './draft.ts'
+import FieldGrid from './fields/FieldGrid.vue'
+import FieldProblem from './fields/FieldProblem.vue'
+import TextField from './fields/TextField.vue'
 
 /** How the virtual users of the selected scenario, or of the task, behave from one iteration to the next. */
 defineProps<{ draft: Draft }>()

@@ -1,11 +1,11 @@
 <script setup lang="ts">
 import { ref } from 'vue'
-import AppButton from '../../components/AppButton.vue'
-import DialogBox from '../../components/DialogBox.vue'
-import { useText } from '../../locales/use-text.ts'
-import TransportPage from '../connection/TransportPage.vue'
-import ScenarioValues from '../data/ScenarioValues.vue'
-import type { Draft } from '../draft.ts'
+import AppButton from '../components/AppButton.vue'
+import DialogBox from '../components/DialogBox.vue'
+import { useText } from '../locales/use-text.ts'
+import TransportPage from './TransportPage.vue'
+import ScenarioValues from './ScenarioValues.vue'
+import type { Draft } from './draft.ts'
 
 /** The settings of a script task that other tasks have on pages of their own. */
 defineProps<{ draft: Draft }>()

@@ -1,6 +1,6 @@
 import { computed, ref, watch, type Ref } from 'vue'
-import type { ScenarioForm } from '../scenarios/scenario-form.ts'
-import { authForm, type AuthForm } from './auth-form.ts'
+import type { ScenarioForm } from './scenario-form.ts'
+import { authForm, type AuthForm } from '../connection/auth-form.ts'
 
 /**
  * Decides whose authentication is edited. While the task has none, a new one belongs to the selected scenario: the other

@@ -1,8 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
-import type { Draft } from '../draft.ts'
-import ScopeChoice from './ScopeChoice.vue'
-import TransportTab from './TransportTab.vue'
+import type { Draft } from './draft.ts'
+import ScopeChoice from './connection/ScopeChoice.vue'
+import TransportTab from './connection/TransportTab.vue'
 
 /** The connection settings of the task, or of the selected scenario. */
 const props = defineProps<{ draft: Draft }>()
