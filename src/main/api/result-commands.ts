@@ -7,6 +7,7 @@ import { masked } from '../../shared/task/secrets/mask-spec.ts'
 import type { ApiParts } from './parts.ts'
 import { readTrend } from './run-trend.ts'
 import { fileNameOf } from '../../shared/file-name.ts'
+import { withoutLog } from '../../shared/results/run-log.ts'
 
 type Parts = Pick<ApiParts, 'tasks' | 'live' | 'exportRun' | 'exportComparison'>
 type ResultCommand =
@@ -95,7 +96,8 @@ export async function resultOf(
 ): Promise<{ run: Run | null; result: ComparableRun }> {
   const run = (await tasks.run(id)) ?? live.view(id)?.run ?? null
   const summary = (await tasks.summary(id)) ?? live.summary(id)
-  if (summary !== null) return { run, result: { summary, spec: run === null ? null : await tasks.whole(run.spec) } }
+  if (summary !== null)
+    return { run, result: { summary: withoutLog(summary), spec: run === null ? null : await tasks.whole(run.spec) } }
   throw new AppError(
     run === null ? 'not-found' : 'conflict',
     run === null ? msg('run.unknown', { id }) : msg('run.noResult'),

@@ -15,6 +15,7 @@ import type { PointPage } from '../backend/task-store.ts'
 import type { ApiParts } from './parts.ts'
 import type { Stops } from './stops.ts'
 import { withWritten } from './written-json.ts'
+import { withoutLog } from '../../shared/results/run-log.ts'
 
 type RunCommand = Exclude<
   Extract<keyof Api, `run.${string}`>,
@@ -37,7 +38,7 @@ export function runCommands(parts: Parts, stops: Stops): Pick<Api, RunCommand> {
       return maskedView({ ...view, run: { ...view.run, spec: await tasks.whole(view.run.spec) } })
     },
     'run.points': ({ id, afterMs = 0, limit }) => pointsOf(parts, id, { afterMs, limit: limit ?? ALL_POINTS }),
-    'run.summary': ({ id }) => summaryOf(parts, id),
+    'run.summary': async ({ id }) => withoutLog(await summaryOf(parts, id)),
     'run.export': ({ id }) => bundleOf(parts, id),
     'run.import': async ({ text }) => {
       const { run, summary } = parseRunBundle(text)
@@ -78,7 +79,7 @@ async function bundleOf(parts: Parts, id: string): Promise<RunBundle> {
   // `onlyNodeId` is not part of the file format. An import takes it from the summary.
   const { onlyNodeId: _, ...run } = (await parts.tasks.run(id)) ?? unknown(id)
   const summary = (await parts.tasks.summary(id)) ?? (await noSummary(parts, id))
-  return { schema: BUNDLE_SCHEMA, run: masked(run), summary }
+  return { schema: BUNDLE_SCHEMA, run: masked(run), summary: withoutLog(summary) }
 }
 
 function newestFirst(runs: Run[], { limit = DEFAULT_LIMIT }: RunFilter): Run[] {

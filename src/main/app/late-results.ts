@@ -4,6 +4,8 @@ import type { LiveRuns } from '../backend/live-runs.ts'
 import type { TaskStore } from '../backend/task-store.ts'
 import { withStageResults, type Stages } from './stage-results.ts'
 import { decideEnding, judgedBy, type AfterLoad } from '../../shared/results/verdict/decide-ending.ts'
+import { logFrom, mergeLogs, type WithLog } from '../../shared/results/run-log.ts'
+import type { RunView } from '../../shared/results/run.ts'
 
 /** How many completed summaries are kept in memory; older ones are read from the store. */
 const MAX_RUNS = 20
@@ -16,6 +18,7 @@ export class LateResults {
   readonly live: LiveRuns
   readonly #tasks: Pick<TaskStore, 'summary' | 'closeRun'>
   readonly #summaries = new Map<string, Summary>()
+  readonly #setupLogs = new Map<string, WithLog>()
   readonly #listeners = new Set<(runId: string) => void>()
   readonly #onChange: (taskId: string) => void
 
@@ -23,7 +26,7 @@ export class LateResults {
     this.#onChange = onChange
     this.#tasks = tasks
     this.live = {
-      view: (runId) => live.view(runId),
+      view: (runId) => this.#withSetupLog(live.view(runId)),
       views: () => live.views(),
       points: (...page) => live.points(...page),
       summary: (runId) => {
@@ -41,11 +44,22 @@ export class LateResults {
     }
   }
 
+  /** Shows what `setup()` has logged while the run continues. */
+  showSetupLog(runId: string, log: WithLog): void {
+    if (log.scriptLog !== undefined) this.#setupLogs.set(runId, logFrom({ stage: 'setup' }, log))
+    for (const id of [...this.#setupLogs.keys()].slice(0, -MAX_RUNS)) this.#setupLogs.delete(id)
+  }
+
+  #withSetupLog(view: RunView | null): RunView | null {
+    const log = this.#setupLogs.get(view?.run.id ?? '')
+    return view?.run.endedAt === null && log !== undefined ? { ...view, ...mergeLogs([log, view]) } : view
+  }
+
   /** Errors of the store are ignored here, because the master reports such problems. */
   async add(runId: string, after: AfterLoad, stages: Stages | null = null): Promise<void> {
     const summary = this.live.summary(runId) ?? (await this.#tasks.summary(runId).catch(() => null))
     if (summary === null) return
-    const measured = stages === null ? summary : withStageResults(summary, stages)
+    const measured = stages === null ? summary : withStageResults(withStageLogs(summary, stages), stages)
     const load = judgedBy(measured)
     const decision = decideEnding(load, after)
     if (measured === summary && isDeepStrictEqual(decision, decideEnding(load))) return
@@ -61,5 +75,13 @@ export class LateResults {
     for (const id of [...this.#summaries.keys()].slice(0, -MAX_RUNS)) this.#summaries.delete(id)
     for (const listener of this.#listeners) listener(runId)
     this.#onChange(taskId)
+  }
+}
+
+function withStageLogs(summary: Summary, { setup, teardown }: Stages): Summary {
+  if ((setup.scriptLog ?? teardown.scriptLog) === undefined) return summary
+  return {
+    ...summary,
+    ...mergeLogs([logFrom({ stage: 'setup' }, setup), summary, logFrom({ stage: 'teardown' }, teardown)]),
   }
 }

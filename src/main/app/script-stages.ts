@@ -1,5 +1,5 @@
 import { parseDuration } from '../../shared/duration.ts'
-import { AppError } from '../../shared/errors.ts'
+import { AppError, reasonOf } from '../../shared/errors.ts'
 import { msg } from '../../shared/messages/en/script.ts'
 import { mentions, type ScriptSpec } from '../../shared/task/script.ts'
 import { hasScript } from '../../shared/task/workload/steps.ts'
@@ -11,6 +11,7 @@ import { NO_RESULTS, type Stages } from './stage-results.ts'
 import type { TryListener } from '../../shared/contract/try-event.ts'
 import type { NodeLog } from './request-log.ts'
 import { thresholdsOfScript } from '../../shared/task/thresholds/written-thresholds.ts'
+import type { ScriptProcessOptions } from '../task-files/scripts/script-process.ts'
 
 /** Time limits for `setup()`, `teardown()` and `handleSummary()`, the same as in k6. */
 const STAGE_LIMIT_MS = 60_000
@@ -39,6 +40,8 @@ export interface ScriptStagesParts {
   requestLog?: NodeLog | undefined
   /** Sees the requests and checks of the functions. */
   listener?: TryListener
+  onLog?: ScriptProcessOptions['onLog']
+  onSetup?: (runId: string, results: StageResults) => void
 }
 
 export interface ScriptTeardown {
@@ -75,6 +78,7 @@ export class ScriptStages {
     const script = await this.#withArrays({ ...spec, script: withPlannedUsers(spec, spec.script) })
     const called = await this.#execute('setup', runId, { ...spec, script })
     refuseFailed('setup', called)
+    if (called !== null) this.#parts.onSetup?.(runId, called.results)
     const setupData = JSON.stringify(called?.value)
     const ready: ScriptTask = { ...spec, script: { ...script, ...(setupData === undefined ? {} : { setupData }) } }
     this.#runs.set(runId, { spec: ready, setup: called?.results ?? NO_RESULTS, teardown: null })
@@ -108,7 +112,8 @@ export class ScriptStages {
       refuseFailed('teardown', called)
     } catch (thrown) {
       error = thrown as Error
-      process.stderr.write(`${error.message}\n`)
+      if (this.#parts.onLog === undefined) process.stderr.write(`${error.message}\n`)
+      else this.#parts.listener?.({ type: 'error', message: reasonOf(error) })
     }
     if (setup === NO_RESULTS && teardown === NO_RESULTS) return { stages: null, error }
     const { thresholdsOfScenario } = await import('../task-files/scripts/script-task.ts')
@@ -163,6 +168,7 @@ export class ScriptStages {
       {
         limitMs: limitOf(name, spec.script.options),
         listener,
+        onLog: this.#parts.onLog,
         ...LATE[name],
         onRequests: log?.write,
         ...(name === 'setup' ? { signal: this.#closing.signal } : {}),

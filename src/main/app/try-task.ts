@@ -12,7 +12,7 @@ import {
   type Scrub,
 } from '../engine/request/scrubber.ts'
 import { tryOnce } from '../engine/try/try-once.ts'
-import { inScriptProcess } from '../task-files/scripts/script-process.ts'
+import { inScriptProcess, type ScriptProcessOptions } from '../task-files/scripts/script-process.ts'
 import { ScriptStages } from './script-stages.ts'
 import { StepStages } from './step-stages.ts'
 import { scrubbedEvent } from '../engine/try/scrubbed-event.ts'
@@ -26,6 +26,9 @@ export interface TryOptions {
   showsTokens: boolean
   listener: TryListener
   warn: (text: Text) => void
+  onLog?: ScriptProcessOptions['onLog']
+  /** Time limit for an iteration of a script. */
+  limitMs?: number
 }
 
 const RUN_ID = 'try'
@@ -40,7 +43,7 @@ export async function tryTask(task: TaskSpec, options: TryOptions): Promise<bool
   const listener = withoutSecrets(task, options)
   const allowedHosts = async (): Promise<readonly string[]> => options.allowedHosts
   const steps = new StepStages(allowedHosts, options.warn, listener)
-  const scripts = new ScriptStages({ entry: options.entry, allowedHosts, listener })
+  const scripts = new ScriptStages({ entry: options.entry, allowedHosts, listener, onLog: options.onLog })
   const ready = await scripts.setUp(await steps.setUp(task, RUN_ID), RUN_ID)
   const passed: boolean[] = []
   try {
@@ -58,7 +61,8 @@ function workloadsOf(spec: TaskSpec): { name?: string; spec: TaskSpec }[] {
   return spec.scenarios === undefined ? [{ spec }] : scenarioTasks(spec)
 }
 
-async function tryIteration(spec: TaskSpec, { entry, allowedHosts, listener }: TryOptions): Promise<boolean> {
+async function tryIteration(spec: TaskSpec, options: TryOptions): Promise<boolean> {
+  const { entry, allowedHosts, listener, onLog, limitMs = ITERATION_LIMIT_MS } = options
   if (!hasScript(spec)) return tryRequests(spec, allowedHosts, listener)
   let hasPassed = true
   const watch: TryListener = (event) => {
@@ -70,7 +74,7 @@ async function tryIteration(spec: TaskSpec, { entry, allowedHosts, listener }: T
     entry,
     { type: 'call', spec, name: null, allowedHosts, isWatched: true },
     'called',
-    { limitMs: ITERATION_LIMIT_MS, listener: watch },
+    { limitMs, onLog, listener: watch },
   )
   const message = end?.abort ?? end?.error ?? end?.results.failure
   if (message !== undefined) listener({ type: 'error', message })

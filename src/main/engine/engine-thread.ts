@@ -243,15 +243,14 @@ async function laneForScript(
   const { load, share, script, allowedHosts } = plan
   const { createInitialUsers } = await import('./initial-users.ts')
   const { createScriptLane } = await import('./script/create-script-lane.ts')
-  const { limitedLog } = await import('./script/limited-log.ts')
+  const { keptLog, limitedLog } = await import('./script/limited-log.ts')
   const { programOf } = await import('../script/load/script-program.ts')
   const { pipedLog } = await import('./script/piped-log.ts')
   const debugged = await (await import('./try/http-debug.ts')).httpDebugOf(spec.script)
   const scrub = scrubberOfScript(spec.script)
-  const log = pipedLog(
-    scrub,
-    limitedLog(scrub, (text) => send({ type: 'log', text })),
-  )
+  const { msg: scriptMsg } = await import('../../shared/messages/en/script.ts')
+  const asNotices = limitedLog(scrub, (text) => send(logReport(scriptMsg('script.logLine', { text }))))
+  const { log, kept } = keptLog(scrub, pipedLog(scrub, asNotices))
   const { userOffset = 0 } = spec.script
   const { preload } = await import('./script/preload.ts')
   const [program] = await Promise.all([programOf(spec, script!, log, scriptData), preload(spec)])
@@ -265,6 +264,7 @@ async function laneForScript(
     createUser: (id, host) => program.createUser(id + userOffset, debugged(host, id + userOffset)),
     log,
   })
+  recorded.recorder.log = kept
   const warning = await createInitialUsers(recorded.lane, plan, (created) => send({ type: 'users', created }))
   if (warning !== null) send(logReport(warning))
   return recorded

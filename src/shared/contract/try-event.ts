@@ -1,5 +1,6 @@
 import type { Text } from '../messages/message.ts'
 import type { TryStep } from './contract.ts'
+import type { WithLog } from '../results/run-log.ts'
 
 /** Something that happens while a task is tried, in the order in which it happens. */
 export type TryEvent =
@@ -14,3 +15,10 @@ export type TryEvent =
   | { type: 'error'; message: Text }
 
 export type TryListener = (event: TryEvent) => void
+
+/** What a script did when it was tried. */
+export interface TriedScript extends WithLog {
+  events: TryEvent[]
+  /** Number of the events beyond the limit. */
+  droppedEvents: number
+}

@@ -2,6 +2,7 @@ import type { MessageData, Translatable } from '../messages/message.ts'
 import type { TaskSpec } from '../task/task.ts'
 import type { ErrorGroup, MetricResult, RunEvent, StepResult, Summary, ThresholdResult, Verdict } from './summary.ts'
 import type { Cause, Ending } from './ending.ts'
+import type { WithLog } from './run-log.ts'
 
 /** One execution of a task. */
 export interface Run {
@@ -47,7 +48,7 @@ export interface Run {
 export type RunNotes = Partial<Pick<Run, 'note' | 'tags' | 'pinned'>>
 
 /** Everything that the live screen shows, except the points. */
-export interface RunView {
+export interface RunView extends WithLog {
   run: Run
   /** Set if another process with the same data folder executes the run, so it continues if this process exits. */
   inOtherProcess?: true

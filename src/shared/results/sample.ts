@@ -2,12 +2,13 @@ import type { RareCounts } from './rare-counts.ts'
 import type { Translatable } from '../messages/message.ts'
 import type { ErrorKind } from '../errors.ts'
 import type { DurationSums } from '../task/load/duration-trend.ts'
+import type { WithLog } from './run-log.ts'
 
 /**
  * A sample: the measurements of one node in one second of a run. Plain data that can be merged in any order without
  * loss. Histograms are encoded (`encode` in `histogram.ts`), counts are exact.
  */
-export interface Sample {
+export interface Sample extends WithLog {
   runId: string
   /**
    * Index of the second. It covers [second × 1000, (second + 1) × 1000) ms since the start of the run, including the

@@ -256,6 +256,7 @@ const summary = z.looseObject({
     }),
   ),
   points: z.array(z.unknown()),
+  scriptLog: z.looseObject({ lines: z.array(z.looseObject({ level: text, text })), dropped: count }).optional(),
   scenarios: z.array(z.looseObject({ name: text, ...results })).optional(),
 })
 

@@ -4,6 +4,7 @@ import type { ErrorKind } from '../errors.ts'
 import type { HealthRange } from './health-ranges.ts'
 import type { HealthKind, ErrorSample } from './sample.ts'
 import type { Ending } from './ending.ts'
+import type { WithLog } from './run-log.ts'
 
 /**
  * Results of a run, as shown on screens, in the terminal, by `--json` and in the report. They are computed in
@@ -287,7 +288,7 @@ export interface Ledger {
 }
 
 /** The result file `stampede.summary/1`, exactly as `--json` writes it. */
-export interface Summary {
+export interface Summary extends WithLog {
   schema: 'stampede.summary/1'
   version: string
   run: {

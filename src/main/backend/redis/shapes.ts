@@ -95,6 +95,9 @@ export const sampleShape = z.looseObject({
   last: z.boolean(),
   problems: z.array(z.unknown()),
   errorSamples: z.array(z.unknown()),
+  scriptLog: z
+    .looseObject({ lines: z.array(z.looseObject({ level: text, text: z.string() })), dropped: whole })
+    .optional(),
   vitals: z.looseObject({}),
   tally: z.looseObject({
     planned: finite,

@@ -18,6 +18,8 @@ import { LiveTally, SampleQuota } from './tally.ts'
 import { recordDuration } from '../../../shared/task/load/duration-trend.ts'
 import { isTimeout } from '../transport/common/failure.ts'
 import type { ModelAnswer } from '../../../shared/results/counting/stream-total.ts'
+import type { LogBuffer } from './log-buffer.ts'
+import type { WithLog } from '../../../shared/results/run-log.ts'
 
 const SAMPLE_HEAD_CHARACTERS = 2048
 /** Arrivals with a smaller delay count as on time, µs. */
@@ -58,6 +60,8 @@ const LATENESS_PARTS = 32
 export class Recorder implements LaneSink {
   /** Called when a connection is free; set by the thread. */
   onIdle: (now: number) => void = () => {}
+  /** What a script logs. It is reported with each second. */
+  log: LogBuffer | undefined
   /** Called for each failure; set by the request log. */
   onFailure: ((kind: ErrorKind, message: Text) => void) | null = null
   /** Iterations planned and not yet dropped, completed or cancelled. */
@@ -282,12 +286,18 @@ export class Recorder implements LaneSink {
   }
 
   /** Returns the results since the last call. */
-  drain(): { tally: Tally; warmup: Tally | null; errorSamples: ErrorSample[]; failure?: ScriptFailure } {
+  drain(): { tally: Tally; warmup: Tally | null; errorSamples: ErrorSample[]; failure?: ScriptFailure } & WithLog {
     const errorSamples = this.#samples
     this.#samples = []
     const warmup = this.#warmup === null || this.#warmup.empty ? null : this.#warmup.drain()
     const { failure } = this
-    return { tally: this.#main.drain(), warmup, errorSamples, ...(failure === undefined ? {} : { failure }) }
+    return {
+      tally: this.#main.drain(),
+      warmup,
+      errorSamples,
+      ...this.log?.drain(),
+      ...(failure === undefined ? {} : { failure }),
+    }
   }
 
   /** Converts an instant to ms since the start of the run. */

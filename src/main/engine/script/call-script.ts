@@ -25,6 +25,8 @@ import { requestMetricsOf } from '../../../shared/results/counting/request-metri
 import { namedInThresholds } from '../../../shared/results/counting/found-names.ts'
 import { foundParts } from '../../../shared/results/counting/measured-parts.ts'
 import { TallyTotal } from '../../../shared/results/counting/tally-total.ts'
+import type { WithLog } from '../../../shared/results/run-log.ts'
+import { keptLog } from './limited-log.ts'
 
 /** Executes a script outside of a load: its init code, `setup()`, `teardown()` and `handleSummary()`. */
 
@@ -95,7 +97,7 @@ export interface ScriptCall {
 }
 
 /** What `setup()` or `teardown()` of a script has measured. */
-export interface StageResults {
+export interface StageResults extends WithLog {
   /** Their names are prefixed with the name of the function, as in k6. */
   checks: Summary['checks']
   /** The script's own metrics, the metrics that its thresholds name, and the rate of failed requests. */
@@ -119,7 +121,7 @@ export async function callScript(
   onCall = (): void => {},
 ): Promise<CalledScript | null> {
   const scrub = scrubberOfScript(spec.script)
-  const log: ScriptHost['log'] = (level, text, source) => write(level, scrub(text), source)
+  const { log, kept } = keptLog(scrub, (level, text, source) => write(level, scrub(text), source))
   const program = await programOf(spec, await compiledOf(spec.script), log)
   const { functions } = await program.readExports(() => undefined)
   if (name !== null && !functions.includes(name)) return null
@@ -158,7 +160,7 @@ export async function callScript(
     onCall()
     lane.send(performance.now())
     const { failsRun, ...end } = await ended.promise
-    const results = resultsIn(recorder.drain().tally, namedInThresholds(spec))
+    const results = { ...resultsIn(recorder.drain().tally, namedInThresholds(spec)), ...kept.drain() }
     if (failsRun !== undefined) results.failure = scrub(failsRun)
     return { ...withPlainValue(name, withoutSecrets(end, scrub)), results }
   } finally {

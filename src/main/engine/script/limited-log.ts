@@ -1,11 +1,12 @@
 import type { ScriptHost } from '../../script/host.ts'
 import type { Scrub } from '../request/scrubber.ts'
+import { LogBuffer } from '../measure/log-buffer.ts'
 
 const MAX_LINES = 100
 const MAX_CHARACTERS = 1000
 
 /**
- * Limits the log of a thread's virtual users on nodes that show it as notices: the console and workers.
+ * Limits the log of a thread's virtual users on nodes that print it as notices: `serve` and workers.
  * @param write receives the lines that are shown.
  */
 export function limitedLog(scrub: Scrub, write: (text: string) => void): ScriptHost['log'] {
@@ -17,4 +18,14 @@ export function limitedLog(scrub: Scrub, write: (text: string) => void): ScriptH
       write(text.length <= MAX_CHARACTERS ? scrub(text) : `${scrub(text.slice(0, MAX_CHARACTERS), true)}…`)
     else write(`Only the first ${MAX_LINES} lines are shown.`)
   }
+}
+
+/** Returns a log that also keeps lines for the run screen. Exceptions are left out, because the results count them. */
+export function keptLog(scrub: Scrub, write: ScriptHost['log']): { log: ScriptHost['log']; kept: LogBuffer } {
+  const kept = new LogBuffer(scrub)
+  const log: ScriptHost['log'] = (level, text, source) => {
+    if (level !== 'debug' && source !== 'stacktrace') kept.add(level, text)
+    write(level, text, source)
+  }
+  return { log, kept }
 }

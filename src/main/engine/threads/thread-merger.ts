@@ -15,6 +15,7 @@ import { problemsOf } from '../measure/health.ts'
 import { errorKey } from '../../../shared/results/counting/error-groups.ts'
 import { SampleQuota } from '../measure/tally.ts'
 import type { ThreadSecond } from './thread-messages.ts'
+import { mergeLogs } from '../../../shared/results/run-log.ts'
 
 /** Merges the seconds of all threads into one Sample per second, in order and without gaps. */
 export class ThreadMerger {
@@ -104,6 +105,7 @@ export class ThreadMerger {
       ...(failure === undefined ? {} : { failure }),
       ...(sleptMs === undefined ? {} : { sleptMs }),
       ...activeUsersOf(parts),
+      ...mergeLogs(parts),
       ...this.#users(parts),
       errorSamples: parts.flatMap(({ errorSamples }) => errorSamples).filter((sample) => this.#admits(sample)),
       last,

@@ -18,6 +18,7 @@ import type { LaneName } from '../transport/common/lane-choice.ts'
 import type { LeaseEnd } from './run-lease.ts'
 import type { TickerLink } from './ticker.ts'
 import type { LogSettings } from '../measure/log/request-log.ts'
+import type { WithLog } from '../../../shared/results/run-log.ts'
 
 /** Messages between the engine and its threads. */
 
@@ -96,7 +97,7 @@ export type ThreadReport =
   | ({ type: 'log'; text: string } & Translatable)
 
 /** What one thread measured in one second of the run: its part of a Sample. */
-export interface ThreadSecond {
+export interface ThreadSecond extends WithLog {
   second: number
   tally: Tally
   warmup: Tally | null

@@ -9,6 +9,7 @@ import type { InspectedScript } from '../../engine/script/call-script.ts'
 import { initLimitMs, tookTooLong } from '../../engine/init-limit.ts'
 import { limitWork } from '../../system/work-clock.ts'
 import { shareCompiled, type CompiledMessage } from '../../engine/share-compiled.ts'
+import type { LogLevel } from '../../../shared/contract/script-log.ts'
 
 /** How often the time limit is checked, ms. */
 const CHECK_MS = 50
@@ -28,6 +29,8 @@ export interface ScriptProcessOptions {
   /** Receives lines of the request log. */
   onRequests?: ((lines: string) => void) | undefined
   listener?: TryListener | undefined
+  /** Receives the log of the script, unless the command prints it. Default: standard error. */
+  onLog?: ((level: LogLevel, text: string) => void) | undefined
 }
 
 /**
@@ -40,13 +43,21 @@ export async function inScriptProcess<T extends 'inspected' | 'read' | 'generate
   entry: URL,
   command: ScriptCommand,
   answer: T,
-  { limitMs, lateCode = 'cannot-start', readable = [], signal, onRequests, listener }: ScriptProcessOptions,
+  {
+    limitMs,
+    lateCode = 'cannot-start',
+    readable = [],
+    signal,
+    onRequests,
+    listener,
+    onLog = printLog,
+  }: ScriptProcessOptions,
 ): Promise<Answer<T>> {
   const process = restrictedProcess<ScriptCommand | CompiledMessage, ScriptReport>({ entry, readable })
   if ('spec' in command) shareCompiled(process, command.spec.script)
   const result = Promise.withResolvers<Answer<T>>()
   process.onMessage((report) => {
-    if (report.type === 'log') printLog(report.level, report.text)
+    if (report.type === 'log') onLog(report.level, report.text)
     else if (report.type === 'seen') listener?.(report.event)
     else if (report.type === 'requests') onRequests?.(report.lines)
     else if (report.type === 'failed') result.reject(AppError.from(report.error))

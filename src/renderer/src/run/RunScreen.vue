@@ -34,6 +34,7 @@ import TimeCharts from './TimeCharts.vue'
 import VerdictLine from './VerdictLine.vue'
 import { latencyThresholds } from '../../../shared/results/views/labels.ts'
 import { stepRowsOfView } from '../../../shared/results/views/step-rows.ts'
+import LogCard from './LogCard.vue'
 
 /**
  * The run screen, most important first: header, verdict, six key figures, then charts and details. With scenarios, the
@@ -139,6 +140,7 @@ useShortcuts({
           </div></div
       ></template>
     </template>
+    <LogCard :view="view" />
   </div>
 </template>
 

@@ -60,6 +60,7 @@ import {
 import { durationTrend } from '../../task/load/duration-trend.ts'
 import { answeredIn } from './answers.ts'
 import { gaugesAfter, initialGauges, withGauges, type UserGauges } from './user-gauges.ts'
+import { logFrom, mergeLogs, type WithLog } from '../run-log.ts'
 
 const RECENT_SECONDS = 5
 /** During a run, this many iterations can be in progress by chance, without the target falling behind. */
@@ -79,7 +80,7 @@ export interface Measured {
 }
 
 /** The saved state, as written by {@link RunAggregate.serialize}. The load is stored separately. */
-interface Saved extends SavedComparison, SavedLimits {
+interface Saved extends SavedComparison, SavedLimits, WithLog {
   total: SavedTotal
   errors: ErrorGroup[]
   health: HealthRange[]
@@ -137,6 +138,7 @@ export class RunAggregate implements MeasuredRun {
   #events: RunEvent[] = []
   /** Set when the script has marked the run as failed. */
   scriptFailure: ScriptFailure | null = null
+  log: WithLog = {}
 
   constructor(task: TaskSpec, load: LoadPlan) {
     const spec = iterationSpec(task)
@@ -163,6 +165,7 @@ export class RunAggregate implements MeasuredRun {
     const cells = this.#total.add(tally)
     this.samples++
     if (failure !== undefined && this.scriptFailure?.endsRun !== true) this.scriptFailure = failure
+    if (sample.scriptLog !== undefined) this.log = mergeLogs([this.log, logFrom({ nodeId, second }, sample)])
     this.#delay.add(sample)
     this.#limits.addSample(sample)
     const node = this.#node(nodeId)
@@ -517,6 +520,7 @@ export class RunAggregate implements MeasuredRun {
       events: this.#events,
       delay: this.#delay.save(),
       ...this.#limits.save(),
+      ...this.log,
       ...(this.scriptFailure === null ? {} : { scriptFailure: this.scriptFailure }),
     } satisfies Saved)
   }
@@ -550,6 +554,7 @@ export class RunAggregate implements MeasuredRun {
     if (saved.delay !== undefined) this.#delay.restore(saved.delay)
     this.#limits = newLimits(spec, saved)
     this.scriptFailure = saved.scriptFailure ?? null
+    this.log = mergeLogs([saved])
   }
 
   get #recent(): MergedSecond[] {

@@ -10,6 +10,7 @@ import type { ErrorGroup, Ledger, MetricResult, StepResult, Summary, ThresholdRe
 import type { MeasuredPart } from './measured-parts.ts'
 import type { TallyTotal, TimeName } from './tally-total.ts'
 import type { PercentileDelays } from './without-delay.ts'
+import type { WithLog } from '../run-log.ts'
 
 /** The results of a run that its summary and its live view are created from. */
 export interface MeasuredRun {
@@ -59,6 +60,7 @@ export interface MeasuredRun {
   readonly isScript: boolean
   /** Set when the script has marked the run as failed. */
   readonly scriptFailure: ScriptFailure | null
+  readonly log: WithLog
   /** How much of the response times may be delay caused by the generators. */
   ownDelay(): PercentileDelays
   /** See `heldBack` in `Evidence`. */

@@ -42,6 +42,7 @@ import { mergeTotals, type MergedTotal } from './merged-total.ts'
 import { wholeLoad } from '../../task/load/whole-load.ts'
 import { stoppingThreshold } from '../counting/threshold-stop.ts'
 import { gaugesAfter, initialGauges, withGauges, type UserGauges } from '../counting/user-gauges.ts'
+import { logFrom, mergeLogs, type WithLog } from '../run-log.ts'
 
 /**
  * How the master computes the results of the whole run from the scenario runs:
@@ -310,6 +311,10 @@ export class ScenarioResults implements MeasuredRun {
 
   get isScript(): boolean {
     return this.#scenarios.every(({ aggregate }) => aggregate.isScript)
+  }
+
+  get log(): WithLog {
+    return mergeLogs(this.#scenarios.map(({ name, aggregate }) => logFrom({ scenario: name }, aggregate.log)))
   }
 
   get scriptFailure(): ScriptFailure | null {

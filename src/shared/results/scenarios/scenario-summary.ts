@@ -7,6 +7,7 @@ import { groupNodes } from './whole-nodes.ts'
 import { decisiveThresholds, judgedScenario, judgeWhole, warningsOfWhole } from './whole-verdict.ts'
 import { decideEnding, judgedBy } from '../verdict/decide-ending.ts'
 import { joinLanes } from '../lane-names.ts'
+import { withoutLog } from '../run-log.ts'
 
 /** The result of a scenario run. */
 export interface EndedScenario {
@@ -69,6 +70,6 @@ function separateStops({ scenarios, stoppedAtMs, scriptFailure }: ScenarioResult
 }
 
 function scenarioSummary({ name, summary }: EndedScenario): ScenarioSummary {
-  const { schema: _, version: __, points: ___, nodes: ____, scenarios: _____, ...rest } = summary
+  const { schema: _, version: __, points: ___, nodes: ____, scenarios: _____, ...rest } = withoutLog(summary)
   return { name, ...rest }
 }

@@ -10,6 +10,7 @@ import type { LiveVerdict } from '../verdict/verdict.ts'
 import { isSuccess } from '../verdict/decide-ending.ts'
 import { joinLanes } from '../lane-names.ts'
 import { startingSentence, sumOfUsers } from '../initial-users.ts'
+import { withoutLog } from '../run-log.ts'
 
 /** The view of a scenario run, which may have ended. */
 export interface ViewedScenario {
@@ -46,7 +47,7 @@ export function viewOfScenarios(
 }
 
 function scenarioView({ name, view }: ViewedScenario): ScenarioView {
-  const { run, events: _, nodes: __, scenarios: ___, ...rest } = view
+  const { run, events: _, nodes: __, scenarios: ___, ...rest } = withoutLog(view)
   return {
     name,
     status: run.status,

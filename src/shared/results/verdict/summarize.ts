@@ -114,6 +114,7 @@ function resultsOf(aggregate: MeasuredRun, meta: SummaryMeta, evidence: Evidence
     health: { ok: wereGeneratorsHealthy(evidence), problems: [...evidence.health] },
     events: [...meta.events],
     points: [...meta.points],
+    ...aggregate.log,
   }
 }
 
@@ -174,6 +175,7 @@ export function resultsSoFar(
   | 'steps'
   | 'metrics'
   | 'stream'
+  | 'scriptLog'
   | 'relogins'
 > {
   const { relogins } = aggregate.sent()
@@ -181,6 +183,7 @@ export function resultsSoFar(
     thresholds: aggregate.thresholds(),
     totals: aggregate.totals(),
     recent: aggregate.recent(),
+    ...aggregate.log,
     errors: aggregate.errors(),
     statusCodes: aggregate.statusCodes(),
     ...statusTimesOf(aggregate.measured().total),
